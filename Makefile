@@ -8,7 +8,8 @@ FUZZTIME ?= 30s
 RUN ?=
 
 # The same as in fleet/build. Without support for plugins and without debug information, the largest programs link in half of the time.
-export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w
+# -trimpath lets all checkouts share the build cache.
+export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpath
 
 # Programs and suites of tests run as make's own children, so that a signal ends them with all that they have started: 'go run' and
 # 'go test' would end alone. A suite is given by its folder, the time that it may take, its environment, and the tests if not all. Collecting

@@ -91,7 +91,7 @@ func buildAssets(ctx context.Context, progress io.Writer, root, dir string) erro
 		dir:      root,
 		packages: []string{"./" + controlPlaneFolder + "/etcd", "./" + controlPlaneFolder + "/kwok"},
 		// No flag or environment of its own that the compiler sees: the packages that they share with our programs compile once.
-		flags:    []string{"-buildvcs=false", "-ldflags", "-s -w"},
+		flags:    []string{"-buildvcs=false", "-trimpath", "-ldflags", "-s -w"},
 		output:   programs + string(filepath.Separator),
 		duration: "about half a minute",
 		retry:    "go run ./hack/build controlplane",

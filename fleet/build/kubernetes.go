@@ -183,7 +183,7 @@ func compileKubernetes(ctx context.Context, out io.Writer, root, dir string) err
 		name:     "Kubernetes " + module.Version,
 		dir:      root,
 		packages: kubernetesPackages(),
-		flags:    []string{"-buildvcs=false", "-ldflags", "-s -w " + stampVersion(module.Version)},
+		flags:    []string{"-buildvcs=false", "-trimpath", "-ldflags", "-s -w " + stampVersion(module.Version)},
 		output:   dir + string(filepath.Separator),
 		duration: "about 6 minutes",
 		retry:    "go run ./hack/build controlplane",

@@ -31,7 +31,7 @@ func Wheelwright(ctx context.Context, progress io.Writer) (string, error) {
 		name:     "hub, agent and wheel",
 		dir:      root,
 		packages: []string{"./cmd/hub", "./cmd/agent", "./cmd/wheel"},
-		flags:    []string{withoutPlugins, "-ldflags", "-s -w " + stampImage(cmp.Or(os.Getenv("VERSION"), "dev"))},
+		flags:    []string{withoutPlugins, "-trimpath", "-ldflags", "-s -w " + stampImage(cmp.Or(os.Getenv("VERSION"), "dev"))},
 		output:   bin + string(filepath.Separator),
 		duration: "about 5 minutes",
 		retry:    "go run ./hack/build wheelwright",
