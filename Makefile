@@ -6,6 +6,9 @@ FLEET ?= embedded
 FUZZTIME ?= 30s
 # RUN is a regular expression that chooses tests of a suite.
 RUN ?=
+# RACE=1 runs the tests of packages with the race detector.
+RACE ?=
+PREFIX ?= $(HOME)/.local
 
 # The same as in fleet/build. Without support for plugins and without debug information, the largest programs link in half of the time.
 # -trimpath lets all checkouts share the build cache.
@@ -17,7 +20,7 @@ export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpat
 program = $(GO) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
 suite = $(GO) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
 
-.PHONY: demo demo-change demo-packages demo-vald test ui-test unit soak e2e e2e-fleet e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short lint generate verify build programs clean
+.PHONY: demo demo-change demo-packages demo-vald install dist test test-quick ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short lint generate verify build programs clean
 
 demo: build ## a hub and two clusters, an application delivered, changed and deleted
 	@bin/wheel demo
@@ -37,10 +40,21 @@ build: ## bin/hub, bin/agent, bin/wheel and the programs of the control plane
 programs: ## what the Dockerfile copies: hub and agent for linux/amd64 and linux/arm64; VERSION=v0.1.0
 	@$(call program,hack/build) image
 
-test: build unit e2e bench-short ## everything that shows it works
+install: ## wheel, the programs of its local fleet, the charts and the examples; PREFIX=~/.local
+	@$(call program,hack/release) install "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
-unit: ## unit tests, tests against real API servers, and a short soak
-	@GO=$(GO) hack/unit-tests.sh
+dist: ## a release in dist/; VERSION=v0.1.0 PLATFORMS="linux/amd64 darwin/arm64" IMAGE=REGISTRY/wheelwright
+	@$(call program,hack/release) dist
+
+test: build unit e2e ## the tests of all packages, and one end-to-end pass
+
+test-quick: ## the packages whose tests need no API server
+	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh quick
+
+unit: ## the tests of all packages, including those against real API servers
+	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh
+
+soak-short:
 	$(call program,test/soak) -renders 20000
 
 soak: ## a million renders: memory must stay flat
@@ -49,12 +63,14 @@ soak: ## a million renders: memory must stay flat
 # The tests whose result depends on how work agents report.
 feedback = Healthy|Dependent|CutOff|Delivered|TrueMeansLive|BreaksOneCluster|NotCalledApplied
 
-e2e: build ## a whole fleet; what the hub reads of it also with work agents that poll; and the command line
+e2e: build ## a whole fleet, and the command line
 	@$(MAKE) --no-print-directory --jobs=2 e2e-fleet e2e-command-line
 
 # These two run at once, since they wait more than they work.
 e2e-fleet:
 	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=watch)
+
+e2e-poll: ## the tests of feedback, with work agents that poll
 	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=poll,$(feedback))
 
 e2e-command-line:
@@ -108,4 +124,4 @@ verify: ## fails when generated files are out of date; writes nothing into the c
 	@hack/verify-generated.sh
 
 clean: ## what this checkout built; the programs of the control plane stay in the user's cache
-	rm -rf bin bench/results
+	rm -rf bin dist bench/results
