@@ -753,6 +753,11 @@ spec:
                       selected, and whose content is about to be deleted.
                     format: int32
                     type: integer
+                  owed:
+                    description: 'owed is deprecated: use retained, which has the
+                      same value.'
+                    format: int32
+                    type: integer
                   retained:
                     description: retained pairs are on clusters that left the placement
                       while unreachable. They are kept until the clusters return.
@@ -814,7 +819,6 @@ spec:
                       type: string
                   required:
                   - apiVersion
-                  - components
                   - hash
                   - name
                   - revisionName
@@ -883,6 +887,39 @@ spec:
                   refers to.
                 format: int64
                 type: integer
+              offenders:
+                description: 'offenders is deprecated: use unhealthyComponents, which
+                  has the same entries.'
+                items:
+                  description: ComponentReading is the health of one component on
+                    one cluster.
+                  properties:
+                    cluster:
+                      type: string
+                    component:
+                      type: string
+                    message:
+                      description: message describes what the component is waiting
+                        for.
+                      type: string
+                    reason:
+                      description: reason for the state, in one word.
+                      type: string
+                    revision:
+                      description: revision that the health refers to.
+                      type: string
+                    state:
+                      description: state is Healthy, Unhealthy or Unknown.
+                      type: string
+                  required:
+                  - cluster
+                  - component
+                  - reason
+                  - state
+                  type: object
+                maxItems: 50
+                type: array
+                x-kubernetes-list-type: atomic
               refreshTime:
                 description: refreshTime is the last spec.refreshTime that was applied.
                 format: date-time
@@ -972,7 +1009,6 @@ spec:
                       type: string
                   required:
                   - apiVersion
-                  - components
                   - hash
                   - name
                   - revisionName

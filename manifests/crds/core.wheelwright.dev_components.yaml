@@ -445,6 +445,124 @@ spec:
                   details are named values that describe the live objects, if the definition has status.details, as in KubeVela: at most 32,
                   with 256 characters each. Names of a trait's values are prefixed with its type, such as gateway.host.
                 type: object
+              event:
+                description: 'event is deprecated: use lifecycle. Only earlier agents
+                  write it, and the agent moves it to lifecycle.'
+                properties:
+                  completed:
+                    description: |-
+                      completed is true when everything is applied and the workflow, if any, has succeeded. After a change that was not
+                      completed, the next revision starts a change whatever its content is.
+                    type: boolean
+                  current:
+                    description: current has the inputs of the last completed change.
+                      It is absent on create.
+                    properties:
+                      apiVersion:
+                        description: apiVersion is the definition's API line.
+                        type: string
+                      compressedProperties:
+                        description: |-
+                          compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                          large even for that are not stored.
+                        format: byte
+                        type: string
+                      definitionHash:
+                        description: definitionHash is a hash of the definition's
+                          content.
+                        type: string
+                      properties:
+                        description: properties as the user wrote them, with unresolved
+                          from* references.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      propertiesHash:
+                        description: propertiesHash is a keyed hash of the resolved
+                          properties. The key prevents guessing short Secrets.
+                        type: string
+                      traitsHash:
+                        description: traitsHash is a keyed hash of the traits, with
+                          their definitions and resolved properties.
+                        type: string
+                    required:
+                    - apiVersion
+                    - definitionHash
+                    - propertiesHash
+                    type: object
+                  definitionChanged:
+                    description: definitionChanged is the same for the definition.
+                    type: boolean
+                  dispatched:
+                    description: |-
+                      dispatched is true if the Component was delivered by the hub, directly or as a part of another one, when the change
+                      started. State from before that is ignored.
+                    type: boolean
+                  generation:
+                    description: generation of the Component that started the change,
+                      or the latest one with the same content while the change runs.
+                    format: int64
+                    type: integer
+                  id:
+                    description: id identifies the change among all changes of the
+                      Component.
+                    type: string
+                  paramsChanged:
+                    description: paramsChanged is true if the parameters differ from
+                      those of the last completed change, or of any change started
+                      since.
+                    type: boolean
+                  target:
+                    description: target has the inputs of this change.
+                    properties:
+                      apiVersion:
+                        description: apiVersion is the definition's API line.
+                        type: string
+                      compressedProperties:
+                        description: |-
+                          compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                          large even for that are not stored.
+                        format: byte
+                        type: string
+                      definitionHash:
+                        description: definitionHash is a hash of the definition's
+                          content.
+                        type: string
+                      properties:
+                        description: properties as the user wrote them, with unresolved
+                          from* references.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      propertiesHash:
+                        description: propertiesHash is a keyed hash of the resolved
+                          properties. The key prevents guessing short Secrets.
+                        type: string
+                      traitsHash:
+                        description: traitsHash is a keyed hash of the traits, with
+                          their definitions and resolved properties.
+                        type: string
+                    required:
+                    - apiVersion
+                    - definitionHash
+                    - propertiesHash
+                    type: object
+                  traitsChanged:
+                    description: traitsChanged is the same for the traits, with their
+                      definitions and properties.
+                    type: boolean
+                  type:
+                    description: type is create until a change completes, and upgrade
+                      from then on.
+                    enum:
+                    - create
+                    - upgrade
+                    type: string
+                required:
+                - completed
+                - generation
+                - id
+                - target
+                - type
+                type: object
               exports:
                 description: exports are the values that the definition provides to
                   other components, while the Component is healthy.

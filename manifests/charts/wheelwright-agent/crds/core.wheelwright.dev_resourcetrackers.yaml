@@ -57,6 +57,164 @@ spec:
           spec:
             description: ResourceTrackerSpec lists the objects of one Component.
             properties:
+              checkpoint:
+                description: checkpoint lets a Component that has lost its status
+                  continue without running its workflow again.
+                properties:
+                  componentUID:
+                    description: componentUID is the UID of the Component when the
+                      checkpoint was written. The hashes in lifecycle depend on it.
+                    type: string
+                  identity:
+                    description: identity of the Component.
+                    properties:
+                      dispatched:
+                        description: dispatched is true if the hub delivered the Component,
+                          directly or as a part of another one.
+                        type: boolean
+                      serviceAccountName:
+                        description: serviceAccountName is the account that the Component
+                          acts as. It is empty for the agent's own permissions.
+                        type: string
+                      type:
+                        description: type is the name of the Component's definition,
+                          without an API line.
+                        type: string
+                    required:
+                    - type
+                    type: object
+                  lifecycle:
+                    description: lifecycle is the last change that started. It is
+                      absent if the agent reset the status on purpose.
+                    properties:
+                      completed:
+                        description: |-
+                          completed is true when everything is applied and the workflow, if any, has succeeded. After a change that was not
+                          completed, the next revision starts a change whatever its content is.
+                        type: boolean
+                      current:
+                        description: current has the inputs of the last completed
+                          change. It is absent on create.
+                        properties:
+                          apiVersion:
+                            description: apiVersion is the definition's API line.
+                            type: string
+                          compressedProperties:
+                            description: |-
+                              compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                              large even for that are not stored.
+                            format: byte
+                            type: string
+                          definitionHash:
+                            description: definitionHash is a hash of the definition's
+                              content.
+                            type: string
+                          properties:
+                            description: properties as the user wrote them, with unresolved
+                              from* references.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          propertiesHash:
+                            description: propertiesHash is a keyed hash of the resolved
+                              properties. The key prevents guessing short Secrets.
+                            type: string
+                          traitsHash:
+                            description: traitsHash is a keyed hash of the traits,
+                              with their definitions and resolved properties.
+                            type: string
+                        required:
+                        - apiVersion
+                        - definitionHash
+                        - propertiesHash
+                        type: object
+                      definitionChanged:
+                        description: definitionChanged is the same for the definition.
+                        type: boolean
+                      dispatched:
+                        description: |-
+                          dispatched is true if the Component was delivered by the hub, directly or as a part of another one, when the change
+                          started. State from before that is ignored.
+                        type: boolean
+                      generation:
+                        description: generation of the Component that started the
+                          change, or the latest one with the same content while the
+                          change runs.
+                        format: int64
+                        type: integer
+                      id:
+                        description: id identifies the change among all changes of
+                          the Component.
+                        type: string
+                      paramsChanged:
+                        description: paramsChanged is true if the parameters differ
+                          from those of the last completed change, or of any change
+                          started since.
+                        type: boolean
+                      target:
+                        description: target has the inputs of this change.
+                        properties:
+                          apiVersion:
+                            description: apiVersion is the definition's API line.
+                            type: string
+                          compressedProperties:
+                            description: |-
+                              compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                              large even for that are not stored.
+                            format: byte
+                            type: string
+                          definitionHash:
+                            description: definitionHash is a hash of the definition's
+                              content.
+                            type: string
+                          properties:
+                            description: properties as the user wrote them, with unresolved
+                              from* references.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          propertiesHash:
+                            description: propertiesHash is a keyed hash of the resolved
+                              properties. The key prevents guessing short Secrets.
+                            type: string
+                          traitsHash:
+                            description: traitsHash is a keyed hash of the traits,
+                              with their definitions and resolved properties.
+                            type: string
+                        required:
+                        - apiVersion
+                        - definitionHash
+                        - propertiesHash
+                        type: object
+                      traitsChanged:
+                        description: traitsChanged is the same for the traits, with
+                          their definitions and properties.
+                        type: boolean
+                      type:
+                        description: type is create until a change completes, and
+                          upgrade from then on.
+                        enum:
+                        - create
+                        - upgrade
+                        type: string
+                    required:
+                    - completed
+                    - generation
+                    - id
+                    - target
+                    - type
+                    type: object
+                  workflow:
+                    description: workflow is the Component's status.workflow.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  workflowRun:
+                    description: workflowRun is the Component's status.workflowRun,
+                      once the change has completed.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                required:
+                - componentUID
+                - identity
+                type: object
               component:
                 description: component that owns the objects.
                 properties:
@@ -83,6 +241,20 @@ spec:
               count:
                 description: count is the number of resources.
                 format: int32
+                type: integer
+              part:
+                description: part is deprecated. Earlier agents split a long list
+                  over several ResourceTrackers, and this is the index of one.
+                format: int32
+                maximum: 999
+                minimum: 0
+                type: integer
+              parts:
+                description: parts is deprecated. It is the number of ResourceTrackers
+                  of a split list, which the agent merges into the first one.
+                format: int32
+                maximum: 1000
+                minimum: 0
                 type: integer
               renderHash:
                 description: renderHash is the hash of the rendered outputs that were

@@ -209,6 +209,7 @@ type DefinitionLock struct {
 	RevisionName string `json:"revisionName"`
 	// components of the Application that use the definition.
 	// +listType=atomic
+	// +optional
 	Components []string `json:"components"`
 }
 
@@ -262,6 +263,9 @@ type ApplicationCounts struct {
 	// retained pairs are on clusters that left the placement while unreachable. They are kept until the clusters return.
 	// +optional
 	Retained int32 `json:"retained,omitempty"`
+	// owed is deprecated: use retained, which has the same value.
+	// +optional
+	Owed int32 `json:"owed,omitempty"`
 	// leaving is the number of clusters that are no longer selected, and whose content is about to be deleted.
 	// +optional
 	Leaving int32 `json:"leaving,omitempty"`
@@ -362,6 +366,12 @@ type ApplicationStatus struct {
 	// +kubebuilder:validation:MaxItems=50
 	// +optional
 	UnhealthyComponents []ComponentReading `json:"unhealthyComponents,omitempty"`
+
+	// offenders is deprecated: use unhealthyComponents, which has the same entries.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=50
+	// +optional
+	Offenders []ComponentReading `json:"offenders,omitempty"`
 
 	// leaving lists clusters that the placement no longer selects, at most 50. Their content is deleted unless the placement
 	// selects them again. For the total, see counts.

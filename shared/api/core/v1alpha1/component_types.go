@@ -200,6 +200,10 @@ type ComponentStatus struct {
 	// +optional
 	Lifecycle *LifecycleChange `json:"lifecycle,omitempty"`
 
+	// event is deprecated: use lifecycle. Only earlier agents write it, and the agent moves it to lifecycle.
+	// +optional
+	Event *LifecycleChange `json:"event,omitempty"`
+
 	// workflow has the keys that set-workflow-state steps set. Definitions read them as context.workflow.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless

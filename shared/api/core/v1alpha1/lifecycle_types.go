@@ -3,7 +3,7 @@ package v1alpha1
 import "k8s.io/apimachinery/pkg/runtime"
 
 // WorkflowRequestAnnotation on a Component requests an action on its workflow: <verb>/<id>, or <verb>:<step>/<id>. The verb is
-// suspend, resume, restart or terminate. The id makes each request unique. The agent handles each value once.
+// suspend, resume, restart, skip or terminate. The id makes each request unique. The agent handles each value once.
 const WorkflowRequestAnnotation = "core.wheelwright.dev/workflow-request"
 
 // Types of a LifecycleChange.

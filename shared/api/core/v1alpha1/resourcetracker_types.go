@@ -95,6 +95,22 @@ type ResourceTrackerSpec struct {
 	// compressed replaces resources if there are many: the same list as JSON, compressed with gzip.
 	// +optional
 	Compressed []byte `json:"compressed,omitempty"`
+
+	// checkpoint lets a Component that has lost its status continue without running its workflow again.
+	// +optional
+	Checkpoint *Checkpoint `json:"checkpoint,omitempty"`
+
+	// part is deprecated. Earlier agents split a long list over several ResourceTrackers, and this is the index of one.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=999
+	// +optional
+	Part int32 `json:"part,omitempty"`
+
+	// parts is deprecated. It is the number of ResourceTrackers of a split list, which the agent merges into the first one.
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=1000
+	// +optional
+	Parts int32 `json:"parts,omitempty"`
 }
 
 // ResourceTracker lists the objects that a Component owns on its cluster, in all namespaces and cluster-scoped.
