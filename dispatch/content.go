@@ -44,6 +44,8 @@ type Content struct {
 	place string
 	// observation speaks for an object that cannot speak for itself, and is nil for all others.
 	observation *Content
+	// requires are the capabilities that the agent needs.
+	requires []string
 }
 
 // NewContent takes an object that has no place for a signature, as those of other kinds than ours, and the resource that serves its

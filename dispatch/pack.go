@@ -118,7 +118,7 @@ func (d Delivery) manifest(ring *sign.Ring, revision string, sequence int64) (ma
 		Subject: sign.Subject{
 			Cluster: d.Cluster, Kind: healthObject.object.GetKind(), Namespace: healthObject.Namespace(), Name: healthObject.object.GetName(),
 		},
-		Revision: revision, Sequence: sequence, Spec: healthObject.signed,
+		Revision: revision, Sequence: sequence, Spec: healthObject.signed, Requires: d.Content.requires,
 	})
 	if err != nil {
 		return nil, err

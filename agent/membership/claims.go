@@ -17,11 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/capability"
 	"wheelwright.dev/wheelwright/internal/version"
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// Claims keeps the ClusterClaims by which OCM tells the hub which pools of nodes this cluster has, and which version this agent is. The
+// Claims keeps the ClusterClaims by which OCM tells the hub which pools of nodes this cluster has, and this agent's version and capabilities. The
 // claim of pools says "none" where there are none, so that a cluster without pools is told from one that has not said anything.
 type Claims struct {
 	spokeClient client.Client // reads from the manager's cache
@@ -37,7 +38,7 @@ const (
 
 // SetupClaims adds the controller that keeps the claims.
 func SetupClaims(mgr ctrl.Manager) error {
-	names := []string{nodepool.ClaimName, version.ClaimName}
+	names := []string{nodepool.ClaimName, version.ClaimName, capability.ClaimName}
 	claims := func(context.Context, client.Object) []reconcile.Request {
 		requests := make([]reconcile.Request, len(names))
 		for i, name := range names {
@@ -59,8 +60,11 @@ func SetupClaims(mgr ctrl.Manager) error {
 
 // Reconcile writes a claim where it does not say what is so.
 func (c *Claims) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-	if request.Name == version.ClaimName {
+	switch request.Name {
+	case version.ClaimName:
 		return reconcile.Result{}, c.write(ctx, request.Name, version.Version)
+	case capability.ClaimName:
+		return reconcile.Result{}, c.write(ctx, request.Name, capability.Claim())
 	}
 	nodes := &metav1.PartialObjectMetadataList{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "NodeList"}}
 	if err := c.spokeClient.List(ctx, nodes, client.UnsafeDisableDeepCopy); err != nil {

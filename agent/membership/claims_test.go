@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/capability"
 	"wheelwright.dev/wheelwright/internal/version"
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
@@ -33,8 +34,8 @@ func newClaims(t *testing.T, objects ...client.Object) *Claims {
 // A claim that outlived its agent would speak for the next one, of nodes that have changed since. One that was made before claims had an owner
 // gets one.
 func TestClaimsGoWithTheAgent(t *testing.T) {
-	for _, name := range []string{version.ClaimName, nodepool.ClaimName} {
-		value := map[string]string{version.ClaimName: version.Version, nodepool.ClaimName: none}[name]
+	for _, name := range []string{version.ClaimName, nodepool.ClaimName, capability.ClaimName} {
+		value := map[string]string{version.ClaimName: version.Version, nodepool.ClaimName: none, capability.ClaimName: capability.Claim()}[name]
 		before := &clusterv1alpha1.ClusterClaim{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: clusterv1alpha1.ClusterClaimSpec{Value: value}}
 		for what, claims := range map[string]*Claims{"a new one": newClaims(t), "one from before": newClaims(t, before)} {
 			if _, err := claims.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Name: name}}); err != nil {

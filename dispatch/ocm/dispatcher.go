@@ -95,7 +95,19 @@ func (p *Dispatcher) epoch() string {
 // read. It returns *dispatch.ClaimedError or dispatch.ErrTerminating where the name is taken, and *dispatch.ClosedError where the
 // cluster takes nothing new.
 func (p *Dispatcher) Deliver(ctx context.Context, d dispatch.Delivery) error {
-	return p.deliver(ctx, d, func() error { return p.checkOpen(ctx, d.Cluster) })
+	return p.deliver(ctx, d, func() error { return p.checkAccepts(ctx, d) })
+}
+
+// checkAccepts returns a *dispatch.ClosedError if the cluster takes nothing new, or its agent cannot process the content.
+func (p *Dispatcher) checkAccepts(ctx context.Context, d dispatch.Delivery) error {
+	if err := p.checkOpen(ctx, d.Cluster); err != nil {
+		return err
+	}
+	cluster, err := get(ctx, p.hubClient, types.NamespacedName{Name: d.Cluster}, &clusterv1.ManagedCluster{})
+	if err != nil {
+		return fmt.Errorf("reading ManagedCluster %s: %w", d.Cluster, err)
+	}
+	return d.CheckCapabilities(cluster)
 }
 
 func (p *Dispatcher) deliver(ctx context.Context, d dispatch.Delivery, mayWrite func() error) error {

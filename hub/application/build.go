@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -32,7 +33,8 @@ const maxShown = 64 << 10
 func contents(app *corev1alpha1.Application, found map[string]definitions) (map[string]*dispatch.Content, error) {
 	built := make(map[string]*dispatch.Content, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
-		object, err := buildComponent(app, component, found[component.Name].snapshot(component))
+		snapshot := found[component.Name].snapshot(component)
+		object, err := buildComponent(app, component, snapshot)
 		if err != nil {
 			return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 		}
@@ -40,7 +42,7 @@ func contents(app *corev1alpha1.Application, found map[string]definitions) (map[
 		if err != nil {
 			return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 		}
-		built[component.Name] = content
+		built[component.Name] = content.Requiring(capability.RequiredBy(&newComponent(app, component, snapshot).Spec)...)
 	}
 	return built, nil
 }

@@ -26,6 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/requests"
@@ -59,7 +60,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ownerOfWork)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.freedByWork), builder.WithPredicates(owner.OnlyDeletes())).
 		Watches(&clusterv1.ManagedCluster{}, every, builder.WithPredicates(relabelled)).
-		Watches(&clusterv1.ManagedCluster{}, concerned, builder.WithPredicates(owner.ClusterChanged(), predicate.Not[client.Object](relabelled))).
+		Watches(&clusterv1.ManagedCluster{}, concerned, builder.WithPredicates(owner.ClusterChanged(capability.ClaimOf), predicate.Not[client.Object](relabelled))).
 		Watches(&addonv1alpha1.ManagedClusterAddOn{}, concerned, builder.WithPredicates(owner.AddonChanged())).
 		Watches(&clusterv1beta2.ManagedClusterSet{}, every, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&clusterv1beta2.ManagedClusterSetBinding{}, handler.EnqueueRequestsFromMapFunc(r.applicationsIn), builder.WithPredicates(predicate.GenerationChangedPredicate{})).

@@ -137,7 +137,7 @@ func count(found outcome) corev1alpha1.ApplicationCounts {
 func dispatched(reading dispatch.Reading) bool {
 	switch reading.Reason {
 	case dispatch.ReasonNotDispatched, dispatch.ReasonTerminating, dispatch.ReasonAddonNotEnabled, condition.ReasonClaimed,
-		condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonDispatchFailed:
+		condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonDispatchFailed, dispatch.ReasonAgentOutdated:
 		return false
 	}
 	return true
@@ -169,7 +169,8 @@ func severity(reading dispatch.Reading) int {
 	switch reading.Reason {
 	case condition.ReasonClaimed:
 		return 5
-	case condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, condition.ReasonDispatchFailed, dispatch.ReasonAddonNotEnabled:
+	case condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, condition.ReasonDispatchFailed, dispatch.ReasonAddonNotEnabled,
+		dispatch.ReasonAgentOutdated:
 		return 4
 	case dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonUnavailable, dispatch.ReasonNotAvailable, dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType:
 		return 3
@@ -187,9 +188,10 @@ func setDispatched(set setCondition, counts corev1alpha1.ApplicationCounts, stan
 			fmt.Sprintf("%d of %d ManifestWorks have this generation", counts.Dispatched, counts.Desired))
 		return
 	}
-	reason := condition.ReasonWaitingForDependency
+	precedence := []string{condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, dispatch.ReasonAgentOutdated, condition.ReasonClaimed}
+	reason := precedence[0]
 	for _, p := range standings {
-		if why := p.Reading.Reason; why == condition.ReasonClaimed || why == condition.ReasonWaitingForRollout && reason != condition.ReasonClaimed {
+		if why := p.Reading.Reason; slices.Index(precedence, why) > slices.Index(precedence, reason) {
 			reason = why
 		}
 	}
@@ -217,7 +219,7 @@ func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStat
 	}
 	switch first.Reason {
 	case condition.ReasonClaimed, condition.ReasonDispatchFailed, condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed,
-		dispatch.ReasonAddonNotEnabled:
+		dispatch.ReasonAddonNotEnabled, dispatch.ReasonAgentOutdated:
 		set(condition.Ready, metav1.ConditionFalse, first.Reason, message)
 	case dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonUnavailable, dispatch.ReasonNotAvailable, dispatch.ReasonFeedbackFailed,
 		dispatch.ReasonFeedbackType:

@@ -25,7 +25,8 @@ func (r *roll) phase(standings []Standing, now time.Time) (Phase, time.Time) {
 		switch standing.Reading.Reason {
 		case condition.ReasonHealthy:
 			healthy++
-		case dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled, dispatch.ReasonAddonUnavailable:
+		case dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled, dispatch.ReasonAddonUnavailable,
+			dispatch.ReasonAgentOutdated:
 			return Offline, time.Time{}
 		case condition.ReasonApplyFailed, dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType, condition.ReasonClaimed:
 			failed = true

@@ -85,9 +85,15 @@ func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
 func (r Removal) obsolete() []dispatch.Work {
 	var next []dispatch.Work
 	var healthy sets.Set[[2]string]
+	withheld := sets.New[string]() // what is withheld from these clusters may be the replacement
+	for _, standing := range r.Standings {
+		if standing.Reading.Reason == dispatch.ReasonAgentOutdated {
+			withheld.Insert(standing.Cluster)
+		}
+	}
 	for cluster, wanted := range r.Wanted {
 		leaves := func(work dispatch.Work) bool { return wanted[work.Name] == "" }
-		if !slices.ContainsFunc(r.Works[cluster], leaves) {
+		if withheld.Has(cluster) || !slices.ContainsFunc(r.Works[cluster], leaves) {
 			continue
 		}
 		if healthy == nil {

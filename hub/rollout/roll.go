@@ -285,11 +285,11 @@ func (e *Engine) Keep(ctx context.Context, owner dispatch.Owner, works Works, fo
 }
 
 // rest are the works that the plan does not change now: those of clusters that wait or are not selected, those that have left the spec, and
-// those of which the next content waits for its dependencies.
+// those of which the next content waits for its dependencies or for a newer agent.
 func (r *roll) rest() Works {
 	waits := sets.New[[2]string]()
 	for _, standing := range r.found.Standings {
-		if standing.Reading.Reason == condition.ReasonWaitingForDependency {
+		if reason := standing.Reading.Reason; reason == condition.ReasonWaitingForDependency || reason == dispatch.ReasonAgentOutdated {
 			waits.Insert([2]string{standing.Cluster, standing.Object})
 		}
 	}

@@ -114,7 +114,7 @@ func (r *Ring) vouching() []PrivateKey { return append(r.Trusted(), r.Retired...
 
 // Sign puts a statement into an envelope.
 func (r *Ring) Sign(statement Statement) (*corev1alpha1.Envelope, error) {
-	payload, err := json.Marshal(statement)
+	payload, err := json.Marshal(statement.payload())
 	if err != nil {
 		return nil, fmt.Errorf("encoding what is signed of %s: %w", statement.Subject, err)
 	}

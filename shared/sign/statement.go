@@ -3,7 +3,9 @@ package sign
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 
+	"wheelwright.dev/wheelwright/internal/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )
@@ -34,6 +36,23 @@ type Statement struct {
 	Sequence int64 `json:"sequence"`
 	// Spec is the object's whole spec without its revision, as JSON that package gzipped has compressed.
 	Spec []byte `json:"spec"`
+	// Requires lists the capabilities without which an agent must reject the statement.
+	Requires []string `json:"requires,omitempty"`
+}
+
+// payload is the encoded form of a Statement. Agents that predate Requires would ignore it, so a statement that requires anything has
+// its spec in a field that they do not read. They fail to decode it, even if they do not verify signatures.
+type payload struct {
+	Statement
+	GuardedSpec []byte `json:"guardedSpec,omitempty"`
+}
+
+func (s Statement) payload() payload {
+	encoded := payload{Statement: s}
+	if len(s.Requires) > 0 {
+		encoded.Spec, encoded.GuardedSpec = nil, s.Spec
+	}
+	return encoded
 }
 
 // Verify gives the statement in an envelope, which a key of the set must have signed about the subject.
@@ -50,15 +69,21 @@ func (s *KeySet) Verify(envelope *corev1alpha1.Envelope, about Subject) (*Statem
 
 // Unverified gives the statement in an envelope, whoever signed it, for those who believe everybody.
 func Unverified(envelope *corev1alpha1.Envelope) (*Statement, error) {
-	statement := &Statement{}
-	if err := json.Unmarshal(envelope.Payload, statement); err != nil {
+	decoded := &payload{}
+	if err := json.Unmarshal(envelope.Payload, decoded); err != nil {
 		return nil, fmt.Errorf("what is signed cannot be read: %w", err)
 	}
-	return statement, nil
+	if len(decoded.Requires) > 0 {
+		decoded.Spec = decoded.GuardedSpec
+	}
+	return &decoded.Statement, nil
 }
 
 // DecodeSpec reads the signed spec into an object's typed one.
 func (s *Statement) DecodeSpec(spec any) error {
+	if missing := capability.Missing(capability.Claim(), s.Requires...); len(missing) > 0 {
+		return fmt.Errorf("the signed spec requires %s, which this version does not support: upgrade the agent", strings.Join(missing, ", "))
+	}
 	decompressed, err := gzipped.Decode(s.Spec, maxSpec)
 	if err != nil {
 		return fmt.Errorf("the signed spec: %w", err)

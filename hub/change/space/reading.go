@@ -115,7 +115,7 @@ var failing = map[string]bool{
 	condition.ReasonProgressDeadlineExceeded: true, condition.ReasonApplyFailed: true, condition.ReasonClaimed: true, condition.ReasonTooManyFailures: true,
 	condition.ReasonDefinitionNotFound: true, condition.ReasonDefinitionInvalid: true, condition.ReasonInvalidProperties: true, condition.ReasonFailed: true,
 	condition.ReasonNoClusters: true, condition.ReasonUnknownCluster: true, condition.ReasonClusterNotBound: true, condition.ReasonTooLarge: true,
-	dispatch.ReasonAddonNotEnabled: true, condition.ReasonEvaluationExceeded: true,
+	dispatch.ReasonAddonNotEnabled: true, condition.ReasonEvaluationExceeded: true, dispatch.ReasonAgentOutdated: true,
 }
 
 // sum makes one reading of all objects: the worst counts, and of clusters the least that all objects have.

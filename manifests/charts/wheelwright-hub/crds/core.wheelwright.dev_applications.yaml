@@ -72,6 +72,37 @@ spec:
                 items:
                   description: ApplicationComponent is one component of an Application.
                   properties:
+                    content:
+                      description: content refers to manifests or a chart from a package.
+                        The hub sets it when a Space releases the package.
+                      properties:
+                        chunks:
+                          description: chunks are the SHA-256 digests of the uncompressed
+                            chunks, in order.
+                          items:
+                            maxLength: 64
+                            pattern: ^[0-9a-f]{64}$
+                            type: string
+                          maxItems: 512
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        format:
+                          description: format of the content.
+                          enum:
+                          - Objects
+                          - Chart
+                          type: string
+                        size:
+                          description: size of the uncompressed content in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                      required:
+                      - chunks
+                      - format
+                      - size
+                      type: object
                     dependsOn:
                       description: |-
                         dependsOn lists components of this Application that must be healthy, on the same cluster and at their current revision,

@@ -33,6 +33,10 @@ type ApplicationComponent struct {
 	// +optional
 	Properties *runtime.RawExtension `json:"properties,omitempty"`
 
+	// content refers to manifests or a chart from a package. The hub sets it when a Space releases the package.
+	// +optional
+	Content *ContentReference `json:"content,omitempty"`
+
 	// traits modify what the component renders, or add to it. They apply in this order within the phase that each definition
 	// sets. A type can be listed more than once.
 	// +listType=atomic

@@ -111,6 +111,11 @@ type ComponentSpec struct {
 	// +optional
 	Properties *runtime.RawExtension `json:"properties,omitempty"`
 
+	// content refers to manifests or a chart that the hub delivers in chunks. The agent changes nothing until all chunks match their
+	// digests.
+	// +optional
+	Content *ContentReference `json:"content,omitempty"`
+
 	// traits modify what the component renders, or add to it. They apply in this order within the phase that each definition
 	// sets. A type can be listed more than once.
 	// +listType=atomic

@@ -70,6 +70,10 @@ type ProcessedInputs struct {
 	// propertiesHash is a keyed hash of the resolved properties. The key prevents guessing short Secrets.
 	PropertiesHash string `json:"propertiesHash"`
 
+	// contentHash is a hash of spec.content. A change of it counts as a change of the parameters.
+	// +optional
+	ContentHash string `json:"contentHash,omitempty"`
+
 	// properties as the user wrote them, with unresolved from* references.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless

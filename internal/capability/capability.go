@@ -1,0 +1,57 @@
+// Package capability names the features that an agent may lack. Agents ignore signed fields that they do not know, so they advertise
+// their capabilities in a ClusterClaim, and the hub withholds content that needs a missing one.
+package capability
+
+import (
+	"slices"
+	"strings"
+
+	clusterv1 "open-cluster-management.io/api/cluster/v1"
+
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// ClaimName is the ClusterClaim that lists an agent's capabilities, separated by commas.
+const ClaimName = "capabilities.wheelwright.dev"
+
+// Capabilities. A released name never changes its meaning.
+const (
+	// Chunks: the agent reads spec.content of a Component.
+	Chunks = "chunks"
+)
+
+// supported are the capabilities of this build.
+var supported = []string{
+	Chunks,
+}
+
+// RequiredBy returns the capabilities that an agent needs to process a Component.
+func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
+	var required []string
+	if spec.Content != nil {
+		required = append(required, Chunks)
+	}
+	return required
+}
+
+// Claim is the value of the ClusterClaim for this build.
+func Claim() string { return strings.Join(supported, ",") }
+
+// ClaimOf returns the value that a cluster advertises. It is empty for nil, and for agents that predate capabilities.
+func ClaimOf(cluster *clusterv1.ManagedCluster) string {
+	if cluster == nil {
+		return ""
+	}
+	for _, claim := range cluster.Status.ClusterClaims {
+		if claim.Name == ClaimName {
+			return claim.Value
+		}
+	}
+	return ""
+}
+
+// Missing returns the required capabilities that a claim does not list.
+func Missing(claim string, required ...string) []string {
+	advertised := strings.Split(claim, ",")
+	return slices.DeleteFunc(slices.Clone(required), func(name string) bool { return slices.Contains(advertised, name) })
+}
