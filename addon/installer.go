@@ -36,6 +36,9 @@ func newInstaller(options Options, configs utils.AddOnDeploymentConfigGetter) (*
 		WithAgentHealthProber(&agent.HealthProber{Type: agent.HealthProberTypeLease}).
 		WithAgentInstallNamespace(utils.AgentInstallNamespaceFromDeploymentConfigFunc(configs)).
 		WithGetValuesFuncs(
+			func(*clusterv1.ManagedCluster, *addonv1alpha1.ManagedClusterAddOn) (addonfactory.Values, error) {
+				return addonfactory.Values{"clusterAdmin": options.ClusterAdmin}, nil
+			},
 			addonfactory.GetAddOnDeploymentConfigValues(configs, addonfactory.ToAddOnNodePlacementValues, addonfactory.ToAddOnProxyConfigValues,
 				addonfactory.ToAddOnResourceRequirementsValues, CustomizedValues),
 			addonfactory.GetAgentImageValues(configs, "image", options.Image),

@@ -37,6 +37,8 @@ type Options struct {
 	Keys      Keys
 	// Image holds the agent.
 	Image string
+	// ClusterAdmin grants the agent cluster-admin, except where an AddOnDeploymentConfig sets clusterAdmin to false.
+	ClusterAdmin bool
 }
 
 // NewManager makes a Manager on addon-framework.

@@ -56,6 +56,8 @@ type Options struct {
 	Vald *vald.Config
 	// AgentImage is what the addon installs on clusters.
 	AgentImage string
+	// AgentClusterAdmin grants the agent cluster-admin on all clusters.
+	AgentClusterAdmin bool
 	// DefaultServiceAccount is that of application.Options.
 	DefaultServiceAccount string
 	// GitDir and InsecureGit are those of packages.Options.
@@ -168,7 +170,7 @@ func setupPackages(ctx context.Context, mgr ctrl.Manager, checker application.Ch
 // setupAddon adds what brings the agent to clusters, and what lets it go.
 func setupAddon(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, options Options) error {
 	installer, err := addon.NewManager(addon.Options{
-		Config: mgr.GetConfig(), HubReader: mgr.GetClient(), Keys: options.Keys, Image: options.AgentImage,
+		Config: mgr.GetConfig(), HubReader: mgr.GetClient(), Keys: options.Keys, Image: options.AgentImage, ClusterAdmin: options.AgentClusterAdmin,
 	})
 	if err != nil {
 		return err

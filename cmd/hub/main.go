@@ -36,6 +36,7 @@ func run(ctx context.Context, args []string) error {
 	common := program.Options{Name: "hub", Lease: "wheelwright-hub"}
 	err := common.Parse(args, func(set *flag.FlagSet) {
 		set.StringVar(&own.AgentImage, "agent-image", "wheelwright/wheelwright:dev", "Image that the addon installs on clusters.")
+		set.BoolVar(&own.AgentClusterAdmin, "agent-cluster-admin", false, "Grant the agent cluster-admin on all clusters.")
 		set.IntVar(&own.Workers, "concurrency", 8, "How many Applications are worked on at once.")
 		set.StringVar(&own.DefaultServiceAccount, "default-service-account", "",
 			"ServiceAccount whose rights Applications have on their clusters that name none. Without it they have the agent's rights.")

@@ -28,12 +28,15 @@ type fleetFlags struct {
 	dir     string
 	hubPort int
 	poll    bool
+
+	agentClusterAdmin bool
 }
 
 func (f *fleetFlags) add(command *cobra.Command, dir string) {
 	command.Flags().StringVar(&f.dir, "dir", dir, "folder of the fleet: kubeconfigs, logs and data; new, empty, or that of a former fleet, which is cleared")
 	command.Flags().IntVar(&f.hubPort, "hub-port", 0, "port of the hub's API server; 0 picks a free one")
 	command.Flags().BoolVar(&f.poll, "poll", false, "let the work agents poll for feedback, as those of older OCM releases do")
+	command.Flags().BoolVar(&f.agentClusterAdmin, "agent-cluster-admin", false, "grant the agent cluster-admin on all clusters, which most cluster add-ons need")
 }
 
 func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
@@ -41,12 +44,15 @@ func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
 	if f.poll {
 		options.Feedback = work.PollOnly
 	}
+	if f.agentClusterAdmin {
+		options.HubFlags = []string{"--agent-cluster-admin"}
+	}
 	return options
 }
 
 func demoCommand() *cobra.Command {
 	command := demoOf("demo", "Start a hub and two clusters, deliver an application, change it and delete it", demo.Run, demoGoodbye)
-	command.AddCommand(demoOf("packages", "Publish a package in git, clone and change it, and upgrade it with a conflict", demo.RunPackages, "", func(options *fleet.Options) { options.HubFlags = []string{"--insecure-git"} }))
+	command.AddCommand(demoOf("packages", "Publish a package in git, clone and change it, and upgrade it with a conflict", demo.RunPackages, "", func(options *fleet.Options) { options.HubFlags = append(options.HubFlags, "--insecure-git") }))
 	command.AddCommand(demoOf("change", "Bring changes from dev over staging to prod: a good one, a bad one, its fix, and the rollback", demo.RunChange, "", threeStages))
 	command.AddCommand(demoOf("vald", "The same with Vald, a vector search, that one object on the hub brings to both clusters", demo.RunVald, ""))
 	return command
@@ -122,7 +128,8 @@ func upCommand() *cobra.Command {
 func up(ctx context.Context, out io.Writer, flags fleetFlags) error {
 	folder, steps := local.At(flags.dir), terminal.NewSteps(out)
 	defer steps.Close()
-	args := []string{runFleet, "--dir", flags.dir, fmt.Sprintf("--hub-port=%d", flags.hubPort), fmt.Sprintf("--poll=%t", flags.poll)}
+	args := []string{runFleet, "--dir", flags.dir, fmt.Sprintf("--hub-port=%d", flags.hubPort), fmt.Sprintf("--poll=%t", flags.poll),
+		fmt.Sprintf("--agent-cluster-admin=%t", flags.agentClusterAdmin)}
 	if err := local.Background(ctx, folder, steps, args...); err != nil {
 		return err
 	}

@@ -352,6 +352,52 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              ignoreFields:
+                description: |-
+                  ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
+                  HorizontalPodAutoscaler targets need no entry.
+                items:
+                  description: IgnoreRule lists fields that others own. They are set
+                    when an object is created, and keep their live value afterwards.
+                  properties:
+                    group:
+                      description: group is the API group of the objects, such as
+                        apps. By default, the rule applies to all groups.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Deployment. By default,
+                        the rule applies to all kinds.
+                      maxLength: 63
+                      type: string
+                    name:
+                      description: name of the object. By default, the rule applies
+                        to all names.
+                      maxLength: 253
+                      type: string
+                    namespace:
+                      description: namespace of the objects. By default, the rule
+                        applies to all namespaces.
+                      maxLength: 63
+                      type: string
+                    paths:
+                      description: |-
+                        paths are JSON pointers (RFC 6901), such as /spec/replicas. A list item is selected by its index or its name, and * selects
+                        all items or keys: /webhooks/*/clientConfig/caBundle.
+                      items:
+                        maxLength: 512
+                        type: string
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - paths
+                  type: object
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
               progressDeadlineSeconds:
                 description: |-
                   progressDeadlineSeconds is the time for the Component to become healthy at one generation, before condition Stalled is
@@ -540,6 +586,124 @@ spec:
                 description: |-
                   details are named values that describe the live objects, if the definition has status.details, as in KubeVela: at most 32,
                   with 256 characters each. Names of a trait's values are prefixed with its type, such as gateway.host.
+                type: object
+              event:
+                description: 'event is deprecated: use lifecycle. Only earlier agents
+                  write it, and the agent moves it to lifecycle.'
+                properties:
+                  completed:
+                    description: |-
+                      completed is true when everything is applied and the workflow, if any, has succeeded. After a change that was not
+                      completed, the next revision starts a change whatever its content is.
+                    type: boolean
+                  current:
+                    description: current has the inputs of the last completed change.
+                      It is absent on create.
+                    properties:
+                      apiVersion:
+                        description: apiVersion is the definition's API line.
+                        type: string
+                      compressedProperties:
+                        description: |-
+                          compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                          large even for that are not stored.
+                        format: byte
+                        type: string
+                      definitionHash:
+                        description: definitionHash is a hash of the definition's
+                          content.
+                        type: string
+                      properties:
+                        description: properties as the user wrote them, with unresolved
+                          from* references.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      propertiesHash:
+                        description: propertiesHash is a keyed hash of the resolved
+                          properties. The key prevents guessing short Secrets.
+                        type: string
+                      traitsHash:
+                        description: traitsHash is a keyed hash of the traits, with
+                          their definitions and resolved properties.
+                        type: string
+                    required:
+                    - apiVersion
+                    - definitionHash
+                    - propertiesHash
+                    type: object
+                  definitionChanged:
+                    description: definitionChanged is the same for the definition.
+                    type: boolean
+                  dispatched:
+                    description: |-
+                      dispatched is true if the Component was delivered by the hub, directly or as a part of another one, when the change
+                      started. State from before that is ignored.
+                    type: boolean
+                  generation:
+                    description: generation of the Component that started the change,
+                      or the latest one with the same content while the change runs.
+                    format: int64
+                    type: integer
+                  id:
+                    description: id identifies the change among all changes of the
+                      Component.
+                    type: string
+                  paramsChanged:
+                    description: paramsChanged is true if the parameters differ from
+                      those of the last completed change, or of any change started
+                      since.
+                    type: boolean
+                  target:
+                    description: target has the inputs of this change.
+                    properties:
+                      apiVersion:
+                        description: apiVersion is the definition's API line.
+                        type: string
+                      compressedProperties:
+                        description: |-
+                          compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                          large even for that are not stored.
+                        format: byte
+                        type: string
+                      definitionHash:
+                        description: definitionHash is a hash of the definition's
+                          content.
+                        type: string
+                      properties:
+                        description: properties as the user wrote them, with unresolved
+                          from* references.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      propertiesHash:
+                        description: propertiesHash is a keyed hash of the resolved
+                          properties. The key prevents guessing short Secrets.
+                        type: string
+                      traitsHash:
+                        description: traitsHash is a keyed hash of the traits, with
+                          their definitions and resolved properties.
+                        type: string
+                    required:
+                    - apiVersion
+                    - definitionHash
+                    - propertiesHash
+                    type: object
+                  traitsChanged:
+                    description: traitsChanged is the same for the traits, with their
+                      definitions and properties.
+                    type: boolean
+                  type:
+                    description: type is create until a change completes, and upgrade
+                      from then on.
+                    enum:
+                    - create
+                    - upgrade
+                    type: string
+                required:
+                - completed
+                - generation
+                - id
+                - target
+                - type
                 type: object
               exports:
                 description: exports are the values that the definition provides to
@@ -756,8 +920,9 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: Observation is a question from the hub to the agent of a cluster.
-          As for a Component, the answer is one boolean for a revision.
+        description: |-
+          Observation is a question from the hub to the agent of a cluster. The answer is for one revision: a boolean, or a message for
+          the question Cause.
         properties:
           apiVersion:
             description: |-
@@ -789,6 +954,20 @@ spec:
                 x-kubernetes-validations:
                 - message: asked must be a time such as 2026-01-31T09:30:00.000000Z
                   rule: self > timestamp('1970-01-01T00:00:00Z')
+              component:
+                description: component that the question Cause refers to.
+                properties:
+                  name:
+                    type: string
+                  namespace:
+                    type: string
+                  revision:
+                    type: string
+                required:
+                - name
+                - namespace
+                - revision
+                type: object
               object:
                 description: object that the question Deployed refers to.
                 properties:
@@ -813,6 +992,7 @@ spec:
                 - Alive
                 - Unused
                 - Deployed
+                - Cause
                 type: string
               revision:
                 description: revision is generated by the hub for each question, and
@@ -870,6 +1050,27 @@ spec:
           status:
             description: ObservationStatus is the agent's answer.
             properties:
+              causes:
+                description: 'causes has the answer to the question Cause: at most
+                  one entry.'
+                items:
+                  description: RevisionCause is the answer to the question Cause.
+                  properties:
+                    message:
+                      description: message explains why the Component is not healthy.
+                        Values from Secrets are redacted.
+                      maxLength: 1024
+                      type: string
+                    revision:
+                      description: revision of the Observation that was answered.
+                      type: string
+                  required:
+                  - message
+                  - revision
+                  type: object
+                maxItems: 1
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: conditions describe the reason for the answer, or why
                   there is none.
@@ -1025,6 +1226,164 @@ spec:
           spec:
             description: ResourceTrackerSpec lists the objects of one Component.
             properties:
+              checkpoint:
+                description: checkpoint lets a Component that has lost its status
+                  continue without running its workflow again.
+                properties:
+                  componentUID:
+                    description: componentUID is the UID of the Component when the
+                      checkpoint was written. The hashes in lifecycle depend on it.
+                    type: string
+                  identity:
+                    description: identity of the Component.
+                    properties:
+                      dispatched:
+                        description: dispatched is true if the hub delivered the Component,
+                          directly or as a part of another one.
+                        type: boolean
+                      serviceAccountName:
+                        description: serviceAccountName is the account that the Component
+                          acts as. It is empty for the agent's own permissions.
+                        type: string
+                      type:
+                        description: type is the name of the Component's definition,
+                          without an API line.
+                        type: string
+                    required:
+                    - type
+                    type: object
+                  lifecycle:
+                    description: lifecycle is the last change that started. It is
+                      absent if the agent reset the status on purpose.
+                    properties:
+                      completed:
+                        description: |-
+                          completed is true when everything is applied and the workflow, if any, has succeeded. After a change that was not
+                          completed, the next revision starts a change whatever its content is.
+                        type: boolean
+                      current:
+                        description: current has the inputs of the last completed
+                          change. It is absent on create.
+                        properties:
+                          apiVersion:
+                            description: apiVersion is the definition's API line.
+                            type: string
+                          compressedProperties:
+                            description: |-
+                              compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                              large even for that are not stored.
+                            format: byte
+                            type: string
+                          definitionHash:
+                            description: definitionHash is a hash of the definition's
+                              content.
+                            type: string
+                          properties:
+                            description: properties as the user wrote them, with unresolved
+                              from* references.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          propertiesHash:
+                            description: propertiesHash is a keyed hash of the resolved
+                              properties. The key prevents guessing short Secrets.
+                            type: string
+                          traitsHash:
+                            description: traitsHash is a keyed hash of the traits,
+                              with their definitions and resolved properties.
+                            type: string
+                        required:
+                        - apiVersion
+                        - definitionHash
+                        - propertiesHash
+                        type: object
+                      definitionChanged:
+                        description: definitionChanged is the same for the definition.
+                        type: boolean
+                      dispatched:
+                        description: |-
+                          dispatched is true if the Component was delivered by the hub, directly or as a part of another one, when the change
+                          started. State from before that is ignored.
+                        type: boolean
+                      generation:
+                        description: generation of the Component that started the
+                          change, or the latest one with the same content while the
+                          change runs.
+                        format: int64
+                        type: integer
+                      id:
+                        description: id identifies the change among all changes of
+                          the Component.
+                        type: string
+                      paramsChanged:
+                        description: paramsChanged is true if the parameters differ
+                          from those of the last completed change, or of any change
+                          started since.
+                        type: boolean
+                      target:
+                        description: target has the inputs of this change.
+                        properties:
+                          apiVersion:
+                            description: apiVersion is the definition's API line.
+                            type: string
+                          compressedProperties:
+                            description: |-
+                              compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
+                              large even for that are not stored.
+                            format: byte
+                            type: string
+                          definitionHash:
+                            description: definitionHash is a hash of the definition's
+                              content.
+                            type: string
+                          properties:
+                            description: properties as the user wrote them, with unresolved
+                              from* references.
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          propertiesHash:
+                            description: propertiesHash is a keyed hash of the resolved
+                              properties. The key prevents guessing short Secrets.
+                            type: string
+                          traitsHash:
+                            description: traitsHash is a keyed hash of the traits,
+                              with their definitions and resolved properties.
+                            type: string
+                        required:
+                        - apiVersion
+                        - definitionHash
+                        - propertiesHash
+                        type: object
+                      traitsChanged:
+                        description: traitsChanged is the same for the traits, with
+                          their definitions and properties.
+                        type: boolean
+                      type:
+                        description: type is create until a change completes, and
+                          upgrade from then on.
+                        enum:
+                        - create
+                        - upgrade
+                        type: string
+                    required:
+                    - completed
+                    - generation
+                    - id
+                    - target
+                    - type
+                    type: object
+                  workflow:
+                    description: workflow is the Component's status.workflow.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  workflowRun:
+                    description: workflowRun is the Component's status.workflowRun,
+                      once the change has completed.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                required:
+                - componentUID
+                - identity
+                type: object
               component:
                 description: component that owns the objects.
                 properties:
@@ -1051,6 +1410,20 @@ spec:
               count:
                 description: count is the number of resources.
                 format: int32
+                type: integer
+              part:
+                description: part is deprecated. Earlier agents split a long list
+                  over several ResourceTrackers, and this is the index of one.
+                format: int32
+                maximum: 999
+                minimum: 0
+                type: integer
+              parts:
+                description: parts is deprecated. It is the number of ResourceTrackers
+                  of a split list, which the agent merges into the first one.
+                format: int32
+                maximum: 1000
+                minimum: 0
                 type: integer
               renderHash:
                 description: renderHash is the hash of the rendered outputs that were

@@ -38,6 +38,10 @@ rules:
   - apiGroups: [core.wheelwright.dev]
     resources: [resourcetrackers]
     verbs: [get, list, watch, create, update, patch, delete]
+  # To leave the replicas of their targets to them.
+  - apiGroups: [autoscaling]
+    resources: [horizontalpodautoscalers]
+    verbs: [list, watch]
   # The Jobs of workflow steps.
   - apiGroups: [batch]
     resources: [jobs]

@@ -894,6 +894,52 @@ spec:
             description: SpaceSpec describes a variant of a component, and where it
               is delivered to.
             properties:
+              ignoreFields:
+                description: ignoreFields lists fields that others own. It is added
+                  to every component that is released, including that of the plain
+                  objects.
+                items:
+                  description: IgnoreRule lists fields that others own. They are set
+                    when an object is created, and keep their live value afterwards.
+                  properties:
+                    group:
+                      description: group is the API group of the objects, such as
+                        apps. By default, the rule applies to all groups.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Deployment. By default,
+                        the rule applies to all kinds.
+                      maxLength: 63
+                      type: string
+                    name:
+                      description: name of the object. By default, the rule applies
+                        to all names.
+                      maxLength: 253
+                      type: string
+                    namespace:
+                      description: namespace of the objects. By default, the rule
+                        applies to all namespaces.
+                      maxLength: 63
+                      type: string
+                    paths:
+                      description: |-
+                        paths are JSON pointers (RFC 6901), such as /spec/replicas. A list item is selected by its index or its name, and * selects
+                        all items or keys: /webhooks/*/clientConfig/caBundle.
+                      items:
+                        maxLength: 512
+                        type: string
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - paths
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               package:
                 description: package with the configuration of the variant. Its newest
                   published revision is released.
@@ -1528,6 +1574,53 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    ignoreFields:
+                      description: |-
+                        ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
+                        HorizontalPodAutoscaler targets need no entry.
+                      items:
+                        description: IgnoreRule lists fields that others own. They
+                          are set when an object is created, and keep their live value
+                          afterwards.
+                        properties:
+                          group:
+                            description: group is the API group of the objects, such
+                              as apps. By default, the rule applies to all groups.
+                            maxLength: 253
+                            pattern: ^[-a-z0-9.]*$
+                            type: string
+                          kind:
+                            description: kind of the objects, such as Deployment.
+                              By default, the rule applies to all kinds.
+                            maxLength: 63
+                            type: string
+                          name:
+                            description: name of the object. By default, the rule
+                              applies to all names.
+                            maxLength: 253
+                            type: string
+                          namespace:
+                            description: namespace of the objects. By default, the
+                              rule applies to all namespaces.
+                            maxLength: 63
+                            type: string
+                          paths:
+                            description: |-
+                              paths are JSON pointers (RFC 6901), such as /spec/replicas. A list item is selected by its index or its name, and * selects
+                              all items or keys: /webhooks/*/clientConfig/caBundle.
+                            items:
+                              maxLength: 512
+                              type: string
+                            maxItems: 32
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        required:
+                        - paths
+                        type: object
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
                     name:
                       description: name of the component, unique in the Application.
                         On a spoke, the Component is named <application>-<name>.
@@ -2187,6 +2280,11 @@ spec:
                       selected, and whose content is about to be deleted.
                     format: int32
                     type: integer
+                  owed:
+                    description: 'owed is deprecated: use retained, which has the
+                      same value.'
+                    format: int32
+                    type: integer
                   retained:
                     description: retained pairs are on clusters that left the placement
                       while unreachable. They are kept until the clusters return.
@@ -2248,7 +2346,6 @@ spec:
                       type: string
                   required:
                   - apiVersion
-                  - components
                   - hash
                   - name
                   - revisionName
@@ -2317,6 +2414,44 @@ spec:
                   refers to.
                 format: int64
                 type: integer
+              offenders:
+                description: 'offenders is deprecated: use unhealthyComponents, which
+                  has the same entries.'
+                items:
+                  description: ComponentReading is the health of one component on
+                    one cluster.
+                  properties:
+                    cause:
+                      description: cause is the agent's explanation of why this revision
+                        is not healthy. The hub asks only a few of the affected clusters.
+                      maxLength: 1024
+                      type: string
+                    cluster:
+                      type: string
+                    component:
+                      type: string
+                    message:
+                      description: message describes what the component is waiting
+                        for.
+                      type: string
+                    reason:
+                      description: reason for the state, in one word.
+                      type: string
+                    revision:
+                      description: revision that the health refers to.
+                      type: string
+                    state:
+                      description: state is Healthy, Unhealthy or Unknown.
+                      type: string
+                  required:
+                  - cluster
+                  - component
+                  - reason
+                  - state
+                  type: object
+                maxItems: 50
+                type: array
+                x-kubernetes-list-type: atomic
               refreshTime:
                 description: refreshTime is the last spec.refreshTime that was applied.
                 format: date-time
@@ -2406,7 +2541,6 @@ spec:
                       type: string
                   required:
                   - apiVersion
-                  - components
                   - hash
                   - name
                   - revisionName
@@ -2421,6 +2555,11 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cause:
+                      description: cause is the agent's explanation of why this revision
+                        is not healthy. The hub asks only a few of the affected clusters.
+                      maxLength: 1024
+                      type: string
                     cluster:
                       type: string
                     component:

@@ -13,6 +13,9 @@ priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 
+# Grants the agent cluster-admin. On a hub's clusters, it defaults to agentClusterAdmin of the hub chart. See docs/permissions.md.
+clusterAdmin: false
+
 logLevel: info # debug, info, error, or a number above 0 for more than debug
 
 # Additional command-line flags of /agent.

@@ -19,6 +19,10 @@ tolerations: []
 # serviceAccountName. If empty, anyone who can write Applications has the agent's permissions. See docs/security.md.
 defaultServiceAccount: ""
 
+# Grants the agent cluster-admin on all clusters, which most cluster add-ons need. Applications that have a ServiceAccount keep only
+# its permissions. See docs/permissions.md.
+agentClusterAdmin: false
+
 logLevel: info # debug, info, error, or a number above 0 for more than debug
 
 # How long a cluster must be out of a selection before the hub removes what it delivered there. Clusters can drop out briefly when OCM or

@@ -62,6 +62,52 @@ spec:
             description: SpaceSpec describes a variant of a component, and where it
               is delivered to.
             properties:
+              ignoreFields:
+                description: ignoreFields lists fields that others own. It is added
+                  to every component that is released, including that of the plain
+                  objects.
+                items:
+                  description: IgnoreRule lists fields that others own. They are set
+                    when an object is created, and keep their live value afterwards.
+                  properties:
+                    group:
+                      description: group is the API group of the objects, such as
+                        apps. By default, the rule applies to all groups.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Deployment. By default,
+                        the rule applies to all kinds.
+                      maxLength: 63
+                      type: string
+                    name:
+                      description: name of the object. By default, the rule applies
+                        to all names.
+                      maxLength: 253
+                      type: string
+                    namespace:
+                      description: namespace of the objects. By default, the rule
+                        applies to all namespaces.
+                      maxLength: 63
+                      type: string
+                    paths:
+                      description: |-
+                        paths are JSON pointers (RFC 6901), such as /spec/replicas. A list item is selected by its index or its name, and * selects
+                        all items or keys: /webhooks/*/clientConfig/caBundle.
+                      items:
+                        maxLength: 512
+                        type: string
+                      maxItems: 32
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - paths
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               package:
                 description: package with the configuration of the variant. Its newest
                   published revision is released.

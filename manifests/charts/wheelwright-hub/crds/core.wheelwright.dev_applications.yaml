@@ -125,6 +125,53 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    ignoreFields:
+                      description: |-
+                        ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
+                        HorizontalPodAutoscaler targets need no entry.
+                      items:
+                        description: IgnoreRule lists fields that others own. They
+                          are set when an object is created, and keep their live value
+                          afterwards.
+                        properties:
+                          group:
+                            description: group is the API group of the objects, such
+                              as apps. By default, the rule applies to all groups.
+                            maxLength: 253
+                            pattern: ^[-a-z0-9.]*$
+                            type: string
+                          kind:
+                            description: kind of the objects, such as Deployment.
+                              By default, the rule applies to all kinds.
+                            maxLength: 63
+                            type: string
+                          name:
+                            description: name of the object. By default, the rule
+                              applies to all names.
+                            maxLength: 253
+                            type: string
+                          namespace:
+                            description: namespace of the objects. By default, the
+                              rule applies to all namespaces.
+                            maxLength: 63
+                            type: string
+                          paths:
+                            description: |-
+                              paths are JSON pointers (RFC 6901), such as /spec/replicas. A list item is selected by its index or its name, and * selects
+                              all items or keys: /webhooks/*/clientConfig/caBundle.
+                            items:
+                              maxLength: 512
+                              type: string
+                            maxItems: 32
+                            minItems: 1
+                            type: array
+                            x-kubernetes-list-type: atomic
+                        required:
+                        - paths
+                        type: object
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
                     name:
                       description: name of the component, unique in the Application.
                         On a spoke, the Component is named <application>-<name>.
@@ -925,6 +972,11 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cause:
+                      description: cause is the agent's explanation of why this revision
+                        is not healthy. The hub asks only a few of the affected clusters.
+                      maxLength: 1024
+                      type: string
                     cluster:
                       type: string
                     component:
@@ -1054,6 +1106,11 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cause:
+                      description: cause is the agent's explanation of why this revision
+                        is not healthy. The hub asks only a few of the affected clusters.
+                      maxLength: 1024
+                      type: string
                     cluster:
                       type: string
                     component:

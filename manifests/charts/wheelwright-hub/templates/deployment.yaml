@@ -59,6 +59,9 @@ spec:
             - --agent-image={{ .Values.agentImage | default .Values.image }}
             - --settling-time={{ .Values.settlingTime }}
             - --git-dir=/var/cache/wheelwright/git
+            {{- with .Values.agentClusterAdmin }}
+            - --agent-cluster-admin={{ . }}
+            {{- end }}
             {{- with .Values.defaultServiceAccount }}
             - --default-service-account={{ . }}
             {{- end }}

@@ -51,6 +51,11 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+	// ignoreFields lists fields that others own. It is added to every component that is released, including that of the plain objects.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	IgnoreFields *[]corev1alpha1.IgnoreRule `json:"ignoreFields,omitempty"` // a pointer keeps SpaceSpec comparable
 }
 
 // Release is a published package revision that is delivered.

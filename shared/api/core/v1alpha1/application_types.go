@@ -44,6 +44,13 @@ type ApplicationComponent struct {
 	// +optional
 	Traits []ComponentTrait `json:"traits,omitempty"`
 
+	// ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
+	// HorizontalPodAutoscaler targets need no entry.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	IgnoreFields []IgnoreRule `json:"ignoreFields,omitempty"`
+
 	// dependsOn lists components of this Application that must be healthy, on the same cluster and at their current revision,
 	// before this one is delivered or updated there.
 	// +listType=map
@@ -286,6 +293,10 @@ type ComponentReading struct {
 	// message describes what the component is waiting for.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// cause is the agent's explanation of why this revision is not healthy. The hub asks only a few of the affected clusters.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Cause string `json:"cause,omitempty"`
 	// revision that the health refers to.
 	// +optional
 	Revision string `json:"revision,omitempty"`

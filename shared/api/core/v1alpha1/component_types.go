@@ -123,6 +123,13 @@ type ComponentSpec struct {
 	// +optional
 	Traits []ComponentTrait `json:"traits,omitempty"`
 
+	// ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
+	// HorizontalPodAutoscaler targets need no entry.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	IgnoreFields []IgnoreRule `json:"ignoreFields,omitempty"`
+
 	// dependsOn lists the Components that must be healthy first.
 	// +listType=map
 	// +listMapKey=name
