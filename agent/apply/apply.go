@@ -130,7 +130,8 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 		}
 		return State{}, err
 	}
-	if !known && agrees(owner, wanted, live) {
+	expected := wanted.preserving(live)
+	if !known && agrees(owner, expected, live) {
 		a.memory.put(owner.UID, wanted, live)
 		return State{Output: wanted.Output, Live: live, Settled: true}, nil
 	}
@@ -140,12 +141,16 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 	if state, held := last.hold(wanted, live); held {
 		return state, nil
 	}
-	switch decide(wanted, last, live, behind) {
+	switch decide(expected, last, live, behind) {
 	case keep:
 		return State{Output: wanted.Output, Live: live, Settled: true}, nil
 	case await:
 		return State{Output: wanted.Output, Live: live}, nil
 	default:
+		if len(wanted.Ignored) > 0 && !behind && agrees(owner, expected, live) { // only ignored fields have changed
+			a.memory.put(owner.UID, wanted, live)
+			return State{Output: wanted.Output, Live: live, Settled: true}, nil
+		}
 		return a.correct(ctx, owner, wanted, live, last)
 	}
 }

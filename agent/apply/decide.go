@@ -27,7 +27,7 @@ const (
 // compared by themselves.
 func decide(wanted Object, last applied, live *unstructured.Unstructured, behind bool) decision {
 	switch {
-	case last.hash != wanted.Hash:
+	case !last.isOf(wanted):
 		return write
 	case behind:
 		return await

@@ -54,12 +54,12 @@ func (d dispute) next(now time.Time) dispute {
 // rendered: it will not stay so. It is false where there is nothing to wait for.
 func (l applied) hold(wanted Object, live *unstructured.Unstructured) (State, bool) {
 	left := time.Until(l.dispute.last.Add(l.dispute.pause()))
-	return State{Output: wanted.Output, Live: live, Disputed: l.dispute.with, RecheckAfter: left}, l.hash == wanted.Hash && left > 0
+	return State{Output: wanted.Output, Live: live, Disputed: l.dispute.with, RecheckAfter: left}, l.isOf(wanted) && left > 0
 }
 
 // correct applies an object that is not as the last apply left it.
 func (a *Applier) correct(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured, last applied) (State, error) {
-	if last.hash != wanted.Hash {
+	if !last.isOf(wanted) {
 		return a.write(ctx, owner, wanted, live)
 	}
 	disputed := last.dispute.next(time.Now())
@@ -67,7 +67,7 @@ func (a *Applier) correct(ctx context.Context, owner object.Owner, wanted Object
 		disputed.with = a.disputants(ctx, wanted)
 	}
 	state, err := a.write(ctx, owner, wanted, live)
-	if err != nil || !isCorrected(wanted, live, state.Live) {
+	if err != nil || !isCorrected(wanted, live, wanted.Ignored.Preserve(state.Live, live)) {
 		return state, err
 	}
 	a.memory.noteDispute(owner.UID, wanted.Key, disputed)

@@ -1,22 +1,30 @@
 package apply
 
 import (
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/ignore"
 )
 
 // applied is what the API server answered to the last apply of an object.
 type applied struct {
 	hash            string
+	ignored         ignore.Paths
 	uid             types.UID
 	generation      int64
 	resourceVersion string
 	// dispute is about that hash.
 	dispute dispute
+}
+
+// isOf reports whether the apply was of the same rendering, with the same ignored fields.
+func (l applied) isOf(wanted Object) bool {
+	return l.hash == wanted.Hash && slices.Equal(l.ignored, wanted.Ignored)
 }
 
 // memory remembers the last apply of each object, by this process or, where the live object agrees with that, by one before. It
@@ -46,11 +54,12 @@ func (m *memory) put(owner types.UID, wanted Object, answer *unstructured.Unstru
 	}
 	next := applied{
 		hash:            wanted.Hash,
+		ignored:         wanted.Ignored,
 		uid:             answer.GetUID(),
 		generation:      answer.GetGeneration(),
 		resourceVersion: answer.GetResourceVersion(),
 	}
-	if last := m.owners[owner][wanted.Key]; last.hash == next.hash {
+	if last := m.owners[owner][wanted.Key]; last.isOf(wanted) {
 		next.dispute = last.dispute
 	}
 	m.owners[owner][wanted.Key] = next

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/ignore"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
@@ -21,6 +22,8 @@ type Object struct {
 	Hash string
 	// Policy is what the object's annotations say.
 	Policy Policy
+	// Ignored are the fields that keep their live values.
+	Ignored ignore.Paths
 	// Applied: it is to be applied once, and has been.
 	Applied bool
 	// Unwatched: it is read from the API server, since the watch may not show what was just done to it.

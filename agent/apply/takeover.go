@@ -39,7 +39,7 @@ func (a *Applier) replace(ctx context.Context, wanted Object, isOwned bool, answ
 				return nil, refused
 			}
 		}
-		taken, err := takeFields(seen, wanted.Output.Object, isOwned, refused != nil)
+		taken, err := takeFields(seen, wanted.preserving(seen).Output.Object, isOwned, refused != nil)
 		if err != nil {
 			return nil, err
 		}

@@ -36,9 +36,9 @@ func (a *Applier) write(ctx context.Context, owner object.Owner, wanted Object, 
 	return State{Output: wanted.Output, Live: answer, Settled: true, Written: changed}, nil
 }
 
-// patch applies the object, and gives it back as the API server answers. By force, whoever else wrote its fields loses them: Wheelwright
+// send applies the object, and gives it back as the API server answers. By force, whoever else wrote its fields loses them: Wheelwright
 // owns what it renders.
-func (a *Applier) patch(ctx context.Context, wanted Object, how client.PatchOption) (*unstructured.Unstructured, error) {
+func (a *Applier) send(ctx context.Context, wanted Object, how client.PatchOption) (*unstructured.Unstructured, error) {
 	answer := wanted.Output.Object.DeepCopy()
 	annotations := maps.Clone(answer.GetAnnotations())
 	if annotations == nil {

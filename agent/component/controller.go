@@ -73,6 +73,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 // process makes one pass over one Component. Whatever happens, it ends in one write of status, and in none when the status is what it was.
 // The error is errSuperseded when somebody else wrote meanwhile.
 func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (reconcile.Result, error) {
+	if r.deliverer.Autoscalers.TakeChange(name) {
+		r.settled.Keep(name, nil)
+	}
 	component, err := r.read(ctx, name)
 	if component == nil || err != nil {
 		return reconcile.Result{}, err
@@ -106,6 +109,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 	for _, next := range []step{
 		r.verify, // 1
 		r.identify,
+		checkIgnoreFields,
 		r.loadDefinitions, // 2
 		r.loadWorkflow,    // 4
 		r.resolve,         // 6: before 3, since what makes a change are values

@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/tracker"
@@ -61,6 +62,10 @@ type Parts struct {
 
 // Setup adds the component-controller to mgr.
 func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controller.Options) error {
+	scalers, err := autoscalers.New(ctx, mgr.GetCache())
+	if err != nil {
+		return err
+	}
 	hasher := keyedhash.New(parts.HashKey)
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(),
@@ -73,7 +78,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		hasher:    hasher,
 		deliverer: &delivery.Deliverer{
 			Mapper: mgr.GetRESTMapper(), SpokeReader: mgr.GetAPIReader(),
-			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher,
+			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher, Autoscalers: scalers,
 		},
 		engine:     parts.Engine,
 		operations: parts.Operations,
@@ -100,6 +105,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		WatchesMetadata(&corev1.ConfigMap{}, reconciler.enqueueUsers(directive.ConfigMap)).
 		WatchesMetadata(&corev1.Secret{}, reconciler.enqueueUsers(directive.Secret)).
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
+		WatchesRawSource(scalers.Source()).
 		WithOptions(options)
 	if parts.Keys != nil {
 		controller.WatchesRawSource(source.Channel(parts.Keys, handler.EnqueueRequestsFromMapFunc(reconciler.claimants)))

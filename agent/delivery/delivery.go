@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/render"
@@ -43,7 +44,7 @@ type Watcher interface {
 	Forget(ctx context.Context, component types.NamespacedName)
 }
 
-// Deliverer delivers the objects of all Components of a cluster. All fields are required.
+// Deliverer delivers the objects of all Components of a cluster. Fields are required unless noted.
 type Deliverer struct {
 	Mapper meta.RESTMapper
 	// SpokeReader reads past every cache, with the agent's own rights.
@@ -53,6 +54,8 @@ type Deliverer struct {
 	Watcher     Watcher
 	// Hasher hashes the specs of Components in trackers.
 	Hasher keyedhash.Hasher
+	// Autoscalers may be nil. Only the HorizontalPodAutoscalers that a Component renders count then.
+	Autoscalers *autoscalers.Index
 
 	readable readable
 }

@@ -26,14 +26,18 @@ func (d *Delivery) prepare(ctx context.Context, outputs []cue.Output) ([]apply.O
 	if len(unwatched) > 0 {
 		d.recheckIn(deniedRecheck)
 	}
+	ignored := d.Ignored()
+	for _, one := range resolved {
+		ignored = ignored.With(one.Output.Object)
+	}
 	objects := make([]apply.Object, 0, len(resolved))
 	for _, one := range resolved {
 		var err error
 		if one.Policy.ReadOnly() {
 			d.observed = append(d.observed, one.Output.Object)
 			err = d.checkReadable(ctx, one.Output.Object)
-		} else {
-			err = unwatched[one.Output.Object.GroupVersionKind()]
+		} else if err = unwatched[one.Output.Object.GroupVersionKind()]; err == nil {
+			one.Ignored, err = ignored.Of(ctx, one.Output.Object)
 		}
 		if err != nil {
 			failures = append(failures, apply.Failure{Key: one.Key, Err: err})

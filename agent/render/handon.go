@@ -18,7 +18,29 @@ func handOn(from corev1alpha1.ComponentSpec, child *unstructured.Unstructured) e
 			return fmt.Errorf("naming the account of Component %s: %w", child.GetName(), err)
 		}
 	}
+	if err := handOnIgnoreFields(from.IgnoreFields, child); err != nil {
+		return fmt.Errorf("setting the ignoreFields of Component %s: %w", child.GetName(), err)
+	}
 	return handOnDefinitions(from.DefinitionSnapshot, child)
+}
+
+// handOnIgnoreFields makes the rules of a Component apply to the objects of its nested Components.
+func handOnIgnoreFields(rules []corev1alpha1.IgnoreRule, child *unstructured.Unstructured) error {
+	if len(rules) == 0 {
+		return nil
+	}
+	all, _, err := unstructured.NestedSlice(child.Object, "spec", "ignoreFields")
+	if err != nil {
+		return err
+	}
+	for _, rule := range rules {
+		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&rule)
+		if err != nil {
+			return err
+		}
+		all = append(all, fields)
+	}
+	return unstructured.SetNestedSlice(child.Object, all, "spec", "ignoreFields")
 }
 
 func handOnDefinitions(sent *corev1alpha1.DefinitionSnapshot, child *unstructured.Unstructured) error {

@@ -134,6 +134,7 @@ func newComponent(app *corev1alpha1.Application, component corev1alpha1.Applicat
 		Spec: corev1alpha1.ComponentSpec{
 			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot,
 			ServiceAccountName: app.Spec.ServiceAccountName, ProgressDeadlineSeconds: component.ProgressDeadlineSeconds,
+			IgnoreFields: component.IgnoreFields,
 		},
 	}
 	for _, dependency := range component.DependsOn {

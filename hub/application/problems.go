@@ -10,6 +10,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/ignore"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -52,6 +53,9 @@ func checkComponents(ctx context.Context, app *corev1alpha1.Application, found m
 			return nil, err
 		}
 		problems = append(problems, wrong...)
+		if err := ignore.Validate(component.IgnoreFields); err != nil {
+			problems = append(problems, problem{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)})
+		}
 	}
 	if err := checkComposed(ctx, app, found, checker, broken); err != nil {
 		return nil, err

@@ -1,0 +1,42 @@
+package apply
+
+import (
+	"context"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// preserving returns the object with the live values of its ignored fields. Its hash stays that of the rendering.
+func (o Object) preserving(live *unstructured.Unstructured) Object {
+	o.Output.Object = o.Ignored.Preserve(o.Output.Object, live)
+	return o
+}
+
+// patch applies the object without changing its ignored fields. It reads them from the API server, because the watch does not show an
+// object that is being adopted, and the resource version keeps the apply from undoing a change made after that read.
+func (a *Applier) patch(ctx context.Context, wanted Object, how client.PatchOption) (answer *unstructured.Unstructured, err error) {
+	if len(wanted.Ignored) == 0 {
+		return a.send(ctx, wanted, how)
+	}
+	err = retry.OnError(retry.DefaultRetry, isOutdated, func() error {
+		live, err := a.readLive(ctx, wanted)
+		if err != nil {
+			return err
+		}
+		current := wanted.preserving(live)
+		if live != nil {
+			current.Output.Object.SetResourceVersion(live.GetResourceVersion())
+		}
+		answer, err = a.send(ctx, current, how)
+		return err
+	})
+	return answer, err
+}
+
+func isOutdated(err error) bool {
+	return apierrors.IsConflict(err) && !apierrors.HasStatusCause(err, metav1.CauseTypeFieldManagerConflict)
+}
