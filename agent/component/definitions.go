@@ -11,6 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/steps"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/builtin"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -75,6 +76,9 @@ func (r *Reconciler) readInstalled(ctx context.Context, pass *pass, kind, typ st
 	err = r.spokeClient.Get(ctx, key, installed)
 	pass.read.Note(corev1alpha1.GroupVersion.WithKind(kind), key, installed.GetResourceVersion())
 	if apierrors.IsNotFound(err) {
+		if builtin.Get(key.Name, installed) && !replacesDeleted(pass.component, installed) {
+			return nil
+		}
 		return stop(condition.Rendered, condition.ReasonDefinitionNotFound,
 			"%s %s is not installed on this cluster: install it, or change the Component's spec", kind, reference.ObjectName())
 	}
@@ -83,6 +87,14 @@ func (r *Reconciler) readInstalled(ctx context.Context, pass *pass, kind, typ st
 		return stop(condition.Rendered, condition.ReasonDefinitionNotFound, "The definition cannot be read: %v", err).retrying(err)
 	}
 	return nil
+}
+
+// replacesDeleted reports whether an unedited Component was rendered with another definition than this built-in one. Deleting a definition
+// by accident must not replace the objects of its Components.
+func replacesDeleted(component *corev1alpha1.Component, builtIn client.Object) bool {
+	object, ok := builtIn.(*corev1alpha1.ComponentDefinition)
+	last := component.Status.Lifecycle
+	return ok && last != nil && last.Generation == component.Generation && last.Target.DefinitionHash != definition.FromObject(object).Hash()
 }
 
 // LoadStep finds the definition of a custom step on this cluster, or among those that come with the agent.

@@ -3,6 +3,7 @@
 package offline
 
 import (
+	"embed"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"wheelwright.dev/wheelwright/internal/builtin"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -41,8 +43,11 @@ const (
 )
 
 // openLibrary opens a folder of definitions. What is called internal and has deprecated beside it is KubeVela's, of which each
-// is half.
+// is half. Without a folder, there are only the built-in types.
 func openLibrary(dir string) (library, func(), error) {
+	if dir == "" {
+		return newLibrary(embed.FS{}), func() {}, nil
+	}
 	folder, err := os.OpenRoot(dir)
 	if err != nil {
 		return library{}, nil, fmt.Errorf("opening the folder of definitions: %w", err)
@@ -71,8 +76,23 @@ func (l library) trait(typ string) (definition.Trait, error) {
 	return l.find(kindTrait, typ)
 }
 
-// find looks where a definition belongs before it looks everywhere.
+// find looks in the folder first, then among the built-in types.
 func (l library) find(kind, typ string) (definition.Trait, error) {
+	found, err := l.findInFolder(kind, typ)
+	if !errors.As(err, new(*unknownError)) {
+		return found, err
+	}
+	if builtIn, ok := builtin.Find(kind, typ); ok {
+		return builtIn, nil
+	}
+	if _, noFolder := l.files.(embed.FS); noFolder {
+		err = fmt.Errorf("there is no built-in %s %q: name a folder with its definition by --definitions", kind, typ)
+	}
+	return found, fmt.Errorf("%w; built-in types are %s", err, strings.Join(builtin.Names(kind), ", "))
+}
+
+// findInFolder looks where a definition belongs before it looks everywhere.
+func (l library) findInFolder(kind, typ string) (definition.Trait, error) {
 	reference, err := definition.ParseReference(typ)
 	if err != nil {
 		return definition.Trait{}, err

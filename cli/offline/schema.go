@@ -67,6 +67,11 @@ func (l library) either(kind, name string) (definition.Trait, string, error) {
 	default:
 		return definition.Trait{}, "", fmt.Errorf("unknown kind %q: use %s or %s", kind, kindComponent, kindTrait)
 	}
+	for _, kind := range []string{kindComponent, kindTrait} { // a trait in the folder wins over a built-in component
+		if found, err := l.findInFolder(kind, name); err == nil {
+			return found, kind, nil
+		}
+	}
 	component, err := l.find(kindComponent, name)
 	if err == nil {
 		return component, kindComponent, nil

@@ -16,8 +16,8 @@ import (
 )
 
 func defCommand() *cobra.Command {
-	command := &cobra.Command{Use: "def", Short: "Apply definitions from a folder to a cluster, and import them from KubeVela"}
-	command.AddCommand(defApplyCommand(), defDiffCommand(), defImportCommand())
+	command := &cobra.Command{Use: "def", Short: "List definitions, apply them from a folder to a cluster, and import them from KubeVela"}
+	command.AddCommand(defListCommand(), defApplyCommand(), defDiffCommand(), defImportCommand())
 	return command
 }
 

@@ -14,7 +14,7 @@ func schemaCommand() *cobra.Command {
 	var options offline.SchemaOptions
 	var output string
 	command := &cobra.Command{
-		Use:   "schema NAME --definitions DIR",
+		Use:   "schema NAME [--definitions DIR]",
 		Short: "Print which parameters a definition takes, as a table or as JSON Schema",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
@@ -36,9 +36,8 @@ func schemaCommand() *cobra.Command {
 			return fmt.Errorf("unknown output %q: use table or json", output)
 		},
 	}
-	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions, as "+terminal.Program+" render reads it")
+	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions, as "+terminal.Program+" render reads it; not needed for built-in types")
 	command.Flags().StringVar(&options.Kind, "kind", "", "component or trait; without it, a component of that name and else a trait")
 	command.Flags().StringVarP(&output, "output", "o", "table", "table or json")
-	_ = command.MarkFlagRequired("definitions") // fails for flags that are not there only
 	return command
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/builtin"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -197,6 +198,9 @@ func (r reader) readLive(ctx context.Context, kind, typ string, object client.Ob
 	}
 	err = r.get(ctx, types.NamespacedName{Name: reference.ObjectName()}, object)
 	if apierrors.IsNotFound(err) {
+		if builtin.Get(reference.ObjectName(), object) {
+			return reference, nil, nil
+		}
 		wrong, err := r.unknownDefinition(ctx, kind, reference)
 		return reference, wrong, err
 	}
@@ -216,9 +220,9 @@ func checkLine(kind string, reference definition.Reference, loaded definition.De
 
 // unknownDefinition names what there is instead, so that a typo explains itself.
 func (r reader) unknownDefinition(ctx context.Context, kind string, reference definition.Reference) (*problem, error) {
-	list := client.ObjectList(&corev1alpha1.ComponentDefinitionList{})
+	list, builtIn := client.ObjectList(&corev1alpha1.ComponentDefinitionList{}), builtin.Names(builtin.Component)
 	if kind == "TraitDefinition" {
-		list = &corev1alpha1.TraitDefinitionList{}
+		list, builtIn = &corev1alpha1.TraitDefinitionList{}, builtin.Names(builtin.Trait)
 	}
 	var names []string
 	err := r.cached.List(ctx, list)
@@ -232,5 +236,6 @@ func (r reader) unknownDefinition(ctx context.Context, kind string, reference de
 		return nil, fmt.Errorf("listing %ss: %w", kind, err)
 	}
 	return &problem{condition.ReasonDefinitionNotFound, fmt.Sprintf(
-		"%s %s does not exist on the hub; existing ones are %s", kind, reference.ObjectName(), rollout.Quoted(names))}, nil
+		"%s %s does not exist on the hub; existing ones are %s; built-in types are %s",
+		kind, reference.ObjectName(), rollout.Quoted(names), strings.Join(builtIn, ", "))}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/builtin"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -19,10 +20,12 @@ func (r *Reconciler) newerDefinitions(ctx context.Context, used locks) ([]corev1
 			return nil
 		}
 		if err := r.hubClient.Get(ctx, types.NamespacedName{Name: lock.Name}, object); err != nil {
-			if client.IgnoreNotFound(err) == nil {
+			if client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("reading %s %s: %w", kind, lock.Name, err)
+			}
+			if !builtin.Get(lock.Name, object) {
 				return nil
 			}
-			return fmt.Errorf("reading %s %s: %w", kind, lock.Name, err)
 		}
 		if version, hash := read(); hash != lock.Hash {
 			newer = append(newer, corev1alpha1.NewerDefinition{Kind: kind, Name: lock.Name, Version: version, Components: lock.Components})

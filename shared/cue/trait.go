@@ -126,6 +126,8 @@ type OutputPatch struct {
 	Place Problem
 	// Values are merged into the object one after the other.
 	Values []cue.Value
+	// Data is set instead of Name and Values for an entry that has a target.
+	Data *DataPatch
 }
 
 // During is what a trait of the phase default asks for.
@@ -186,6 +188,14 @@ func readPatches(list cue.Value) ([]OutputPatch, error) {
 	for items.Next() {
 		entry := items.Value()
 		name, err := entry.LookupPath(cue.ParsePath("name")).String()
+		if err != nil && entry.LookupPath(cue.ParsePath("target")).Exists() {
+			data, err := readDataPatch(entry)
+			if err != nil {
+				problems = append(problems, ProblemAt(entry, err.Error()))
+			}
+			patches = append(patches, OutputPatch{Place: ProblemAt(entry, ""), Data: data})
+			continue
+		}
 		if err != nil || name == "" {
 			problems = append(problems, ProblemAt(entry, "a patch needs the name of the output that it goes to, a string"))
 			continue

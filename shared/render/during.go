@@ -2,6 +2,7 @@ package render
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strconv"
 
@@ -24,7 +25,7 @@ func during(request Request, drafted *cue.Draft, rendering *Rendering) error {
 			return request.withMissing(err)
 		}
 		before := len(drafted.Parts)
-		if err := applyTrait(request, drafted, trait, rendering.Pending); err != nil {
+		if err := applyTrait(request, drafted, trait, rendering); err != nil {
 			return &Error{Trait: trait.place(i), Err: trait.withMissing(err)}
 		}
 		for added := before; added < len(drafted.Parts); added++ {
@@ -34,7 +35,7 @@ func during(request Request, drafted *cue.Draft, rendering *Rendering) error {
 	return nil
 }
 
-func applyTrait(request Request, drafted *cue.Draft, trait AppliedTrait, pending []cue.Output) error {
+func applyTrait(request Request, drafted *cue.Draft, trait AppliedTrait, rendering *Rendering) error {
 	context := request.traitContext(request.Properties)
 	if trait.Definition.v1 != nil {
 		return trait.Definition.v1.Trait(drafted, request.v1Context(context), trait.Properties)
@@ -48,9 +49,12 @@ func applyTrait(request Request, drafted *cue.Draft, trait AppliedTrait, pending
 		return err
 	}
 	patches := slices.DeleteFunc(asked.Patches, func(patch cue.OutputPatch) bool {
-		return slices.ContainsFunc(pending, func(output cue.Output) bool { return output.Name == patch.Name })
+		if patch.Data != nil {
+			return rendering.mainWaits && patch.Data.Target == cue.PatchTarget{}
+		}
+		return slices.ContainsFunc(rendering.Pending, func(output cue.Output) bool { return output.Name == patch.Name })
 	})
-	if err := patchOutputs(drafted, patches); err != nil {
+	if err := patchOutputs(drafted, patches, context, len(rendering.Pending) > 0); err != nil {
 		return err
 	}
 	return addOutputs(drafted, asked.Outputs, trait.Definition.name)
@@ -78,9 +82,16 @@ func seenOutputs(drafted *cue.Draft) (map[string]any, error) {
 	return outputs, nil
 }
 
-func patchOutputs(drafted *cue.Draft, patches []cue.OutputPatch) error {
+// patchOutputs applies patches in order. While outputs are pending, a target that matches nothing may be one of those.
+func patchOutputs(drafted *cue.Draft, patches []cue.OutputPatch, context cue.Context, pending bool) error {
 	var problems []cue.Problem
 	for _, wanted := range patches {
+		if wanted.Data != nil {
+			if err := wanted.Data.Apply(drafted, context); err != nil && !(pending && errors.Is(err, cue.ErrNoTarget)) {
+				problems = append(problems, cue.Problem{Position: wanted.Place.Position, Message: err.Error()})
+			}
+			continue
+		}
 		found := false
 		for i := range drafted.Parts {
 			part := &drafted.Parts[i]

@@ -1,0 +1,3 @@
+// A Deployment without a Service.
+
+outputs: [{name: "workload", value: deployment}]
