@@ -46,6 +46,8 @@ type Content struct {
 	observation *Content
 	// requires are the capabilities that the agent needs.
 	requires []string
+	// chunks are the digests of the chunks that travel in works of their own.
+	chunks []string
 }
 
 // NewContent takes an object that has no place for a signature, as those of other kinds than ours, and the resource that serves its

@@ -18,7 +18,7 @@ const AddonOwner = "ManagedClusterAddOn"
 
 // Marks of a work. They are written in the same call as the content that they describe.
 const (
-	// KindLabel is on every work of ours: KindObject, KindQuestion or KindNamespace.
+	// KindLabel is on every work of ours: KindObject, KindChunk, KindQuestion or KindNamespace.
 	KindLabel = "dispatch.wheelwright.dev/work"
 	// KindObject marks a work that carries an object for an owner.
 	KindObject = "object"

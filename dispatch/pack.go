@@ -92,6 +92,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	maps.Copy(annotations, d.Annotations)
 	annotations[OwnerAnnotation] = d.Owner.String()
 	annotations[RevisionAnnotation] = revision
+	d.Content.annotateChunks(annotations)
 	if d.Content.healthObject().signed != nil && terms.Ring != nil {
 		labels[SigningEpochLabel] = terms.SigningEpoch()
 		annotations[SequenceAnnotation] = strconv.FormatInt(sequence, 10)

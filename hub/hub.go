@@ -116,6 +116,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := ocm.SetupNamespaces(mgr, dispatcher); err != nil {
 		return err
 	}
+	if err := ocm.SetupChunks(mgr, dispatcher); err != nil {
+		return err
+	}
 	if err := setupAddon(mgr, dispatcher, options); err != nil {
 		return err
 	}

@@ -23,6 +23,7 @@ import (
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/versions"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 )
@@ -54,6 +55,7 @@ type Reconciler struct {
 	// settled is what was read for the Components that were found Ready, and for which no time runs.
 	settled versions.Memory
 	users   properties.Users
+	chunks  chunk.Cache
 	owners  sync.Map // types.NamespacedName to object.Owner, for what to forget when a Component is gone
 }
 
@@ -110,6 +112,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.verify, // 1
 		r.identify,
 		checkIgnoreFields,
+		r.loadContent,
 		r.loadDefinitions, // 2
 		r.loadWorkflow,    // 4
 		r.resolve,         // 6: before 3, since what makes a change are values

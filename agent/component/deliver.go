@@ -35,7 +35,7 @@ func (r *Reconciler) deliver(ctx context.Context, pass *pass) *halt {
 		return pass.notApplied(pass.delivery.RemoveUnwanted(ctx))
 	}
 	pass.work.Context = pass.work.Context.With(map[string]any{"workflow": pass.lifecycle.state})
-	rendering, err := agentrender.Render(ctx, r.evaluator, pass.work, pass.component, pass.delivery.Live)
+	rendering, err := agentrender.Render(ctx, r.evaluatorOf(pass), pass.work, pass.component, pass.delivery.Live)
 	if err != nil {
 		return pass.notRendered(err)
 	}

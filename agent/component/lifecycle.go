@@ -88,6 +88,9 @@ func (r *Reconciler) compare(ctx context.Context, pass *pass) *halt {
 		Component: pass.component.UID, Generation: pass.component.Generation, Dispatched: pass.identity.Dispatched,
 		Inputs: lifecycle.InputsOf(pass.component.UID, pass.work, corev1alpha1.Raw(pass.component.Spec.Properties), r.hasher),
 	}
+	if content := pass.component.Spec.Content; content != nil {
+		wanted.Inputs.ContentHash = lifecycle.ID(content.Format, content.Chunks)
+	}
 	if last != nil {
 		r.actOnRequest(pass, last.ID)
 		wanted.Ended = !last.Completed && current.run != nil && current.run.ChangeID == last.ID &&

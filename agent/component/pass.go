@@ -32,6 +32,8 @@ type pass struct {
 
 	// identity is found by verify and identify.
 	identity identity.Identity
+	// content is what spec.content refers to, once loadContent has verified it.
+	content []byte
 	// work is what to evaluate: definitions by loadDefinitions, properties by resolve, and the context by compare.
 	work evaluate.Work
 	// resolved are the properties without from* directives, once they are known. It is never nil.

@@ -83,6 +83,9 @@ func canonical(raw []byte) []byte {
 
 // sameProperties compares resolved properties, or those that were written where the hashes have different keys.
 func sameProperties(a, b corev1alpha1.ProcessedInputs) bool {
+	if a.ContentHash != b.ContentHash {
+		return false
+	}
 	if keyedhash.SameKey(a.PropertiesHash, b.PropertiesHash) {
 		return a.PropertiesHash == b.PropertiesHash
 	}

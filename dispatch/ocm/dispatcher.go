@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -36,6 +37,7 @@ type Dispatcher struct {
 	now        func() time.Time
 	written    resourceversion.Written // of works
 	heartbeats heartbeats
+	chunks     chunk.Cache
 	epochs     atomic.Pointer[epoch]
 }
 
@@ -119,7 +121,10 @@ func (p *Dispatcher) deliver(ctx context.Context, d dispatch.Delivery, mayWrite 
 		}
 		switch dispatch.Decide(d, p.epoch(), existing) {
 		case dispatch.Keep:
-			return nil
+			if existing == nil {
+				return nil
+			}
+			return p.deliverChunks(ctx, d, mayWrite)
 		case dispatch.Wait:
 			return dispatch.ErrTerminating
 		case dispatch.Claimed:
@@ -136,8 +141,10 @@ func (p *Dispatcher) deliver(ctx context.Context, d dispatch.Delivery, mayWrite 
 		if err = mayWrite(); err != nil {
 			return err
 		}
-		err = p.write(ctx, d, existing)
-		if err == nil || attempt == maxAttempts || !lostRace(err) {
+		if err = p.write(ctx, d, existing); err == nil {
+			return p.deliverChunks(ctx, d, mayWrite)
+		}
+		if attempt == maxAttempts || !lostRace(err) {
 			return err
 		}
 		existing, err = getWork(ctx, p.hubReader, key)
@@ -203,7 +210,11 @@ func (p *Dispatcher) read(ctx context.Context, works client.Reader, wanted dispa
 	if source.Addon, err = p.addonOf(ctx, work.Namespace); err != nil {
 		return dispatch.Reading{}, err
 	}
-	reading := dispatch.Read(wanted, source)
+	carriers, err := p.carriers(ctx, wanted)
+	if err != nil {
+		return dispatch.Reading{}, err
+	}
+	reading := dispatch.ReadChunks(dispatch.Read(wanted, source), carriers)
 	if reading.State == dispatch.Healthy { // which is told of one write alone, by both agents, so they have answered since
 		p.heartbeats.of(wanted.Cluster).heard(dispatch.WrittenAt(work), p.now())
 	}

@@ -49,7 +49,8 @@ func namespaceMayBeFree() predicate.Predicate {
 		UpdateFunc:  func(event.UpdateEvent) bool { return false },
 		GenericFunc: func(event.GenericEvent) bool { return false },
 		DeleteFunc: func(e event.DeleteEvent) bool {
-			return e.Object.GetLabels()[dispatch.KindLabel] == dispatch.KindObject
+			kind := e.Object.GetLabels()[dispatch.KindLabel]
+			return kind == dispatch.KindObject || kind == dispatch.KindChunk
 		},
 	}
 }

@@ -30,6 +30,15 @@ func (p *Dispatcher) OnCluster(ctx context.Context, cluster, kind string) ([]dis
 // Orphan makes a work leave its objects behind when it is deleted, and tells whether the cluster knows that already: the work agent
 // goes by what it applied last.
 func (p *Dispatcher) Orphan(ctx context.Context, key types.NamespacedName) (bool, error) {
+	ofChunks, err := p.orphanChunks(ctx, key)
+	if err != nil {
+		return false, err
+	}
+	known, err := p.orphan(ctx, key)
+	return known && ofChunks, err
+}
+
+func (p *Dispatcher) orphan(ctx context.Context, key types.NamespacedName) (bool, error) {
 	work, err := getWork(ctx, p.hubReader, key)
 	if work == nil || err != nil {
 		return true, err

@@ -35,7 +35,11 @@ func (r *Reconciler) accept(ctx context.Context, app *corev1alpha1.Application, 
 	if err != nil {
 		return accepted{}, nil, err
 	}
-	problems = slices.Concat(problems, unknown, missing)
+	unstored, err := r.checkStored(ctx, app)
+	if err != nil {
+		return accepted{}, nil, err
+	}
+	problems = slices.Concat(problems, unknown, missing, unstored)
 	if app.Status.AcceptedGeneration != app.Generation {
 		wrong, err := r.checkSpec(ctx, resolved, found, len(problems) == 0, chosen)
 		if err != nil {
@@ -99,10 +103,10 @@ func (r *Reconciler) pinnedLocks(ctx context.Context, app *corev1alpha1.Applicat
 		*app.Spec.DefinitionRevision, rollout.Quoted(numbers))}}, nil
 }
 
-// changedComponents are those that are new, or whose type, properties or traits are others than before.
+// changedComponents are those that are new, or whose type, properties, content or traits are others than before.
 func changedComponents(before, after *corev1alpha1.Application) []string {
 	encode := func(component corev1alpha1.ApplicationComponent) string {
-		encoded, _ := json.Marshal([]any{component.Type, component.Properties, component.Traits}) // it was decoded from JSON
+		encoded, _ := json.Marshal([]any{component.Type, component.Properties, component.Content, component.Traits}) // it was decoded from JSON
 		return string(encoded)
 	}
 	was := map[string]string{}

@@ -42,6 +42,7 @@ func contents(app *corev1alpha1.Application, found map[string]definitions) (map[
 		if err != nil {
 			return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 		}
+		content = content.WithChunks(digestsOf(component))
 		built[component.Name] = content.Requiring(capability.RequiredBy(&newComponent(app, component, snapshot).Spec)...)
 	}
 	return built, nil
@@ -132,7 +133,7 @@ func newComponent(app *corev1alpha1.Application, component corev1alpha1.Applicat
 			Labels: map[string]string{applicationLabel: app.Name, componentLabel: component.Name},
 		},
 		Spec: corev1alpha1.ComponentSpec{
-			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot,
+			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot, Content: component.Content,
 			ServiceAccountName: app.Spec.ServiceAccountName, ProgressDeadlineSeconds: component.ProgressDeadlineSeconds,
 			IgnoreFields: component.IgnoreFields,
 		},

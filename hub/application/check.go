@@ -21,8 +21,11 @@ func checkComponent(ctx context.Context, app *corev1alpha1.Application, componen
 	open := &openProperties{}
 	work := evaluate.Work{Type: component.Type, Definition: found.components[component.Type]}
 	work.Context.Namespace, work.Context.Name = app.Namespace, app.Name+"-"+component.Name
-	var err error
-	if work.Properties, err = open.strip(rawProperties(component.Properties)); err != nil {
+	inline, err := inlineProperties(component, work.Definition)
+	if err != nil {
+		return err
+	}
+	if work.Properties, err = open.strip(inline); err != nil {
 		return err
 	}
 	for _, trait := range component.Traits {

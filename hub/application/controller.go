@@ -10,9 +10,12 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/apierror"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 const ownerKind = "Application"
@@ -54,6 +57,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if found == nil {
 		return ctrl.Result{}, failure
 	}
+	if errors.Is(failure, chunk.ErrMissing) {
+		r.memory.Of(app.UID).build = nil // the next reconcile reports ContentMissing, and the Space stores the chunks again
+	}
 	accepted := app.Status.AcceptedGeneration
 	after, err := r.writeStatus(ctx, app, nextStatus(app, *found))
 	if err == nil && app.Status.AcceptedGeneration != accepted {
@@ -81,13 +87,20 @@ func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Applicatio
 	}
 	// 2. What they are to have. A new spec is accepted as a whole or not at all.
 	wanted, problems, err := r.accept(ctx, app, named, chosen)
+	if app.Status.AcceptedGeneration != app.Generation && apierror.IsRefusal(err) { // such as a quota on its revisions
+		return &outcome{rejected: &problem{condition.ReasonDispatchFailed, err.Error()}}, err
+	}
 	if err != nil {
 		return nil, err
 	}
 	if len(problems) > 0 {
 		r.engine.RestartSettling(app.UID)
 		all := summarize(problems)
-		return &outcome{rejected: &all}, r.keepAll(ctx, app)
+		refused := &outcome{rejected: &all}
+		if all.Reason == condition.ReasonContentMissing {
+			refused.deadline = r.now().Add(missingRecheck)
+		}
+		return refused, r.keepAll(ctx, app)
 	}
 	newer, err := r.newerDefinitions(ctx, wanted.locks)
 	if err != nil {

@@ -286,5 +286,5 @@ func (r *Reconciler) drop(ctx context.Context, app *corev1alpha1.Application, us
 			return fmt.Errorf("deleting ControllerRevision %s: %w", list.Items[i].Name, err)
 		}
 	}
-	return nil
+	return r.collectChunks(ctx, client.ObjectKeyFromObject(app))
 }

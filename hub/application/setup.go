@@ -79,7 +79,8 @@ func Setup(mgr ctrl.Manager, options Options) error {
 }
 
 // ownerOfWork maps a work to the Application that it is for, and a cluster's answer to those that wait for one.
-func (r *Reconciler) ownerOfWork(_ context.Context, work client.Object) []reconcile.Request {
+func (r *Reconciler) ownerOfWork(ctx context.Context, work client.Object) []reconcile.Request {
+	work = r.parentOf(ctx, work)
 	if len(owner.OfWork(dispatch.AddonOwner, work)) > 0 {
 		return r.engine.Awaiting(work)
 	}

@@ -60,6 +60,9 @@ func (e *Evaluator) Definitions(ctx context.Context, work Work) error {
 // Check finds what Render would find wrong on any cluster, without the context that only a spoke has. The error is a
 // *DefinitionError, a *PropertiesError or a *LimitError.
 func (e *Evaluator) Check(ctx context.Context, work Work) error {
+	if work.renderPlain() != nil {
+		return nil
+	}
 	_, err := e.ask(ctx, question{Operation: check}, work)
 	return err
 }
@@ -76,6 +79,9 @@ func (e *Evaluator) Prepare(ctx context.Context, work Work) ([]byte, error) {
 // Render renders. Nothing is rendered in part, but for outputs that are Pending. The error is a *DefinitionError, a *PropertiesError, a *LimitError, or is or
 // wraps a *cue.Error, unless something is wrong with the program itself.
 func (e *Evaluator) Render(ctx context.Context, work Work) (*Rendering, error) {
+	if rendering := work.renderPlain(); rendering != nil {
+		return rendering, nil
+	}
 	got, err := e.ask(ctx, question{Operation: renderAll}, work)
 	if err != nil {
 		return nil, err
@@ -86,6 +92,9 @@ func (e *Evaluator) Render(ctx context.Context, work Work) (*Rendering, error) {
 // Judge evaluates health, message and exports over what is live: the context's Status and Outputs, by output name. The
 // rendering is what Render gave for the same work.
 func (e *Evaluator) Judge(ctx context.Context, work Work, rendering *Rendering) (cue.Judgement, error) {
+	if work.isPlain() { // it has no health expression: the caller assesses each object by its kind
+		return cue.Judgement{Healthy: true}, nil
+	}
 	got, err := e.ask(ctx, question{Operation: judge, Rendered: renderedOf(rendering)}, work)
 	if err != nil {
 		return cue.Judgement{}, err

@@ -9,7 +9,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/plain"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -17,11 +19,6 @@ import (
 // manifestsType is the definition of a component that consists of objects as they are. Without a health expression, each object is judged by
 // its kind.
 const manifestsType = "kubernetes-objects"
-
-const manifestsTemplate = `// Kubernetes objects, as they are in a package.
-parameters: objects: [...{name: string, value: {...}}]
-outputs: parameters.objects
-`
 
 func manifestsName(space *changev1alpha1.Space) string { return space.Name + "-manifests" }
 
@@ -34,28 +31,32 @@ func (b *builder) wrap() (*corev1alpha1.Application, error) {
 			return nil, fmt.Errorf("%s: %w", resource.Place(), err)
 		}
 		trim(fields)
-		object, err := json.Marshal(map[string]any{"name": outputName(resource), "value": fields})
+		object, err := json.Marshal(plain.Entry{Name: outputName(resource), Value: fields})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", resource.Place(), err)
 		}
 		objects = append(objects, object)
 	}
-	properties, err := json.Marshal(map[string]any{"objects": objects})
+	properties, err := plain.Encode(objects)
 	if err != nil {
 		return nil, err
 	}
 	definition := corev1alpha1.OwnDefinition{Name: manifestsType}
-	definition.Files = map[string]string{"template.cue": manifestsTemplate}
-	return &corev1alpha1.Application{
+	definition.Files = map[string]string{"template.cue": plain.Template}
+	app := &corev1alpha1.Application{
 		TypeMeta:   metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"},
-		ObjectMeta: metav1.ObjectMeta{Name: manifestsName(b.space)},
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace(b.space), Name: manifestsName(b.space)},
 		Spec: corev1alpha1.ApplicationSpec{
 			Components:         []corev1alpha1.ApplicationComponent{{Name: "objects", Type: manifestsType, Properties: &runtime.RawExtension{Raw: properties}}},
 			Definitions:        &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{definition}},
 			Placement:          *b.space.Spec.Target.DeepCopy(),
 			ServiceAccountName: b.space.Spec.ServiceAccountName,
 		},
-	}, nil
+	}
+	if fits, err := application.FitsInline(app); fits || err != nil {
+		return app, err
+	}
+	return app, b.storeObjects(app, objects)
 }
 
 // outputName stays the same as long as the object does. It can be the value of a label.

@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/change/workflow"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -27,6 +28,8 @@ import (
 type Objects struct {
 	Applications []*corev1alpha1.Application
 	Valds        []*valdv1.ValdOperatorRelease
+	// Chunks are the content that the Applications refer to, by Application name. They must be stored first.
+	Chunks map[string][]chunk.Chunk
 }
 
 // Namespace that a Space releases to.

@@ -16,8 +16,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/hub/internal/apierror"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -36,23 +38,30 @@ func (r *refusal) Unwrap() error { return r.error }
 
 // release writes the objects of a revision, all or none: the API server is asked first whether it takes each of them.
 func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) error {
-	objects, err := r.build(ctx, space, revision)
+	made, err := r.build(ctx, space, revision)
 	if err != nil {
 		return err
+	}
+	objects, err := made.Encode()
+	if err != nil {
+		return err
+	}
+	if len(objects) == 0 {
+		return &refusal{fmt.Errorf("package %s has nothing to deliver: to take everything off the clusters, remove spec.target of Space %s", space.Spec.Package.Name, space.Name)}
 	}
 	for _, object := range objects {
 		if err := r.claim(ctx, space, object); err != nil {
 			return err
 		}
 	}
-	if err := r.writeAll(ctx, objects); err != nil {
+	if err := r.writeAll(ctx, space, objects, made.Chunks); err != nil {
 		return err
 	}
 	note(space, revision, objects, metav1.NewTime(r.now()))
 	return nil
 }
 
-func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) ([]*unstructured.Unstructured, error) {
+func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, error) {
 	stored := &packagev1alpha1.PackageRevisionResources{}
 	if err := r.hubReader.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources}, stored); err != nil {
 		return nil, fmt.Errorf("reading the contents %s: %w", revision.Status.Resources, err)
@@ -69,11 +78,7 @@ func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, rev
 	if err != nil {
 		return nil, &refusal{err}
 	}
-	objects, err := made.Encode()
-	if err == nil && len(objects) == 0 {
-		err = &refusal{fmt.Errorf("package %s has nothing to deliver: to take everything off the clusters, remove spec.target of Space %s", space.Spec.Package.Name, space.Name)}
-	}
-	return objects, err
+	return made, nil
 }
 
 // claim refuses an object that is there already and that this Space has not released. To one that it has, it adds the labels and annotations of
@@ -105,11 +110,17 @@ func (r *Reconciler) claim(ctx context.Context, space *changev1alpha1.Space, obj
 }
 
 // writeAll asks the API server first. It can still refuse one later, such as when a quota has room for another one only.
-func (r *Reconciler) writeAll(ctx context.Context, objects []*unstructured.Unstructured) error {
+func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, objects []*unstructured.Unstructured, chunks map[string][]chunk.Chunk) error {
 	for _, object := range objects {
 		if err := r.write(ctx, object.DeepCopy(), []string{metav1.DryRunAll}); err != nil {
 			return err
 		}
+	}
+	if len(chunks) > 0 {
+		defer chunk.Lock(release.Namespace(space))()
+	}
+	if err := r.storeChunks(ctx, space, chunks); err != nil {
+		return err
 	}
 	for i, object := range objects {
 		if err := r.write(ctx, object, nil); err != nil && i > 0 {
@@ -141,8 +152,12 @@ func (r *Reconciler) write(ctx context.Context, object *unstructured.Unstructure
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("writing %s %s/%s: %w", object.GetKind(), object.GetNamespace(), object.GetName(), err)
-	if apierrors.IsInvalid(err) || apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || apierrors.IsBadRequest(err) {
+	return asRefusal(fmt.Errorf("writing %s %s/%s: %w", object.GetKind(), object.GetNamespace(), object.GetName(), err))
+}
+
+// asRefusal marks the errors of a write that an immediate retry does not fix.
+func asRefusal(err error) error {
+	if apierror.IsRefusal(err) {
 		return &refusal{err}
 	}
 	return err

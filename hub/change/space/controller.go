@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -86,10 +87,13 @@ func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space,
 		failure = r.release(ctx, space, wanted)
 	}
 	reason := condition.ReasonPaused
-	if errors.As(failure, new(*refusal)) {
+	switch {
+	case errors.As(failure, new(*refusal)):
 		reason, kept = condition.ReasonReleaseRefused, failure.Error()
-	} else if failure != nil {
+	case apierrors.IsConflict(failure):
 		return failure
+	case failure != nil:
+		reason, kept = condition.ReasonProgressing, "retrying after an error: "+failure.Error()
 	}
 	var newest *packagev1alpha1.PackageRevision
 	if len(published) > 0 {
@@ -123,6 +127,9 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.
 	}
 	unheard, err := owned(ctx, r.hubReader, space) // the cache may not have heard of the last release yet
 	if err != nil || len(unheard) > 0 {
+		return ctrl.Result{}, err
+	}
+	if err := r.dropChunks(ctx, space); err != nil {
 		return ctrl.Result{}, err
 	}
 	return owner.RequeueOnConflict(r.writer.Release(ctx, space))

@@ -11,6 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // choose returns the revision that a Space should have now, and what keeps the newest one from it. While that waits, the present release goes on.
@@ -43,11 +44,12 @@ func isDue(space *changev1alpha1.Space, wanted *packagev1alpha1.PackageRevision,
 	return present == nil || present.UID != wanted.UID || present.Generation != space.Generation || present.Paused || hasDrifted(space, objects)
 }
 
-// hasDrifted: somebody has changed, paused or deleted an object of the release, or taken its mark away.
+// hasDrifted: somebody has changed, paused or deleted an object of the release, or taken its mark or its chunks away.
 func hasDrifted(space *changev1alpha1.Space, objects []released) bool {
 	for i, wanted := range space.Status.Objects {
 		object := objects[i]
-		isAsReleased := object.GetAnnotations()[changev1alpha1.SpaceAnnotation] != "" && isPaused(object) == wanted.Paused
+		isAsReleased := object.GetAnnotations()[changev1alpha1.SpaceAnnotation] != "" && isPaused(object) == wanted.Paused &&
+			object.ready.Reason != condition.ReasonContentMissing
 		if !isAsReleased || object.GetGeneration() > wanted.Generation || !object.GetDeletionTimestamp().IsZero() {
 			return true
 		}

@@ -1,0 +1,103 @@
+package dispatch
+
+import (
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	workv1 "open-cluster-management.io/api/work/v1"
+
+	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// A chunk travels in a work of its own. That work has no owner UID: it belongs to the work of its object, its parent.
+const (
+	// KindChunk marks a work that carries a chunk.
+	KindChunk = "chunk"
+	// ParentAnnotation of a chunk's work is the name of its parent.
+	ParentAnnotation = "dispatch.wheelwright.dev/parent"
+	// chunksAnnotation has the IDs of the chunks that a parent needs, separated by commas, or of the one that a work carries.
+	chunksAnnotation = "dispatch.wheelwright.dev/chunks"
+)
+
+// WithChunks returns a copy of the content that is delivered with its owner's chunks of these digests. The hash stays the same: the
+// object must list the digests itself, so that they are signed.
+func (c *Content) WithChunks(digests []string) *Content {
+	with := *c
+	with.chunks = slices.Compact(slices.Sorted(slices.Values(digests)))
+	return &with
+}
+
+// Chunks are the digests of the chunks that travel with the content. They must not be changed.
+func (c *Content) Chunks() []string { return c.chunks }
+
+// ChunkWorkName is the name of the work that carries one of the content's chunks.
+func (c *Content) ChunkWorkName(digest string) string {
+	return WorkName("Secret", c.Namespace(), chunk.SecretName(c.object.GetName(), digest))
+}
+
+// annotateChunks binds the list to the revision. Works are updated by merge patches, so the annotation outlives content with chunks.
+func (c *Content) annotateChunks(annotations map[string]string) {
+	if len(c.chunks) == 0 {
+		return
+	}
+	ids := make([]string, len(c.chunks))
+	for i, digest := range c.chunks {
+		ids[i] = chunk.ID(digest)
+	}
+	annotations[chunksAnnotation] = annotations[RevisionAnnotation] + ":" + strings.Join(ids, ",")
+}
+
+// PackChunk makes the work that carries one chunk of a delivery.
+func PackChunk(d Delivery, digest string, compressed []byte) (*unstructured.Unstructured, error) {
+	secret := chunk.Chunk{Digest: digest, Compressed: compressed}.Secret(types.NamespacedName{Namespace: d.Content.Namespace(), Name: d.Content.object.GetName()})
+	content, err := NewContent(secret, corev1.SchemeGroupVersion.WithResource("secrets"))
+	if err != nil {
+		return nil, err
+	}
+	work := newWork(d.Cluster, content, []any{secret.Object}, []any{content.manifestConfig()}, "Foreground")
+	labels, annotations := work.GetLabels(), work.GetAnnotations()
+	labels[KindLabel] = KindChunk
+	annotations[ParentAnnotation], annotations[chunksAnnotation] = d.Content.WorkName(), chunk.ID(digest)
+	work.SetLabels(labels)
+	work.SetAnnotations(annotations)
+	return work, content.CheckSize()
+}
+
+// NeedsChunk reports whether a parent, which may be nil, still needs the work of a chunk. The chunks of former content stay until
+// the cluster has applied the current one. Deleting an object needs no chunks.
+func NeedsChunk(parent *workv1.ManifestWork, carrier metav1.Object) bool {
+	if parent == nil || !parent.DeletionTimestamp.IsZero() {
+		return false
+	}
+	if applied := meta.FindStatusCondition(parent.Status.Conditions, workv1.WorkApplied); !at(applied, parent.Generation) {
+		return true
+	}
+	ids, current := strings.CutPrefix(parent.Annotations[chunksAnnotation], Revision(parent)+":")
+	return current && slices.Contains(strings.Split(ids, ","), carrier.GetAnnotations()[chunksAnnotation])
+}
+
+// ReadChunks corrects the reading of an object by the works of its chunks, which are nil where there are none.
+func ReadChunks(reading Reading, carriers []*workv1.ManifestWork) Reading {
+	if reading.State == Unknown && reading.Reason != ReasonNotApplied && reading.Reason != ReasonNotProcessed {
+		return reading
+	}
+	if slices.Contains(carriers, nil) {
+		return Reading{State: Unknown, Reason: ReasonNotDispatched, Revision: reading.Revision, Message: "a chunk of its content has no ManifestWork yet"}
+	}
+	for _, work := range carriers {
+		applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
+		if reading.State != Healthy && reading.Reason != ReasonNotApplied && applied != nil && applied.Status == metav1.ConditionFalse {
+			return Reading{
+				State: Unknown, Reason: condition.ReasonApplyFailed, Revision: reading.Revision,
+				Message: "the work agent could not apply a chunk of its content: " + refusal(work, applied),
+			}
+		}
+	}
+	return reading
+}

@@ -1,0 +1,61 @@
+package release
+
+import (
+	"encoding/json"
+
+	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/plain"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/directive"
+)
+
+// attach splits content into chunks of an Application, and returns the reference for its component.
+func (b *builder) attach(app *corev1alpha1.Application, format corev1alpha1.ContentFormat, content []byte) (*corev1alpha1.ContentReference, error) {
+	reference, chunks, err := chunk.Split(format, content)
+	if err != nil {
+		return nil, err
+	}
+	if b.made.Chunks == nil {
+		b.made.Chunks = map[string][]chunk.Chunk{}
+	}
+	b.made.Chunks[app.Name] = append(b.made.Chunks[app.Name], chunks...)
+	return reference, nil
+}
+
+// storeObjects moves the objects of the wrapper Application into chunks. Those with from* directives stay in its properties, where
+// they are resolved as in a small package.
+func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.RawMessage) error {
+	var stored, inline []json.RawMessage
+	for _, entry := range entries {
+		if hasDirective(entry) {
+			inline = append(inline, entry)
+		} else {
+			stored = append(stored, entry)
+		}
+	}
+	if len(stored) == 0 {
+		return nil // the Application is refused with its size
+	}
+	content, err := plain.Encode(stored)
+	if err != nil {
+		return err
+	}
+	component := &app.Spec.Components[0]
+	if component.Content, err = b.attach(app, corev1alpha1.ContentObjects, content); err != nil {
+		return err
+	}
+	if _, err := plain.Outputs(content, app.Namespace); err != nil { // every agent would refuse it
+		return err
+	}
+	component.Properties.Raw, err = plain.Placeholder(len(stored), inline)
+	return err
+}
+
+// hasDirective is false for what only resembles one, such as a field of that name in the schema of a CRD.
+func hasDirective(entry []byte) bool {
+	if !directive.Has(entry) {
+		return false
+	}
+	_, open, err := directive.Strip(entry)
+	return err == nil && len(open) > 0
+}

@@ -1,0 +1,113 @@
+// Package chunk splits content that is too large for one Kubernetes object into content-addressed chunks, and stores them: in
+// ControllerRevisions on the hub, and in Secrets on clusters. See docs/large-content.md.
+package chunk
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"errors"
+	"fmt"
+
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/gzipped"
+)
+
+const (
+	// MaxContentBytes limits the uncompressed content of one component.
+	MaxContentBytes = 32 << 20
+	// maxCompressed lets a chunk fit into a ManifestWork in base64.
+	maxCompressed = 360 << 10
+	// nameDigits is how much of a digest is in the names of objects. Verification uses the whole digest.
+	nameDigits = 24
+)
+
+// Manifests compress well, so they are cut coarsely, which saves ManifestWorks. A piece that is still too large is cut again, into
+// pieces that fit even if they do not compress at all.
+var (
+	coarse = cutter{least: 512 << 10, most: 4 << 20, bits: 19}
+	fine   = cutter{least: 192 << 10, most: 350 << 10, bits: 16}
+)
+
+// Chunk is a piece of content.
+type Chunk struct {
+	// Digest is the SHA-256 of the uncompressed piece, so that it does not depend on the version of the compressor.
+	Digest     string
+	Compressed []byte
+}
+
+// CheckSize refuses content above the limit.
+func CheckSize(size int64) error {
+	if size > MaxContentBytes {
+		return fmt.Errorf("the content has %d bytes, and the limit is %d (%d MiB): split it into several packages", size, MaxContentBytes, MaxContentBytes>>20)
+	}
+	return nil
+}
+
+// Split cuts content into chunks. The boundaries depend on the bytes next to them, so an edit changes only the chunks around it.
+func Split(format corev1alpha1.ContentFormat, content []byte) (*corev1alpha1.ContentReference, []Chunk, error) {
+	reference := &corev1alpha1.ContentReference{Format: format, Size: int64(len(content))}
+	if err := CheckSize(reference.Size); err != nil {
+		return nil, nil, err
+	}
+	var chunks []Chunk
+	for _, piece := range coarse.cut(content) {
+		if compressed := gzipped.Encode(piece); len(compressed) <= maxCompressed {
+			chunks = append(chunks, Chunk{digestOf(piece), compressed})
+			continue
+		}
+		for _, part := range fine.cut(piece) {
+			chunks = append(chunks, Chunk{digestOf(part), gzipped.Encode(part)})
+		}
+	}
+	for _, one := range chunks {
+		reference.Chunks = append(reference.Chunks, one.Digest)
+	}
+	return reference, chunks, nil
+}
+
+// Open decompresses the chunk and verifies its digest.
+func (c Chunk) Open() ([]byte, error) {
+	piece, err := gzipped.Decode(c.Compressed, coarse.most)
+	if err != nil {
+		return nil, err
+	}
+	if digestOf(piece) != c.Digest {
+		return nil, errors.New("it does not match its digest")
+	}
+	return piece, nil
+}
+
+// ID abbreviates a digest for names and annotations.
+func ID(digest string) string { return digest[:min(len(digest), nameDigits)] }
+
+func digestOf(piece []byte) string {
+	sum := sha256.Sum256(piece)
+	return hex.EncodeToString(sum[:])
+}
+
+// cutter ends a piece of least to most bytes where the top bits of a rolling hash (a gear hash, as in FastCDC) are zero.
+type cutter struct{ least, most, bits int }
+
+// gear must not change: other boundaries would deliver all content again.
+var gear = func() (table [256]uint64) {
+	for i := range table {
+		sum := sha256.Sum256([]byte{byte(i)})
+		table[i] = binary.BigEndian.Uint64(sum[:])
+	}
+	return table
+}()
+
+func (c cutter) cut(content []byte) [][]byte {
+	var pieces [][]byte
+	for len(content) > 0 {
+		end, hash := min(len(content), c.most), uint64(0)
+		for i := c.least; i < end; i++ {
+			if hash = hash<<1 + gear[content[i]]; hash>>(64-c.bits) == 0 {
+				end = i
+			}
+		}
+		pieces, content = append(pieces, content[:end]), content[end:]
+	}
+	return pieces
+}

@@ -1,0 +1,87 @@
+// Package plain encodes and reads components that consist of unchanged Kubernetes objects. They need no CUE evaluation.
+package plain
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation"
+	strictjson "sigs.k8s.io/json"
+
+	"wheelwright.dev/wheelwright/shared/cue"
+)
+
+// Template is the definition that the hub wraps the manifests of a package in. It must not change: its bytes are part of what is
+// delivered.
+const Template = `// Kubernetes objects, as they are in a package.
+parameters: objects: [...{name: string, value: {...}}]
+outputs: parameters.objects
+`
+
+// Entry is an object with the name of its output.
+type Entry struct {
+	Name  string         `json:"name"`
+	Value map[string]any `json:"value"`
+}
+
+// list is the form of Template's properties, and of stored content in the format Objects.
+type list[T any] struct {
+	Objects T `json:"objects"`
+}
+
+// Encode joins encoded entries into properties of Template, or into content to store.
+func Encode(entries []json.RawMessage) ([]byte, error) {
+	return json.Marshal(list[[]json.RawMessage]{append([]json.RawMessage{}, entries...)})
+}
+
+// Outputs returns what Template renders from the result of Encode, for a component in a namespace.
+func Outputs(encoded []byte, namespace string) ([]cue.Output, error) {
+	var decoded list[[]Entry]
+	unknown, err := strictjson.UnmarshalStrict(encoded, &decoded, strictjson.DisallowUnknownFields)
+	if err := errors.Join(append(unknown, err)...); err != nil {
+		return nil, err
+	}
+	if decoded.Objects == nil {
+		return nil, errors.New("objects must be a list")
+	}
+	outputs, names, identities := make([]cue.Output, len(decoded.Objects)), sets.New[string](), sets.New[string]()
+	for i, entry := range decoded.Objects {
+		if entry.Name == "" || names.Has(entry.Name) || len(validation.IsValidLabelValue(entry.Name)) > 0 {
+			return nil, fmt.Errorf("output name %q must be unique, and valid as a label value", entry.Name)
+		}
+		if outputs[i], err = cue.PlainOutput(entry.Name, entry.Value); err != nil {
+			return nil, fmt.Errorf("output %s: %w", entry.Name, err)
+		}
+		identity := cue.Identity(outputs[i].Object, namespace)
+		if identities.Has(identity) {
+			return nil, fmt.Errorf("%s is there twice: remove one", identity)
+		}
+		names.Insert(entry.Name)
+		identities.Insert(identity)
+	}
+	return outputs, nil
+}
+
+// placeholder replaces the list in the properties of a component whose objects are stored. It does not fit Template on purpose: if an
+// outdated client or CRD drops the reference to the content, the component is refused. An empty list would prune everything.
+type placeholder struct {
+	Stored int               `json:"stored"`
+	Inline []json.RawMessage `json:"inline,omitempty"`
+}
+
+// Placeholder returns the properties of a component with a number of stored objects, and entries that stay inline.
+func Placeholder(stored int, inline []json.RawMessage) ([]byte, error) {
+	return json.Marshal(list[placeholder]{placeholder{stored, inline}})
+}
+
+// Inline turns the result of Placeholder into properties of Template. It returns other properties unchanged, and false.
+func Inline(properties []byte) ([]byte, bool) {
+	var decoded list[placeholder]
+	if json.Unmarshal(properties, &decoded) != nil || decoded.Objects.Stored == 0 {
+		return properties, false
+	}
+	inline, err := Encode(decoded.Objects.Inline)
+	return inline, err == nil
+}

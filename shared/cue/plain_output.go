@@ -1,0 +1,25 @@
+package cue
+
+import (
+	"errors"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// PlainOutput makes an output of an object that needs no evaluation, with the same checks as for a rendered one. It must have a name.
+func PlainOutput(name string, fields map[string]any) (Output, error) {
+	object := &unstructured.Unstructured{Object: fields}
+	if wrong := wrongInObject(fields, "apiVersion", "kind"); len(wrong) > 0 {
+		return Output{}, errors.New(strings.Join(wrong, "; "))
+	}
+	if object.GetName() == "" {
+		return Output{}, errors.New("the object has no metadata.name")
+	}
+	if IsComponent(object) {
+		if err := CheckComponent(object); err != nil {
+			return Output{}, err
+		}
+	}
+	return Output{Name: name, Declared: name, Type: OutputTypeResource, Object: object}, nil
+}

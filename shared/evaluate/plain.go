@@ -1,0 +1,24 @@
+package evaluate
+
+import (
+	"wheelwright.dev/wheelwright/internal/plain"
+	"wheelwright.dev/wheelwright/shared/cue"
+)
+
+// isPlain reports whether the work only lists objects, without traits, health expression or exports.
+func (w Work) isPlain() bool {
+	return len(w.Traits) == 0 && len(w.Definition.Files) == 1 && w.Definition.Files["template.cue"] == plain.Template
+}
+
+// renderPlain renders a plain work without CUE. It returns nil for other works, and for anything irregular, which CUE then decides
+// and reports as usual.
+func (w Work) renderPlain() *Rendering {
+	if !w.isPlain() || cue.CheckProperties(w.Properties) != nil {
+		return nil
+	}
+	outputs, err := plain.Outputs(w.Properties, w.Context.Namespace)
+	if err != nil {
+		return nil
+	}
+	return &Rendering{Objects: outputs, Properties: w.Properties}
+}
