@@ -32,6 +32,10 @@ func Diff(before, after content.Files) (string, error) {
 		if !has {
 			difference.ToFile = "/dev/null"
 		}
+		if content.IsBinary(old) || content.IsBinary(text) {
+			fmt.Fprintf(&all, "Binary files %s and %s differ\n", difference.FromFile, difference.ToFile)
+			continue
+		}
 		if err := difflib.WriteUnifiedDiff(&all, difference); err != nil {
 			return "", fmt.Errorf("comparing %s: %w", name, err)
 		}

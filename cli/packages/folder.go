@@ -16,7 +16,7 @@ import (
 // Read returns the files in a folder, without git's own and without the link to the hub. Symbolic links are refused: they can lead out of the package.
 func Read(dir string) (content.Files, error) {
 	files := content.Files{}
-	size := int64(0)
+	count, size := 0, int64(0)
 	err := filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -37,8 +37,9 @@ func Read(dir string) (content.Files, error) {
 		if err != nil {
 			return err
 		}
-		if size += info.Size(); size > content.MaxUnpacked || len(files) == content.MaxFiles {
-			return fmt.Errorf("it has more than %d files or %d MiB, which no package has", content.MaxFiles, content.MaxUnpacked>>20)
+		count, size = count+1, size+info.Size()
+		if content.CheckSize(count, size) != nil { // only count the rest, to report the full size
+			return nil
 		}
 		text, err := os.ReadFile(file)
 		if err != nil {
@@ -51,6 +52,9 @@ func Read(dir string) (content.Files, error) {
 		files[filepath.ToSlash(name)] = string(text)
 		return nil
 	})
+	if err == nil {
+		err = content.CheckSize(count, size)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("read the package in %s: %w", dir, err)
 	}

@@ -2,6 +2,7 @@ package packages
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -109,11 +111,8 @@ func outcomeOf(revision *v1alpha1.PackageRevision, generation int64) (bool, erro
 
 // Files returns the files of stored contents.
 func (h Hub) Files(ctx context.Context, name string) (content.Files, error) {
-	stored := &v1alpha1.PackageRevisionResources{}
-	if err := h.Client.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: name}, stored); err != nil {
-		return nil, fmt.Errorf("reading the contents %s: %w", name, err)
-	}
-	return content.Of(stored)
+	stored, err := contentstore.Read(ctx, h.Client, client.ObjectKey{Namespace: h.Namespace, Name: name})
+	return stored.Files, err
 }
 
 // Push gives a draft these files, rendered.
@@ -127,21 +126,22 @@ func (h Hub) Push(ctx context.Context, revision *v1alpha1.PackageRevision, files
 	if err := content.Check(files); err != nil {
 		return nil, err
 	}
-	archive, err := content.Pack(files)
-	if err != nil {
-		return nil, err
-	}
 	pushed := &v1alpha1.PackageRevisionResources{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: h.Namespace, GenerateName: v1alpha1.PushPrefix,
+			Namespace: h.Namespace, Name: v1alpha1.PushPrefix + strings.ToLower(rand.Text()),
 			OwnerReferences: []metav1.OwnerReference{{
 				APIVersion: v1alpha1.GroupVersion.String(), Kind: "PackageRevision", Name: revision.Name, UID: revision.UID,
 			}},
 		},
-		Spec: v1alpha1.PackageRevisionResourcesSpec{Archive: archive},
 	}
-	if err := h.Client.Create(ctx, pushed); err != nil {
-		return nil, fmt.Errorf("sending the files: %w", err)
+	objects, err := contentstore.Split(pushed, files)
+	if err != nil {
+		return nil, err
+	}
+	for _, object := range objects {
+		if err := h.Client.Create(ctx, object, contentstore.Strict); err != nil {
+			return nil, fmt.Errorf("sending the files: %w", err)
+		}
 	}
 	changed, err := h.Change(ctx, revision, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = pushed.Name })
 	if err == nil && changed.Spec.Resources != pushed.Name {

@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/deliverable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// linkFile says which revision a folder was pulled from. It is no part of the package.
-const linkFile = ".wheel-revision.yaml"
+const linkFile = deliverable.LinkFile
 
 // Link connects a folder with a revision on the hub.
 type Link struct {

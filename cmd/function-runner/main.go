@@ -41,7 +41,7 @@ func run(ctx context.Context, address, programs string) error {
 	}
 	workers := function.NewWorkers(worker.Options{})
 	defer workers.Close()
-	server := grpc.NewServer(grpc.MaxRecvMsgSize(2*content.MaxUnpacked), grpc.MaxSendMsgSize(2*content.MaxUnpacked))
+	server := grpc.NewServer(grpc.MaxRecvMsgSize(2*content.MaxSize), grpc.MaxSendMsgSize(2*content.MaxSize))
 	evaluator.RegisterFunctionEvaluatorServer(server, &function.Server{Runtime: function.Builtin{Workers: workers}, Programs: programs})
 	healthv1.RegisterHealthServer(server, health.NewServer())
 	defer context.AfterFunc(ctx, server.GracefulStop)()

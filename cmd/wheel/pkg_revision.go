@@ -85,16 +85,24 @@ func pkgPushCommand() *cobra.Command {
 			return fmt.Errorf("%s was not pulled from the hub: name the draft with --revision", args[0])
 		}
 		changed := 0
+		var notDelivered []string
 		err = hub.run(command, "waiting for the hub to render "+name, func(ctx context.Context, hub packages.Hub) error {
 			revision, err := hub.Get(ctx, name)
 			if err != nil {
 				return err
 			}
-			changed, err = hub.PushFolder(ctx, revision, args[0])
+			if changed, err = hub.PushFolder(ctx, revision, args[0]); err != nil {
+				return err
+			}
+			revision, err = hub.Get(ctx, name)
+			notDelivered = revision.Status.NotDelivered
 			return err
 		})
 		if err != nil {
 			return err
+		}
+		for _, line := range notDelivered {
+			fmt.Fprintln(command.ErrOrStderr(), "Not delivered to clusters:", line)
 		}
 		fmt.Fprintf(command.OutOrStdout(), "%s has the files of %s. Files that its functions changed: %d. Next: %s pkg propose %s%s%s\n",
 			name, args[0], changed, terminal.Program, name, terminal.Namespace, terminal.Context)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/base32"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -36,6 +38,20 @@ type contents struct {
 	used map[client.ObjectKey]time.Time
 }
 
+// store creates the chunks of the files, if they need any, and then their head.
+func (c *contents) store(ctx context.Context, head *v1alpha1.PackageRevisionResources, files content.Files) error {
+	objects, err := contentstore.Split(head, files)
+	if err != nil {
+		return err
+	}
+	for _, object := range objects {
+		if err := c.create(ctx, object); err != nil && (object == head || !apierrors.IsAlreadyExists(err)) {
+			return refusal(err, head.Name)
+		}
+	}
+	return nil
+}
+
 // create stores contents, unless they are there.
 func (c *contents) create(ctx context.Context, made *v1alpha1.PackageRevisionResources) error {
 	c.mutex.Lock()
@@ -44,7 +60,7 @@ func (c *contents) create(ctx context.Context, made *v1alpha1.PackageRevisionRes
 	}
 	c.used[client.ObjectKeyFromObject(made)] = time.Now()
 	c.mutex.Unlock()
-	return c.hubClient.Create(ctx, made)
+	return c.hubClient.Create(ctx, made, contentstore.Strict)
 }
 
 // forget drops what was used before a time. By then, a status names it.
@@ -70,37 +86,31 @@ func (c *contents) deleteUnneeded(ctx context.Context, one *metav1.PartialObject
 
 // Get implements engine.Store.
 func (c *contents) Get(ctx context.Context, namespace, name string) (content.Files, error) {
-	found := &v1alpha1.PackageRevisionResources{}
-	if err := c.hubReader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, found); err != nil {
-		return nil, task.Retriable(fmt.Errorf("reading the contents %s: %w", name, err))
+	found, err := contentstore.Read(ctx, c.hubReader, client.ObjectKey{Namespace: namespace, Name: name})
+	if errors.As(err, new(contentstore.CorruptError)) {
+		return nil, err
 	}
-	return content.Of(found)
+	return found.Files, task.Retriable(err)
 }
 
 // Put implements engine.Store. The name contains the revision's UID, so that what is left of a deleted revision with the same name is not
 // taken for the contents of this one. An approval names it, so that its hash is as long as a name can have.
 func (c *contents) Put(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files, status *v1alpha1.RenderStatus) (string, error) {
 	hash := sha256.Sum256([]byte(string(revision.UID) + files.Hash()))
-	made, err := newContents(revision, revision.Name+"."+strings.ToLower(base32.HexEncoding.EncodeToString(hash[:]))[:hashLength], files)
-	if err != nil {
-		return "", err
-	}
+	made := newContents(revision, revision.Name+"."+strings.ToLower(base32.HexEncoding.EncodeToString(hash[:]))[:hashLength])
 	if status != nil {
 		made.Spec.RenderStatus = shorten(status, maxResults)
 	}
-	if err := c.create(ctx, made); err != nil && !apierrors.IsAlreadyExists(err) {
-		return "", refusal(err, made.Name)
+	if err := c.store(ctx, made, files); err != nil && !apierrors.IsAlreadyExists(err) {
+		return "", err
 	}
 	return made.Name, nil
 }
 
 // PutPublished implements engine.Store. Creating the object is what claims the number.
 func (c *contents) PutPublished(ctx context.Context, revision *v1alpha1.PackageRevision, files content.Files) (string, error) {
-	made, err := newContents(revision, publishedName(revision), files)
-	if err != nil {
-		return "", err
-	}
-	err = c.create(ctx, made)
+	made := newContents(revision, publishedName(revision))
+	err := c.store(ctx, made, files)
 	if apierrors.IsAlreadyExists(err) {
 		found := &v1alpha1.PackageRevisionResources{}
 		if err := c.hubReader.Get(ctx, client.ObjectKeyFromObject(made), found); err != nil {
@@ -112,18 +122,33 @@ func (c *contents) PutPublished(ctx context.Context, revision *v1alpha1.PackageR
 		return made.Name, nil
 	}
 	if err != nil {
-		return "", refusal(err, made.Name)
+		return "", err
 	}
 	return made.Name, nil
 }
 
 // Delete implements engine.Store. Contents that are gone already are no error.
 func (c *contents) Delete(ctx context.Context, namespace, name string) error {
-	old := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	if err := client.IgnoreNotFound(c.hubClient.Delete(ctx, old)); err != nil {
-		return fmt.Errorf("deleting the contents %s: %w", name, err)
+	chunks, err := c.chunksOf(ctx, client.ObjectKey{Namespace: namespace, Name: name})
+	if err != nil {
+		return err
+	}
+	for _, one := range append([]string{name}, chunks...) { // the head first, so that contents that exist are complete
+		old := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: one}}
+		if err := client.IgnoreNotFound(c.hubClient.Delete(ctx, old)); err != nil {
+			return fmt.Errorf("deleting the contents %s: %w", name, err)
+		}
 	}
 	return nil
+}
+
+// chunksOf returns the names of the chunks of contents. Contents that do not exist have none.
+func (c *contents) chunksOf(ctx context.Context, key client.ObjectKey) ([]string, error) {
+	head := &v1alpha1.PackageRevisionResources{}
+	if err := client.IgnoreNotFound(c.hubReader.Get(ctx, key, head)); err != nil {
+		return nil, fmt.Errorf("reading the contents %s: %w", key.Name, err)
+	}
+	return contentstore.ChunkNames(head), nil
 }
 
 // publishedName is <repository>.<package>.v<number>.
@@ -131,18 +156,13 @@ func publishedName(revision *v1alpha1.PackageRevision) string {
 	return fmt.Sprintf("%s.%s.v%d", revision.Spec.Repository, strings.ReplaceAll(revision.Spec.PackageName, "/", "."), revision.Status.Revision)
 }
 
-func newContents(revision *v1alpha1.PackageRevision, name string, files content.Files) (*v1alpha1.PackageRevisionResources, error) {
-	archive, err := content.Pack(files)
-	if err != nil {
-		return nil, err
-	}
+func newContents(revision *v1alpha1.PackageRevision, name string) *v1alpha1.PackageRevisionResources {
 	return &v1alpha1.PackageRevisionResources{
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: revision.Namespace, Name: name,
 			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(revision, v1alpha1.GroupVersion.WithKind("PackageRevision"))},
 		},
-		Spec: v1alpha1.PackageRevisionResourcesSpec{Archive: archive},
-	}, nil
+	}
 }
 
 // refusal tells errors that can pass from those that the contents themselves cause.

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -59,6 +61,9 @@ func (c *collector) collect(ctx context.Context, before time.Time) error {
 				break
 			}
 			needed, err := neededBy(ctx, revisions)
+			if err == nil {
+				err = c.addChunks(ctx, needed, unneeded)
+			}
 			if err != nil {
 				return err
 			}
@@ -73,6 +78,27 @@ func (c *collector) collect(ctx context.Context, before time.Time) error {
 			return nil
 		}
 	}
+}
+
+// addChunks marks the chunks of needed contents as needed. It reads only the heads that the candidates belong to.
+func (c *collector) addChunks(ctx context.Context, needed map[client.ObjectKey]bool, candidates []metav1.PartialObjectMetadata) error {
+	read := map[client.ObjectKey]bool{}
+	for i := range candidates {
+		head := client.ObjectKey{Namespace: candidates[i].Namespace, Name: candidates[i].Annotations[contentstore.HeadAnnotation]}
+		// Users write both the annotation and spec.resources. A name that cannot be requested must not stop the collection.
+		if !needed[head] || read[head] || len(validation.IsDNS1123Subdomain(head.Name)) > 0 {
+			continue
+		}
+		read[head] = true
+		chunks, err := c.chunksOf(ctx, head)
+		if err != nil {
+			return err
+		}
+		for _, name := range chunks {
+			needed[client.ObjectKey{Namespace: head.Namespace, Name: name}] = true
+		}
+	}
+	return nil
 }
 
 // neededBy returns all contents that revisions name.

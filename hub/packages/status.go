@@ -39,7 +39,11 @@ func noteContents(status *v1alpha1.PackageRevisionStatus, outcome *engine.Outcom
 		status.History = status.History[:min(len(status.History), v1alpha1.MaxHistory+1)]
 		status.Resources = outcome.Resources
 	}
-	status.UnmetGates, status.Invalid, status.Unusable = outcome.UnmetGates, outcome.Invalid, condition.Message(outcome.Unusable)
+	status.UnmetGates, status.Invalid, status.Unusable = outcome.UnmetGates, condition.Message(outcome.Invalid), condition.Message(outcome.Unusable)
+	status.NotDelivered = nil
+	for _, line := range outcome.NotDelivered {
+		status.NotDelivered = append(status.NotDelivered, cut(line, maxFindings))
+	}
 	if outcome.Upstream != "" || outcome.Lock != nil {
 		status.Upstream, status.UpstreamLock = outcome.Upstream, outcome.Lock
 	}
@@ -141,7 +145,7 @@ func blocked(status v1alpha1.PackageRevisionStatus) (reason, message string) {
 	case status.RenderStatus != nil:
 		return condition.ReasonRenderFailed, status.RenderStatus.Error
 	case status.Invalid != "":
-		return condition.ReasonInvalidObject, status.Invalid + `; if it is not to be applied, annotate it with config.kubernetes.io/local-config: "true"`
+		return condition.ReasonInvalidObject, status.Invalid + `; if an object is not to be applied, annotate it with config.kubernetes.io/local-config: "true"`
 	case status.Unusable != "":
 		return condition.ReasonUnusable, status.Unusable
 	case len(status.UnmetGates) > 0:

@@ -157,6 +157,38 @@ spec:
           spec:
             description: ComponentSpec is the desired state of a Component.
             properties:
+              content:
+                description: |-
+                  content refers to manifests or a chart that the hub delivers in chunks. The agent changes nothing until all chunks match their
+                  digests.
+                properties:
+                  chunks:
+                    description: chunks are the SHA-256 digests of the uncompressed
+                      chunks, in order.
+                    items:
+                      maxLength: 64
+                      pattern: ^[0-9a-f]{64}$
+                      type: string
+                    maxItems: 512
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  format:
+                    description: format of the content.
+                    enum:
+                    - Objects
+                    - Chart
+                    type: string
+                  size:
+                    description: size of the uncompressed content in bytes.
+                    format: int64
+                    minimum: 1
+                    type: integer
+                required:
+                - chunks
+                - format
+                - size
+                type: object
               definitionSnapshot:
                 description: definitionSnapshot is the definition to render, if the
                   hub delivers it.
@@ -759,6 +791,10 @@ spec:
                           large even for that are not stored.
                         format: byte
                         type: string
+                      contentHash:
+                        description: contentHash is a hash of spec.content. A change
+                          of it counts as a change of the parameters.
+                        type: string
                       definitionHash:
                         description: definitionHash is a hash of the definition's
                           content.
@@ -814,6 +850,10 @@ spec:
                           compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
                           large even for that are not stored.
                         format: byte
+                        type: string
+                      contentHash:
+                        description: contentHash is a hash of spec.content. A change
+                          of it counts as a change of the parameters.
                         type: string
                       definitionHash:
                         description: definitionHash is a hash of the definition's

@@ -1552,6 +1552,37 @@ spec:
                 items:
                   description: ApplicationComponent is one component of an Application.
                   properties:
+                    content:
+                      description: content refers to manifests or a chart from a package.
+                        The hub sets it when a Space releases the package.
+                      properties:
+                        chunks:
+                          description: chunks are the SHA-256 digests of the uncompressed
+                            chunks, in order.
+                          items:
+                            maxLength: 64
+                            pattern: ^[0-9a-f]{64}$
+                            type: string
+                          maxItems: 512
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        format:
+                          description: format of the content.
+                          enum:
+                          - Objects
+                          - Chart
+                          type: string
+                        size:
+                          description: size of the uncompressed content in bytes.
+                          format: int64
+                          minimum: 1
+                          type: integer
+                      required:
+                      - chunks
+                      - format
+                      - size
+                      type: object
                     dependsOn:
                       description: |-
                         dependsOn lists components of this Application that must be healthy, on the same cluster and at their current revision,
@@ -2956,9 +2987,33 @@ spec:
               files.
             properties:
               archive:
-                description: archive is the same map as gzipped JSON, in base64.
+                description: archive is the same map as gzipped JSON, in base64. Large
+                  packages and those with binary files are a zstd-compressed tar archive
+                  instead.
                 maxLength: 1500000
                 type: string
+              chunks:
+                description: chunks is set if the archive is too large for one object.
+                  archive is then a placeholder that clients without chunk support
+                  reject.
+                properties:
+                  digests:
+                    description: digests are the SHA-256 digests of the chunks, in
+                      order.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  id:
+                    description: id distinguishes these chunks from those of deleted
+                      contents that had the same name.
+                    maxLength: 64
+                    type: string
+                required:
+                - digests
+                type: object
               renderStatus:
                 description: renderStatus is of the rendering that made the files.
                 properties:
@@ -3571,6 +3626,13 @@ spec:
                 - Published
                 - DeletionProposed
                 type: string
+              notDelivered:
+                description: notDelivered lists the files that a Space does not deliver
+                  to clusters, grouped by reason.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               observedGeneration:
                 format: int64
                 type: integer

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/change/workflow"
 	"wheelwright.dev/wheelwright/hub/owner"
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -50,23 +50,18 @@ func Pin(ctx context.Context, hubReader client.Reader, facts gate.Facts) (change
 	if latest == nil {
 		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s, whose package has no published revision", named.Space)
 	}
-	stored := &packagev1alpha1.PackageRevisionResources{}
-	if err := hubReader.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: latest.Status.Resources}, stored); err != nil {
-		err = fmt.Errorf("reading the contents %s: %w", latest.Status.Resources, err)
-		if !apierrors.IsNotFound(err) {
+	stored, err := contentstore.Read(ctx, hubReader, client.ObjectKey{Namespace: space.Namespace, Name: latest.Status.Resources})
+	if err != nil {
+		if !apierrors.IsNotFound(err) && !errors.As(err, new(contentstore.CorruptError)) {
 			err = passingError{err}
 		}
 		return changev1alpha1.PinnedWorkflow{}, err
 	}
-	files, err := content.Of(stored)
-	if err != nil {
-		return changev1alpha1.PinnedWorkflow{}, err
-	}
-	name, spec, err := workflow.Find(files, named.Name)
+	name, spec, err := workflow.Find(stored.Files, named.Name)
 	if err != nil {
 		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s: %w", named.Space, err)
 	}
-	return changev1alpha1.PinnedWorkflow{Name: name, Contents: stored.Name, WorkflowSpec: *spec}, nil
+	return changev1alpha1.PinnedWorkflow{Name: name, Contents: latest.Status.Resources, WorkflowSpec: *spec}, nil
 }
 
 // accept plans an order. One that cannot be carried out says why, and is looked at again when something changes that it is about.

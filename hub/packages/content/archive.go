@@ -11,33 +11,61 @@ import (
 	"strings"
 
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/gzipped"
 )
 
-// Limits of what one package may hold. An archive has to fit into one object of the API server, which takes 1.5 MiB.
+// Limits of packages.
 const (
-	MaxArchive  = 1 << 20
-	MaxFiles    = 2000
-	MaxUnpacked = 12 << 20 // a full archive of YAML has about 10 MiB, and takes some 30 times as much memory while it is worked on
+	// MaxSize bounds the total size of a package's files. Parsed YAML takes up to 30 times as much memory.
+	MaxSize = 32 << 20
+	// MaxFiles bounds the number of a package's files.
+	MaxFiles = 2000
+	// MaxArchive bounds the archive in one object of the API server, which accepts 1.5 MiB.
+	MaxArchive = 1 << 20
+	// MaxUnpacked bounds an archive in the gzipped JSON format, once it is decompressed.
+	MaxUnpacked = 12 << 20
 )
 
-// Pack returns the files as gzipped JSON.
-func Pack(files Files) ([]byte, error) {
-	var packed bytes.Buffer
-	writer := gzip.NewWriter(&packed)
-	if err := json.NewEncoder(writer).Encode(files); err != nil {
-		return nil, fmt.Errorf("pack the files: %w", err)
+// Archive packs a package of any allowed size. It uses gzipped JSON, which every release reads, whenever the files fit that format.
+func Archive(files Files) ([]byte, error) {
+	if err := files.checkSize(); err != nil {
+		return nil, err
 	}
-	if err := writer.Close(); err != nil {
-		return nil, fmt.Errorf("pack the files: %w", err)
+	if files.Size() <= MaxUnpacked && !files.hasBinary() {
+		packed, size, err := packJSON(files)
+		if err != nil || size <= MaxUnpacked && len(packed) <= MaxArchive {
+			return packed, err
+		}
 	}
-	if packed.Len() > MaxArchive {
-		return nil, fmt.Errorf("the package takes %d KiB packed, and at most %d KiB can be stored: %s", packed.Len()>>10, MaxArchive>>10, largest(files))
-	}
-	return packed.Bytes(), nil
+	return packTar(files)
 }
 
-// Of returns the files that stored contents have.
+// Pack returns an archive that fits in one object: gzipped JSON, unless there are binary files.
+func Pack(files Files) (packed []byte, err error) {
+	if files.hasBinary() {
+		packed, err = packTar(files)
+	} else {
+		packed, _, err = packJSON(files)
+	}
+	if len(packed) > MaxArchive {
+		return nil, fmt.Errorf("the package takes %d KiB packed, and at most %d KiB can be stored: %s", len(packed)>>10, MaxArchive>>10, largest(files))
+	}
+	return packed, err
+}
+
+func packJSON(files Files) (packed []byte, unpackedSize int, err error) {
+	var text bytes.Buffer
+	if err := json.NewEncoder(&text).Encode(files); err != nil {
+		return nil, 0, fmt.Errorf("pack the files: %w", err)
+	}
+	return gzipped.Encode(text.Bytes()), text.Len(), nil
+}
+
+// Of returns the files that stored contents have. It fails for contents that are stored in chunks.
 func Of(stored *v1alpha1.PackageRevisionResources) (Files, error) {
+	if stored.Spec.Chunks != nil {
+		return nil, fmt.Errorf("the contents %s are stored in chunks: read them with wheel pkg pull", stored.Name)
+	}
 	if stored.Spec.Archive == nil {
 		return stored.Spec.Resources, nil
 	}
@@ -48,8 +76,15 @@ func Of(stored *v1alpha1.PackageRevisionResources) (Files, error) {
 	return files, nil
 }
 
-// Unpack returns the files that Pack has packed. It ends early where an archive expands to more than a package can be.
+// Unpack returns the files that Archive or Pack has packed. It ends early where an archive expands to more than a package can be.
 func Unpack(archive []byte) (Files, error) {
+	if bytes.HasPrefix(archive, []byte(zstdMagic)) {
+		files, err := unpackTar(archive)
+		if err != nil {
+			return nil, fmt.Errorf("unpack the files: %w", err)
+		}
+		return files, nil
+	}
 	reader, err := gzip.NewReader(bytes.NewReader(archive))
 	if err != nil {
 		return nil, fmt.Errorf("unpack the files: %w", err)

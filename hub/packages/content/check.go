@@ -3,8 +3,6 @@ package content
 import (
 	"fmt"
 	"path"
-	"strings"
-	"unicode/utf8"
 )
 
 // KptfileVersion is the version of Kptfiles that packages are written in.
@@ -18,16 +16,11 @@ func Check(files Files) error {
 
 // Load returns the Kubernetes objects of a package, after the same checks.
 func Load(files Files) ([]*Resource, error) {
-	if len(files) > MaxFiles {
-		return nil, fmt.Errorf("the package has %d files, and at most %d can be stored", len(files), MaxFiles)
+	if err := files.checkSize(); err != nil {
+		return nil, err
 	}
 	if err := files.checkPaths(); err != nil {
 		return nil, err
-	}
-	for _, name := range files.Paths() {
-		if text := files[name]; !utf8.ValidString(text) || strings.ContainsRune(text, 0) {
-			return nil, fmt.Errorf("%s is a binary file: packages hold text only", name)
-		}
 	}
 	resources, err := files.Resources()
 	if err == nil {
@@ -40,7 +33,7 @@ func Load(files Files) ([]*Resource, error) {
 }
 
 func checkResources(files Files, resources []*Resource) error {
-	seen := map[string]*Resource{}
+	seen, layout := map[string]*Resource{}, files.Layout()
 	for _, resource := range resources {
 		if path.Base(resource.File) == KptfileName {
 			if resource.GetKind() != KptfileName || resource.GetApiVersion() != KptfileVersion {
@@ -49,7 +42,8 @@ func checkResources(files Files, resources []*Resource) error {
 			}
 			continue
 		}
-		if resource.IsLocal() {
+		// Patches repeat the names of their targets. Duplicates in Lists and JSON are found at delivery, so that stored packages still open.
+		if resource.IsLocal() || resource.GetName() == "" || resource.inList || layout.Explicit || !layout.isStrict(resource.File) {
 			continue
 		}
 		// Packages below this one are configured by themselves, and may name their objects alike until they are.

@@ -44,7 +44,7 @@ func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
 		{"names that differ in case", content.Files{"a.yaml": "", "A.yaml": ""}, "A.yaml and a.yaml differ only in case"},
 		{"folders that differ in case", content.Files{"Sub/a": "", "sub/b": ""}, "Sub and sub differ only in case"},
 		{"a file that is a folder", content.Files{"a": "", "a/b": ""}, "a is a file, and a folder of a/b"},
-		{"a binary file", content.Files{"logo.png": "\x89PNG\x00"}, "logo.png is a binary file"},
+		{"a binary manifest", content.Files{"a.yaml": "\x89PNG\x00"}, "a.yaml:1: invalid leading UTF-8"},
 		{"a Kptfile of another version", content.Files{"Kptfile": strings.Replace(kptfile, "/v1", "/v1alpha2", 1)}, "Kptfile:1: the Kptfile is kpt.dev/v1alpha2"},
 		{"the same object twice", content.Files{"a.yaml": configMap("x"), "b.yaml": configMap("y") + "---\n" + configMap("x")}, "ConfigMap x is in the package twice, at a.yaml:1 and at b.yaml:6"},
 		{"an object without a kind", content.Files{"a.yaml": "apiVersion: v1\nmetadata: {name: x}\n"}, "a.yaml:1: kind is missing"},

@@ -13,11 +13,43 @@ import (
 	"unicode/utf8"
 )
 
-// Files are the files of a package: their text by path. Paths are relative to the package and separated by "/".
+// Files are the files of a package: their bytes by path, which need not be text. Paths are relative to the package and separated by "/".
 type Files map[string]string
 
 // Paths returns the paths in order.
 func (f Files) Paths() []string { return slices.Sorted(maps.Keys(f)) }
+
+// Size returns the total size of the files, in bytes.
+func (f Files) Size() int {
+	size := 0
+	for _, data := range f {
+		size += len(data)
+	}
+	return size
+}
+
+// IsBinary reports whether the data of a file is anything but UTF-8 text.
+func IsBinary(data string) bool { return !utf8.ValidString(data) || strings.ContainsRune(data, 0) }
+
+func (f Files) hasBinary() bool { return slices.ContainsFunc(slices.Collect(maps.Values(f)), IsBinary) }
+
+// CheckSize refuses a package with too many files or bytes.
+func CheckSize(files int, size int64) error {
+	switch {
+	case files > MaxFiles:
+		return fmt.Errorf("the package has %d files, and more than %d files cannot be stored: split it, or remove files", files, MaxFiles)
+	case size > MaxSize:
+		return fmt.Errorf("the package has %.1f MiB (%d bytes), and the limit is %d MiB: split it, or remove files", float64(size)/(1<<20), size, MaxSize>>20)
+	}
+	return nil
+}
+
+func (f Files) checkSize() error {
+	if err := CheckSize(len(f), int64(f.Size())); err != nil {
+		return fmt.Errorf("%w; %s", err, largest(f))
+	}
+	return nil
+}
 
 // Hash names the contents: equal files have equal hashes. It is computed from the files and not from an archive of them, which
 // other versions of the compression library write differently.

@@ -1,15 +1,12 @@
 package content
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 )
 
@@ -25,13 +22,23 @@ const localConfig = "config.kubernetes.io/local-config"
 // Resource is one Kubernetes object of a package.
 type Resource struct {
 	*yaml.RNode
-	// File is the path of the file that the object is in, and Index its place among the documents of this file.
+	// File is the path of the file that the object is in, and Index its place among the objects of this file.
 	File  string
 	Index int
+
+	inList bool
 }
 
 // Place is where the object begins: file and line.
-func (r *Resource) Place() string { return fmt.Sprintf("%s:%d", r.File, r.YNode().Line) }
+func (r *Resource) Place() string { return r.PlaceOf(r.YNode()) }
+
+// PlaceOf is where a value of the object begins. Generated values have no line.
+func (r *Resource) PlaceOf(value *yaml.Node) string {
+	if value.Line == 0 {
+		return r.File
+	}
+	return fmt.Sprintf("%s:%d", r.File, value.Line)
+}
 
 // Identity names the object as a cluster knows it, without the version: two objects of the same identity would be one there.
 func (r *Resource) Identity() string {
@@ -58,73 +65,59 @@ func (r *Resource) Group() string {
 // IsLocal reports whether the object is for tools only.
 func (r *Resource) IsLocal() bool { return r.GetAnnotations()[localConfig] == "true" }
 
-// Resources returns the Kubernetes objects in all files, ordered by file. Files whose documents are no Kubernetes objects, such as
-// the values of a Helm chart, have none.
+// Resources returns the Kubernetes objects in all files, ordered by file, with Lists expanded. Files whose documents are no Kubernetes
+// objects, such as the values of a Helm chart, have none.
 func (f Files) Resources() ([]*Resource, error) {
-	var all []*Resource
-	added := 0
-	for _, name := range f.ResourceFiles() {
-		resources, err := parse(name, f[name], &added)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, resources...)
-	}
-	return all, nil
+	resources, _, err := f.Layout().Parse(f)
+	return resources, err
 }
-
-// IgnoreFile lists files that hold no objects of the package, in the format of .gitignore.
-const IgnoreFile = ".krmignore"
 
 // ResourceFiles returns the files that can have Kubernetes objects, in order.
 func (f Files) ResourceFiles() []string {
-	var patterns []gitignore.Pattern
-	for _, name := range f.Paths() {
-		if path.Base(name) != IgnoreFile {
-			continue
-		}
-		var folder []string
-		if dir := path.Dir(name); dir != "." {
-			folder = strings.Split(dir, "/")
-		}
-		for line := range strings.Lines(f[name]) {
-			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
-				patterns = append(patterns, gitignore.ParsePattern(line, folder))
-			}
-		}
-	}
-	ignored := gitignore.NewMatcher(patterns)
-	var names []string
-	for _, name := range f.Paths() {
-		extension := path.Ext(name)
-		if (extension == ".yaml" || extension == ".yml" || path.Base(name) == KptfileName) && !ignored.Match(strings.Split(name, "/"), false) {
-			names = append(names, name)
-		}
-	}
-	return names
+	layout := f.Layout()
+	return slices.DeleteFunc(f.Paths(), func(name string) bool { return !layout.isParsed(name) })
 }
 
-// Parse returns the Kubernetes objects in the text of a file. Errors name the file and the line.
-func Parse(file, text string) ([]*Resource, error) { return parse(file, text, new(int)) }
-
-// parse counts in added what the aliases of all files add.
-func parse(file, text string, added *int) ([]*Resource, error) {
-	var resources []*Resource
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	for {
-		var document yaml.Node
-		err := decoder.Decode(&document)
-		if errors.Is(err, io.EOF) {
-			break
+// Parse returns the objects in some or all files of the package. JSON files and sources need not be manifests: those that cannot be
+// parsed are returned in unparsed, and are no error.
+func (l *Layout) Parse(files Files) (resources []*Resource, unparsed map[string]error, err error) {
+	added := 0
+	unparsed = map[string]error{}
+	for _, name := range files.Paths() {
+		if !l.isParsed(name) {
+			continue
+		}
+		documents, err := parse(name, files[name], &added)
+		if err != nil && l.isStrict(name) {
+			return nil, nil, err
 		}
 		if err != nil {
-			return nil, syntaxError(file, err)
+			unparsed[name] = err
 		}
-		if err := checkNodes(&document, added); err != nil {
+		resources = append(resources, expandLists(documents)...)
+	}
+	return resources, unparsed, nil
+}
+
+// Parse returns the Kubernetes objects in the text of a file, with Lists expanded. Errors name the file and the line.
+func Parse(file, text string) ([]*Resource, error) {
+	documents, err := parse(file, text, new(int))
+	return expandLists(documents), err
+}
+
+// parse returns the documents of a file with Kubernetes objects. It counts in added what the aliases of all files add.
+func parse(file, text string, added *int) ([]*Resource, error) {
+	documents, err := decode(file, text)
+	if err != nil {
+		return nil, err
+	}
+	var resources []*Resource
+	for _, document := range documents {
+		if err := checkNodes(document, added); err != nil {
 			return nil, fmt.Errorf("%s:%w", file, err)
 		}
 		if content := document.Content[0]; content.Kind != yaml.ScalarNode || content.Tag != yaml.NodeTagNull {
-			resources = append(resources, &Resource{RNode: yaml.NewRNode(&document), File: file, Index: len(resources)})
+			resources = append(resources, &Resource{RNode: yaml.NewRNode(document), File: file, Index: len(resources)})
 		}
 	}
 	if path.Base(file) == KptfileName {
@@ -136,15 +129,20 @@ func parse(file, text string, added *int) ([]*Resource, error) {
 	}
 	for _, resource := range resources {
 		if missing := missingField(resource); missing != "" {
-			return nil, fmt.Errorf("%s: %s is missing: every document of a file with Kubernetes objects must be one", resource.Place(), missing)
+			return nil, fmt.Errorf("%s: %s is missing: every document of a file with Kubernetes objects must be one; if the file is not a manifest, list it in %s",
+				resource.Place(), missing, IgnoreFile)
 		}
 	}
 	return resources, nil
 }
 
-// isObject reports whether the document wants to be a Kubernetes object.
+// isObject reports whether the document wants to be a Kubernetes object. A key named kind or apiVersion alone is common in other files.
 func isObject(document *Resource) bool {
-	return document.YNode().Kind == yaml.MappingNode && (document.GetApiVersion() != "" || document.GetKind() != "")
+	if document.YNode().Kind != yaml.MappingNode {
+		return false
+	}
+	hasVersion, hasKind := document.GetApiVersion() != "", document.GetKind() != ""
+	return hasVersion && hasKind || (hasVersion || hasKind) && document.Field("metadata") != nil
 }
 
 // missingField returns the first field that every Kubernetes object has and this one lacks.
@@ -154,7 +152,8 @@ func missingField(resource *Resource) string {
 		return "apiVersion"
 	case resource.GetKind() == "":
 		return "kind"
-	case resource.GetName() == "" && resource.GetKind() != "Kustomization" && !strings.HasSuffix(resource.GetKind(), "List") && !resource.IsLocal():
+	case resource.GetName() == "" && resource.GetKind() != "Kustomization" && resource.Group() != kustomizeGroup &&
+		!strings.HasSuffix(resource.GetKind(), "List") && !resource.IsLocal():
 		return "metadata.name"
 	default:
 		return ""
@@ -183,7 +182,7 @@ const (
 	expandedNodes = 1_000_000
 	textPerNode   = 16
 	// documentNodes bounds one document, with and without aliases. A full package of usual values is below it.
-	documentNodes = expandedNodes + MaxUnpacked/textPerNode
+	documentNodes = expandedNodes + 2*MaxSize/textPerNode
 	// MaxPath bounds a path such as spec.ports[0].name, in bytes. What works on a document keeps a path for each level that it is in.
 	MaxPath = 4000
 )
@@ -203,7 +202,9 @@ func checkNodes(document *yaml.Node, added *int) error {
 			}
 			return known, nil
 		}
-		sizes[node] = 0 // being counted
+		if node.Anchor != "" { // no other node is visited twice
+			sizes[node] = 0 // being counted
+		}
 		total := 1 + textOf(node)/textPerNode
 		written += total
 		total += Indentation(node, depth) / textPerNode
@@ -230,11 +231,15 @@ func checkNodes(document *yaml.Node, added *int) error {
 					node.Line, expandedNodes, expandedNodes*textPerNode>>20)
 			}
 		}
-		sizes[node] = total
+		if node.Anchor != "" {
+			sizes[node] = total
+		}
 		return total, nil
 	}
 	total, err := size(document, 0, 0)
-	*added += total - written
+	if err == nil {
+		*added += total - written
+	}
 	return err
 }
 

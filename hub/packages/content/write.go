@@ -18,21 +18,26 @@ func (f Files) Write(resources []*Resource) (Files, error) {
 	for _, resource := range resources {
 		wanted[resource.File] = append(wanted[resource.File], resource)
 	}
-	for _, name := range f.ResourceFiles() {
-		present, err := Parse(name, f[name])
-		if err != nil {
-			return nil, err
+	layout := f.Layout()
+	for _, name := range f.Paths() {
+		if !layout.isParsed(name) {
+			continue
 		}
 		now := wanted[name]
 		delete(wanted, name)
-		if len(present) == 0 && len(now) == 0 {
+		documents, err := parse(name, f[name], new(int))
+		if err != nil && (layout.isStrict(name) || len(now) > 0) {
+			return nil, err
+		}
+		present := expandLists(documents)
+		if slices.EqualFunc(present, now, isUntouched) {
 			continue
 		}
-		before, err := encode(present, f[name])
+		before, err := encode(present, documents, f[name])
 		if err != nil {
 			return nil, err
 		}
-		after, err := encode(now, f[name])
+		after, err := encode(now, documents, f[name])
 		switch {
 		case err != nil:
 			return nil, err
@@ -43,7 +48,7 @@ func (f Files) Write(resources []*Resource) (Files, error) {
 		}
 	}
 	for name, objects := range wanted {
-		text, err := encode(objects, "")
+		text, err := encode(objects, nil, "")
 		if err != nil {
 			return nil, err
 		}
@@ -52,13 +57,30 @@ func (f Files) Write(resources []*Resource) (Files, error) {
 	return written, nil
 }
 
-// encode writes the objects of one file, with lists indented as in the text that was there.
-func encode(resources []*Resource, earlier string) (string, error) {
+// isUntouched saves encoding an object to find out that it has not changed.
+func isUntouched(a, b *Resource) bool {
+	return a.Index == b.Index && equalNodes(a.Document(), b.Document())
+}
+
+func equalNodes(a, b *yaml.Node) bool {
+	return a.Kind == b.Kind && a.Style == b.Style && a.Tag == b.Tag && a.Value == b.Value && a.Anchor == b.Anchor &&
+		a.HeadComment == b.HeadComment && a.LineComment == b.LineComment && a.FootComment == b.FootComment &&
+		slices.EqualFunc(a.Content, b.Content, equalNodes)
+}
+
+// encode writes the objects of one file in the form of the documents and the text that were there.
+func encode(resources, documents []*Resource, earlier string) (string, error) {
 	if len(resources) == 0 {
 		return "", nil
 	}
 	ordered := slices.Clone(resources)
 	slices.SortStableFunc(ordered, func(a, b *Resource) int { return cmp.Compare(a.Index, b.Index) })
+	if len(documents) == 1 {
+		ordered = restoreList(documents[0], ordered)
+	}
+	if isJSON(ordered[0].File) {
+		return encodeJSON(ordered)
+	}
 	indent := yaml.SequenceIndentStyle(yaml.DeriveSeqIndentStyle(earlier))
 	var out strings.Builder
 	encoder := yaml.NewEncoderWithOptions(&out, &yaml.EncoderOptions{SeqIndent: indent})

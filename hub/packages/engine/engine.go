@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
-	"wheelwright.dev/wheelwright/hub/packages/schema"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/deliverable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -64,6 +64,8 @@ type Outcome struct {
 	Invalid string
 	// Unusable is why the contents cannot be used as they are, if they cannot.
 	Unusable string
+	// NotDelivered names the files that a Space does not deliver, grouped by reason.
+	NotDelivered []string
 	// Time is when an imported revision was published, and Order is that of Imported.
 	Time  time.Time
 	Order string
@@ -135,7 +137,7 @@ func (e *Engine) closeDraft(ctx context.Context, revision *v1alpha1.PackageRevis
 		return outcome, fmt.Errorf("the package has no valid Kptfile: %w", err)
 	}
 	outcome.UnmetGates = read.UnmetGates()
-	if outcome.Invalid, err = invalid(draft.files); err != nil {
+	if err := outcome.validate(ctx, draft.files); err != nil {
 		return outcome, err
 	}
 	if e.Guard != nil && outcome.Invalid == "" {
@@ -157,20 +159,24 @@ func (e *Engine) CheckAgain(ctx context.Context, revision *v1alpha1.PackageRevis
 	return unusable, task.Retriable(err)
 }
 
-// invalid names the first object that an API server would refuse.
-func invalid(files content.Files) (string, error) {
-	resources, err := content.Load(files)
+// validate records what is not delivered, and the first object that an API server would refuse.
+func (o *Outcome) validate(ctx context.Context, files content.Files) error {
+	set, err := deliverable.Of(ctx, files)
+	switch layout := files.Layout(); {
+	case err == nil:
+		o.NotDelivered = deliverable.Summary(set.Notices)
+		err = set.Check()
+	case ctx.Err() != nil || function.IsTemporary(err):
+		return task.Retriable(err)
+	case len(layout.Kustomizations) > 0 && !layout.Explicit:
+		// The package may be a blueprint, or be built from git by another tool. The guard refuses it if a Space has to deliver it.
+		o.NotDelivered = []string{fmt.Sprintf("the whole package (%s)", err)}
+		return nil
+	}
 	if err != nil {
-		return "", err
+		o.Invalid = err.Error()
 	}
-	schemas, err := schema.Load(files)
-	if err != nil {
-		return "", err
-	}
-	if err := schemas.Check(resources); err != nil {
-		return err.Error(), nil
-	}
-	return "", nil
+	return nil
 }
 
 func configOf(repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) task.Config {

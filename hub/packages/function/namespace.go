@@ -114,7 +114,13 @@ func livesInNamespace(item *content.Resource, scopes map[string]bool) bool {
 	if namespaced, known := openapi.IsNamespaceScoped(yaml.TypeMeta{APIVersion: item.GetApiVersion(), Kind: item.GetKind()}); known {
 		return namespaced
 	}
-	return item.GetNamespace() != ""
+	return newerNamespacedKinds[item.Group()+" "+item.GetKind()] || item.GetNamespace() != ""
+}
+
+// newerNamespacedKinds have versions that kyaml's schema, which is that of Kubernetes 1.21, lacks.
+var newerNamespacedKinds = map[string]bool{
+	"autoscaling HorizontalPodAutoscaler": true, "coordination.k8s.io LeaseCandidate": true, "storage.k8s.io CSIStorageCapacity": true,
+	"resource.k8s.io ResourceClaim": true, "resource.k8s.io ResourceClaimTemplate": true,
 }
 
 // references returns the fields of the object that name a namespace.

@@ -26,7 +26,7 @@ type Remote struct {
 
 // Connect returns the runner at an address, such as function-runner.porch-system:9445. It connects at the first call.
 func Connect(address string) (*Remote, error) {
-	limits := grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(2*content.MaxUnpacked), grpc.MaxCallSendMsgSize(2*content.MaxUnpacked))
+	limits := grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(2*content.MaxSize), grpc.MaxCallSendMsgSize(2*content.MaxSize))
 	connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()), limits,
 		grpc.WithStatsHandler(otelgrpc.NewClientHandler())) // carries the trace on
 	if err != nil {

@@ -14,7 +14,7 @@ const nodeSize = 16
 // CheckSize refuses objects that are larger than a package can be. A few lines of a function's configuration can copy values again and again, or to a
 // field so deep that their lines are mostly indentation. Aliases can be copied too, and count as what they refer to.
 func (l *ResourceList) CheckSize() error {
-	const limit = 2 * content.MaxUnpacked
+	const limit = 2 * content.MaxSize
 	total := 0
 	var add func(depth int, nodes ...*yaml.Node)
 	add = func(depth int, nodes ...*yaml.Node) {
@@ -34,7 +34,7 @@ func (l *ResourceList) CheckSize() error {
 		add(0, item.YNode())
 	}
 	if total > limit {
-		return fmt.Errorf("it makes objects with more than %d MiB, and a package has at most %d MiB", limit>>20, content.MaxUnpacked>>20)
+		return fmt.Errorf("it makes objects with more than %d MiB, and a package has at most %d MiB", limit>>20, content.MaxSize>>20)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/kustomize"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
@@ -52,8 +53,9 @@ func (w *Workers) Start(ctx context.Context) error {
 // Close ends the processes.
 func (w *Workers) Close() { w.pool.Close() }
 
-// ServeIfWorker runs functions for another process, where this one was started to do so, and ends it then. Otherwise it returns at once.
+// ServeIfWorker runs functions or kustomize for another process, where this one was started to do so, and ends it then. Otherwise it returns at once.
 func ServeIfWorker() {
+	kustomize.ServeIfWorker()
 	worker.Serve(workerKind, func(asked question) finished {
 		answer := answerScript
 		if asked.Function != "" {
@@ -69,8 +71,8 @@ func ServeIfWorker() {
 
 func answerScript(ctx context.Context, asked question) ([]byte, error) {
 	list, err := evaluateScript(ctx, asked.Source, asked.List)
-	if err == nil && len(list) > 2*content.MaxUnpacked { // with its annotations
-		return nil, fmt.Errorf("the script makes more than %d MiB", content.MaxUnpacked>>20)
+	if err == nil && len(list) > 2*content.MaxSize { // with its annotations
+		return nil, fmt.Errorf("the script makes more than %d MiB", content.MaxSize>>20)
 	}
 	return list, err
 }

@@ -142,10 +142,13 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 	}
 	walker := object.NewTreeWalker(tree, true, nil)
 	defer walker.Close()
-	files, size := content.Files{}, int64(0)
+	files, count, size := content.Files{}, 0, int64(0)
 	for entries := 0; ; entries++ {
 		name, entry, err := walker.Next()
 		if errors.Is(err, io.EOF) {
+			if err := content.CheckSize(count, size); err != nil {
+				return nil, ContentError{err}
+			}
 			return files, nil
 		}
 		if err != nil {
@@ -164,8 +167,9 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 		if err != nil {
 			return nil, err
 		}
-		if size += blob.Size; size > content.MaxUnpacked || len(files) == content.MaxFiles {
-			return nil, ContentError{fmt.Errorf("it has more than %d files or %d MiB, which no package has", content.MaxFiles, content.MaxUnpacked>>20)}
+		count, size = count+1, size+blob.Size
+		if content.CheckSize(count, size) != nil { // only count the rest, to report the full size
+			continue
 		}
 		if files[name], err = text(blob); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)

@@ -1,6 +1,8 @@
 package merge
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -107,6 +109,9 @@ func excerpt(text *string) string {
 	const limit = 256
 	if text == nil {
 		return ""
+	}
+	if content.IsBinary(*text) {
+		return fmt.Sprintf("binary file, %d bytes, sha256 %x", len(*text), sha256.Sum256([]byte(*text)))
 	}
 	if len(*text) <= limit {
 		return *text

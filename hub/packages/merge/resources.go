@@ -77,15 +77,14 @@ func mergeContested(sides Sides, contested map[string]bool, options Options) (*o
 // match finds the three states of every object in the contested files. An object that a side moved to another file is found
 // there, and that file becomes contested too.
 func match(sides Sides, contested map[string]bool) (map[string]*versions, error) {
-	var resources [3][]*content.Resource
-	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		found, err := changedFiles(side, sides.Base, contested).Resources()
-		if err != nil {
-			return nil, err
-		}
-		resources[i] = found
+	resources, err := changedResources(sides, contested)
+	if err != nil {
+		return nil, err
 	}
-	shared := sharedNames(sides, resources)
+	shared, err := sharedNames(sides, resources)
+	if err != nil {
+		return nil, err
+	}
 	var indexes [3]map[string]*content.Resource
 	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
 		index, err := indexOf(side, resources[i], shared)
@@ -94,6 +93,7 @@ func match(sides Sides, contested map[string]bool) (map[string]*versions, error)
 		}
 		indexes[i] = index
 	}
+	matchRenamedJSON(indexes[0], indexes[1])
 	for {
 		objects := map[string]*versions{}
 		for i, index := range indexes {
@@ -122,14 +122,59 @@ func match(sides Sides, contested map[string]bool) (map[string]*versions, error)
 	}
 }
 
+// changedResources returns the objects in the changed files of each side. A file that one side does not parse has objects on no side, and
+// is merged as a whole: otherwise its objects would count as deleted.
+func changedResources(sides Sides, contested map[string]bool) (resources [3][]*content.Resource, err error) {
+	opaque := map[string]bool{}
+	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
+		layout := side.Layout()
+		var unparsed map[string]error
+		if resources[i], unparsed, err = layout.Parse(changedFiles(side, sides.Base, contested)); err != nil {
+			return resources, err
+		}
+		for name, role := range layout.Roles {
+			if unparsed[name] != nil || role != content.RoleManifest && role != content.RoleSource {
+				opaque[name] = true
+			}
+		}
+	}
+	for i := range resources {
+		resources[i] = slices.DeleteFunc(resources[i], func(resource *content.Resource) bool { return opaque[resource.File] })
+	}
+	return resources, nil
+}
+
+// matchRenamedJSON gives our renamed objects in JSON files, which cannot have a merge comment, their upstream identity. That is the
+// identity of the only object of the same file and kind that we lack, preferably one with the same name.
+func matchRenamedJSON(base, ours map[string]*content.Resource) {
+	for _, needsName := range []bool{true, false} {
+		unmatched := func(side, other map[string]*content.Resource) map[[3]string][]string {
+			ids := map[[3]string][]string{}
+			for id, resource := range side {
+				if other[id] == nil && path.Ext(resource.File) == ".json" {
+					key := [3]string{resource.File, resource.GetKind()}
+					if needsName {
+						key[2] = resource.GetName()
+					}
+					ids[key] = append(ids[key], id)
+				}
+			}
+			return ids
+		}
+		missing := unmatched(base, ours)
+		for key, ids := range unmatched(ours, base) {
+			if len(ids) == 1 && len(missing[key]) == 1 {
+				ours[missing[key][0]] = ours[ids[0]]
+				delete(ours, ids[0])
+			}
+		}
+	}
+}
+
 // changedFiles returns the files that objects can have moved to or from: the contested ones, and those that the side changed.
 func changedFiles(side, base content.Files, contested map[string]bool) content.Files {
 	changed := content.Files{}
 	for name, text := range side {
-		if path.Base(name) == content.IgnoreFile { // it says which others hold objects
-			changed[name] = text
-			continue
-		}
 		if !contested[name] && (name == content.KptfileName || name == content.ContextFile) { // they are the package's own, and stay where they are
 			continue
 		}
@@ -143,20 +188,28 @@ func changedFiles(side, base content.Files, contested map[string]bool) content.F
 // mergeComment names the object that this one was cloned from. kpt writes it, so that objects that were renamed here still match.
 var mergeComment = regexp.MustCompile(`kpt-merge:\s*([^\s/]*)/(\S+)`)
 
-// sharedNames returns the identities that several objects of one side have, of which some are for tools only. Such objects are told apart by their files.
-func sharedNames(sides Sides, resources [3][]*content.Resource) map[string]bool {
+// sharedNames returns the identities that several objects of one side may share: objects for tools, and patches with their targets. Such
+// objects are told apart by their files.
+func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool, error) {
 	shared := map[string]bool{}
 	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		seen := map[string]*content.Resource{}
+		seen, layout := map[string]*content.Resource{}, side.Layout()
+		mayRepeat := layout.Explicit || len(layout.Kustomizations) > 0
+		if mayRepeat { // the target of a patch can be in a file that did not change
+			var err error
+			if resources[i], _, err = layout.Parse(side); err != nil {
+				return nil, err
+			}
+		}
 		for _, resource := range resources[i] {
 			id := side.PackageOf(resource.File) + " " + identity(resource)
-			if other := seen[id]; other != nil && (other.IsLocal() || resource.IsLocal()) {
+			if other := seen[id]; other != nil && (other.IsLocal() || resource.IsLocal() || mayRepeat) {
 				shared[id] = true
 			}
 			seen[id] = resource
 		}
 	}
-	return shared
+	return shared, nil
 }
 
 func indexOf(files content.Files, resources []*content.Resource, shared map[string]bool) (map[string]*content.Resource, error) {
@@ -165,6 +218,9 @@ func indexOf(files content.Files, resources []*content.Resource, shared map[stri
 		id := files.PackageOf(resource.File) + " " + identity(resource)
 		if shared[id] {
 			id = resource.File + " " + id
+			for index[id] != nil && index[id].Identity() == resource.Identity() { // several patches for one object
+				id += "+"
+			}
 		}
 		other := index[id]
 		switch {

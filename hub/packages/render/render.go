@@ -36,6 +36,9 @@ func Render(ctx context.Context, files content.Files, runtime function.Runtime) 
 			return nil, r.status, err
 		}
 	}
+	if len(r.status.Result.Items) == 0 { // no function has run
+		return maps.Clone(files), r.status, nil
+	}
 	rendered, err := files.Write(r.resources)
 	if err == nil {
 		err = content.Check(rendered)

@@ -2,10 +2,9 @@ package schema
 
 import (
 	"fmt"
-	"slices"
+	"math"
 	"strings"
 
-	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
@@ -18,73 +17,81 @@ func (s *Schemas) Check(resources []*content.Resource) error {
 		if resource.IsLocal() || resource.GetKind() == content.KptfileName || strings.HasSuffix(resource.Group(), "config.k8s.io") { // for tools
 			continue
 		}
-		if line, problem := check(resource.YNode(), s.Of(resource), ""); problem != "" {
-			return fmt.Errorf("%s:%d: %s: %s", resource.File, line, resource.Identity(), problem)
+		if found := check(resource.YNode(), s.shapeOf(resource), 0); found != nil {
+			return fmt.Errorf("%s: %s: %s", resource.PlaceOf(found.node), resource.Identity(), found.describe(strings.TrimPrefix(found.path, ".")))
 		}
 	}
 	return nil
 }
 
-// check returns the first problem of a value, and its line.
-func check(node *yaml.Node, schema *openapi.ResourceSchema, path string) (int, string) {
-	if node.Kind == yaml.AliasNode {
-		node = node.Alias
-	}
-	if len(path) > content.MaxPath { // aliases can lead further down than the text
-		return node.Line, "the value is too deep"
-	}
-	if schema == nil || schema.Schema == nil || node.Tag == yaml.NodeTagNull {
-		return 0, ""
-	}
-	if wanted := schema.Schema.Type; len(wanted) == 1 && !isOfType(node, wanted[0], schema.Schema.Format) {
-		return node.Line, fmt.Sprintf("%s must be of type %s", path, wanted[0])
-	}
-	switch node.Kind {
-	case yaml.MappingNode:
-		return checkFields(node, schema, path)
-	case yaml.SequenceNode:
-		for i, element := range node.Content {
-			if line, problem := check(element, Elements(schema), fmt.Sprintf("%s[%d]", path, i)); problem != "" {
-				return line, problem
-			}
-		}
-	}
-	return 0, ""
+// problem is what is wrong with a value. Its path is built on the way back up, so that valid objects need none.
+type problem struct {
+	node     *yaml.Node
+	path     string
+	describe func(path string) string
 }
 
-func isOfType(node *yaml.Node, wanted, format string) bool {
-	switch {
-	case format == "int-or-string":
+// check returns the first problem of a value whose path has the given length.
+func check(node *yaml.Node, expected shape, pathLength int) *problem {
+	node = lookup(node)
+	if pathLength > content.MaxPath { // aliases can lead further down than the text
+		return &problem{node: node, describe: func(string) string { return "the value is too deep" }}
+	}
+	if node.Tag == yaml.NodeTagNull {
+		return nil
+	}
+	if wanted := expected.jsonType(); !isOfType(node, wanted) {
+		return &problem{node: node, describe: func(path string) string { return path + " must be of type " + wanted }}
+	}
+	if node.Kind == yaml.MappingNode {
+		return checkFields(node, expected, pathLength)
+	}
+	for i, element := range node.Content {
+		if found := check(element, expected.element(), pathLength+1); found != nil {
+			found.path = fmt.Sprintf("[%d]%s", i, found.path)
+			return found
+		}
+	}
+	return nil
+}
+
+func isOfType(node *yaml.Node, wanted string) bool {
+	switch wanted {
+	case numberOrString:
 		return node.Kind == yaml.ScalarNode
-	case wanted == "object":
+	case "object":
 		return node.Kind == yaml.MappingNode
-	case wanted == "array":
+	case "array":
 		return node.Kind == yaml.SequenceNode
-	case wanted == "string":
-		return node.Kind == yaml.ScalarNode && (node.Tag == yaml.NodeTagString || node.Tag == "!!timestamp")
-	case wanted == "integer":
-		return node.Tag == yaml.NodeTagInt
-	case wanted == "number":
+	case "string":
+		return node.Kind == yaml.ScalarNode && !isOfType(node, "number") && !isOfType(node, "boolean")
+	case "integer":
+		var number float64 // 1.0 and 1e3 are sent as integers
+		return node.Tag == yaml.NodeTagInt || node.Tag == yaml.NodeTagFloat && node.Decode(&number) == nil && number == math.Trunc(number)
+	case "number":
 		return node.Tag == yaml.NodeTagInt || node.Tag == yaml.NodeTagFloat
-	case wanted == "boolean":
+	case "boolean":
 		return node.Tag == yaml.NodeTagBool
 	}
 	return true
 }
 
-func checkFields(node *yaml.Node, schema *openapi.ResourceSchema, path string) (int, string) {
-	var present []string
+func checkFields(node *yaml.Node, expected shape, pathLength int) *problem {
 	for i := 0; i+1 < len(node.Content); i += 2 {
 		name := node.Content[i].Value
-		present = append(present, name)
-		if line, problem := check(node.Content[i+1], Field(schema, name), strings.TrimPrefix(path+"."+name, ".")); problem != "" {
-			return line, problem
+		field := expected.field(name)
+		if node.Content[i].Tag == yaml.MergeTag || pathLength == 0 && name == "status" { // API servers drop the status
+			field = unknown{}
+		}
+		if found := check(node.Content[i+1], field, pathLength+1+len(name)); found != nil {
+			found.path = "." + name + found.path
+			return found
 		}
 	}
-	for _, name := range schema.Schema.Required {
-		if !slices.Contains(present, name) {
-			return node.Line, "the field " + strings.TrimPrefix(path+"."+name, ".") + " is missing"
+	for _, name := range expected.required() {
+		if lookup(node, name).IsZero() {
+			return &problem{node: node, path: "." + name, describe: func(path string) string { return "the field " + path + " is missing" }}
 		}
 	}
-	return 0, ""
+	return nil
 }

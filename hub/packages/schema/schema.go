@@ -1,12 +1,11 @@
 // Package schema knows the fields of the objects in a package: from Kubernetes' own schema, from that of Wheelwright, and from the CRDs in the
 // package.
 //
-// schema.go finds schemas, and check.go checks objects against them.
+// schema.go finds schemas, shape.go says what an API server expects of a value, and check.go checks objects against that.
 package schema
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -23,11 +22,17 @@ import (
 // Schemas has the schemas for one package. Those of CRDs are not registered in the library, which keeps them for the whole process and so for
 // all packages.
 type Schemas struct {
-	custom map[string]*openapi.ResourceSchema // by apiVersion and kind
+	custom map[string]*customSchema // by apiVersion and kind
+}
+
+// customSchema is the schema of one version of a CRD. Converting a large one is slow, and only merges need that.
+type customSchema struct {
+	node      *yaml.Node
+	converted func() *openapi.ResourceSchema
 }
 
 // own are the schemas of Wheelwright's kinds, which never change while the program runs.
-var own = sync.OnceValue(func() map[string]*openapi.ResourceSchema {
+var own = sync.OnceValue(func() map[string]*customSchema {
 	crds, err := manifests.FS.ReadFile("hub/crds.yaml")
 	if err != nil { // it is part of the program
 		panic(err)
@@ -36,80 +41,65 @@ var own = sync.OnceValue(func() map[string]*openapi.ResourceSchema {
 	if err != nil {
 		panic(err)
 	}
-	known := &Schemas{custom: map[string]*openapi.ResourceSchema{}}
-	for _, resource := range resources {
-		if err := known.add(resource); err != nil {
-			panic(err)
-		}
-	}
+	known := customSchemas(resources)
 	// In a package, an Application can leave its placement to the Space that delivers it.
-	app := known.custom["core.wheelwright.dev/v1alpha1 Application"].Schema
-	applicationSpec := app.Properties["spec"]
-	applicationSpec.Required = slices.DeleteFunc(applicationSpec.Required, func(name string) bool { return name == "placement" })
-	app.Properties["spec"] = applicationSpec
-	return known.custom
+	required := lookup(known["core.wheelwright.dev/v1alpha1 Application"].node, "properties", "spec", "required")
+	required.Content = slices.DeleteFunc(required.Content, func(name *yaml.Node) bool { return name.Value == "placement" })
+	return known
 })
 
 // Load reads the CRDs in the files.
 func Load(files content.Files) (*Schemas, error) {
-	known := &Schemas{custom: maps.Clone(own())}
-	for _, name := range files.ResourceFiles() {
-		if !strings.Contains(files[name], "CustomResourceDefinition") {
+	candidates := maps.Clone(files)
+	maps.DeleteFunc(candidates, func(_, text string) bool { return !strings.Contains(text, "CustomResourceDefinition") })
+	resources, _, err := files.Layout().Parse(candidates)
+	if err != nil {
+		return nil, err
+	}
+	return New(resources), nil
+}
+
+// New reads the CRDs among the objects.
+func New(resources []*content.Resource) *Schemas {
+	known := maps.Clone(own())
+	maps.Copy(known, customSchemas(resources))
+	return &Schemas{custom: known}
+}
+
+func customSchemas(resources []*content.Resource) map[string]*customSchema {
+	schemas := map[string]*customSchema{}
+	for _, resource := range resources {
+		if resource.GetKind() != "CustomResourceDefinition" {
 			continue
 		}
-		resources, err := content.Parse(name, files[name])
-		if err != nil {
-			return nil, err
-		}
-		for _, resource := range resources {
-			if resource.GetKind() != "CustomResourceDefinition" {
-				continue
-			}
-			if err := known.add(resource); err != nil {
-				return nil, fmt.Errorf("%s: read the schema of %s: %w", resource.Place(), resource.GetName(), err)
+		crd := lookup(resource.YNode(), "spec")
+		for _, version := range lookup(crd, "versions").Content {
+			if node := lookup(version, "schema", "openAPIV3Schema"); node.Kind == yaml.MappingNode {
+				key := lookup(crd, "group").Value + "/" + lookup(version, "name").Value + " " + lookup(crd, "names", "kind").Value
+				schemas[key] = &customSchema{node: node, converted: sync.OnceValue(func() *openapi.ResourceSchema { return convert(node) })}
 			}
 		}
 	}
-	return known, nil
+	return schemas
 }
 
-// definition is what is needed of a CustomResourceDefinition.
-type definition struct {
-	Spec struct {
-		Group string `json:"group"`
-		Names struct {
-			Kind string `json:"kind"`
-		} `json:"names"`
-		Versions []struct {
-			Name   string `json:"name"`
-			Schema struct {
-				OpenAPIV3Schema *spec.Schema `json:"openAPIV3Schema"`
-			} `json:"schema"`
-		} `json:"versions"`
-	} `json:"spec"`
-}
-
-func (s *Schemas) add(resource *content.Resource) error {
-	text, err := resource.MarshalJSON()
+// convert returns nil for a malformed schema. Check reports that at the CRD.
+func convert(node *yaml.Node) *openapi.ResourceSchema {
+	fields, err := yaml.NewRNode(node).Map()
 	if err != nil {
-		return err
+		return nil
 	}
-	var crd definition
-	if err := json.Unmarshal(text, &crd); err != nil {
-		return err
+	converted := &spec.Schema{}
+	if text, err := json.Marshal(fields); err != nil || json.Unmarshal(text, converted) != nil {
+		return nil
 	}
-	for _, served := range crd.Spec.Versions {
-		if served.Schema.OpenAPIV3Schema != nil {
-			s.custom[crd.Spec.Group+"/"+served.Name+" "+crd.Spec.Names.Kind] = &openapi.ResourceSchema{Schema: served.Schema.OpenAPIV3Schema}
-		}
-	}
-	return nil
+	return &openapi.ResourceSchema{Schema: converted}
 }
 
-// Of returns the schema of the object, or nil where none is known.
+// Of returns the schema that merges use for the object, or nil where none is known.
 func (s *Schemas) Of(resource *content.Resource) *openapi.ResourceSchema {
 	if schema := s.custom[resource.GetApiVersion()+" "+resource.GetKind()]; schema != nil {
-		return schema
+		return schema.converted()
 	}
 	return openapi.SchemaForResourceType(yaml.TypeMeta{APIVersion: resource.GetApiVersion(), Kind: resource.GetKind()})
 }

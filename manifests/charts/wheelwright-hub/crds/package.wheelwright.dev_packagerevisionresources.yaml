@@ -49,9 +49,33 @@ spec:
               files.
             properties:
               archive:
-                description: archive is the same map as gzipped JSON, in base64.
+                description: archive is the same map as gzipped JSON, in base64. Large
+                  packages and those with binary files are a zstd-compressed tar archive
+                  instead.
                 maxLength: 1500000
                 type: string
+              chunks:
+                description: chunks is set if the archive is too large for one object.
+                  archive is then a placeholder that clients without chunk support
+                  reject.
+                properties:
+                  digests:
+                    description: digests are the SHA-256 digests of the chunks, in
+                      order.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  id:
+                    description: id distinguishes these chunks from those of deleted
+                      contents that had the same name.
+                    maxLength: 64
+                    type: string
+                required:
+                - digests
+                type: object
               renderStatus:
                 description: renderStatus is of the rendering that made the files.
                 properties:

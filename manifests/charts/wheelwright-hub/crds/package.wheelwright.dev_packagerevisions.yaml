@@ -503,6 +503,13 @@ spec:
                 - Published
                 - DeletionProposed
                 type: string
+              notDelivered:
+                description: notDelivered lists the files that a Space does not deliver
+                  to clusters, grouped by reason.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               observedGeneration:
                 format: int64
                 type: integer

@@ -137,6 +137,10 @@ type PackageRevisionStatus struct {
 	// there is a reason.
 	// +optional
 	Unusable string `json:"unusable,omitempty"`
+	// notDelivered lists the files that a Space does not deliver to clusters, grouped by reason.
+	// +listType=atomic
+	// +optional
+	NotDelivered []string `json:"notDelivered,omitempty"`
 	// upstream is the PackageRevision that the package was cloned from or last upgraded to.
 	// +optional
 	Upstream string `json:"upstream,omitempty"`

@@ -21,14 +21,30 @@ type PackageRevisionResourcesSpec struct {
 	// +kubebuilder:validation:MaxProperties=2000
 	// +optional
 	Resources map[string]string `json:"resources,omitempty"`
-	// archive is the same map as gzipped JSON, in base64.
+	// archive is the same map as gzipped JSON, in base64. Large packages and those with binary files are a zstd-compressed tar archive instead.
 	// +kubebuilder:validation:MaxLength=1500000
 	// +kubebuilder:validation:Format=""
 	// +optional
 	Archive []byte `json:"archive,omitempty"`
+	// chunks is set if the archive is too large for one object. archive is then a placeholder that clients without chunk support reject.
+	// +optional
+	Chunks *ArchiveChunks `json:"chunks,omitempty"`
 	// renderStatus is of the rendering that made the files.
 	// +optional
 	RenderStatus *RenderStatus `json:"renderStatus,omitempty"`
+}
+
+// ArchiveChunks lists the parts of an archive. Each is stored in spec.archive of another PackageRevisionResources in the same namespace.
+type ArchiveChunks struct {
+	// id distinguishes these chunks from those of deleted contents that had the same name.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	ID string `json:"id,omitempty"`
+	// digests are the SHA-256 digests of the chunks, in order.
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=64
+	// +listType=atomic
+	Digests []string `json:"digests"`
 }
 
 // PackageRevisionResources holds the files of a package revision. It never changes. To change a draft, create a PackageRevisionResources

@@ -1,0 +1,81 @@
+package deliverable
+
+import (
+	"archive/tar"
+	"bytes"
+	"fmt"
+	"path"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/ignore"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/gzipped"
+)
+
+// Chart returns the archive of a chart in a package, which is a directory or a .tgz file. Equal charts give equal bytes.
+func Chart(files content.Files, dir string) ([]byte, error) {
+	dir = path.Clean(dir)
+	if archive, ok := files[dir]; ok && path.Ext(dir) == ".tgz" {
+		return []byte(archive), nil
+	}
+	if _, ok := files[path.Join(dir, content.ChartFile)]; !ok {
+		return nil, fmt.Errorf("the package has no %s: name a chart's directory or .tgz file, relative to the package's root", path.Join(dir, content.ChartFile))
+	}
+	rules, err := ignore.Parse(strings.NewReader(files[path.Join(dir, ignore.HelmIgnore)]))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path.Join(dir, ignore.HelmIgnore), err)
+	}
+	rules.AddDefaults()
+	chart := content.Files{}
+	for name, data := range files {
+		relative, inside := strings.CutPrefix(name, dir+"/")
+		isOurs := isPackageMetadata(relative) && path.Dir(relative) == "."
+		if (inside || dir == ".") && !isOurs && !isHelmIgnored(rules, relative) {
+			chart["chart/"+relative] = data // Helm drops the first directory
+		}
+	}
+	var archive bytes.Buffer
+	if err := chart.WriteTar(&archive); err != nil {
+		return nil, err
+	}
+	return gzipped.Encode(archive.Bytes()), nil
+}
+
+// isHelmIgnored reports whether the rules exclude a file, or a directory that it is in.
+func isHelmIgnored(rules *ignore.Rules, name string) bool {
+	for kind := byte(tar.TypeReg); name != path.Dir(name); name, kind = path.Dir(name), tar.TypeDir {
+		if rules.Ignore(name, (&tar.Header{Name: name, Typeflag: kind}).FileInfo()) {
+			return true
+		}
+	}
+	return false
+}
+
+// charts returns the paths of the charts that are delivered: those that Applications name, or without Applications the entry point.
+func (s *Set) charts() []string {
+	var charts []string
+	hasApplication := false
+	for _, object := range s.Objects {
+		if object.Group() != corev1alpha1.GroupVersion.Group || object.GetKind() != "Application" {
+			continue
+		}
+		hasApplication = true
+		var app struct {
+			Spec struct {
+				Components []struct{ Properties struct{ Chart string } }
+			}
+		}
+		_ = object.YNode().Decode(&app) // it skips what does not fit, such as the properties of other component types
+		for _, component := range app.Spec.Components {
+			if chart := component.Properties.Chart; strings.HasPrefix(chart, ".") {
+				charts = append(charts, path.Clean(chart))
+			}
+		}
+	}
+	if !hasApplication && s.Chart != "" {
+		return []string{s.Chart}
+	}
+	return charts
+}
