@@ -83,7 +83,8 @@ func (a *Applier) letGo(ctx context.Context, owner object.Owner, resource corev1
 		if handed, err := a.handOver(ctx, owner, live); handed || err != nil {
 			return true, err
 		}
-		if resource.Retain {
+		// Deleting the Component's own namespace would delete the Component, and each would wait for the other.
+		if resource.Retain || object.KeyOfTracked(resource) == (object.Key{Kind: "Namespace", Name: owner.Namespace}) {
 			_, err := a.patchMetadata(ctx, live, metadata{removeOwner: true})
 			return true, err
 		}

@@ -38,16 +38,25 @@ func Encode(entries []json.RawMessage) ([]byte, error) {
 
 // Outputs returns what Template renders from the result of Encode, for a component in a namespace.
 func Outputs(encoded []byte, namespace string) ([]cue.Output, error) {
-	var decoded list[[]Entry]
-	unknown, err := strictjson.UnmarshalStrict(encoded, &decoded, strictjson.DisallowUnknownFields)
-	if err := errors.Join(append(unknown, err)...); err != nil {
+	entries, err := decode[Entry](encoded)
+	if err != nil {
 		return nil, err
 	}
-	if decoded.Objects == nil {
-		return nil, errors.New("objects must be a list")
+	return outputsOf(entries, namespace)
+}
+
+func decode[T any](encoded []byte) ([]T, error) {
+	var decoded list[[]T]
+	unknown, err := strictjson.UnmarshalStrict(encoded, &decoded, strictjson.DisallowUnknownFields)
+	if err == nil && decoded.Objects == nil {
+		err = errors.New("objects must be a list")
 	}
-	outputs, names, identities := make([]cue.Output, len(decoded.Objects)), sets.New[string](), sets.New[string]()
-	for i, entry := range decoded.Objects {
+	return decoded.Objects, errors.Join(append(unknown, err)...)
+}
+
+func outputsOf(entries []Entry, namespace string) (outputs []cue.Output, err error) {
+	outputs, names, identities := make([]cue.Output, len(entries)), sets.New[string](), sets.New[string]()
+	for i, entry := range entries {
 		if entry.Name == "" || names.Has(entry.Name) || len(validation.IsValidLabelValue(entry.Name)) > 0 {
 			return nil, fmt.Errorf("output name %q must be unique, and valid as a label value", entry.Name)
 		}

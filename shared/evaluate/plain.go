@@ -7,7 +7,7 @@ import (
 
 // isPlain reports whether the work only lists objects, without traits, health expression or exports.
 func (w Work) isPlain() bool {
-	return len(w.Traits) == 0 && len(w.Definition.Files) == 1 && w.Definition.Files["template.cue"] == plain.Template
+	return len(w.Traits) == 0 && plain.RendererOf(w.Definition) != nil
 }
 
 // renderPlain renders a plain work without CUE. It returns nil for other works, and for anything irregular, which CUE then decides
@@ -16,7 +16,7 @@ func (w Work) renderPlain() *Rendering {
 	if !w.isPlain() || cue.CheckProperties(w.Properties) != nil {
 		return nil
 	}
-	outputs, err := plain.Outputs(w.Properties, w.Context.Namespace)
+	outputs, err := plain.RendererOf(w.Definition)(w.Properties, w.Context.Namespace)
 	if err != nil {
 		return nil
 	}

@@ -152,6 +152,10 @@ func (r *Reconciler) write(ctx context.Context, object *unstructured.Unstructure
 	if err == nil {
 		return nil
 	}
+	if apierror.IsTooLarge(err) {
+		encoded, _ := object.MarshalJSON() // it was just sent as JSON
+		err = fmt.Errorf("it has %d bytes, and etcd's default limit is 1.5 MiB: split it, or move large objects into manifests of the package (%w)", len(encoded), err)
+	}
 	return asRefusal(fmt.Errorf("writing %s %s/%s: %w", object.GetKind(), object.GetNamespace(), object.GetName(), err))
 }
 

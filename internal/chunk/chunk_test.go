@@ -1,0 +1,71 @@
+package chunk
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+func TestChunksFitAndSurviveAnInsertion(t *testing.T) {
+	random, text := make([]byte, 6<<20), []byte{}
+	_, _ = rand.NewChaCha8([32]byte{}).Read(random)
+	for i := 0; len(text) < 8<<20; i++ {
+		text = fmt.Appendf(text, `{"field%d":{"type":"string"}},`, i)
+	}
+	for name, content := range map[string][]byte{"random": random, "text": text, "uniform": make([]byte, 9<<20), "tiny": {1}} {
+		t.Run(name, func(t *testing.T) {
+			before, chunks, err := Split(corev1alpha1.ContentObjects, content)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var joined []byte
+			for _, one := range chunks {
+				piece, err := one.Open()
+				if err != nil || len(one.Compressed) > maxCompressed {
+					t.Fatalf("a chunk of %d bytes: %v", len(one.Compressed), err)
+				}
+				joined = append(joined, piece...)
+			}
+			if !bytes.Equal(joined, content) {
+				t.Error("the chunks do not add up to the content")
+			}
+			after, _, err := Split(corev1alpha1.ContentObjects, slices.Concat([]byte("inserted"), content))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if changed := sets.New(after.Chunks...).Delete(before.Chunks...); len(changed) > 2 {
+				t.Errorf("%d of %d chunks changed", len(changed), len(chunks))
+			}
+		})
+	}
+}
+
+func TestContentAboveTheLimitIsRefused(t *testing.T) {
+	_, _, err := Split(corev1alpha1.ContentObjects, make([]byte, MaxContentBytes+1))
+	if err == nil || !strings.Contains(err.Error(), "has 33554433 bytes, and the limit is 33554432") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestCacheIsBoundedAndPerOwner(t *testing.T) {
+	cache, owner, half := &Cache{}, types.NamespacedName{Namespace: "a", Name: "web"}, make([]byte, cacheBytes/2)
+	for _, digest := range []string{"1", "2", "3", "3"} {
+		cache.Add(owner, Chunk{digest, half})
+	}
+	for digest, want := range map[string]bool{"1": false, "2": true, "3": true} {
+		if _, got := cache.Get(owner, digest); got != want {
+			t.Errorf("chunk %s is cached: %v", digest, got)
+		}
+	}
+	if _, got := cache.Get(types.NamespacedName{Namespace: "b", Name: "web"}, "3"); got {
+		t.Error("another owner gets the chunk")
+	}
+}
