@@ -22,7 +22,9 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/space"
 	"wheelwright.dev/wheelwright/hub/change/workflow"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -74,7 +76,10 @@ func (g Guard) checkRelease(ctx context.Context, one *changev1alpha1.Space, file
 	if err != nil {
 		return "", err
 	}
-	made, err := release.Build(one, files, selected.Clusters)
+	made, err := release.Of(ctx, one, contentstore.Contents{Files: files}, selected.Clusters)
+	if err != nil && (function.IsTemporary(err) || ctx.Err() != nil) {
+		return "", err
+	}
 	if err != nil {
 		return fmt.Sprintf("Space %s cannot deliver it: %s", one.Name, err), nil
 	}

@@ -5,9 +5,25 @@ import (
 	"errors"
 	"fmt"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
+
+// newApplication returns an Application of one component for the target of the Space.
+func (b *builder) newApplication(name, component, typ string, properties []byte) *corev1alpha1.Application {
+	return &corev1alpha1.Application{
+		TypeMeta:   metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace(b.space), Name: name},
+		Spec: corev1alpha1.ApplicationSpec{
+			Components:         []corev1alpha1.ApplicationComponent{{Name: component, Type: typ, Properties: &runtime.RawExtension{Raw: properties}}},
+			Placement:          *b.space.Spec.Target.DeepCopy(),
+			ServiceAccountName: b.space.Spec.ServiceAccountName,
+		},
+	}
+}
 
 // addApplication completes an Application with what the Space says. Its placement can name some of the clusters of the target, and have a strategy
 // of its own. A selector could select others later.

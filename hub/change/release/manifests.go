@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"strings"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/plain"
@@ -43,16 +40,8 @@ func (b *builder) wrap() (*corev1alpha1.Application, error) {
 	}
 	definition := corev1alpha1.OwnDefinition{Name: manifestsType}
 	definition.Files = map[string]string{"template.cue": plain.Template}
-	app := &corev1alpha1.Application{
-		TypeMeta:   metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace(b.space), Name: manifestsName(b.space)},
-		Spec: corev1alpha1.ApplicationSpec{
-			Components:         []corev1alpha1.ApplicationComponent{{Name: "objects", Type: manifestsType, Properties: &runtime.RawExtension{Raw: properties}}},
-			Definitions:        &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{definition}},
-			Placement:          *b.space.Spec.Target.DeepCopy(),
-			ServiceAccountName: b.space.Spec.ServiceAccountName,
-		},
-	}
+	app := b.newApplication(manifestsName(b.space), "objects", manifestsType, properties)
+	app.Spec.Definitions = &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{definition}}
 	if fits, err := application.FitsInline(app); fits || err != nil {
 		return app, err
 	}

@@ -2,6 +2,7 @@ package release
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,6 +19,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/workflow"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/contentstore"
+	"wheelwright.dev/wheelwright/internal/deliverable"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -51,10 +54,15 @@ type builder struct {
 
 // Build makes the objects of a release. All that cannot be delivered is in the error.
 func Build(space *changev1alpha1.Space, files content.Files, clusters []string) (*Objects, error) {
+	return Of(context.Background(), space, contentstore.Contents{Files: files}, clusters)
+}
+
+// Of is Build for stored contents. An error is the package's fault unless function.IsTemporary reports it or ctx has ended.
+func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Contents, clusters []string) (*Objects, error) {
 	if space.Spec.Target == nil {
 		return nil, fmt.Errorf("space %s has no target", space.Name)
 	}
-	resources, err := files.Resources()
+	set, err := deliverablesOf(ctx, stored)
 	if err != nil {
 		return nil, err
 	}
@@ -62,10 +70,7 @@ func Build(space *changev1alpha1.Space, files content.Files, clusters []string) 
 		"Application " + manifestsName(space): "the Application that the hub makes of all other objects",
 	}}
 	var problems []error
-	for _, resource := range resources {
-		if resource.IsLocal() || resource.GetKind() == content.KptfileName {
-			continue
-		}
+	for _, resource := range set.Objects {
 		if err := b.add(resource); err != nil {
 			problems = append(problems, fmt.Errorf("%s: %s: %w", resource.Place(), resource.Identity(), err))
 		}
@@ -73,7 +78,19 @@ func Build(space *changev1alpha1.Space, files content.Files, clusters []string) 
 	if err := errors.Join(problems...); err != nil {
 		return nil, oneLine(err)
 	}
+	if !stored.Legacy {
+		if err := b.addCharts(stored.Files, set.Chart); err != nil {
+			return nil, err
+		}
+	}
 	return b.finish()
+}
+
+func deliverablesOf(ctx context.Context, stored contentstore.Contents) (*deliverable.Set, error) {
+	if stored.Legacy {
+		return deliverable.Legacy(stored.Files)
+	}
+	return deliverable.Of(ctx, stored.Files)
 }
 
 // add takes one object to where it belongs.

@@ -17,9 +17,10 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -62,11 +63,7 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 }
 
 func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, error) {
-	stored := &packagev1alpha1.PackageRevisionResources{}
-	if err := r.hubReader.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources}, stored); err != nil {
-		return nil, fmt.Errorf("reading the contents %s: %w", revision.Status.Resources, err)
-	}
-	files, err := content.Of(stored)
+	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources})
 	if err != nil {
 		return nil, err
 	}
@@ -74,11 +71,11 @@ func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, rev
 	if err != nil {
 		return nil, err
 	}
-	made, err := release.Build(space, files, selected.Clusters)
-	if err != nil {
+	made, err := release.Of(ctx, space, stored, selected.Clusters)
+	if err != nil && !function.IsTemporary(err) && ctx.Err() == nil {
 		return nil, &refusal{err}
 	}
-	return made, nil
+	return made, err
 }
 
 // claim refuses an object that is there already and that this Space has not released. To one that it has, it adds the labels and annotations of
