@@ -39,9 +39,6 @@ func readComponent(ctx context.Context, file string) (*corev1alpha1.Component, e
 	if component.Name == "" {
 		return nil, fmt.Errorf("the Component in %s has no metadata.name", file)
 	}
-	if component.Namespace == "" {
-		component.Namespace = "default"
-	}
 	return component, nil
 }
 

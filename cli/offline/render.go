@@ -1,6 +1,7 @@
 package offline
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,6 +22,8 @@ type Options struct {
 	Definitions string
 	// Context is a file with values for the context; empty for none.
 	Context string
+	// Namespace is for a Component that has none; empty for "default".
+	Namespace string
 }
 
 // Result is what a component renders to.
@@ -32,12 +35,21 @@ type Result struct {
 	work        evaluate.Work
 }
 
+// Work is the input that was rendered.
+func (r *Result) Work() evaluate.Work { return r.work }
+
 // Render renders a Component from files alone.
 func (b *Workbench) Render(ctx context.Context, options Options) (*Result, error) {
 	component, err := readComponent(ctx, options.Component)
 	if err != nil {
 		return nil, err
 	}
+	component.Namespace = cmp.Or(component.Namespace, options.Namespace, "default")
+	return b.RenderComponent(ctx, component, nil, options)
+}
+
+// RenderComponent is Render for a Component in memory. The definitions in own, which may be nil, take precedence over the folder.
+func (b *Workbench) RenderComponent(ctx context.Context, component *corev1alpha1.Component, own *corev1alpha1.OwnDefinitions, options Options) (*Result, error) {
 	values, err := readMap(ctx, options.Context)
 	if err != nil {
 		return nil, err
@@ -47,7 +59,7 @@ func (b *Workbench) Render(ctx context.Context, options Options) (*Result, error
 		return nil, err
 	}
 	defer done()
-	work, err := newWork(definitions, component, values)
+	work, err := newWork(ownFirst{cmp.Or(own, &corev1alpha1.OwnDefinitions{}), definitions}, component, values)
 	if err != nil {
 		return nil, err
 	}

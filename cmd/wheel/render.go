@@ -9,6 +9,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/deploy"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
@@ -17,11 +18,15 @@ const fromContext = "context"
 
 func renderCommand() *cobra.Command {
 	var options offline.Options
+	var release deploy.Release
 	var output, live string
 	command := &cobra.Command{
-		Use:   "render -f COMPONENT.yaml --definitions DIR",
-		Short: "Print what a component renders to, without a cluster",
+		Use:   "render [-f] PATH [--definitions DIR]",
+		Short: "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
 		Args: func(command *cobra.Command, args []string) error {
+			if len(args) == 1 && !command.Flags().Changed("filename") && !command.Flags().Changed("status") {
+				return command.Flags().Set("filename", args[0])
+			}
 			if command.Flags().Changed("status") && live == fromContext {
 				return cobra.MaximumNArgs(1)(command, args)
 			}
@@ -30,6 +35,9 @@ func renderCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, args []string) error {
 			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
 			defer bench.Close()
+			if release.Name != "" || !isComponent(command.Context(), options.Component) {
+				return renderSource(command, bench, options, release, output)
+			}
 			result, err := bench.Render(command.Context(), options)
 			if err != nil {
 				return err
@@ -43,18 +51,22 @@ func renderCommand() *cobra.Command {
 			if command.Flags().Changed("status") {
 				return printStatus(command, result, statusFile(live, args), output)
 			}
-			return printObjects(command, objectsOf(result), output)
+			objects := objectsOf(result)
+			if err := newRenderer(command, bench, options, &objects).RenderRelease(command.Context(), result, nil); err != nil {
+				return err
+			}
+			return printObjects(command, objects, output)
 		},
 	}
-	command.Flags().StringVarP(&options.Component, "filename", "f", "", "file of the Component, YAML or JSON")
+	command.Flags().StringVarP(&options.Component, "filename", "f", "", "file of a Component or an Application, or a path that "+terminal.Program+" deploy accepts")
+	command.Flags().StringVarP(&options.Namespace, "namespace", "n", "", `namespace of a chart, and of a Component or Application that has none (default "default")`)
+	command.Flags().StringVar(&release.Name, "release-name", "", "name of the Helm release, if the path is a chart")
 	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions: component/<name>/*.cue, trait/<name>/*.cue, or files in KubeVela's form")
-	command.Flags().StringVar(&options.Context, "values", "", "file with a map that is laid over the context of the definition: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives")
+	command.Flags().StringVar(&options.Context, "values", "", "file with a map that is laid over the context of the definition: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
 	command.Flags().Lookup("status").NoOptDefVal = fromContext
 	command.Flags().StringVarP(&output, "output", "o", "yaml", "yaml or json")
-	for _, required := range []string{"filename", "definitions"} {
-		_ = command.MarkFlagRequired(required) // fails for flags that are not there only
-	}
+	_ = command.MarkFlagRequired("filename") // fails for flags that are not there only
 	return command
 }
 

@@ -66,18 +66,13 @@ func (v *variant) create(command *cobra.Command, name string) error {
 	space.Spec = v1alpha1.SpaceSpec{
 		Package: v1alpha1.SpacePackage{Repository: v.repository, Name: cmp.Or(v.pkg, name)}, Upstream: v.from, TargetNamespace: v.namespace, ServiceAccountName: v.account,
 	}
-	switch {
-	case v.clusters != nil:
-		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: v.clusters}
-	case v.selector != "":
-		selector, err := metav1.ParseToLabelSelector(v.selector)
-		if err != nil {
-			return fmt.Errorf("reading --cluster-selector: %w", err)
-		}
-		space.Spec.Target = &corev1alpha1.ApplicationPlacement{ClusterSelector: selector}
+	target, err := parseTarget(v.clusters, v.selector)
+	if err != nil {
+		return err
 	}
+	space.Spec.Target = target
 	var made *packagev1alpha1.PackageRevision
-	err := v.do(command, "waiting for the hub to copy the package", func(ctx context.Context, hub changes.Hub) (err error) {
+	err = v.do(command, "waiting for the hub to copy the package", func(ctx context.Context, hub changes.Hub) (err error) {
 		made, err = hub.CreateVariant(ctx, space, v.publish)
 		return err
 	})
@@ -92,6 +87,21 @@ func (v *variant) create(command *cobra.Command, name string) error {
 		fmt.Fprintf(command.OutOrStdout(), "Space %s is created. Its package is a draft. To change it: %s pkg pull %s DIR%s%s\n", name, terminal.Program, made.Name, terminal.Namespace, terminal.Context)
 	}
 	return nil
+}
+
+// parseTarget reads --clusters and --cluster-selector. It returns nil if neither is set.
+func parseTarget(clusters []string, selector string) (*corev1alpha1.ApplicationPlacement, error) {
+	switch {
+	case clusters != nil:
+		return &corev1alpha1.ApplicationPlacement{Clusters: clusters}, nil
+	case selector == "":
+		return nil, nil
+	}
+	parsed, err := metav1.ParseToLabelSelector(selector)
+	if err != nil {
+		return nil, fmt.Errorf("reading --cluster-selector: %w", err)
+	}
+	return &corev1alpha1.ApplicationPlacement{ClusterSelector: parsed}, nil
 }
 
 func variantPromoteCommand() *cobra.Command {

@@ -35,8 +35,15 @@ type Folder struct {
 	Files content.Files
 	// Entry is the directory in Files that is delivered.
 	Entry string
+	// IsChart is set if a bare chart was read, not a package that contains one.
+	IsChart bool
 	// Notices name what was left out of Files.
 	Notices []Notice
+}
+
+// NewFolder returns a package that has only a Kptfile.
+func NewFolder(packageName string) *Folder {
+	return &Folder{Files: content.Files{content.KptfileName: fmt.Sprintf(kptfileFormat, packageName, ".")}, Entry: "."}
 }
 
 // ReadFolder reads a package, a folder of manifests, a kustomization with the files that it references, a chart's folder or archive, or a
@@ -85,7 +92,7 @@ func (f *Folder) read(ctx context.Context, location string) error {
 
 func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string) error {
 	// The layout of the top-level marker files tells what kind of folder this is.
-	top, found := &Folder{Files: content.Files{content.KptfileName: fmt.Sprintf(kptfileFormat, "top", ".")}}, map[string]string{}
+	top, found := NewFolder("top"), map[string]string{}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err
@@ -162,7 +169,7 @@ func (f *Folder) readChart(location string) error {
 			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
 		}
 	}
-	f.Entry = "chart"
+	f.Entry, f.IsChart = "chart", true
 	for _, file := range loaded.Raw {
 		// The ignore rules have been applied. Applying them to an unpacked archive could remove files of its subcharts.
 		if file.Name != ignore.HelmIgnore && !slices.Contains(strings.Split(file.Name, "/"), ".git") {

@@ -112,6 +112,7 @@ func TestUpAndDown(t *testing.T) {
 	kindsAndVersions(t)
 	plugin(t)
 	pageOnChanges(t, dir)
+	t.Run("Deploy", func(t *testing.T) { testDeploy(t, filepath.Join(dir, "kubeconfig")) })
 
 	output, code = run(t, "down", "--dir", dir)
 	want(t, output, code, 0, "ending the fleet")

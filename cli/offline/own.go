@@ -1,0 +1,35 @@
+package offline
+
+import (
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/definition"
+)
+
+// ownFirst prefers an Application's own definitions to those of a library, as the hub does.
+type ownFirst struct {
+	own     *corev1alpha1.OwnDefinitions
+	library library
+}
+
+func (o ownFirst) component(typ string) (definition.Definition, error) {
+	for _, one := range o.own.Components {
+		if refersTo(typ, one.Name) {
+			return definition.FromOwn(one), nil
+		}
+	}
+	return o.library.component(typ)
+}
+
+func (o ownFirst) trait(typ string) (definition.Trait, error) {
+	for _, one := range o.own.Traits {
+		if refersTo(typ, one.Name) {
+			return definition.FromOwnTrait(one), nil
+		}
+	}
+	return o.library.trait(typ)
+}
+
+func refersTo(typ, name string) bool {
+	reference, err := definition.ParseReference(typ)
+	return err == nil && reference.ObjectName() == name
+}

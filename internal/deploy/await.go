@@ -1,0 +1,105 @@
+package deploy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/cli/kinds"
+	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// await waits for the Space to release the revision, and then for each object of the release.
+func (d *Deployment) await(ctx context.Context, space *v1alpha1.Space, revision *packagev1alpha1.PackageRevision) (rollouts.Outcome, error) {
+	outcome, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return readRelease(space, revision) })
+	if err != nil || outcome != rollouts.Healthy {
+		return outcome, err
+	}
+	for _, object := range space.Status.Objects {
+		var one rollouts.Outcome
+		if object.Kind == "Application" {
+			key := client.ObjectKey{Namespace: release.Namespace(space), Name: object.Name}
+			one, err = rollouts.Await(ctx, d.Hub.Client, key, func(message string) { d.reportf("Application %s: %s", object.Name, message) })
+		} else {
+			one, err = d.follow(ctx, space, func() (rollouts.Outcome, string) { return readHealth(space) })
+		}
+		if err != nil || one == rollouts.Failed {
+			return one, err
+		}
+		if one == rollouts.Offline {
+			outcome = one
+		}
+	}
+	// What became healthy may be a newer revision of somebody else.
+	if last, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return readRelease(space, revision) }); last != rollouts.Healthy {
+		return last, err
+	}
+	return outcome, nil
+}
+
+// follow keeps space up to date until read returns an outcome, and reports each new message.
+func (d *Deployment) follow(ctx context.Context, space *v1alpha1.Space, read func() (rollouts.Outcome, string)) (outcome rollouts.Outcome, err error) {
+	errDone, last := errors.New("done"), ""
+	err = kinds.Follow(ctx, kinds.Space, d.Hub.Client, client.ObjectKeyFromObject(space), func(now *v1alpha1.Space) error {
+		*space = *now
+		var message string
+		if outcome, message = read(); message != "" && message != last {
+			d.reportf("Space %s: %s", space.Name, message)
+			last = message
+		}
+		if outcome != "" {
+			return errDone
+		}
+		return nil
+	})
+	if outcome != "" {
+		return outcome, nil
+	}
+	return "", errors.Join(err, ctx.Err())
+}
+
+// readRelease returns Healthy once the Space has released the revision with its current spec.
+func readRelease(space *v1alpha1.Space, revision *packagev1alpha1.PackageRevision) (rollouts.Outcome, string) {
+	released, ready := space.Status.Release, meta.FindStatusCondition(space.Status.Conditions, condition.Ready)
+	isOurs := released != nil && released.UID == revision.UID
+	switch {
+	case space.DeletionTimestamp != nil:
+		return rollouts.Failed, "it is being deleted"
+	case ready == nil || space.Status.ObservedGeneration != space.Generation:
+		return "", ""
+	case isOurs && released.Generation == space.Generation:
+		return rollouts.Healthy, ""
+	case released != nil && released.Revision > revision.Status.Revision:
+		return rollouts.Failed, fmt.Sprintf("revision %d was superseded by revision %d", revision.Status.Revision, released.Revision)
+	case !isOurs && !strings.HasPrefix(ready.Message, fmt.Sprintf("revision %d ", revision.Status.Revision)):
+		return "", "" // the status is still about an earlier revision
+	case ready.Reason == condition.ReasonReleaseRefused:
+		return rollouts.Failed, ready.Message
+	}
+	return "", ready.Message
+}
+
+// readHealth is for the objects of a release that are not Applications.
+func readHealth(space *v1alpha1.Space) (rollouts.Outcome, string) {
+	switch healthy := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy); {
+	case healthy == nil:
+		return "", ""
+	case healthy.Status == metav1.ConditionTrue:
+		return rollouts.Healthy, healthy.Message
+	case healthy.Reason == condition.ReasonUnhealthy:
+		return rollouts.Failed, healthy.Message
+	case healthy.Reason == condition.ReasonClustersOffline:
+		return rollouts.Offline, healthy.Message
+	default:
+		return "", healthy.Message
+	}
+}

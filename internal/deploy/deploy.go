@@ -1,0 +1,108 @@
+// Package deploy publishes a folder or a chart as a package and delivers it through a Space. It is an ordinary client of the hub, so
+// permissions, approval policies, ChangeOrders and ChangeWindows apply to it.
+package deploy
+
+import (
+	"context"
+	"fmt"
+
+	"wheelwright.dev/wheelwright/cli/packages"
+	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+)
+
+// Deployment is one run of wheel deploy. Optional fields that are not set keep what an existing Space has.
+type Deployment struct {
+	Hub packages.Hub
+	// Name of the Space, and of the package of a new Space.
+	Name  string
+	Files content.Files
+	// ReleaseName is the name of the Helm release in Files, if the user chose it.
+	ReleaseName string
+	// Report receives progress, one line at a time.
+	Report func(string)
+
+	Target         *corev1alpha1.ApplicationPlacement
+	Repository     string
+	ServiceAccount string
+}
+
+// Run publishes the files if they changed, and follows the rollout to its end.
+func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
+	space, err := d.prepare(ctx)
+	if err != nil {
+		return "", err
+	}
+	revision, err := d.publish(ctx, space)
+	if err != nil {
+		return "", err
+	}
+	if err := d.save(ctx, space); err != nil {
+		return "", err
+	}
+	if space.desired.Spec.Target == nil {
+		d.reportf("Space %s has no target. To deliver the change to its variants, use %s changeorder create", d.Name, terminal.Program)
+		return rollouts.Healthy, nil
+	}
+	return d.await(ctx, space.desired, revision)
+}
+
+// publish returns the published revision with the files. It saves the Space early where the order matters.
+func (d *Deployment) publish(ctx context.Context, space *spaceChange) (*packagev1alpha1.PackageRevision, error) {
+	latest, err := d.latest(ctx, space.desired.Spec.Package)
+	if err != nil {
+		return nil, err
+	}
+	if latest != nil && d.isIn(latest) {
+		d.reportNotDelivered(latest)
+		d.reportf("Package %s is unchanged at revision %d", latest.Spec.PackageName, latest.Status.Revision)
+		return latest, nil
+	}
+	user, err := d.Hub.User(ctx)
+	if err != nil {
+		return nil, err
+	}
+	proposal, err := d.propose(ctx, space.desired.Spec.Package, latest, user)
+	if err != nil {
+		return nil, err
+	}
+	d.reportNotDelivered(proposal)
+	refusal := d.checkApproval(ctx, proposal, user)
+	// The first revision needs the Space, so that a later approval delivers it. An existing Space changes first, so that clusters which
+	// leave it do not get the new revision. A new Space for an existing package comes last, or it would deliver the previous revision.
+	if latest == nil || refusal == nil && space.current != nil {
+		if err := d.save(ctx, space); err != nil {
+			return nil, err
+		}
+	}
+	if refusal != nil {
+		if space.changes() {
+			d.reportf("Space %s is not written until the revision is approved: run this command again then", d.Name)
+		}
+		return nil, refusal
+	}
+	published, err := d.Hub.Change(ctx, proposal, approval(proposal, user))
+	if err != nil {
+		return nil, err
+	}
+	d.reportf("Package %s is published as revision %d", published.Spec.PackageName, published.Status.Revision)
+	return published, nil
+}
+
+func (d *Deployment) reportNotDelivered(revision *packagev1alpha1.PackageRevision) {
+	for _, line := range revision.Status.NotDelivered {
+		d.Report("Not delivered: " + line)
+	}
+}
+
+func (d *Deployment) reportf(format string, args ...any) {
+	d.Report(fmt.Sprintf(format, args...))
+}
+
+// command formats a wheel command for the same namespace and context.
+func (d *Deployment) command(arguments string) string {
+	return terminal.Program + " " + arguments + " -n " + d.Hub.Namespace + terminal.Context
+}
