@@ -320,6 +320,8 @@ func annotationOfTheWork(t *testing.T) {
 	w := manifestWork{name: "a21", manifests: []object{gadget}}
 	r.create(w)
 	r.awaitWork("a21", applied(metav1.ConditionTrue))
+	r.awaitRecord("a21", recorded("gadget"))
+	r.fence()
 
 	r.edit(gadget, map[string]any{"spec": map[string]any{"size": "large"}})
 	w.annotations = map[string]string{"note": "one"}

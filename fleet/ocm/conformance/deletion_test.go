@@ -187,6 +187,7 @@ func recreatedByAnother(t *testing.T) {
 	r.create(manifestWork{name: "d11", manifests: []object{cm}})
 	r.awaitWork("d11", applied(metav1.ConditionTrue))
 	r.awaitRecord("d11", recorded("cm"))
+	r.fence()
 	r.must(spoke.Delete(r.Context(), cm.DeepCopy()))
 	theirs := r.configMap("cm", "theirs")
 	r.must(spoke.Create(r.Context(), theirs))

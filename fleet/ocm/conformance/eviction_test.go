@@ -33,13 +33,15 @@ func (r *row) lose(w manifestWork) {
 }
 
 func workLost(t *testing.T) {
-	r := alone(t, agentOptions{evictionGrace: 3 * time.Second})
+	r := alone(t, agentOptions{})
 	cm := r.configMap("cm", "")
 	r.lose(manifestWork{name: "d13", manifests: []object{cm}})
 	r.startAgent()
 
 	record := r.awaitRecord("d13", evicting(true))
 	r.mustLive(cm)
+	r.options.evictionGrace = 3 * time.Second
+	r.restartAgent()
 	r.awaitRecordGone("d13")
 	r.awaitLiveGone(cm)
 	if waited := time.Since(record.Status.EvictionStartTime.Time); waited < r.options.evictionGrace {
@@ -97,11 +99,13 @@ func (r *row) move(w manifestWork, agentID string) (before *workv1.AppliedManife
 }
 
 func otherHub(t *testing.T) {
-	r := alone(t, agentOptions{evictionGrace: 3 * time.Second})
+	r := alone(t, agentOptions{})
 	cm := r.configMap("cm", "")
 	seen := r.liveHistory(cm)
 	former := r.move(manifestWork{name: "d16", manifests: []object{cm}}, r.agentID)
 
+	r.options.evictionGrace = 3 * time.Second
+	r.restartAgent()
 	r.await("the former record", func() error {
 		record := &workv1.AppliedManifestWork{}
 		return gone(former, spoke.Get(r.Context(), keyOf(former), record))

@@ -21,6 +21,7 @@ func driftIsReverted(t *testing.T) {
 	w := manifestWork{name: "a15", manifests: []object{gadget}}
 	r.create(w)
 	r.awaitWork("a15", applied(metav1.ConditionTrue))
+	r.fence()
 	seen := r.workHistory("a15")
 
 	r.edit(gadget, map[string]any{"spec": map[string]any{"size": "large"}})
@@ -40,7 +41,7 @@ func driftIsReverted(t *testing.T) {
 }
 
 func deletedObjectComesBack(t *testing.T) {
-	r := alone(t, agentOptions{resync: 3 * time.Second})
+	r := alone(t, agentOptions{resync: hour}) // a resync could recreate the object before a poll reports its loss
 	r.startAgent()
 	gadget := r.gadget("gadget", nil)
 	w := manifestWork{name: "a16", manifests: []object{gadget}, configs: []config{healthOf(gadget)}}
@@ -49,16 +50,24 @@ func deletedObjectComesBack(t *testing.T) {
 	r.report(gadget, map[string]any{"isHealthy": true})
 	r.awaitWork("a16", values(0, map[string]any{"isHealthy": true}))
 
+	r.fence()
 	seen := r.workHistory("a16")
 	r.must(spoke.Delete(r.Context(), gadget.DeepCopy()))
 	awaitVersion(r, seen, "the loss is reported beside the former value",
 		manifestAvailable(0, metav1.ConditionFalse, "ResourceNotAvailable"), values(0, map[string]any{"isHealthy": true}))
-	if !canResync() {
-		r.fence()
-		r.mustNotLive(gadget)
-		w.labels = map[string]string{"an": "apply"}
-		r.update(w)
-	}
+	r.fence()
+	r.mustNotLive(gadget)
+	w.labels = map[string]string{"an": "apply"}
+	r.update(w)
 	r.awaitLive(gadget)
 	r.awaitWork("a16", available(metav1.ConditionTrue), values(0, map[string]any{}))
+
+	if canResync() {
+		r.options.resync = time.Second
+		r.restartAgent()
+		for range 2 { // the restart itself can account for the first
+			r.must(spoke.Delete(r.Context(), gadget.DeepCopy()))
+			r.awaitLive(gadget)
+		}
+	}
 }

@@ -96,6 +96,13 @@ func (r *row) startAgent() {
 	r.agent = running
 }
 
+// restartAgent applies changed options. Rows shorten a timer only after they have checked the state before it expires.
+func (r *row) restartAgent() {
+	r.Helper()
+	r.stopAgent()
+	r.startAgent()
+}
+
 // stopAgent ends the row's agent as a crash does.
 func (r *row) stopAgent() {
 	if r.agent != nil {

@@ -145,6 +145,9 @@ func gone(object client.Object, err error) error {
 // fence makes the agent process something that comes after all that the row did so far: when a
 // fresh work of the same cluster has been applied and reported, what the agent was going to do
 // about the earlier has begun long ago.
+//
+// A row that asserts that the agent ignores a change needs a fence on both sides of the change.
+// The agent's own writes trigger one more reconcile, which would notice the change by accident.
 func (r *row) fence() {
 	r.Helper()
 	for i := range 2 {

@@ -46,9 +46,11 @@ func deletionIsNoEvent(t *testing.T) {
 		r.awaitWork(name, values(0, map[string]any{"isHealthy": true}))
 	}
 
+	r.fence()
 	r.must(spoke.Delete(r.Context(), doomed.DeepCopy()))
 	r.report(other, map[string]any{"isHealthy": false}) // comes by the same watch, later
 	r.awaitWork("f23-other", values(0, map[string]any{"isHealthy": false}))
+	r.fence()
 	r.must(available(metav1.ConditionTrue)(r.mustWork("f23")))
 
 	w.annotations = map[string]string{"any": "event"} // makes the agent look
