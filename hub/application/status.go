@@ -69,6 +69,9 @@ func setter(status *corev1alpha1.ApplicationStatus, generation int64) setConditi
 		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
 			Type: typ, Status: value, Reason: reason, Message: condition.Message(message), ObservedGeneration: generation,
 		})
+		if typ == condition.Ready {
+			setStalled(&status.Conditions)
+		}
 	}
 }
 

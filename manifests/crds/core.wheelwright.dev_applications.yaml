@@ -738,6 +738,8 @@ spec:
               rule: self.components.all(c, !has(c.dependsOn) || !c.dependsOn.exists(d,
                 d.name == c.name))
           status:
+            default:
+              observedGeneration: -1
             description: ApplicationStatus is the observed state of an Application.
             properties:
               acceptedGeneration:

@@ -129,6 +129,8 @@ spec:
                 == oldSelf.git.repo && has(self.git.directory) == has(oldSelf.git.directory)
                 && (!has(self.git.directory) || self.git.directory == oldSelf.git.directory))
           status:
+            default:
+              observedGeneration: -1
             description: RepositoryStatus is the observed state of a Repository.
             properties:
               commit:

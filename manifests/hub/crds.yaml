@@ -216,6 +216,8 @@ spec:
             - message: a decision cannot be removed
               rule: '!has(oldSelf.decisions) || has(self.decisions)'
           status:
+            default:
+              observedGeneration: -1
             description: ChangeOrderStatus is the observed state of a ChangeOrder.
             properties:
               conditions:
@@ -1301,6 +1303,8 @@ spec:
             - package
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: SpaceStatus is the observed state of a Space.
             properties:
               clusters:
@@ -2218,6 +2222,8 @@ spec:
               rule: self.components.all(c, !has(c.dependsOn) || !c.dependsOn.exists(d,
                 d.name == c.name))
           status:
+            default:
+              observedGeneration: -1
             description: ApplicationStatus is the observed state of an Application.
             properties:
               acceptedGeneration:
@@ -3968,6 +3974,8 @@ spec:
                 == oldSelf.git.repo && has(self.git.directory) == has(oldSelf.git.directory)
                 && (!has(self.git.directory) || self.git.directory == oldSelf.git.directory))
           status:
+            default:
+              observedGeneration: -1
             description: RepositoryStatus is the observed state of a Repository.
             properties:
               commit:

@@ -215,6 +215,8 @@ spec:
             - message: a decision cannot be removed
               rule: '!has(oldSelf.decisions) || has(self.decisions)'
           status:
+            default:
+              observedGeneration: -1
             description: ChangeOrderStatus is the observed state of a ChangeOrder.
             properties:
               conditions:

@@ -469,6 +469,8 @@ spec:
             - package
             type: object
           status:
+            default:
+              observedGeneration: -1
             description: SpaceStatus is the observed state of a Space.
             properties:
               clusters:

@@ -282,7 +282,8 @@ type ChangeOrder struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	Spec   ChangeOrderSpec   `json:"spec"`
+	Spec ChangeOrderSpec `json:"spec"`
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ChangeOrderStatus `json:"status,omitempty"`
 }
 

@@ -148,7 +148,8 @@ type Space struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	Spec   SpaceSpec   `json:"spec"`
+	Spec SpaceSpec `json:"spec"`
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status SpaceStatus `json:"status,omitempty"`
 }
 

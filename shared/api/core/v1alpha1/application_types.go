@@ -420,7 +420,8 @@ type Application struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	Spec   ApplicationSpec   `json:"spec"`
+	Spec ApplicationSpec `json:"spec"`
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status ApplicationStatus `json:"status,omitempty"`
 }
 

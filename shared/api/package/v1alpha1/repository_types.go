@@ -102,7 +102,8 @@ type Repository struct {
 
 	// +kubebuilder:default={}
 	// +optional
-	Spec   RepositorySpec   `json:"spec,omitempty"`
+	Spec RepositorySpec `json:"spec,omitempty"`
+	// +kubebuilder:default={"observedGeneration":-1}
 	Status RepositoryStatus `json:"status,omitempty"`
 }
 
