@@ -641,6 +641,10 @@ spec:
                           large even for that are not stored.
                         format: byte
                         type: string
+                      contentHash:
+                        description: contentHash is a hash of spec.content. A change
+                          of it counts as a change of the parameters.
+                        type: string
                       definitionHash:
                         description: definitionHash is a hash of the definition's
                           content.
@@ -696,6 +700,10 @@ spec:
                           compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
                           large even for that are not stored.
                         format: byte
+                        type: string
+                      contentHash:
+                        description: contentHash is a hash of spec.content. A change
+                          of it counts as a change of the parameters.
                         type: string
                       definitionHash:
                         description: definitionHash is a hash of the definition's
@@ -1314,6 +1322,10 @@ spec:
                               large even for that are not stored.
                             format: byte
                             type: string
+                          contentHash:
+                            description: contentHash is a hash of spec.content. A
+                              change of it counts as a change of the parameters.
+                            type: string
                           definitionHash:
                             description: definitionHash is a hash of the definition's
                               content.
@@ -1370,6 +1382,10 @@ spec:
                               compressedProperties replaces properties if they are large: the same JSON, compressed with gzip. Properties that are too
                               large even for that are not stored.
                             format: byte
+                            type: string
+                          contentHash:
+                            description: contentHash is a hash of spec.content. A
+                              change of it counts as a change of the parameters.
                             type: string
                           definitionHash:
                             description: definitionHash is a hash of the definition's

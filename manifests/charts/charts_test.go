@@ -9,9 +9,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"helm.sh/helm/v3/pkg/chartutil"
 	appsv1 "k8s.io/api/apps/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/pod-security-admission/api"
 	"k8s.io/pod-security-admission/policy"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
 
@@ -141,6 +144,32 @@ func TestMoreVolumes(t *testing.T) {
 		volumes, mounts := pod.Volumes, pod.Containers[0].VolumeMounts
 		if len(volumes) != len(mounts) || volumes[len(volumes)-1].ConfigMap.Name != "charts" || mounts[len(mounts)-1].MountPath != "/charts" {
 			t.Errorf("proxy %v: got volumes %v at %v", proxy, volumes, mounts)
+		}
+	}
+}
+
+func TestHubMountsExtraVolumes(t *testing.T) {
+	pod := render[appsv1.Deployment](t, charts.Hub, map[string]any{
+		"extraVolumes":      []any{map[string]any{"name": "vrs", "configMap": map[string]any{"name": "template"}}},
+		"extraVolumeMounts": []any{map[string]any{"name": "vrs", "mountPath": "/vald"}},
+	}).Spec.Template.Spec
+	volumes, mounts := pod.Volumes, pod.Containers[0].VolumeMounts
+	if len(volumes) != 2 || len(mounts) != 2 || volumes[1].ConfigMap.Name != "template" || mounts[1].MountPath != "/vald" {
+		t.Errorf("got volumes %v at %v", volumes, mounts)
+	}
+}
+
+// The hub resolves git hosts, and the agent chart repositories.
+func TestNetworkPoliciesAllowDNS(t *testing.T) {
+	for _, name := range both {
+		open := sets.New[string]()
+		for _, rule := range render[networkingv1.NetworkPolicy](t, name, nil).Spec.Egress {
+			for _, port := range rule.Ports {
+				open.Insert(port.Port.String() + "/" + string(ptr.Deref(port.Protocol, "TCP")))
+			}
+		}
+		if !open.HasAll("53/UDP", "53/TCP", "5353/UDP", "5353/TCP") {
+			t.Errorf("%s allows only %v", name, sets.List(open))
 		}
 	}
 }

@@ -38,6 +38,10 @@ extraArgs: []
 # Environment variables of /hub, by name. See docs/vald.md.
 env: {}
 
+# Additional volumes and mounts, for example with the template that DEFAULT_VRS_PATH names.
+extraVolumes: []
+extraVolumeMounts: []
+
 # A page for the whole team, behind an authenticating proxy. See docs/dashboard.md.
 dashboard:
   enabled: false
@@ -46,7 +50,7 @@ dashboard:
 
 networkPolicy:
   enabled: true
-  # Additional egress rules. The hub can always reach its API server on port 443 or 6443.
+  # Additional egress rules. DNS and ports 443 and 6443 are always open. See docs/install.md for ssh, proxies and function runners.
   egress: []
 
 # Makes the namespace part of the release. Prefer Helm's --create-namespace, which does not.

@@ -97,8 +97,14 @@ spec:
           volumeMounts:
             - name: git
               mountPath: /var/cache/wheelwright
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         # Copies of the git repositories that packages are published in.
         - name: git
           emptyDir:
             sizeLimit: {{ .Values.gitStorage }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}

@@ -1,6 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-# Ingress is for the kubelet's probes and for Prometheus. The hub manager connects only to the API server, with the address
-# from its environment, so it needs no DNS.
+# Ingress is for the kubelet's probes and for Prometheus. Egress is for the API server and for git over HTTPS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -21,6 +20,13 @@ spec:
     - ports:
         - port: 443
         - port: 6443
+    # DNS. The rule applies to the port of the DNS pods, which is 5353 on OpenShift.
+    - ports:
+        {{- range list 53 5353 }}
+        - port: {{ . }}
+          protocol: UDP
+        - port: {{ . }}
+        {{- end }}
     {{- with .Values.networkPolicy.egress }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
