@@ -9,13 +9,14 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/selectable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // published returns the published revisions of the package that a revision is of, the newest first.
 func (h Hub) published(ctx context.Context, revision *v1alpha1.PackageRevision) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
-	err := h.Client.List(ctx, found, client.InNamespace(h.Namespace), client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName})
+	err := selectable.List(ctx, h.Client, found, client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}, client.InNamespace(h.Namespace))
 	if err != nil {
 		return nil, fmt.Errorf("listing the revisions of package %s: %w", revision.Spec.PackageName, err)
 	}

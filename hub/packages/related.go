@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/selectable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -141,7 +142,7 @@ func upstreamsOf(revision *v1alpha1.PackageRevision) []string {
 // list returns the revisions with a value in an index. They can be those of a cache, and must not be changed.
 func list(ctx context.Context, hubReader client.Reader, namespace, index, value string) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
-	err := hubReader.List(ctx, found, client.InNamespace(namespace), client.MatchingFields{index: value}, client.UnsafeDisableDeepCopy)
+	err := selectable.List(ctx, hubReader, found, client.MatchingFields{index: value}, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, fmt.Errorf("listing PackageRevisions whose %s is %s: %w", index, value, err)
 	}
