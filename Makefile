@@ -40,7 +40,7 @@ build: ## bin/hub, bin/agent, bin/wheel and the programs of the control plane
 programs: ## what the Dockerfile copies: hub and agent for linux/amd64 and linux/arm64; VERSION=v0.1.0
 	@$(call program,hack/build) image
 
-install: ## wheel, the programs of its local fleet, the charts and the examples; PREFIX=~/.local
+install: build ## wheel, the programs of its local fleet, the charts and the examples; PREFIX=~/.local
 	@$(call program,hack/release) install "$(DESTDIR)$(PREFIX:~/%=$(HOME)/%)"
 
 dist: ## a release in dist/; VERSION=v0.1.0 PLATFORMS="linux/amd64 darwin/arm64" IMAGE=REGISTRY/wheelwright
@@ -53,6 +53,7 @@ test-quick: ## the packages whose tests need no API server
 
 unit: ## the tests of all packages, including those against real API servers
 	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh
+	$(GO) test -C hack/image .
 
 soak-short:
 	$(call program,test/soak) -renders 20000

@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-cp -r go.mod go.sum Makefile examples hack shared manifests third_party "$copy"
+cp -r go.mod go.sum Makefile examples hack internal shared manifests third_party "$copy"
 make --no-print-directory -C "$copy" generate >/dev/null
 for dir in shared/api manifests examples; do
 	if ! diff -ru "$dir" "$copy/$dir"; then

@@ -19,9 +19,6 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
-      # Ubuntu restricts the user namespaces that Chromium's sandbox needs.
-      - if: matrix.suite == 'ui-test'
-        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: make ${{ matrix.suite }} FUZZTIME=2m
         env:
           TMPDIR: ${{ runner.temp }}

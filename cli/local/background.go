@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // message is what a fleet in the background tells the one who started it, a JSON line each.
@@ -55,7 +56,7 @@ func Background(ctx context.Context, folder Folder, steps *terminal.Steps, args 
 	defer alive.Close()
 	command := exec.Command(self, args...)
 	command.ExtraFiles = []*os.File{writer, starter}
-	command.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the terminal's Ctrl-C is for us alone
+	command.SysProcAttr = posix.NewSession() // the terminal's Ctrl-C is for us alone
 	err = command.Start()
 	if err := errors.Join(err, writer.Close(), starter.Close()); err != nil {
 		return fmt.Errorf("starting the fleet's process: %w", err)

@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // Folder is the folder of a fleet. A lock on a file in it is held for as long as the fleet runs, by the process that runs
@@ -58,7 +59,7 @@ func (f Folder) Claim() (release func() error, err error) {
 	if err := f.check(); err != nil {
 		return nil, err
 	}
-	lock, err := f.lock(syscall.LOCK_EX | syscall.LOCK_NB)
+	lock, err := f.lock(posix.TryLock)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		state, _ := f.State() // the fleet may not have written it yet
 		return nil, &RunningError{Folder: f.path, State: state}
@@ -98,7 +99,7 @@ func (f Folder) check() error {
 
 // AwaitEnd returns when no process holds the folder any more.
 func (f Folder) AwaitEnd() error {
-	lock, err := f.lock(syscall.LOCK_EX)
+	lock, err := f.lock(posix.Lock)
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func (f Folder) Running() bool {
 	if _, err := os.Stat(f.lockFile()); err != nil {
 		return false
 	}
-	lock, err := f.lock(syscall.LOCK_EX | syscall.LOCK_NB)
+	lock, err := f.lock(posix.TryLock)
 	if err != nil {
 		return errors.Is(err, syscall.EWOULDBLOCK)
 	}
@@ -154,12 +155,12 @@ func (f Folder) Remove() error {
 func (f Folder) stateFile() string { return filepath.Join(f.path, "fleet.json") }
 func (f Folder) lockFile() string  { return filepath.Join(f.path, "lock") }
 
-func (f Folder) lock(how int) (*os.File, error) {
+func (f Folder) lock(acquire func(*os.File) error) (*os.File, error) {
 	file, err := os.OpenFile(f.lockFile(), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	if err := syscall.Flock(int(file.Fd()), how); err != nil {
+	if err := acquire(file); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
 	return file, nil

@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
+	"wheelwright.dev/wheelwright/internal/installation"
 )
 
 // Run claims the folder, starts an embedded fleet in it and hands it to use. The fleet ends when use returns, and with ctx;
@@ -78,8 +79,11 @@ func whileUp(ctx context.Context, running *fleet.Embedded, use func(context.Cont
 	return use(ctx, running)
 }
 
-// besides is the folder of this program, which holds those of the fleet too.
+// besides is the folder of hub and agent: in the installation, or else next to this program.
 func besides() (string, error) {
+	if prefix, ok := installation.Find(); ok {
+		return prefix.Programs(), nil
+	}
 	self, err := os.Executable()
 	if err != nil {
 		return "", err

@@ -3,6 +3,7 @@ package terminal
 import (
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // Program is how people call this program, for hints of what to type next.
@@ -13,7 +14,7 @@ var Namespace, Context string
 
 // program is "kubectl wheel" for kubectl's plugin, which has that name with a hyphen.
 func program(file string) string {
-	if filepath.Base(file) == "kubectl-wheel" {
+	if strings.TrimSuffix(filepath.Base(file), ".exe") == "kubectl-wheel" {
 		return "kubectl wheel"
 	}
 	return "wheel"

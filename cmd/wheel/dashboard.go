@@ -7,12 +7,12 @@ import (
 	"os/exec"
 	"runtime"
 	"strconv"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dashboard"
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 func dashboardCommand() *cobra.Command {
@@ -71,6 +71,6 @@ func open(link string) {
 		return
 	}
 	browser := exec.Command(opener, link)
-	browser.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the terminal's Ctrl-C is for the dashboard alone
-	_ = browser.Start()                                      // there may be none
+	browser.SysProcAttr = posix.NewSession() // the terminal's Ctrl-C is for the dashboard alone
+	_ = browser.Start()                      // there may be none
 }

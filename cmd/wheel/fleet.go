@@ -16,6 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
+	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 const (
@@ -51,7 +53,7 @@ func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
 }
 
 func demoCommand() *cobra.Command {
-	command := demoOf("demo", "Start a hub and two clusters, deliver an application, change it and delete it", demo.Run, demoGoodbye)
+	command := demoOf("demo", "Start a hub and two clusters, deliver an application, change it and delete it", demo.Run, demoGoodbye())
 	command.AddCommand(demoOf("packages", "Publish a package in git, clone and change it, and upgrade it with a conflict", demo.RunPackages, "", func(options *fleet.Options) { options.HubFlags = append(options.HubFlags, "--insecure-git") }))
 	command.AddCommand(demoOf("change", "Bring changes from dev over staging to prod: a good one, a bad one, its fix, and the rollback", demo.RunChange, "", threeStages))
 	command.AddCommand(demoOf("vald", "The same with Vald, a vector search, that one object on the hub brings to both clusters", demo.RunVald, ""))
@@ -94,19 +96,26 @@ func demoOf(use, short string, tell func(context.Context, fleet.Fleet, *terminal
 	return command
 }
 
-const demoGoodbye = `
+// quickstartFiles are kubectl's flags for the example, in the installation or the checkout.
+func quickstartFiles() string {
+	return fmt.Sprintf("-f %[1]s/definition.yaml -f %[1]s/application.yaml", installation.Path("examples/quickstart"))
+}
+
+func demoGoodbye() string {
+	return fmt.Sprintf(`
 The demonstration is over and its fleet has ended. To go on by hand:
 
-  bin/wheel up                                        start such a fleet and keep it running
-  export KUBECONFIG=` + fleetFolder + `/kubeconfig         contexts: hub, dev-eu, prod-eu
-  bin/wheel dashboard                                 look at it in a browser
-  kubectl --context hub apply -f examples/quickstart/definition.yaml -f examples/quickstart/application.yaml
-  bin/wheel get application shop -n shop              component × cluster, as the hub reads it
+  %[1]s up                                        start such a fleet and keep it running
+  export KUBECONFIG=`+fleetFolder+`/kubeconfig         contexts: hub, dev-eu, prod-eu
+  %[1]s dashboard                                 look at it in a browser
+  kubectl --context hub apply %[2]s
+  %[1]s get application shop -n shop              component × cluster, as the hub reads it
   kubectl --context hub get applications -A           what a person writes
   kubectl --context hub get manifestworks -A          what travels
   kubectl --context dev-eu get components -A          what a spoke works on
-  bin/wheel down                                      end the fleet
-`
+  %[1]s down                                      end the fleet
+`, os.Args[0], quickstartFiles())
+}
 
 func upCommand() *cobra.Command {
 	var flags fleetFlags
@@ -141,10 +150,10 @@ func up(ctx context.Context, out io.Writer, flags fleetFlags) error {
 The fleet is up. What to do with it:
 
   export KUBECONFIG=%s        contexts: %s
-  kubectl --context %s apply -f examples/quickstart/definition.yaml -f examples/quickstart/application.yaml
+  kubectl --context %s apply %[6]s
   %[4]s get application shop -n shop
   %[4]s down --dir %[5]s         end it
-`, state.Kubeconfig, strings.Join(append([]string{state.Hub}, state.Spokes...), ", "), state.Hub, terminal.Program, flags.dir)
+`, state.Kubeconfig, strings.Join(append([]string{state.Hub}, state.Spokes...), ", "), state.Hub, terminal.Program, flags.dir, quickstartFiles())
 	return nil
 }
 
@@ -166,7 +175,7 @@ func downCommand() *cobra.Command {
 			steps := terminal.NewSteps(command.OutOrStdout())
 			defer steps.Close()
 			return steps.Run("ending the fleet", func() error {
-				if err := syscall.Kill(state.Pid, syscall.SIGTERM); err != nil {
+				if err := posix.Kill(state.Pid, syscall.SIGTERM); err != nil {
 					return fmt.Errorf("ending process %d: %w", state.Pid, err)
 				}
 				if err := folder.AwaitEnd(); err != nil {

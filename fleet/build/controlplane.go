@@ -15,6 +15,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // Where the sources of the control planes are in the checkout: the programs, and the module that pins the release of the CRDs.
@@ -44,14 +47,21 @@ func (a Assets) SpokeCRDs() string { return filepath.Join(a.CRDs, spokeFolder) }
 // ControlPlane returns the assets of the embedded control planes, building them when this
 // version of them is not in the user's cache folder yet. Several processes may call it at the
 // same time: one builds, the others wait for it. An interrupted build leaves nothing behind
-// but compiled packages in Go's own cache. progress may be nil.
+// but compiled packages in Go's own cache. An installed program gets the assets of its
+// installation. progress may be nil.
 func ControlPlane(ctx context.Context, progress io.Writer) (Assets, error) {
 	if progress == nil {
 		progress = io.Discard
 	}
+	if err := posix.Supported(); err != nil {
+		return Assets{}, err
+	}
+	if prefix, ok := installation.Find(); ok {
+		return Assets{Programs: prefix.Programs(), CRDs: prefix.CRDs()}, nil
+	}
 	root, err := Root()
 	if err != nil {
-		return Assets{}, err
+		return Assets{}, fmt.Errorf("the programs of the local fleet are not installed ('make install' and the installation archive of a release include them), and cannot be built: %w", err)
 	}
 	id, err := fingerprint(ctx, root)
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // errorLines bounds how much of the compiler's output an error repeats.
@@ -38,8 +40,8 @@ func (g goTool) run(ctx context.Context, args ...string) (string, error) {
 	// A go.work file of the user's must not change what is built here.
 	cmd.Env = append(append(os.Environ(), "GOWORK=off"), g.env...)
 	// The compilers are children of the go command: they end with it only as its group.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGINT) }
+	cmd.SysProcAttr = posix.NewGroup()
+	cmd.Cancel = func() error { return posix.Kill(-cmd.Process.Pid, syscall.SIGINT) }
 	cmd.WaitDelay = 5 * time.Second
 	var stdout strings.Builder
 	cmd.Stdout = &stdout

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 )
 
 // ImageFolder of the checkout holds what the Dockerfile copies, by architecture.
@@ -16,19 +17,33 @@ func Image(ctx context.Context, progress io.Writer, architecture, version string
 	if err != nil {
 		return err
 	}
-	folder := filepath.Join(root, ImageFolder, architecture)
+	return Static(ctx, progress, "linux/"+architecture, version, filepath.Join(root, ImageFolder, architecture), "hub", "agent")
+}
+
+// Static builds programs of cmd into a folder, without cgo, for a platform such as darwin/arm64.
+func Static(ctx context.Context, progress io.Writer, platform, version, folder string, programs ...string) error {
+	root, err := Root()
+	if err != nil {
+		return err
+	}
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return err
 	}
+	var packages []string
+	for _, program := range programs {
+		packages = append(packages, "./cmd/"+program)
+	}
+	system, architecture, _ := strings.Cut(platform, "/")
+	env := []string{"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + architecture}
 	return compile(ctx, progress, target{
-		name:     "the image's programs for " + architecture,
+		name:     strings.Join(programs, ", ") + " for " + platform,
 		dir:      root,
-		packages: []string{"./cmd/hub", "./cmd/agent"},
+		packages: packages,
 		flags:    []string{withoutPlugins, "-trimpath", "-ldflags", "-s -w " + stampImage(version)},
-		env:      []string{"CGO_ENABLED=0", "GOOS=linux", "GOARCH=" + architecture},
+		env:      env,
 		output:   folder + string(filepath.Separator),
-		duration: "about 3 minutes",
-		retry:    "make programs",
+		duration: "about 5 minutes",
+		retry:    strings.Join(env, " ") + " go build -trimpath " + strings.Join(packages, " "),
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // lockPoll is how often a busy lock is tried again: the kernel has no way to wait for a file
@@ -28,7 +30,7 @@ func lock(ctx context.Context, path string, out io.Writer) (unlock func(), err e
 	}()
 	told := false
 	for {
-		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		err := posix.TryLock(file)
 		if err == nil {
 			return func() { file.Close() }, nil
 		}

@@ -6,12 +6,14 @@ import (
 	"os/exec"
 	"sync"
 	"syscall"
+
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // ownedByParent makes a child the leader of its own process group. Only Linux can promise that
 // it ends with this program even when that is killed.
 func ownedByParent() *syscall.SysProcAttr {
-	return &syscall.SysProcAttr{Setpgid: true}
+	return posix.NewGroup()
 }
 
 // reap waits until the child ends and returns with the signal lock held. Only Linux can wait
@@ -20,6 +22,6 @@ func ownedByParent() *syscall.SysProcAttr {
 func reap(cmd *exec.Cmd, signals sync.Locker) error {
 	err := cmd.Wait()
 	signals.Lock()
-	_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
+	_ = posix.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 	return err
 }

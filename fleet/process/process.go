@@ -11,6 +11,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 const (
@@ -152,7 +154,7 @@ func (p *Process) signal(target int, signal syscall.Signal) {
 		return
 	}
 	p.stopped = true
-	_ = syscall.Kill(target, signal) // it can only be gone already
+	_ = posix.Kill(target, signal) // it can only be gone already
 }
 
 // wait reaps the process when it ends, and notes how that came.

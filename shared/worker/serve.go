@@ -9,7 +9,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
-	"syscall"
+
+	"wheelwright.dev/wheelwright/internal/posix"
 )
 
 // gcPercent trades memory, which is bounded, for less collecting.
@@ -40,7 +41,7 @@ func Serve[Question, Answer any](kind string, answer func(Question) Answer) {
 // questions is standard input, read in a way that lets an answer be worked on while the next question is awaited: a read that
 // blocks its thread would keep the one CPU until the runtime notices.
 func questions() io.Reader {
-	if err := syscall.SetNonblock(int(os.Stdin.Fd()), true); err != nil {
+	if err := posix.SetNonblock(os.Stdin); err != nil {
 		return os.Stdin
 	}
 	return os.NewFile(os.Stdin.Fd(), "questions")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
+	_ "time/tzdata" // neither the image nor Windows has a time zone database
 
 	"wheelwright.dev/wheelwright/hub/change/where"
 	"wheelwright.dev/wheelwright/hub/rollout"

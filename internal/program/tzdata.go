@@ -1,0 +1,3 @@
+package program
+
+import _ "time/tzdata" // the image has no time zone database, which charts and definitions can use
