@@ -2,10 +2,31 @@ package embedded
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"os"
 )
+
+// EtcdEndpoint is what etcd's tools need to take and restore a snapshot.
+type EtcdEndpoint struct {
+	ClientURL, PeerURL string
+	// TLS has a client certificate.
+	TLS *tls.Config
+}
+
+// Etcd returns the endpoint of the control plane's only etcd member.
+func (c *ControlPlane) Etcd() (EtcdEndpoint, error) {
+	pair, err := tls.X509KeyPair(c.pki.etcdClient.cert, c.pki.etcdClient.key)
+	roots := x509.NewCertPool()
+	roots.AddCert(c.pki.etcd.certificate)
+	return EtcdEndpoint{
+		ClientURL: fmt.Sprintf("https://127.0.0.1:%d", c.ports.etcdClient),
+		PeerURL:   fmt.Sprintf("https://127.0.0.1:%d", c.ports.etcdPeer),
+		TLS:       &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{pair}},
+	}, err
+}
 
 // Backup copies all data to a folder, which must not exist yet. Nothing serves meanwhile.
 func (c *ControlPlane) Backup(ctx context.Context, folder string) error {

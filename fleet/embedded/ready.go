@@ -3,7 +3,6 @@ package embedded
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"time"
@@ -43,13 +42,11 @@ func await(ctx context.Context, what string, condition func(context.Context) err
 
 // etcdReady reports whether etcd takes connections, which it does once it can serve them.
 func (c *ControlPlane) etcdReady(ctx context.Context) error {
-	pair, err := tls.X509KeyPair(c.pki.etcdClient.cert, c.pki.etcdClient.key)
+	endpoint, err := c.Etcd()
 	if err != nil {
 		return err
 	}
-	roots := x509.NewCertPool()
-	roots.AddCert(c.pki.etcd.certificate)
-	dialer := &tls.Dialer{Config: &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{pair}}}
+	dialer := &tls.Dialer{Config: endpoint.TLS}
 	conn, err := dialer.DialContext(ctx, "tcp", fmt.Sprintf("127.0.0.1:%d", c.ports.etcdClient))
 	if err != nil {
 		return err

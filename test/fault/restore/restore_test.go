@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -20,8 +20,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"wheelwright.dev/wheelwright/cli/signing"
-	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/testplane"
@@ -36,8 +34,12 @@ const (
 	patience  = 2 * time.Minute
 )
 
-// running is the fleet of the one test that there is.
-var running *fleet.Embedded
+var (
+	assets   build.Assets
+	binaries string
+	// logs is kept if a test fails.
+	logs string
+)
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
@@ -46,17 +48,10 @@ func TestMain(m *testing.M) {
 }
 
 func run(ctx context.Context, dir string, tests func() (int, error)) (code int, err error) {
-	assets, binaries, err := build.All(ctx, os.Stderr)
-	if err != nil {
+	if assets, binaries, err = build.All(ctx, os.Stderr); err != nil {
 		return 1, err
 	}
-	running, err = fleet.Up(ctx, assets, binaries, fleet.Options{
-		Dir: dir, Spokes: []fleet.Spoke{{Name: cluster, Labels: map[string]string{"region": "eu"}}}, PollInterval: time.Second,
-	})
-	if err != nil {
-		return 1, err
-	}
-	defer func() { err = errors.Join(err, running.Err(), running.Stop(ctx)) }()
+	logs = dir
 	return tests()
 }
 
@@ -71,22 +66,21 @@ type restored struct {
 // The hub goes back to before a change, and to before an Application was made. Its clusters stay where they are, and the hub says of
 // nothing that it is healthy, until somebody has everything signed anew. What the backup lacks is taken up again as it runs.
 func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
+	t.Run("Snapshot", func(t *testing.T) { restoreApplications(t, (*restored).snapshot) })
+	t.Run("DataDirectory", func(t *testing.T) { restoreApplications(t, (*restored).copyData) })
+}
+
+func restoreApplications(t *testing.T, backup func(*restored) (restore func())) {
 	r := newRestored(t)
 	r.apply("changed", "1")
 	r.await("1 is there", r.runs("changed", "1"), r.isReady("changed", true))
-	backup := filepath.Join(t.TempDir(), "backup")
-	r.must(r.fleet.ControlPlane("hub").Backup(t.Context(), backup))
+	restore := backup(r)
 	r.apply("changed", "2")
 	r.apply("later", "1")
 	r.await("2 is there", r.runs("changed", "2"), r.isReady("changed", true), r.isReady("later", true))
 	later := r.component("later").UID
 
-	r.must(r.fleet.ControlPlane("hub").Restore(t.Context(), backup))
-	// Whoever watched the hub before believes to know newer things than it does, and has to be started anew.
-	r.must(r.fleet.StopWorkAgent(t.Context(), cluster))
-	r.must(r.fleet.StartWorkAgent(t.Context(), cluster))
-	r.must(r.fleet.KillPods(t.Context(), "hub"))
-	r.must(r.fleet.AwaitPods(t.Context(), "hub"))
+	restore()
 
 	// What the hub brings is refused, and the hub knows that it does not know.
 	r.await("the cluster refuses what is older", func() string {
@@ -103,9 +97,7 @@ func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
 
 	// What a person does.
 	r.apply("later", "1")
-	signer := signing.Hub{Client: r.hubClient, Namespace: fleet.HubNamespace, Steps: terminal.NewSteps(io.Discard)}
-	defer signer.Steps.Close()
-	r.must(signer.Resign(t.Context()))
+	r.wheel("hub", "re-sign")
 	r.await("the cluster follows", r.runs("changed", "1"), r.isReady("changed", true), r.isReady("later", true))
 	if now := r.component("later").UID; now != later {
 		t.Errorf("what the backup lacked was made anew: it was %s and is %s", later, now)
@@ -114,16 +106,35 @@ func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
 	r.await("life goes on", r.runs("changed", "3"), r.isReady("changed", true))
 }
 
+// newRestored starts a fleet for one test.
 func newRestored(t *testing.T) *restored {
 	t.Helper()
+	t.Parallel()
+	running, err := fleet.Up(t.Context(), assets, binaries, fleet.Options{
+		Dir: filepath.Join(logs, t.Name()), Spokes: []fleet.Spoke{{Name: cluster, Labels: map[string]string{"region": "eu"}}},
+		PollInterval: time.Second, HubFlags: []string{"--insecure-git"},
+	})
 	r := &restored{t: t, fleet: running}
-	var err error
+	r.must(err)
+	t.Cleanup(func() { r.must(errors.Join(running.Err(), running.Stop(context.Background()))) })
 	r.hubClient, err = simulated.NewClient(r.fleet.Hub().Config)
 	r.must(err)
 	r.spokeClient, err = simulated.NewClient(r.fleet.Spokes()[0].Config)
 	r.must(err)
 	r.must(simulated.PrepareHub(t.Context(), r.hubClient, namespace))
 	return r
+}
+
+// wheel runs the program against the hub.
+func (r *restored) wheel(args ...string) {
+	r.t.Helper()
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	defer cancel()
+	command := exec.CommandContext(ctx, filepath.Join(binaries, "wheel"), args...)
+	command.Env = append(os.Environ(), "KUBECONFIG="+r.fleet.Kubeconfig())
+	if output, err := command.CombinedOutput(); err != nil {
+		r.t.Fatalf("wheel %v: %v\n%s", args, err, output)
+	}
 }
 
 func (r *restored) must(err error) {

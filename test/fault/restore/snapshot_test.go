@@ -1,0 +1,39 @@
+package restore
+
+import (
+	"path/filepath"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/etcdutl/v3/snapshot"
+	"go.uber.org/zap"
+)
+
+// snapshot saves the running hub as 'etcdctl snapshot save' does. The function that it returns runs the code of
+// 'etcdutl snapshot restore --bump-revision=1000000000 --mark-compacted', and restarts neither the hub manager nor any agent.
+func (r *restored) snapshot() (restore func()) {
+	hub, dir, etcdutl := r.fleet.ControlPlane("hub"), r.t.TempDir(), snapshot.NewV3(zap.NewNop())
+	file, data := filepath.Join(dir, "snapshot.db"), filepath.Join(dir, "data")
+	etcd, err := hub.Etcd()
+	r.must(err)
+	r.must(etcdutl.Save(r.t.Context(), clientv3.Config{Endpoints: []string{etcd.ClientURL}, TLS: etcd.TLS}, file))
+	return func() {
+		r.must(etcdutl.Restore(snapshot.RestoreConfig{
+			SnapshotPath: file, OutputDataDir: data, RevisionBump: 1_000_000_000, MarkCompacted: true,
+			Name: hub.Name(), PeerURLs: []string{etcd.PeerURL}, InitialCluster: hub.Name() + "=" + etcd.PeerURL, InitialClusterToken: "etcd-cluster",
+		}))
+		r.must(hub.Restore(r.t.Context(), data))
+	}
+}
+
+// copyData saves etcd's data directory. Restoring it lowers the resource versions, so the clients that watch the hub must restart.
+func (r *restored) copyData() (restore func()) {
+	hub, data := r.fleet.ControlPlane("hub"), filepath.Join(r.t.TempDir(), "data")
+	r.must(hub.Backup(r.t.Context(), data))
+	return func() {
+		r.must(hub.Restore(r.t.Context(), data))
+		r.must(r.fleet.StopWorkAgent(r.t.Context(), cluster))
+		r.must(r.fleet.StartWorkAgent(r.t.Context(), cluster))
+		r.must(r.fleet.KillPods(r.t.Context(), "hub"))
+		r.must(r.fleet.AwaitPods(r.t.Context(), "hub"))
+	}
+}
