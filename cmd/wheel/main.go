@@ -53,7 +53,7 @@ func rootCommand() *cobra.Command {
 	}
 	root.AddCommand(demoCommand(), upCommand(), downCommand(), runFleetCommand(), getCommand(), rolloutCommand(), workflowCommand())
 	root.AddCommand(treeCommand(), whyCommand(), eventsCommand())
-	root.AddCommand(keysCommand(), hubCommand(), versionCommand())
+	root.AddCommand(keysCommand(), hubCommand(), versionCommand(), checkCommand())
 	root.AddCommand(renderCommand(), schemaCommand(), vetCommand(), testCommand(), defCommand(), pkgCommand(), valdCommand())
 	root.AddCommand(variantCommand(), changeOrderCommand(), dashboardCommand())
 	completeFlags(root)
