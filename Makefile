@@ -53,7 +53,7 @@ test-quick: ## the packages whose tests need no API server
 
 unit: ## the tests of all packages, including those against real API servers
 	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh
-	$(GO) test -C hack/image .
+	$(GO) test -C hack/tools/image .
 
 soak-short:
 	$(call program,test/soak) -renders 20000

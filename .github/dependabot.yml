@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: [/, /hack/tools, /hack/image]
+    directories: [/, /hack/tools, /hack/tools/image]
     schedule:
       interval: weekly
     groups:

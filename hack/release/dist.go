@@ -136,7 +136,7 @@ func (b builder) writeImage(ctx context.Context) error {
 		return nil
 	}
 	tool := exec.CommandContext(ctx, "go", "run", ".", b.image, programs, layout)
-	tool.Dir, tool.Env, tool.Stderr = filepath.Join(b.root, "hack", "image"), append(os.Environ(), "GOWORK=off"), os.Stderr
+	tool.Dir, tool.Env, tool.Stderr = filepath.Join(b.root, "hack", "tools", "image"), append(os.Environ(), "GOWORK=off"), os.Stderr
 	if err := tool.Run(); err != nil {
 		return fmt.Errorf("building the image: %w", err)
 	}

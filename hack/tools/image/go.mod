@@ -1,4 +1,4 @@
-module wheelwright.dev/wheelwright/hack/image
+module wheelwright.dev/wheelwright/hack/tools/image
 
 go 1.26.0
 
