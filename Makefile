@@ -20,7 +20,7 @@ export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpat
 program = $(GO) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
 suite = $(GO) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
 
-.PHONY: demo demo-change demo-packages demo-vald install dist test test-quick ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short lint generate verify build programs clean
+.PHONY: demo demo-change demo-packages demo-vald install dist test test-quick ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short test-upgrade compat lint generate verify build programs clean
 
 demo: build ## a hub and two clusters, an application delivered, changed and deleted
 	@bin/wheel demo
@@ -91,6 +91,9 @@ fault: build ## the agent killed anywhere, stopped, cut off, refused and misled,
 	$(call suite,test/fault/hub,40m) -test.parallel=4
 	$(call suite,test/fault/restore,40m) -test.parallel=4
 
+test-upgrade: build ## a running fleet is upgraded from the latest release, or from FROM=commit
+	$(call suite,test/upgrade,20m,FROM=$(FROM))
+
 conformance: ## the table of OCM's work agent; WORK_AGENT=/path/to/work runs it against OCM's own binary
 	$(call suite,fleet/ocm/conformance,30m)
 
@@ -109,9 +112,12 @@ bench-short: build ## a few rounds of each measurement, to see that it works
 # The control plane is three calls into Kubernetes, all of which would be analyzed with them.
 linted = $$($(GO) list ./... | grep -v /fleet/controlplane/)
 
-lint: verify ## go vet, staticcheck, generated files up to date
+lint: verify compat ## go vet, staticcheck, generated files up to date, compatibility with the latest release
 	$(GO) vet $(linted)
 	$(TOOL) staticcheck $(linted)
+
+compat: ## CRDs, chart values, commands and Go API are compatible with the latest release, or with FROM=commit
+	$(call program,test/compat) $(FROM:%=-from %)
 
 generate: ## deep copies and CRDs from the API types, YAML from the CUE of examples, kustomizations from the charts
 	$(TOOL) controller-gen object:headerFile=hack/boilerplate.go.txt paths=./shared/api/...

@@ -1,0 +1,118 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/spf13/cobra"
+)
+
+// expect checks that there is exactly one finding for each text.
+func expect(t *testing.T, found report, err error, want ...string) {
+	t.Helper()
+	if err != nil || len(found) != len(want) {
+		t.Fatalf("got %q, %v, want %q", found, err, want)
+	}
+	for _, text := range want {
+		if !slices.ContainsFunc(found, func(finding string) bool { return strings.Contains(finding, text) }) {
+			t.Errorf("got %q, want %q", found, text)
+		}
+	}
+}
+
+func tree(t *testing.T, files map[string]string) string {
+	t.Helper()
+	dir, contents := t.TempDir(), fstest.MapFS{}
+	for name, content := range files {
+		contents[name] = &fstest.MapFile{Data: []byte(content)}
+	}
+	if err := os.CopyFS(dir, contents); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func TestCRDs(t *testing.T) {
+	with := func(schema string) string {
+		return tree(t, map[string]string{"manifests/crds/a_b.yaml": "spec: {versions: [{served: true, schema: {openAPIV3Schema: {" + schema + "}}}]}"})
+	}
+	const guarded = `properties: {a: {}}, x-kubernetes-validations: [{rule: "!has(self.a) || self.a > 1"}]`
+	for _, c := range [][]string{ // old, current, findings
+		{"properties: {a: {}}", "properties: {a: {}, b: {required: [c]}}"},
+		{"items: {properties: {a: {}}}", "items: {properties: {b: {}}}", "[*].a: removed"},
+		{"additionalProperties: {type: string}", "additionalProperties: {type: integer}", "type changed"},
+		{"required: [a]", "required: [b]", ".b: now required"},
+		{"enum: [a, b]", "enum: [a, c]", `"b" removed`},
+		{"enum: [a], pattern: a, maxLength: 5, minimum: 2", "maxLength: 6, minimum: 1"},
+		{"maxLength: 6", "enum: [a], pattern: a, maxLength: 5, minimum: 2", "enum", "pattern", "maxLength", "minimum"},
+		{"default: 1", "default: 2", "default"},
+		{"properties: {status: {}, spec: {}}", "properties: {status: {default: {}}, spec: {default: {}}}", ".spec: default"},
+		{"x-kubernetes-preserve-unknown-fields: true", "", "pruning"},
+		{"", guarded},
+		{"properties: {a: {}}", guarded, "new rule"},
+	} {
+		var found report
+		err := found.crds(with(c[0]), with(c[1]))
+		expect(t, found, err, c[2:]...)
+	}
+	var found report
+	err := found.crds(with(""), t.TempDir())
+	expect(t, found, err, "a_b.yaml: removed")
+}
+
+func TestCharts(t *testing.T) {
+	with := func(values, template string) string {
+		return tree(t, map[string]string{"manifests/charts/c/values.yaml": values, "manifests/charts/c/templates/t.yaml": template})
+	}
+	var found report
+	err := found.charts(with("{a: {b: 1, c: 1}, d: [], e: 1}", ".Values.a .Values.e"), with("{a: {b: 1, new: 1}, d: {}, e: 1}", ".Values.a"))
+	expect(t, found, err, ".a.c: removed", ".d: default changed", ".e: no template")
+}
+
+func TestCommands(t *testing.T) {
+	with := func(change func(*cobra.Command)) helpFunc {
+		return func(args ...string) (string, error) {
+			root, group := &cobra.Command{Use: "wheel"}, &cobra.Command{Use: "hub"}
+			leaf := &cobra.Command{Use: "sign", Aliases: []string{"s"}, Run: func(*cobra.Command, []string) {}}
+			leaf.Flags().StringP("output", "o", "yaml", "format")
+			root.AddCommand(group)
+			group.AddCommand(leaf)
+			change(leaf)
+			var out strings.Builder
+			root.SetOut(&out)
+			root.SetErr(&out)
+			root.SetArgs(append(slices.Clone(args), "--help"))
+			err := root.Execute()
+			return out.String(), err
+		}
+	}
+	check := func(change func(*cobra.Command), want ...string) {
+		t.Helper()
+		var found report
+		err := found.command([]string{"wheel"}, with(func(*cobra.Command) {}), with(change))
+		expect(t, found, err, want...)
+	}
+	check(func(c *cobra.Command) { c.Flag("output").Hidden = true })
+	check(func(c *cobra.Command) { c.Use, c.Aliases = "new", []string{"sign", "s"} })
+	check(func(c *cobra.Command) { c.Use = "new" }, "wheel hub sign: removed")
+	check(func(c *cobra.Command) { c.Aliases = nil }, "alias s removed")
+	check(func(c *cobra.Command) { c.ResetFlags() }, "--output removed")
+	check(func(c *cobra.Command) { c.Flag("output").DefValue = "json" }, "--output changed")
+	check(func(c *cobra.Command) { c.Flag("output").Shorthand = "" }, "--output changed")
+
+	if got := parseHelp("Usage of hub:\n  -workers int\n    \tHow many. (default 8)\n").flags["workers"]; got != (flagUsage{"", "int", "8"}) {
+		t.Errorf("a flag of package flag is read as %+v", got)
+	}
+}
+
+func TestGoAPI(t *testing.T) {
+	with := func(source string) string {
+		return tree(t, map[string]string{"go.mod": "module example.com/m", "p/p.go": "package p;" + source, "internal/p.go": "package p;" + source})
+	}
+	var found report
+	err := found.goAPI(t.Context(), with("func A() {}; func B() {}; func C() {}"), with("func A() {}; func B(int) {}; func D() {}"))
+	expect(t, found, err, "B: changed", "C: removed")
+}

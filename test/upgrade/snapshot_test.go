@@ -1,0 +1,127 @@
+package upgrade
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// snapshot has what an upgrade must not change, by "NAMESPACE/NAME KIND CLUSTER". Jobs and steps show a workflow that ran again, and
+// Secrets a new Helm revision.
+type snapshot map[string]string
+
+func takeSnapshot(t *testing.T) snapshot {
+	t.Helper()
+	taken := snapshot{}
+	for _, spoke := range spokes() {
+		for _, kind := range []schema.GroupVersionKind{deployment, statefulSet, job, service, configMap, secret, component} {
+			for _, object := range spoke.list(t, kind) {
+				state := fmt.Sprintf("uid %s, generation %d", object.GetUID(), object.GetGeneration())
+				switch kind {
+				case service, configMap: // they have no generation
+					state += ", version " + object.GetResourceVersion()
+				case component:
+					state += ", change " + field(&object, "status.event.id") + field(&object, "status.lifecycle.id") +
+						", state " + field(&object, "status.workflow") + ", steps " + steps(&object)
+				}
+				taken[fmt.Sprintf("%s %s %s", client.ObjectKeyFromObject(&object), kind.Kind, spoke.Name)] = state
+			}
+		}
+	}
+	for _, object := range hub.list(t, work, client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}) {
+		_, key, _ := strings.Cut(object.GetAnnotations()[dispatch.ObjectAnnotation], " ")
+		taken[key+" ManifestWork "+object.GetNamespace()] = fmt.Sprintf("uid %s, generation %d", object.GetUID(), object.GetGeneration())
+	}
+	return taken.without("kube-", "open-cluster-management")
+}
+
+func steps(component *unstructured.Unstructured) (text string) {
+	all, _, _ := unstructured.NestedSlice(component.Object, "status", "workflowRun", "steps")
+	for _, one := range all {
+		step := one.(map[string]any)
+		text += fmt.Sprintln(step["id"], step["phase"], step["startedAt"], step["finishedAt"])
+	}
+	return text
+}
+
+func (s snapshot) without(prefixes ...string) snapshot {
+	kept := maps.Clone(s)
+	maps.DeleteFunc(kept, func(key, _ string) bool {
+		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
+	})
+	return kept
+}
+
+// check fails if anything changed except the keys with the given prefixes, and returns the new snapshot.
+func (s snapshot) check(t *testing.T, changed ...string) snapshot {
+	t.Helper()
+	now := takeSnapshot(t)
+	if diff := cmp.Diff(s.without(changed...), now.without(changed...)); diff != "" {
+		t.Errorf("unexpected changes (-before +after):\n%s", diff)
+	}
+	return now
+}
+
+// awaitReconciled returns once the agents have reconciled every Component. They acknowledge a request with an unknown verb, and do nothing.
+func awaitReconciled(t *testing.T, id string) {
+	t.Helper()
+	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "probe/%s"}}}`, corev1alpha1.WorkflowRequestAnnotation, id)
+	for _, spoke := range spokes() {
+		for _, object := range spoke.list(t, component) {
+			must(t, spoke.client.Patch(t.Context(), &object, client.RawPatch(types.MergePatchType, patch)))
+			spoke.await(t, component, client.ObjectKeyFromObject(&object).String(), "status.workflowRequest", "probe/"+id)
+		}
+	}
+}
+
+// watchHealth fails the test if a Component or Application loses its health without a change of its spec, however briefly, until stop.
+func watchHealth(t *testing.T) (stop func()) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var group sync.WaitGroup
+	stop = func() {
+		cancel()
+		group.Wait()
+	}
+	t.Cleanup(stop)
+	for one, kind := range map[*cluster]schema.GroupVersionKind{hub: application, dev: component, prod: component} {
+		// An informer outlasts the update of a CRD, which ends all its watches.
+		_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
+			ObjectType: &unstructured.Unstructured{},
+			ListerWatcher: &cache.ListWatch{
+				ListFunc: func(metav1.ListOptions) (runtime.Object, error) {
+					list := listOf(kind)
+					return list, one.client.List(ctx, list)
+				},
+				WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+					return one.client.Watch(ctx, listOf(kind), &client.ListOptions{Raw: &options})
+				},
+			},
+			Handler: cache.ResourceEventHandlerFuncs{UpdateFunc: func(a, b any) {
+				before, after := a.(*unstructured.Unstructured), b.(*unstructured.Unstructured)
+				if before.GetGeneration() == after.GetGeneration() && isReady(before) && !isReady(after) {
+					t.Errorf("%s %s on %s lost its health: %s", kind.Kind, client.ObjectKeyFromObject(after), one.Name, field(after, "status.conditions"))
+				}
+			}},
+		})
+		group.Go(func() { informer.Run(ctx.Done()) })
+		cache.WaitForCacheSync(ctx.Done(), informer.HasSynced)
+	}
+	return stop
+}
