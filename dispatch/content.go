@@ -129,7 +129,7 @@ func (c *Content) isIn(work metav1.Object, epoch string) bool {
 	if c.healthObject().signed == nil {
 		epoch = ""
 	}
-	return c.Is(work.GetAnnotations()[ContentHashAnnotation]) && work.GetLabels()[SigningEpochLabel] == epoch
+	return c.Is(work.GetAnnotations()[ContentHashAnnotation]) && SigningEpochOf(work) == epoch
 }
 
 // Namespace that the object lives in, empty for a cluster-scoped one.

@@ -95,6 +95,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	d.Content.annotateChunks(annotations)
 	if d.Content.healthObject().signed != nil && terms.Ring != nil {
 		labels[SigningEpochLabel] = terms.SigningEpoch()
+		labels[SealLabel] = labels[SigningEpochLabel]
 		annotations[SequenceAnnotation] = strconv.FormatInt(sequence, 10)
 	}
 	work.SetLabels(labels)

@@ -82,6 +82,9 @@ func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (re
 	if component == nil || err != nil {
 		return reconcile.Result{}, err
 	}
+	if err := r.migrateStatus(ctx, component); err != nil {
+		return reconcile.Result{}, err
+	}
 	if !component.DeletionTimestamp.IsZero() {
 		return r.remove(ctx, component)
 	}
@@ -98,7 +101,7 @@ func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (re
 	r.publish(component, noticesOf(pass))
 	status := statusAfter(pass)
 	pass.recheckIn(untilDeadline(component, status, pass.now))
-	err = r.writeStatus(ctx, component, status)
+	err = errors.Join(pass.saveCheckpoint(ctx), r.writeStatus(ctx, component, status))
 	r.settle(pass, status, err == nil)
 	if err := errors.Join(pass.retry(), err); err != nil {
 		return reconcile.Result{}, err
@@ -116,6 +119,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.loadDefinitions, // 2
 		r.loadWorkflow,    // 4
 		r.resolve,         // 6: before 3, since what makes a change are values
+		r.restore,         // a lost status, before 3 takes it for a create
 		r.compare,         // 3
 		r.carryOut,        // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
 		r.awaitOutputs,

@@ -86,10 +86,7 @@ func (r *Reconciler) compare(ctx context.Context, pass *pass) *halt {
 	last, current := pass.component.Status.Lifecycle, &pass.lifecycle
 	wanted := lifecycle.Wanted{
 		Component: pass.component.UID, Generation: pass.component.Generation, Dispatched: pass.identity.Dispatched,
-		Inputs: lifecycle.InputsOf(pass.component.UID, pass.work, corev1alpha1.Raw(pass.component.Spec.Properties), r.hasher),
-	}
-	if content := pass.component.Spec.Content; content != nil {
-		wanted.Inputs.ContentHash = lifecycle.ID(content.Format, content.Chunks)
+		Inputs: r.inputsOf(pass, pass.component.UID),
 	}
 	if last != nil {
 		r.actOnRequest(pass, last.ID)

@@ -25,6 +25,9 @@ import (
 // where the definition is gone or broken, where the Component is not what was rendered for it, where a person or a step ended
 // the workflow, and where the namespace goes too: that takes no new objects, so that a Job would hold it up for good.
 func (r *Reconciler) loadRemoval(ctx context.Context, pass *pass) (bool, error) {
+	if err := r.restoreForRemoval(ctx, pass); err != nil {
+		return false, err
+	}
 	if halted := r.loadWorkflow(ctx, pass); halted != nil {
 		return false, halted.err
 	}

@@ -144,7 +144,7 @@ func (p *pass) hasPassed(stage string) bool {
 // showsWorkflow tells whether there is something to say of a workflow.
 func (p *pass) showsWorkflow() bool {
 	if p.lifecycle.change == nil {
-		return conditionOf(p.component.Status, condition.Workflow).Status != ""
+		return conditionOf(p.component.Status, condition.Workflow).Status != "" || p.halt != nil && p.halt.at == condition.Workflow
 	}
 	return p.lifecycle.hasWorkflow
 }

@@ -68,6 +68,9 @@ func (r *Reconciler) disown(ctx context.Context, pass *pass) error {
 	if last == nil || last.Dispatched || !pass.identity.Dispatched {
 		return nil
 	}
+	if err := r.resetCheckpoint(ctx, pass); err != nil {
+		return err
+	}
 	status := pass.component.DeepCopy().Status
 	status.Lifecycle, status.Workflow, status.WorkflowRun = nil, nil, nil
 	return r.writeStatus(ctx, pass.component, status)

@@ -101,8 +101,10 @@ func (r *Reconciler) enqueueTracked() handler.EventHandler {
 		}
 	}
 	return handler.Funcs{
-		CreateFunc: func(_ context.Context, creation event.CreateEvent, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			r.deliverer.Trackers.Seen(creation.Object)
+		CreateFunc: func(_ context.Context, creation event.CreateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
+			if r.deliverer.Trackers.Seen(creation.Object) {
+				wake(queue, creation.Object) // a restore can bring the checkpoint after the Component
+			}
 		},
 		UpdateFunc: func(_ context.Context, change event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			byOthers := r.deliverer.Trackers.Seen(change.ObjectNew)

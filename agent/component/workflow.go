@@ -80,6 +80,9 @@ func (r *Reconciler) begin(ctx context.Context, pass *pass) *halt {
 			}
 		}
 	}
+	if err := pass.saveCheckpoint(ctx); err != nil {
+		return workflowFailed(err)
+	}
 	if err := pass.delivery.Watch(ctx)[delivery.Job]; err != nil {
 		return workflowFailed(err)
 	}

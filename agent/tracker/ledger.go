@@ -1,6 +1,6 @@
 // Package tracker keeps the ledger of what each Component owns on its cluster: written before anything is applied, so that
 // nothing that was applied can be forgotten, whatever happens in between. It names objects and holds nothing of their content,
-// so that no Secret can get into it.
+// and its checkpoint has only what the Component's status has.
 package tracker
 
 import (
@@ -24,6 +24,8 @@ type Ledger struct {
 	stored *corev1alpha1.ResourceTracker
 	// fault is why nothing is known of what stored names.
 	fault error
+	// parts are further objects that are merged into stored by the next Record.
+	parts []*Ledger
 }
 
 // Name of the ResourceTracker of a Component. A namespace has no dots, so no two Components share a name.
@@ -43,7 +45,7 @@ func (l *Ledger) Damage() error { return l.fault }
 
 // IsEdited tells whether somebody else wrote to the ledger, as far as that can be seen.
 func (l *Ledger) IsEdited() bool {
-	return l.fault != nil || int(l.stored.Spec.Count) != len(l.Resources)
+	return l.fault != nil || len(l.parts) > 0 || int(l.stored.Spec.Count) != len(l.Resources)
 }
 
 // recorded are the resources of ledger as they must be before those of wanted are applied: they and everything that was

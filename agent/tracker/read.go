@@ -15,7 +15,11 @@ import (
 // error: see Damage. An error is the API server's.
 func Read(ctx context.Context, reader client.Reader, owner object.Owner) (*Ledger, error) {
 	stored, err := get(ctx, reader, Name(owner))
-	return newLedger(owner, stored), err
+	ledger := newLedger(owner, stored)
+	if ledger != nil && stored.Spec.Parts > 1 {
+		err = ledger.mergeParts(ctx, reader)
+	}
+	return ledger, err
 }
 
 // get gives the ResourceTracker of that name, or nil.

@@ -35,7 +35,11 @@ func NewStore(spokeClient client.Client) *Store {
 // Load gives the ledger of owner, or nil when it has none.
 func (s *Store) Load(ctx context.Context, owner object.Owner) (*Ledger, error) {
 	stored, err := s.get(ctx, owner)
-	return newLedger(owner, stored), err
+	if stored == nil {
+		return nil, err
+	}
+	ledger := newLedger(owner, stored)
+	return ledger, ledger.mergeParts(ctx, s.spokeClient)
 }
 
 // Version tells states of the ledger of owner apart, without decoding it. It is "" when there is none.
@@ -66,7 +70,11 @@ func (s *Store) Record(ctx context.Context, owner object.Owner, ledger *Ledger, 
 		}
 		next.stored = ledger.stored
 	}
-	return s.write(ctx, next)
+	next, err := s.write(ctx, next)
+	if err != nil || ledger == nil {
+		return next, err
+	}
+	return next, s.deleteParts(ctx, ledger)
 }
 
 // Drop takes resources off the ledger. They must be gone from the cluster, or no longer the owner's.
@@ -80,6 +88,9 @@ func (s *Store) Drop(ctx context.Context, ledger *Ledger, resources []corev1alph
 
 // Delete removes the ledger. Nothing that it names may be left.
 func (s *Store) Delete(ctx context.Context, ledger *Ledger) error {
+	if err := s.deleteParts(ctx, ledger); err != nil {
+		return err
+	}
 	gone := &corev1alpha1.ResourceTracker{}
 	gone.Name, gone.UID = ledger.stored.Name, ledger.stored.UID
 	s.written.noteDeletion(gone)
@@ -100,6 +111,11 @@ func (s *Store) write(ctx context.Context, next *Ledger) (*Ledger, error) {
 	if err := encode(&tracker.Spec, next.Resources); err != nil {
 		return nil, err
 	}
+	tracker.Spec.Checkpoint = ifFits(next.Checkpoint(), tracker.Spec)
+	return s.put(ctx, next, tracker)
+}
+
+func (s *Store) put(ctx context.Context, next *Ledger, tracker *corev1alpha1.ResourceTracker) (*Ledger, error) {
 	tracker.Name = Name(next.Owner)
 	s.written.begin(tracker.Name)
 	var err error

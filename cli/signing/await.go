@@ -126,7 +126,7 @@ func (h Hub) deletedOwners(ctx context.Context) (map[string]bool, error) {
 // works lists what is signed, without what is signed in that epoch already. Questions are left out: each is asked once, and the next one is signed
 // anew anyway.
 func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMetadata, error) {
-	selector, err := labels.Parse(fmt.Sprintf("%s=%s,%s,%[3]s!=%[4]s", dispatch.KindLabel, dispatch.KindObject, dispatch.SigningEpochLabel, epoch))
+	selector, err := labels.Parse(fmt.Sprintf("%s=%s,%s!=%s", dispatch.KindLabel, dispatch.KindObject, dispatch.SigningEpochLabel, epoch))
 	if err != nil {
 		return nil, fmt.Errorf("selecting what is signed: %w", err)
 	}
@@ -135,7 +135,10 @@ func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMet
 	if err := h.Client.List(ctx, found, &client.ListOptions{LabelSelector: selector}); err != nil {
 		return nil, fmt.Errorf("listing what is signed: %w", err)
 	}
-	return found.Items, nil
+	return slices.DeleteFunc(found.Items, func(work metav1.PartialObjectMetadata) bool {
+		signed := dispatch.SigningEpochOf(&work)
+		return signed == "" || signed == epoch
+	}), nil
 }
 
 // reached are the clusters that have the addon and are available.

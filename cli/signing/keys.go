@@ -68,7 +68,7 @@ func (h Hub) Keys(ctx context.Context) ([]Key, error) {
 		add(key.ID(), useOf(ring, key.ID()))
 	}
 	for _, work := range works {
-		_, id, _ := strings.Cut(work.Labels[dispatch.SigningEpochLabel], "-")
+		_, id, _ := strings.Cut(dispatch.SigningEpochOf(&work), "-")
 		found[add(id, UseNone)].Works++
 	}
 	return found, nil

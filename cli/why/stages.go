@@ -95,6 +95,9 @@ func (s *subject) workflowStopped() *finding {
 	case condition.ReasonWorkflowFailed:
 		found.because = "has a workflow that failed: " + text
 		found.next = fmt.Sprintf("%s shows what its steps wrote; when that is mended, %s", s.wheel("workflow logs"), s.wheel("workflow restart"))
+	case condition.ReasonStatusLost:
+		found.because = "has lost its status, so it is unknown whether its workflow completed"
+		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.wheel("workflow skip"), s.wheel("workflow restart"))
 	case condition.ReasonWorkflowTerminated:
 		found.because = "has a workflow that was ended: " + text
 		found.next = s.wheel("workflow restart")

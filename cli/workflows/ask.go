@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"time"
 
@@ -21,7 +22,7 @@ import (
 
 // Request is what a person asks for.
 type Request struct {
-	// Verb is suspend, resume, restart or terminate.
+	// Verb is suspend, resume, restart, skip or terminate.
 	Verb string
 	// Step to restart from; empty means the first one.
 	Step string
@@ -51,7 +52,7 @@ func Ask(ctx context.Context, spokeClient client.Client, key client.ObjectKey, r
 	err := wait.PollUntilContextCancel(ctx, poll, true, func(ctx context.Context) (bool, error) {
 		err := spokeClient.Get(ctx, key, component)
 		gone = client.IgnoreNotFound(err) == nil && err != nil
-		return gone || component.Status.WorkflowRequest == value, client.IgnoreNotFound(err)
+		return gone || component.Status.WorkflowRequest == value && !hasLostStatus(component), client.IgnoreNotFound(err)
 	})
 	if err != nil {
 		return metav1.Condition{}, fmt.Errorf("waiting for the agent to act upon the request to Component %s: %w; does it run?", key, err)
@@ -77,6 +78,15 @@ func (r Request) value() string {
 
 // check finds what the agent would refuse.
 func (r Request) check(component *corev1alpha1.Component) error {
+	if hasLostStatus(component) {
+		if r.Verb != "skip" && r.Verb != "restart" || r.Step != "" {
+			return errors.New("its status was lost: use skip, or restart without --step")
+		}
+		return nil
+	}
+	if r.Verb == "skip" {
+		return fmt.Errorf("only a workflow with reason %s can be skipped: use resume, restart or terminate", condition.ReasonStatusLost)
+	}
 	run, err := runOf(component)
 	if err != nil {
 		return err
@@ -96,6 +106,11 @@ func (r Request) check(component *corev1alpha1.Component) error {
 		}
 	}
 	return err
+}
+
+func hasLostStatus(component *corev1alpha1.Component) bool {
+	found := meta.FindStatusCondition(component.Status.Conditions, condition.Workflow)
+	return found != nil && found.Reason == condition.ReasonStatusLost
 }
 
 // runOf is the newest run of a Component's workflow.

@@ -9,13 +9,15 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/helmrecord"
 )
 
 // hashKeySecret holds the key of the hashes that Components' statuses have of resolved properties, and of the signatures by which the agent
 // knows the Helm releases that were made with its own permissions.
-const hashKeySecret = "wheelwright-agent-hash-key"
+const hashKeySecret = helmrecord.KeySecret
 
-const hashKeyEntry = "key"
+const hashKeyEntry = helmrecord.KeyEntry
 
 // hashKey reads the key of this cluster, and makes one where there is none yet. Without a namespace there is nowhere to keep it,
 // and nil stands for a key that is forgotten.

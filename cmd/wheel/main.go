@@ -56,7 +56,9 @@ func rootCommand() *cobra.Command {
 	root.AddCommand(keysCommand(), hubCommand(), versionCommand(), checkCommand())
 	root.AddCommand(renderCommand(), schemaCommand(), vetCommand(), testCommand(), defCommand(), pkgCommand(), valdCommand())
 	root.AddCommand(variantCommand(), changeOrderCommand(), dashboardCommand())
+	root.AddCommand(migrateCommand())
 	completeFlags(root)
+	addDeprecated(root)
 	return root
 }
 

@@ -35,6 +35,7 @@ func workflowCommand() *cobra.Command {
 		"suspend":   "Hold the workflow: what runs on the cluster goes on, and no further step begins",
 		"resume":    "Let a suspended workflow go on",
 		"restart":   "Begin the workflow of the last event anew; what its steps made is not taken for the new ones'",
+		"skip":      "Let a Component that has lost its status continue without running its workflow",
 		"terminate": "End the workflow for good; a Component that is being deleted goes without it",
 	} {
 		command.AddCommand(workflowVerb(verb, short))

@@ -67,7 +67,7 @@ func (r *Reconciler) accept(ctx context.Context, app *corev1alpha1.Application, 
 // heldLocks are the definitions that components keep: all of them while the accepted spec stands, then those of components that have not
 // changed, or those of the revision that the spec names. So no edit of a definition changes a cluster by itself.
 func (r *Reconciler) heldLocks(ctx context.Context, app *corev1alpha1.Application) (locks, []problem, error) {
-	held := locksOf(app.Status)
+	held := locksOf(app.Status).withLegacyComponents(app)
 	switch {
 	case app.Status.AcceptedGeneration == app.Generation:
 		return held, nil, nil

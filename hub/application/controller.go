@@ -159,6 +159,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 
 // writeStatus returns how long to wait for a write that was put off.
 func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Application, next corev1alpha1.ApplicationStatus) (time.Duration, error) {
+	setDeprecatedFields(&next)
 	if equality.Semantic.DeepEqual(app.Status, next) {
 		return 0, nil
 	}

@@ -20,11 +20,11 @@ import (
 func withWarnings(status valdv1.ValdOperatorReleaseStatus, found findings) valdv1.ValdOperatorReleaseStatus {
 	const most = 20
 	warnings := found.warnings
-	if warnings == nil || len(warnings) == 0 && meta.FindStatusCondition(status.Conditions, condition.SpecWarnings) == nil {
+	if warnings == nil || len(warnings) == 0 && !hasWarningCondition(status.Conditions) {
 		return status
 	}
 	next := metav1.Condition{
-		Type: condition.SpecWarnings, Status: metav1.ConditionFalse, Reason: condition.ReasonAccepted, Message: "there are no warnings",
+		Status: metav1.ConditionFalse, Reason: condition.ReasonAccepted, Message: "there are no warnings",
 		ObservedGeneration: found.Generation, LastTransitionTime: found.Time,
 	}
 	if len(warnings) > 0 {
@@ -34,7 +34,7 @@ func withWarnings(status valdv1.ValdOperatorReleaseStatus, found findings) valdv
 		}
 		next.Status, next.Reason, next.Message = metav1.ConditionTrue, condition.ReasonWarned, condition.Message(text)
 	}
-	meta.SetStatusCondition(&status.Conditions, next)
+	setWarningCondition(&status.Conditions, next)
 	return status
 }
 

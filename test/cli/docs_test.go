@@ -26,7 +26,7 @@ var (
 	inlineCode = regexp.MustCompile("`([^`\n]+)`")
 	longFlag   = regexp.MustCompile(`--[a-z][a-z0-9-]+`)
 	fieldPath  = regexp.MustCompile(`^(spec|status)(\.[a-zA-Z]+)+$`)
-	subcommand = regexp.MustCompile(`(?m)^  ([a-z]+) +[A-Z]`)
+	subcommand = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
 )
 
 // foreign are flags of kubectl, and fields of other kinds, that the manuals name.

@@ -74,6 +74,8 @@ func TestUpgrade(t *testing.T) {
 	stage("rotate the keys with the old wheel")
 	old.wheel(t, "keys rotate")
 	changeFrontend(t, "web:3")
+	current.wheel(t, "hub reseal")
+	hub.awaitReady(t, application, "steady/store")
 }
 
 func changeFrontend(t *testing.T, image string) {
@@ -103,8 +105,11 @@ func checkWithheld(t *testing.T) {
 }
 
 func oldCommandLine(t *testing.T) {
+	if got := current.wheel(t, "get application store -n steady -o table"); !strings.Contains(got, "COMPONENT") {
+		t.Errorf("the output format table of the first release prints:\n%s", got)
+	}
 	for line, want := range map[string]string{
-		"get application store -n steady -o json":                                        `"Healthy"`,
+		"get application store -n steady":                                                "Healthy",
 		"get component store-db -n steady --context dev-eu":                              "migrate",
 		"tree component store-db -n steady --context dev-eu":                             "Deployment",
 		"workflow logs component task-main -n suspended --context dev-eu --step suspend": "suspend",
