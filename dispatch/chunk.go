@@ -69,17 +69,22 @@ func PackChunk(d Delivery, digest string, compressed []byte) (*unstructured.Unst
 	return work, content.CheckSize()
 }
 
-// NeedsChunk reports whether a parent, which may be nil, still needs the work of a chunk. The chunks of former content stay until
-// the cluster has applied the current one. Deleting an object needs no chunks.
-func NeedsChunk(parent *workv1.ManifestWork, carrier metav1.Object) bool {
+// NeedsChunk reports whether a parent, which may be nil, still needs the work of a chunk. Chunks that reached the cluster stay until
+// it has applied the parent's current content. Deleting an object needs no chunks.
+func NeedsChunk(parent, carrier *workv1.ManifestWork) bool {
 	if parent == nil || !parent.DeletionTimestamp.IsZero() {
 		return false
 	}
-	if applied := meta.FindStatusCondition(parent.Status.Conditions, workv1.WorkApplied); !at(applied, parent.Generation) {
+	if isApplied(carrier) && !isApplied(parent) {
 		return true
 	}
 	ids, current := strings.CutPrefix(parent.Annotations[chunksAnnotation], Revision(parent)+":")
-	return current && slices.Contains(strings.Split(ids, ","), carrier.GetAnnotations()[chunksAnnotation])
+	return current && slices.Contains(strings.Split(ids, ","), carrier.Annotations[chunksAnnotation])
+}
+
+func isApplied(work *workv1.ManifestWork) bool {
+	applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
+	return at(applied, work.Generation) && applied.Status == metav1.ConditionTrue
 }
 
 // ReadChunks corrects the reading of an object by the works of its chunks, which are nil where there are none.

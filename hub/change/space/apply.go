@@ -64,6 +64,9 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 
 func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, error) {
 	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources})
+	if errors.As(err, new(contentstore.CorruptError)) {
+		return nil, &refusal{err}
+	}
 	if err != nil {
 		return nil, err
 	}
