@@ -202,7 +202,7 @@ func TestAReleaseThatStopsHalfwaySaysSo(t *testing.T) {
 		objects[i].SetNamespace("team")
 		objects[i].SetName(name)
 	}
-	err := (&Reconciler{hubClient: full}).writeAll(t.Context(), objects)
+	err := (&Reconciler{hubClient: full}).writeAll(t.Context(), &changev1alpha1.Space{}, objects, nil)
 	if !errors.As(err, new(*refusal)) || !strings.Contains(err.Error(), "1 of its 2 objects are on the hub already, and then: writing Application team/second") {
 		t.Errorf("got %v", err)
 	}
