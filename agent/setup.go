@@ -139,7 +139,8 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := mgr.Add(operations); err != nil {
 		return fmt.Errorf("adding the operations of workflow steps: %w", err)
 	}
-	actions := helm.New(operations, evaluator, keyedhash.New(options.HashKey), options.Helm).Actions()
+	charts := helm.New(operations, evaluator, keyedhash.New(options.HashKey), options.Helm)
+	actions := charts.Actions()
 	maps.Copy(actions, notify.New(operations, options.Notify).Actions())
 	workflows, err := engine.New(engine.Options{
 		Evaluator: engine.Workers{Processes: evaluator}, Actions: actions, GiveUp: operations.CancelWhere, Clock: options.Clock,
@@ -163,6 +164,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		HashKey:  options.HashKey,
 		Accounts: accounts,
 		Engine:   workflows,
+		Releases: charts.NewMonitor(accounts.Agent(), evaluator),
 
 		Operations: operations, Clock: options.Clock, Wrap: options.Wrap,
 	}

@@ -36,6 +36,8 @@ type Work struct {
 	// Do does it. It must return soon after its context has ended, and must be able to run again: the process may end before
 	// anybody collects what it returns.
 	Do func(ctx context.Context) (map[string]any, error)
+	// Finished, if set, is called when the result is ready, before Advance returns it. It must not block or call the Pool.
+	Finished func()
 }
 
 // Pool runs a bounded number of operations at once, and at most half of that for one namespace. It is safe for concurrent use.
@@ -149,6 +151,9 @@ func (p *Pool) begin(key string, work Work) {
 		defer p.mutex.Unlock()
 		begun.returns, begun.err, begun.ended = returns, err, time.Now()
 		close(begun.done)
+		if work.Finished != nil {
+			work.Finished()
+		}
 	})
 }
 

@@ -65,7 +65,9 @@ func (a *changeActions) Healthy(ctx context.Context, names []string) (workflow.P
 	}
 	var verdict health.Verdict
 	if len(names) == 0 {
-		verdict, err = health.Judge(ctx, a.pass.rendering, a.pass.work.Context, objects)
+		if verdict, err = health.Judge(ctx, a.pass.rendering, a.pass.work.Context, objects); err == nil {
+			verdict, err = a.reconciler.awaitReleases(ctx, a.pass, verdict)
+		}
 	} else if objects, err = selected(objects, names); err == nil {
 		verdict, err = health.JudgeSome(objects)
 	}

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/agent/delivery"
+	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/object"
@@ -47,6 +48,7 @@ type Reconciler struct {
 	deliverer   *delivery.Deliverer
 	engine      *engine.Engine
 	operations  Operations
+	releases    *helm.Monitor
 	recorder    record.EventRecorder
 	clock       clock.PassiveClock
 
@@ -123,7 +125,8 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.compare,         // 3
 		r.carryOut,        // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
 		r.awaitOutputs,
-		r.judge,      // 12 and 13: health and exports
+		r.judge, // 12 and 13: health and exports
+		r.judgeReleases,
 		r.applyAfter, // 14: post traits
 	} {
 		if halted := next(ctx, pass); halted != nil {
@@ -178,6 +181,7 @@ func (r *Reconciler) forget(ctx context.Context, name types.NamespacedName) {
 	if owner, ok := r.owners.LoadAndDelete(name); ok {
 		r.deliverer.Applier.Forget(owner.(object.Owner))
 		r.operations.Cancel(owner.(object.Owner).UID)
+		r.releases.Forget(owner.(object.Owner).UID)
 		r.written.Forget(owner.(object.Owner).UID)
 	}
 }

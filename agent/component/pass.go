@@ -46,6 +46,8 @@ type pass struct {
 	// verdict of judge, and the objects that it is about.
 	verdict *health.Verdict
 	judged  []health.Object
+	// releases are the Helm releases for the status.
+	releases []corev1alpha1.HelmRelease
 	// afterError is why traits could not add what they add to a healthy Component.
 	afterError error
 
@@ -66,6 +68,7 @@ func newPass(component *corev1alpha1.Component, now time.Time) *pass {
 	return &pass{
 		component: component, metadata: component.ObjectMeta, now: now.Truncate(time.Second), read: versions.Read{},
 		resolved: &directive.Resolved{}, lifecycle: lifecycleState{request: component.Status.WorkflowRequest},
+		releases: component.Status.HelmReleases,
 	}
 }
 

@@ -39,7 +39,8 @@ func (r *Reconciler) versionOf(ctx context.Context, component *corev1alpha1.Comp
 // settle remembers what a pass read, when it found the Component Ready, that is written down, and nothing is to come of itself.
 func (r *Reconciler) settle(pass *pass, status corev1alpha1.ComponentStatus, written bool) {
 	pass.read.Note(versions.Component, pass.name(), pass.component.ResourceVersion)
-	if !written || pass.hasNews() || !isReady(status) || pass.recheckAfter() > 0 || !pass.lifecycle.change.Completed || !pass.delivery.NoteVersions(pass.read) {
+	// The objects of Helm releases are not among the versions.
+	if !written || len(pass.releases) > 0 || pass.hasNews() || !isReady(status) || pass.recheckAfter() > 0 || !pass.lifecycle.change.Completed || !pass.delivery.NoteVersions(pass.read) {
 		r.settled.Keep(pass.name(), nil)
 		return
 	}

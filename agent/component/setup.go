@@ -16,6 +16,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/delivery"
+	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
@@ -45,6 +46,8 @@ type Parts struct {
 	Engine *engine.Engine
 	// Operations are ended with the workflow that began them.
 	Operations Operations
+	// Releases assesses Helm releases. If it is nil, they do not count toward health.
+	Releases *helm.Monitor
 	// HashKey keys the hashes of resolved properties. Without one, a change of a source begins no upgrade when it
 	// happens while the agent is not running.
 	HashKey []byte
@@ -82,6 +85,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		},
 		engine:     parts.Engine,
 		operations: parts.Operations,
+		releases:   parts.Releases,
 		recorder:   mgr.GetEventRecorderFor("wheelwright-agent"),
 		clock:      parts.Clock,
 	}
@@ -108,6 +112,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
 		WatchesRawSource(scalers.Source()).
 		WithOptions(options)
+	if parts.Releases != nil {
+		controller.WatchesRawSource(parts.Releases)
+	}
 	if parts.Keys != nil {
 		controller.WatchesRawSource(source.Channel(parts.Keys, handler.EnqueueRequestsFromMapFunc(reconciler.claimants)))
 	}

@@ -92,7 +92,7 @@ func setCondition(status *corev1alpha1.ComponentStatus, pass *pass, one metav1.C
 func keepLifecycle(pass *pass, status *corev1alpha1.ComponentStatus) {
 	before := pass.component.Status
 	status.Lifecycle, status.Workflow, status.WorkflowRun = before.Lifecycle, before.Workflow, before.WorkflowRun
-	status.WorkflowRequest = pass.lifecycle.request
+	status.WorkflowRequest, status.HelmReleases = pass.lifecycle.request, pass.releases
 	if pass.lifecycle.change != nil {
 		status.Lifecycle = pass.lifecycle.change
 	}

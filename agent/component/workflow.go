@@ -105,6 +105,7 @@ func (r *Reconciler) runWorkflow(ctx context.Context, pass *pass) *halt {
 		return halted
 	}
 	if pass.lifecycle.current().Phase != workflow.PhaseSucceeded {
+		r.listReleases(ctx, pass)
 		return pass.workflowHalt()
 	}
 	return nil
@@ -122,6 +123,10 @@ func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Cha
 	change.Context.Workflow = pass.lifecycle.state
 	change.Component, change.Definition, change.Run = workflowOwner(pass.component), pass.work.Definition, pass.lifecycle.run
 	change.Loader, change.Client, change.Config = r, pass.identity.Actor.Client, pass.identity.Actor.Config
+	change.Ignored = pass.delivery.Ignored()
+	if archive := pass.content; pass.hasContent(corev1alpha1.ContentChart) {
+		change.Chart = func(context.Context) ([]byte, error) { return archive, nil }
+	}
 	result, err := r.engine.Run(ctx, change)
 	if result.Run.ChangeID != "" {
 		pass.keepRun(result.Run)

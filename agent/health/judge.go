@@ -89,7 +89,7 @@ func rollingOut(objects []Object) *Verdict {
 	for _, judged := range objects {
 		if judged.Disputed != "" {
 			return &Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf(
-				"%s does not stay as it is rendered: %s. Remove such fields from the output, or keep others from changing them.",
+				"%s does not stay as it is rendered: %s. Add such fields to ignoreFields, or keep others from changing them.",
 				object.KeyOf(judged.Output.Object), judged.Disputed)}
 		}
 		if reason := pending(judged); reason != "" {

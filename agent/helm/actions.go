@@ -40,6 +40,8 @@ type Helm struct {
 	pool    *background.Pool
 	workers reader.Workers
 	hasher  keyedhash.Hasher
+	// monitor is nil until NewMonitor is called.
+	monitor *Monitor
 }
 
 // New makes a Helm whose operations run in pool. What others wrote for them is read in processes first. With another hasher, a later agent
@@ -56,7 +58,7 @@ func (h *Helm) Actions() map[string]workflow.Action {
 	return map[string]workflow.Action{
 		Install:       h.action(Install, installParameters, (*operation).deploy),
 		Upgrade:       h.action(Upgrade, upgradeParameters, (*operation).deploy),
-		Uninstall:     h.action(Uninstall, uninstallParameters, (*operation).uninstall),
+		Uninstall:     h.action(Uninstall, uninstallParameters, (*operation).remove),
 		MigrateSchema: h.action(MigrateSchema, migrateParameters, (*operation).migrate),
 	}
 }
@@ -79,6 +81,7 @@ func (h *Helm) action(
 			Identity: request.Identity, Name: fmt.Sprintf("%s of release %s", name, subject), Subject: subject,
 			// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
 			Limit: 4 * parameters.timeout, Doing: planned.journal.read,
+			Finished: func() { h.monitor.recordsChanged(request.Identity.Component) },
 			Do: func(ctx context.Context) (map[string]any, error) {
 				op, err := planned.bind(ctx)
 				if err != nil {

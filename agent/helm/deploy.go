@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"helm.sh/helm/v3/pkg/action"
-	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/release"
 )
 
@@ -15,6 +14,9 @@ import (
 // all since Kubernetes 1.25 do. Helm decodes the OpenAPI document of the object's whole group for that, megabytes at a time,
 // and then leaves the validation to the server anyway.
 const leaveValidationToTheServer = true
+
+// validatedByWorker turns off Helm's validation of values, which follows references in a schema to any URL or local file.
+const validatedByWorker = true
 
 // deploy makes the release be as the step asks. There is no difference between installing and upgrading but for a release that
 // is not there: the workflow of a create event may run again after a person restarted it, and that of an upgrade event may be
@@ -28,10 +30,13 @@ func (o *operation) deploy() (map[string]any, error) {
 		return done, err
 	}
 	// What an earlier try left is known by its record alone, which stays until there is a chart to make another one from.
-	loaded, err := o.chart()
-	if err != nil {
+	if o.source, err = o.chart(len(history) == 0); err != nil {
 		return nil, err
 	}
+	if err := o.checkPinned(history); err != nil {
+		return nil, err
+	}
+	o.source.isDowngrade = o.source.isOlderThanAny(history)
 	last, err := o.settle(history)
 	if err != nil {
 		return nil, err
@@ -39,7 +44,10 @@ func (o *operation) deploy() (map[string]any, error) {
 	if install := o.parameters.Install; last == nil && install != nil && !*install {
 		return nil, refused("release %s does not exist: use helm-install, or leave out install: false", o.name())
 	}
-	deployed, err := o.apply(last, loaded)
+	if err := o.upgradeCRDs(); err != nil {
+		return nil, err
+	}
+	deployed, err := o.apply(last, history)
 	if err != nil {
 		return nil, fmt.Errorf("release %s: %w", o.name(), err)
 	}
@@ -49,17 +57,24 @@ func (o *operation) deploy() (map[string]any, error) {
 // finish gives what the step returns, once nothing is left of earlier tries that the revision does not have. Helm itself compares it only
 // with the last one that was deployed.
 func (o *operation) finish(deployed *release.Release, earlier []*release.Release) (map[string]any, error) {
-	objects, err := o.build(deployed)
-	if err != nil {
-		return nil, err
-	}
-	if _, err := o.deleteObjects(earlier, objects); err != nil {
-		return nil, err
+	if len(earlier) > 0 {
+		objects, err := o.build(deployed)
+		if err != nil {
+			return nil, err
+		}
+		if _, err := o.deleteObjects(earlier, objects); err != nil {
+			return nil, err
+		}
 	}
 	deployed.Labels[cleanLabel] = strconv.Itoa(deployed.Version)
 	// This also makes up for Helm, which takes an install for done even where it could not write that down.
 	if err := o.config.Releases.Update(deployed); err != nil {
 		return nil, fmt.Errorf("recording that revision %d of release %s is deployed: %w", deployed.Version, o.name(), err)
+	}
+	if o.parameters.Managed {
+		if err := o.uninstallOwned(deployed.Name); err != nil {
+			return nil, err
+		}
 	}
 	return o.returns(deployed)
 }
@@ -172,9 +187,18 @@ func (o *operation) breakLock(pending *release.Release) error {
 }
 
 // apply installs or upgrades. An uninstalled release whose history was kept is installed on top of that.
-func (o *operation) apply(last *release.Release, loaded *chart.Chart) (*release.Release, error) {
+func (o *operation) apply(last *release.Release, history []*release.Release) (*release.Release, error) {
 	if last == nil || last.Info.Status == release.StatusUninstalled {
-		return o.install(loaded, last != nil)
+		return o.install(last != nil)
+	}
+	if o.parameters.Managed && last.Info.Status == release.StatusFailed {
+		o.failed = last
+		if o.neverDeployed(history) { // an upgrade would skip the install hooks
+			if err := o.clearHooks(last, runsAt(release.HookPreInstall, release.HookPostInstall)); err != nil {
+				return nil, err
+			}
+			return o.install(true)
+		}
 	}
 	upgrade := action.NewUpgrade(o.config)
 	upgrade.Namespace = o.request.Identity.Component.Namespace
@@ -184,20 +208,22 @@ func (o *operation) apply(last *release.Release, loaded *chart.Chart) (*release.
 	upgrade.ResetValues, upgrade.Labels = true, o.labels()
 	upgrade.Description, upgrade.TakeOwnership = o.description(), o.parameters.TakeOver
 	upgrade.DisableOpenAPIValidation = leaveValidationToTheServer
-	return upgrade.Run(o.parameters.Release, loaded, o.values())
+	upgrade.SkipSchemaValidation = validatedByWorker
+	return upgrade.Run(o.parameters.Release, o.source.Chart, o.values())
 }
 
-func (o *operation) install(loaded *chart.Chart, replace bool) (*release.Release, error) {
+func (o *operation) install(replace bool) (*release.Release, error) {
 	install := action.NewInstall(o.config)
 	install.ReleaseName, install.Namespace = o.parameters.Release, o.request.Identity.Component.Namespace
 	o.config.Releases.MaxHistory = *o.parameters.MaxHistory
 	install.Timeout, install.Wait = o.parameters.timeout, o.parameters.Wait
 	install.Atomic, install.Replace = o.parameters.RollbackOnFailure, replace
-	install.DisableHooks, install.SkipCRDs = o.parameters.DisableHooks, o.parameters.SkipCRDs
+	install.DisableHooks, install.SkipCRDs = o.parameters.DisableHooks, o.parameters.SkipCRDs || o.source.crdsApplied
 	install.Labels, install.Description = o.labels(), o.description()
 	install.TakeOwnership = o.parameters.TakeOver
 	install.DisableOpenAPIValidation = leaveValidationToTheServer
-	return install.Run(loaded, o.values())
+	install.SkipSchemaValidation = validatedByWorker
+	return install.Run(o.source.Chart, o.values())
 }
 
 // values are never nil, since Helm writes into them.

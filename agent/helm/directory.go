@@ -36,7 +36,7 @@ func (s *source) fromDirectory() (reader.Chart, error) {
 		}
 	}
 	return reader.Chart{}, refused("it is not in a directory that the agent allows for charts: "+
-		"use a repository or an oci:// reference (%d directories are allowed)", len(s.options.ChartDirectories))
+		"use a repository or an oci:// reference, or deliver the chart in a package (%d directories are allowed)", len(s.options.ChartDirectories))
 }
 
 func (s *source) within(directory, local string) (found reader.Chart, err error) {

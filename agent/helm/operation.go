@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
 	"helm.sh/helm/v3/pkg/action"
+	"helm.sh/helm/v3/pkg/kube"
 	"helm.sh/helm/v3/pkg/release"
 	"helm.sh/helm/v3/pkg/releaseutil"
 	"helm.sh/helm/v3/pkg/storage/driver"
@@ -33,6 +35,12 @@ type operation struct {
 	// signed are the Secrets with the records of releases. It is nil for an account, whose records need no signature.
 	signed  *signedSecrets
 	journal *journal
+	// source is the chart that is deployed. It is nil until it is fetched.
+	source *fetchedChart
+	// failed is the last revision, if it failed and its changes are to be reverted.
+	failed *release.Release
+	// renamed is set while a release is uninstalled because one with another name replaces it.
+	renamed bool
 }
 
 // bind sets Helm up so that its way to the cluster ends with ctx.
@@ -42,6 +50,7 @@ func (o operation) bind(ctx context.Context) (*operation, error) {
 		return nil, err
 	}
 	o.ctx, o.config = ctx, config
+	config.KubeClient = &kubeClient{Client: config.KubeClient.(*kube.Client), operation: &o}
 	o.openRecords(secrets)
 	return &o, nil
 }
@@ -148,6 +157,8 @@ func (o *operation) labels() map[string]string {
 		// For people. A name may be longer than a label's value; it is the UID that counts.
 		corev1alpha1.ComponentNameLabel: strings.TrimRight(component.Name[:min(len(component.Name), 63)], "-."),
 		corev1alpha1.StepLabel:          o.request.Identity.Hash(),
+		correctDriftLabel:               strconv.FormatBool(o.parameters.CorrectDrift),
+		chartLabel:                      o.chartID(),
 	}
 }
 

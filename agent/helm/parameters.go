@@ -45,6 +45,12 @@ type parameters struct {
 	TakeOver    bool `json:"takeOver"`
 	KeepHistory bool `json:"keepHistory"`
 
+	CorrectDrift         bool `json:"correctDrift"`
+	UpgradeCRDs          bool `json:"upgradeCRDs"`
+	SkipSchemaValidation bool `json:"skipSchemaValidation"`
+	// Managed selects the rules of the helm type, in managed.go.
+	Managed bool `json:"managed"`
+
 	FromVersion string         `json:"fromVersion"`
 	ToVersion   string         `json:"toVersion"`
 	ToParams    map[string]any `json:"toParams"`
@@ -59,6 +65,8 @@ type chartReference struct {
 	// Repository is the URL of a chart repository.
 	Repository string `json:"repository"`
 	Version    string `json:"version"`
+	// Digest is that of the archive, or of the OCI manifest.
+	Digest string `json:"digest"`
 	// CredentialsSecretRef names a Secret of the Component's namespace with username and password.
 	CredentialsSecretRef *secretReference `json:"credentialsSecretRef"`
 	// CASecretRef names a Secret of the Component's namespace with certificates in ca.crt.
@@ -73,14 +81,15 @@ type secretReference struct {
 var (
 	commonFields = []string{"release", "namespace", "timeout"}
 	chartFields  = []string{
-		"chart", "repository", "version", "credentialsSecretRef", "caSecretRef", "insecureSkipTLSVerify",
+		"chart", "repository", "version", "digest", "credentialsSecretRef", "caSecretRef", "insecureSkipTLSVerify",
 	}
 	deployFields = []string{
 		"values", "wait", "rollbackOnFailure", "skipCRDs", "disableHooks", "maxHistory", "takeOver",
+		"correctDrift", "upgradeCRDs", "skipSchemaValidation", "managed",
 	}
 	upgradeFields   = []string{"install"}
-	uninstallFields = []string{"keepHistory", "takeOver", "disableHooks"}
-	migrateFields   = []string{"fromVersion", "toVersion", "fromParams", "toParams"}
+	uninstallFields = []string{"keepHistory", "takeOver", "disableHooks", "managed"}
+	migrateFields   = []string{"fromVersion", "toVersion", "fromParams", "toParams", "values"}
 )
 
 func installParameters(request workflow.Request) (*parameters, error) {
@@ -95,6 +104,9 @@ func deployParameters(request workflow.Request, known ...[]string) (*parameters,
 	read, err := readParameters(request, known...)
 	if err == nil {
 		err = read.chartReference.check()
+	}
+	if err == nil && read.Managed {
+		err = read.chartReference.checkExact()
 	}
 	return read, err
 }
@@ -117,6 +129,10 @@ func migrateParameters(request workflow.Request) (*parameters, error) {
 		read.Repository, _ = read.ToParams["repository"].(string)
 		read.Version, _ = read.ToParams["version"].(string)
 	}
+	if values, ok := read.ToParams["values"].(map[string]any); ok && read.Values == nil {
+		read.Values = values
+	}
+	read.SkipSchemaValidation = true // the values only select subcharts, and may be incomplete
 	if read.FromVersion == read.ToVersion {
 		return read, nil
 	}
@@ -155,6 +171,9 @@ func readParameters(request workflow.Request, known ...[]string) (*parameters, e
 func (p *parameters) complete(component workflow.Component) error {
 	if p.Release == "" {
 		p.Release = component.Name
+		if p.Managed {
+			p.Release = defaultReleaseName(component.Name)
+		}
 	}
 	if err := chartutil.ValidateReleaseName(p.Release); err != nil {
 		return fmt.Errorf("release %q is not a valid release name: %w", p.Release, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
@@ -18,40 +19,70 @@ import (
 // maxManifestSize bounds the manifest of a chart, which names its layers.
 const maxManifestSize = 1 << 20
 
+// maxManifests bounds the manifests that are read for one tag.
+const maxManifests = 64
+
 // fromRegistry fetches a packed chart from an OCI registry. Helm's own client reads whatever a registry sends, for as long as it
 // sends it; this one knows sizes beforehand and checks digests.
-func (s *source) fromRegistry(ctx context.Context) ([]byte, error) {
+func (s *source) fromRegistry(ctx context.Context) (archive []byte, manifests []string, err error) {
 	repository, err := remote.NewRepository(strings.TrimPrefix(s.reference.Chart, ociPrefix))
 	if err != nil {
-		return nil, refused("it is not a reference such as oci://host/path/name: %w", err)
+		return nil, nil, refused("it is not a reference such as oci://host/path/name: %w", err)
 	}
 	if repository.Reference.Reference != "" {
-		return nil, refused("it contains a version: use the parameter version instead")
+		return nil, nil, refused("it contains a version or digest: use the parameters version and digest instead")
 	}
 	repository.PlainHTTP = s.options.plainHTTP(repository.Reference.Host())
 	credentials := auth.Credential{Username: s.username, Password: s.password}
 	repository.Client = &auth.Client{
 		Client: s.client, Credential: auth.StaticCredential(repository.Reference.Host(), credentials), Cache: auth.NewCache(),
 	}
-	manifest, err := readManifest(ctx, repository, s.reference.Version)
+	// A tag cannot have the + of a version, so Helm writes it as _.
+	layer, manifests, err := findChartLayer(ctx, repository, strings.ReplaceAll(s.reference.Version, "+", "_"))
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	for _, layer := range manifest.Layers {
-		if layer.MediaType != registry.ChartLayerMediaType && layer.MediaType != registry.LegacyChartLayerMediaType {
-			continue
-		}
-		if layer.Size > s.options.MaxChartSize {
-			return nil, fmt.Errorf("%w: it has %d bytes; at most %d are taken", outbound.ErrTooLarge, layer.Size, s.options.MaxChartSize)
-		}
-		return content.FetchAll(ctx, repository, layer)
+	if layer.Size > s.options.MaxChartSize {
+		return nil, nil, fmt.Errorf("%w: it has %d bytes; at most %d are taken", outbound.ErrTooLarge, layer.Size, s.options.MaxChartSize)
 	}
-	return nil, refused("version %s exists, but is not a Helm chart", s.reference.Version)
+	archive, err = content.FetchAll(ctx, repository, layer)
+	return archive, manifests, err
 }
 
-// readManifest finds a version by its tag. A tag cannot have the + of a version, so Helm writes it as _.
-func readManifest(ctx context.Context, repository *remote.Repository, version string) (*ocispec.Manifest, error) {
-	described, body, err := repository.Manifests().FetchReference(ctx, strings.ReplaceAll(version, "+", "_"))
+// findChartLayer searches a tag for a chart, through image indexes. It also returns the digests of the manifests that lead to it.
+func findChartLayer(ctx context.Context, repository *remote.Repository, tag string) (ocispec.Descriptor, []string, error) {
+	type candidate struct {
+		reference string
+		parents   []string
+	}
+	queue := []candidate{{reference: tag}}
+	for i := 0; i < min(len(queue), maxManifests); i++ {
+		manifest, err := readManifest(ctx, repository, queue[i].reference)
+		if err != nil {
+			return ocispec.Descriptor{}, nil, err
+		}
+		path := append(slices.Clip(queue[i].parents), manifest.digest)
+		for _, layer := range manifest.Layers {
+			if layer.MediaType == registry.ChartLayerMediaType || layer.MediaType == registry.LegacyChartLayerMediaType {
+				return layer, path, nil
+			}
+		}
+		for _, child := range manifest.Manifests {
+			queue = append(queue, candidate{child.Digest.String(), path})
+		}
+	}
+	return ocispec.Descriptor{}, nil, refused("version %s exists, but is not a Helm chart", tag)
+}
+
+// ociManifest is an image manifest or an image index.
+type ociManifest struct {
+	Layers    []ocispec.Descriptor `json:"layers"`
+	Manifests []ocispec.Descriptor `json:"manifests"`
+	digest    string
+}
+
+func readManifest(ctx context.Context, repository *remote.Repository, reference string) (*ociManifest, error) {
+	described, body, err := repository.Manifests().FetchReference(ctx, reference)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +94,7 @@ func readManifest(ctx context.Context, repository *remote.Repository, version st
 	if err != nil {
 		return nil, err
 	}
-	manifest := &ocispec.Manifest{}
+	manifest := &ociManifest{digest: described.Digest.String()}
 	if err := json.Unmarshal(read, manifest); err != nil {
 		return nil, fmt.Errorf("its manifest is invalid: %w", err)
 	}

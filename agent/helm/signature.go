@@ -38,7 +38,7 @@ func (o *operation) openRecords(secrets typedcorev1.SecretInterface) {
 	}
 	records := driver.NewSecrets(secrets)
 	records.Log = o.journal.log
-	o.config.Releases = storage.Init(records)
+	o.config.Releases = storage.Init(&compactingDriver{Driver: records})
 }
 
 // checkSignatures refuses a release with a record that is not signed. A step that takes the release over signs all records as they are.
@@ -71,7 +71,7 @@ func (o *operation) notSigned(record *corev1.Secret) error {
 		return err
 	}
 	return refused("release %s has revision %s in Secret %s, which was not written with the agent's permissions: uninstall it, choose another "+
-		"release name, or check its records and set takeOver: true", o.name(), record.Labels["version"], record.Name)
+		"release name, or check its records and set takeOver: true or run wheel migrate helm-releases", o.name(), record.Labels["version"], record.Name)
 }
 
 // signedSecrets sign what is written to them, and give signed records alone. Helm does whatever a record says: it runs the hooks, deletes the
@@ -125,6 +125,9 @@ func (s signedSecrets) signatureOf(secret *corev1.Secret) string {
 	parts := [][]byte{[]byte("record of a Helm release"), []byte(s.namespace), []byte(secret.Name), secret.Data["release"]}
 	for _, label := range signedLabels {
 		parts = append(parts, []byte(secret.Labels[label]))
+	}
+	if secret.Labels[correctDriftLabel] == "true" { // only if set, so that records without the label keep their signature
+		parts = append(parts, []byte(correctDriftLabel))
 	}
 	return s.hasher.Hash(parts...)
 }

@@ -2,11 +2,13 @@ package helm
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,15 +26,24 @@ import (
 // downloadLimit bounds how long fetching a chart takes, however slow its server is.
 const downloadLimit = 2 * time.Minute
 
+// schemaDownloadLimit is the same as in Helm.
+const schemaDownloadLimit = 15 * time.Second
+
 const ociPrefix = registry.OCIScheme + "://"
 
 var chartName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
+
+var digestSyntax = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
 // check finds what is wrong with a reference before anything is asked of anybody.
 func (r chartReference) check() error {
 	switch {
 	case r.Chart == "":
 		return errors.New("it has no chart: set chart to a name with a repository, an oci:// reference, or a path")
+	case r.Digest != "" && !digestSyntax.MatchString(r.Digest):
+		return fmt.Errorf("digest %q is not sha256: followed by 64 hexadecimal digits", r.Digest)
+	case strings.HasPrefix(r.Repository, ociPrefix):
+		return errors.New("repository is an OCI registry: remove it, and set chart to oci://host/path/name")
 	case r.Repository != "" && !chartName.MatchString(r.Chart):
 		return fmt.Errorf("chart %q is not a valid name in a repository", r.Chart)
 	case strings.HasPrefix(r.Chart, ociPrefix) && r.Version == "":
@@ -61,26 +72,51 @@ type source struct {
 	workers   reader.Workers
 	component string // its UID
 	reference chartReference
+	packaged  func(context.Context) ([]byte, error)
 	client    *http.Client
 	username  string
 	password  string
 }
 
-// chart fetches the chart that the step names.
-func (o *operation) chart() (*chart.Chart, error) {
+// fetchedChart is a complete chart of a type that can be installed.
+type fetchedChart struct {
+	*chart.Chart
+	raw reader.Chart
+	// isDowngrade is set if the release had a later version of the chart.
+	isDowngrade bool
+	// crdsApplied is set if nothing in the crds directories is left for Helm to install.
+	crdsApplied bool
+}
+
+// chart fetches the chart that the step names. It is loaded only after a worker process has rendered it within the limits.
+func (o *operation) chart(installOnly bool) (*fetchedChart, error) {
 	source, err := o.helm.newSource(o.ctx, o.request, o.parameters.chartReference)
 	if err != nil {
 		return nil, err
 	}
-	return source.chart(o.ctx, func(fetched reader.Chart) error {
-		return o.helm.workers.Try(o.ctx, source.component, fetched, o.parameters.Release, o.request.Identity.Component.Namespace, o.values())
+	fetched, err := source.load(o.ctx, reader.Trial{
+		Release: o.parameters.Release, Namespace: o.request.Identity.Component.Namespace, Values: o.values(),
+		InstallOnly: installOnly, Validate: !o.parameters.SkipSchemaValidation, FetchSchema: source.schema,
 	})
+	if errors.Is(err, outbound.ErrTooLarge) || errors.Is(err, reader.ErrSchema) {
+		return nil, refused("chart %s: %w", o.parameters.Chart, err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("chart %s: %w", o.parameters.Chart, err)
+	}
+	if kind := fetched.Metadata.Type; kind != "" && kind != "application" {
+		return nil, refused("chart %s is of type %s: only applications can be installed", fetched.Name(), kind)
+	}
+	if err := action.CheckDependencies(fetched.Chart, fetched.Metadata.Dependencies); err != nil {
+		return nil, refused("chart %s is incomplete: %w; run helm dependency build before you publish it", fetched.Name(), err)
+	}
+	return fetched, nil
 }
 
 // newSource resolves the Secrets that the reference names, with the rights of the request.
 func (h *Helm) newSource(ctx context.Context, request workflow.Request, reference chartReference) (*source, error) {
 	result := &source{
-		options: h.options, workers: h.workers, component: string(request.Identity.Component.UID), reference: reference,
+		options: h.options, workers: h.workers, component: string(request.Identity.Component.UID), reference: reference, packaged: request.Chart,
 	}
 	namespace := request.Identity.Component.Namespace
 	if ref := reference.CredentialsSecretRef; ref != nil {
@@ -122,45 +158,59 @@ func readSecret(ctx context.Context, reader client.Reader, namespace, name strin
 	return secret.Data, nil
 }
 
-// chart is the chart, complete and of a kind that can be installed. It is read once try has found that this process can.
-func (s *source) chart(ctx context.Context, try func(reader.Chart) error) (*chart.Chart, error) {
-	loaded, err := s.load(ctx, try)
-	if err != nil {
-		if errors.Is(err, outbound.ErrTooLarge) {
-			return nil, refused("chart %s: %w", s.reference.Chart, err)
-		}
-		return nil, fmt.Errorf("chart %s: %w", s.reference.Chart, err)
-	}
-	if kind := loaded.Metadata.Type; kind != "" && kind != "application" {
-		return nil, refused("chart %s is of type %s: only applications can be installed", loaded.Name(), kind)
-	}
-	if err := action.CheckDependencies(loaded, loaded.Metadata.Dependencies); err != nil {
-		return nil, refused("chart %s is incomplete: %w", loaded.Name(), err)
-	}
-	return loaded, nil
-}
-
-func (s *source) load(ctx context.Context, try func(reader.Chart) error) (*chart.Chart, error) {
-	fetched, err := s.fetch(ctx)
+func (s *source) load(ctx context.Context, trial reader.Trial) (*fetchedChart, error) {
+	raw, err := s.fetch(ctx)
 	if err == nil {
-		err = try(fetched)
+		err = s.workers.Check(ctx, s.component, raw, trial)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return fetched.Load()
+	loaded, err := raw.Load()
+	return &fetchedChart{Chart: loaded, raw: raw}, err
 }
 
 func (s *source) fetch(ctx context.Context) (fetched reader.Chart, err error) {
 	ctx, cancel := context.WithTimeout(ctx, downloadLimit)
 	defer cancel()
+	var manifests []string
 	switch {
 	case s.reference.Repository != "":
 		fetched.Archive, err = s.fromRepository(ctx)
 	case strings.HasPrefix(s.reference.Chart, ociPrefix):
-		fetched.Archive, err = s.fromRegistry(ctx)
+		fetched.Archive, manifests, err = s.fromRegistry(ctx)
+	case s.packaged != nil:
+		if fetched.Archive, err = s.packaged(ctx); err == nil && len(fetched.Archive) == 0 {
+			err = errors.New("the archive that was delivered with the Component is empty")
+		}
 	default:
-		return s.fromDirectory()
+		fetched, err = s.fromDirectory()
 	}
-	return fetched, err
+	if err != nil {
+		return fetched, err
+	}
+	return fetched, s.reference.checkDigest(fetched.Archive, manifests)
+}
+
+// checkDigest accepts the digest of the archive, or that of an OCI manifest that leads to it.
+func (r chartReference) checkDigest(archive []byte, manifests []string) error {
+	if r.Digest == "" || slices.Contains(manifests, r.Digest) {
+		return nil
+	}
+	if archive == nil {
+		return refused("a directory has no digest: remove digest, or use a chart archive")
+	}
+	if actual := digestOf(archive); actual != r.Digest {
+		return refused("its digest is %s, not %s: check whether the version was republished, and update digest", actual, r.Digest)
+	}
+	return nil
+}
+
+func digestOf(content []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(content)) }
+
+// schema downloads a document that values.schema.json refers to.
+func (s *source) schema(ctx context.Context, address string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, schemaDownloadLimit)
+	defer cancel()
+	return s.get(ctx, address, reader.MaxSchemaSize)
 }

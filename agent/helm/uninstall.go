@@ -118,11 +118,9 @@ func (o *operation) build(record *release.Release) (kube.ResourceList, error) {
 // held are those of the objects that are there, are not to be kept, and have Helm's marks of the release. Once it let go of them, others
 // may have made their own under the same names.
 func (o *operation) held(objects kube.ResourceList) (kube.ResourceList, error) {
-	found, err := o.present(objects.Filter(mayGo))
+	found, err := o.present(objects.Filter(mayGo).Filter(o.mayDelete))
 	return found.Filter(func(object *resource.Info) bool {
-		marks := annotationsOf(object)
-		return marks["meta.helm.sh/release-name"] == o.parameters.Release &&
-			marks["meta.helm.sh/release-namespace"] == o.request.Identity.Component.Namespace &&
+		return releaseOf(annotationsOf(object)) == o.name() &&
 			mayGo(object) // a person may have said since that it is to be kept
 	}), err
 }

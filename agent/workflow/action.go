@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/ignore"
 )
 
 // Progress is how far an action has come.
@@ -26,6 +28,10 @@ type Request struct {
 	Client client.Client
 	// Config makes clients of other kinds, with the same rights. It may be nil, and must not be changed.
 	Config *rest.Config
+	// Chart returns the chart archive that was delivered with the Component. It is nil if there is none.
+	Chart func(context.Context) ([]byte, error)
+	// Ignored are the fields of objects that actions leave to others.
+	Ignored ignore.Fields
 }
 
 // Outcome is what an Action has come to.

@@ -112,6 +112,8 @@ type StepStatus struct {
 	Message string    `json:"message,omitempty"`
 	// Failures counts the tries that failed in a row and may yet succeed.
 	Failures int32 `json:"failures,omitempty"`
+	// LastError is the error of the last failed try, while the step is retried.
+	LastError string `json:"lastError,omitempty"`
 	// StartedAt is when the step first ran. Its timeout counts from here.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// RetryAt is when a step that failed is tried again.
@@ -196,6 +198,7 @@ func (r *Run) Redact(rewrite func(message string) string) {
 	r.Message = rewrite(r.Message)
 	for i := range r.Steps {
 		r.Steps[i].Message = rewrite(r.Steps[i].Message)
+		r.Steps[i].LastError = rewrite(r.Steps[i].LastError)
 	}
 }
 

@@ -41,8 +41,10 @@ type Node struct {
 	// Output is the name of the output that rendered the object.
 	Output string `json:"output,omitempty"`
 	// Step is the workflow step that made the object.
-	Step   string `json:"step,omitempty"`
-	Health Health `json:"health"`
+	Step string `json:"step,omitempty"`
+	// Release is the Helm release that the object belongs to.
+	Release string `json:"release,omitempty"`
+	Health  Health `json:"health"`
 	// Reason is one word for what is wrong, as CrashLoopBackOff.
 	Reason  string    `json:"reason,omitempty"`
 	Message string    `json:"message,omitempty"`

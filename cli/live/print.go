@@ -41,6 +41,9 @@ func (p *Printer) node(node *Node, branch, trunk string) {
 	if node.Step != "" {
 		from = "step " + node.Step
 	}
+	if node.Release != "" {
+		from = "release " + node.Release
+	}
 	health := string(node.Health)
 	if node.Reason != "" {
 		health += " (" + node.Reason + ")"

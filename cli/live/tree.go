@@ -56,6 +56,7 @@ func Tree(ctx context.Context, reader client.Reader, component *corev1alpha1.Com
 func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 	wanted := listings{}
 	for _, parent := range level {
+		r.releases(ctx, parent)
 		resources, err := ownedObjects(ctx, r.reader, parent.Component)
 		if err != nil {
 			if ctx.Err() != nil {

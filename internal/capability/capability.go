@@ -18,11 +18,14 @@ const ClaimName = "capabilities.wheelwright.dev"
 const (
 	// Chunks: the agent reads spec.content of a Component.
 	Chunks = "chunks"
+	// Helm: the Helm steps have the parameters that the helm type uses, and releases count toward health.
+	Helm = "helm"
 )
 
 // supported are the capabilities of this build.
 var supported = []string{
 	Chunks,
+	Helm,
 }
 
 // RequiredBy returns the capabilities that an agent needs to process a Component.
@@ -30,6 +33,9 @@ func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
 	var required []string
 	if spec.Content != nil {
 		required = append(required, Chunks)
+	}
+	if needsHelm(spec.DefinitionSnapshot) {
+		required = append(required, Helm)
 	}
 	return required
 }

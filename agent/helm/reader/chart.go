@@ -22,30 +22,42 @@ type Chart struct {
 	Files   []*loader.BufferedFile
 }
 
-// Load reads the chart. Its files are not to be used any more.
+// Load reads the chart.
 func (c Chart) Load() (*chart.Chart, error) {
 	if c.Archive != nil {
 		return loader.LoadArchive(bytes.NewReader(c.Archive))
 	}
-	return loader.LoadFiles(c.Files)
+	files := make([]*loader.BufferedFile, len(c.Files))
+	for i, file := range c.Files {
+		files[i] = &loader.BufferedFile{Name: file.Name, Data: file.Data} // Helm renames the files of subcharts
+	}
+	return loader.LoadFiles(files)
 }
 
 // try takes what Helm takes to install the chart, and to upgrade to it.
-func (q question) try() {
+func (q question) try() answer {
 	values := map[string]any{}
 	loaded, err := q.Chart.Load()
 	if err != nil || utiljson.Unmarshal(q.Values, &values) != nil || chartutil.ProcessDependenciesWithMerge(loaded, values) != nil {
-		return
+		return answer{}
+	}
+	if q.Validate {
+		if result := validate(loaded, values, q.Schemas); result.MissingSchema != "" || result.Invalid != "" {
+			return result
+		}
 	}
 	var objects [][]byte
 	for _, crd := range loaded.CRDObjects() {
 		objects = append(objects, objectsToApply(string(crd.File.Data))...)
 	}
 	for _, upgrades := range []bool{false, true} {
+		if upgrades && q.InstallOnly {
+			break
+		}
 		options := chartutil.ReleaseOptions{Name: q.Release, Namespace: q.Namespace, Revision: 1, IsInstall: !upgrades, IsUpgrade: upgrades}
-		whole, err := chartutil.ToRenderValues(loaded, values, options, chartutil.DefaultCapabilities)
+		whole, err := chartutil.ToRenderValuesWithSchemaValidation(loaded, values, options, chartutil.DefaultCapabilities, skipValidation)
 		if err != nil {
-			return
+			return answer{}
 		}
 		// What templates require of looked up objects is not there, and must not end the trial.
 		rendered, err := engine.Engine{LintMode: true}.Render(loaded, whole)
@@ -57,6 +69,7 @@ func (q question) try() {
 		}
 	}
 	runtime.KeepAlive(objects) // as Helm holds all at once
+	return answer{}
 }
 
 // objectsToApply are the objects of a manifest as Helm's client reads them, up to the first one that is invalid. It does not trim documents,

@@ -30,14 +30,19 @@ type question struct {
 	Record        []byte
 	Chart         Chart
 	// Release and Namespace are those that the chart is rendered for, with Values, which are JSON.
-	Release, Namespace string
-	Values             []byte
+	Release, Namespace                 string
+	Values                             []byte
+	InstallOnly, Validate, WantObjects bool
+	// Schemas are the documents that the schemas of the chart refer to, by URL.
+	Schemas map[string][]byte
 }
 
 type answer struct {
 	Version Version
 	Record  Record
 	Failure string
+	// MissingSchema is the URL of a document that validation needs, and Invalid is why validation failed.
+	MissingSchema, Invalid string
 }
 
 // Find looks a version of a chart up in the index of a repository. Without a version it is the latest that is no pre-release.
@@ -49,12 +54,52 @@ func (w Workers) Find(ctx context.Context, key string, index []byte, chart, vers
 // Try makes sure that a chart can be read and rendered. What else is wrong with it is left for Helm to say. Objects that templates look up
 // are not there.
 func (w Workers) Try(ctx context.Context, key string, chart Chart, release, namespace string, values map[string]any) error {
-	encoded, err := json.Marshal(values)
+	return w.Check(ctx, key, chart, Trial{Release: release, Namespace: namespace, Values: values})
+}
+
+// Trial describes how Check renders a chart.
+type Trial struct {
+	Release, Namespace string
+	Values             map[string]any
+	// InstallOnly skips rendering the chart as an upgrade.
+	InstallOnly bool
+	// Validate checks Values against the schemas of the chart. FetchSchema downloads the documents that they refer to.
+	Validate    bool
+	FetchSchema func(ctx context.Context, url string) ([]byte, error)
+}
+
+// Check is like Try, and can also validate values. The error wraps ErrSchema if they are rejected.
+func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial) error {
+	values, err := json.Marshal(trial.Values)
 	if err != nil {
 		return fmt.Errorf("encoding the values of a chart: %w", err)
 	}
-	_, err = w.ask(ctx, key, "the chart", question{Chart: chart, Release: release, Namespace: namespace, Values: encoded})
-	return err
+	asked := question{
+		Chart: chart, Release: trial.Release, Namespace: trial.Namespace, Values: values,
+		InstallOnly: trial.InstallOnly, Validate: trial.Validate, Schemas: map[string][]byte{},
+	}
+	for size := 0; size <= MaxSchemaSize && len(asked.Schemas) <= maxSchemas; {
+		got, err := w.ask(ctx, key, "the chart", asked)
+		if got.Invalid != "" {
+			return fmt.Errorf("%w: %s", ErrSchema, got.Invalid)
+		}
+		if err != nil || got.MissingSchema == "" {
+			return err
+		}
+		document, err := trial.FetchSchema(ctx, got.MissingSchema)
+		if err != nil {
+			return fmt.Errorf("downloading %s for values.schema.json: %w; %s", got.MissingSchema, err, skipHint)
+		}
+		asked.Schemas[got.MissingSchema] = document
+		size += len(document)
+	}
+	return fmt.Errorf("%w: it refers to more than %d documents or %d bytes; %s", ErrSchema, maxSchemas, MaxSchemaSize, skipHint)
+}
+
+// Objects returns the objects in the record of a release as JSON, in Helm's install order and without hooks.
+func (w Workers) Objects(ctx context.Context, key string, record []byte) ([][]byte, error) {
+	got, err := w.ask(ctx, key, recordName, question{Record: record, WantObjects: true})
+	return got.Record.Objects, err
 }
 
 // TryRecord makes sure that the record of a release, as it is in its Secret, can be read.
@@ -108,8 +153,8 @@ func Answer(encoded []byte) ([]byte, bool) {
 	case asked.Index != nil:
 		got.Version, err = find(asked.Index, asked.Name, asked.Version)
 	case asked.Chart.Archive != nil || asked.Chart.Files != nil:
-		asked.try()
-	case asked.Values != nil:
+		got = asked.try()
+	case asked.Values != nil || asked.WantObjects:
 		got.Record, err = read(asked.Record, asked.Values)
 	default:
 		err = tryRecord(asked.Record)

@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"sort"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
@@ -60,7 +61,9 @@ func read(record, spec []byte) (Record, error) {
 		found.Status = stored.Info.Status
 	}
 	manifests := releaseutil.SplitManifests(stored.Manifest)
-	for _, name := range slices.Sorted(maps.Keys(manifests)) {
+	names := slices.Collect(maps.Keys(manifests))
+	sort.Sort(releaseutil.BySplitManifestsOrder(names))
+	for _, name := range names {
 		object, err := yaml.YAMLToJSON([]byte(manifests[name]))
 		if err != nil {
 			return Record{}, fmt.Errorf("reading its objects: %w", err)
@@ -68,6 +71,9 @@ func read(record, spec []byte) (Record, error) {
 		if string(object) != "null" {
 			found.Objects = append(found.Objects, object)
 		}
+	}
+	if spec == nil {
+		return found, nil
 	}
 	values := map[string]any{}
 	if err := json.Unmarshal(spec, &values); err != nil {
@@ -116,7 +122,7 @@ func carries(stored *release.Release, spec map[string]any) (bool, error) {
 
 func render(stored *release.Release, values map[string]any) (map[string]string, error) {
 	options := chartutil.ReleaseOptions{Name: stored.Name, Namespace: stored.Namespace, Revision: stored.Version, IsUpgrade: true}
-	whole, err := chartutil.ToRenderValues(stored.Chart, values, options, chartutil.DefaultCapabilities)
+	whole, err := chartutil.ToRenderValuesWithSchemaValidation(stored.Chart, values, options, chartutil.DefaultCapabilities, skipValidation)
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,8 @@ parameters: {
 	repository?: string
 	// Of a repository, the default is the latest; a registry needs one.
 	version?: string
+	// Expected digest of the chart archive or of its OCI manifest, as sha256:HEX.
+	digest?: string
 	// A Secret of the Component's namespace with username and password.
 	credentialsSecretRef?: {name: string}
 	// A Secret of the Component's namespace with certificates in ca.crt, trusted beside the system's.
@@ -31,6 +33,15 @@ parameters: {
 	maxHistory?: int & >=1
 	// Takes a release that somebody else made, and objects that are there already.
 	takeOver?: bool
+	// Restores objects of the release that are changed or deleted.
+	correctDrift?: bool
+	// Upgrades the chart's CRDs, and never deletes or downgrades them.
+	upgradeCRDs?: bool
+	// Does not validate values against the chart's values.schema.json.
+	skipSchemaValidation?: bool
+	// Manages the release as the helm type does: pins the chart, keeps CRDs, recovers from failed revisions, and uninstalls the
+	// Component's other releases.
+	managed?: bool
 }
 
 #do: "helm-install"

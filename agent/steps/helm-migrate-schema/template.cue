@@ -14,6 +14,10 @@ parameters: {
 	repository?: string
 	// Of a repository, the default is the latest; a registry needs one.
 	version?: string
+	// Expected digest of the chart archive or of its OCI manifest, as sha256:HEX.
+	digest?: string
+	// Values that enable or disable subcharts. Default: those in toParams.
+	values?: {...}
 	// A Secret of the Component's namespace with username and password.
 	credentialsSecretRef?: {name: string}
 	// A Secret of the Component's namespace with certificates in ca.crt, trusted beside the system's.

@@ -11,6 +11,8 @@ parameters: {
 	keepHistory?: bool
 	// Uninstalls a release that somebody else made.
 	takeOver?: bool
+	// Uninstalls all releases that the Component owns, whatever their names, and keeps their CRDs.
+	managed?: bool
 }
 
 #do: "helm-uninstall"

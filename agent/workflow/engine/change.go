@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/ignore"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
@@ -34,6 +35,10 @@ type Change struct {
 	Client client.Client
 	// Config makes clients of other kinds, with the rights of Client. Only actions use it; those that need it say so.
 	Config *rest.Config
+	// Chart returns the chart archive that was delivered with the Component. It is nil if there is none.
+	Chart func(context.Context) ([]byte, error)
+	// Ignored are the fields of objects that actions leave to others.
+	Ignored ignore.Fields
 	// Save, if any, stores the run in the middle of a pass: right after a step that acts outside of the Component has
 	// finished. Without it, a process that ends before the pass does has such a step run once more. An error ends the pass.
 	Save func(ctx context.Context, run workflow.Run) error

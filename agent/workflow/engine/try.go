@@ -178,7 +178,10 @@ func (p *pass) apply(ctx context.Context, at place, step Step, result outcome, e
 	} else {
 		status.RetryAt = nil
 		if !result.UnderWay {
-			status.Failures = 0
+			status.Failures, status.LastError = 0, ""
+		}
+		if status.LastError != "" {
+			result.Message += "; the last try failed: " + status.LastError
 		}
 	}
 	status.Phase, status.Reason, status.Message = result.Phase, result.Reason, bounded(result.Message)
@@ -190,7 +193,7 @@ func (p *pass) apply(ctx context.Context, at place, step Step, result outcome, e
 	if !status.Finished() {
 		return false, nil
 	}
-	status.FinishedAt, status.Notes = &p.now, nil
+	status.FinishedAt, status.Notes, status.LastError = &p.now, nil, ""
 	if at.last {
 		p.run.Element = int32(at.element) + 1
 	}
@@ -224,7 +227,7 @@ func (p *pass) failure(step Step, status *workflow.StepStatus, err error) outcom
 	wait := retryDelay(status.Failures)
 	next := p.now
 	next.Time = next.Add(wait)
-	status.RetryAt = &next
+	status.RetryAt, status.LastError = &next, bounded(err.Error())
 	return outcome{Phase: workflow.StepRunning, Reason: workflow.ReasonExecute, Message: err.Error(), Recheck: wait}
 }
 

@@ -234,6 +234,11 @@ type ComponentStatus struct {
 	// +optional
 	WorkflowRequest string `json:"workflowRequest,omitempty"`
 
+	// helmReleases are the Helm releases that the steps of the Component deployed.
+	// +listType=atomic
+	// +optional
+	HelmReleases []HelmRelease `json:"helmReleases,omitempty"`
+
 	// conditions describe the progress of the Component, and what it is waiting for.
 	// +listType=map
 	// +listMapKey=type

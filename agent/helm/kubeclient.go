@@ -1,0 +1,217 @@
+package helm
+
+import (
+	"fmt"
+	"time"
+
+	"helm.sh/helm/v3/pkg/kube"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/cli-runtime/pkg/resource"
+
+	"wheelwright.dev/wheelwright/internal/ignore"
+)
+
+// kubeClient adjusts what Helm writes to the cluster. Unlike a post-renderer, it also covers rollbacks and uninstalls, and the
+// stored manifest stays as the chart rendered it.
+type kubeClient struct {
+	*kube.Client
+	operation *operation
+	// updated is set after the first update. A second one in the same operation is a rollback.
+	updated bool
+}
+
+func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
+	c.annotateCRDs(objects)
+	return c.Client.Create(objects)
+}
+
+func (c *kubeClient) Update(original, target kube.ResourceList, force bool) (*kube.Result, error) {
+	return c.update(c.Client.Update, original, target, force)
+}
+
+func (c *kubeClient) UpdateThreeWayMerge(original, target kube.ResourceList, force bool) (*kube.Result, error) {
+	return c.update(c.Client.UpdateThreeWayMerge, original, target, force)
+}
+
+type updateFunc func(original, target kube.ResourceList, force bool) (*kube.Result, error)
+
+// update never returns a nil result, because Helm reads it after an error too.
+func (c *kubeClient) update(update updateFunc, original, target kube.ResourceList, force bool) (*kube.Result, error) {
+	o := c.operation
+	isRollback := c.updated || o.source == nil
+	c.updated = true
+	target, err := c.withoutNewerCRDs(target, isRollback)
+	if err != nil {
+		return &kube.Result{}, err
+	}
+	original = original.Filter(func(object *resource.Info) bool { return o.mayDelete(object) || target.Contains(object) })
+	if !isRollback {
+		c.annotateCRDs(target)
+		if err := c.revertFailed(target); err != nil {
+			return &kube.Result{}, err
+		}
+	}
+	if err := c.preserveIgnored(original, target); err != nil {
+		return &kube.Result{}, err
+	}
+	return update(original, target, force)
+}
+
+// revertFailed removes the fields that only a failed revision set. Helm compares with the last deployed revision, and would keep them.
+func (c *kubeClient) revertFailed(target kube.ResourceList) error {
+	if c.operation.failed == nil {
+		return nil
+	}
+	failed, err := c.operation.build(c.operation.failed)
+	if err != nil {
+		return err
+	}
+	// Both a read and an update replace the objects in their list with the live ones.
+	existing, err := c.operation.present(cloneAll(target.Intersect(failed)))
+	if err != nil {
+		return err
+	}
+	target = cloneAll(target)
+	if err := c.preserveIgnored(failed, target); err != nil {
+		return err
+	}
+	_, err = c.Client.UpdateThreeWayMerge(failed.Intersect(existing), target.Intersect(existing), false)
+	return err
+}
+
+// preserveIgnored gives ignored fields their live values on both sides of Helm's comparison, so that its patch omits them.
+func (c *kubeClient) preserveIgnored(original, target kube.ResourceList) error {
+	o := c.operation
+	before, after := ignore.Fields{}.With(contentsOf(original)...), o.request.Ignored.With(contentsOf(target)...)
+	for _, object := range target {
+		fields := after
+		if scaled, _ := before.Of(o.ctx, contentOf(object)); len(scaled) > 0 { // it makes no lookup that could fail
+			fields.IsAutoscaled = nil // the autoscaler is the release's own, and this update may remove it
+		}
+		paths, err := fields.Of(o.ctx, contentOf(object))
+		if err != nil {
+			return err
+		}
+		if len(paths) == 0 {
+			continue
+		}
+		live := *object
+		if err := live.Get(); apierrors.IsNotFound(err) {
+			continue
+		} else if err != nil {
+			return fmt.Errorf("reading %s: %w", object.ObjectName(), err)
+		}
+		object.Object = paths.Preserve(contentOf(object), contentOf(&live))
+		if previous := original.Get(object); previous != nil {
+			previous.Object = paths.Preserve(contentOf(previous), contentOf(&live))
+		}
+	}
+	return nil
+}
+
+// withoutNewerCRDs drops the templated CRDs that an update would downgrade. An older CRD may lack a stored version or field.
+func (c *kubeClient) withoutNewerCRDs(target kube.ResourceList, isRollback bool) (kube.ResourceList, error) {
+	if !c.operation.protectsCRDs() {
+		return target, nil
+	}
+	var newer kube.ResourceList
+	for _, crd := range target.Filter(isCRD) {
+		live, err := c.operation.liveCRD(crd.Name)
+		if err != nil {
+			return nil, err
+		}
+		// A CRD that is taken over must be written, to get the annotations of the release.
+		if live != nil && releaseOf(live.Annotations) == c.operation.name() &&
+			(isRollback || c.operation.source.wouldDowngrade(originOf(live.Annotations))) {
+			newer.Append(crd)
+		}
+	}
+	return target.Difference(newer), nil
+}
+
+func (c *kubeClient) annotateCRDs(objects kube.ResourceList) {
+	if o := c.operation; o.protectsCRDs() && o.source != nil {
+		for _, crd := range objects.Filter(isCRD) {
+			o.source.origin().annotate(contentOf(crd))
+		}
+	}
+}
+
+func (c *kubeClient) Delete(objects kube.ResourceList) (*kube.Result, []error) {
+	if objects = objects.Filter(c.operation.mayDelete); len(objects) == 0 {
+		return &kube.Result{}, nil
+	}
+	return c.Client.Delete(objects)
+}
+
+// DeleteWithPropagationPolicy is how Helm deletes the objects of a release that it uninstalls.
+func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, policy metav1.DeletionPropagation) (*kube.Result, []error) {
+	objects, err := c.deletable(objects)
+	if err != nil {
+		return nil, []error{err}
+	}
+	if len(objects) == 0 {
+		return &kube.Result{}, nil
+	}
+	return c.Client.DeleteWithPropagationPolicy(objects, policy)
+}
+
+func (c *kubeClient) WaitForDelete(objects kube.ResourceList, timeout time.Duration) error {
+	objects, err := c.deletable(objects)
+	if err != nil {
+		return err
+	}
+	return c.Client.WaitForDelete(objects, timeout)
+}
+
+// deletable also drops the objects that another release has taken over from a managed one. Helm would delete them by name.
+func (c *kubeClient) deletable(objects kube.ResourceList) (kube.ResourceList, error) {
+	o := c.operation
+	if objects = objects.Filter(o.mayDelete); !o.parameters.Managed {
+		return objects, nil
+	}
+	live, err := o.present(cloneAll(objects))
+	return live.Filter(func(object *resource.Info) bool {
+		owner := releaseOf(annotationsOf(object))
+		return owner == "" || owner == o.name()
+	}), err
+}
+
+func (o *operation) protectsCRDs() bool { return o.parameters.Managed || o.parameters.UpgradeCRDs }
+
+// mayDelete is false for objects whose deletion would also delete data that the user did not ask to delete.
+func (o *operation) mayDelete(object *resource.Info) bool {
+	switch object.Mapping.GroupVersionKind.GroupKind().String() {
+	case "PersistentVolumeClaim", "PersistentVolume", "Namespace":
+		return !o.renamed
+	}
+	return !isCRD(object) || !o.protectsCRDs()
+}
+
+func isCRD(object *resource.Info) bool {
+	return object.Mapping.GroupVersionKind.GroupKind() == crdKind.GroupKind()
+}
+
+// contentOf relies on Helm building all objects as unstructured.
+func contentOf(object *resource.Info) *unstructured.Unstructured {
+	return object.Object.(*unstructured.Unstructured)
+}
+
+func contentsOf(objects kube.ResourceList) []*unstructured.Unstructured {
+	contents := make([]*unstructured.Unstructured, len(objects))
+	for i, object := range objects {
+		contents[i] = contentOf(object)
+	}
+	return contents
+}
+
+func cloneAll(objects kube.ResourceList) kube.ResourceList {
+	clones := make(kube.ResourceList, len(objects))
+	for i, object := range objects {
+		clone := *object
+		clones[i] = &clone
+	}
+	return clones
+}
