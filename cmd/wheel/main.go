@@ -55,7 +55,7 @@ func rootCommand() *cobra.Command {
 	root.AddCommand(treeCommand(), whyCommand(), eventsCommand())
 	root.AddCommand(keysCommand(), hubCommand(), versionCommand(), checkCommand())
 	root.AddCommand(renderCommand(), schemaCommand(), vetCommand(), testCommand(), defCommand(), pkgCommand(), valdCommand())
-	root.AddCommand(variantCommand(), changeOrderCommand(), dashboardCommand())
+	root.AddCommand(deployCommand(), variantCommand(), changeOrderCommand(), dashboardCommand())
 	root.AddCommand(migrateCommand())
 	completeFlags(root)
 	addDeprecated(root)
