@@ -88,15 +88,14 @@ func TestInterruptedGoCommandEndsWithItsChildren(t *testing.T) {
 import (
 	"fmt"
 	"os"
-	"os/signal"
+	"time"
 )
 
 func main() {
-	signal.Ignore()
 	if err := os.WriteFile(os.Args[1], fmt.Append(nil, os.Getpid()), 0o600); err != nil {
 		panic(err)
 	}
-	select {}
+	time.Sleep(time.Hour)
 }
 `})
 	ctx, cancel := context.WithCancel(t.Context())

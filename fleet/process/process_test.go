@@ -25,11 +25,11 @@ func TestMain(m *testing.M) {
 		os.Exit(m.Run())
 	case "stay": // until a signal ends it
 		fmt.Println("up")
-		select {}
+		time.Sleep(time.Hour)
 	case "stubborn": // also after SIGTERM
 		signal.Ignore(syscall.SIGTERM)
 		fmt.Println("up")
-		select {}
+		time.Sleep(time.Hour)
 	case "fail":
 		fmt.Println("about to fail")
 		fmt.Fprintln(os.Stderr, "no such luck")
@@ -60,7 +60,7 @@ func playParent() {
 		fmt.Println(child.Pid())
 	}
 	fmt.Println("done")
-	select {}
+	time.Sleep(time.Hour)
 }
 
 // start starts the test binary in a role and waits for its first line of output.
