@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -21,6 +22,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -138,6 +140,46 @@ func TestNobodyMakesOtherContentsOfTheSameName(t *testing.T) {
 	hash := strings.TrimPrefix(name, draft.Name+".")
 	if problems := validation.IsDNS1123Subdomain(name); len(problems) > 0 || len(hash) < 22 || len(files.Hash()) < 2*sha256.Size {
 		t.Errorf("the contents with the hash %s are named %s: %v", files.Hash(), hash, problems)
+	}
+}
+
+func TestChunksAreCollectedUnlessNeededContentsListThem(t *testing.T) {
+	draft := &v1alpha1.PackageRevision{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main"}, Status: v1alpha1.PackageRevisionStatus{Resources: "needed"},
+	}
+	stored := []client.Object{draft}
+	var want []string
+	for i, test := range []struct {
+		head          string
+		hasHead, kept bool
+	}{{"needed", true, true}, {"needed", false, false}, {"unneeded", true, false}, {"push-interrupted", false, false}} {
+		data := make([]byte, content.MaxArchive+1)
+		_, _ = rand.NewChaCha8([32]byte{byte(i)}).Read(data)
+		head := &v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: test.head}}
+		objects, err := contentstore.Split(head, content.Files{"data": string(data)})
+		if err != nil || len(objects) != 3 {
+			t.Fatalf("got %d objects, want two chunks and a head: %v", len(objects), err)
+		}
+		for _, object := range objects {
+			if object != head || test.hasHead {
+				stored = append(stored, object)
+			}
+			if test.kept {
+				want = append(want, object.Name)
+			}
+		}
+	}
+	hubClient, left := newHub(t, stored...), &v1alpha1.PackageRevisionResourcesList{}
+	collect := (&collector{contents: &contents{hubClient: hubClient, hubReader: hubClient}}).collect
+	if err := errors.Join(collect(t.Context(), time.Now()), hubClient.List(t.Context(), left)); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, one := range left.Items {
+		got = append(got, one.Name)
+	}
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(got))); diff != "" {
+		t.Errorf("what is left (-want +got):\n%s", diff)
 	}
 }
 

@@ -39,6 +39,7 @@ const (
 var hubConfig *rest.Config
 
 func TestMain(m *testing.M) {
+	function.ServeIfWorker()
 	ctrl.SetLogger(logr.Discard())
 	var stop func() error
 	code := testplane.Run(m, embedded.Options{Name: "hub", NoScheduler: true, NoNodes: true}, func(plane *embedded.ControlPlane) (err error) {
@@ -120,12 +121,12 @@ func (t *team) named(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: t.namespace, Name: name}
 }
 
-func (t *team) client(user string) client.Client {
+func (t *team) client(user string) client.WithWatch {
 	t.Helper()
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = user
 	config.QPS = -1
-	made, err := client.New(config, client.Options{Scheme: scheme()})
+	made, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
 	t.must(err)
 	return made
 }

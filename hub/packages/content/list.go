@@ -75,6 +75,7 @@ func restoreList(document *Resource, objects []*Resource) []*Resource {
 	list := yaml.NewRNode(yaml.CopyYNode(document.Document()))
 	items := list.Field("items").Value.YNode()
 	items.Kind, items.Tag, items.Content = yaml.SequenceNode, yaml.NodeTagSeq, nil
+	list.YNode().Style, items.Style = 0, 0 // the objects may have comments
 	for _, object := range objects {
 		items.Content = append(items.Content, object.YNode())
 	}

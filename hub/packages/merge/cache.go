@@ -62,7 +62,11 @@ func (c *Cache) contested(sides Sides, names map[string]bool, options Options) (
 func keyOf(sides Sides, names map[string]bool, options Options) ([sha256.Size]byte, error) {
 	parts := []any{options, slices.Sorted(maps.Keys(names))}
 	for _, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		parts = append(parts, changedFiles(side, sides.Base, names).Hash(), side.Layout().Roles)
+		layout, irrelevant := side.Layout(), sides.Base
+		if mayRepeat(layout) { // sharedNames reads unchanged files too
+			irrelevant = nil
+		}
+		parts = append(parts, changedFiles(side, irrelevant, names).Hash(), layout.Roles)
 		for _, name := range side.Paths() {
 			if path.Base(name) == content.KptfileName { // which say where packages below this one begin
 				parts = append(parts, name)

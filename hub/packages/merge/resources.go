@@ -194,8 +194,7 @@ func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool
 	shared := map[string]bool{}
 	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
 		seen, layout := map[string]*content.Resource{}, side.Layout()
-		mayRepeat := layout.Explicit || len(layout.Kustomizations) > 0
-		if mayRepeat { // the target of a patch can be in a file that did not change
+		if mayRepeat(layout) { // the target of a patch can be in a file that did not change
 			var err error
 			if resources[i], _, err = layout.Parse(side); err != nil {
 				return nil, err
@@ -203,7 +202,7 @@ func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool
 		}
 		for _, resource := range resources[i] {
 			id := side.PackageOf(resource.File) + " " + identity(resource)
-			if other := seen[id]; other != nil && (other.IsLocal() || resource.IsLocal() || mayRepeat) {
+			if other := seen[id]; other != nil && (other.IsLocal() || resource.IsLocal() || mayRepeat(layout)) {
 				shared[id] = true
 			}
 			seen[id] = resource
@@ -211,6 +210,9 @@ func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool
 	}
 	return shared, nil
 }
+
+// mayRepeat reports whether a package may define an object more than once.
+func mayRepeat(layout *content.Layout) bool { return layout.Explicit || len(layout.Kustomizations) > 0 }
 
 func indexOf(files content.Files, resources []*content.Resource, shared map[string]bool) (map[string]*content.Resource, error) {
 	index := make(map[string]*content.Resource, len(resources))

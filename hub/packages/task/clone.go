@@ -98,6 +98,12 @@ func withOrigins(files content.Files) (content.Files, error) {
 		if metadata == nil || resource.GetKind() == content.KptfileName || strings.Contains(metadata.Key.YNode().LineComment, "kpt-merge:") {
 			continue
 		}
+		if node := resource.YNode(); node.Style&yaml.FlowStyle != 0 || node.Column > 1 { // in braces or in a List, the comment needs a block
+			if resource.GetName() == "" {
+				continue
+			}
+			node.Style, metadata.Value.YNode().Style = 0, 0
+		}
 		metadata.Key.YNode().LineComment = "# kpt-merge: " + resource.GetNamespace() + "/" + resource.GetName()
 	}
 	return files.Write(resources)

@@ -1,0 +1,71 @@
+package deliverable
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+)
+
+func write(t *testing.T, files content.Files) string {
+	t.Helper()
+	dir := t.TempDir()
+	for name, data := range files {
+		must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+		must(t, os.WriteFile(filepath.Join(dir, name), []byte(data), 0o644))
+	}
+	return dir
+}
+
+func TestReadFolder(t *testing.T) {
+	archive, err := Chart(content.Files{"Chart.yaml": chartYAML}, ".")
+	must(t, err)
+	dir := write(t, content.Files{
+		"plain/a.json": object("a"), "plain/.env": "", "plain/.git/config": "", "plain/logo.png": "\xff", "manifest": object("b"),
+		"app/base/kustomization.yaml": "resources: [a.yaml]", "app/base/a.yaml": object("a"), "app/base/private.key": "",
+		"app/prod/kustomization.yaml": "resources: [../base]\nnamePrefix: prod-", "app/prod/docs/a.md": "",
+		"app/detour/kustomization.yaml": "resources: [../../app/base]",
+		"web/Chart.yaml":                chartYAML, "web/.helmignore": "*.bak", "web/a.bak": "", "web.tgz": string(archive),
+		"package/Kptfile": entry("a"), "package/a/a.yaml": object("a"), "package/" + LinkFile: "",
+	})
+	must(t, os.Symlink("../manifest", filepath.Join(dir, "plain/b.yaml")))
+	for location, want := range map[string]struct{ entry, files, notices, objects string }{
+		"plain":      {".", "Kptfile a.json b.yaml logo.png", ".env", "a b"},
+		"manifest":   {".", "Kptfile manifest.yaml", "", "b"},
+		"app/base":   {".", "Kptfile a.yaml kustomization.yaml", "private.key", "a"},
+		"app/prod":   {"prod", "Kptfile base/a.yaml base/kustomization.yaml prod/kustomization.yaml", "docs/", "prod-a"},
+		"app/detour": {"app/detour", "Kptfile app/base/a.yaml app/base/kustomization.yaml app/detour/kustomization.yaml", "", "a"},
+		"web":        {"chart", "Kptfile chart/Chart.yaml", "a.bak", ""},
+		"web.tgz":    {"chart", "Kptfile chart/Chart.yaml", "", ""},
+		"package":    {"a", "Kptfile a/a.yaml", "", "a"},
+	} {
+		folder, err := ReadFolder(t.Context(), filepath.Join(dir, location), "web")
+		must(t, err)
+		set, err := Of(t.Context(), folder.Files)
+		must(t, err)
+		got := want
+		got.entry, got.files, got.notices, got.objects = folder.Entry, strings.Join(folder.Files.Paths(), " "), noticed(folder.Notices), names(set)
+		if got != want {
+			t.Errorf("%s: got %+v, want %+v", location, got, want)
+		}
+	}
+}
+
+func TestReadFolderRefuses(t *testing.T) {
+	dir := write(t, content.Files{
+		"large/a.yaml": "", "private.yaml": object("a"), "link/kustomization.yaml": "resources: [a.yaml]",
+		"web/Chart.yaml": chartYAML + "dependencies: [{name: db, version: 1.0.0}]",
+	})
+	must(t, os.Truncate(filepath.Join(dir, "large/a.yaml"), 40<<20))
+	must(t, os.Symlink("../private.yaml", filepath.Join(dir, "link/a.yaml")))
+	for location, want := range map[string]string{
+		"large": "40.0 MiB (41943040 bytes), and the limit is 32 MiB", "link": "outside the kustomization", "web": "helm dependency build",
+		"web/Chart.yaml": "pass the directory",
+	} {
+		if _, err := ReadFolder(t.Context(), filepath.Join(dir, location), "web"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", location, err, want)
+		}
+	}
+}
