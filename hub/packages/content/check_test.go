@@ -48,6 +48,7 @@ func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
 		{"a Kptfile of another version", content.Files{"Kptfile": strings.Replace(kptfile, "/v1", "/v1alpha2", 1)}, "Kptfile:1: the Kptfile is kpt.dev/v1alpha2"},
 		{"the same object twice", content.Files{"a.yaml": configMap("x"), "b.yaml": configMap("y") + "---\n" + configMap("x")}, "ConfigMap x is in the package twice, at a.yaml:1 and at b.yaml:6"},
 		{"an object without a kind", content.Files{"a.yaml": "apiVersion: v1\nmetadata: {name: x}\n"}, "a.yaml:1: kind is missing"},
+		{"a List without a kind", content.Files{"a.yaml": "apiVersion: v1\nitems: []\n"}, "a.yaml:1: kind is missing"},
 		{"an object without a name", content.Files{"a.yaml": "apiVersion: v1\nkind: Secret\n"}, "a.yaml:1: metadata.name is missing"},
 		{"a field twice", content.Files{"a.yaml": configMap("x") + "data: {}\ndata: {a: b}\n"}, "a.yaml:6: data is set already in line 5"},
 		{"aliases that expand without limit", content.Files{"a.yaml": aliases.String()}, "expand to more than 1000000 values"},

@@ -142,7 +142,7 @@ func isObject(document *Resource) bool {
 		return false
 	}
 	hasVersion, hasKind := document.GetApiVersion() != "", document.GetKind() != ""
-	return hasVersion && hasKind || (hasVersion || hasKind) && document.Field("metadata") != nil
+	return hasVersion && hasKind || (hasVersion || hasKind) && (document.Field("metadata") != nil || document.Field("items") != nil)
 }
 
 // missingField returns the first field that every Kubernetes object has and this one lacks.

@@ -17,6 +17,11 @@ func (s *Schemas) Check(resources []*content.Resource) error {
 		if resource.IsLocal() || resource.GetKind() == content.KptfileName || strings.HasSuffix(resource.Group(), "config.k8s.io") { // for tools
 			continue
 		}
+		for _, path := range [][]string{{"apiVersion"}, {"kind"}, {"metadata", "name"}} {
+			if value := lookup(resource.YNode(), path...); value.Tag == yaml.NodeTagNull {
+				return fmt.Errorf("%s: %s must not be null", resource.PlaceOf(value), strings.Join(path, "."))
+			}
+		}
 		if found := check(resource.YNode(), s.shapeOf(resource), 0); found != nil {
 			return fmt.Errorf("%s: %s: %s", resource.PlaceOf(found.node), resource.Identity(), found.describe(strings.TrimPrefix(found.path, ".")))
 		}

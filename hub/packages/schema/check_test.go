@@ -50,6 +50,7 @@ func TestObjectsAreCheckedAgainstTheirSchemas(t *testing.T) {
 		"another type":        {"apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  key: 1", "a.yaml:5: ConfigMap a: data.key must be of type string"},
 		"a missing field":     {"apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a}\nspec:\n  replicas: 1", "a.yaml:5: Deployment.apps a: the field spec.selector is missing"},
 		"for tools":           {"apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a, annotations: {config.kubernetes.io/local-config: \"true\"}}\nspec: {}", ""},
+		"a null kind":         {"apiVersion: v1\nkind: null\nmetadata: {name: a}", "a.yaml:2: kind must not be null"},
 		"an unknown kind":     {"apiVersion: other.com/v1\nkind: Shop\nmetadata: {name: a}\nspec: 1", ""},
 		"an Application":      {"apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec:\n  components: [{name: web, type: web}]", ""},
 		"a wrong Application": {"apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: a}\nspec:\n  components: [{name: web}]", "a.yaml:5: Application.core.wheelwright.dev a: the field spec.components[0].type is missing"},
