@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/kustomize"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
@@ -71,8 +70,8 @@ func ServeIfWorker() {
 
 func answerScript(ctx context.Context, asked question) ([]byte, error) {
 	list, err := evaluateScript(ctx, asked.Source, asked.List)
-	if err == nil && len(list) > 2*content.MaxSize { // with its annotations
-		return nil, fmt.Errorf("the script makes more than %d MiB", content.MaxSize>>20)
+	if limit := min(max(2*len(asked.List), minSizeLimit), maxSizeLimit); err == nil && len(list) > limit { // with its annotations
+		return nil, fmt.Errorf("the script makes more than %d MiB", limit>>20)
 	}
 	return list, err
 }
@@ -82,10 +81,11 @@ func answerFunction(ctx context.Context, asked question) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	limit := list.SizeLimit()
 	if err := builtin[asked.Function].Run(ctx, list); err != nil {
 		return nil, err
 	}
-	if err := list.CheckSize(); err != nil {
+	if err := list.CheckSizeWithin(limit); err != nil {
 		return nil, err
 	}
 	return encodeNodes(list)

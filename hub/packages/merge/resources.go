@@ -215,14 +215,13 @@ func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool
 func mayRepeat(layout *content.Layout) bool { return layout.Explicit || len(layout.Kustomizations) > 0 }
 
 func indexOf(files content.Files, resources []*content.Resource, shared map[string]bool) (map[string]*content.Resource, error) {
-	index := make(map[string]*content.Resource, len(resources))
+	index, repeats := make(map[string]*content.Resource, len(resources)), map[string]int{}
 	for _, resource := range resources {
 		id := files.PackageOf(resource.File) + " " + identity(resource)
 		if shared[id] {
 			id = resource.File + " " + id
-			for index[id] != nil && index[id].Identity() == resource.Identity() { // several patches for one object
-				id += "+"
-			}
+			repeats[id+resource.Identity()]++ // one file can have several patches for an object
+			id = fmt.Sprint(repeats[id+resource.Identity()], " ", id)
 		}
 		other := index[id]
 		switch {

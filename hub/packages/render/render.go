@@ -140,13 +140,14 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 	if validates {
 		list.Items = copies(selected)
 	}
+	limit := list.SizeLimit()
 	if err := runner.Run(ctx, list); err != nil || validates {
 		return list.Results, err
 	}
 	if err := place(list.Items, folder); err != nil {
 		return list.Results, err
 	}
-	if err := list.CheckSize(); err != nil {
+	if err := list.CheckSizeWithin(limit); err != nil {
 		return list.Results, err
 	}
 	r.resources = append(others, list.Items...)
