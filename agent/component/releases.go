@@ -39,7 +39,11 @@ func (r *Reconciler) judgeReleases(ctx context.Context, pass *pass) *halt {
 	}
 	if err != nil {
 		message := pass.resolved.Text(err.Error())
-		return stop(condition.Healthy, condition.ReasonUnhealthy, "%s", upperFirst(message)).retrying(errors.New(message))
+		halted := stop(condition.Healthy, condition.ReasonUnhealthy, "%s", upperFirst(message)).retrying(errors.New(message))
+		if assessment == nil { // the Component may have no release at all
+			halted.reason, halted.waits = condition.ReasonHealthCheckFailed, true
+		}
+		return halted
 	}
 	if pass.verdict.Healthy && len(assessment.Problems) > 0 {
 		verdict := r.explainRelease(ctx, pass, assessment.Problems[0])

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"helm.sh/helm/v3/pkg/action"
@@ -48,6 +49,9 @@ func (o *operation) deploy() (map[string]any, error) {
 		return nil, err
 	}
 	deployed, err := o.apply(last, history)
+	if err != nil && strings.Contains(err.Error(), "invalid ownership metadata") { // Helm has no error type for it
+		err = fmt.Errorf("%w; to adopt existing objects, set takeOver: true", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("release %s: %w", o.name(), err)
 	}

@@ -47,6 +47,8 @@ type spoke struct {
 	config    *rest.Config
 	// charts is a directory that the operator allows.
 	charts string
+	// archive is the chart that is delivered with the Component, if any.
+	archive func(context.Context) ([]byte, error)
 }
 
 func newSpoke(t *testing.T) *spoke {
@@ -89,7 +91,7 @@ func (s *spoke) identity(event, step string) workflow.Identity {
 func (s *spoke) ask(action, event string, parameters map[string]any) (workflow.Outcome, error) {
 	s.t.Helper()
 	return s.helm.Actions()[action](s.t.Context(), workflow.Request{
-		Identity: s.identity(event, action), Parameters: parameters, Client: spokeClient, Config: s.config,
+		Identity: s.identity(event, action), Parameters: parameters, Client: spokeClient, Config: s.config, Chart: s.archive,
 	})
 }
 

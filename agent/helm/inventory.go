@@ -15,6 +15,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/internal/objectwatch"
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/helmrecord"
 	"wheelwright.dev/wheelwright/internal/ignore"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -77,7 +78,7 @@ func (m *Monitor) load(ctx context.Context, subject Subject, record recordInfo) 
 	if err != nil {
 		return nil, err
 	}
-	signed := signedSecrets{hasher: m.hasher, namespace: namespace}.check(secret) == nil && secret.ResourceVersion == record.resourceVersion
+	signed := helmrecord.IsSigned(m.hasher, secret) && secret.ResourceVersion == record.resourceVersion
 	loaded := &monitoredRelease{record: record, namespace: namespace, trusted: signed || subject.Actor.Config.Impersonate.UserName != ""}
 	size := 0
 	for _, document := range documents {
@@ -124,9 +125,7 @@ func (r *monitoredRelease) add(desired *unstructured.Unstructured) error {
 	if desired.GetKind() == "HorizontalPodAutoscaler" {
 		r.autoscalers = append(r.autoscalers, desired)
 	}
-	desired.SetLabels(withEntry(desired.GetLabels(), managedByLabel, "Helm"))
-	annotations := withEntry(desired.GetAnnotations(), releaseNameAnnotation, r.record.release)
-	desired.SetAnnotations(withEntry(annotations, releaseNamespaceAnnotation, r.namespace))
+	markOwned(desired, r.namespace, r.record.release)
 	var err error
 	added.manifest, err = desired.MarshalJSON()
 	return err
@@ -177,6 +176,12 @@ func (r *monitoredRelease) summary(limit int) corev1alpha1.HelmRelease {
 		})
 	}
 	return summary
+}
+
+// markOwned adds the metadata that Helm sets when it applies a manifest.
+func markOwned(owned client.Object, namespace, name string) {
+	owned.SetLabels(withEntry(owned.GetLabels(), managedByLabel, "Helm"))
+	owned.SetAnnotations(withEntry(withEntry(owned.GetAnnotations(), releaseNameAnnotation, name), releaseNamespaceAnnotation, namespace))
 }
 
 // releaseOf returns the release that owns an object as namespace/name, or "".

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/resource"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/internal/ignore"
 )
@@ -42,13 +43,13 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	o := c.operation
 	isRollback := c.updated || o.source == nil
 	c.updated = true
+	c.annotateCRDs(target)
 	target, err := c.withoutNewerCRDs(target, isRollback)
 	if err != nil {
 		return &kube.Result{}, err
 	}
 	original = original.Filter(func(object *resource.Info) bool { return o.mayDelete(object) || target.Contains(object) })
 	if !isRollback {
-		c.annotateCRDs(target)
 		if err := c.revertFailed(target); err != nil {
 			return &kube.Result{}, err
 		}
@@ -122,10 +123,16 @@ func (c *kubeClient) withoutNewerCRDs(target kube.ResourceList, isRollback bool)
 		if err != nil {
 			return nil, err
 		}
-		// A CRD that is taken over must be written, to get the annotations of the release.
-		if live != nil && releaseOf(live.Annotations) == c.operation.name() &&
-			(isRollback || c.operation.source.wouldDowngrade(originOf(live.Annotations))) {
-			newer.Append(crd)
+		if live == nil || !isRollback && !c.operation.source.wouldDowngrade(originOf(live.Annotations)) {
+			continue
+		}
+		newer.Append(crd)
+		if c.operation.parameters.TakeOver {
+			patch := client.MergeFrom(live.DeepCopy())
+			markOwned(live, c.operation.request.Identity.Component.Namespace, c.operation.parameters.Release)
+			if err := c.operation.request.Client.Patch(c.operation.ctx, live, patch); err != nil {
+				return nil, fmt.Errorf("taking over CustomResourceDefinition %s: %w", crd.Name, err)
+			}
 		}
 	}
 	return target.Difference(newer), nil
@@ -184,8 +191,10 @@ func (o *operation) protectsCRDs() bool { return o.parameters.Managed || o.param
 // mayDelete is false for objects whose deletion would also delete data that the user did not ask to delete.
 func (o *operation) mayDelete(object *resource.Info) bool {
 	switch object.Mapping.GroupVersionKind.GroupKind().String() {
-	case "PersistentVolumeClaim", "PersistentVolume", "Namespace":
+	case "PersistentVolumeClaim", "PersistentVolume":
 		return !o.renamed
+	case "Namespace": // the Component's own one would wait for the Component, which waits for the uninstall
+		return !o.renamed && object.Name != o.request.Identity.Component.Namespace
 	}
 	return !isCRD(object) || !o.protectsCRDs()
 }

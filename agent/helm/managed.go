@@ -93,7 +93,11 @@ func (o *operation) remove() (map[string]any, error) {
 // uninstallOwned uninstalls the Component's releases, except the one that replaces them. It finds them by their records, because the
 // properties do not name the releases of earlier changes, and may name a release that belongs to someone else.
 func (o *operation) uninstallOwned(replacement string) error {
-	records, err := latestRecords(o.ctx, o.request.Client, o.request.Identity.Component)
+	reader := o.request.Client
+	if o.helm.monitor != nil {
+		reader = o.helm.monitor.agent.Client // a Component whose account could never install anything must be deletable
+	}
+	records, err := latestRecords(o.ctx, reader, o.request.Identity.Component)
 	if err != nil {
 		return err
 	}

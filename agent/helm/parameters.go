@@ -112,7 +112,14 @@ func deployParameters(request workflow.Request, known ...[]string) (*parameters,
 }
 
 func uninstallParameters(request workflow.Request) (*parameters, error) {
-	return readParameters(request, commonFields, uninstallFields)
+	read, err := readParameters(request, commonFields, uninstallFields)
+	if err != nil && request.Parameters["managed"] == true {
+		// The helm type passes on the properties of the last change. If that failed on them, they must not block the deletion too.
+		request.Parameters = maps.Clone(request.Parameters)
+		delete(request.Parameters, "timeout")
+		return readParameters(request, commonFields, uninstallFields)
+	}
+	return read, err
 }
 
 // migrateParameters takes the chart from toParams where it is not said otherwise: those are what the Component asks for now.

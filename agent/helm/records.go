@@ -17,11 +17,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/helmrecord"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // correctDriftLabel is "true" on the record of a revision whose objects are repaired.
-const correctDriftLabel = "workflow.wheelwright.dev/correct-drift"
+const correctDriftLabel = helmrecord.CorrectDriftLabel
 
 // recordInfo is the metadata of the Secret in which Helm stores a revision.
 type recordInfo struct {

@@ -2,7 +2,6 @@ package helm
 
 import (
 	"context"
-	"crypto/hmac"
 	"fmt"
 	"slices"
 	"sync"
@@ -16,14 +15,8 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"wheelwright.dev/wheelwright/agent/keyedhash"
-	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/internal/helmrecord"
 )
-
-// signatureAnnotation is on the records that were written with the agent's own permissions, or taken over.
-const signatureAnnotation = "workflow.wheelwright.dev/signature"
-
-// signedLabels are those labels of a record that Helm and this package go by.
-var signedLabels = []string{"name", "status", corev1alpha1.ComponentUIDLabel, corev1alpha1.StepLabel, cleanLabel}
 
 // openRecords gives Helm the Secrets of the namespace for its records of releases. With the agent's own permissions, Helm goes by signed ones
 // alone. An account needs no such care: whoever can write Secrets in its namespace can act as the account anyway.
@@ -83,12 +76,12 @@ type signedSecrets struct {
 }
 
 func (s signedSecrets) Create(ctx context.Context, secret *corev1.Secret, options metav1.CreateOptions) (*corev1.Secret, error) {
-	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, signatureAnnotation, s.signatureOf(secret))
+	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, helmrecord.SignatureAnnotation, s.signatureOf(secret))
 	return s.SecretInterface.Create(ctx, secret, options)
 }
 
 func (s signedSecrets) Update(ctx context.Context, secret *corev1.Secret, options metav1.UpdateOptions) (*corev1.Secret, error) {
-	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, signatureAnnotation, s.signatureOf(secret))
+	metav1.SetMetaDataAnnotation(&secret.ObjectMeta, helmrecord.SignatureAnnotation, s.signatureOf(secret))
 	return s.SecretInterface.Update(ctx, secret, options)
 }
 
@@ -114,20 +107,12 @@ func (s signedSecrets) List(ctx context.Context, options metav1.ListOptions) (*c
 }
 
 func (s signedSecrets) check(secret *corev1.Secret) error {
-	if !hmac.Equal([]byte(secret.Annotations[signatureAnnotation]), []byte(s.signatureOf(secret))) {
+	if !helmrecord.IsSigned(s.hasher, secret) {
 		return fmt.Errorf("the Secret %s/%s was not written with the agent's permissions", s.namespace, secret.Name)
 	}
 	return nil
 }
 
-// signatureOf covers the name too, so that no record can take the place of another one. The first part tells it from all other keyed hashes.
 func (s signedSecrets) signatureOf(secret *corev1.Secret) string {
-	parts := [][]byte{[]byte("record of a Helm release"), []byte(s.namespace), []byte(secret.Name), secret.Data["release"]}
-	for _, label := range signedLabels {
-		parts = append(parts, []byte(secret.Labels[label]))
-	}
-	if secret.Labels[correctDriftLabel] == "true" { // only if set, so that records without the label keep their signature
-		parts = append(parts, []byte(correctDriftLabel))
-	}
-	return s.hasher.Hash(parts...)
+	return helmrecord.Signature(s.hasher, s.namespace, secret)
 }

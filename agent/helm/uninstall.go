@@ -13,6 +13,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/cli-runtime/pkg/resource"
+
+	"wheelwright.dev/wheelwright/internal/helmrecord"
 )
 
 // maxNamed bounds the objects that a message names.
@@ -20,7 +22,7 @@ const maxNamed = 5
 
 // cleanLabel is on the record of a revision once nothing is left of earlier ones that it does not have. Its value is the revision's number,
 // since Helm copies labels to later records.
-const cleanLabel = "workflow.wheelwright.dev/clean-revision"
+const cleanLabel = helmrecord.CleanLabel
 
 // deployedOnce are the states of revisions that Helm has finished.
 var deployedOnce = []release.Status{release.StatusDeployed, release.StatusSuperseded, release.StatusUninstalled}

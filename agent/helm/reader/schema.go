@@ -46,7 +46,7 @@ type schemaLoader struct {
 
 func (l *schemaLoader) Load(url string) (any, error) {
 	if document, ok := l.documents[url]; ok {
-		return jsonschema.UnmarshalJSON(bytes.NewReader(document))
+		return jsonschema.UnmarshalJSON(bytes.NewReader(bytes.TrimPrefix(document, []byte("\ufeff"))))
 	}
 	if !strings.HasPrefix(url, "https://") && !strings.HasPrefix(url, "http://") {
 		return nil, errors.New("only HTTP references are supported")

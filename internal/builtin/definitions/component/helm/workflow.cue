@@ -17,7 +17,9 @@ workflow: {
 		type: "helm-uninstall"
 		properties: {
 			managed: true
-			for key, value in context.parameters if key == "timeout" || key == "disableHooks" || key == "takeOver" {
+			// These are the last properties that the Component had, even if they were invalid.
+			for key, value in context.parameters if key == "timeout" || key == "disableHooks" || key == "takeOver"
+			if (value & {timeout: string, disableHooks: bool, takeOver: bool}[key]) != _|_ {
 				(key): value
 			}
 		}

@@ -1,0 +1,2 @@
+replicas: 1
+settings: {color: red, size: small}
