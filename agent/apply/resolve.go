@@ -2,8 +2,10 @@ package apply
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"maps"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -54,6 +56,9 @@ func Resolve(mapper meta.RESTMapper, outputs []cue.Output, namespace string) ([]
 
 func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Object, error) {
 	kind := output.Object.GroupVersionKind()
+	if output.Object.IsList() && strings.HasSuffix(kind.Kind, "List") {
+		return Object{}, errors.New("is a list of objects: make each of its items an output")
+	}
 	mapping, err := mapper.RESTMapping(kind.GroupKind(), kind.Version)
 	if meta.IsNoMatchError(err) {
 		return Object{}, fmt.Errorf("the cluster serves no kind %s in %s: install its CustomResourceDefinition", kind.Kind, kind.GroupVersion())

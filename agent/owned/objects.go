@@ -5,6 +5,7 @@ package owned
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -175,13 +176,20 @@ func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schem
 	o.mutex.Unlock()
 	o.Use(ctx, component, kinds)
 	o.mutex.Lock()
-	watched := slices.Collect(maps.Keys(o.kinds))
+	watched := maps.Clone(o.kinds)
 	o.mutex.Unlock()
 	var found []*unstructured.Unstructured
-	for _, kind := range watched {
+	for kind, watch := range watched {
+		// Listing waits for the first sync without a limit, and that never comes for a kind that cannot be listed.
+		if awaitList(ctx, watch.handler, watch.deadline, &watch.refusals) != nil {
+			continue
+		}
 		list := &unstructured.UnstructuredList{}
-		list.SetGroupVersionKind(kind)
+		list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List")) // the cache cuts one "List" off the kind
 		err := o.cache.List(ctx, list, client.MatchingLabels{corev1alpha1.ComponentUIDLabel: string(owner.UID)}, client.UnsafeDisableDeepCopy)
+		if errors.As(err, new(*cache.ErrResourceNotCached)) {
+			continue // its last user has ended the watch meanwhile
+		}
 		if err != nil {
 			return nil, fmt.Errorf("listing objects of kind %s from the watch: %w", kind.Kind, err)
 		}
@@ -189,7 +197,7 @@ func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schem
 			found = append(found, &list.Items[i])
 		}
 	}
-	return found, nil
+	return found, ctx.Err()
 }
 
 // Behind tells whether the watch of kind has not come to resourceVersion yet.
