@@ -4,10 +4,14 @@ import (
 	"context"
 
 	"golang.org/x/sync/errgroup"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/cli/terminal"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // Reach makes a client for a cluster of the fleet, and names the context of the kubeconfig for it, if it has one.
@@ -20,9 +24,10 @@ const clustersAtOnce = 10
 // error is that of ctx.
 func ApplicationTree(ctx context.Context, app *corev1alpha1.Application, clusters []string, reach Reach) (*Node, error) {
 	root := &Node{
-		APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application", Namespace: app.Namespace, Name: app.Name, Health: Current, UID: app.UID,
+		APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application", Namespace: app.Namespace, Name: app.Name, UID: app.UID,
 		Created: app.CreationTimestamp.Time, Below: make([]*Node, len(clusters)),
 	}
+	root.takeApplication(app)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(clustersAtOnce)
 	for i, cluster := range clusters {
@@ -54,6 +59,41 @@ func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster strin
 			return refuse(err)
 		}
 		node.Below = append(node.Below, tree)
+		if severities[tree.Health] > severities[node.Health] {
+			node.Health = tree.Health
+		}
+	}
+	for _, reading := range app.Status.UnhealthyComponents { // such as a component that has not reached the cluster
+		if reading.Cluster == cluster && node.Health == Current {
+			node.Health, node.Reason, node.Message = healthByReason(reading.Reason), terminal.Clean(reading.Reason), terminal.Clean(reading.Message)
+		}
 	}
 	return node
+}
+
+// takeApplication uses the hub's status, which also covers the clusters that are not shown or cannot be read.
+func (n *Node) takeApplication(app *corev1alpha1.Application) {
+	ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
+	switch {
+	case app.DeletionTimestamp != nil:
+		n.Health = Terminating
+	case app.Status.ObservedGeneration != app.Generation || ready == nil:
+		n.Health, n.Reason, n.Message = InProgress, condition.ReasonProgressing, "the hub has not processed this generation yet"
+	case ready.Status == metav1.ConditionTrue:
+		n.Health = Current
+	default:
+		n.Health, n.Reason, n.Message = healthByReason(ready.Reason), terminal.Clean(ready.Reason), terminal.Clean(ready.Message)
+		if app.Status.AcceptedGeneration != app.Generation {
+			n.Health = Failed
+		}
+	}
+}
+
+// healthByReason tells the hub's reasons that need a user from those that may only need time.
+func healthByReason(reason string) Health {
+	switch reason {
+	case condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, condition.ReasonDispatchFailed, condition.ReasonClaimed:
+		return Failed
+	}
+	return InProgress
 }
