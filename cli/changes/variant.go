@@ -30,6 +30,7 @@ func (h Hub) CreateVariant(ctx context.Context, space *v1alpha1.Space, publish b
 			return nil, fmt.Errorf("package %s of Space %s has no published revision to copy", upstream.Spec.Package.Name, upstream.Name)
 		}
 		space.Spec.Package.Repository = cmp.Or(space.Spec.Package.Repository, upstream.Spec.Package.Repository)
+		space.Spec.IgnoreFields = cmp.Or(space.Spec.IgnoreFields, upstream.Spec.IgnoreFields)
 		labels := map[string]string{}
 		if component := upstream.Labels[v1alpha1.ComponentLabel]; component != "" {
 			labels[v1alpha1.ComponentLabel] = component

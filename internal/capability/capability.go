@@ -20,12 +20,18 @@ const (
 	Chunks = "chunks"
 	// Helm: the Helm steps have the parameters that the helm type uses, and releases count toward health.
 	Helm = "helm"
+	// IgnoreFields: the agent honors spec.ignoreFields of a Component.
+	IgnoreFields = "ignore-fields"
+	// Diagnostics: the agent answers the question Cause.
+	Diagnostics = "diagnostics"
 )
 
 // supported are the capabilities of this build.
 var supported = []string{
 	Chunks,
 	Helm,
+	IgnoreFields,
+	Diagnostics,
 }
 
 // RequiredBy returns the capabilities that an agent needs to process a Component.
@@ -36,6 +42,9 @@ func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
 	}
 	if needsHelm(spec.DefinitionSnapshot) {
 		required = append(required, Helm)
+	}
+	if len(spec.IgnoreFields) > 0 {
+		required = append(required, IgnoreFields)
 	}
 	return required
 }

@@ -179,6 +179,9 @@ func (b *builder) finish() (*Objects, error) {
 		}
 		b.made.Applications = append(b.made.Applications, app)
 	}
+	if err := b.addIgnoreFields(); err != nil {
+		return nil, err
+	}
 	for _, object := range b.made.all() {
 		object.SetNamespace(Namespace(b.space))
 		object.SetLabels(labels.Merge(object.GetLabels(), labels.Set{changev1alpha1.SpaceUIDLabel: string(b.space.UID)}))

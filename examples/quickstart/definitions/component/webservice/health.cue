@@ -2,5 +2,8 @@
 let updated = *context.status.workload.updated | 0
 let ready = *context.status.workload.ready | 0
 
-isHealthy: updated == parameters.replicas && ready == parameters.replicas
-message:   "\(ready) of \(parameters.replicas) replicas are ready, \(updated) are up to date"
+// An autoscaler may have changed the number of replicas.
+let wanted = [if context.status.workload.wanted != _|_ {context.status.workload.wanted}, parameters.replicas][0]
+
+isHealthy: updated == wanted && ready == wanted
+message:   "\(ready) of \(wanted) replicas are ready, \(updated) are up to date"

@@ -59,6 +59,7 @@ outputs: [
 			}
 		}
 		statusPaths: [
+			{name: "wanted", path: ".spec.replicas"},
 			{name: "updated", path: ".status.updatedReplicas"},
 			{name: "ready", path: ".status.readyReplicas"},
 		]
