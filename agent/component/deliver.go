@@ -1,7 +1,6 @@
 package component
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -81,20 +80,19 @@ func (p *pass) notApplied(err error) *halt {
 	if !errors.As(err, &failures) {
 		return stop(condition.Applied, condition.ReasonApplyFailed, "%s", upperFirst(err.Error())).retrying(err)
 	}
-	halted, hint := stop(condition.Applied, condition.ReasonProgressing, "%v", failures), ""
+	halted := stop(condition.Applied, condition.ReasonProgressing, "%v", failures)
 	for _, failure := range failures {
 		switch reason, final := reasonOf(failure.Err); {
 		case reason == "":
 		case !final:
 			halted.reason = condition.ReasonApplyFailed
 			halted.err = p.redactError(failures)
-			hint = cmp.Or(hint, p.identity.Hint(failure.Err))
 		case halted.reason != condition.ReasonApplyFailed:
 			halted.reason = reason
 		}
 	}
 	// API servers repeat the values that they refuse.
-	halted.message = p.resolved.Text(strings.TrimSuffix(halted.message, ".")) + hint + "."
+	halted.message = p.resolved.Text(halted.message)
 	return halted
 }
 

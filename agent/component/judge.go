@@ -18,7 +18,7 @@ const (
 	podsGrace = 10 * time.Second
 	// podsRecheck is how soon pods are looked at again. They are not watched, since they change often while they start, and would
 	// wake the Component each time.
-	podsRecheck = 30 * time.Second
+	podsRecheck = 15 * time.Second
 )
 
 // judge evaluates health and, when healthy, exports.
@@ -85,6 +85,10 @@ func (r *Reconciler) explainByPods(ctx context.Context, pass *pass, objects []he
 
 // underWay is for how long the Component has been on its way to what is wanted now.
 func (p *pass) underWay() time.Duration {
+	if stalled := conditionOf(p.component.Status, condition.Stalled); stalled.Reason == condition.ReasonProgressDeadlineExceeded &&
+		stalled.ObservedGeneration == p.component.Generation {
+		return progressDeadline(p.component) + p.now.Sub(stalled.LastTransitionTime.Time)
+	}
 	last := conditionOf(p.component.Status, condition.Progressing)
 	if last.Status != metav1.ConditionTrue || last.ObservedGeneration != p.component.Generation {
 		return 0

@@ -40,7 +40,7 @@ func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Compone
 		return reconcile.Result{}, err
 	}
 	if err != nil {
-		status := statusOfRemoval(pass, fmt.Sprintf("The objects that it owns cannot be deleted: %v%s.", pass.redactError(err), pass.identity.Hint(err)))
+		status := statusOfRemoval(pass, fmt.Sprintf("The objects that it owns cannot be deleted: %v.", pass.redactError(err)))
 		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, component, status))
 	}
 	r.publish(component, noticesOf(pass))
@@ -81,7 +81,7 @@ func (p *pass) removeOwned(ctx context.Context) (string, error) {
 	if err != nil || len(left) == 0 {
 		return "", err
 	}
-	return fmt.Sprintf("Waiting for the objects that it owns to be deleted: %v%s.", left, p.identity.Hint(left)), nil
+	return fmt.Sprintf("Waiting for the objects that it owns to be deleted: %v.", left), nil
 }
 
 // statusOfRemoval says nothing of health, and what is waited for.

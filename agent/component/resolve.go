@@ -36,7 +36,7 @@ func (r *Reconciler) resolve(ctx context.Context, pass *pass) *halt {
 func (p *pass) unresolved(where string, err error) *halt {
 	missing := (*directive.UnresolvedError)(nil)
 	if !errors.As(err, &missing) {
-		halted := stop(condition.Rendered, condition.ReasonUnresolved, "%s: %v%s", where, err, p.identity.Hint(err)).retrying(unlessDefinition(err))
+		halted := stop(condition.Rendered, condition.ReasonUnresolved, "%s: %v", where, err).retrying(unlessDefinition(err))
 		halted.waits = p.lifecycle.run != nil && !p.lifecycle.run.Finished()
 		return halted
 	}

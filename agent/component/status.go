@@ -64,7 +64,7 @@ func setPruning(status *corev1alpha1.ComponentStatus, pass *pass) {
 	switch {
 	case len(pass.left()) > 0:
 		pruning = metav1.Condition{Type: condition.Pruning, Status: metav1.ConditionTrue, Reason: condition.ReasonDeleting,
-			Message: pass.resolved.Text(fmt.Sprintf("No longer rendered, but not deleted yet: %v%s.", pass.left(), pass.identity.Hint(pass.left())))}
+			Message: pass.resolved.Text(fmt.Sprintf("No longer rendered, but not deleted yet: %v.", pass.left()))}
 	case pass.halt == nil || pruning.Status == "":
 		meta.RemoveStatusCondition(&status.Conditions, condition.Pruning)
 		return
@@ -83,7 +83,7 @@ func (p *pass) left() apply.Failures {
 // setCondition makes one a condition of status. It keeps the time of its last transition where it made none.
 func setCondition(status *corev1alpha1.ComponentStatus, pass *pass, one metav1.Condition) {
 	one.ObservedGeneration = pass.component.Generation
-	one.Message = condition.Message(one.Message)
+	one.Message = pass.withHint(one.Message)
 	one.LastTransitionTime = metav1.NewTime(pass.now)
 	meta.SetStatusCondition(&status.Conditions, one)
 }

@@ -1,11 +1,9 @@
 package identity
 
 import (
-	"errors"
 	"fmt"
 
-	"wheelwright.dev/wheelwright/agent/apply"
-	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/internal/permission"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -29,12 +27,11 @@ func (i Identity) Describe() (reason, message string) {
 
 // Hint adds to a message that the API server refused something for lack of a right who is to get it. It is "" for all other errors.
 func (i Identity) Hint(err error) string {
-	if !apply.IsDenied(err) {
+	if err == nil {
 		return ""
 	}
-	unread := (*apply.UnreadableError)(nil)
-	if i.Account.Name == "" || errors.As(err, &unread) {
-		return fmt.Sprintf("; add the label %s: \"true\" to a ClusterRole that allows it", corev1alpha1.AggregateToAgentLabel)
+	if fix := permission.Parse(err.Error()).Fix(i.Account); fix != "" {
+		return "; " + fix
 	}
-	return fmt.Sprintf("; bind ServiceAccount %s to a role that allows it, or set another account in spec.serviceAccountName", i.Account)
+	return ""
 }

@@ -2,6 +2,7 @@ package owned
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/internal/permission"
 )
 
 // UnwatchedError says that the agent cannot watch a kind, so that it cannot keep objects of that kind as they are rendered.
@@ -25,8 +26,11 @@ func (e *UnwatchedError) Error() string {
 	kind := e.Kind.GroupKind()
 	switch {
 	case apierrors.IsForbidden(e.Err):
-		return fmt.Sprintf("the agent is not allowed to list and watch %s: add the label %s: \"true\" to a ClusterRole that allows it",
-			kind, corev1alpha1.AggregateToAgentLabel)
+		resource := ""
+		if status := apierrors.APIStatus(nil); errors.As(e.Err, &status) && status.Status().Details != nil {
+			resource = status.Status().Details.Kind // which is the resource in a Forbidden status
+		}
+		return permission.Unwatched(kind, resource)
 	case apierrors.IsMethodNotSupported(e.Err):
 		return fmt.Sprintf("%s does not support list and watch, so the agent cannot detect drift of its objects: remove the output", kind)
 	}

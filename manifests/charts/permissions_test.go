@@ -17,7 +17,8 @@ import (
 
 // everything turns on all that has permissions of its own.
 var everything = map[string]any{
-	"trustedKeys": "{}", "clusterName": "dev-eu", "addon": map[string]any{"enabled": true, "leaseNamespace": "open-cluster-management-agent-addon"},
+	"clusterAdmin": true,
+	"trustedKeys":  "{}", "clusterName": "dev-eu", "addon": map[string]any{"enabled": true, "leaseNamespace": "open-cluster-management-agent-addon"},
 }
 
 // The page explains exactly what is delivered: a rule that is added or changed needs a row that says why.
