@@ -283,3 +283,20 @@ func TestALatePromotionTakesNothingBack(t *testing.T) {
 		t.Errorf("got %d, and it may enter stage %s: %v", answer.Code, order.Spec.PromoteTo, err)
 	}
 }
+
+func TestACauseIsShownAsText(t *testing.T) {
+	hubClient, app := hub(t), &corev1alpha1.Application{}
+	if err := hubClient.Get(t.Context(), client.ObjectKey{Namespace: "team", Name: "shop"}, app); err != nil {
+		t.Fatal(err)
+	}
+	app.Status.UnhealthyComponents[0].Cause = "Unschedulable: <b>"
+	if err := hubClient.Update(t.Context(), app); err != nil {
+		t.Fatal(err)
+	}
+	do := open(t, hubClient)
+	for _, path := range []string{"/applications/team/shop", "/clusters/eu-1"} {
+		if page := do(http.MethodGet, path, nil).Body.String(); !strings.Contains(page, "Unschedulable: &lt;b&gt;") {
+			t.Errorf("%s lacks the cause:\n%s", path, page)
+		}
+	}
+}

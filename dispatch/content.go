@@ -44,6 +44,8 @@ type Content struct {
 	place string
 	// observation speaks for an object that cannot speak for itself, and is nil for all others.
 	observation *Content
+	// asksCause marks a diagnostic query.
+	asksCause bool
 	// requires are the capabilities that the agent needs.
 	requires []string
 	// chunks are the digests of the chunks that travel in works of their own.

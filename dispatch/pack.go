@@ -68,7 +68,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	config := d.Content.healthObject().manifestConfig()
 	config["feedbackRules"] = []any{map[string]any{
 		"type":      "JSONPaths",
-		"jsonPaths": []any{map[string]any{"name": FeedbackName(revision), "path": FeedbackPath(revision)}},
+		"jsonPaths": []any{d.Content.feedback(revision)},
 	}}
 	if terms.FeedbackWatch {
 		config["feedbackScrapeType"] = "Watch"

@@ -128,7 +128,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	}
 	err = application.Setup(mgr, application.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{Settle: options.SettlingTime}), Checker: evaluator, Workers: options.Workers, KeyChanges: options.Keys.Changes(),
-		DefaultServiceAccount: options.DefaultServiceAccount,
+		DefaultServiceAccount: options.DefaultServiceAccount, Diagnostics: dispatcher,
 	})
 	if err != nil {
 		return err

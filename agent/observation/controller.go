@@ -1,4 +1,5 @@
 // Package observation answers what the hub asks about its cluster, under the same contract as a Component: a revision, and one boolean.
+// A diagnostic query gets one message instead.
 package observation
 
 import (
@@ -24,6 +25,8 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/trust"
+	"wheelwright.dev/wheelwright/agent/versions"
+	"wheelwright.dev/wheelwright/internal/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/requests"
@@ -62,7 +65,8 @@ func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(), spokeReader: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), checker: checker,
 		watches: &watches{
-			cache: mgr.GetCache(), kinds: map[schema.GroupVersionKind]bool{}, users: map[reference]map[types.NamespacedName]bool{},
+			cache: mgr.GetCache(), kinds: map[schema.GroupVersionKind]bool{versions.Component: true},
+			users: map[reference]map[types.NamespacedName]bool{},
 		},
 		releases: &releases{
 			spokeReader: mgr.GetAPIReader(), workers: reader.Workers{Processes: processes}, mapper: mgr.GetRESTMapper(),
@@ -70,6 +74,9 @@ func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <
 		},
 	}
 	builder := ctrl.NewControllerManagedBy(mgr).Named("observation").For(&corev1alpha1.Observation{}).
+		Watches(&corev1alpha1.Component{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, changed client.Object) []reconcile.Request {
+			return reconciler.watches.of(versions.Component, changed)
+		})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency})
 	if keys != nil {
 		builder.WatchesRawSource(source.Channel(keys, handler.EnqueueRequestsFromMapFunc(reconciler.all)))
@@ -113,8 +120,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if err != nil { // the last answer may not be true any more
 		found = verdict{reason: condition.ReasonUnknown, message: "the question cannot be answered: " + err.Error()}
 		if apierrors.IsForbidden(err) { // it is tried again, as everything is, but only a person can change it
-			found.message = "the agent lacks a permission; grant it by a ClusterRole with the label " +
-				corev1alpha1.AggregateToAgentLabel + "=true: " + err.Error()
+			found.message = fmt.Sprintf("the agent lacks a permission: %v; %s", err, permission.Parse(err.Error()).AgentFix(true))
 		}
 		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, observation, answered(observation, found)))
 	}
@@ -126,6 +132,8 @@ func (r *Reconciler) answer(ctx context.Context, observation types.NamespacedNam
 	switch asked.Question {
 	case corev1alpha1.QuestionDeployed:
 		return r.isDeployed(ctx, observation, asked.Object)
+	case corev1alpha1.QuestionCause:
+		return r.cause(ctx, observation, asked.Component)
 	case corev1alpha1.QuestionUnused:
 		components := &corev1alpha1.ComponentList{}
 		if err := r.spokeClient.List(ctx, components, client.UnsafeDisableDeepCopy); err != nil {
@@ -157,11 +165,14 @@ func (r *Reconciler) check(observation *corev1alpha1.Observation) (*corev1alpha1
 // answered is the status with the answer, or with the reason why there is none.
 func answered(observation *corev1alpha1.Observation, found verdict) corev1alpha1.ObservationStatus {
 	status := *observation.Status.DeepCopy()
-	status.ObservedGeneration, status.Health = observation.Generation, nil
+	status.ObservedGeneration, status.Health, status.Causes = observation.Generation, nil, nil
 	meta.SetStatusCondition(&status.Conditions, metav1.Condition{
 		Type: condition.Verified, Status: metav1.ConditionTrue, Reason: condition.ReasonFromHub, Message: "The hub sent it.",
 		ObservedGeneration: observation.Generation,
 	})
+	if found.cause != "" {
+		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: found.cause}}
+	}
 	value := metav1.ConditionUnknown
 	if found.answer != nil {
 		status.Health = []corev1alpha1.RevisionHealth{{Revision: observation.Spec.Revision, IsHealthy: *found.answer}}
@@ -182,7 +193,7 @@ func answered(observation *corev1alpha1.Observation, found verdict) corev1alpha1
 // refused is the status that says why nothing is answered.
 func refused(observation *corev1alpha1.Observation, refusal *trust.Refusal) corev1alpha1.ObservationStatus {
 	status := *observation.Status.DeepCopy()
-	status.ObservedGeneration, status.Health = observation.Generation, nil
+	status.ObservedGeneration, status.Health, status.Causes = observation.Generation, nil, nil
 	meta.RemoveStatusCondition(&status.Conditions, condition.Healthy)
 	meta.SetStatusCondition(&status.Conditions, metav1.Condition{
 		Type: condition.Verified, Status: metav1.ConditionFalse, Reason: refusal.Reason,

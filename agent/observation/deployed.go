@@ -35,6 +35,8 @@ type verdict struct {
 	// reason is one of package condition, and empty where the answer says it all.
 	reason  string
 	message string
+	// cause is the answer to a diagnostic query.
+	cause string
 	// recheck is when it may be another one though nothing tells so, or 0.
 	recheck time.Duration
 }

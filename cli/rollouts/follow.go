@@ -4,6 +4,7 @@ package rollouts
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -72,10 +73,18 @@ const (
 func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, tell func(string)) (Outcome, error) {
 	var ended Outcome
 	last := ""
+	var told []string
 	err := Follow(ctx, hubClient, key, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		if event == watch.Deleted {
 			return false, fmt.Errorf("there is no Application %s", key)
 		}
+		causes := causesOf(app)
+		for _, cause := range causes {
+			if !slices.Contains(told, cause) {
+				tell(cause)
+			}
+		}
+		told = causes
 		outcome, message := read(app)
 		message = terminal.Clean(message)
 		if message != last {
@@ -86,6 +95,22 @@ func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey
 		return outcome != "", nil
 	})
 	return ended, err
+}
+
+// causesOf returns a line for each distinct cause that clusters report for the current generation.
+func causesOf(app *corev1alpha1.Application) []string {
+	if app.Status.AcceptedGeneration != app.Generation {
+		return nil
+	}
+	var lines []string
+	seen := map[[2]string]bool{}
+	for _, reading := range app.Status.UnhealthyComponents {
+		if key := [2]string{reading.Component, reading.Cause}; reading.Cause != "" && !seen[key] {
+			seen[key] = true
+			lines = append(lines, terminal.Clean(fmt.Sprintf("%s on %s: %s", reading.Component, reading.Cluster, reading.Cause)))
+		}
+	}
+	return lines
 }
 
 // read tells how an Application's rollout stands, in a sentence.

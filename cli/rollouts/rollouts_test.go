@@ -266,3 +266,16 @@ func TestFollowIgnoresWhatWasBefore(t *testing.T) {
 		t.Errorf("it has seen generations %v, %v", seen, err)
 	}
 }
+
+func TestEachCauseOfTheCurrentGenerationIsToldOnce(t *testing.T) {
+	app := &corev1alpha1.Application{Status: corev1alpha1.ApplicationStatus{UnhealthyComponents: []corev1alpha1.ComponentReading{
+		{Component: "web", Cluster: "a"}, {Component: "web", Cluster: "b", Cause: "no image"}, {Component: "web", Cluster: "c", Cause: "no image"},
+	}}}
+	if got := causesOf(app); len(got) != 1 || got[0] != "web on b: no image" {
+		t.Errorf("got %q", got)
+	}
+	app.Generation++
+	if got := causesOf(app); got != nil {
+		t.Errorf("got %q after an edit", got)
+	}
+}

@@ -12,6 +12,8 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/diagnosis"
+	"wheelwright.dev/wheelwright/internal/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -57,6 +59,9 @@ const maxDetail = 600
 
 // detail is what somebody says, ready to be part of a sentence.
 func detail(text string) string {
+	if strings.Contains(text, permission.ClusterAdminValue) { // it ends in a fix, which must stay whole
+		return strings.TrimRight(diagnosis.Bound(terminal.Clean(text)), ". ")
+	}
 	return strings.TrimRight(terminal.Cut(terminal.Clean(text), maxDetail), ". ")
 }
 

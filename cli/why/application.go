@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -42,6 +43,8 @@ type Cause struct {
 	// Because is one sentence, about the first of the clusters.
 	Because string `json:"because"`
 	Next    string `json:"next,omitempty"`
+	// Reported is true if Because is what the agent reported to the hub, and the cluster was not read.
+	Reported bool `json:"reported,omitempty"`
 }
 
 // Print writes the sentence, and two lines for each cause.
@@ -143,6 +146,7 @@ func culprits(readings []corev1alpha1.ComponentReading) []corev1alpha1.Component
 var knownByHub = []string{
 	condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonClaimed, condition.ReasonDispatchFailed,
 	dispatch.ReasonNotDispatched, dispatch.ReasonTerminating, dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled,
+	dispatch.ReasonAgentOutdated,
 }
 
 // causeOf asks the cluster, and says what the hub does where that cannot be asked.
@@ -159,6 +163,13 @@ func causeOf(ctx context.Context, app *corev1alpha1.Application, reading corev1a
 		cause.Because = fmt.Sprintf("%s. The cluster does not have Component %s.", detail(reading.Message), key)
 		cause.Next = fmt.Sprintf("see what keeps it from there: kubectl%s -n %s describe manifestworks -l %s=%s",
 			terminal.Context, reading.Cluster, dispatch.OwnerUIDLabel, app.UID)
+		return cause
+	}
+	if err != nil && reading.Cause != "" {
+		cause.Because, cause.Reported = terminal.Clean(reading.Cause), true
+		if permission.Parse(reading.Cause).Agent {
+			cause.Next = grantAgent
+		}
 		return cause
 	}
 	if err != nil {
@@ -195,9 +206,10 @@ func ask(ctx context.Context, key client.ObjectKey, cluster string, reach live.R
 func alike(causes []Cause) []Cause {
 	var merged []Cause
 	for _, cause := range causes {
+		isVague := cause.Reported || cause.Reason == condition.ReasonApplyFailed // one reason stands for many causes
 		same := func(other Cause) bool {
-			return other.Component == cause.Component && other.Reason == cause.Reason &&
-				(cause.Reason != condition.ReasonApplyFailed || other.Because == cause.Because) // which clusters say of anything that they refuse
+			return other.Component == cause.Component && other.Reason == cause.Reason && other.Reported == cause.Reported &&
+				(!isVague || other.Because == cause.Because)
 		}
 		if at := slices.IndexFunc(merged, same); at >= 0 {
 			merged[at].Clusters = append(merged[at].Clusters, cause.Clusters...)

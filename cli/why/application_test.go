@@ -173,3 +173,22 @@ func TestWhatTheHubKnowsOfAnApplicationIsEnough(t *testing.T) {
 		}
 	}
 }
+
+func TestReportedCausesNeedNoAccessToClusters(t *testing.T) {
+	app := application(metav1.Condition{Status: metav1.ConditionFalse})
+	const denial = "the agent is not allowed to list and watch Lamp"
+	for i, cause := range []string{"", denial, "no such image", denial} {
+		app.Status.UnhealthyComponents = append(app.Status.UnhealthyComponents,
+			corev1alpha1.ComponentReading{Component: "web", Cluster: fmt.Sprint(i), Reason: condition.ReasonProgressing, Message: "not healthy", Cause: cause})
+	}
+	answer, err := ExplainApplication(t.Context(), app, func(string) (client.Reader, string, error) { return nil, "", errors.New("no context") })
+	var out bytes.Buffer
+	if err := errors.Join(err, answer.Print(&out)); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"web on 1 and 1 more: " + denial + "\nNext: set agentClusterAdmin=true", "web on 2: no such image", "web on 0: not healthy"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("%q is not in:\n%s", want, out.String())
+		}
+	}
+}

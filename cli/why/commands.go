@@ -6,8 +6,11 @@ import (
 	"regexp"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/util/validation"
+
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -59,17 +62,23 @@ func (s *subject) edit() string {
 	return s.kubectl(s.Namespace, "edit component.core.wheelwright.dev %s", s.Name)
 }
 
-// denied finds the user for whom a right is missing. The API server names none where something else forbids an object, such as a quota.
-var denied = regexp.MustCompile(`forbidden: [Uu]ser "([^"]+)"`)
+// grantAgent is what to do when the agent lacks a permission.
+const grantAgent = "set " + permission.ClusterAdminValue + "=true in the hub chart (wheel up --agent-cluster-admin for a local fleet), or grant only " +
+	"what the message names, in a ClusterRole with the label " + corev1alpha1.AggregateToAgentLabel + "=true"
 
-// grant says who is to get a right that something was refused for.
+// grant says who is to get a permission that a message reports as missing, or is empty.
 func (s *subject) grant(message string) string {
-	account, isOwn := strings.CutPrefix(denied.FindStringSubmatch(message)[1], "system:serviceaccount:"+s.Namespace+":")
-	if !isOwn {
-		return "give the agent's ServiceAccount the right that the message names; it tries again by itself"
+	denial := permission.Parse(message)
+	for _, account := range denial.Accounts {
+		if account.Namespace == s.Namespace && len(validation.IsDNS1123Subdomain(account.Name)) == 0 {
+			return s.kubectl(s.Namespace, "create rolebinding %s --clusterrole=edit --serviceaccount=%s:%s, or another role that allows what the message names",
+				account.Name, s.Namespace, account.Name)
+		}
 	}
-	return s.kubectl(s.Namespace, "create rolebinding %s --clusterrole=edit --serviceaccount=%s:%s, or a role with less; it is tried again by itself",
-		account, s.Namespace, account)
+	if denial.Agent {
+		return grantAgent
+	}
+	return ""
 }
 
 // cueFile finds the place that an error in a definition names.

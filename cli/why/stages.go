@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/permission"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -68,7 +70,7 @@ func (s *subject) notRendered() *finding {
 	case condition.ReasonInvalidProperties:
 		found.next = fmt.Sprintf("%s; %s schema %s --definitions DIR shows what it takes", s.edit(), terminal.Program, s.Component.Spec.Type)
 	case condition.ReasonUnresolved:
-		found.next = "create what the properties take values from, or " + s.edit()
+		found.next = cmp.Or(s.grant(said.Message), "create what the properties take values from, or "+s.edit())
 	case condition.ReasonEvaluationExceeded:
 		found.next = "make the definition do less; " + terminal.Program + " render shows it without a cluster; it is tried again by itself"
 	default:
@@ -95,6 +97,9 @@ func (s *subject) workflowStopped() *finding {
 	case condition.ReasonWorkflowFailed:
 		found.because = "has a workflow that failed: " + text
 		found.next = fmt.Sprintf("%s shows what its steps wrote; when that is mended, %s", s.wheel("workflow logs"), s.wheel("workflow restart"))
+		if grant := s.grant(said.Message); grant != "" {
+			found.next = grant + "; then " + s.wheel("workflow restart")
+		}
 	case condition.ReasonStatusLost:
 		found.because = "has lost its status, so it is unknown whether its workflow completed"
 		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.wheel("workflow skip"), s.wheel("workflow restart"))
@@ -102,6 +107,9 @@ func (s *subject) workflowStopped() *finding {
 		found.because = "has a workflow that was ended: " + text
 		found.next = s.wheel("workflow restart")
 	default:
+		if found.next = s.grant(said.Message); found.next != "" {
+			return found
+		}
 		found.next = s.wheel("workflow logs")
 		return s.withCulprit(found)
 	}
@@ -120,8 +128,8 @@ func (s *subject) notApplied() *finding {
 		found.because = "is applied in part: " + detail(said.Message)
 		found.next = s.wheel("tree")
 		return s.withCulprit(found)
-	case denied.MatchString(said.Message):
-		found.next = s.grant(said.Message)
+	case s.grant(said.Message) != "":
+		found.next = s.grant(said.Message) + "; it is tried again by itself"
 	case said.Reason == condition.ReasonOwnedByAnother, said.Reason == condition.ReasonApplyFailed:
 		found.next = s.edit()
 	default:
@@ -137,6 +145,10 @@ func (s *subject) unhealthy() *finding {
 		return nil
 	}
 	found := &finding{reason: said.Reason, because: "is not healthy: " + detail(said.Message), next: s.wheel("tree")}
+	if strings.Contains(said.Message, permission.ClusterAdminValue) { // not every denial is the Component's: a pod may report its own
+		found.next = cmp.Or(s.grant(said.Message), found.next)
+		return found
+	}
 	if said.Reason == condition.ReasonHealthCheckFailed {
 		found.next = s.editDefinition(said.Message)
 		return found

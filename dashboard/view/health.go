@@ -125,13 +125,13 @@ func pairs(s *state.State, app *corev1alpha1.Application, works []*workv1.Manife
 		pair.Component = strings.TrimPrefix(object, app.Name+"-")
 		key := [2]string{pair.Component, pair.Cluster}
 		if reading, isNamed := named[key]; isNamed {
-			pair.Health, pair.Reason, pair.Message = healthOf(reading), reading.Reason, reading.Message
+			pair.Health, pair.Reason, pair.Message = healthOf(reading), reading.Reason, cmp.Or(reading.Cause, reading.Message)
 			delete(named, key)
 		}
 		found = append(found, pair)
 	}
 	for key, reading := range named {
-		found = append(found, Pair{Component: key[0], Cluster: key[1], Health: healthOf(reading), Reason: reading.Reason, Message: reading.Message, Revision: reading.Revision})
+		found = append(found, Pair{Component: key[0], Cluster: key[1], Health: healthOf(reading), Reason: reading.Reason, Message: cmp.Or(reading.Cause, reading.Message), Revision: reading.Revision})
 	}
 	for i := range found {
 		found[i].Owner, found[i].Path = app.Namespace+"/"+app.Name, applicationPath(app)

@@ -30,6 +30,7 @@ func Trim(object any) (any, error) {
 
 // indexes of works, by name.
 var indexes = map[string]client.IndexerFunc{
+	askerIndex:     askerKeys,
 	parentIndex:    func(work client.Object) []string { return []string{work.GetAnnotations()[dispatch.ParentAnnotation]} },
 	ownerIndex:     func(work client.Object) []string { return []string{work.GetAnnotations()[dispatch.OwnerAnnotation]} },
 	namespaceIndex: func(work client.Object) []string { return []string{work.GetLabels()[dispatch.NamespaceLabel]} },

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/record"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -29,6 +30,8 @@ type Reconciler struct {
 	recorder  record.EventRecorder
 	writer    *owner.Writer[*corev1alpha1.Application]
 	memory    owner.Memory[remembered]
+	// diagnostics may be nil.
+	diagnostics Diagnostics
 	// defaultAccount is the ServiceAccount of Applications that name none, or "" for the agent's rights.
 	defaultAccount string
 	now            func() time.Time
@@ -40,12 +43,15 @@ func (r *Reconciler) reader() reader { return reader{cached: r.hubClient, live: 
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	changed := r.engine.Changed(request.NamespacedName)
 	app := &corev1alpha1.Application{}
-	if err := r.hubClient.Get(ctx, request.NamespacedName, app); err != nil {
-		return ctrl.Result{}, client.IgnoreNotFound(err)
+	if err := r.hubClient.Get(ctx, request.NamespacedName, app); apierrors.IsNotFound(err) {
+		return ctrl.Result{}, r.endDiagnosis(ctx, request.NamespacedName)
+	} else if err != nil {
+		return ctrl.Result{}, err
 	}
 	app = r.writer.Latest(app)
 	if !app.DeletionTimestamp.IsZero() {
-		return r.reconcileDelete(ctx, app)
+		result, err := r.reconcileDelete(ctx, app)
+		return result, errors.Join(err, r.endDiagnosis(ctx, request.NamespacedName))
 	}
 	if err := r.writer.Keep(ctx, app); err != nil {
 		return owner.RequeueOnConflict(err)
@@ -61,14 +67,16 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.memory.Of(app.UID).build = nil // the next reconcile reports ContentMissing, and the Space stores the chunks again
 	}
 	accepted := app.Status.AcceptedGeneration
-	after, err := r.writeStatus(ctx, app, nextStatus(app, *found))
+	status := nextStatus(app, *found)
+	nextQuery := r.diagnose(ctx, app, *found, &status)
+	after, err := r.writeStatus(ctx, app, status)
 	if err == nil && app.Status.AcceptedGeneration != accepted {
 		err = r.dropFormer(ctx, app)
 	}
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	return owner.Requeue(after, found.deadline, r.now()), nil
+	return owner.Requeue(after, rollout.Earlier(found.deadline, nextQuery), r.now()), nil
 }
 
 // reconcile does the work of an Application that is not being deleted. It returns what it found even where some clusters

@@ -1,6 +1,9 @@
 package application
 
 import (
+	"time"
+
+	"wheelwright.dev/wheelwright/dispatch/ocm"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -11,6 +14,8 @@ type remembered struct {
 	// never change.
 	formers map[string]rebuilt
 	look    *look
+	// queriesDue is when each unhealthy component has been so for long enough to ask its cluster.
+	queriesDue map[ocm.CauseQuery]time.Time
 }
 
 // build is what an Application was last accepted as. An Application is looked at for every answer of every cluster, and what it wants changes

@@ -24,6 +24,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/dispatch/ocm"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/capability"
@@ -36,6 +37,8 @@ import (
 type Options struct {
 	Engine  *rollout.Engine
 	Checker Checker
+	// Diagnostics may be nil. Statuses have no causes then.
+	Diagnostics Diagnostics
 	// DefaultServiceAccount is whose rights the Components of an Application have that names no account. Default: the agent's rights.
 	DefaultServiceAccount string
 	// Workers is how many Applications are reconciled at a time.
@@ -48,7 +51,7 @@ type Options struct {
 func Setup(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: options.Engine, checker: options.Checker,
-		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now,
+		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now, diagnostics: options.Diagnostics,
 		defaultAccount: options.DefaultServiceAccount,
 		writer:         owner.NewWriter[*corev1alpha1.Application](mgr.GetClient(), ownerKind, corev1alpha1.ApplicationFinalizer, time.Now),
 	}
@@ -81,6 +84,10 @@ func Setup(mgr ctrl.Manager, options Options) error {
 // ownerOfWork maps a work to the Application that it is for, and a cluster's answer to those that wait for one.
 func (r *Reconciler) ownerOfWork(ctx context.Context, work client.Object) []reconcile.Request {
 	work = r.parentOf(ctx, work)
+	if asker, ok := ocm.Asker(work); ok {
+		r.engine.Notice(asker, rollout.Change{Cluster: work.GetNamespace()})
+		return []reconcile.Request{{NamespacedName: asker}}
+	}
 	if len(owner.OfWork(dispatch.AddonOwner, work)) > 0 {
 		return r.engine.Awaiting(work)
 	}

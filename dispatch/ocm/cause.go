@@ -1,0 +1,100 @@
+package ocm
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	clusterv1 "open-cluster-management.io/api/cluster/v1"
+	workv1 "open-cluster-management.io/api/work/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/capability"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// The work of a diagnostic query belongs to the addon, like all questions, so that gates and pruning never see it among the works of the
+// object that asks. These annotations link the two.
+const (
+	askerNamespaceAnnotation = "dispatch.wheelwright.dev/asker-namespace"
+	askerNameAnnotation      = "dispatch.wheelwright.dev/asker-name"
+	aboutNameAnnotation      = "dispatch.wheelwright.dev/about-name"
+	aboutRevisionAnnotation  = "dispatch.wheelwright.dev/about-revision"
+
+	askerIndex = "dispatch.asker"
+)
+
+// CauseQuery asks a cluster why a revision of a Component in the asker's namespace is not healthy.
+type CauseQuery struct {
+	Cluster, Component, Revision string
+}
+
+// Asker returns the object on whose behalf a work asks for a cause. It is false for all other works.
+func Asker(work metav1.Object) (types.NamespacedName, bool) {
+	annotations := work.GetAnnotations()
+	asker := types.NamespacedName{Namespace: annotations[askerNamespaceAnnotation], Name: annotations[askerNameAnnotation]}
+	return asker, asker.Name != ""
+}
+
+func askerKeys(work client.Object) []string {
+	if asker, ok := Asker(work); ok {
+		return []string{asker.String()}
+	}
+	return nil
+}
+
+// AnswersCauses reports whether the agent of a cluster supports diagnostic queries.
+func (p *Dispatcher) AnswersCauses(ctx context.Context, name string) (bool, error) {
+	cluster, err := get(ctx, p.hubClient, types.NamespacedName{Name: name}, &clusterv1.ManagedCluster{})
+	if err != nil {
+		return false, fmt.Errorf("reading ManagedCluster %s: %w", name, err)
+	}
+	return len(capability.Missing(capability.ClaimOf(cluster), capability.Diagnostics)) == 0, nil
+}
+
+// CauseQueries returns the open queries of an asker, from the cache. Withdraw ends one.
+func (p *Dispatcher) CauseQueries(ctx context.Context, asker types.NamespacedName) (map[CauseQuery]dispatch.Work, error) {
+	list := &workv1.ManifestWorkList{}
+	if err := p.hubClient.List(ctx, list, client.MatchingFields{askerIndex: asker.String()}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("listing the diagnostic queries of %s: %w", asker, err)
+	}
+	queries := map[CauseQuery]dispatch.Work{}
+	for i := range list.Items {
+		if work := workOf(&list.Items[i]); !work.Deleting {
+			queries[CauseQuery{work.Cluster, work.Annotations[aboutNameAnnotation], work.Annotations[aboutRevisionAnnotation]}] = work
+		}
+	}
+	return queries, nil
+}
+
+// AskCause sends a query unless it is open already, and returns the current answer, or "". A new answer is an event of its work.
+func (p *Dispatcher) AskCause(ctx context.Context, asker types.NamespacedName, query CauseQuery) (string, error) {
+	addon, err := p.addonOf(ctx, query.Cluster)
+	if err != nil || addon == nil {
+		return "", err
+	}
+	content, err := dispatch.NewCauseQuery(dispatch.InstallNamespace(addon),
+		corev1alpha1.ObservedComponent{Namespace: asker.Namespace, Name: query.Component, Revision: query.Revision})
+	if err != nil {
+		return "", err
+	}
+	err = p.Deliver(ctx, dispatch.Delivery{
+		Cluster: query.Cluster, Content: content,
+		Owner: dispatch.Owner{Kind: dispatch.AddonOwner, Namespace: addon.Namespace, Name: addon.Name, UID: addon.UID},
+		Annotations: map[string]string{
+			askerNamespaceAnnotation: asker.Namespace, askerNameAnnotation: asker.Name,
+			aboutNameAnnotation: query.Component, aboutRevisionAnnotation: query.Revision,
+		},
+	})
+	if errors.Is(err, dispatch.ErrTerminating) || errors.As(err, new(*dispatch.ClosedError)) {
+		return "", nil
+	}
+	if err != nil {
+		return "", err
+	}
+	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: query.Cluster, Name: content.WorkName()})
+	return dispatch.ReadCause(content, work), err
+}

@@ -1,0 +1,73 @@
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/utils/ptr"
+	workv1 "open-cluster-management.io/api/work/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/dispatch/ocm"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+const unschedulable = `
+parameters: {}
+outputs: [{name: "workload", value: {apiVersion: "apps/v1", kind: "Deployment", spec: {
+	selector: matchLabels: app: "pending"
+	template: metadata: labels: app: "pending"
+	template: spec: {nodeSelector: pool: "none", containers: [{name: "main", image: "web:1"}]}
+}}}]
+`
+
+func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
+	namespace, typ := newNamespace(t), newObjectsDefinition(t)
+	pending := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
+		definition.Spec.Files = map[string]string{"template.cue": unschedulable}
+	})
+	app := newApplication(t, namespace, "shop", onClusters("dev-eu"),
+		component("pending", pending, map[string]any{}),
+		component("denied", typ, objects(map[string]any{"apiVersion": "node.k8s.io/v1", "kind": "RuntimeClass", "handler": "none"})),
+		component("unresolved", typ, map[string]any{"objects": map[string]any{"fromSource": "secret/absent.key"}}),
+		// The pod's reason must outlast the deadline.
+		func(app *corev1alpha1.Application) { app.Spec.Components[0].ProgressDeadlineSeconds = ptr.To[int32](1) })
+	for name, want := range map[string]string{"pending": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent"} {
+		eventually(t, func(ctx context.Context) error {
+			if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
+				return err
+			}
+			if !slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
+				return reading.Component == name && strings.Contains(reading.Cause, want)
+			}) {
+				return fmt.Errorf("the cause of %s lacks %q: %s", name, want, dump(app))
+			}
+			return nil
+		})
+	}
+	edit(t, app, setProperties("denied", objects(settings("a"))))
+	awaitQueries(t, app, 2)
+	remove(t, app)
+	awaitQueries(t, app, 0)
+}
+
+func awaitQueries(t *testing.T, app *corev1alpha1.Application, want int) {
+	t.Helper()
+	eventually(t, func(ctx context.Context) error {
+		works := &workv1.ManifestWorkList{}
+		if err := shared.hubClient.List(ctx, works); err != nil {
+			return err
+		}
+		queries := slices.DeleteFunc(works.Items, func(work workv1.ManifestWork) bool {
+			asker, _ := ocm.Asker(&work)
+			return asker != client.ObjectKeyFromObject(app)
+		})
+		if len(queries) != want {
+			return fmt.Errorf("%d diagnostic queries are open, want %d", len(queries), want)
+		}
+		return nil
+	})
+}
