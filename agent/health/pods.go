@@ -1,9 +1,12 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -42,7 +45,7 @@ func ExplainPods(ctx context.Context, reader client.Reader, objects []Object) (s
 			unread = fmt.Errorf("reading the pods of %s: %w", object.KeyOf(one.Live), err)
 			continue
 		}
-		if problem := worstOf(pods.Items); problem != "" {
+		if problem := cmp.Or(creationFailure(one.Live), worstOf(ofNewestTemplate(pods.Items))); problem != "" {
 			return problem, nil
 		}
 	}
@@ -55,12 +58,15 @@ func podsOf(live *unstructured.Unstructured) client.ListOption {
 		return nil
 	}
 	switch live.GroupVersionKind().GroupKind().String() {
-	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "Job.batch":
+	case "Deployment.apps", "StatefulSet.apps", "DaemonSet.apps", "ReplicaSet.apps", "Job.batch", "Pod":
 	default:
 		return nil
 	}
 	if result, err := status.Compute(live); err != nil || result.Status == status.CurrentStatus {
 		return nil
+	}
+	if live.GetKind() == "Pod" {
+		return client.MatchingFields{metav1.ObjectNameField: live.GetName()}
 	}
 	content, _, _ := unstructured.NestedMap(live.Object, "spec", "selector")
 	written := &metav1.LabelSelector{}
@@ -72,6 +78,32 @@ func podsOf(live *unstructured.Unstructured) client.ListOption {
 		return nil
 	}
 	return client.MatchingLabelsSelector{Selector: selector}
+}
+
+// creationFailure says why a workload's pods are rejected, such as by a quota or by pod security admission, or is empty.
+func creationFailure(live *unstructured.Unstructured) string {
+	conditions, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
+	for _, one := range conditions {
+		if fields, _ := one.(map[string]any); fields["type"] == string(appsv1.DeploymentReplicaFailure) && fields["status"] == "True" {
+			return fmt.Sprintf("%v: %v.", fields["reason"], fields["message"])
+		}
+	}
+	return ""
+}
+
+// ofNewestTemplate drops the pods of a Deployment's earlier ReplicaSets, whose problems are those of an earlier revision. It keeps all
+// pods of other workloads, where an old pod can block the rollout.
+func ofNewestTemplate(pods []unstructured.Unstructured) []unstructured.Unstructured {
+	template := func(pod unstructured.Unstructured) string {
+		return pod.GetLabels()[appsv1.DefaultDeploymentUniqueLabelKey]
+	}
+	latest, newest := map[string]int64{}, int64(0)
+	for _, pod := range pods {
+		if created := pod.GetCreationTimestamp().Unix(); pod.GetDeletionTimestamp() == nil {
+			latest[template(pod)], newest = max(latest[template(pod)], created), max(newest, created)
+		}
+	}
+	return slices.DeleteFunc(pods, func(pod unstructured.Unstructured) bool { return latest[template(pod)] < newest })
 }
 
 // worstOf says what is wrong with the pod in the worst state, or "".

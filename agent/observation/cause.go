@@ -4,22 +4,37 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/versions"
 	"wheelwright.dev/wheelwright/internal/diagnosis"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
+	"wheelwright.dev/wheelwright/shared/podstatus"
 )
 
 // maxNesting limits how many nested Components a cause is followed through. Labels, which anyone can set, may form a cycle.
 const maxNesting = 8
+
+// Pods are read instead of watched, and only while the hub asks.
+const (
+	podsRecheck = 15 * time.Second
+	maxPods     = 20
+)
+
+// stepJob finds the Job in the message of a workflow step, which only counts its pods.
+var stepJob = regexp.MustCompile(`(?:waiting for|its) Job ([-a-z0-9.]{1,63})[: ]`)
 
 // cause says why a revision of a Component is not healthy. There is no answer while the cluster has another revision.
 func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName, asked *corev1alpha1.ObservedComponent) (verdict, error) {
@@ -32,14 +47,35 @@ func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName
 	}
 	message := whyNotReady(component)
 	for range maxNesting {
-		if component, err = r.blamedChild(ctx, observation, component); err != nil || component == nil {
+		child, err := r.blamedChild(ctx, observation, component)
+		if client.IgnoreNotFound(err) != nil {
+			return verdict{}, err
+		}
+		if child == nil || whyNotReady(child) == "" {
 			break
 		}
-		if nested := whyNotReady(component); nested != "" {
-			message = fmt.Sprintf("Nested Component %s: %s", component.Name, nested)
+		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
+	}
+	var found verdict
+	if job := stepJob.FindStringSubmatch(message); job != nil {
+		message, found.recheck = message+" "+r.explainJob(ctx, component.Namespace, job[1]), podsRecheck
+	}
+	found.cause = diagnosis.Bound(diagnosis.Redact(message))
+	return found, nil
+}
+
+// explainJob names a pod of a Job that does not run, or is empty. It omits the pod's message, which may have values from Secrets.
+func (r *Reconciler) explainJob(ctx context.Context, namespace, job string) string {
+	pods := &corev1.PodList{}
+	if err := r.spokeReader.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{batchv1.JobNameLabel: job}, client.Limit(maxPods)); err != nil {
+		return fmt.Sprintf("Its pods cannot be read: %v.", err)
+	}
+	for i := range pods.Items {
+		if state, reason, _ := podstatus.Of(&pods.Items[i]); state != status.CurrentStatus && reason != "" {
+			return fmt.Sprintf("Pod %s: %s.", pods.Items[i].Name, reason)
 		}
 	}
-	return verdict{cause: diagnosis.Bound(diagnosis.Redact(message))}, client.IgnoreNotFound(err)
+	return ""
 }
 
 // follow reads a Component, whose changes wake the Observation from then on.

@@ -22,6 +22,10 @@ outputs: [{name: "workload", value: {apiVersion: "apps/v1", kind: "Deployment", 
 	template: metadata: labels: app: "pending"
 	template: spec: {nodeSelector: pool: "none", containers: [{name: "main", image: "web:1"}]}
 }}}]
+workflow: create: [
+	{type: "run-job", if: context.name == "shop-job", properties: {image: "web:1", resources: requests: cpu: "100k"}},
+	{type: "dispatch"},
+]
 `
 
 func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
@@ -31,11 +35,14 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 	})
 	app := newApplication(t, namespace, "shop", onClusters("dev-eu"),
 		component("pending", pending, map[string]any{}),
+		component("job", pending, map[string]any{}),
 		component("denied", typ, objects(map[string]any{"apiVersion": "node.k8s.io/v1", "kind": "RuntimeClass", "handler": "none"})),
 		component("unresolved", typ, map[string]any{"objects": map[string]any{"fromSource": "secret/absent.key"}}),
 		// The pod's reason must outlast the deadline.
 		func(app *corev1alpha1.Application) { app.Spec.Components[0].ProgressDeadlineSeconds = ptr.To[int32](1) })
-	for name, want := range map[string]string{"pending": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent"} {
+	for name, want := range map[string]string{
+		"pending": "Unschedulable", "job": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent",
+	} {
 		eventually(t, func(ctx context.Context) error {
 			if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 				return err
@@ -49,7 +56,7 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 		})
 	}
 	edit(t, app, setProperties("denied", objects(settings("a"))))
-	awaitQueries(t, app, 2)
+	awaitQueries(t, app, 3)
 	remove(t, app)
 	awaitQueries(t, app, 0)
 }
