@@ -37,6 +37,9 @@ func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 		if name == "deployment.yaml" {
 			const image = "wheelwright/wheelwright:dev"
 			edits = []string{"replicas: 2", "replicas: 1", "image: " + image, "image: " + manager.image, "-image=" + image, "-image=" + agent.image}
+			if manager.has("hub/packages") { // the test's git server has no TLS
+				edits = append(edits, "- --leader-elect\n", "- --leader-elect\n            - --insecure-git\n")
+			}
 		}
 		hub.apply(t, manager.path("manifests/hub/"+name), edits...)
 	}
