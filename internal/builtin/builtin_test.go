@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/builtin"
+	"wheelwright.dev/wheelwright/internal/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/render"
@@ -134,6 +135,18 @@ func TestInputWithoutEffectIsAnError(t *testing.T) {
 	} {
 		if got, err := renderSpec(t, spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\ngot %s%v, want an error with %q", spec, got, err, want)
+		}
+	}
+}
+
+func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
+	want := map[string]string{"patch": capability.DataPatches, "autoscaler": capability.IgnoreFields}
+	for _, name := range builtin.Names(builtin.Trait) {
+		trait, _ := builtin.Find(builtin.Trait, name)
+		snapshot := &corev1alpha1.DefinitionSnapshot{Traits: []corev1alpha1.TraitSnapshot{trait.Snapshot(name)}}
+		required := capability.RequiredBy(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot})
+		if strings.Join(required, ",") != want[name] || len(capability.Missing(capability.Claim(), required...)) > 0 {
+			t.Errorf("trait %s requires %v, want %q, which this build must support", name, required, want[name])
 		}
 	}
 }

@@ -24,6 +24,8 @@ const (
 	IgnoreFields = "ignore-fields"
 	// Diagnostics: the agent answers the question Cause.
 	Diagnostics = "diagnostics"
+	// DataPatches: traits can patch outputs with strategic merge patches and JSON patches.
+	DataPatches = "data-patches"
 )
 
 // supported are the capabilities of this build.
@@ -32,18 +34,19 @@ var supported = []string{
 	Helm,
 	IgnoreFields,
 	Diagnostics,
+	DataPatches,
 }
 
 // RequiredBy returns the capabilities that an agent needs to process a Component.
 func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
-	var required []string
+	required := requiredByTraits(spec.DefinitionSnapshot)
 	if spec.Content != nil {
 		required = append(required, Chunks)
 	}
 	if needsHelm(spec.DefinitionSnapshot) {
 		required = append(required, Helm)
 	}
-	if len(spec.IgnoreFields) > 0 {
+	if len(spec.IgnoreFields) > 0 && !slices.Contains(required, IgnoreFields) {
 		required = append(required, IgnoreFields)
 	}
 	return required

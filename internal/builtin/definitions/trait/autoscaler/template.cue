@@ -1,4 +1,6 @@
 // Adds a HorizontalPodAutoscaler for a Deployment or StatefulSet.
+// An older agent would revert the replicas that the autoscaler sets.
+// +wheelwright:requires=ignore-fields
 
 parameters: {
 	// Lowest number of pods.

@@ -1,4 +1,5 @@
 // Changes outputs with a strategic merge patch or a JSON patch.
+// +wheelwright:requires=data-patches
 
 parameters: {
 	// The objects to patch. Defaults to the component's first output.
