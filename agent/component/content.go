@@ -53,7 +53,7 @@ func (r *Reconciler) loadContent(ctx context.Context, pass *pass) *halt {
 // awaitChunks halts until all chunks have arrived. It makes no API call, since each arrival causes a pass.
 func (r *Reconciler) awaitChunks(ctx context.Context, component types.NamespacedName, digests []string) *halt {
 	for _, digest := range digests {
-		if _, cached := r.chunks.Get(component, digest); cached {
+		if _, cached := r.chunks.Get(chunk.Key{Owner: component, Digest: digest}); cached {
 			continue
 		}
 		version, err := versions.Cached(ctx, r.spokeClient, corev1.SchemeGroupVersion.WithKind("Secret"), chunkKey(component, digest))
@@ -67,7 +67,7 @@ func (r *Reconciler) awaitChunks(ctx context.Context, component types.Namespaced
 
 func (r *Reconciler) openChunk(ctx context.Context, component types.NamespacedName, digest string) ([]byte, *halt) {
 	key := chunkKey(component, digest)
-	found, cached := r.chunks.Get(component, digest)
+	found, cached := r.chunks.Get(chunk.Key{Owner: component, Digest: digest})
 	if !cached {
 		secret := &corev1.Secret{}
 		if err := r.spokeReader.Get(ctx, key, secret); err != nil {
@@ -80,7 +80,7 @@ func (r *Reconciler) openChunk(ctx context.Context, component types.NamespacedNa
 		return nil, stop(condition.Rendered, condition.ReasonContentInvalid,
 			"The chunk in Secret %s is refused: %v; what was applied before keeps running until OCM's work agent restores the Secret", key, err)
 	}
-	r.chunks.Add(component, found)
+	r.chunks.Add(chunk.Key{Owner: component, Digest: digest}, found, len(found.Compressed))
 	return piece, nil
 }
 

@@ -57,7 +57,7 @@ type Reconciler struct {
 	// settled is what was read for the Components that were found Ready, and for which no time runs.
 	settled versions.Memory
 	users   properties.Users
-	chunks  chunk.Cache
+	chunks  *chunk.Cache
 	owners  sync.Map // types.NamespacedName to object.Owner, for what to forget when a Component is gone
 }
 

@@ -24,6 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/tracker"
 	"wheelwright.dev/wheelwright/agent/versions"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
 )
@@ -79,6 +80,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		evaluator: parts.Evaluator,
 		cluster:   parts.Cluster,
 		hasher:    hasher,
+		chunks:    chunk.NewCache(),
 		deliverer: &delivery.Deliverer{
 			Mapper: mgr.GetRESTMapper(), SpokeReader: mgr.GetAPIReader(),
 			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher, Autoscalers: scalers,

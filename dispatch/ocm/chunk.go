@@ -61,12 +61,12 @@ func (p *Dispatcher) deliverChunk(ctx context.Context, d dispatch.Delivery, dige
 		return err
 	}
 	owner := types.NamespacedName{Namespace: d.Owner.Namespace, Name: d.Owner.Name}
-	found, cached := p.chunks.Get(owner, digest)
+	found, cached := p.chunks.Get(chunk.Key{Owner: owner, Digest: digest})
 	if !cached {
 		if found, err = (chunk.Store{HubReader: p.hubReader}).Get(ctx, owner, digest); err != nil {
 			return err
 		}
-		p.chunks.Add(owner, found)
+		p.chunks.Add(chunk.Key{Owner: owner, Digest: digest}, found, len(found.Compressed))
 	}
 	packed, err := dispatch.PackChunk(d, digest, found.Compressed)
 	if err != nil {

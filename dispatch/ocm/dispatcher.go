@@ -37,7 +37,7 @@ type Dispatcher struct {
 	now        func() time.Time
 	written    resourceversion.Written // of works
 	heartbeats heartbeats
-	chunks     chunk.Cache
+	chunks     *chunk.Cache
 	epochs     atomic.Pointer[epoch]
 }
 
@@ -74,7 +74,7 @@ func New(options Options) *Dispatcher {
 	}
 	return &Dispatcher{
 		hubClient: options.HubClient, hubReader: options.HubReader, features: options.Features, ring: ring,
-		deadline: options.ProgressDeadline, now: now,
+		deadline: options.ProgressDeadline, now: now, chunks: chunk.NewCache(),
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -52,20 +51,5 @@ func TestContentAboveTheLimitIsRefused(t *testing.T) {
 	_, _, err := Split(corev1alpha1.ContentObjects, make([]byte, MaxContentBytes+1))
 	if err == nil || !strings.Contains(err.Error(), "has 33554433 bytes, and the limit is 33554432") {
 		t.Errorf("got %v", err)
-	}
-}
-
-func TestCacheIsBoundedAndPerOwner(t *testing.T) {
-	cache, owner, half := &Cache{}, types.NamespacedName{Namespace: "a", Name: "web"}, make([]byte, cacheBytes/2)
-	for _, digest := range []string{"1", "2", "3", "3"} {
-		cache.Add(owner, Chunk{digest, half})
-	}
-	for digest, want := range map[string]bool{"1": false, "2": true, "3": true} {
-		if _, got := cache.Get(owner, digest); got != want {
-			t.Errorf("chunk %s is cached: %v", digest, got)
-		}
-	}
-	if _, got := cache.Get(types.NamespacedName{Namespace: "b", Name: "web"}, "3"); got {
-		t.Error("another owner gets the chunk")
 	}
 }

@@ -32,8 +32,15 @@ type list[T any] struct {
 }
 
 // Encode joins encoded entries into properties of Template, or into content to store.
-func Encode(entries []json.RawMessage) ([]byte, error) {
-	return json.Marshal(list[[]json.RawMessage]{append([]json.RawMessage{}, entries...)})
+func Encode(entries []json.RawMessage) []byte {
+	encoded := []byte(`{"objects":[`) // json.Marshal would scan megabytes that are known to be valid
+	for i, entry := range entries {
+		if i > 0 {
+			encoded = append(encoded, ',')
+		}
+		encoded = append(encoded, entry...)
+	}
+	return append(encoded, "]}"...)
 }
 
 // Outputs returns what Template renders from the result of Encode, for a component in a namespace.
@@ -91,6 +98,5 @@ func Inline(properties []byte) ([]byte, bool) {
 	if json.Unmarshal(properties, &decoded) != nil || decoded.Objects.Stored == 0 {
 		return properties, false
 	}
-	inline, err := Encode(decoded.Objects.Inline)
-	return inline, err == nil
+	return Encode(decoded.Objects.Inline), true
 }

@@ -36,11 +36,8 @@ func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.Raw
 	if len(stored) == 0 {
 		return nil // the Application is refused with its size
 	}
-	content, err := plain.Encode(stored)
-	if err != nil {
-		return err
-	}
-	component := &app.Spec.Components[0]
+	content, component := plain.Encode(stored), &app.Spec.Components[0]
+	var err error
 	if component.Content, err = b.attach(app, corev1alpha1.ContentObjects, content); err != nil {
 		return err
 	}

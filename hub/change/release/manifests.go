@@ -34,13 +34,9 @@ func (b *builder) wrap() (*corev1alpha1.Application, error) {
 		}
 		objects = append(objects, object)
 	}
-	properties, err := plain.Encode(objects)
-	if err != nil {
-		return nil, err
-	}
 	definition := corev1alpha1.OwnDefinition{Name: manifestsType}
 	definition.Files = map[string]string{"template.cue": plain.Template}
-	app := b.newApplication(manifestsName(b.space), "objects", manifestsType, properties)
+	app := b.newApplication(manifestsName(b.space), "objects", manifestsType, plain.Encode(objects))
 	app.Spec.Definitions = &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{definition}}
 	if fits, err := application.FitsInline(app); fits || err != nil {
 		return app, err
