@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	workv1 "open-cluster-management.io/api/work/v1"
@@ -41,13 +42,15 @@ func (p *Dispatcher) deliverChunks(ctx context.Context, d dispatch.Delivery, may
 	if err := mayWrite(); err != nil {
 		return err
 	}
+	group := errgroup.Group{}
+	group.SetLimit(chunk.ParallelWrites)
 	for i, digest := range d.Content.Chunks() {
-		if carriers[i] != nil {
-			continue
+		if carriers[i] == nil {
+			group.Go(func() error { return p.deliverChunk(ctx, d, digest) })
 		}
-		if err := p.deliverChunk(ctx, d, digest); err != nil {
-			return fmt.Errorf("delivering the content of %s to cluster %s: %w", d.Content.Describe(), d.Cluster, err)
-		}
+	}
+	if err := group.Wait(); err != nil {
+		return fmt.Errorf("delivering the content of %s to cluster %s: %w", d.Content.Describe(), d.Cluster, err)
 	}
 	return nil
 }

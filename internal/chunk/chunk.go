@@ -3,11 +3,16 @@
 package chunk
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"runtime"
+	"slices"
+
+	"k8s.io/client-go/util/workqueue"
 
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
@@ -16,6 +21,8 @@ import (
 const (
 	// MaxContentBytes limits the uncompressed content of one component.
 	MaxContentBytes = 32 << 20
+	// ParallelWrites is how many chunks of one component are written at a time.
+	ParallelWrites = 4
 	// maxCompressed lets a chunk fit into a ManifestWork in base64.
 	maxCompressed = 360 << 10
 	// nameDigits is how much of a digest is in the names of objects. Verification uses the whole digest.
@@ -25,7 +32,7 @@ const (
 // Manifests compress well, so they are cut coarsely, which saves ManifestWorks. A piece that is still too large is cut again, into
 // pieces that fit even if they do not compress at all.
 var (
-	coarse = cutter{least: 512 << 10, most: 4 << 20, bits: 19}
+	coarse = cutter{least: 512 << 10, most: 4 << 20, bits: 17}
 	fine   = cutter{least: 192 << 10, most: 350 << 10, bits: 16}
 )
 
@@ -50,20 +57,25 @@ func Split(format corev1alpha1.ContentFormat, content []byte) (*corev1alpha1.Con
 	if err := CheckSize(reference.Size); err != nil {
 		return nil, nil, err
 	}
-	var chunks []Chunk
-	for _, piece := range coarse.cut(content) {
-		if compressed := gzipped.Encode(piece); len(compressed) <= maxCompressed {
-			chunks = append(chunks, Chunk{digestOf(piece), compressed})
-			continue
-		}
-		for _, part := range fine.cut(piece) {
-			chunks = append(chunks, Chunk{digestOf(part), gzipped.Encode(part)})
-		}
-	}
+	pieces := coarse.cut(content)
+	compressed := make([][]Chunk, len(pieces))
+	workqueue.ParallelizeUntil(context.Background(), runtime.GOMAXPROCS(0), len(pieces), func(i int) { compressed[i] = compress(pieces[i]) })
+	chunks := slices.Concat(compressed...)
 	for _, one := range chunks {
 		reference.Chunks = append(reference.Chunks, one.Digest)
 	}
 	return reference, chunks, nil
+}
+
+func compress(piece []byte) []Chunk {
+	if compressed := gzipped.Encode(piece); len(compressed) <= maxCompressed {
+		return []Chunk{{digestOf(piece), compressed}}
+	}
+	var chunks []Chunk
+	for _, part := range fine.cut(piece) {
+		chunks = append(chunks, Chunk{digestOf(part), gzipped.Encode(part)})
+	}
+	return chunks
 }
 
 // Open decompresses the chunk and verifies its digest.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"golang.org/x/sync/errgroup"
 	appsv1 "k8s.io/api/apps/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -54,22 +55,27 @@ func (s Store) Put(ctx context.Context, app types.NamespacedName, chunks []Chunk
 	if err != nil {
 		return err
 	}
+	group := errgroup.Group{}
+	group.SetLimit(ParallelWrites)
 	for _, one := range chunks {
 		name := storedName(app.Name, one.Digest)
 		if present.Has(name) {
 			continue
 		}
-		data, err := json.Marshal(stored{one.Compressed})
-		if err == nil {
-			err = s.HubClient.Create(ctx, &appsv1.ControllerRevision{
+		present.Insert(name)
+		group.Go(func() error {
+			data, err := json.Marshal(stored{one.Compressed})
+			if err != nil {
+				return err
+			}
+			return s.HubClient.Create(ctx, &appsv1.ControllerRevision{
 				ObjectMeta: metav1.ObjectMeta{Namespace: app.Namespace, Name: name, Labels: labels.Merge(marks, labels.Set{ApplicationLabel: app.Name})},
 				Data:       runtime.RawExtension{Raw: data},
 			})
-		}
-		if err != nil {
-			return fmt.Errorf("storing the content of Application %s: %w", app, err)
-		}
-		present.Insert(name)
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return fmt.Errorf("storing the content of Application %s: %w", app, err)
 	}
 	return nil
 }

@@ -151,6 +151,9 @@ func TestSixteenMiBOfManifestsAreInstalledUpgradedAndRemoved(t *testing.T) {
 	})
 	random := "x" + incompressible(900_000) // one object that needs several works
 	files := content.Files{"addon.yaml": strings.ReplaceAll(addOn, "NS", namespace), "a.yaml": textConfig("a", random), "z.yaml": textConfig("z", "first")}
+	// The package starts small, and its kind is one that the agent has seen come and go.
+	p.release("small", content.Files{"addon.yaml": files["addon.yaml"]})
+	p.release("pruned", content.Files{"z.yaml": files["z.yaml"]})
 	for i := range 128 {
 		name := fmt.Sprint("m", i)
 		files[name+".yaml"] = textConfig(name, strings.Repeat(name+incompressible(8<<10), 16))
