@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -118,7 +119,7 @@ func worstOf(pods []unstructured.Unstructured) string {
 		if reason == "" || state != status.FailedStatus && (state != status.InProgressStatus || text != "") {
 			continue
 		}
-		text = fmt.Sprintf("Pod %s: %s: %s.", pod.Name, reason, message)
+		text = fmt.Sprintf("Pod %s: %s: %s.", pod.Name, reason, strings.TrimSuffix(message, "."))
 		if state == status.FailedStatus {
 			return text
 		}

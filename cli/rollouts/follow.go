@@ -4,7 +4,6 @@ package rollouts
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
 	watchtools "k8s.io/client-go/tools/watch"
+	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
@@ -73,18 +73,17 @@ const (
 func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey, tell func(string)) (Outcome, error) {
 	var ended Outcome
 	last := ""
-	var told []string
+	told := lru.New(100) // the cause of a step that retries alternates between a few messages
 	err := Follow(ctx, hubClient, key, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		if event == watch.Deleted {
 			return false, fmt.Errorf("there is no Application %s", key)
 		}
-		causes := causesOf(app)
-		for _, cause := range causes {
-			if !slices.Contains(told, cause) {
+		for _, cause := range causesOf(app) {
+			if _, known := told.Get(cause); !known {
+				told.Add(cause, true)
 				tell(cause)
 			}
 		}
-		told = causes
 		outcome, message := read(app)
 		message = terminal.Clean(message)
 		if message != last {
