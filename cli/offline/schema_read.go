@@ -72,7 +72,8 @@ func (r schemaReader) readFields(schema *Schema, value, placed cuelang.Value) {
 		}
 		schema.Properties[name] = r.read(fields.Value(), there)
 		schema.order = append(schema.order, name)
-		if selector.ConstraintType() != cuelang.OptionalConstraint && there.Validate(cuelang.Concrete(true)) != nil {
+		if constraint := selector.ConstraintType(); constraint == cuelang.RequiredConstraint ||
+			constraint != cuelang.OptionalConstraint && there.Validate(cuelang.Concrete(true)) != nil {
 			schema.Required = append(schema.Required, name)
 		}
 	}
