@@ -1,6 +1,6 @@
 // Command bench measures Wheelwright on an embedded fleet, each figure beside a floor that is measured in the same run, and
 // writes what it measured to bench/results/latest.json. Arguments choose some of render, vald, vald-hub, memory, edit, spoke, packages, hub,
-// manifests, rollout, dashboard, change, changes and flap; without, all are taken. With --short, a few rounds of each show that it works: nothing is
+// manifests, helm, rollout, dashboard, change, changes and flap; without, all are taken. With --short, a few rounds of each show that it works: nothing is
 // written then.
 package main
 
@@ -51,7 +51,7 @@ func run(ctx context.Context) error {
 		{"vald-hub", "a ValdOperatorRelease of many clusters on a hub", valdOnHub},
 	})
 	taken.failures = append(taken.failures, onFleets(ctx, taken, []group{
-		{[]string{"memory", "edit", "spoke", "packages", "manifests"}, fleet.Options{Spokes: fleet.DefaultSpokes()[:1], HubFlags: []string{"--insecure-git"}}, onSpoke},
+		{[]string{"memory", "edit", "spoke", "packages", "manifests", "helm"}, fleet.Options{Spokes: fleet.DefaultSpokes()[:1], HubFlags: []string{"--insecure-git"}}, onSpoke},
 		{[]string{"hub", "rollout", "change", "changes", "dashboard", "flap"}, fleet.Options{}, onLargeHub},
 	}))
 	if isShort() {
@@ -174,6 +174,7 @@ func onSpoke(ctx context.Context, b *bench, taken *results) (err error) {
 		{"packages", "packages from a git repository", b.packagesFromGit},
 		{"packages", "package revisions on the hub", b.packagesOnHub},
 		{"manifests", "5 MiB of manifests by wheel deploy, and by server-side apply", b.largeManifests},
+		{"helm", "a chart of 100 objects, by the agent and by the Helm SDK", b.helmChart},
 	})
 	return nil
 }
