@@ -66,11 +66,15 @@ func (a *Assessment) add(one *monitoredRelease) {
 			a.RecheckAfter = result.recheckAfter
 		}
 	}
+	unsigned := ""
+	if !one.trusted {
+		unsigned = " (it is not signed, so check it and run wheel migrate helm-releases first)"
+	}
 	switch record := one.record; {
 	case record.status != release.StatusDeployed:
-		a.needsDeploy(record.release, fmt.Sprintf("has the status %s at revision %d", record.status, record.revision))
+		a.needsDeploy(record.release, fmt.Sprintf("has the status %s at revision %d%s", record.status, record.revision, unsigned))
 	case record.correctDrift && !record.byStep:
-		a.needsDeploy(record.release, fmt.Sprintf("is at revision %d, which this Component did not deploy", record.revision))
+		a.needsDeploy(record.release, fmt.Sprintf("is at revision %d, which this Component did not deploy%s", record.revision, unsigned))
 	case first != nil:
 		verdict := health.Verdict{Reason: first.Reason, Message: fmt.Sprintf("Helm release %s: %s", record.release, first.Message)}
 		a.Problems = append(a.Problems, Problem{Release: record.release, Verdict: verdict, Objects: objects})

@@ -22,8 +22,11 @@ import (
 // alone. An account needs no such care: whoever can write Secrets in its namespace can act as the account anyway.
 func (o *operation) openRecords(secrets typedcorev1.SecretInterface) {
 	component := o.request.Identity.Component
-	secrets = triedSecrets{secrets, func(record []byte) error {
-		return o.helm.workers.TryRecord(o.ctx, string(component.UID), record)
+	secrets = triedSecrets{secrets, func(record *corev1.Secret) error {
+		if helmrecord.IsSigned(o.helm.hasher, record) {
+			return nil // it is trusted, and a trial parses the whole manifest twice
+		}
+		return o.helm.workers.TryRecord(o.ctx, string(component.UID), record.Data["release"])
 	}, &sync.Map{}}
 	if o.request.Config.Impersonate.UserName == "" {
 		o.signed = &signedSecrets{SecretInterface: secrets, hasher: o.helm.hasher, namespace: component.Namespace}

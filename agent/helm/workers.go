@@ -36,7 +36,7 @@ func (p patient) Ask(ctx context.Context, key, name string, question []byte) (an
 // triedSecrets have no record of a release that this process cannot read. Whoever may write Secrets can make one.
 type triedSecrets struct {
 	typedcorev1.SecretInterface
-	try func(record []byte) error
+	try func(record *corev1.Secret) error
 	// tried are those that can be read, by UID and resource version.
 	tried *sync.Map
 }
@@ -67,7 +67,7 @@ func (t triedSecrets) check(secret *corev1.Secret) error {
 	if _, known := t.tried.Load(version); known {
 		return nil
 	}
-	if err := t.try(secret.Data["release"]); err != nil {
+	if err := t.try(secret); err != nil {
 		return fmt.Errorf("reading Secret %s/%s: %w", secret.Namespace, secret.Name, err)
 	}
 	t.tried.Store(version, nil)
