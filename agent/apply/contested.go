@@ -78,7 +78,8 @@ func (c *contest) fields(name string, at fieldpath.Path, live, wanted map[string
 		c.paths = append(c.paths, within(at, fieldpath.PathElement{FieldName: &field}))
 	}
 	isNamed := func(field string) bool { return wanted[field] != nil }
-	if wanted["containers"] != nil && !slices.ContainsFunc(twins, isNamed) && live[twins[0]] != nil {
+	// In a Pod, unlike a pod template, admission sets the ServiceAccount and it is immutable.
+	if c.kind != "Pod" && wanted["containers"] != nil && !slices.ContainsFunc(twins, isNamed) && live[twins[0]] != nil {
 		for _, field := range twins {
 			c.unowned = append(c.unowned, within(at, fieldpath.PathElement{FieldName: &field}))
 		}

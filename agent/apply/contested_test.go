@@ -60,3 +60,14 @@ func TestContested(t *testing.T) {
 		})
 	}
 }
+
+func TestPodKeepsItsDefaultServiceAccount(t *testing.T) {
+	pod := func(spec map[string]any) *unstructured.Unstructured {
+		spec["containers"] = []any{map[string]any{"name": "app"}}
+		return &unstructured.Unstructured{Object: map[string]any{"apiVersion": "v1", "kind": "Pod", "spec": spec}}
+	}
+	live := pod(map[string]any{"serviceAccount": "default", "serviceAccountName": "default"})
+	if paths, unowned := contested(live, pod(map[string]any{}), false); len(paths)+len(unowned) > 0 {
+		t.Errorf("the agent would remove %v and %v", paths, unowned)
+	}
+}
