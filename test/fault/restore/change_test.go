@@ -24,7 +24,7 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 	r, ctx := newRestored(t), t.Context()
 	r.createSpaces()
 	r.await("the first revision runs", r.hasMemory("64Mi"))
-	r.order("more", 2, "128Mi")
+	r.order("more", "main", "128Mi")
 	restore := r.snapshot()
 	r.team("changeorder promote more --to dev")
 	r.await("the change runs", r.hasMemory("128Mi"), r.isReady("shop", true))
@@ -64,7 +64,7 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 		t.Errorf("the restore changed the Deployment from %s/%d to %s/%d (%v)", before.UID, before.Generation, after.UID, after.Generation, err)
 	}
 
-	r.order("next", 3, "256Mi")
+	r.order("next", "more", "256Mi")
 	r.team("changeorder promote next --to dev")
 	r.await("the next change runs", r.hasMemory("256Mi"), r.isReady("shop", true))
 }
@@ -89,7 +89,7 @@ func (r *restored) createSpaces() {
 		Spec:       packagev1alpha1.RepositorySpec{Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url}},
 	}))
 	r.team("pkg init shop --repository shop", "pkg init workflow --repository shop")
-	r.publish("shop.shop.main", examples+"shop")
+	r.publish("shop.shop.main", r.edited("shop", "application.yaml", bytes.Clone)) // a push writes into the folder
 	r.publish("shop.workflow.main", r.edited("workflow", "workflow.yaml", func(text []byte) []byte {
 		upToDev, _, _ := bytes.Cut(text, []byte("    - name: staging"))
 		return upToDev
@@ -100,8 +100,8 @@ func (r *restored) createSpaces() {
 }
 
 // order publishes a revision of the base with another memory limit, and creates a ChangeOrder for it.
-func (r *restored) order(name string, revision int, memory string) {
-	r.team(fmt.Sprintf("pkg edit shop.shop.v%d --workspace %s", revision-1, name))
+func (r *restored) order(name, previous, memory string) {
+	r.team(fmt.Sprintf("pkg edit shop.shop.%s --workspace %s", previous, name))
 	r.publish("shop.shop."+name, r.edited("shop", "application.yaml", func(text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("64Mi"), []byte(memory))
 	}))

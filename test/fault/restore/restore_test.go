@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -39,6 +40,8 @@ var (
 	binaries string
 	// logs is kept if a test fails.
 	logs string
+	// stops has a function for each fleet, since an interrupted test runs no cleanup.
+	stops sync.Map
 )
 
 func TestMain(m *testing.M) {
@@ -52,7 +55,11 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 		return 1, err
 	}
 	logs = dir
-	return tests()
+	code, err = tests()
+	for _, stop := range stops.Range {
+		err = errors.Join(err, stop.(func() error)())
+	}
+	return code, err
 }
 
 // restored is a fleet whose hub goes back in time.
@@ -66,6 +73,7 @@ type restored struct {
 // The hub goes back to before a change, and to before an Application was made. Its clusters stay where they are, and the hub says of
 // nothing that it is healthy, until somebody has everything signed anew. What the backup lacks is taken up again as it runs.
 func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
+	t.Parallel()
 	t.Run("Snapshot", func(t *testing.T) { restoreApplications(t, (*restored).snapshot) })
 	t.Run("DataDirectory", func(t *testing.T) { restoreApplications(t, (*restored).copyData) })
 }
@@ -116,7 +124,9 @@ func newRestored(t *testing.T) *restored {
 	})
 	r := &restored{t: t, fleet: running}
 	r.must(err)
-	t.Cleanup(func() { r.must(errors.Join(running.Err(), running.Stop(context.Background()))) })
+	stop := sync.OnceValue(func() error { return errors.Join(running.Err(), running.Stop(context.Background())) })
+	stops.Store(t.Name(), stop)
+	t.Cleanup(func() { r.must(stop()) })
 	r.hubClient, err = simulated.NewClient(r.fleet.Hub().Config)
 	r.must(err)
 	r.spokeClient, err = simulated.NewClient(r.fleet.Spokes()[0].Config)

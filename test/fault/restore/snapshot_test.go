@@ -9,7 +9,7 @@ import (
 )
 
 // snapshot saves the running hub as 'etcdctl snapshot save' does. The function that it returns runs the code of
-// 'etcdutl snapshot restore --bump-revision=1000000000 --mark-compacted', and restarts neither the hub manager nor any agent.
+// 'etcdutl snapshot restore --bump-revision=1000000000 --mark-compacted', while the hub manager is stopped. All agents keep running.
 func (r *restored) snapshot() (restore func()) {
 	hub, dir, etcdutl := r.fleet.ControlPlane("hub"), r.t.TempDir(), snapshot.NewV3(zap.NewNop())
 	file, data := filepath.Join(dir, "snapshot.db"), filepath.Join(dir, "data")
@@ -21,7 +21,7 @@ func (r *restored) snapshot() (restore func()) {
 			SnapshotPath: file, OutputDataDir: data, RevisionBump: 1_000_000_000, MarkCompacted: true,
 			Name: hub.Name(), PeerURLs: []string{etcd.PeerURL}, InitialCluster: hub.Name() + "=" + etcd.PeerURL, InitialClusterToken: "etcd-cluster",
 		}))
-		r.must(hub.Restore(r.t.Context(), data))
+		r.replaceData(data)
 	}
 }
 
@@ -30,10 +30,16 @@ func (r *restored) copyData() (restore func()) {
 	hub, data := r.fleet.ControlPlane("hub"), filepath.Join(r.t.TempDir(), "data")
 	r.must(hub.Backup(r.t.Context(), data))
 	return func() {
-		r.must(hub.Restore(r.t.Context(), data))
+		r.replaceData(data)
 		r.must(r.fleet.StopWorkAgent(r.t.Context(), cluster))
 		r.must(r.fleet.StartWorkAgent(r.t.Context(), cluster))
-		r.must(r.fleet.KillPods(r.t.Context(), "hub"))
-		r.must(r.fleet.AwaitPods(r.t.Context(), "hub"))
 	}
+}
+
+func (r *restored) replaceData(dir string) {
+	manager := r.fleet.Pods("hub")
+	r.must(manager.Pause(r.t.Context()))
+	r.must(r.fleet.ControlPlane("hub").Restore(r.t.Context(), dir))
+	manager.Resume()
+	r.must(manager.AwaitReady(r.t.Context()))
 }
