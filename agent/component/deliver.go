@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/owned"
@@ -111,6 +112,8 @@ func reasonOf(err error) (reason string, final bool) {
 		return condition.ReasonOwnedByAnother, true
 	case errors.As(err, &terminating), errors.As(err, &missing):
 		return "", true
+	case errors.As(err, &unwatched) && apierrors.IsNotFound(unwatched.Err): // its CRD may just have been applied
+		return condition.ReasonApplyFailed, false
 	case errors.As(err, &policy), errors.As(err, &unwatched), errors.As(err, &immutable):
 		return condition.ReasonApplyFailed, true
 	}

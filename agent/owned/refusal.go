@@ -53,7 +53,9 @@ type refusals struct {
 func (r *refusals) note(err error, seen string) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	refused := apierrors.IsForbidden(err) || apierrors.IsMethodNotSupported(err)
+	// The mapper remembers kinds whose CRD was deleted. Waiting for their first list would delay applying that CRD again.
+	unserved := seen == "" && apierrors.IsNotFound(err)
+	refused := apierrors.IsForbidden(err) || apierrors.IsMethodNotSupported(err) || unserved
 	if !refused || seen != r.seen {
 		r.count, r.last, r.seen = 0, nil, seen
 	}
