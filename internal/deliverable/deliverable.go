@@ -120,6 +120,9 @@ func (s *Set) add(objects []*content.Resource, files content.Files, layout *cont
 		if _, err := object.Expand(); err != nil { // parsing leaves malformed Lists as they are
 			return err
 		}
+		if object.OverriddenLine > 0 {
+			s.Notices = append(s.Notices, Notice{fmt.Sprintf("%s:%d", object.File, object.OverriddenLine), reasonOverridden})
+		}
 		id := files.PackageOf(object.File) + " " + object.Identity()
 		position, repeated := positions[id]
 		switch {

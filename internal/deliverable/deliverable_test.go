@@ -68,6 +68,9 @@ func TestEveryFileIsDeliveredOrNoticed(t *testing.T) {
 		files                   content.Files
 		objects, notices, chart string
 	}{
+		"repeated key": {objects: "last", notices: "a.yaml:4", files: content.Files{
+			"Kptfile": entry("."), "a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: first\n  name: last\n",
+		}},
 		"JSON": {objects: "a b c d", files: content.Files{"a.json": "\ufeff" + object("a") + object("b"), "c.yml": object("c") + object("d")}},
 		"Lists": {objects: "a b c allowed", notices: "empty.yaml", files: content.Files{
 			"a.json": list(object("a"), list(object("b"))), "c.yaml": "{apiVersion: v1, kind: SecretList, items: [{metadata: {name: c}}]}",

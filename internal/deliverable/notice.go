@@ -23,6 +23,7 @@ const (
 	reasonLocal        = "annotated as local-config"
 	reasonOutside      = "outside the entry point"
 	reasonReplaced     = "replaced by a later definition of the same object"
+	reasonOverridden   = "replaced by a later value of the same key"
 	reasonUnreferenced = "not referenced by the kustomization"
 	reasonChart        = "a chart that no component refers to"
 	reasonHelmIgnored  = "excluded by Helm's ignore rules"

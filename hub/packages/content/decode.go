@@ -1,6 +1,7 @@
 package content
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"strings"
@@ -66,6 +67,28 @@ func decodeYAML(file, text string) ([]*yaml.Node, error) {
 		}
 		documents = append(documents, document)
 	}
+}
+
+// dropOverridden keeps the last value of each repeated key, as kubectl does. It returns the line of the first key that it drops, or 0.
+func dropOverridden(node *yaml.Node) (line int) {
+	if node.Kind == yaml.MappingNode {
+		last, kept := map[string]int{}, node.Content[:0]
+		for i := 0; i < len(node.Content); i += 2 {
+			last[node.Content[i].Value] = i
+		}
+		for i := 0; i < len(node.Content); i += 2 {
+			if key := node.Content[i]; last[key.Value] == i || key.Kind != yaml.ScalarNode || key.Tag == yaml.MergeTag {
+				kept = append(kept, key, node.Content[i+1])
+			} else {
+				line = cmp.Or(line, key.Line)
+			}
+		}
+		node.Content = kept
+	}
+	for _, child := range node.Content {
+		line = cmp.Or(line, dropOverridden(child))
+	}
+	return line
 }
 
 func countNodes(nodes []*yaml.Node) int {

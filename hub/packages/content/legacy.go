@@ -9,7 +9,7 @@ func (f Files) YAMLDocuments() ([]*Resource, error) {
 		if !IsManifestName(name) || isJSON(name) || isIgnored(name) {
 			continue
 		}
-		documents, err := parse(name, f[name], &added)
+		documents, err := parse(name, f[name], &added, false)
 		if err != nil {
 			return nil, err
 		}

@@ -34,7 +34,7 @@ func (r *Resource) Expand() ([]*Resource, error) {
 	var all []*Resource
 	for _, node := range items.Value.Content() {
 		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{})[0] // without aliases into other items
-		item := &Resource{RNode: yaml.NewRNode(node), File: r.File, inList: true}
+		item := &Resource{RNode: yaml.NewRNode(node), File: r.File, OverriddenLine: r.OverriddenLine, inList: true}
 		if node.Kind == yaml.MappingNode && item.GetKind() == "" && item.GetApiVersion() == "" { // as API servers return typed lists
 			item.SetApiVersion(r.GetApiVersion())
 			item.SetKind(strings.TrimSuffix(r.GetKind(), "List"))

@@ -25,6 +25,8 @@ type Resource struct {
 	// File is the path of the file that the object is in, and Index its place among the objects of this file.
 	File  string
 	Index int
+	// OverriddenLine is the line of a key that was dropped because its mapping sets it again, or 0.
+	OverriddenLine int
 
 	inList bool
 }
@@ -87,7 +89,7 @@ func (l *Layout) Parse(files Files) (resources []*Resource, unparsed map[string]
 		if !l.isParsed(name) {
 			continue
 		}
-		documents, err := parse(name, files[name], &added)
+		documents, err := parse(name, files[name], &added, l.Explicit)
 		if err != nil && l.isStrict(name) {
 			return nil, nil, err
 		}
@@ -101,23 +103,28 @@ func (l *Layout) Parse(files Files) (resources []*Resource, unparsed map[string]
 
 // Parse returns the Kubernetes objects in the text of a file, with Lists expanded. Errors name the file and the line.
 func Parse(file, text string) ([]*Resource, error) {
-	documents, err := parse(file, text, new(int))
+	documents, err := parse(file, text, new(int), false)
 	return expandLists(documents), err
 }
 
 // parse returns the documents of a file with Kubernetes objects. It counts in added what the aliases of all files add.
-func parse(file, text string, added *int) ([]*Resource, error) {
+// With lastKeyWins, a repeated key is no error.
+func parse(file, text string, added *int, lastKeyWins bool) ([]*Resource, error) {
 	documents, err := decode(file, text)
 	if err != nil {
 		return nil, err
 	}
 	var resources []*Resource
 	for _, document := range documents {
+		overridden := 0
+		if lastKeyWins {
+			overridden = dropOverridden(document)
+		}
 		if err := checkNodes(document, added); err != nil {
 			return nil, fmt.Errorf("%s:%w", file, err)
 		}
 		if content := document.Content[0]; content.Kind != yaml.ScalarNode || content.Tag != yaml.NodeTagNull {
-			resources = append(resources, &Resource{RNode: yaml.NewRNode(document), File: file, Index: len(resources)})
+			resources = append(resources, &Resource{RNode: yaml.NewRNode(document), File: file, Index: len(resources), OverriddenLine: overridden})
 		}
 	}
 	if path.Base(file) == KptfileName {

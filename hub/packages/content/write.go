@@ -25,7 +25,7 @@ func (f Files) Write(resources []*Resource) (Files, error) {
 		}
 		now := wanted[name]
 		delete(wanted, name)
-		documents, err := parse(name, f[name], new(int))
+		documents, err := parse(name, f[name], new(int), layout.Explicit)
 		if err != nil && (layout.isStrict(name) || len(now) > 0) {
 			return nil, err
 		}
