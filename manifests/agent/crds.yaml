@@ -773,6 +773,55 @@ spec:
                 maxItems: 1
                 type: array
                 x-kubernetes-list-type: atomic
+              helmReleases:
+                description: helmReleases are the Helm releases that the steps of
+                  the Component deployed.
+                items:
+                  description: HelmRelease is a Helm release that a Component owns.
+                  properties:
+                    changeID:
+                      description: changeID is the last completed lifecycle change
+                        that had this release.
+                      type: string
+                    name:
+                      description: name of the release, in the Component's namespace.
+                      type: string
+                    objects:
+                      description: objects count toward the Component's health. Up
+                        to 500 are listed for all releases together.
+                      items:
+                        description: HelmObject identifies an object of a Helm release.
+                        properties:
+                          apiVersion:
+                            type: string
+                          kind:
+                            type: string
+                          name:
+                            type: string
+                          namespace:
+                            type: string
+                        required:
+                        - apiVersion
+                        - kind
+                        - name
+                        type: object
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    omittedObjects:
+                      description: omittedObjects is the number of objects that are
+                        not listed.
+                      format: int32
+                      type: integer
+                    revision:
+                      description: revision is the latest Helm revision. It is absent
+                        if the release is missing.
+                      format: int64
+                      type: integer
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               isHealthy:
                 description: isHealthy is the health of the Component, for users.
                   It is absent until the health is assessed.
