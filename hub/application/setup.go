@@ -75,7 +75,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	if options.DefaultServiceAccount != "" {
 		applications.WatchesMetadata(&corev1.Namespace{}, handler.EnqueueRequestsFromMapFunc(r.applicationsOf), builder.WithPredicates(predicate.LabelChangedPredicate{}))
 	}
-	if err := applications.Complete(r); err != nil {
+	if err := applications.Complete(r.reportErrors(r.Reconcile)); err != nil {
 		return fmt.Errorf("setting up the application controller: %w", err)
 	}
 	return nil
