@@ -51,7 +51,7 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.
 	for _, app := range found.applications {
 		app.Namespace, app.Spec.Definitions = cmp.Or(app.Namespace, r.Options.Namespace, "default"), cmp.Or(found.definitions, app.Spec.Definitions)
 		if err := r.renderApplication(ctx, app, folder.Files); err != nil {
-			return fmt.Errorf("Application %s: %w", app.Name, err)
+			return fmt.Errorf("rendering Application %s: %w", app.Name, err)
 		}
 	}
 	if set.Chart != "" && len(found.applications) == 0 {

@@ -73,16 +73,16 @@ func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha
 	case space.current == nil && d.Target == nil:
 		return nil, errors.New("a new deployment needs clusters: set --clusters or --cluster-selector")
 	case space.desired.DeletionTimestamp != nil:
-		return nil, fmt.Errorf("Space %s is being deleted: deploy again when it is gone", d.Name)
+		return nil, fmt.Errorf("the Space %s is being deleted: deploy again when it is gone", d.Name)
 	case spec.Upstream != "":
-		return nil, fmt.Errorf("Space %s gets its changes from Space %s: deploy to that one, and promote the change with a ChangeOrder", d.Name, spec.Upstream)
+		return nil, fmt.Errorf("the Space %s gets its changes from Space %s: deploy to that one, and promote the change with a ChangeOrder", d.Name, spec.Upstream)
 	case d.Repository != "" && d.Repository != repository:
 		return nil, fmt.Errorf("the package of Space %s is in Repository %s and cannot move: omit --package-repository", d.Name, repository)
 	}
 	spec.Package = v1alpha1.SpacePackage{Repository: repository, Name: cmp.Or(spec.Package.Name, d.Name)}
 	for _, other := range spaces {
 		if other.Name != d.Name && other.Spec.Package == spec.Package {
-			return nil, fmt.Errorf("Space %s uses package %s, and would change too: choose another name", other.Name, spec.Package.Name)
+			return nil, fmt.Errorf("the Space %s uses package %s, and would change too: choose another name", other.Name, spec.Package.Name)
 		}
 	}
 	spec.ServiceAccountName = cmp.Or(d.ServiceAccount, spec.ServiceAccountName)
