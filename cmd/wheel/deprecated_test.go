@@ -21,12 +21,19 @@ func TestDeprecatedAliases(t *testing.T) {
 		}
 		return out.String(), warnings.String()
 	}
-	values := filepath.Join(t.TempDir(), "values.yaml")
-	if err := os.WriteFile(values, []byte("workflow: {migration: from-the-file}"), 0o600); err != nil {
-		t.Fatal(err)
+	file := func(content string) string {
+		name := filepath.Join(t.TempDir(), "file.yaml")
+		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return name
 	}
-	const example = "../../examples/migration/"
-	out, warnings := run("render", "-f", example+"component.yaml", "--definitions", example+"definitions", "--context", values)
+	component := file(`apiVersion: core.wheelwright.dev/v1alpha1
+kind: Component
+metadata: {name: db}
+spec: {type: database, properties: {image: db, schema: "7"}}`)
+	values := file("workflow: {migration: from-the-file}")
+	out, warnings := run("render", "-f", component, "--definitions", "../../examples/migration/definitions", "--context", values)
 	if !strings.Contains(out, "migrated-by: from-the-file") || strings.Contains(out, "deprecated") || !strings.Contains(warnings, "use --values") {
 		t.Errorf("render --context printed\n%s\nand warned %q", out, warnings)
 	}
