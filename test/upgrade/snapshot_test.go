@@ -105,11 +105,11 @@ func watchHealth(t *testing.T) (stop func()) {
 		_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
 			ObjectType: &unstructured.Unstructured{},
 			ListerWatcher: &cache.ListWatch{
-				ListFunc: func(metav1.ListOptions) (runtime.Object, error) {
+				ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
 					list := listOf(kind)
 					return list, one.client.List(ctx, list)
 				},
-				WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+				WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
 					return one.client.Watch(ctx, listOf(kind), &client.ListOptions{Raw: &options})
 				},
 			},
