@@ -13,11 +13,18 @@ func TestRenderAcceptsWhatIsDeployable(t *testing.T) {
 	if err := os.WriteFile(values, []byte("replicas: 7"), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	mixed := filepath.Join(t.TempDir(), "mixed.yaml")
+	if err := os.WriteFile(mixed, []byte(`{apiVersion: v1, kind: Namespace, metadata: {name: a}}
+---
+{apiVersion: core.wheelwright.dev/v1alpha1, kind: Component, metadata: {name: b}, spec: {type: worker, properties: {image: c}}}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	for name, test := range map[string]struct {
 		args    []string
 		objects int
 		want    string
 	}{
+		"Component among others":    {[]string{mixed}, 2, "kind: Deployment"},
 		"overlay":                   {[]string{examples + "overlays/prod"}, 1, "replicas: 2"},
 		"manifest":                  {[]string{"-f", examples + "base/deployment.yaml"}, 1, "name: web"},
 		"chart values":              {[]string{examples + "chart", "--values", values}, 1, "replicas: 7"},
@@ -31,7 +38,7 @@ func TestRenderAcceptsWhatIsDeployable(t *testing.T) {
 			t.Errorf("%s: want %d objects with %q, got %v:\n%s", name, test.objects, test.want, err, output)
 		}
 	}
-	for _, flag := range []string{"--status", "--release-name=hi"} {
+	for _, flag := range []string{"--status", "--release-name=hi", "--values=" + values} {
 		if _, _, err := wheelRender(t, "-f", examples+"base", flag); err == nil {
 			t.Errorf("%s is ignored for a kustomization", flag)
 		}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -33,7 +34,7 @@ type Renderer struct {
 	Warn func(string)
 }
 
-// Render emits plain objects as they are, and the outputs of each Application's components.
+// Render emits plain objects as they are, and the outputs of Applications and Components.
 func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.Folder) error {
 	set, err := deliverable.Of(ctx, folder.Files)
 	if err != nil {
@@ -54,25 +55,39 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.
 			return fmt.Errorf("rendering Application %s: %w", app.Name, err)
 		}
 	}
+	for _, component := range found.components {
+		component.Namespace = cmp.Or(component.Namespace, r.Options.Namespace, "default")
+		if err := r.renderComponent(ctx, component, found.definitions, folder.Files); err != nil {
+			return fmt.Errorf("rendering Component %s: %w", component.Name, err)
+		}
+	}
+	if r.Options.Context != "" && len(found.applications)+len(found.components) == 0 {
+		return errors.New("--values needs a Component, an Application or a chart without a Kptfile, and there is none")
+	}
 	if set.Chart != "" && len(found.applications) == 0 {
 		return r.renderChart(ctx, folder.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
 	}
 	return nil
 }
 
-// documents are the objects of a package that the hub consumes.
+// documents are the objects of a package that Wheelwright evaluates.
 type documents struct {
 	applications []*corev1alpha1.Application
+	components   []*corev1alpha1.Component
 	definitions  *corev1alpha1.OwnDefinitions
 }
 
-// add keeps an object that the hub consumes, and emits any other.
+// add keeps an object that Wheelwright evaluates, and emits any other.
 func (d *documents) add(object *content.Resource, emit func(string, *unstructured.Unstructured)) error {
 	own := cmp.Or(d.definitions, &corev1alpha1.OwnDefinitions{})
 	switch group := corev1alpha1.GroupVersion.Group; object.GetKind() + "." + object.Group() {
 	case "Application." + group:
 		app, err := decode[corev1alpha1.Application](object)
 		d.applications = append(d.applications, app)
+		return err
+	case "Component." + group:
+		component, err := decode[corev1alpha1.Component](object)
+		d.components = append(d.components, component)
 		return err
 	case "ComponentDefinition." + group:
 		def, err := decode[corev1alpha1.ComponentDefinition](object)
