@@ -38,6 +38,16 @@ func (p *pass) saveCheckpoint(ctx context.Context) error {
 	return p.delivery.SaveCheckpoint(ctx, checkpoint)
 }
 
+// checkpointStart records that a workflow starts. It leaves a checkpoint of the same change alone: after a crash, that can be ahead of the
+// status, and reverting it would undo the progress of an agent that keeps crashing.
+func (p *pass) checkpointStart(ctx context.Context) error {
+	saved := p.delivery.Checkpoint()
+	if saved != nil && saved.Lifecycle != nil && saved.Lifecycle.ID == p.lifecycle.change.ID && !p.lifecycle.restarted {
+		return nil
+	}
+	return p.saveCheckpoint(ctx)
+}
+
 // resetCheckpoint records that the agent is about to drop the Component's history on purpose, so that it does not count as lost.
 func (r *Reconciler) resetCheckpoint(ctx context.Context, pass *pass) error {
 	tracked, err := r.deliverer.Begin(ctx, pass.component, pass.identity)

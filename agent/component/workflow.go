@@ -80,7 +80,7 @@ func (r *Reconciler) begin(ctx context.Context, pass *pass) *halt {
 			}
 		}
 	}
-	if err := pass.saveCheckpoint(ctx); err != nil {
+	if err := pass.checkpointStart(ctx); err != nil {
 		return workflowFailed(err)
 	}
 	if err := pass.delivery.Watch(ctx)[delivery.Job]; err != nil {
