@@ -79,12 +79,15 @@ func (c *callLog) isRefused(request *http.Request) bool {
 
 func (c *callLog) wrap(next http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(request *http.Request) (*http.Response, error) {
+		if c.isCut() { // a process that has ended makes no calls
+			return nil, errCut
+		}
 		if isWrite(request) {
 			c.mutex.Lock()
 			c.calls = append(c.calls, request.Method+" "+request.URL.Path)
 			c.mutex.Unlock()
 		}
-		if c.isCut() || c.isRefused(request) {
+		if c.isRefused(request) {
 			return nil, errCut
 		}
 		if status := c.answered(request); status != 0 {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
 	"helm.sh/helm/v3/pkg/chart"
@@ -17,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/helm"
+	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
 // packaged attaches a chart to the Component, and returns the parameters with which the helm type deploys it.
@@ -96,6 +98,9 @@ func TestCRDsOfDisabledSubchartsAreNotApplied(t *testing.T) {
 func TestAChartLargerThanHelmsRecordIsDeployed(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
+	s.processes = evaluate.New(evaluate.Options{Deadline: time.Minute}) // the race detector slows megabytes of YAML down tenfold
+	defer s.processes.Close()
+	server.files["index.yaml"] = []byte(bomb("entries:\n  shop"))
 	group := s.group()
 	noise := make([]byte, 900<<10)
 	_, _ = rand.Read(noise)
