@@ -100,7 +100,7 @@ func TestAChartLargerThanHelmsRecordIsDeployed(t *testing.T) {
 	s := newSpoke(t)
 	s.processes = evaluate.New(evaluate.Options{Deadline: time.Minute}) // the race detector slows megabytes of YAML down tenfold
 	defer s.processes.Close()
-	server.files["index.yaml"] = []byte(bomb("entries:\n  shop"))
+	s.restart()
 	group := s.group()
 	noise := make([]byte, 900<<10)
 	_, _ = rand.Read(noise)
