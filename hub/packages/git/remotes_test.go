@@ -171,17 +171,17 @@ func TestAMaliciousPackIsAnError(t *testing.T) {
 		objects string
 		want    string
 	}{
-		"a length below zero":          {1, packed(blob, 1<<63, "", "a"), "has more than"},
+		"a length below zero":          {1, packed(blob, 1<<63, "", "a"), "integer overflow"},
 		"a length beyond all memory":   {1, packed(blob, 1<<40, "", "a"), "has more than"},
 		"more objects than memory":     {math.MaxUint32, base, "has more than"},
 		"a folder that is too large":   {2, deltaOf(folder, size(100, maxFolder+1<<16)+strings.Repeat("\x80", maxFolder>>16+1)), "has more than"},
-		"more than it says":            {1, packed(blob, 1, "", "aaa"), "not as long as the pack says"},
+		"more than it says":            {1, packed(blob, 1, "", "aaa"), "exceeds declared size"},
 		"less than it says":            {1, packed(blob, 3, "", "a"), "not as long as the pack says"},
 		"a delta of too much":          {2, deltaOf(base, size(100, 1<<40)+copyAll), "has more than"},
 		"a delta that makes more":      {2, deltaOf(base, size(100, 150)+copyAll+copyAll+copyAll), "something else than it says"},
 		"a delta that goes on":         {2, deltaOf(base, same+copyAll), "goes on after its end"},
 		"a delta without an end":       {2, deltaOf(base, size(100, 200)+copyAll), "a delta is not valid"},
-		"a delta of what is not there": {1, packed(delta, 4, "\x7f", same), "object not found"},
+		"a delta of what is not there": {1, packed(delta, 4, "\x7f", same), "invalid OFS delta offset"},
 		"deltas of deltas without end": {1<<16 + 2, deltaOf(base, same) + strings.Repeat(further, 1<<16), "has more than"},
 		"nothing malicious":            {3, deltaOf(base, same) + packed(namedDelta, 4, string(name[:]), same), ""},
 	} {
