@@ -150,3 +150,26 @@ func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
 		}
 	}
 }
+
+// Standalone Components have no locks, so a changed definition would reach them with the next agent.
+func TestReleasedDefinitionsDoNotChange(t *testing.T) {
+	released := map[string]string{
+		"cron-task":          "d1-51af343ee744ef48be62ba28d55e1f2b",
+		"helm":               "d1-5c7d2f850eef1e7a905085dc68a43cee",
+		"kubernetes-objects": "d1-816f6029b979d3a9fce62294cbd6a319",
+		"webservice":         "d1-3dd8e426c676cd24c64407abb3fde895",
+		"worker":             "d1-e9c44035a74f912a71d331afc09a8d31",
+		"autoscaler":         "d1-1abf02d86d53eb5bffef82330ab7c98f",
+		"ingress":            "d1-364b9fccf2c44ff0edd1dd54f4c97d77",
+		"labels":             "d1-2134b144553c8c6e823d59711fae51d1",
+		"patch":              "d1-8dcd3ea5fd94f71ce55762fe2643462a",
+		"scaler":             "d1-c5a83fde9daea4c84d62311af936cda7",
+	}
+	for _, kind := range []string{builtin.Component, builtin.Trait} {
+		for _, name := range builtin.Names(kind) {
+			if found, _ := builtin.Find(kind, name); found.Hash() != released[name] {
+				t.Errorf("%s has the hash %s: before you change a released definition, let the agent keep the old one for Components that use it", name, found.Hash())
+			}
+		}
+	}
+}

@@ -46,8 +46,8 @@ func TestApplicationsAreCheckedAgainstTheirDefinitions(t *testing.T) {
 	if results := status.Result.Items[0].Results; len(results) == 0 || results[0].ResourceRef.Kind != "Application" || results[0].File.Path != "application.yaml" {
 		t.Errorf("the results are %+v", results)
 	}
-	delete(files, "definition.yaml")
-	if _, _, err := render.Render(t.Context(), files, runtime); err == nil || !strings.Contains(err.Error(), "webservice") {
+	files["application.yaml"] = strings.ReplaceAll(files["application.yaml"], "type: webservice", "type: website") // not built in
+	if _, _, err := render.Render(t.Context(), files, runtime); err == nil || !strings.Contains(err.Error(), "website does not exist") {
 		t.Errorf("without the definition: %v", err)
 	}
 }
