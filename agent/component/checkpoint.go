@@ -33,9 +33,19 @@ func (p *pass) saveCheckpoint(ctx context.Context) error {
 		ComponentUID: p.component.UID, Identity: p.checkpointIdentity(), Lifecycle: status.Lifecycle, Workflow: status.Workflow,
 	}
 	if status.Lifecycle.Completed {
+		if p.isCheckpointAhead() { // repeating the last steps has changed their times, and the status must be written first
+			return nil
+		}
 		checkpoint.WorkflowRun = status.WorkflowRun
 	}
 	return p.delivery.SaveCheckpoint(ctx, checkpoint)
+}
+
+// isCheckpointAhead reports whether the completion of the current change reached the tracker, but not the status.
+func (p *pass) isCheckpointAhead() bool {
+	saved, stored := p.delivery.Checkpoint(), p.component.Status.Lifecycle
+	return saved != nil && saved.Lifecycle != nil && saved.Lifecycle.ID == p.lifecycle.change.ID && saved.Lifecycle.Completed &&
+		stored != nil && !stored.Completed
 }
 
 // checkpointStart records that a workflow starts. It leaves a checkpoint of the same change alone: after a crash, that can be ahead of the
