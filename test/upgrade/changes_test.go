@@ -16,7 +16,7 @@ func draft(t *testing.T, repository, name, folder string) string {
 	t.Helper()
 	revision := repository + "." + name + ".main"
 	old.wheel(t, "pkg init", name, "--repository", repository)
-	old.wheel(t, "pkg push", folder, "--revision", revision)
+	old.wheel(t, "pkg push", edit(t, folder, "Kptfile"), "--revision", revision) // a push writes into its folder
 	return revision
 }
 
@@ -55,7 +55,7 @@ func packages(t *testing.T) func(*testing.T) {
 	hub.apply(t, "testdata/git.yaml", "REPOSITORY", address)
 	stored := map[string]map[string]string{}
 	for _, repository := range []string{"shop", "git"} {
-		published, unpublished := draft(t, repository, "web", "examples/packages/web-v2"), draft(t, repository, "next", "examples/packages/web-v2")
+		published, unpublished := draft(t, repository, "web", old.path("examples/packages/web-v2")), draft(t, repository, "next", old.path("examples/packages/web-v2"))
 		publish(t, published)
 		stored[published], stored[unpublished] = old.pull(t, published), old.pull(t, unpublished)
 	}
@@ -78,7 +78,7 @@ func packages(t *testing.T) func(*testing.T) {
 		}
 		publish(t, "shop.next.main")
 		publish(t, "git.next.main")
-		publish(t, draft(t, "git", "later", "examples/packages/web-v1"))
+		publish(t, draft(t, "git", "later", old.path("examples/packages/web-v1")))
 		if after := refs(t); !strings.Contains(after, "next/v1") || !strings.Contains(after, "later/v1") {
 			t.Errorf("git lacks the tags of what was published after the upgrade:\n%s", after)
 		}
@@ -101,7 +101,7 @@ func changeOrders(t *testing.T) func(*testing.T) {
 	revision := "shop.shop.main"
 	order := func(name, workflow string, replacements ...string) {
 		shop, revision = edit(t, shop, "application.yaml", replacements...), strings.Fields(old.wheel(t, "pkg edit", revision))[0]
-		old.wheel(t, "pkg push", shop, "--revision", revision)
+		old.wheel(t, "pkg push", edit(t, shop, "Kptfile"), "--revision", revision)
 		publish(t, revision)
 		old.wheel(t, "changeorder create --space shop", name, "--workflow", workflow)
 		old.wheel(t, "changeorder promote --to prod", name)
