@@ -2,6 +2,7 @@ package fault
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -44,6 +45,8 @@ type cut struct {
 	dying bool
 	// closed is set when the agent is not to be ended any more.
 	closed bool
+	// checkpoint is the one in the last write of the tracker.
+	checkpoint string
 }
 
 func newCut(places *places, after bool, kill func()) *cut {
@@ -109,10 +112,29 @@ func (c *cut) request(w http.ResponseWriter, r *http.Request, forward http.Handl
 		gate.Drop()
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
-	if !c.meet(describe(r, body), func() { gate.ForwardUnseen(r, forward) }) {
+	act := describe(r, body)
+	if act == actTracker && c.changesCheckpoint(body) {
+		act = actCheckpoint
+	}
+	if !c.meet(act, func() { gate.ForwardUnseen(r, forward) }) {
 		gate.Drop()
 	}
 	forward.ServeHTTP(w, r)
+}
+
+// changesCheckpoint tells a write of the workflow's checkpoint from one that records objects.
+func (c *cut) changesCheckpoint(body []byte) bool {
+	var tracker struct {
+		Spec struct{ Checkpoint map[string]any }
+	}
+	if json.Unmarshal(body, &tracker) != nil || tracker.Spec.Checkpoint == nil {
+		return false
+	}
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	last := c.checkpoint
+	c.checkpoint = fmt.Sprint(tracker.Spec.Checkpoint) // with sorted keys
+	return c.checkpoint != last
 }
 
 // notification is what a receiver does about answers. What arrives was received, whether it is answered or not.
@@ -128,6 +150,7 @@ const (
 	actStatus        = "status"
 	actFinalizer     = "finalizer"
 	actTracker       = "tracker"
+	actCheckpoint    = "checkpoint"
 	actTrackerDelete = "tracker deleted"
 	actApply         = "apply"
 	actDelete        = "delete"
