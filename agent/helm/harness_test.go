@@ -33,8 +33,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// patience is how long a test waits for what it knows must come.
-const patience = 60 * time.Second
+// patience only ends a wait that hangs. With the race detector on a busy machine, one step with a large chart can take over a minute.
+const patience = 5 * time.Minute
 
 // spoke is one Component's view of the cluster, and an agent that works for it.
 type spoke struct {

@@ -3,12 +3,12 @@ package helm_test
 import (
 	"context"
 	"crypto/rand"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
 	"strings"
 	"testing"
-	"time"
 
 	ocispec "github.com/opencontainers/image-spec/specs-go/v1"
 	"helm.sh/helm/v3/pkg/chart"
@@ -98,19 +98,21 @@ func TestCRDsOfDisabledSubchartsAreNotApplied(t *testing.T) {
 func TestAChartLargerThanHelmsRecordIsDeployed(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	s.processes = evaluate.New(evaluate.Options{Deadline: time.Minute}) // the race detector slows megabytes of YAML down tenfold
+	s.processes = evaluate.New(evaluate.Options{Deadline: patience}) // the race detector slows megabytes of YAML down tenfold
 	defer s.processes.Close()
 	s.restart()
 	group := s.group()
-	noise := make([]byte, 900<<10)
+	// Helm stores a record in base64, so this exceeds 1 MiB. As text it is base64 too, which gzip handles much faster than hex.
+	noise := make([]byte, 800<<10)
 	_, _ = rand.Read(noise)
+	text := "x" + base64.RawURLEncoding.EncodeToString(noise)
 	large := crd(group, "v1") // exceeds the limit on annotations too
-	large.Data = []byte(strings.Replace(string(large.Data), "type: object", fmt.Sprintf("type: object, description: x%x", noise[:200<<10]), 1))
+	large.Data = []byte(strings.Replace(string(large.Data), "type: object", "type: object, description: "+text[:300<<10], 1))
 	parameters := s.packaged(newChart("1.0.0", large, &chart.File{Name: "noise", Data: noise}), nil)
 	s.must(helm.Upgrade, "install", parameters)
 	s.must(helm.Upgrade, "upgrade", parameters)
 	s.wantVersions(group, "v1")
-	template := &chart.File{Name: "templates/noise.yaml", Data: fmt.Appendf(nil, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: x%x}}", noise)}
+	template := &chart.File{Name: "templates/noise.yaml", Data: fmt.Appendf(nil, "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: %s}}", text)}
 	s.refuses(helm.Upgrade, "too large", s.packaged(newChart("2.0.0", template), nil), "1 MiB")
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
