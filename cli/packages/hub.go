@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/approval"
 	"wheelwright.dev/wheelwright/internal/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -54,17 +55,25 @@ func (h Hub) Create(ctx context.Context, spec v1alpha1.PackageRevisionSpec) (*v1
 	return made, nil
 }
 
-// Change changes the spec of a revision, and waits until the hub has acted upon it.
+// Change changes the spec of a revision, and waits until the hub has acted upon it. An approval that fails is withdrawn.
 func (h Hub) Change(ctx context.Context, revision *v1alpha1.PackageRevision, change func(*v1alpha1.PackageRevisionSpec)) (*v1alpha1.PackageRevision, error) {
 	next := revision.DeepCopy()
 	change(&next.Spec)
-	if err := h.Client.Patch(ctx, next, client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{})); err != nil {
-		if apierrors.IsConflict(err) {
-			return nil, fmt.Errorf("PackageRevision %s was changed by somebody else at the same moment: try again", revision.Name)
-		}
-		return nil, fmt.Errorf("changing PackageRevision %s: %w", revision.Name, err)
+	var changed *v1alpha1.PackageRevision
+	sent := next.DeepCopy()
+	err := h.Client.Patch(ctx, sent, client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{}))
+	switch {
+	case apierrors.IsConflict(err):
+		return nil, fmt.Errorf("PackageRevision %s was changed by somebody else at the same moment: try again", revision.Name)
+	case err != nil:
+		err = fmt.Errorf("changing PackageRevision %s: %w", revision.Name, err)
+	default:
+		changed, err = h.await(ctx, sent)
 	}
-	return h.await(ctx, next)
+	if err != nil && approval.IsPending(next) && !apierrors.IsForbidden(err) { // a request that timed out may have been stored
+		return h.withdraw(ctx, next, err)
+	}
+	return changed, err
 }
 
 // await waits until the hub has carried out what the spec of the revision says. What cannot be carried out is an error.

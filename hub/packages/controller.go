@@ -12,6 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/approval"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
@@ -40,6 +41,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	failure := r.take(ctx, next, due(revision))
 	if ctx.Err() != nil {
 		return ctrl.Result{}, ctx.Err()
+	}
+	if reason := refusalOf(revision, failure); reason != "" { // the change of the spec leads to the next reconcile
+		return owner.RequeueOnConflict(approval.Withdraw(ctx, r.hubClient, revision, condition.Message(reason)))
 	}
 	judge(next, failure)
 	if err := r.compare(ctx, next); err != nil {
@@ -74,6 +78,8 @@ func (r *Reconciler) take(ctx context.Context, revision *v1alpha1.PackageRevisio
 		return r.changeContents(ctx, revision, next)
 	case stepNumber:
 		return r.chooseNumber(ctx, revision)
+	case stepFreeNumber:
+		return r.freeNumber(ctx, revision)
 	case stepPublish, stepImport:
 		return r.publish(ctx, revision, next)
 	case stepLifecycle:

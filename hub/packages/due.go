@@ -32,6 +32,8 @@ const (
 	stepNumber
 	// stepPublish publishes the revision.
 	stepPublish
+	// stepFreeNumber gives the number back if the approval was withdrawn in between.
+	stepFreeNumber
 	// stepLifecycle moves the revision to another stage, which changes nothing else.
 	stepLifecycle
 )
@@ -48,6 +50,8 @@ func due(revision *v1alpha1.PackageRevision) step {
 		return stepImport
 	case status.Resources == "":
 		return stepCreate
+	case status.Revision > 0 && status.Lifecycle == v1alpha1.Proposed && (spec.Lifecycle == v1alpha1.Proposed || spec.Lifecycle == v1alpha1.Draft):
+		return stepFreeNumber
 	case len(spec.Tasks) > int(status.Tasks):
 		return stepTasks
 	case spec.Resources != "" && spec.Resources != status.Pushed:

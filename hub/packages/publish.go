@@ -23,11 +23,11 @@ func (r *Reconciler) chooseNumber(ctx context.Context, revision *v1alpha1.Packag
 	if err != nil {
 		return err
 	}
-	number, err := nextNumber(revision, siblings)
-	if err != nil {
+	if err := r.engine.CheckHold(ctx, revision); err != nil {
 		return err
 	}
-	if err := r.engine.CheckHold(ctx, revision); err != nil {
+	number, err := nextNumber(revision, siblings)
+	if err != nil {
 		return err
 	}
 	// Of two that were made at the same moment, one is published.
@@ -52,7 +52,7 @@ func nextNumber(revision *v1alpha1.PackageRevision, siblings []v1alpha1.PackageR
 			continue
 		}
 		next := due(other)
-		isComing := next == stepPublish && other.Status.Revision > published || next == stepImport && numberInGit(other) > published
+		isComing := (next == stepPublish || next == stepFreeNumber) && other.Status.Revision > published || next == stepImport && numberInGit(other) > published
 		if isComing && other.DeletionTimestamp.IsZero() {
 			return 0, task.Retriable(fmt.Errorf("PackageRevision %s comes before it: see what that one waits for, or delete it", other.Name))
 		}

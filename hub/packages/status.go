@@ -13,6 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/approval"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -132,6 +133,8 @@ func judge(revision *v1alpha1.PackageRevision, failure error) {
 		set(condition.Ready, false, reasonOf(failure), failure.Error())
 	case dueAfter(revision) != stepNone:
 		set(condition.Ready, false, condition.ReasonProgressing, "More of the spec is being carried out.")
+	case approval.Reason(revision) != "":
+		set(condition.Ready, false, condition.ReasonApprovalWithdrawn, "it is not published, and its approval is withdrawn: "+approval.Reason(revision))
 	case reason != "":
 		set(condition.Ready, false, reason, message)
 	default:

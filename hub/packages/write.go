@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/approval"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -40,9 +41,12 @@ func (r *Reconciler) compare(ctx context.Context, revision *v1alpha1.PackageRevi
 
 // write writes what changed: first the label and the finalizer, without which nothing is published in git, then the status.
 func (r *Reconciler) write(ctx context.Context, before, next *v1alpha1.PackageRevision) error {
-	if !equality.Semantic.DeepEqual(before.Labels, next.Labels) || !slices.Equal(before.Finalizers, next.Finalizers) {
+	if approval.Reason(next) == "" {
+		delete(next.Annotations, approval.Annotation)
+	}
+	if !equality.Semantic.DeepEqual(before.Labels, next.Labels) || len(before.Annotations) != len(next.Annotations) || !slices.Equal(before.Finalizers, next.Finalizers) {
 		marked := before.DeepCopy()
-		marked.Labels, marked.Finalizers = next.Labels, next.Finalizers
+		marked.Labels, marked.Annotations, marked.Finalizers = next.Labels, next.Annotations, next.Finalizers
 		if err := r.hubClient.Patch(ctx, marked, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 			return fmt.Errorf("labeling PackageRevision %s/%s: %w", before.Namespace, before.Name, err)
 		}

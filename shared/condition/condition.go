@@ -189,6 +189,8 @@ const (
 	ReasonPublished = "Published"
 	// ReasonConflicts: both sides of an upgrade changed the same values, and the task does not say which to take.
 	ReasonConflicts = "Conflicts"
+	// ReasonApprovalWithdrawn: the revision could not be published when it was approved, and needs a new approval.
+	ReasonApprovalWithdrawn = "ApprovalWithdrawn"
 	// ReasonGatesNotMet: conditions that the package must have are not True.
 	ReasonGatesNotMet = "GatesNotMet"
 	// ReasonInvalidObject: an object would be refused by an API server.

@@ -32,6 +32,11 @@ type Imported struct {
 	Order string
 }
 
+// HeldError says that the guard holds an approved revision.
+type HeldError struct{ Reason string }
+
+func (e HeldError) Error() string { return "it is not published yet: " + e.Reason }
+
 // CheckHold returns an error that passes as long as the guard holds an approved revision.
 func (e *Engine) CheckHold(ctx context.Context, revision *v1alpha1.PackageRevision) error {
 	if e.Guard == nil {
@@ -39,7 +44,7 @@ func (e *Engine) CheckHold(ctx context.Context, revision *v1alpha1.PackageRevisi
 	}
 	held, err := e.Guard.Hold(ctx, revision)
 	if err == nil && held != "" {
-		err = fmt.Errorf("it is not published yet: %s", held)
+		err = HeldError{Reason: held}
 	}
 	return task.Retriable(err)
 }

@@ -25,6 +25,8 @@ spec:
       expression: "variables.was == 'Draft' && variables.wanted == 'Proposed'"
     - name: approves
       expression: "variables.was == 'Proposed' && variables.wanted == 'Published'"
+    - name: withdraws
+      expression: "variables.was == 'Published' && variables.wanted == 'Proposed' && oldObject.?status.?lifecycle.orValue('') == 'Proposed'"
     - name: ready
       expression: "has(object.status) && has(object.status.conditions) ? object.status.conditions.filter(c, c.type == 'Ready') : []"
     - name: secrets
@@ -40,7 +42,7 @@ spec:
     - expression: >-
         variables.was == '' || variables.was == variables.wanted || variables.was + ' ' + variables.wanted in
         ['Draft Proposed', 'Proposed Draft', 'Proposed Published', 'Published DeletionProposed', 'DeletionProposed Published',
-        'Draft deleted', 'Proposed deleted', 'DeletionProposed deleted'] || variables.leaves
+        'Draft deleted', 'Proposed deleted', 'DeletionProposed deleted'] || variables.leaves || variables.withdraws
       reason: Forbidden
       messageExpression: >-
         'it is ' + variables.was + (variables.wanted == 'deleted' ? ' and cannot be deleted: propose its deletion first, by setting spec.lifecycle to DeletionProposed'
@@ -81,6 +83,11 @@ spec:
         .namespace(request.namespace).name(request.name).check('update').allowed()
       reason: Forbidden
       messageExpression: "request.userInfo.username + ' cannot approve it: that takes the permission to update packagerevisions/approval'"
+    - expression: >-
+        !variables.withdraws || authorizer.group('package.wheelwright.dev').resource('packagerevisions').subresource('approval')
+        .namespace(request.namespace).name(request.name).check('update').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot withdraw the approval: that takes the permission to update packagerevisions/approval'"
     - expression: "!variables.approves || object.status.?lifecycle.orValue('') == 'Proposed'"
       reason: Forbidden
       message: "the hub has not looked at the proposal yet: try again in a moment"
@@ -90,7 +97,7 @@ spec:
     - expression: "!variables.approves || object.spec.?approval.?resources.orValue('') == object.status.?resources.orValue('-')"
       reason: Forbidden
       messageExpression: "'spec.approval.resources must name the contents that are approved, which are now ' + object.status.?resources.orValue('missing')"
-    - expression: "variables.approves || request.operation != 'UPDATE' || object.spec.?approval == oldObject.spec.?approval || variables.wanted == 'Draft'"
+    - expression: "variables.approves || request.operation != 'UPDATE' || object.spec.?approval == oldObject.spec.?approval || variables.wanted == 'Draft' || (variables.withdraws && !has(object.spec.approval))"
       reason: Forbidden
       message: "spec.approval can only be set together with spec.lifecycle Published"
     - expression: "variables.secrets.all(s, authorizer.group('').resource('secrets').namespace(request.namespace).name(s).check('get').allowed())"

@@ -15,6 +15,8 @@ const (
 	RecordPublished RecordType = "Published"
 	// RecordFailed: a Space could not take the change, or is not healthy with it.
 	RecordFailed RecordType = "Failed"
+	// RecordHeld: the order kept a revision from being published, which needs a new approval however the order ends.
+	RecordHeld RecordType = "Held"
 	// RecordEnded: the order ended.
 	RecordEnded RecordType = "Ended"
 )
