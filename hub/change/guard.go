@@ -5,11 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,7 +25,6 @@ import (
 	"wheelwright.dev/wheelwright/internal/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // Setup adds the controllers of Spaces and ChangeOrders to the hub's manager, which must have that of packages too.
@@ -109,7 +106,7 @@ func (g Guard) spacesOf(ctx context.Context, revision *packagev1alpha1.PackageRe
 	return found, nil
 }
 
-// Hold implements engine.Guard. One that a person makes waits as long as an order that brings the same change does not let it in, and for good where it
+// Hold implements engine.Guard. One that a person makes is held where an order that brings the same change has not let it in, and where it
 // would undo what was published since it was begun.
 func (g Guard) Hold(ctx context.Context, revision *packagev1alpha1.PackageRevision) (string, error) {
 	made := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: revision.Namespace, Name: revision.Labels[changev1alpha1.OrderLabel]}}
@@ -126,70 +123,5 @@ func (g Guard) Hold(ctx context.Context, revision *packagev1alpha1.PackageRevisi
 	if err != nil {
 		return "", err
 	}
-	latest := facts.Latest(spaces[0])
-	if made.Name != "" {
-		if latest == nil || madeFrom(revision) != latest.Name { // it would take back what that one brings
-			return "another revision was published since it was merged, so that it is merged anew", nil
-		}
-		return holdClosed(facts, spaces, revision), nil
-	}
-	if latest != nil && madeFrom(revision) != latest.Name && revision.CreationTimestamp.Before(arrival(latest)) {
-		return fmt.Sprintf("revision %d was published since this draft was begun, and would be undone: delete the draft, and make another one with wheel pkg edit %s -n %s",
-			latest.Status.Revision, latest.Name, latest.Namespace), nil
-	}
-	for _, one := range facts.Orders {
-		for _, into := range spaces {
-			if gate.Overtakes(facts, one, into, revision.Status.Upstream) {
-				return fmt.Sprintf("ChangeOrder %s brings this change to Space %s: %s", one.Name, into.Name, said(one)), nil
-			}
-		}
-	}
-	return "", nil
-}
-
-// madeFrom names the revision of the same package that one was begun with, or "".
-func madeFrom(revision *packagev1alpha1.PackageRevision) string {
-	if len(revision.Spec.Tasks) == 0 {
-		return ""
-	}
-	switch first := revision.Spec.Tasks[0]; {
-	case first.Edit != nil:
-		return first.Edit.Source.Name
-	case first.Upgrade != nil:
-		return first.Upgrade.LocalPackageRevisionRef.Name
-	}
-	return ""
-}
-
-// arrival is when the hub has published a revision, or has read it from git, where it can be much older.
-func arrival(revision *packagev1alpha1.PackageRevision) *metav1.Time {
-	if published := meta.FindStatusCondition(revision.Status.Conditions, condition.Published); published != nil {
-		return &published.LastTransitionTime
-	}
-	return revision.Status.PublishTimestamp
-}
-
-// holdClosed holds a revision of an order that the order would not approve any more: its publication may have waited for a git server, while the gate
-// has closed.
-func holdClosed(facts gate.Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
-	if facts.Order.Status.Workflow == nil || !gate.HasMade(facts.Order, revision) {
-		return fmt.Sprintf("ChangeOrder %s, which has made it, is gone", facts.Order.Name)
-	}
-	for _, into := range spaces {
-		if asMade, err := gate.Upgrade(facts, into); err == nil { // whatever people have changed in it, they have approved
-			facts.Drafts[into.Name] = asMade
-		}
-	}
-	decided := gate.Decide(facts)
-	if slices.ContainsFunc(spaces, func(into *changev1alpha1.Space) bool { return slices.Contains(decided.Promote, into.Name) }) {
-		return ""
-	}
-	return fmt.Sprintf("ChangeOrder %s does not let it in now: %s", facts.Order.Name, decided.Message)
-}
-
-func said(one *changev1alpha1.ChangeOrder) string {
-	if ready := meta.FindStatusCondition(one.Status.Conditions, condition.Ready); ready != nil {
-		return ready.Message
-	}
-	return "it is not planned yet"
+	return gate.Hold(facts, spaces, revision), nil
 }

@@ -1,6 +1,8 @@
 package change_test
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,13 +93,29 @@ func TestNobodyOvertakesAnOrder(t *testing.T) {
 	draft, err := team.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-prod", WorkspaceName: "ahead", Tasks: []packagev1alpha1.Task{task}})
 	team.must(err)
 	published := team.publishHeld(draft, "ChangeOrder greeting brings this change to Space shop-prod: stage dev can begin when somebody promotes")
-	// When the order is gone, the approval holds.
-	_, err = team.alice.Change(t.Context(), "greeting", func(order *changev1alpha1.ChangeOrder) error {
-		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "by hand"}}
-		return nil
+	if err := <-published; err == nil || !strings.Contains(err.Error(), "its approval is withdrawn") {
+		t.Fatalf("approving it: %v", err)
+	}
+	// The end of the order publishes nothing, and says so.
+	team.abort("greeting")
+	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "PackageRevision shop.shop-prod.ahead would bring the change to Space shop-prod, and stays unpublished")
+	report, err := team.admin.Report(t.Context(), "greeting")
+	team.must(err)
+	if !slices.ContainsFunc(report.Records, func(record changev1alpha1.ChangeRecordSpec) bool { return record.Type == changev1alpha1.RecordHeld }) {
+		t.Errorf("the log is %+v", report.Records)
+	}
+	draft, err = team.bob.Get(t.Context(), draft.Name)
+	team.must(err)
+	if draft.Spec.Lifecycle != packagev1alpha1.Proposed || draft.Spec.Approval != nil {
+		t.Fatalf("its spec is %+v", draft.Spec)
+	}
+	draft, err = team.bob.Hub.Change(t.Context(), draft, func(spec *packagev1alpha1.PackageRevisionSpec) {
+		spec.Lifecycle, spec.Approval = packagev1alpha1.Published, &packagev1alpha1.Approval{By: "bob", Resources: draft.Status.Resources}
 	})
 	team.must(err)
-	team.must(<-published)
+	if draft.Status.Revision != 2 || len(draft.Annotations) != 0 {
+		t.Errorf("approved again, it has number %d and the annotations %v", draft.Status.Revision, draft.Annotations)
+	}
 }
 
 // Somebody has begun to edit a Space before an order came there, and is done afterwards.
@@ -136,18 +154,10 @@ func TestOfTwoDraftsOneIsPublished(t *testing.T) {
 			published <- err
 		}()
 	}
-	team.must(<-published)
-	team.eventually(func() string {
-		for _, draft := range drafts {
-			now, err := team.admin.Get(t.Context(), draft.Name)
-			team.must(err)
-			ready := meta.FindStatusCondition(now.Status.Conditions, condition.Ready)
-			if strings.Contains(ready.Message, "revision 2 was published since this draft was begun") {
-				return ""
-			}
-		}
-		return "both are published"
-	})
+	first, second := <-published, <-published
+	if failure := cmp.Or(first, second); (first == nil) == (second == nil) || !strings.Contains(failure.Error(), "revision 2 was published since this draft was begun") {
+		t.Errorf("publishing them: %v and %v", first, second)
+	}
 }
 
 // What an aborted order has published stays from the clusters, so that another one for the same change publishes it again.

@@ -73,12 +73,3 @@ func brought(f Facts, space *changev1alpha1.Space, has *packagev1alpha1.PackageR
 	}
 	return found
 }
-
-// Overtakes tells whether a revision that was made from an upstream one would bring the change of an order to a Space before the order does.
-func Overtakes(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space, upstreamRevision string) bool {
-	if order.Status.Phase.HasEnded() || !isMember(order, space.Name) || hasTaken(f, order, space) && !isHeldBack(f, f.Latest(space)) {
-		return false
-	}
-	upstream := f.Spaces[space.Spec.Upstream]
-	return upstream != nil && compare(f, order, upstream, f.named(upstream, upstreamRevision)) >= 0
-}

@@ -32,6 +32,8 @@ type Decision struct {
 	Held    []changev1alpha1.HeldSpace
 	// Warnings are those of the plan as it is now.
 	Warnings []string
+	// Withheld are the revisions that must not be published when the order ends.
+	Withheld []Withheld
 	// At is when to look again, if nothing happens before; zero where no time matters.
 	At time.Time
 }
@@ -47,13 +49,14 @@ type look struct {
 
 // Decide looks at an order whose workflow is pinned.
 func Decide(facts Facts) Decision {
+	facts.lineage = lineageOf(facts)
 	l := &look{Facts: facts, workflow: facts.Order.Status.Workflow}
 	plan, err := NewPlan(facts, l.workflow.WorkflowSpec)
 	l.readStages(plan)
 	if plan != nil {
 		l.made.Warnings = plan.Warnings
 	}
-	switch aborted, back := l.aborted(), takenBack(facts); {
+	switch aborted, back := abortOf(facts.Order), takenBack(facts); {
 	case aborted != nil:
 		l.end(changev1alpha1.PhaseAborted, condition.ReasonAborted, fmt.Sprintf("%s has aborted it: %s", aborted.By, aborted.Reason))
 	case l.isGone():
@@ -61,23 +64,16 @@ func Decide(facts Facts) Decision {
 			"revision %d of Space %s, which it carries, was deleted: create another order", facts.Order.Status.RevisionNumber, facts.Order.Spec.Space))
 	case back != nil:
 		l.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
-			"ChangeOrder %s takes back change %d, which is in this one too: create another order for the rest when that one has ended", back.Name, back.Status.RevisionNumber))
+			"ChangeOrder %s takes back change %d, which is in this one too: create another order for the rest when that one has ended",
+			back.Name, min(back.Status.RevisionNumber, facts.Order.Status.RevisionNumber)))
 	case plan == nil || err != nil:
 		l.wait(condition.ReasonPlanRefused, err.Error())
 	default:
 		l.goOn()
 	}
 	l.describeStages()
+	l.addWarnings()
 	return l.made
-}
-
-func (l *look) aborted() *changev1alpha1.Decision {
-	for i, one := range l.Order.Spec.Decisions {
-		if one.Type == changev1alpha1.DecisionAbort {
-			return &l.Order.Spec.Decisions[i]
-		}
-	}
-	return nil
 }
 
 // isGone: what the order carries was deleted. Another revision can have its names and its number by now, with files that nobody has approved.
@@ -94,6 +90,7 @@ func (l *look) readStages(plan *Plan) {
 	for i, of := range l.workflow.Stages {
 		read := &stage{WorkflowStage: of}
 		if plan != nil && i < len(plan.Stages) {
+			read.outOfScope, read.isBeyondScope = plan.outOfScope[i], plan.isBeyondScope(i)
 			for _, name := range plan.Stages[i] {
 				one := newMember(l.Facts, l.Spaces[name], of.Offline)
 				if one.ahead && !l.isPlanned(i, name) { // it came with a newer change, and is none of this order's
@@ -115,6 +112,10 @@ func (l *look) end(phase changev1alpha1.ChangeOrderPhase, reason, message string
 }
 
 func (l *look) wait(reason, message string) { l.end(changev1alpha1.PhaseWaiting, reason, message) }
+
+func (l *look) waitPaused() {
+	l.wait(condition.ReasonPaused, fmt.Sprintf("it is paused: wheel changeorder resume %s -n %s", l.Order.Name, l.Order.Namespace))
+}
 
 // supersede ends an order whose proof has moved on to a newer change.
 func (l *look) supersede(by *member) {
@@ -141,12 +142,14 @@ func (l *look) goOn() {
 	switch {
 	case found.overtaken != nil:
 		l.supersede(found.overtaken)
+	case l.Order.Spec.PromoteTo != "" && !hasStage(*l.workflow, l.Order.Spec.PromoteTo):
+		l.wait(condition.ReasonPlanRefused, unknownStage(l.Order.Spec.PromoteTo, *l.workflow))
 	case !found.open:
 		l.made.At = found.at
 		l.hold(before, found.by)
 		l.wait(condition.ReasonGateClosed, found.message)
 	case l.Order.Spec.Paused:
-		l.wait(condition.ReasonPaused, fmt.Sprintf("it is paused: wheel changeorder resume %s -n %s", l.Order.Name, l.Order.Namespace))
+		l.waitPaused()
 	case !l.isAllowed(i):
 		l.wait(condition.ReasonWaiting, fmt.Sprintf("stage %s can begin when somebody promotes the change: wheel changeorder promote %s --to %s -n %s", next.Name, l.Order.Name, next.Name, l.Order.Namespace))
 	case next.count(isUnhealthy) > next.tolerated():
@@ -169,7 +172,7 @@ func needsHealth(next changev1alpha1.WorkflowStage) bool {
 // isAllowed: a person lets the change go that far.
 func (l *look) isAllowed(i int) bool {
 	last := slices.IndexFunc(l.stages, func(of *stage) bool { return of.Name == l.Order.Spec.PromoteTo })
-	return last >= i
+	return last >= i || l.stages[i].Name == baseStage && last == i-1
 }
 
 // promote lets as many Spaces take the change as may be under way at a time.
@@ -242,6 +245,12 @@ func (l *look) complete() {
 	if l.Order.Spec.Reverts == "" && len(last) > 0 { // otherwise the last stage is the base, which proves nothing
 		last = last[len(last)-1:]
 		have, proof = "all stages have the change", last[0].Name+" is healthy with it"
+		if slices.ContainsFunc(l.stages, func(of *stage) bool { return of.isBeyondScope }) {
+			have = "all stages in scope have the change"
+		}
+		if l.bringsNothing() {
+			have = "it has brought nothing: " + have + " already"
+		}
 	}
 	l.made.Confirm = slices.Contains(final, changev1alpha1.PrerequisiteHealthy)
 	for _, of := range last {
@@ -256,6 +265,10 @@ func (l *look) complete() {
 			l.wait(condition.ReasonGateClosed, have+"; "+found.message)
 			return
 		}
+	}
+	if l.Order.Spec.Paused { // its end would lift the pause from the clusters that still wait for the change
+		l.waitPaused()
+		return
 	}
 	if l.made.Confirm {
 		l.end(changev1alpha1.PhaseComplete, condition.ReasonReady, have+", and "+proof)

@@ -1,8 +1,10 @@
 package gate
 
 import (
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -61,6 +63,50 @@ func (l *look) describeStages() {
 		}
 		l.made.Stages = append(l.made.Stages, described)
 	}
+}
+
+// addWarnings reports what the order holds, leaves behind or ignores. The message of an order that ends names what stays held.
+func (l *look) addWarnings() {
+	l.made.Warnings = append(l.made.Warnings, l.leftInBase()...)
+	if l.bringsNothing() {
+		l.made.Warnings = append(l.made.Warnings, fmt.Sprintf(
+			"it brings nothing, since all its Spaces have revision %d already: to wait for a revision that is not published yet, name it in spec.packageRevision", l.Order.Status.RevisionNumber))
+	}
+	for _, one := range l.Order.Spec.Decisions {
+		if one.Stage != "" && !hasStage(*l.workflow, one.Stage) {
+			l.made.Warnings = append(l.made.Warnings, fmt.Sprintf("decision %d has no effect: ChangeWorkflow %s has no stage %s", one.Number, l.workflow.Name, one.Stage))
+		}
+	}
+	l.made.Withheld = Withholds(l.Facts)
+	for _, one := range l.made.Withheld[:min(len(l.made.Withheld), maxHeld)] {
+		l.made.Warnings = append(l.made.Warnings, one.String())
+		if l.made.Phase.HasEnded() {
+			l.made.Message += "; " + one.String()
+		}
+	}
+}
+
+// bringsNothing reports whether the order has variants, and all of them got its change without it.
+func (l *look) bringsNothing() bool {
+	variants := 0
+	for _, of := range l.stages {
+		for _, one := range of.members {
+			if lacks(one) || hasPublished(l.Facts, l.Order, one.Space) {
+				return false
+			}
+			variants += boolToInt(one.Name != l.Order.Spec.Space)
+		}
+	}
+	return variants > 0 && l.Order.Spec.Reverts == ""
+}
+
+// some lists the first few names.
+func some(names []string) string {
+	const most = 5
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
 }
 
 // addClusters counts those of a Space without the change as waiting.

@@ -21,6 +21,11 @@ type Facts struct {
 	Orders  []*changev1alpha1.ChangeOrder
 	Windows []*changev1alpha1.ChangeWindow
 	Now     time.Time
+
+	// proposals are the proposed revisions that people have made and that have no number yet, by Space.
+	proposals map[string][]*packagev1alpha1.PackageRevision
+	// lineage is set for the time of one decision.
+	lineage *lineage
 }
 
 // NewFacts sorts the objects of a namespace.
@@ -31,21 +36,26 @@ func NewFacts(
 	facts := Facts{
 		Order: order, Spaces: make(map[string]*changev1alpha1.Space, len(spaces)),
 		Revisions: map[changev1alpha1.SpacePackage][]*packagev1alpha1.PackageRevision{}, Drafts: map[string]*packagev1alpha1.PackageRevision{},
+		proposals: map[string][]*packagev1alpha1.PackageRevision{},
 	}
-	packages := make(map[changev1alpha1.SpacePackage]string, len(spaces))
+	packages := make(map[changev1alpha1.SpacePackage][]string, len(spaces))
 	for i := range spaces {
 		facts.Spaces[spaces[i].Name] = &spaces[i]
-		packages[spaces[i].Spec.Package] = spaces[i].Name
+		packages[spaces[i].Spec.Package] = append(packages[spaces[i].Spec.Package], spaces[i].Name)
 	}
 	for i := range revisions {
 		revision := &revisions[i]
 		of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-		switch space, used := packages[of]; {
-		case !used:
+		switch users := packages[of]; {
+		case len(users) == 0:
 		case revision.Status.PublishTimestamp != nil:
 			facts.Revisions[of] = append(facts.Revisions[of], revision)
 		case HasMade(order, revision) && revision.DeletionTimestamp.IsZero():
-			facts.Drafts[space] = revision
+			facts.Drafts[users[len(users)-1]] = revision
+		case revision.Labels[changev1alpha1.OrderLabel] == "" && revision.Status.Lifecycle == packagev1alpha1.Proposed && revision.Status.Revision == 0:
+			for _, space := range users {
+				facts.proposals[space] = append(facts.proposals[space], revision)
+			}
 		}
 	}
 	for _, published := range facts.Revisions {

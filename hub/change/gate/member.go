@@ -3,6 +3,7 @@ package gate
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -39,7 +40,7 @@ func newMember(f Facts, space *changev1alpha1.Space, offline changev1alpha1.Offl
 		m.draft = draft
 	}
 	if f.Order.Spec.Reverts != "" {
-		m.taken = hasPublished(f, f.Order, space)
+		m.taken = m.has != nil && hasGivenBack(f, space)
 	} else if m.has != nil {
 		stands := compare(f, f.Order, space, m.has)
 		isCarried := space.Name == f.Order.Spec.Space // so that no other revision can have the change
@@ -77,13 +78,22 @@ func (m *member) readDraft(f Facts) {
 	case ready.Reason == condition.ReasonWaiting:
 		m.reason, m.message = condition.ReasonProgressing, "it is taking the change: "+ready.Message
 	case ready.Status != metav1.ConditionTrue:
-		m.failed, m.reason, m.message = true, ready.Reason, ready.Message
+		m.failed, m.reason, m.message = true, ready.Reason, ready.Message+firstConflict(m.draft)
 	case !isAsMade(f, m.Space, m.draft):
 		m.failed, m.reason = true, condition.ReasonWaiting
 		m.message = fmt.Sprintf("its revision was changed by hand, so that somebody has to approve that: wheel pkg propose %s, and then wheel pkg approve %s", m.draft.Name, m.draft.Name)
 	default:
 		m.reason, m.message = condition.ReasonProgressing, "it is taking the change"
 	}
+}
+
+// firstConflict says where the first conflict of a draft is. The values stay out of the order, since they can be those of a Secret.
+func firstConflict(draft *packagev1alpha1.PackageRevision) string {
+	if len(draft.Status.Conflicts) == 0 {
+		return ""
+	}
+	first := draft.Status.Conflicts[0]
+	return " (" + strings.Join(strings.Fields(first.File+" "+first.Resource+" "+first.Path), " ") + ")"
 }
 
 // readHealth believes only what is said of the newest revision.

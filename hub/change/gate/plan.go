@@ -29,6 +29,13 @@ type Plan struct {
 	Stages [][]string
 	// Warnings are about what may not be as it was meant.
 	Warnings []string
+	// outOfScope are, for each stage, the Spaces that only spec.inScopeSpaces keeps out of it.
+	outOfScope [][]string
+}
+
+// isBeyondScope reports whether the order's scope ends before a stage. An empty stage before one with Spaces is not: it is their proof.
+func (p *Plan) isBeyondScope(i int) bool {
+	return len(p.outOfScope[i]) > 0 && !slices.ContainsFunc(p.Stages[i:], func(members []string) bool { return len(members) > 0 })
 }
 
 // NewPlan resolves the stages of a workflow for an order. The error is about what cannot work at all.
@@ -47,12 +54,14 @@ func NewPlan(facts Facts, workflow changev1alpha1.WorkflowSpec) (*Plan, error) {
 	made := &Plan{}
 	for _, stage := range workflow.Stages {
 		made.Stages = append(made.Stages, p.membersOf(stage))
+		made.outOfScope = append(made.outOfScope, p.selected(stage, p.outOfScope))
 	}
+	p.checkEmpty(made)
 	if from := facts.Order.Spec.Workflow.Space; from != "" && slices.ContainsFunc(p.variants, func(name string) bool { return facts.Spaces[name].Spec.Upstream == from }) {
 		p.warn("the ChangeWorkflow is in Space %s, from where each variant gets a copy: put it into a Space of its own", from)
 	}
 	p.checkWays(made.Stages)
-	p.checkGates(made.Stages)
+	p.checkGates(made)
 	var without []string
 	for _, name := range p.variants {
 		if p.in[name] == "" && name != base.Name {
@@ -77,6 +86,8 @@ type planner struct {
 	workflow changev1alpha1.WorkflowSpec
 	// variants are the Spaces of the component that are in scope, sorted.
 	variants []string
+	// outOfScope are the others, sorted.
+	outOfScope []string
 	// in is the stage of each Space.
 	in                 map[string]string
 	problems, warnings []string
@@ -94,10 +105,13 @@ func (p *planner) warn(format string, args ...any) {
 func (p *planner) chooseVariants(base *changev1alpha1.Space) {
 	component, scope := base.Labels[changev1alpha1.ComponentLabel], p.Order.Spec.InScopeSpaces
 	for name, space := range p.Spaces {
-		if component != "" && space.Labels[changev1alpha1.ComponentLabel] != component || len(scope) > 0 && !slices.Contains(scope, name) && name != base.Name {
+		if component != "" && space.Labels[changev1alpha1.ComponentLabel] != component || p.Order.Spec.Reverts != "" && !mayHave(p.Facts, space) {
 			continue
 		}
-		if p.Order.Spec.Reverts != "" && !hasTaken(p.Facts, p.Order, space) && !hasPublished(p.Facts, p.Order, space) {
+		if len(scope) > 0 && !slices.Contains(scope, name) && name != base.Name {
+			if p.comesFrom(space, base.Name) {
+				p.outOfScope = append(p.outOfScope, name)
+			}
 			continue
 		}
 		if !p.comesFrom(space, base.Name) {
@@ -109,6 +123,7 @@ func (p *planner) chooseVariants(base *changev1alpha1.Space) {
 		p.variants = append(p.variants, name)
 	}
 	slices.Sort(p.variants)
+	slices.Sort(p.outOfScope)
 	slices.Sort(p.warnings)
 }
 
@@ -124,27 +139,44 @@ func (p *planner) comesFrom(space *changev1alpha1.Space, base string) bool {
 
 // membersOf are the variants that a stage selects.
 func (p *planner) membersOf(stage changev1alpha1.WorkflowStage) []string {
-	members := p.selected(stage)
+	members := p.selected(stage, p.variants)
 	for _, name := range members {
 		if other := p.in[name]; other != "" {
 			p.refuse("Space %s is in stage %s and in stage %s: change one of their whereSpace", name, other, stage.Name)
 		}
 		p.in[name] = stage.Name
 	}
-	if len(members) == 0 {
-		p.warn("stage %s has no Spaces%s", stage.Name, p.nearMiss(stage))
-	}
 	return members
 }
 
-func (p *planner) selected(stage changev1alpha1.WorkflowStage) []string {
+// checkEmpty says why stages have no Spaces. In a rollback that is normal: the change never got there.
+func (p *planner) checkEmpty(made *Plan) {
+	for i, stage := range p.workflow.Stages {
+		switch outside := made.outOfScope[i]; {
+		case p.Order.Spec.Reverts != "" && len(outside) > 0:
+			p.warn("not in spec.inScopeSpaces, and so keeping the change: %s", some(outside))
+		case p.Order.Spec.Reverts != "" || len(made.Stages[i]) > 0:
+		case made.isBeyondScope(i):
+			p.warn("stage %s is skipped: spec.inScopeSpaces leaves out %s", stage.Name, some(outside))
+		case len(outside) > 0:
+			p.warn("stage %s has no Spaces in scope, and blocks the later stages: spec.inScopeSpaces leaves out %s", stage.Name, some(outside))
+		default:
+			p.warn("stage %s has no Spaces%s", stage.Name, p.nearMiss(stage))
+		}
+	}
+}
+
+func (p *planner) selected(stage changev1alpha1.WorkflowStage, among []string) []string {
+	if len(among) == 0 {
+		return nil
+	}
 	selector, err := where.Parse(stage.WhereSpace)
 	if err != nil { // it was checked when the workflow was published
 		p.refuse("stage %s: whereSpace: %v", stage.Name, err)
 		return nil
 	}
 	var members []string
-	for _, name := range p.variants {
+	for _, name := range among {
 		if selector.Matches(Attributes(p.Spaces[name], p.Spaces)) {
 			members = append(members, name)
 		}
@@ -164,7 +196,7 @@ func (p *planner) nearMiss(stage changev1alpha1.WorkflowStage) string {
 			continue
 		}
 		var values, keys []string
-		for _, name := range p.variants {
+		for _, name := range slices.Concat(p.variants, p.outOfScope) {
 			for key, value := range p.Spaces[name].Labels {
 				keys = append(keys, key)
 				if key == label {
@@ -211,7 +243,14 @@ func (p *planner) checkWays(stages [][]string) {
 }
 
 // checkGates warns of gates that can never open.
-func (p *planner) checkGates(stages [][]string) {
+func (p *planner) checkGates(made *Plan) {
+	if p.Order.Spec.Reverts != "" { // a Space without a target has nothing to prove then
+		return
+	}
+	stages := made.Stages
+	for len(stages) > 0 && made.isBeyondScope(len(stages)-1) {
+		stages = stages[:len(stages)-1]
+	}
 	never := func(members []string, gate string, prerequisites []changev1alpha1.Prerequisite, soak bool) {
 		if len(prerequisites) == 0 && !soak {
 			return
@@ -222,7 +261,7 @@ func (p *planner) checkGates(stages [][]string) {
 			}
 		}
 	}
-	for i, stage := range p.workflow.Stages {
+	for i, stage := range p.workflow.Stages[:len(stages)] {
 		if i > 0 {
 			never(stages[i-1], "the gate of stage "+stage.Name, stage.Prerequisites, stage.Soak != nil && stage.Soak.Duration > 0)
 		}

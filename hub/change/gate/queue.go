@@ -53,12 +53,22 @@ func Meet(a, b *changev1alpha1.ChangeOrder) bool {
 // Stopped says in a few words what keeps the revisions that an order has published from further clusters, or nothing.
 func Stopped(order *changev1alpha1.ChangeOrder) string {
 	switch phase := order.Status.Phase; {
-	case phase == changev1alpha1.PhaseAborted:
+	case phase == changev1alpha1.PhaseAborted, !phase.HasEnded() && abortOf(order) != nil: // it may be deleted before its status says so
 		return "was aborted: publish another revision"
 	case order.Spec.Paused && phase != changev1alpha1.PhaseComplete && phase != changev1alpha1.PhaseUnverified:
 		return "is paused"
 	}
 	return ""
+}
+
+// abortOf returns the decision to abort an order, or nil.
+func abortOf(order *changev1alpha1.ChangeOrder) *changev1alpha1.Decision {
+	for i, one := range order.Spec.Decisions {
+		if one.Type == changev1alpha1.DecisionAbort {
+			return &order.Spec.Decisions[i]
+		}
+	}
+	return nil
 }
 
 // isHeldBack tells whether a published revision reaches no further cluster, since its order has ended while it was stopped.
@@ -74,8 +84,14 @@ func takenBack(f Facts) *changev1alpha1.ChangeOrder {
 	for _, other := range f.Orders {
 		isNews := !other.Status.Phase.HasEnded() || f.Order.CreationTimestamp.Before(other.Status.EndTime)
 		hasBegun := slices.ContainsFunc(other.Status.Stages, func(stage changev1alpha1.StageStatus) bool { return stage.Begun != nil })
-		if other.Spec.Reverts != "" && f.Order.Spec.Reverts == "" && other.Spec.Space == f.Order.Spec.Space && hasBegun && isNews && other.Status.RevisionNumber <= f.Order.Status.RevisionNumber {
+		if other.Spec.Reverts == "" || f.Order.Spec.Reverts != "" || other.Spec.Space != f.Order.Spec.Space || !hasBegun || !isNews {
+			continue
+		}
+		if other.Status.RevisionNumber <= f.Order.Status.RevisionNumber {
 			return other
+		}
+		if l := lineageOf(f); l.base != nil && !l.changesIn(l.base, f.named(l.base, f.Order.Status.PackageRevision)).intersect(l.undoneBy(other)).isEmpty() {
+			return other // it carries an earlier revision, which came with the same order
 		}
 	}
 	return nil

@@ -299,7 +299,7 @@ func TestWhoProposedAnyOfItDoesNotCount(t *testing.T) {
 
 func TestAWorkflowThatIsClonedIsWarnedOf(t *testing.T) {
 	f := newFleet(t)
-	f.create("change", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Workflow.Space = "shop" })
+	f.change("change", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Workflow.Space = "shop" })
 	want := "the ChangeWorkflow is in Space shop, from where each variant gets a copy: put it into a Space of its own"
 	if got := f.get("change").Status.Warnings; len(got) != 1 || got[0] != want {
 		t.Errorf("got %q", got)

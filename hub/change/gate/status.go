@@ -1,8 +1,9 @@
 package gate
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,20 +30,20 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 		}
 		status.PackageRevision, status.PackageRevisionUID = original.Status.PackageRevision, original.Status.PackageRevisionUID
 		status.RevisionNumber, status.Contents = original.Status.RevisionNumber, original.Status.Contents
-		pinned.WorkflowSpec = workflow.Reverse(pinned.WorkflowSpec, spec.Fast)
+		pinned.WorkflowSpec = withBaseStage(facts, status.PackageRevision, workflow.Reverse(pinned.WorkflowSpec, spec.Fast))
 	} else {
 		carried := facts.Latest(base)
 		if spec.PackageRevision != "" {
 			carried = facts.named(base, spec.PackageRevision)
 		}
 		if carried == nil {
-			return nil, fmt.Errorf("package %s of Space %s has no published revision%s", base.Spec.Package.Name, base.Name, cmp.Or(" "+spec.PackageRevision, ""))
+			return nil, fmt.Errorf("package %s of Space %s has no published %s: the order begins when it is published", base.Spec.Package.Name, base.Name, strings.TrimSpace("revision "+spec.PackageRevision))
 		}
 		status.PackageRevision, status.PackageRevisionUID = carried.Name, carried.UID
 		status.RevisionNumber, status.Contents = carried.Status.Revision, carried.Status.Resources
 	}
 	if spec.PromoteTo != "" && !hasStage(pinned, spec.PromoteTo) {
-		return nil, fmt.Errorf("spec.promoteTo names stage %s, which ChangeWorkflow %s does not have", spec.PromoteTo, pinned.Name)
+		return nil, errors.New(unknownStage(spec.PromoteTo, pinned))
 	}
 	pinned.Hash = workflow.Hash(pinned.WorkflowSpec)
 	status.Workflow = &pinned
@@ -73,6 +74,14 @@ func hasStage(of changev1alpha1.PinnedWorkflow, name string) bool {
 		}
 	}
 	return false
+}
+
+func unknownStage(name string, of changev1alpha1.PinnedWorkflow) string {
+	var names []string
+	for _, stage := range of.Stages {
+		names = append(names, stage.Name)
+	}
+	return fmt.Sprintf("spec.promoteTo names stage %s, which ChangeWorkflow %s does not have: choose one of %s", name, of.Name, strings.Join(names, ", "))
 }
 
 // Status is what an order says of itself after a decision.

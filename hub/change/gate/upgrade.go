@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -61,37 +60,6 @@ func change(facts Facts, space *changev1alpha1.Space, local *packagev1alpha1.Pac
 		return "", "", fmt.Errorf("package %s of Space %s was not cloned from package %s: clone it, or name its upstream in an upgrade", space.Spec.Package.Name, space.Name, upstream.Spec.Package.Name)
 	}
 	return local.Status.Upstream, from.Name, nil
-}
-
-// changeBack goes to the revision that the Space had before. Where it never was without the change, or got it together with later ones, its upstream says
-// what the change is.
-func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string, err error) {
-	for one := space; one != nil; one = facts.Spaces[one.Spec.Upstream] {
-		taken := carrier(facts, facts.Order, one)
-		if taken == nil {
-			return "", "", fmt.Errorf("the change of ChangeOrder %s is not in Space %s", facts.Order.Spec.Reverts, one.Name)
-		}
-		former := (*packagev1alpha1.PackageRevision)(nil)
-		for _, revision := range facts.published(one) {
-			if revision.Status.Revision < taken.Status.Revision && !isGivenUp(facts, revision) {
-				former = revision
-			}
-		}
-		if former != nil && compare(facts, facts.Order, one, taken) == 0 {
-			return taken.Name, former.Name, nil
-		}
-		if one.Name == facts.Order.Spec.Space {
-			break
-		}
-	}
-	return "", "", fmt.Errorf("package %s has no revision from before the change to go back to: publish one without it", space.Spec.Package.Name)
-}
-
-// isGivenUp tells whether a revision came with an order that was aborted. Nobody wants to go back to that.
-func isGivenUp(facts Facts, revision *packagev1alpha1.PackageRevision) bool {
-	return isHeldBack(facts, revision) || slices.ContainsFunc(facts.Orders, func(order *changev1alpha1.ChangeOrder) bool {
-		return order.Status.Phase == changev1alpha1.PhaseAborted && order.Status.PackageRevisionUID == revision.UID && order.Spec.Reverts == ""
-	})
 }
 
 // workspace names a revision after its order, after what it was made from, and after how often that was tried. So a hub that is killed finds it again.

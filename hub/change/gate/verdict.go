@@ -16,6 +16,9 @@ import (
 type stage struct {
 	changev1alpha1.WorkflowStage
 	members []*member
+	// outOfScope are the Spaces that only spec.inScopeSpaces keeps out of it. isBeyondScope: for that reason it is empty, and so are all later stages.
+	outOfScope    []string
+	isBeyondScope bool
 }
 
 func (s *stage) count(holds func(*member) bool) int {
@@ -60,9 +63,10 @@ type verdict struct {
 
 var opened = verdict{open: true}
 
-// isLeftOut: a stage without Spaces holds nothing up where a change is taken back, since it never had that, or where somebody forces it.
+// isLeftOut: a stage without Spaces holds nothing up where a change is taken back, since it never had that, where the order's scope
+// ends before it, or where somebody forces it.
 func (l *look) isLeftOut(of *stage) bool {
-	return len(of.members) == 0 && (l.Order.Spec.Reverts != "" || l.isForced(of.Name))
+	return len(of.members) == 0 && (l.Order.Spec.Reverts != "" || of.isBeyondScope || l.isForced(of.Name))
 }
 
 // before is the stage that proves a change for the next one, or nil for the first.
@@ -79,7 +83,12 @@ func (l *look) before(i int) *stage {
 func (l *look) entry(i int) verdict {
 	next := l.stages[i]
 	if len(next.members) == 0 {
-		return verdict{message: fmt.Sprintf("stage %s has no Spaces: see status.warnings", next.Name)}
+		cause := ": see status.warnings. Add one"
+		if len(next.outOfScope) > 0 {
+			cause = fmt.Sprintf(" in scope, so it cannot prove the change: spec.inScopeSpaces leaves out %s. Abort the order and create one with a wider scope", some(next.outOfScope))
+		}
+		return verdict{message: fmt.Sprintf("stage %s has no Spaces%s, or skip the stage: wheel changeorder approve %s --stage %s --force --reason WHY -n %s",
+			next.Name, cause, l.Order.Name, next.Name, l.Order.Namespace)}
 	}
 	if l.isForced(next.Name) {
 		return opened

@@ -52,6 +52,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	// 3. What may happen now, and what of it happens.
 	made := gate.Decide(facts)
+	if err := r.withhold(ctx, order, made.Withheld); err != nil {
+		return owner.RequeueOnConflict(err)
+	}
 	again, failure := r.carryOut(ctx, facts, &made)
 	// 4. The log, and then the status that relies on it.
 	next := order.DeepCopy()
@@ -77,12 +80,16 @@ func sooner(a, b time.Duration) time.Duration {
 	return min(a, b)
 }
 
-// leave deletes the revisions that the order has made and that are not published, and lets the order go. Where it was stopped, its published revisions
-// still are when it is deleted.
+// leave deletes the revisions that the order has made and that are not published, and lets the order go. Where it was stopped for good, its
+// published revisions are marked, so that they stay stopped without it.
 func (r *Reconciler) leave(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
 	if !r.writer.IsKept(order) {
 		return nil
 	}
+	if err := r.endDeleted(ctx, order); err != nil {
+		return err
+	}
+	staysStopped := order.Status.Phase == changev1alpha1.PhaseAborted || !order.DeletionTimestamp.IsZero() && gate.Stopped(order) != ""
 	made := &packagev1alpha1.PackageRevisionList{}
 	if err := r.hubClient.List(ctx, made, client.InNamespace(order.Namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}); err != nil {
 		return fmt.Errorf("listing the revisions of ChangeOrder %s: %w", order.Name, err)
@@ -95,7 +102,7 @@ func (r *Reconciler) leave(ctx context.Context, order *changev1alpha1.ChangeOrde
 			if err := r.delete(ctx, revision); err != nil {
 				return err
 			}
-		case !order.DeletionTimestamp.IsZero() && gate.Stopped(order) != "" && revision.Labels[changev1alpha1.StoppedLabel] == "":
+		case staysStopped && revision.Labels[changev1alpha1.StoppedLabel] == "":
 			stopped := revision.DeepCopy()
 			stopped.Labels[changev1alpha1.StoppedLabel] = "true"
 			if err := r.hubClient.Patch(ctx, stopped, client.MergeFrom(revision)); client.IgnoreNotFound(err) != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -31,7 +32,8 @@ func (r *Reconciler) write(ctx context.Context, order *changev1alpha1.ChangeOrde
 	record := &changev1alpha1.ChangeRecord{
 		ObjectMeta: metav1.ObjectMeta{Namespace: order.Namespace, Name: fmt.Sprintf("%s-%x", order.Name, sum[:8])}, Spec: entry,
 	}
-	if err := r.hubClient.Create(ctx, record); err != nil && !apierrors.IsAlreadyExists(err) {
+	err := r.hubClient.Create(ctx, record)
+	if err != nil && !apierrors.IsAlreadyExists(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
 		return fmt.Errorf("recording what happened to ChangeOrder %s: %w", order.Name, err)
 	}
 	return nil

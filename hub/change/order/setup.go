@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/approval"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/requests"
@@ -98,7 +99,7 @@ func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []rec
 	if name := revision.Labels[changev1alpha1.OrderLabel]; name != "" && revision.Status.PublishTimestamp == nil {
 		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: revision.Namespace, Name: name}}}
 	}
-	if revision.Status.PublishTimestamp == nil {
+	if revision.Status.PublishTimestamp == nil && approval.Reason(revision) == "" {
 		return nil
 	}
 	spaces := &changev1alpha1.SpaceList{}

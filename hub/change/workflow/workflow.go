@@ -169,7 +169,8 @@ func checkPrerequisites(prerequisites []v1alpha1.Prerequisite) []string {
 	return problems
 }
 
-// Reverse is the workflow by which a change is taken back: the last stage first, through the same gates.
+// Reverse is the workflow by which a change is taken back: the last stage first, through the same gates. Prerequisites and soaks lie
+// between two stages. Approvals stay with the stage that declares them, since the permission to approve names that stage.
 func Reverse(spec v1alpha1.WorkflowSpec, fast bool) v1alpha1.WorkflowSpec {
 	reversed := v1alpha1.WorkflowSpec{Final: spec.Final}
 	for i, stage := range slices.Backward(spec.Stages) {
@@ -177,7 +178,7 @@ func Reverse(spec v1alpha1.WorkflowSpec, fast bool) v1alpha1.WorkflowSpec {
 		if i+1 < len(spec.Stages) {
 			gate = spec.Stages[i+1]
 		}
-		stage.Prerequisites, stage.Soak, stage.Approvals = gate.Prerequisites, gate.Soak, gate.Approvals
+		stage.Prerequisites, stage.Soak = gate.Prerequisites, gate.Soak
 		if fast {
 			stage.Soak = nil
 		}

@@ -98,7 +98,7 @@ func TestAChangeIsTakenBackThroughTheSameGates(t *testing.T) {
 		names = append(names, stage.Name)
 	}
 	if !reflect.DeepEqual(names, []string{"prod", "staging", "dev", "base"}) || len(back.Stages[0].Prerequisites) != 0 || len(back.Stages[1].Prerequisites) != 2 ||
-		back.Stages[1].Soak.Duration != time.Hour || back.Stages[1].Approvals != 2 || len(back.Stages[2].Prerequisites) != 1 || len(back.Stages[3].Prerequisites) != 0 {
+		back.Stages[1].Soak.Duration != time.Hour || back.Stages[0].Approvals != 2 || back.Stages[1].Approvals != 0 || len(back.Stages[2].Prerequisites) != 1 || len(back.Stages[3].Prerequisites) != 0 {
 		t.Errorf("got %+v", back)
 	}
 	if fast := workflow.Reverse(*spec, true); fast.Stages[1].Soak != nil || len(fast.Stages[1].Prerequisites) != 2 {

@@ -1,0 +1,114 @@
+package gate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"wheelwright.dev/wheelwright/internal/approval"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// Hold returns why an approved revision of these Spaces' package cannot be published now, or "". If an order has made the revision, that is
+// the order of the facts.
+func Hold(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
+	latest := facts.Latest(spaces[0])
+	if facts.Order.Name != "" {
+		if latest == nil || madeFrom(revision) != latest.Name { // it would take back what that one brings
+			return "another revision was published since it was merged, so that it is merged anew"
+		}
+		return holdClosed(facts, spaces, revision)
+	}
+	if latest != nil && madeFrom(revision) != latest.Name && revision.CreationTimestamp.Before(publishedAt(latest)) {
+		return fmt.Sprintf("revision %d was published since this draft was begun, and would be undone: delete the draft, and make another one with wheel pkg edit %s -n %s",
+			latest.Status.Revision, latest.Name, latest.Namespace)
+	}
+	for _, one := range facts.Orders {
+		for _, into := range spaces {
+			if Overtakes(facts, one, into, revision.Status.Upstream) {
+				return heldBy(one, into)
+			}
+		}
+	}
+	return ""
+}
+
+// publishedAt is when the hub has published a revision, or has read it from git, where it can be much older.
+func publishedAt(revision *packagev1alpha1.PackageRevision) *metav1.Time {
+	if published := meta.FindStatusCondition(revision.Status.Conditions, condition.Published); published != nil {
+		return &published.LastTransitionTime
+	}
+	return revision.Status.PublishTimestamp
+}
+
+// holdClosed holds a revision of an order that the order would not approve any more: its publication may have waited for a git server, while the gate
+// has closed.
+func holdClosed(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
+	switch order := facts.Order; {
+	case order.Status.Workflow == nil || !HasMade(order, revision) || !order.DeletionTimestamp.IsZero():
+		return fmt.Sprintf("ChangeOrder %s, which has made it, is gone", order.Name)
+	case order.Status.Phase.HasEnded():
+		return fmt.Sprintf("ChangeOrder %s, which has made it, has ended", order.Name)
+	}
+	for _, into := range spaces {
+		if asMade, err := Upgrade(facts, into); err == nil { // whatever people have changed in it, they have approved
+			facts.Drafts[into.Name] = asMade
+		}
+	}
+	decided := Decide(facts)
+	if slices.ContainsFunc(spaces, func(into *changev1alpha1.Space) bool { return slices.Contains(decided.Promote, into.Name) }) {
+		return ""
+	}
+	return fmt.Sprintf("ChangeOrder %s does not let it in now: %s", facts.Order.Name, decided.Message)
+}
+
+func heldBy(order *changev1alpha1.ChangeOrder, into *changev1alpha1.Space) string {
+	said := "it is not planned yet"
+	if ready := meta.FindStatusCondition(order.Status.Conditions, condition.Ready); ready != nil {
+		said = ready.Message
+	}
+	return fmt.Sprintf("ChangeOrder %s brings this change to Space %s: %s", order.Name, into.Name, said)
+}
+
+// Withheld is a revision that somebody has approved by hand, and that would bring an order's change to a Space ahead of the order. Its
+// approval must be withdrawn before the order ends.
+type Withheld struct {
+	Space    string
+	Revision *packagev1alpha1.PackageRevision
+	// Reason is for the approver.
+	Reason string
+}
+
+// String is the sentence for the order's status and log.
+func (w Withheld) String() string {
+	return fmt.Sprintf("PackageRevision %s would bring the change to Space %s, and stays unpublished until somebody approves it again", w.Revision.Name, w.Space)
+}
+
+// Withholds returns the revisions that the order holds, by name: those whose approval is pending or was withdrawn.
+func Withholds(f Facts) []Withheld {
+	var found []Withheld
+	for name, proposals := range f.proposals {
+		for _, revision := range proposals {
+			wasApproved := approval.IsPending(revision) || approval.Reason(revision) != ""
+			if space := f.Spaces[name]; wasApproved && Overtakes(f, f.Order, space, revision.Status.Upstream) {
+				found = append(found, Withheld{Space: name, Revision: revision, Reason: condition.Message(heldBy(f.Order, space))})
+			}
+		}
+	}
+	slices.SortFunc(found, func(a, b Withheld) int { return strings.Compare(a.Revision.Name, b.Revision.Name) })
+	return found
+}
+
+// Overtakes tells whether a revision that was made from an upstream one would bring the change of an order to a Space before the order does.
+func Overtakes(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space, upstreamRevision string) bool {
+	if order.Status.Phase.HasEnded() || !isMember(order, space.Name) || hasTaken(f, order, space) && !isHeldBack(f, f.Latest(space)) {
+		return false
+	}
+	upstream := f.Spaces[space.Spec.Upstream]
+	return upstream != nil && compare(f, order, upstream, f.named(upstream, upstreamRevision)) >= 0
+}

@@ -1,0 +1,179 @@
+package gate
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+)
+
+// baseStage is the stage that a rollback adds for a base that no stage selects. No workflow can use this name.
+const baseStage = "(base)"
+
+// errGivenBack says that a rollback has nothing left to do in a Space.
+var errGivenBack = errors.New("the change is not there any more")
+
+// withBaseStage lets the base give the change back last even if the workflow leaves it out: otherwise the next order would bring the change
+// again. A revision that others have published in git is theirs to revert, and the plan warns of it.
+func withBaseStage(facts Facts, revision string, spec changev1alpha1.WorkflowSpec) changev1alpha1.WorkflowSpec {
+	base := facts.Spaces[facts.Order.Spec.Space]
+	p := &planner{Facts: facts}
+	carried := facts.named(base, revision)
+	isSelected := slices.ContainsFunc(spec.Stages, func(stage changev1alpha1.WorkflowStage) bool { return len(p.selected(stage, []string{base.Name})) > 0 })
+	if !isSelected && carried != nil && carried.Status.PublishedBy != "" {
+		spec.Stages = append(slices.Clone(spec.Stages), changev1alpha1.WorkflowStage{Name: baseStage, WhereSpace: "Slug = '" + base.Name + "'"})
+	}
+	return spec
+}
+
+// arrival returns the revision with which exactly the order's change came to a Space, and the one that the Space had before. Both are nil
+// if the Space never was without the change, or got it together with later ones.
+func arrival(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (taken, former *packagev1alpha1.PackageRevision) {
+	taken = carrier(f, order, space)
+	if taken == nil || compare(f, order, space, taken) != 0 {
+		return nil, nil
+	}
+	for _, revision := range f.published(space) {
+		if revision.Status.Revision < taken.Status.Revision && !isGivenUp(f, revision) {
+			former = revision
+		}
+	}
+	if former == nil {
+		return nil, nil
+	}
+	return taken, former
+}
+
+// isGivenUp tells whether a revision came with an order that was aborted. Nobody wants to go back to that.
+func isGivenUp(facts Facts, revision *packagev1alpha1.PackageRevision) bool {
+	return isHeldBack(facts, revision) || slices.ContainsFunc(facts.Orders, func(order *changev1alpha1.ChangeOrder) bool {
+		return order.Status.Phase == changev1alpha1.PhaseAborted && order.Status.PackageRevisionUID == revision.UID && order.Spec.Reverts == ""
+	})
+}
+
+// broughtTo returns the changes that came to a Space together with the order's, or nil if that is unknown.
+func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
+	taken, former := arrival(l.facts, order, space)
+	if had := l.changesIn(space, former); !had.isEmpty() {
+		return l.changesIn(space, taken).minus(had)
+	}
+	return nil
+}
+
+// undoneBy returns the changes that a rollback removes everywhere: those that the original order brought to the last stage it reached.
+// What a Space of that stage had before does not count, so that one Space that lagged behind cannot take the whole fleet back.
+func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
+	if found := l.undone[rollback.Name]; found != nil {
+		return found
+	}
+	var found *changeSet
+	for _, stage := range rollback.Status.Stages { // the last stage is first
+		for _, name := range stage.Spaces {
+			if space := l.facts.Spaces[name]; space != nil && name != l.base.Name {
+				switch brought := l.broughtTo(rollback, space); {
+				case brought == nil:
+				case found == nil:
+					found = brought
+				default:
+					found = found.intersect(brought)
+				}
+			}
+		}
+		if found != nil {
+			break
+		}
+	}
+	if found == nil {
+		found = l.broughtTo(rollback, l.base)
+	}
+	if found == nil { // the first revision, for which changeBack reports that there is nothing before it
+		found = l.changesIn(l.base, l.facts.named(l.base, rollback.Status.PackageRevision))
+	}
+	l.undone[rollback.Name] = found
+	return found
+}
+
+// changeBack names the two revisions between which a Space gives changes back next, or returns errGivenBack. A variant first returns to its
+// own revision from before the order, which also restores the values that it lost in conflicts. What is left of the rollback's changes then
+// goes by the base's revisions, in one step for each consecutive run.
+func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string, err error) {
+	l, latest := lineageOf(facts), facts.Latest(space)
+	if l.base == nil {
+		return "", "", fmt.Errorf("there is no Space %s in namespace %s", facts.Order.Spec.Space, facts.Order.Namespace)
+	}
+	has, isFirst := l.changesIn(space, latest), !hasPublished(facts, facts.Order, space)
+	for one := space; isFirst && one != nil && one.Name != l.base.Name; one = facts.Spaces[one.Spec.Upstream] {
+		taken, former := arrival(facts, facts.Order, one)
+		if taken == nil && carrier(facts, facts.Order, one) != nil {
+			continue // its upstream says what the change is
+		}
+		if taken != nil && !isEdited(taken) && l.changesIn(one, taken).minus(l.changesIn(one, former)).minus(has).isEmpty() {
+			return taken.Name, former.Name, nil
+		}
+		break
+	}
+	left := l.undoneBy(facts.Order).intersect(has)
+	if left.isEmpty() {
+		if of, newer, older := l.goesBack(space, latest); of != nil && isFirst && isHeldBack(facts, latest) {
+			return newer.Name, older.Name, nil // an aborted rollback has published it, and clusters may not have got that
+		}
+		return "", "", errGivenBack
+	}
+	first := left.newest()
+	for first >= 0 && left.has(first) {
+		first--
+	}
+	if first < 0 {
+		return "", "", fmt.Errorf("package %s has no revision from before the change to go back to: publish one without it", l.base.Spec.Package.Name)
+	}
+	all := facts.published(l.base)
+	return all[left.newest()].Name, all[first].Name, nil
+}
+
+// isEdited reports whether somebody took the change by hand and made edits of their own in the same revision. A rollback keeps those.
+func isEdited(revision *packagev1alpha1.PackageRevision) bool {
+	return revision.Labels[changev1alpha1.OrderLabel] == "" && hasOtherFiles(revision)
+}
+
+// hasGivenBack reports whether a rollback is done with a Space.
+func hasGivenBack(f Facts, space *changev1alpha1.Space) bool {
+	_, _, err := changeBack(f, space)
+	return errors.Is(err, errGivenBack)
+}
+
+// mayHave reports whether a Space is one of a rollback's: it has had the change, and its clusters may still have all or part of it.
+func mayHave(f Facts, space *changev1alpha1.Space) bool {
+	return hasTaken(f, f.Order, space) || hasPublished(f, f.Order, space) || carrier(f, f.Order, space) != nil && isHeldBack(f, f.Latest(space))
+}
+
+// leftInBase warns of changes that Spaces give back and the base keeps, since the next order brings them again.
+func (l *look) leftInBase() []string {
+	line := lineageOf(l.Facts)
+	if l.Order.Spec.Reverts == "" || line.base == nil {
+		return nil
+	}
+	staying := line.changesIn(line.base, l.Latest(line.base)).minus(line.undoneBy(l.Order))
+	kept, spaces := &changeSet{}, []string(nil)
+	for _, of := range l.stages {
+		for _, one := range of.members {
+			if brought := line.broughtTo(l.Order, one.Space); one.Name != line.base.Name && brought != nil && !brought.intersect(staying).isEmpty() {
+				kept, spaces = kept.union(brought.intersect(staying)), append(spaces, one.Name)
+			}
+		}
+	}
+	if len(spaces) == 0 {
+		return nil
+	}
+	var numbers []string
+	for i, revision := range l.published(line.base) {
+		if kept.has(i) {
+			numbers = append(numbers, strconv.FormatInt(revision.Status.Revision, 10))
+		}
+	}
+	return []string{fmt.Sprintf("Space %s keeps the changes of its revisions %s, which other Spaces had before ChangeOrder %s: the next order brings them to %s again",
+		line.base.Name, strings.Join(numbers, ", "), l.Order.Spec.Reverts, strings.Join(spaces, ", "))}
+}
