@@ -145,8 +145,6 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 		{"row 18: each side adds a file", content.Files{}, content.Files{"a": "1"}, content.Files{"b": "2"}, content.Files{"a": "1", "b": "2"}},
 		{"row 21: deleted upstream, not changed here", content.Files{"a.yaml": both}, content.Files{"a.yaml": both + "---\n" + object("c", "1")},
 			content.Files{"a.yaml": object("a", "1")}, content.Files{"a.yaml": object("a", "1") + "---\n" + object("c", "1")}},
-		{"row 21: deleted upstream, changed here", content.Files{"a.yaml": both}, content.Files{"a.yaml": object("a", "1") + "---\n" + object("b", "2")},
-			content.Files{"a.yaml": object("a", "1")}, content.Files{"a.yaml": object("a", "1") + "---\n" + object("b", "2")}},
 		{"deleted here, changed upstream", content.Files{"a.yaml": both}, content.Files{"a.yaml": object("b", "1")},
 			content.Files{"a.yaml": object("a", "2") + "---\n" + object("b", "2")}, content.Files{"a.yaml": object("b", "2")}},
 		{"moved upstream, changed here", content.Files{"a.yaml": both}, content.Files{"a.yaml": object("a", "1") + "---\n" + object("b", "2")},
@@ -178,6 +176,15 @@ func TestTextsThatBothSidesChangedAreAConflict(t *testing.T) {
 	want := []v1alpha1.Conflict{{File: "a.md", Base: "1", Ours: "2", Theirs: "3"}}
 	if diff := cmp.Diff(want, conflicts); err != nil || diff != "" {
 		t.Error(err, diff)
+	}
+	checkResolutions(t, sides, conflicts)
+}
+
+func TestAnEditedObjectThatUpstreamDeletesIsAConflict(t *testing.T) {
+	sides := merge.Sides{Base: content.Files{"a.yaml": deployment}, Ours: content.Files{"a.yaml": edit(t, deployment, "web:1", "web:local")}, Theirs: content.Files{}}
+	_, conflicts, err := merge.Upgrade(sides, merge.Options{})
+	if err != nil || len(conflicts) != 1 || conflicts[0].Resource != "Deployment.apps web" || conflicts[0].Path != "" || conflicts[0].Theirs != "" {
+		t.Fatal(conflicts, err)
 	}
 	checkResolutions(t, sides, conflicts)
 }

@@ -265,6 +265,8 @@ func mergeResource(object *versions, schemas *schema.Schemas, decisions *decisio
 		return theirs, nil
 	case theirs == nil && base != nil && identical(base.YNode(), ours.YNode()): // deleted upstream
 		return nil, nil
+	case theirs == nil && base != nil && decisions.takesTheirs(v1alpha1.Conflict{File: ours.File, Resource: ours.Identity(), Base: text(base.YNode()), Ours: text(ours.YNode())}):
+		return nil, nil
 	case theirs == nil:
 		return ours, nil
 	}
