@@ -83,7 +83,7 @@ func call[T any](ctx context.Context, r *Remote, do func(ctx context.Context) (T
 	}
 	defer r.server.leave()
 	defer r.all.calls.leave()
-	limited, cancel := context.WithCancelCause(ctx)
+	limited, cancel := context.WithCancelCause(context.WithValue(ctx, calledKey{}, r))
 	defer cancel(nil)
 	timer := time.AfterFunc(patience, func() { cancel(context.DeadlineExceeded) })
 	defer timer.Stop()
@@ -105,7 +105,7 @@ func call[T any](ctx context.Context, r *Remote, do func(ctx context.Context) (T
 	case <-limited.Done():
 		select {
 		case done = <-ended:
-		case <-time.After(time.Second): // it connects by ssh, which heeds no context: the connection ends when it ends
+		case <-time.After(time.Second): // not every step heeds the context
 			done.err = limited.Err()
 		}
 	}
@@ -117,6 +117,14 @@ func call[T any](ctx context.Context, r *Remote, do func(ctx context.Context) (T
 		r.silent.Store(&now)
 	}
 	return done.value, done.err
+}
+
+type calledKey struct{}
+
+// called returns the repository of a call, or nil. The library shares its transports among all repositories, and passes them only the context.
+func called(ctx context.Context) *Remote {
+	remote, _ := ctx.Value(calledKey{}).(*Remote)
+	return remote
 }
 
 // received gives the present call more time for what the server has sent.

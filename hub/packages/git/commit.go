@@ -46,8 +46,11 @@ func (w *writer) blob(text string) (plumbing.Hash, error) {
 	})
 }
 
-// folder writes the tree of these files.
-func (w *writer) folder(files content.Files) (plumbing.Hash, error) {
+// folder writes the tree of these files. Packages have no file modes, so files stay executable that are in the tree before, which may be nil.
+func (w *writer) folder(files content.Files, before *object.Tree) (plumbing.Hash, error) {
+	if before == nil {
+		before = &object.Tree{}
+	}
 	below := map[string]content.Files{}
 	var entries []object.TreeEntry
 	for _, name := range files.Paths() {
@@ -62,10 +65,18 @@ func (w *writer) folder(files content.Files) (plumbing.Hash, error) {
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}
-		entries = append(entries, object.TreeEntry{Name: name, Mode: filemode.Regular, Hash: hash})
+		mode := filemode.Regular
+		if old, err := before.FindEntry(name); err == nil && old.Mode == filemode.Executable {
+			mode = old.Mode
+		}
+		entries = append(entries, object.TreeEntry{Name: name, Mode: mode, Hash: hash})
 	}
 	for _, name := range slices.Sorted(maps.Keys(below)) {
-		hash, err := w.folder(below[name])
+		old, err := w.remote.folderIn(before, name)
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		hash, err := w.folder(below[name], old)
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}
@@ -111,12 +122,8 @@ func (w *writer) replace(tree *object.Tree, directory string, folder plumbing.Ha
 	return w.tree(append(entries, object.TreeEntry{Name: first, Mode: filemode.Dir, Hash: folder}))
 }
 
-// commit puts the package on top of a commit, which is nil in an empty repository.
-func (w *writer) commit(parent *object.Commit, publication Publication) (plumbing.Hash, error) {
-	folder, err := w.folder(publication.Files)
-	if err != nil {
-		return plumbing.ZeroHash, fmt.Errorf("writing the files: %w", err)
-	}
+// commit puts the folder of the package on top of a commit, which is nil in an empty repository.
+func (w *writer) commit(parent *object.Commit, folder plumbing.Hash, publication Publication) (_ plumbing.Hash, err error) {
 	made := &object.Commit{Author: publication.signature(), Committer: publication.signature(), Message: publication.message()}
 	var root *object.Tree
 	if parent != nil {

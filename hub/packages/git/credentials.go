@@ -1,59 +1,64 @@
 package git
 
 import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 
 	"github.com/go-git/go-git/v5/plumbing/transport"
-	"github.com/go-git/go-git/v5/plumbing/transport/http"
+	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 	"github.com/go-git/go-git/v5/plumbing/transport/ssh"
-	gossh "golang.org/x/crypto/ssh"
 )
 
-// Credentials are what a server asks for. All are optional.
+// Credentials are what a server asks for, and how to recognize the server. All are optional.
 type Credentials struct {
 	Username, Password string
 	BearerToken        string
 	// SSHKey is a private key, and KnownHosts says which servers it may be used for, in the format of ssh.
 	SSHKey, KnownHosts string
+	// CA holds PEM certificates that are trusted in addition to those of the system.
+	CA string
 }
 
-// FromSecret reads credentials from the data of a Secret, with the keys that Secrets of the types basic-auth and ssh-auth have.
+// FromSecret reads credentials from the data of a Secret, with the keys that Secrets of the types basic-auth, ssh-auth and tls have.
 func FromSecret(data map[string][]byte) Credentials {
 	return Credentials{
 		Username: string(data["username"]), Password: string(data["password"]), BearerToken: string(data["bearerToken"]),
-		SSHKey: string(data["ssh-privatekey"]), KnownHosts: string(data["known_hosts"]),
+		SSHKey: string(data["ssh-privatekey"]), KnownHosts: string(data["known_hosts"]), CA: string(data["ca.crt"]),
 	}
 }
 
 // method returns what go-git takes. It needs a folder for a temporary file.
-func (c Credentials) method(url, dir string) (transport.AuthMethod, error) {
+func (c Credentials) method(endpoint *transport.Endpoint, dir string) (transport.AuthMethod, error) {
 	switch {
-	case c.SSHKey != "":
-		return c.ssh(url, dir)
+	case endpoint.Protocol == "ssh":
+		return c.ssh(endpoint, dir)
 	case c.BearerToken != "":
-		return &http.TokenAuth{Token: c.BearerToken}, nil
+		return &githttp.TokenAuth{Token: c.BearerToken}, nil
 	case c.Username != "" || c.Password != "":
-		return &http.BasicAuth{Username: c.Username, Password: c.Password}, nil
+		return &githttp.BasicAuth{Username: c.Username, Password: c.Password}, nil
+	case c.SSHKey != "":
+		return nil, errors.New("the Secret has only an ssh key, and the address is not an ssh address: add username and password, or bearerToken")
 	default:
 		return nil, nil
 	}
 }
 
-func (c Credentials) ssh(url, dir string) (transport.AuthMethod, error) {
-	if c.KnownHosts == "" {
+// ssh returns nil where the user's ssh agent provides the key.
+func (c Credentials) ssh(endpoint *transport.Endpoint, dir string) (transport.AuthMethod, error) {
+	switch {
+	case c.SSHKey == "" && os.Getenv("SSH_AUTH_SOCK") == "":
+		return nil, errors.New("an ssh address needs a key: on the hub, name a Secret with ssh-privatekey and known_hosts; elsewhere, run ssh-agent")
+	case c.SSHKey == "":
+		return nil, nil
+	case c.KnownHosts == "":
 		return nil, errors.New("the Secret has no known_hosts: without it, nobody knows whether the server is the right one")
 	}
-	endpoint, err := transport.NewEndpoint(url)
-	if err != nil {
-		return nil, err
-	}
-	user := endpoint.User
-	if user == "" {
-		user = ssh.DefaultUsername
-	}
-	key, err := ssh.NewPublicKeys(user, []byte(c.SSHKey), "")
+	key, err := ssh.NewPublicKeys(cmp.Or(endpoint.User, ssh.DefaultUsername), []byte(c.SSHKey), "")
 	if err != nil {
 		return nil, fmt.Errorf("reading ssh-privatekey of the Secret: %w", err)
 	}
@@ -68,20 +73,28 @@ func (c Credentials) ssh(url, dir string) (transport.AuthMethod, error) {
 	if err := file.Close(); err != nil {
 		return nil, err
 	}
-	if key.HostKeyCallback, err = ssh.NewKnownHostsCallback(file.Name()); err != nil {
+	known, err := ssh.NewKnownHostsDb(file.Name())
+	if err != nil {
 		return nil, fmt.Errorf("reading known_hosts of the Secret: %w", err)
 	}
-	return impatient{key}, nil
+	// Without the algorithms, the server may present a type of key that known_hosts does not have.
+	key.HostKeyCallback, key.HostKeyAlgorithms = known.HostKeyCallback(), known.HostKeyAlgorithms(sshAddress(endpoint))
+	return key, nil
 }
 
-// impatient gives up on servers that do not answer. go-git itself does not when it connects by ssh.
-type impatient struct{ *ssh.PublicKeys }
-
-// ClientConfig implements ssh.AuthMethod.
-func (i impatient) ClientConfig() (*gossh.ClientConfig, error) {
-	config, err := i.PublicKeys.ClientConfig()
-	if err == nil {
-		config.Timeout = patience
+// roundTripper returns a transport that trusts the CA.
+func (c Credentials) roundTripper() (http.RoundTripper, error) {
+	if c.CA == "" {
+		return http.DefaultTransport, nil
 	}
-	return config, err
+	roots, err := x509.SystemCertPool()
+	if err != nil {
+		return nil, fmt.Errorf("reading the certificates of the system: %w", err)
+	}
+	if !roots.AppendCertsFromPEM([]byte(c.CA)) {
+		return nil, errors.New("the CA bundle (ca.crt of the Secret) has no certificate in PEM format")
+	}
+	trusting := http.DefaultTransport.(*http.Transport).Clone()
+	trusting.TLSClientConfig = &tls.Config{RootCAs: roots}
+	return trusting, nil
 }

@@ -63,7 +63,7 @@ func (r *Remote) read(ctx context.Context, ref, directory string) (*Found, error
 	if err := r.fetch(ctx); err != nil {
 		return nil, err
 	}
-	commit, err := r.find(ref, directory)
+	commit, err := r.find(ctx, ref, directory)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +100,7 @@ func (r *Remote) readCopy(tag, directory string) (*Found, error) {
 	return r.readCommit(commit, directory)
 }
 
-func (r *Remote) find(ref, directory string) (*object.Commit, error) {
+func (r *Remote) find(ctx context.Context, ref, directory string) (*object.Commit, error) {
 	names := []string{ref, "refs/tags/" + path.Join(directory, ref), "refs/tags/" + ref, "refs/heads/" + ref}
 	if !strings.HasPrefix(ref, "refs/") {
 		names = names[1:]
@@ -113,7 +113,13 @@ func (r *Remote) find(ref, directory string) (*object.Commit, error) {
 	if hash, err := r.copy.ResolveRevision(plumbing.Revision(ref)); err == nil && plumbing.IsHash(ref) {
 		return r.copy.CommitObject(*hash)
 	}
-	return nil, fmt.Errorf("%s has no branch, tag or commit %s: %w", r.url, ref, ErrNotFound)
+	hint := ""
+	if ref == "main" { // the default, which may be the wrong guess
+		if _, err := r.references(ctx); err == nil {
+			hint = r.defaultBranchHint()
+		}
+	}
+	return nil, fmt.Errorf("%s has no branch, tag or commit %s%s: %w", r.url, ref, hint, ErrNotFound)
 }
 
 // commitOf returns the commit that a reference leads to, through an annotated tag where it is one.

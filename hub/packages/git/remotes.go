@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"sync"
 	"sync/atomic"
@@ -42,8 +44,8 @@ type Remotes struct {
 	dir string
 	// insecure allows http and local paths, for tests and demonstrations.
 	insecure bool
-	// maxCopies and maxCopy are the constants, except in tests.
-	maxCopies, maxCopy int64
+	// maxCopies, maxCopy and maxAnswer are the constants, except in tests.
+	maxCopies, maxCopy, maxAnswer int64
 
 	memory *semaphore.Weighted // for packs that are read
 
@@ -65,7 +67,7 @@ func NewRemotes(dir string, insecure bool) (*Remotes, error) {
 		return nil, fmt.Errorf("making the folder for git repositories: %w", err)
 	}
 	return &Remotes{
-		dir: dir, insecure: insecure, maxCopies: maxCopies, maxCopy: maxCopy, servers: lru.New(maxRemotes), calls: newLine(maxCalls),
+		dir: dir, insecure: insecure, maxCopies: maxCopies, maxCopy: maxCopy, maxAnswer: maxAnswer, servers: lru.New(maxRemotes), calls: newLine(maxCalls),
 		memory: semaphore.NewWeighted(maxMemory),
 		opened: lru.NewWithEvictionFunc(maxRemotes, func(_ lru.Key, value any) { value.(*Remote).putAside() }),
 	}, nil
@@ -73,11 +75,11 @@ func NewRemotes(dir string, insecure bool) (*Remotes, error) {
 
 // Get returns a repository as its credentials see it. What one user has read is not there for others.
 func (r *Remotes) Get(url string, credentials Credentials) (*Remote, error) {
-	address, err := checkURL(url, r.insecure)
+	endpoint, err := r.endpoint(url)
 	if err != nil {
 		return nil, err
 	}
-	auth, err := credentials.method(url, r.dir)
+	auth, err := credentials.method(endpoint, r.dir)
 	if err != nil {
 		return nil, err
 	}
@@ -88,36 +90,29 @@ func (r *Remotes) Get(url string, credentials Credentials) (*Remote, error) {
 	if found, ok := r.opened.Get(key); ok {
 		return found.(*Remote), nil
 	}
+	roundTripper, err := credentials.roundTripper()
+	if err != nil {
+		return nil, err
+	}
+	address := fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port)
 	server, ok := r.servers.Get(address)
 	if !ok {
 		server = newLine(maxPerServer)
 		r.servers.Add(address, server)
 	}
-	made := &Remote{url: url, auth: auth, all: r, server: server.(*line), own: newLine(1)}
+	made := &Remote{url: url, auth: auth, http: roundTripper, all: r, server: server.(*line), own: newLine(1)}
 	r.opened.Add(key, made)
 	return made, nil
-}
-
-// checkURL returns the host and port of an address.
-func checkURL(url string, insecure bool) (server string, err error) {
-	endpoint, err := transport.NewEndpoint(url)
-	if err != nil {
-		return "", fmt.Errorf("%s is not the address of a git repository: %w", url, err)
-	}
-	if endpoint.Protocol != "https" && endpoint.Protocol != "ssh" && !insecure {
-		return "", fmt.Errorf("%s is a %s address: use https or ssh", url, endpoint.Protocol)
-	}
-	if endpoint.Password != "" {
-		return "", errors.New("the address of a git repository must not contain a password: use a Secret")
-	}
-	return fmt.Sprintf("%s:%d", endpoint.Host, endpoint.Port), nil
 }
 
 // Remote is one repository, with a copy of what was read of it. Its methods run one at a time.
 type Remote struct {
 	url  string
 	auth transport.AuthMethod
+	http http.RoundTripper
 	all  *Remotes
+	// defaultBranch is the one that the server named when it last listed its references.
+	defaultBranch atomic.Pointer[string]
 	// own is the line of the repository, and server that of all on its server.
 	own, server *line
 	// silent is when the server has last not answered in time.
@@ -200,6 +195,9 @@ func (r *Remote) references(ctx context.Context) (map[string]string, error) {
 	for _, reference := range listed {
 		if reference.Type() == plumbing.HashReference {
 			references[reference.Name().String()] = reference.Hash().String()
+		} else if reference.Name() == plumbing.HEAD {
+			branch := reference.Target().Short()
+			r.defaultBranch.Store(&branch)
 		}
 	}
 	return references, nil
@@ -241,6 +239,11 @@ func (r *Remote) fetch(ctx context.Context) error {
 		return fmt.Errorf("git repository %s %w", r.url, errCrowded)
 	case err == nil:
 		r.whole = true
+	case r.whole && ctx.Err() == nil: // some servers, such as Azure DevOps, serve a clone where the library cannot negotiate what is new
+		if _, unreachable := r.references(ctx); unreachable == nil {
+			r.drop()
+			return r.fetch(ctx)
+		}
 	}
 	return r.explain(err)
 }
@@ -254,7 +257,9 @@ func (r *Remote) explain(err error) error {
 		return fmt.Errorf("%s %w (%w)", r.url, ErrCredentials, err)
 	case errors.Is(err, transport.ErrRepositoryNotFound):
 		return fmt.Errorf("there is no git repository %s, or the credentials may not see it", r.url)
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return fmt.Errorf("git repository %s: %w: on the hub, add its CA to the Secret as ca.crt; elsewhere, set git's http.sslCAInfo", r.url, err)
 	default:
-		return fmt.Errorf("git repository %s: %w", r.url, err)
+		return fmt.Errorf("git repository %s: %w", r.url, withBody(err))
 	}
 }

@@ -5,10 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
-	gogit "github.com/go-git/go-git/v5"
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 	"github.com/go-git/go-git/v5/plumbing/object"
@@ -36,6 +36,9 @@ type Publication struct {
 	Order  string
 	Author string
 	Time   time.Time
+	// Known are the commits of the revisions that this one may replace on the branch, the most likely first. If it is nil, they are those of all tags
+	// Directory/vN.
+	Known []string
 }
 
 const (
@@ -61,14 +64,15 @@ func (p Publication) signature() object.Signature {
 	return object.Signature{Name: p.Author, Email: email, When: p.Time}
 }
 
-// Publish commits the package to its branch and tags the commit, both at once or not at all, and returns the commit. It returns ErrTagTaken if
-// another revision has the tag.
+// Publish commits the package to its branch, tags the commit, and returns it. Both happen at once where the server supports that; elsewhere, a repeated
+// call adds the tag to a commit that was left without one. It returns ErrTagTaken if another revision has the tag.
 func (r *Remote) Publish(ctx context.Context, publication Publication) (string, error) {
 	return call(ctx, r, func(ctx context.Context) (string, error) { return r.publish(ctx, publication) })
 }
 
 func (r *Remote) publish(ctx context.Context, publication Publication) (string, error) {
-	var last error
+	var refused *refusedError
+	tried := ""
 	for range attempts {
 		references, err := r.references(ctx)
 		if err != nil {
@@ -77,16 +81,17 @@ func (r *Remote) publish(ctx context.Context, publication Publication) (string, 
 		if references["refs/tags/"+publication.Tag] != "" {
 			return r.published(ctx, publication)
 		}
-		commit, err := r.push(ctx, publication, references["refs/heads/"+publication.Branch])
-		if err == nil {
-			return commit, nil
+		head := references["refs/heads/"+publication.Branch]
+		if refused != nil && head == tried && !strings.Contains(refused.Error(), "cannot lock ref") {
+			break // nobody else was pushing, so the server would refuse again
 		}
-		if refused := (*refusedError)(nil); !errors.As(err, &refused) {
-			return "", err
+		commit, err := r.push(ctx, publication, references)
+		if !errors.As(err, &refused) {
+			return commit, err
 		}
-		last = err // most likely, somebody else has pushed at the same moment
+		tried = head
 	}
-	return "", last
+	return "", refused
 }
 
 // published returns the commit of a publication that was carried out already.
@@ -104,97 +109,73 @@ func (r *Remote) published(ctx context.Context, publication Publication) (string
 	return commit.Hash.String(), nil
 }
 
-// push puts the package on top of the branch, which is at head, or empty.
-func (r *Remote) push(ctx context.Context, publication Publication, head string) (string, error) {
-	var parent *object.Commit
-	if head != "" {
-		found, err := r.copy.CommitObject(plumbing.NewHash(head))
-		if errors.Is(err, plumbing.ErrObjectNotFound) {
-			if err := r.fetch(ctx); err != nil {
-				return "", err
-			}
-			found, err = r.copy.CommitObject(plumbing.NewHash(head))
-		}
-		if err != nil {
-			return "", fmt.Errorf("reading commit %s of %s: %w", head, r.url, err)
-		}
-		parent = found
-		if err := r.checkFolder(ctx, parent, publication); err != nil {
-			return "", err
+// push puts the package on top of the branch.
+func (r *Remote) push(ctx context.Context, publication Publication, references map[string]string) (string, error) {
+	if err := r.CheckBranch(references, publication.Branch); err != nil {
+		return "", err
+	}
+	planned, err := r.plan(publication, references)
+	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.Is(err, ErrChanged) { // the copy may lack the newest commits
+		if err = r.fetch(ctx); err == nil {
+			planned, err = r.plan(publication, references)
 		}
 	}
-	objects := &writer{remote: r}
-	commit, err := objects.commit(parent, publication)
+	if err == nil {
+		err = r.send(ctx, planned.objects, planned.commands...)
+	}
 	if err != nil {
 		return "", err
 	}
-	return commit.String(), r.send(ctx, objects.made,
-		&packp.Command{Name: plumbing.NewBranchReferenceName(publication.Branch), Old: plumbing.NewHash(head), New: commit},
-		&packp.Command{Name: plumbing.NewTagReferenceName(publication.Tag), New: commit})
+	return planned.commands[0].New.String(), nil
 }
 
-// ErrChanged says that somebody has changed the folder of a package without publishing it.
-var ErrChanged = errors.New("has changes that belong to no revision")
-
-// checkFolder refuses to replace a folder that was last changed by somebody else, and not in a revision.
-func (r *Remote) checkFolder(ctx context.Context, head *object.Commit, publication Publication) error {
-	folder, err := r.treeOf(head, publication.Directory)
-	if err != nil || folder == plumbing.ZeroHash {
-		return err
-	}
-	published, err := r.isPublished(folder, publication.Directory)
-	if err == nil && !published { // the copy may not have the newest tags
-		if err = r.fetch(ctx); err == nil {
-			published, err = r.isPublished(folder, publication.Directory)
-		}
-	}
-	if err != nil || published {
-		return err
-	}
-	changes, err := r.copy.Log(&gogit.LogOptions{From: head.Hash, PathFilter: func(name string) bool { return strings.HasPrefix(name, publication.Directory+"/") }})
-	if err != nil {
-		return err
-	}
-	defer changes.Close()
-	last, err := changes.Next()
-	if err != nil || strings.Contains(last.Message, trailer) { // the tag of that revision was deleted
-		return err
-	}
-	return fmt.Errorf("the folder %s on branch %s %w: tag its last commit %s as a revision of the package, or take the changes back", publication.Directory, publication.Branch, ErrChanged, last.Hash)
+// update is what a push sends.
+type update struct {
+	objects  []plumbing.Hash
+	commands []*packp.Command
 }
 
-// isPublished reports whether a revision of the package has exactly these files.
-func (r *Remote) isPublished(folder plumbing.Hash, directory string) (bool, error) {
-	tags, err := r.copy.Tags()
-	if err != nil {
-		return false, err
-	}
-	published := false
-	err = tags.ForEach(func(tag *plumbing.Reference) error {
-		if published || !strings.HasPrefix(tag.Name().Short(), directory+"/v") {
-			return nil
+// plan writes the commit of a publication into the copy.
+func (r *Remote) plan(publication Publication, references map[string]string) (*update, error) {
+	branch := &packp.Command{Name: plumbing.NewBranchReferenceName(publication.Branch)}
+	tag := &packp.Command{Name: plumbing.NewTagReferenceName(publication.Tag)}
+	var head *object.Commit
+	var err error
+	if branch.Old = plumbing.NewHash(references[branch.Name.String()]); !branch.Old.IsZero() {
+		if head, err = r.copy.CommitObject(branch.Old); err != nil {
+			return nil, fmt.Errorf("reading commit %s of %s: %w", branch.Old, r.url, err)
 		}
-		commit, err := r.commitOf(tag.Name().String())
+	}
+	before, err := r.folderAt(head, publication.Directory)
+	if err != nil {
+		return nil, err
+	}
+	objects := &writer{remote: r}
+	folder, err := objects.folder(publication.Files, before)
+	if err != nil {
+		return nil, fmt.Errorf("writing the files: %w", err)
+	}
+	if before != nil && before.Hash == folder { // an earlier attempt may have pushed the branch, but not the tag
+		isOurs := func(commit *object.Commit) bool { return commit.Message == publication.message() }
+		last, err := r.lastChange(head, publication.Directory, isOurs)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		other, err := r.treeOf(commit, directory)
-		published = other == folder
-		return err
-	})
-	return published, err
-}
-
-// treeOf returns the hash of a folder, or zero where the commit does not have it.
-func (r *Remote) treeOf(commit *object.Commit, directory string) (plumbing.Hash, error) {
-	tree, err := commit.Tree()
-	if err == nil {
-		tree, err = r.folderIn(tree, directory)
+		if isOurs(last) {
+			tag.New = last.Hash
+			return &update{commands: []*packp.Command{tag}}, nil
+		}
 	}
-	if err != nil || tree == nil {
-		return plumbing.ZeroHash, err
+	if head != nil {
+		if err := r.checkFolder(head, folder, publication, references); err != nil {
+			return nil, err
+		}
 	}
-	return tree.Hash, nil
+	if branch.New, err = objects.commit(head, folder, publication); err != nil {
+		return nil, err
+	}
+	tag.New = branch.New
+	return &update{objects: objects.made, commands: []*packp.Command{branch, tag}}, nil
 }
 
 // DeleteTag removes a tag, unless it is another commit's by now.
@@ -241,8 +222,8 @@ type refusedError struct{ err error }
 
 func (e *refusedError) Error() string { return "the git server refuses the push: " + e.err.Error() }
 
-// send changes references of the server, all or none, and brings it the objects that they need. go-git's own push would walk first through all
-// that any reference reaches, which takes longer with each revision.
+// send changes references of the server, and brings it the objects that they need: all or none, or else in order, up to the first refusal. go-git's own
+// push would walk first through all that any reference reaches, which takes longer with each revision.
 func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...*packp.Command) error {
 	endpoint, err := transport.NewEndpoint(r.url)
 	if err != nil {
@@ -261,17 +242,19 @@ func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...
 	if err != nil {
 		return r.explain(err)
 	}
-	request := packp.NewReferenceUpdateRequestFromCapabilities(advertised.Capabilities)
-	request.Commands = commands
-	if len(commands) > 1 {
-		if !advertised.Capabilities.Supports(capability.Atomic) {
-			return fmt.Errorf("the server of %s cannot change two references at once: use one that supports atomic pushes", r.url)
-		}
-		if err := request.Capabilities.Set(capability.Atomic); err != nil {
-			return err
+	request, said := packp.NewReferenceUpdateRequestFromCapabilities(advertised.Capabilities), &messages{}
+	request.Commands, request.Progress = commands, said
+	for _, wanted := range []capability.Capability{capability.Atomic, capability.Sideband64k} {
+		if advertised.Capabilities.Supports(wanted) {
+			if err := request.Capabilities.Set(wanted); err != nil {
+				return err
+			}
 		}
 	}
-	if len(objects) > 0 {
+	if !request.Capabilities.Supports(capability.Atomic) {
+		request.Commands = commands[:1]
+	}
+	if slices.ContainsFunc(request.Commands, func(command *packp.Command) bool { return command.Action() != packp.Delete }) { // if only an empty pack
 		reader, writer := io.Pipe()
 		ended := make(chan struct{})
 		go func() {
@@ -286,10 +269,27 @@ func (r *Remote) send(ctx context.Context, objects []plumbing.Hash, commands ...
 		request.Packfile = reader
 	}
 	report, err := session.ReceivePack(ctx, request)
-	if report != nil {
-		if refused := report.Error(); refused != nil {
-			return &refusedError{refused}
+	switch {
+	case report != nil && report.Error() != nil:
+		return &refusedError{said.addTo(refusal(report))}
+	case report == nil && err == nil && request.Capabilities.Supports(capability.ReportStatus):
+		return fmt.Errorf("git repository %s does not report whether it has accepted the push", r.url)
+	case err != nil || len(request.Commands) == len(commands):
+		return said.addTo(r.explain(err))
+	}
+	return r.send(ctx, nil, commands[1:]...)
+}
+
+// refusal lists the status of each reference. In an atomic push, the first one need not be the cause.
+func refusal(report *packp.ReportStatus) error {
+	var reasons []string
+	if report.UnpackStatus != "ok" {
+		reasons = append(reasons, fmt.Sprintf("%.200q", report.UnpackStatus))
+	}
+	for _, status := range report.CommandStatuses[:min(len(report.CommandStatuses), 2)] { // as many as a push has
+		if status.Error() != nil {
+			reasons = append(reasons, fmt.Sprintf("%.200q: %.500q", status.ReferenceName.Short(), status.Status))
 		}
 	}
-	return r.explain(err)
+	return errors.New(strings.Join(reasons, ", "))
 }
