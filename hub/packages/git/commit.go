@@ -46,11 +46,23 @@ func (w *writer) blob(text string) (plumbing.Hash, error) {
 	})
 }
 
-// folder writes the tree of these files. Packages have no file modes, so files stay executable that are in the tree before, which may be nil.
-func (w *writer) folder(files content.Files, before *object.Tree) (plumbing.Hash, error) {
-	if before == nil {
-		before = &object.Tree{}
+// contents writes the folder of a package. Revisions that earlier releases stored list no executables, so a package without any leaves the modes as they
+// are in the folder before, which may be nil.
+func (w *writer) contents(files content.Files, before *object.Tree) (plumbing.Hash, error) {
+	executables := files.Executables()
+	if len(executables) == 0 && before != nil {
+		for name := range files {
+			entry, err := before.FindEntry(name)
+			executables[name] = err == nil && entry.Mode == filemode.Executable
+		}
 	}
+	files = maps.Clone(files)
+	delete(files, content.ExecutablesFile)
+	return w.folder(files, "", executables)
+}
+
+// folder writes the tree of these files. Their paths in executables begin with prefix.
+func (w *writer) folder(files content.Files, prefix string, executables map[string]bool) (plumbing.Hash, error) {
 	below := map[string]content.Files{}
 	var entries []object.TreeEntry
 	for _, name := range files.Paths() {
@@ -66,17 +78,13 @@ func (w *writer) folder(files content.Files, before *object.Tree) (plumbing.Hash
 			return plumbing.ZeroHash, err
 		}
 		mode := filemode.Regular
-		if old, err := before.FindEntry(name); err == nil && old.Mode == filemode.Executable {
-			mode = old.Mode
+		if executables[prefix+name] {
+			mode = filemode.Executable
 		}
 		entries = append(entries, object.TreeEntry{Name: name, Mode: mode, Hash: hash})
 	}
 	for _, name := range slices.Sorted(maps.Keys(below)) {
-		old, err := w.remote.folderIn(before, name)
-		if err != nil {
-			return plumbing.ZeroHash, err
-		}
-		hash, err := w.folder(below[name], old)
+		hash, err := w.folder(below[name], prefix+name+"/", executables)
 		if err != nil {
 			return plumbing.ZeroHash, err
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 )
 
@@ -50,11 +51,20 @@ func TestPublishingOverwritesNothingUnknown(t *testing.T) {
 	}
 }
 
-func TestPublishingKeepsExecutableBits(t *testing.T) {
+func TestExecutableBits(t *testing.T) {
 	server, address := newServer(t)
 	byHand(t, server, "mkdir -p apps/web/below; echo a > apps/web/below/b.yaml; chmod +x apps/web/below/b.yaml; commit add; git tag apps/web/v1")
-	must(newRemote(t, address, "secret").Publish(t.Context(), publication("web", "2", 2)))(t)
-	if files := runGit(t, server, "ls-tree", "-r", "main"); strings.Count(files, "100755") != 1 || !strings.HasPrefix(runGit(t, server, "ls-tree", "main:apps/web/below"), "100755") {
-		t.Errorf("the branch has\n%s", files)
+	remote := newRemote(t, address, "secret")
+	for i, row := range []struct {
+		listed []string
+		want   string
+	}{{nil, "below/b.yaml"}, {[]string{"a.yaml"}, "a.yaml"}} {
+		next := publication("web", row.want, i+2)
+		next.Files.SetExecutables(row.listed)
+		found := must(remote.Read(t.Context(), must(remote.Publish(t.Context(), next))(t), "apps/web"))(t)
+		files := runGit(t, server, "ls-tree", "-r", "main")
+		if got := found.Files.Executables(); len(got) != 1 || !got[row.want] || strings.Count(files, "100755") != 1 || strings.Contains(files, content.ExecutablesFile) {
+			t.Errorf("got the executables %v, want %s; the branch has\n%s", got, row.want, files)
+		}
 	}
 }

@@ -149,11 +149,15 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 	walker := object.NewTreeWalker(tree, true, nil)
 	defer walker.Close()
 	files, count, size := content.Files{}, 0, int64(0)
+	var executables []string
 	for entries := 0; ; entries++ {
 		name, entry, err := walker.Next()
 		if errors.Is(err, io.EOF) {
 			if err := content.CheckSize(count, size); err != nil {
 				return nil, ContentError{err}
+			}
+			if len(executables) > 0 {
+				files.SetExecutables(executables)
 			}
 			return files, nil
 		}
@@ -166,6 +170,8 @@ func (r *Remote) files(commit *object.Commit, directory string) (content.Files, 
 		switch entry.Mode {
 		case filemode.Dir:
 			continue
+		case filemode.Executable:
+			executables = append(executables, name)
 		case filemode.Symlink, filemode.Submodule:
 			return nil, ContentError{fmt.Errorf("%s is a link or a submodule, and packages have none", name)}
 		}

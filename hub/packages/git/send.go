@@ -151,7 +151,7 @@ func (r *Remote) plan(publication Publication, references map[string]string) (*u
 		return nil, err
 	}
 	objects := &writer{remote: r}
-	folder, err := objects.folder(publication.Files, before)
+	folder, err := objects.contents(publication.Files, before)
 	if err != nil {
 		return nil, fmt.Errorf("writing the files: %w", err)
 	}
