@@ -125,6 +125,16 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    fullName:
+                      description: |-
+                        fullName is the name of the Component on the spoke. Defaults to <application>-<name>. To rename a component without any change
+                        on its clusters, set it to the name that the Component has there.
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: fullName must consist of lower-case letters, digits,
+                          '-' and '.', and start and end with a letter or digit
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                     ignoreFields:
                       description: |-
                         ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
@@ -174,7 +184,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     name:
                       description: name of the component, unique in the Application.
-                        On a spoke, the Component is named <application>-<name>.
+                        On a spoke, the Component is named <application>-<name>, unless
+                        fullName is set.
                       maxLength: 61
                       minLength: 1
                       type: string
@@ -241,6 +252,35 @@ spec:
                 type: array
                 x-kubernetes-list-map-keys:
                 - name
+                x-kubernetes-list-type: map
+              confirmedRemovals:
+                description: |-
+                  confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entry from status.pendingRemoval. It
+                  has no effect on later removals.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-map-keys:
+                - id
                 x-kubernetes-list-type: map
               definitionRevision:
                 description: |-
@@ -372,14 +412,19 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                 type: object
+              deletionProtection:
+                description: |-
+                  deletionProtection retains bound PersistentVolumeClaims and PersistentVolumes that would be deleted, unless they are annotated
+                  otherwise, and applies the hub's removalLimit. Defaults to the hub's setting.
+                type: boolean
               parameters:
                 description: parameters are values that several components can share.
                   Properties refer to them with fromParameter.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               paused:
-                description: paused stops the delivery of new content to all clusters
-                  until it is unset.
+                description: paused stops the delivery of new content to all clusters,
+                  and the removal of content, until it is unset.
                 type: boolean
               placement:
                 description: placement selects the clusters.
@@ -708,6 +753,46 @@ spec:
                 x-kubernetes-validations:
                 - message: refreshTime must be a time such as 2026-01-31T09:30:00Z
                   rule: self > timestamp('1970-01-01T00:00:00Z')
+              removalLimit:
+                anyOf:
+                - type: integer
+                - type: string
+                description: |-
+                  removalLimit is the number or percentage of clusters that an edit or a relabeling can empty without confirmation. Defaults
+                  to the hub's limit with deletionProtection, and to no limit without it.
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: removalLimit must be a number of clusters, or a percentage
+                    such as 10%
+                  rule: 'type(self) == int ? self >= 0 && self <= 2147483647 : self.matches(''^(100|[1-9]?[0-9])%$'')'
+              retirement:
+                description: |-
+                  retirement removes the Application from all clusters, in the order of its rollout strategy. A Space sets it on an Application
+                  that it no longer releases, and deletes the Application afterwards.
+                properties:
+                  after:
+                    description: after lists the Applications that stay. It leaves
+                      no cluster that one of them selects before their rollout has
+                      reached it.
+                    items:
+                      maxLength: 253
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                  namespace:
+                    description: namespace of these Applications. Another one than
+                      its own is allowed only if they belong to the same Space.
+                    maxLength: 63
+                    type: string
+                  successors:
+                    description: successors are those of them that may take over its
+                      objects. It leaves a cluster as soon as they arrive there.
+                    items:
+                      maxLength: 253
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
               revisionHistoryLimit:
                 default: 10
                 description: |-
@@ -919,9 +1004,13 @@ spec:
                     message:
                       description: message describes why the cluster is not selected.
                       type: string
+                    reason:
+                      description: reason is what the removal waits for, or Deleting.
+                      type: string
                     removalTime:
-                      description: removalTime is when the content is deleted there,
-                        unless the placement selects the cluster again before.
+                      description: removalTime is the earliest time at which the content
+                        is deleted there, unless the placement selects the cluster
+                        again before.
                       format: date-time
                       type: string
                   required:
@@ -1005,6 +1094,27 @@ spec:
                 maxItems: 50
                 type: array
                 x-kubernetes-list-type: atomic
+              pendingRemoval:
+                description: |-
+                  pendingRemoval is set from when a removal exceeds the removalLimit until it is complete or reverted. It lists the clusters
+                  that are not confirmed yet.
+                properties:
+                  clusters:
+                    description: clusters that lose what was delivered to them.
+                    items:
+                      maxLength: 63
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                  id:
+                    description: id identifies the removal. The hub never uses an
+                      id twice.
+                    maxLength: 63
+                    minLength: 1
+                    type: string
+                required:
+                - id
+                type: object
               refreshTime:
                 description: refreshTime is the last spec.refreshTime that was applied.
                 format: date-time
@@ -1146,8 +1256,8 @@ spec:
         x-kubernetes-validations:
         - message: '<application>-<component> names the Component on the spoke and
             must have at most 63 characters: shorten one of the names'
-          rule: self.spec.components.all(c, size(self.metadata.name) + size(c.name)
-            <= 62)
+          rule: self.spec.components.all(c, has(c.fullName) || size(self.metadata.name)
+            + size(c.name) <= 62)
     served: true
     storage: true
     subresources:

@@ -162,6 +162,9 @@ func TestWhatSchemasRefuse(t *testing.T) {
 	application := func(strategy string) string {
 		return "{metadata: {name: shop}, spec: {components: [{name: web, type: web}], placement: {clusters: [a], rolloutStrategy: " + strategy + "}}}"
 	}
+	limited := func(limit string) string {
+		return "{metadata: {name: shop}, spec: {components: [{name: web, type: web}], placement: {clusters: [a]}, removalLimit: " + limit + "}}"
+	}
 	repository := func(spec string) string { return "{metadata: {name: shop}, spec: " + spec + "}" }
 	order := func(more string) string {
 		return "{metadata: {name: change}, spec: {space: shop, workflow: {space: workflow}, author: alice, " + more + "}}"
@@ -182,6 +185,10 @@ func TestWhatSchemasRefuse(t *testing.T) {
 		"a time in days":          {"Application", application("{progressive: {minSuccessTime: 1d}}"), "", "minSuccessTime must be a time such as"},
 		"a negative time":         {"Application", application("{progressivePerGroup: {minSuccessTime: -1m}}"), "", "minSuccessTime must be a time such as"},
 		"a deadline in min":       {"Application", application("{all: {progressDeadline: 15min}}"), "", "progressDeadline must be None, or a time such as"},
+		"a limit in percent":      {"Application", limited("10%"), "", ""},
+		"a limit of none":         {"Application", limited("0"), "", ""},
+		"a negative limit":        {"Application", limited("-1"), "", "removalLimit must be"},
+		"a limit in words":        {"Application", limited("half"), "", "removalLimit must be"},
 		"an order by its name":    {"ChangeWindow", "{metadata: {name: freeze}, spec: {reason: r, exceptions: [fix-login]}}", "", "exceptions[0] in body should match"},
 		"another git address":     {"Repository", repository("{type: git, git: {repo: b}}"), repository("{type: git, git: {repo: a}}"), "git.repo and git.directory cannot change"},
 		"another git directory":   {"Repository", repository("{type: git, git: {repo: a, directory: b}}"), repository("{type: git, git: {repo: a}}"), "git.directory cannot change"},

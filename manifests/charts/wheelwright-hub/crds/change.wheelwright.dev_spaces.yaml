@@ -62,6 +62,39 @@ spec:
             description: SpaceSpec describes a variant of a component, and where it
               is delivered to.
             properties:
+              confirmedRemovals:
+                description: |-
+                  confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entries from status.pendingRemovals. They have no
+                  effect on later removals.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-map-keys:
+                - id
+                x-kubernetes-list-type: map
+              deletionProtection:
+                description: deletionProtection is that of the released Applications
+                  that do not set it. Defaults to the hub's setting.
+                type: boolean
               ignoreFields:
                 description: ignoreFields lists fields that others own. It is added
                   to every component that is released, including that of the plain
@@ -129,6 +162,17 @@ spec:
                 x-kubernetes-validations:
                 - message: 'the package of a Space cannot change: create another Space'
                   rule: self == oldSelf
+              removalLimit:
+                anyOf:
+                - type: integer
+                - type: string
+                description: removalLimit is that of the released Applications that
+                  do not set it.
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: removalLimit must be a number of clusters, or a percentage
+                    such as 10%
+                  rule: 'type(self) == int ? self >= 0 && self <= 2147483647 : self.matches(''^(100|[1-9]?[0-9])%$'')'
               serviceAccountName:
                 description: serviceAccountName is that of the Applications that are
                   released.
@@ -501,7 +545,7 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions are Ready, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
+                  conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
                   is so now. The last transition time tells since when.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -597,6 +641,30 @@ spec:
               observedGeneration:
                 format: int64
                 type: integer
+              pendingRemovals:
+                description: pendingRemovals are those of its Applications.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               release:
                 description: release that is delivered.
                 properties:

@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/intstr"
 
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -56,6 +57,21 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +optional
 	IgnoreFields *[]corev1alpha1.IgnoreRule `json:"ignoreFields,omitempty"` // a pointer keeps SpaceSpec comparable
+	// deletionProtection is that of the released Applications that do not set it. Defaults to the hub's setting.
+	// +optional
+	DeletionProtection *bool `json:"deletionProtection,omitempty"`
+	// removalLimit is that of the released Applications that do not set it.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 2147483647 : self.matches('^(100|[1-9]?[0-9])%$')",message="removalLimit must be a number of clusters, or a percentage such as 10%"
+	// +optional
+	RemovalLimit *intstr.IntOrString `json:"removalLimit,omitempty"`
+	// confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entries from status.pendingRemovals. They have no
+	// effect on later removals.
+	// +listType=map
+	// +listMapKey=id
+	// +kubebuilder:validation:MaxItems=256
+	// +optional
+	ConfirmedRemovals *[]corev1alpha1.ClusterRemoval `json:"confirmedRemovals,omitempty"`
 }
 
 // Release is a published package revision that is delivered.
@@ -123,7 +139,11 @@ type SpaceStatus struct {
 	// clusters of the target.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
-	// conditions are Ready, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
+	// pendingRemovals are those of its Applications.
+	// +listType=atomic
+	// +optional
+	PendingRemovals []corev1alpha1.ClusterRemoval `json:"pendingRemovals,omitempty"`
+	// conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
 	// is so now. The last transition time tells since when.
 	// +listType=map
 	// +listMapKey=type

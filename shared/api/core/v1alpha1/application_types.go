@@ -3,6 +3,7 @@ package v1alpha1
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/intstr"
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 )
 
@@ -13,13 +14,24 @@ const ApplicationFinalizer = "core.wheelwright.dev/application"
 // hub has a default ServiceAccount.
 const AgentRightsLabel = "core.wheelwright.dev/agent-rights"
 
+// HoldRemovalAnnotation on an Application or a ValdOperatorRelease keeps it on clusters that it no longer selects. A Space sets it, with
+// the reason as its value, such as a closed ChangeWindow.
+const HoldRemovalAnnotation = "rollout.wheelwright.dev/hold-removal"
+
 // ApplicationComponent is one component of an Application.
 type ApplicationComponent struct {
-	// name of the component, unique in the Application. On a spoke, the Component is named <application>-<name>.
+	// name of the component, unique in the Application. On a spoke, the Component is named <application>-<name>, unless fullName is set.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=61
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="a component's name must consist of lower-case letters, digits and '-', and start and end with a letter or digit"
 	Name string `json:"name"`
+
+	// fullName is the name of the Component on the spoke. Defaults to <application>-<name>. To rename a component without any change
+	// on its clusters, set it to the name that the Component has there.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')",message="fullName must consist of lower-case letters, digits, '-' and '.', and start and end with a letter or digit"
+	// +optional
+	FullName string `json:"fullName,omitempty"`
 
 	// type is the name of the ComponentDefinition, such as webservice, or its API line and name, such as v1/webservice.
 	// +kubebuilder:validation:MaxLength=253
@@ -169,7 +181,7 @@ type ApplicationSpec struct {
 	// placement selects the clusters.
 	Placement ApplicationPlacement `json:"placement"`
 
-	// paused stops the delivery of new content to all clusters until it is unset.
+	// paused stops the delivery of new content to all clusters, and the removal of content, until it is unset.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
@@ -198,6 +210,62 @@ type ApplicationSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="serviceAccountName must be the name of a ServiceAccount"
 	// +optional
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
+
+	// deletionProtection retains bound PersistentVolumeClaims and PersistentVolumes that would be deleted, unless they are annotated
+	// otherwise, and applies the hub's removalLimit. Defaults to the hub's setting.
+	// +optional
+	DeletionProtection *bool `json:"deletionProtection,omitempty"`
+
+	// removalLimit is the number or percentage of clusters that an edit or a relabeling can empty without confirmation. Defaults
+	// to the hub's limit with deletionProtection, and to no limit without it.
+	// +kubebuilder:validation:XIntOrString
+	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 2147483647 : self.matches('^(100|[1-9]?[0-9])%$')",message="removalLimit must be a number of clusters, or a percentage such as 10%"
+	// +optional
+	RemovalLimit *intstr.IntOrString `json:"removalLimit,omitempty"`
+
+	// confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entry from status.pendingRemoval. It
+	// has no effect on later removals.
+	// +listType=map
+	// +listMapKey=id
+	// +kubebuilder:validation:MaxItems=256
+	// +optional
+	ConfirmedRemovals []ClusterRemoval `json:"confirmedRemovals,omitempty"`
+
+	// retirement removes the Application from all clusters, in the order of its rollout strategy. A Space sets it on an Application
+	// that it no longer releases, and deletes the Application afterwards.
+	// +optional
+	Retirement *Retirement `json:"retirement,omitempty"`
+}
+
+// ClusterRemoval is a removal from more clusters than the removalLimit allows.
+type ClusterRemoval struct {
+	// id identifies the removal. The hub never uses an id twice.
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	ID string `json:"id"`
+	// clusters that lose what was delivered to them.
+	// +listType=set
+	// +kubebuilder:validation:items:MaxLength=63
+	// +optional
+	Clusters []string `json:"clusters,omitempty"`
+}
+
+// Retirement describes how an Application leaves its clusters.
+type Retirement struct {
+	// after lists the Applications that stay. It leaves no cluster that one of them selects before their rollout has reached it.
+	// +listType=set
+	// +kubebuilder:validation:items:MaxLength=253
+	// +optional
+	After []string `json:"after,omitempty"`
+	// namespace of these Applications. Another one than its own is allowed only if they belong to the same Space.
+	// +kubebuilder:validation:MaxLength=63
+	// +optional
+	Namespace string `json:"namespace,omitempty"`
+	// successors are those of them that may take over its objects. It leaves a cluster as soon as they arrive there.
+	// +listType=set
+	// +kubebuilder:validation:items:MaxLength=253
+	// +optional
+	Successors []string `json:"successors,omitempty"`
 }
 
 // DefinitionLock is the content of a definition that some components use. Later changes of the definition do not affect them.
@@ -305,10 +373,13 @@ type ComponentReading struct {
 // LeavingCluster is a cluster that the placement no longer selects, and that still has delivered content.
 type LeavingCluster struct {
 	Cluster string `json:"cluster"`
-	// removalTime is when the content is deleted there, unless the placement selects the cluster again before.
+	// removalTime is the earliest time at which the content is deleted there, unless the placement selects the cluster again before.
 	RemovalTime metav1.Time `json:"removalTime"`
 	// message describes why the cluster is not selected.
 	Message string `json:"message"`
+	// reason is what the removal waits for, or Deleting.
+	// +optional
+	Reason string `json:"reason,omitempty"`
 }
 
 // ApplicationRollout counts the selected clusters by their progress with the latest revision.
@@ -396,6 +467,11 @@ type ApplicationStatus struct {
 	// +optional
 	Leaving []LeavingCluster `json:"leaving,omitempty"`
 
+	// pendingRemoval is set from when a removal exceeds the removalLimit until it is complete or reverted. It lists the clusters
+	// that are not confirmed yet.
+	// +optional
+	PendingRemoval *ClusterRemoval `json:"pendingRemoval,omitempty"`
+
 	// conditions describe the progress of the Application, and what it is waiting for.
 	// +listType=map
 	// +listMapKey=type
@@ -415,7 +491,7 @@ type ApplicationStatus struct {
 // +kubebuilder:printcolumn:name="Clusters",type=integer,JSONPath=`.status.counts.clusters`
 // +kubebuilder:printcolumn:name="Reason",type=string,JSONPath=`.status.conditions[?(@.type=="Ready")].reason`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
-// +kubebuilder:validation:XValidation:rule="self.spec.components.all(c, size(self.metadata.name) + size(c.name) <= 62)",message="<application>-<component> names the Component on the spoke and must have at most 63 characters: shorten one of the names"
+// +kubebuilder:validation:XValidation:rule="self.spec.components.all(c, has(c.fullName) || size(self.metadata.name) + size(c.name) <= 62)",message="<application>-<component> names the Component on the spoke and must have at most 63 characters: shorten one of the names"
 type Application struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata,omitempty"`
