@@ -50,6 +50,8 @@ type Options struct {
 	ProgressDeadline time.Duration
 	// SettlingTime is how long a cluster must have been out of a selection before it loses what was delivered to it.
 	SettlingTime time.Duration
+	// AnswerHolds is that of ocm.Options.
+	AnswerHolds time.Duration
 	// Keys sign what is dispatched.
 	Keys *keys.Keeper
 	// Vald is what the hub decides for all ValdOperatorReleases.
@@ -111,7 +113,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	}
 	dispatcher := ocm.New(ocm.Options{
 		HubClient: mgr.GetClient(), HubReader: mgr.GetAPIReader(), Features: features, Ring: options.Keys.Ring,
-		ProgressDeadline: options.ProgressDeadline,
+		ProgressDeadline: options.ProgressDeadline, AnswerHolds: options.AnswerHolds,
 	})
 	if err := ocm.SetupNamespaces(mgr, dispatcher); err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
+	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/vald"
@@ -42,12 +43,17 @@ func run(ctx context.Context, args []string) error {
 			"ServiceAccount whose rights Applications have on their clusters that name none. Without it they have the agent's rights.")
 		set.DurationVar(&own.ProgressDeadline, "progress-deadline", 10*time.Minute, "How long applied content may be unhealthy before it counts as failed.")
 		set.DurationVar(&own.SettlingTime, "settling-time", time.Minute, "How long a cluster must have been out of a selection before it loses what was delivered to it.")
+		set.DurationVar(&own.AnswerHolds, "answer-holds", dispatch.DefaultAnswerHolds,
+			"How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.")
 		set.StringVar(&own.GitDir, "git-dir", "", "Folder for copies of the git repositories of packages, which is emptied at the start. Default: a temporary one.")
 		set.StringVar(&own.FunctionRunner, "function-runner", "", "Address of a function runner, such as Porch's, for functions of packages that are not built in.")
 		set.BoolVar(&own.InsecureGit, "insecure-git", false, "Allow git repositories without TLS, for demonstrations.")
 	})
 	if err != nil {
 		return err
+	}
+	if own.AnswerHolds <= 0 || own.AnswerHolds > dispatch.MaxAnswerHolds {
+		return fmt.Errorf("--answer-holds=%s: use a duration above 0 and at most %s", own.AnswerHolds, dispatch.MaxAnswerHolds)
 	}
 	if program.Namespace() == "" {
 		return errors.New("the environment variable POD_NAMESPACE must name the hub's own namespace, which has its keys and its lease")

@@ -1,6 +1,7 @@
 package ocm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -59,6 +60,8 @@ type Options struct {
 	Ring func() *sign.Ring
 	// ProgressDeadline is how long applied content may be unhealthy before it counts as failed.
 	ProgressDeadline time.Duration
+	// AnswerHolds is how long a cluster's answer opens any gate. Default: dispatch.DefaultAnswerHolds.
+	AnswerHolds time.Duration
 	// Now is the clock; nil is time.Now.
 	Now func() time.Time
 }
@@ -75,6 +78,7 @@ func New(options Options) *Dispatcher {
 	return &Dispatcher{
 		hubClient: options.HubClient, hubReader: options.HubReader, features: options.Features, ring: ring,
 		deadline: options.ProgressDeadline, now: now, chunks: chunk.NewCache(),
+		heartbeats: heartbeats{holds: cmp.Or(options.AnswerHolds, dispatch.DefaultAnswerHolds)},
 	}
 }
 
@@ -156,7 +160,9 @@ func (p *Dispatcher) write(ctx context.Context, d dispatch.Delivery, existing *w
 	if existing != nil {
 		former = existing
 	}
-	packed, err := dispatch.Pack(d, p.terms(), dispatch.NextSequence(former, p.now()))
+	now := p.now()
+	p.heartbeats.of(d.Cluster).wrote(now)
+	packed, err := dispatch.Pack(d, p.terms(), dispatch.NextSequence(former, now))
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package ocm
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,24 +12,30 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// answerHolds is for how long an answer opens gates. In a fleet in which much changes, hardly a cluster has to be asked then.
-const answerHolds = time.Minute
+var _ dispatch.GateDispatcher = (*Dispatcher)(nil)
 
-// heartbeats are when each cluster answered last, and what it is asked. After a restart all are asked anew.
+// heartbeats are when each cluster answered last, and what it is asked. All times are from the clock of this process, so clock skew does not
+// matter. After a restart all clusters are asked anew.
 type heartbeats struct {
+	// holds is how long an answer opens any gate.
+	holds time.Duration
 	mutex sync.Mutex
 	last  map[string]*heartbeat
 }
 
 // heartbeat is one cluster's.
 type heartbeat struct {
+	holds time.Duration
 	// asking keeps those who need the answer at once from asking twice. Where one fails to ask, the next does.
 	asking sync.Mutex
 	// mutex guards what follows, and is never held for long.
 	mutex    sync.Mutex
 	question *dispatch.Delivery // the last one
-	isOpen   bool               // it is not answered yet
-	answered time.Time
+	opened   time.Time          // when it was asked; zero once it is answered
+	// asked is when the newest answered question was asked, and answered is when the newest answer arrived.
+	asked, answered time.Time
+	// writes are the times of this process's recent writes to the cluster.
+	writes []time.Time
 }
 
 func (p *heartbeats) of(cluster string) *heartbeat {
@@ -38,44 +45,67 @@ func (p *heartbeats) of(cluster string) *heartbeat {
 		p.last = map[string]*heartbeat{}
 	}
 	if p.last[cluster] == nil {
-		p.last[cluster] = &heartbeat{}
+		p.last[cluster] = &heartbeat{holds: p.holds}
 	}
 	return p.last[cluster]
 }
 
-// heard notes that the cluster has answered since a time. One that is yet to come is of a clock that was set back, and says nothing.
-func (p *heartbeat) heard(since, now time.Time) {
+// wrote notes that a work is being written to the cluster.
+func (p *heartbeat) wrote(now time.Time) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if since.After(p.answered) && !since.After(now) {
-		p.answered = since
+	p.writes = append(slices.DeleteFunc(p.writes, func(at time.Time) bool { return now.Sub(at) >= p.holds }), now)
+}
+
+// heard takes the health of a work as the answer to a question asked when the work was written, which saves a write. Only writes of this process
+// count: a previous leader whose clock was ahead leaves old works that look new.
+func (p *heartbeat) heard(written, now time.Time) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for _, at := range p.writes {
+		if at.UnixMicro() == written.UnixMicro() && !at.After(now) {
+			p.asked, p.answered = later(p.asked, at), later(p.answered, at)
+		}
 	}
 }
 
-func (p *heartbeat) holds(now time.Time) bool {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	since := now.Sub(p.answered)
-	return since >= 0 && since < answerHolds
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
 }
 
-func (p *heartbeat) open(question *dispatch.Delivery) {
+// opens tells whether a gate accepts the cluster's last answer.
+func (p *heartbeat) opens(gate dispatch.Gate, now time.Time) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.question, p.isOpen = question, true
+	valid := p.holds
+	if !gate.Asking.IsZero() && !p.answered.Before(gate.Asking) {
+		valid = dispatch.MaxAnswerHolds
+	}
+	age := now.Sub(p.answered)
+	return age >= 0 && age < valid && !p.asked.Before(gate.WaitEnded)
 }
 
+func (p *heartbeat) open(question *dispatch.Delivery, now time.Time) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.question, p.opened = question, now
+}
+
+// close notes the answer to the open question, unless it is known already. The caller holds the mutex.
 func (p *heartbeat) close(now time.Time) {
-	p.mutex.Lock()
-	defer p.mutex.Unlock()
-	p.isOpen, p.answered = false, now
+	if !p.opened.IsZero() {
+		p.asked, p.answered, p.opened = later(p.asked, p.opened), now, time.Time{}
+	}
 }
 
 // unanswered is the open question, or nil.
 func (p *heartbeat) unanswered() *dispatch.Delivery {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if !p.isOpen {
+	if p.opened.IsZero() {
 		return nil
 	}
 	return p.question
@@ -89,9 +119,7 @@ func (p *Dispatcher) IsAnswer(work *workv1.ManifestWork) bool {
 	if last.question == nil || !isOf(work, last.question.Content) || !dispatch.IsHealthy(work) {
 		return false
 	}
-	if last.isOpen {
-		last.isOpen, last.answered = false, p.now()
-	}
+	last.close(p.now())
 	return true
 }
 
@@ -99,27 +127,39 @@ func isOf(work *workv1.ManifestWork, content *dispatch.Content) bool {
 	return work.Name == content.WorkName() && content.Is(work.Annotations[dispatch.ContentHashAnnotation])
 }
 
-// Answers tells whether the work agent and our agent on the cluster have answered within the last minute. Otherwise they are asked,
+// Answers tells whether the work agent and our agent on the cluster have answered within Options.AnswerHolds. Otherwise they are asked,
 // unless they are already; the answer is an event of a work for which IsAnswer is true.
 func (p *Dispatcher) Answers(ctx context.Context, cluster string) (bool, error) {
+	return p.AnswersFor(ctx, cluster, dispatch.Gate{})
+}
+
+// AnswersFor is Answers for a gate. All gates share one open question for each cluster. It is not replaced even if it is too old for this gate:
+// with work agents that poll, gates that replace each other's questions might never get an answer.
+func (p *Dispatcher) AnswersFor(ctx context.Context, cluster string, gate dispatch.Gate) (bool, error) {
 	last := p.heartbeats.of(cluster)
-	if last.holds(p.now()) {
+	if last.opens(gate, p.now()) {
 		return true, nil
 	}
 	last.asking.Lock()
 	defer last.asking.Unlock()
 	if question := last.unanswered(); question != nil {
-		reading, err := p.ReadLive(ctx, *question)
+		reading, err := p.Read(ctx, *question)
+		if err == nil && reading.Reason == dispatch.ReasonNotDispatched { // or the cache does not show it yet
+			reading, err = p.ReadLive(ctx, *question)
+		}
 		if err != nil {
 			return false, err
 		}
 		if reading.State == dispatch.Healthy {
+			last.mutex.Lock()
 			last.close(p.now())
-			return true, nil
-		}
-		if reading.Reason != dispatch.ReasonNotDispatched {
+			last.mutex.Unlock()
+		} else if reading.Reason != dispatch.ReasonNotDispatched {
 			return false, nil
 		}
+	}
+	if last.opens(gate, p.now()) {
+		return true, nil
 	}
 	return false, p.ask(ctx, cluster, last)
 }
@@ -129,11 +169,12 @@ func (p *Dispatcher) ask(ctx context.Context, cluster string, last *heartbeat) e
 	if err != nil || addon == nil { // then there is no agent either
 		return err
 	}
-	question, err := newQuestion(addon, corev1alpha1.QuestionAlive, p.now())
+	now := p.now()
+	question, err := newQuestion(addon, corev1alpha1.QuestionAlive, now)
 	if err != nil {
 		return err
 	}
-	last.open(question) // before it is written, since the answer can come before the write returns
+	last.open(question, now) // before it is written, since the answer can come before the write returns
 	// One that takes nothing new can answer for as long as it has an agent.
 	return p.deliver(ctx, *question, func() error { return nil })
 }

@@ -23,7 +23,7 @@ func TestHealthOfWhatWasJustWrittenIsAnAnswer(t *testing.T) {
 	}{
 		{"NotHealthyYet", time.Second, false, false},
 		{"JustWritten", time.Second, true, true},
-		{"WrittenLongAgo", answerHolds, true, false},
+		{"WrittenLongAgo", dispatch.DefaultAnswerHolds, true, false},
 		{"WrittenByAClockAhead", -time.Minute, true, false},
 	} {
 		t.Run(row.name, func(t *testing.T) {
@@ -80,7 +80,7 @@ func TestAWorkWithoutAnAnswerIsNoHeartbeat(t *testing.T) {
 		if err != nil || len(healthy) == 1 != answered || len(others) == 0 != answered {
 			t.Fatalf("answered %t: healthy %v, others %v, %v", answered, healthy, others, err)
 		}
-		if holds := p.heartbeats.of(d.Cluster).holds(p.now()); holds != answered {
+		if holds := p.heartbeats.of(d.Cluster).opens(dispatch.Gate{}, p.now()); holds != answered {
 			t.Errorf("answered %t: the cluster counts as alive: %t", answered, holds)
 		}
 	}
@@ -127,8 +127,85 @@ func TestAnAnswerIsAnEvent(t *testing.T) {
 	if answers, err := p.Answers(t.Context(), "dev-eu"); err != nil || !answers || h.writes != 1 {
 		t.Errorf("after the answer: %t, %v, with %d writes", answers, err, h.writes)
 	}
-	p.heartbeats.of("dev-eu").open(&dispatch.Delivery{Cluster: "dev-eu", Content: delivery(t, "one", "web:1").Content})
+	p.heartbeats.of("dev-eu").open(&dispatch.Delivery{Cluster: "dev-eu", Content: delivery(t, "one", "web:1").Content}, p.now())
 	if p.IsAnswer(answer) {
 		t.Error("an answer to an earlier question counts")
+	}
+}
+
+func TestWhichAnswersAGateAccepts(t *testing.T) {
+	start := time.Unix(1000, 0)
+	asked, answered := start, start.Add(20*time.Second)
+	for name, row := range map[string]struct {
+		holds time.Duration
+		gate  dispatch.Gate
+		age   time.Duration
+		opens bool
+	}{
+		"recent":                         {age: 9 * time.Second, opens: true},
+		"too old":                        {age: 10 * time.Second},
+		"within a configured time":       {holds: time.Minute, age: 59 * time.Second, opens: true},
+		"beyond a configured time":       {holds: time.Second, age: time.Second},
+		"the clock was set back":         {age: -time.Second},
+		"asked after the wait":           {gate: dispatch.Gate{WaitEnded: asked}, opens: true},
+		"only answered after the wait":   {gate: dispatch.Gate{WaitEnded: asked.Add(time.Second)}},
+		"awaited by the gate":            {gate: dispatch.Gate{Asking: asked}, age: 5*time.Minute - time.Second, opens: true},
+		"awaited, five minutes ago":      {gate: dispatch.Gate{Asking: asked}, age: 5 * time.Minute},
+		"given before the gate asked":    {gate: dispatch.Gate{Asking: answered.Add(time.Second)}, age: 10 * time.Second},
+		"awaited, asked before the wait": {gate: dispatch.Gate{WaitEnded: asked.Add(time.Second), Asking: asked.Add(time.Second)}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, now := newHub(t), asked
+			p := New(Options{HubClient: h.api, HubReader: h.api, AnswerHolds: row.holds, Now: func() time.Time { return now }})
+			if answers, err := p.Answers(t.Context(), "dev-eu"); err != nil || answers {
+				t.Fatalf("before it was asked: %t, %v", answers, err)
+			}
+			question := *p.heartbeats.of("dev-eu").unanswered()
+			now = answered
+			h.answer(t, question)
+			p.IsAnswer(h.work(t, question))
+			now = now.Add(row.age)
+			p.IsAnswer(h.work(t, question)) // a repeated event is no new answer
+			if opens, err := p.AnswersFor(t.Context(), "dev-eu", row.gate); err != nil || opens != row.opens {
+				t.Errorf("it opens: %t, %v", opens, err)
+			}
+			if again := p.heartbeats.of("dev-eu").unanswered() != nil; again == row.opens {
+				t.Errorf("it is asked again: %t", again)
+			}
+		})
+	}
+}
+
+// With slow feedback, gates that replaced each other's questions would never get an answer.
+func TestAnOpenQuestionIsNotReplaced(t *testing.T) {
+	h, now := newHub(t), time.Unix(1000, 0)
+	p := h.dispatcher()
+	p.now = func() time.Time { return now }
+	for range 3 {
+		now = now.Add(5 * time.Second)
+		if opens, err := p.AnswersFor(t.Context(), "dev-eu", dispatch.Gate{WaitEnded: now, Asking: now}); err != nil || opens || h.writes != 1 {
+			t.Fatalf("it opens: %t, %v, with %d writes", opens, err, h.writes)
+		}
+	}
+}
+
+// A previous leader whose clock was ahead leaves works whose time of writing is still to come, or has just come.
+func TestWritesOfAnotherProcessAreNoAnswers(t *testing.T) {
+	h, ring, now := newHub(t), sign.NewRing(), time.Unix(1000, 0)
+	start := func() *Dispatcher {
+		p := h.dispatcher()
+		p.now, p.ring = func() time.Time { return now }, func() *sign.Ring { return ring }
+		return p
+	}
+	d := delivery(t, "one", "web:1")
+	deliver(t, start(), d)
+	h.answer(t, d)
+	p := start()
+	now = now.Add(time.Second)
+	if got, err := p.ReadLive(t.Context(), d); err != nil || got.State != dispatch.Healthy {
+		t.Fatalf("it reads %+v, %v", got, err)
+	}
+	if answers, err := p.Answers(t.Context(), d.Cluster); err != nil || answers {
+		t.Errorf("answers: %t, %v", answers, err)
 	}
 }

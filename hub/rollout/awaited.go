@@ -2,14 +2,14 @@ package rollout
 
 import (
 	"context"
-	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"wheelwright.dev/wheelwright/dispatch"
 )
 
 // awaited are the owners that wait for clusters to answer. An owner that waits asks again in its first reconcile after a restart, so that
@@ -76,36 +76,33 @@ func (e *Engine) Awaiting(work client.Object) []reconcile.Request {
 	return requests
 }
 
-// silent counts the clusters that have not answered lately. They are asked, and Awaiting gives the asker when the last one has answered.
-func (e *Engine) silent(ctx context.Context, asker types.NamespacedName, clusters ...string) (int, error) {
-	begun := e.awaited.begin(asker, clusters) // before the questions, whose answers may be quick
-	answers := make([]bool, len(clusters))
-	err := InParallel(len(clusters), func(i int) (err error) {
-		answers[i], err = e.dispatcher.Answers(ctx, clusters[i])
-		return err
-	})
-	var answered []string
-	for i, cluster := range clusters {
-		if answers[i] {
-			answered = append(answered, cluster)
+// silent gives the clusters that have no answer which a gate accepts. They are asked, and Awaiting gives the asker when the last one has answered.
+func (e *Engine) silent(ctx context.Context, asker types.NamespacedName, gate dispatch.Gate, clusters ...string) ([]string, error) {
+	for {
+		begun := e.awaited.begin(asker, clusters) // before the questions, whose answers may be quick
+		answers := make([]bool, len(clusters))
+		err := InParallel(len(clusters), func(i int) (err error) {
+			answers[i], err = e.answers(ctx, clusters[i], gate)
+			return err
+		})
+		var answered, silent []string
+		for i, cluster := range clusters {
+			if answers[i] {
+				answered = append(answered, cluster)
+			} else {
+				silent = append(silent, cluster)
+			}
 		}
+		if e.awaited.drop(begun, asker, answered) > 0 || len(silent) == 0 || err != nil {
+			return silent, err
+		}
+		clusters = silent // all of these have answered meanwhile, but perhaps a question that is too old for the gate
 	}
-	return e.awaited.drop(begun, asker, answered), err
 }
 
-// Confirm counts the selected clusters of an owner on which not everything is healthy at this moment, or which do not answer. Others keep what they
-// have for as long as they cannot be reached. The asker is among those that Awaiting gives when all have answered.
-func (e *Engine) Confirm(ctx context.Context, asker types.NamespacedName, owner types.UID, selected []string) (missing int, err error) {
-	healthy, others, err := e.dispatcher.Confirm(ctx, owner)
-	if err != nil {
-		return 0, err
+func (e *Engine) answers(ctx context.Context, cluster string, gate dispatch.Gate) (bool, error) {
+	if dispatcher, ok := e.dispatcher.(dispatch.GateDispatcher); ok {
+		return dispatcher.AnswersFor(ctx, cluster, gate)
 	}
-	inside := sets.New(selected...)
-	isOutside := func(cluster string) bool { return !inside.Has(cluster) }
-	healthy, others = slices.DeleteFunc(healthy, isOutside), slices.DeleteFunc(others, isOutside)
-	if len(healthy) == 0 { // nothing at all proves nothing
-		return max(len(others), 1), nil
-	}
-	silent, err := e.silent(ctx, asker, healthy...)
-	return len(others) + silent, err
+	return e.dispatcher.Answers(ctx, cluster)
 }

@@ -22,6 +22,7 @@ type answering struct {
 	others   []string
 	fresh    map[string]bool
 	answer   func(cluster string)
+	answered sync.Map
 	events   sync.WaitGroup
 }
 
@@ -32,10 +33,14 @@ func (a *answering) Confirm(context.Context, types.UID) (healthy, others []strin
 func (a *answering) IsAnswer(*workv1.ManifestWork) bool { return true }
 
 func (a *answering) Answers(_ context.Context, cluster string) (bool, error) {
-	if !a.fresh[cluster] {
-		a.events.Go(func() { a.answer(cluster) })
+	if _, answered := a.answered.Load(cluster); answered || a.fresh[cluster] {
+		return true, nil
 	}
-	return a.fresh[cluster], nil
+	a.events.Go(func() {
+		a.answered.Store(cluster, true)
+		a.answer(cluster)
+	})
+	return false, nil
 }
 
 // Whoever waits for many clusters is woken by the last answer and by no other, and goes on at once where all have answered before it has asked

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -89,6 +87,7 @@ func (c *cluster) bring(ctx context.Context, object Object) (Standing, error) {
 	if err := c.dispatcher.Deliver(ctx, delivery); err != nil {
 		return undelivered(err, standing)
 	}
+	c.stopAsking(object)
 	written := Standing{Reading: waiting(dispatch.Reading{}, dispatch.ReasonNotApplied, "just dispatched"), Written: true}
 	if c.hasFailedWith(object) {
 		written.Reading = waiting(dispatch.Reading{}, condition.ReasonProgressDeadlineExceeded, "just written again; it was not healthy in time before")
@@ -119,11 +118,11 @@ func (c *cluster) missing(ctx context.Context, object Object) (string, error) {
 			return "", err
 		}
 		if !open {
+			c.stopAsking(object)
 			return fmt.Sprintf("waiting for %s to be healthy at its current revision on this cluster", dependency), nil
 		}
 	}
-	silent, err := c.silent(ctx, types.NamespacedName{Namespace: c.owner.Namespace, Name: c.owner.Name}, c.Cluster)
-	if err != nil || silent == 0 {
+	if alive, err := c.isAlive(ctx, object); err != nil || alive {
 		return "", err
 	}
 	return "waiting for the cluster to confirm that its dependencies are still healthy", nil

@@ -3,9 +3,9 @@ package rollout
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
@@ -90,14 +90,22 @@ type proof struct {
 	// joined are the clusters that had nothing when they began to wait, and wait still, whatever the revision. What others lack of the stable
 	// revision has been taken away from them. After a restart it is nil, and annotations of works tell.
 	joined sets.Set[string]
-	// since is when each cluster was proven to be healthy with it.
-	since map[string]time.Time
+	// successes are those of the clusters that are healthy with it.
+	successes map[string]*success
+	// asking has, for each dependent, since when it lacks nothing but its cluster's answer.
+	asking sync.Map
 }
 
 func (e *Engine) proofOf(plan Plan) *proof {
 	known := e.proofs.Of(plan.Owner.UID)
 	if known.begun == nil || known.revision != plan.Revision {
 		*known = proof{revision: plan.Revision, begun: sets.New[string](), failed: sets.New[string](), joined: known.joined}
+	}
+	if plan.Paused { // answers are not kept for as long as a pause lasts
+		known.asking.Clear()
+		for _, one := range known.successes {
+			one.asking = time.Time{}
+		}
 	}
 	return known
 }
@@ -152,47 +160,4 @@ func (r *roll) present(ctx context.Context, cluster string, contents Contents) (
 		standings = append(standings, Standing{Object: has.by.Name, Cluster: cluster, Reading: reading})
 	}
 	return standings, nil
-}
-
-// prove makes sure, before others begin, that those clusters have succeeded which seem to have: by the hub's API itself, and by an answer
-// of the cluster. One that is not proven yet is under way.
-func (r *roll) prove(ctx context.Context) error {
-	now := r.options.Now()
-	err := InParallel(len(r.found.Members), func(i int) error {
-		member := &r.found.Members[i]
-		if member.Phase != Succeeded {
-			return nil
-		}
-		if since, proven := r.known.since[member.Cluster]; proven {
-			member.Since = since
-			return nil
-		}
-		member.Phase, member.Since = Progressing, now
-		proven, err := r.isProven(ctx, *member)
-		if proven {
-			member.Phase = Succeeded
-		}
-		return err
-	})
-	r.known.since = map[string]time.Time{}
-	for _, member := range r.found.Members {
-		if member.Phase == Succeeded {
-			r.known.since[member.Cluster] = member.Since
-		}
-	}
-	return err
-}
-
-func (r *roll) isProven(ctx context.Context, member Member) (bool, error) {
-	cluster, owner := member.Cluster, types.NamespacedName{Namespace: r.Owner.Namespace, Name: r.Owner.Name}
-	if silent, err := r.silent(ctx, owner, cluster); err != nil || silent > 0 {
-		return false, err
-	}
-	for _, object := range r.wanted(member).objects {
-		live, err := r.dispatcher.ReadLive(ctx, dispatch.Delivery{Cluster: cluster, Owner: r.Owner, Content: object.Content})
-		if err != nil || live.State != dispatch.Healthy {
-			return false, err
-		}
-	}
-	return true, nil
 }

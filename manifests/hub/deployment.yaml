@@ -46,6 +46,7 @@ spec:
             - --zap-log-level=info
             - --agent-image=wheelwright/wheelwright:dev
             - --settling-time=60s
+            - --answer-holds=10s
             - --git-dir=/var/cache/wheelwright/git
           env:
             - name: POD_NAMESPACE

@@ -25,6 +25,7 @@ type Reconciler struct {
 	// engine asks clusters whether they are healthy.
 	engine *rollout.Engine
 	writer *owner.Writer[*changev1alpha1.ChangeOrder]
+	gates  owner.Memory[openGate]
 	now    func() time.Time
 }
 
@@ -36,6 +37,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	order = r.writer.Latest(order)
 	if !order.DeletionTimestamp.IsZero() || order.Status.Phase.HasEnded() {
+		r.gates.Forget(order.UID)
 		return owner.RequeueOnConflict(r.leave(ctx, order))
 	}
 	if err := r.writer.Keep(ctx, order); err != nil {

@@ -11,9 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/change/gate"
-	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -26,6 +24,7 @@ const confirmAgain = 5 * time.Second
 // carryOut lets Spaces take the change, each one step at a time: a revision is made, proposed, and approved. Each step is a write whose event leads
 // to the next. Before anything is published, the clusters that the decision rests on confirm that they are healthy. It returns when to look again.
 func (r *Reconciler) carryOut(ctx context.Context, facts gate.Facts, made *gate.Decision) (time.Duration, error) {
+	r.noteGate(facts, made)
 	failures := []error{r.deleteStale(ctx, facts)}
 	if made.Phase == changev1alpha1.PhaseComplete {
 		missing, err := r.unconfirmed(ctx, facts, made)
@@ -106,33 +105,4 @@ func (r *Reconciler) deleteStale(ctx context.Context, facts gate.Facts) error {
 		}
 	}
 	return failed
-}
-
-// unconfirmed names a Space that the decision rests on, and whose clusters do not say at this moment that they are healthy. It returns "" where all
-// do. As many clusters may be silent as were known to be offline where the gate opened: those are owed.
-func (r *Reconciler) unconfirmed(ctx context.Context, facts gate.Facts, made *gate.Decision) (string, error) {
-	if !made.Confirm {
-		return "", nil
-	}
-	asker := client.ObjectKeyFromObject(facts.Order)
-	for _, one := range made.Evidence {
-		if one.Health != string(dispatch.Healthy) { // those that may fail are not asked
-			continue
-		}
-		space := facts.Spaces[one.Name]
-		if space.Spec.Target == nil { // there is nobody to ask
-			continue
-		}
-		_, selected, err := rollout.Select(ctx, r.hubClient, release.Namespace(space), *space.Spec.Target)
-		if err != nil {
-			return "", err
-		}
-		for _, object := range space.Status.Objects {
-			missing, err := r.engine.Confirm(ctx, asker, object.UID, selected.Clusters)
-			if err != nil || missing > int(space.Status.Clusters.Offline) {
-				return fmt.Sprintf("waiting for the clusters of Space %s to confirm that they are healthy", space.Name), err
-			}
-		}
-	}
-	return "", nil
 }

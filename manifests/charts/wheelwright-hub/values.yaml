@@ -29,6 +29,10 @@ logLevel: info # debug, info, error, or a number above 0 for more than debug
 # users replace objects.
 settlingTime: 60s
 
+# How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.
+# A longer time saves writes, and lets a cluster that died within that time open a gate. See docs/ocm.md.
+answerHolds: 10s
+
 # How much of a node's disk copies of the git repositories of packages can use.
 gitStorage: 2Gi
 

@@ -58,6 +58,9 @@ spec:
             - --zap-log-level={{ .Values.logLevel }}
             - --agent-image={{ .Values.agentImage | default .Values.image }}
             - --settling-time={{ .Values.settlingTime }}
+            {{- with .Values.answerHolds }}
+            - --answer-holds={{ . }}
+            {{- end }}
             - --git-dir=/var/cache/wheelwright/git
             {{- with .Values.agentClusterAdmin }}
             - --agent-cluster-admin={{ . }}

@@ -1,0 +1,164 @@
+package order
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	clusterv1 "open-cluster-management.io/api/cluster/v1"
+	clusterv1beta2 "open-cluster-management.io/api/cluster/v1beta2"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/questiontest"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// healthyOwners are healthy on one cluster each, which has their UID as its name.
+type healthyOwners struct {
+	dispatch.Dispatcher
+	liveReads int
+}
+
+func (*healthyOwners) Owned(_ context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
+	return []dispatch.Work{{Cluster: string(owner.UID)}}, nil
+}
+
+func (h *healthyOwners) Confirm(_ context.Context, owner types.UID) (healthy, others []string, err error) {
+	h.liveReads++
+	return []string{string(owner)}, nil, nil
+}
+
+// prodGate is the way into stage prod, which rests on the Spaces a and b with a cluster each.
+type prodGate struct {
+	t          *testing.T
+	reconciler *Reconciler
+	owners     *healthyOwners
+	questions  *questiontest.Dispatcher
+	facts      gate.Facts
+	made       gate.Decision
+}
+
+func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
+	scheme := runtime.NewScheme()
+	if err := errors.Join(clusterv1.Install(scheme), clusterv1beta2.Install(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	set := &clusterv1beta2.ManagedClusterSet{ObjectMeta: metav1.ObjectMeta{Name: "all"}}
+	set.Spec.ClusterSelector = clusterv1beta2.ManagedClusterSelector{SelectorType: clusterv1beta2.LabelSelector, LabelSelector: &metav1.LabelSelector{}}
+	builder := fake.NewClientBuilder().WithScheme(scheme).WithObjects(set, &clusterv1beta2.ManagedClusterSetBinding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "all"}, Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: "all"},
+	})
+	stage.Name = "prod"
+	order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "change", UID: "order", Generation: 1}}
+	order.Status.Workflow = &changev1alpha1.PinnedWorkflow{}
+	order.Status.Workflow.Stages = []changev1alpha1.WorkflowStage{stage}
+	g := &prodGate{
+		t: t, owners: &healthyOwners{}, facts: gate.Facts{Order: order, Spaces: map[string]*changev1alpha1.Space{}, Now: time.Unix(1000, 0)},
+		made: gate.Decision{Next: "prod", Promote: []string{"prod"}, Confirm: true},
+	}
+	for _, name := range []string{"a", "b"} {
+		builder.WithObjects(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
+		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: []string{name}}
+		space.Status.Objects = []changev1alpha1.ReleasedObject{{Kind: "Application", Name: name, UID: types.UID(name)}}
+		g.facts.Spaces[name] = space
+		g.made.Evidence = append(g.made.Evidence, changev1alpha1.RecordedSpace{Name: name, Health: string(dispatch.Healthy), Since: &metav1.Time{Time: g.facts.Now}})
+	}
+	g.questions = questiontest.New(t, g.owners, func() time.Time { return g.facts.Now }, "a", "b")
+	g.reconciler = &Reconciler{hubClient: builder.Build(), engine: rollout.New(g.questions, rollout.Options{})}
+	return g
+}
+
+// after lets time pass, and checks whether the clusters confirm.
+func (g *prodGate) after(wait time.Duration, confirmed bool) {
+	g.t.Helper()
+	g.facts.Now = g.facts.Now.Add(wait)
+	g.reconciler.noteGate(g.facts, &g.made)
+	if missing, err := g.reconciler.unconfirmed(g.t.Context(), g.facts, &g.made); err != nil || (missing == "") != confirmed {
+		g.t.Fatalf("after %s more: %q, %v, want confirmed %t", wait, missing, err, confirmed)
+	}
+}
+
+// answer lets time pass, and has clusters answer. It counts how often that wakes the order.
+func (g *prodGate) answer(wait time.Duration, clusters ...string) (woken int) {
+	g.facts.Now = g.facts.Now.Add(wait)
+	for _, work := range g.questions.Answer(clusters...) {
+		woken += len(g.reconciler.engine.Awaiting(work))
+	}
+	return woken
+}
+
+func TestAStageThatHasWaitedAsksAgain(t *testing.T) {
+	for name, row := range map[string]struct {
+		stage      changev1alpha1.WorkflowStage
+		generation int64
+		age        time.Duration
+		confirmed  bool
+	}{
+		"no wait":                {generation: 1, age: 9 * time.Second, confirmed: true},
+		"no wait, an old answer": {generation: 1, age: 10 * time.Second},
+		"a soak":                 {stage: changev1alpha1.WorkflowStage{Soak: &metav1.Duration{Duration: time.Hour}}, generation: 1, age: time.Second},
+		"an approval":            {stage: changev1alpha1.WorkflowStage{Approvals: 1}, generation: 1, age: time.Second},
+		"a promotion by hand":    {generation: 2, age: time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := newProdGate(t, row.stage)
+			g.facts.Order.Generation = row.generation
+			for _, cluster := range []string{"a", "b"} { // for another gate
+				if _, err := g.questions.Answers(t.Context(), cluster); err != nil {
+					t.Fatal(err)
+				}
+			}
+			g.answer(0, "a", "b")
+			g.after(row.age, row.confirmed)
+			g.answer(time.Second/2, "a", "b")
+			g.after(0, true)
+		})
+	}
+}
+
+func TestAnswersLastWhileAStageCollectsThem(t *testing.T) {
+	begin := func(t *testing.T) *prodGate {
+		g := newProdGate(t, changev1alpha1.WorkflowStage{Approvals: 1})
+		g.after(0, false)
+		if woken := g.answer(20*time.Second, "a"); woken > 0 || g.questions.Asked.Load() != 2 {
+			t.Fatalf("%d clusters are asked at once, and the first answer wakes the order %d times", g.questions.Asked.Load(), woken)
+		}
+		return g
+	}
+	t.Run("answers are minutes apart", func(t *testing.T) {
+		g := begin(t)
+		g.after(2*time.Minute, false)
+		if woken := g.answer(2*time.Minute, "b"); woken != 1 || g.owners.liveReads > 0 {
+			t.Errorf("woken %d times, after %d live reads", woken, g.owners.liveReads)
+		}
+		g.after(30*time.Second, true)
+		if g.questions.Asked.Load() != 2 || g.owners.liveReads != 2 {
+			t.Errorf("%d questions and %d live reads for two clusters", g.questions.Asked.Load(), g.owners.liveReads)
+		}
+		g.after(0, false) // the next Spaces of the stage
+	})
+	for name, expire := range map[string]func(*prodGate){
+		"five minutes pass":     func(g *prodGate) { g.facts.Now = g.facts.Now.Add(5 * time.Minute) },
+		"the gate closes":       func(g *prodGate) { g.reconciler.noteGate(g.facts, &gate.Decision{Next: "prod"}) },
+		"it is approved again":  func(g *prodGate) { g.facts.Order.Generation++ },
+		"the soak begins again": func(g *prodGate) { g.made.Evidence[1].Since = &metav1.Time{Time: g.facts.Now} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			g := begin(t)
+			expire(g)
+			g.answer(0, "b")
+			g.after(0, false)
+			g.answer(20*time.Second, "a", "b")
+			g.after(0, true)
+		})
+	}
+}
