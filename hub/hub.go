@@ -137,6 +137,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	}
 	err = vald.Setup(mgr, vald.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{Settle: options.SettlingTime}), Config: options.Vald, Workers: options.Workers, KeyChanges: options.Keys.Changes(),
+		Signer: dispatcher,
 	})
 	if err != nil {
 		return err

@@ -29,6 +29,7 @@ type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	engine    *rollout.Engine
+	signer    Signer // may be nil
 	config    *Config
 	recorder  record.EventRecorder
 	memory    owner.Memory[remembered]
@@ -53,7 +54,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if found == nil {
 		return ctrl.Result{}, failure
 	}
-	after, err := r.writeStatus(ctx, vor, withWarnings(NextStatus(vor.Status, found.Findings), *found))
+	failure = errors.Join(failure, r.resign(ctx, vor))
+	status := withWarnings(NextStatus(vor.Status, found.Findings), *found)
+	status.KnownClusters = found.known
+	after, err := r.writeStatus(ctx, vor, status)
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
@@ -65,6 +69,8 @@ type findings struct {
 	Findings
 	// warnings are nil where nothing was built.
 	warnings []string
+	// known is the next status.knownClusters.
+	known []string
 	// deadline is when the first release that is on its way counts as failed.
 	deadline time.Time
 }
@@ -74,7 +80,7 @@ type findings struct {
 func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRelease) (*findings, error) {
 	found := &findings{Findings: Findings{
 		Generation: vor.Generation, Time: metav1.NewTime(r.now()), Clusters: CheckClusters(vor), Counts: vor.Status.Clusters,
-	}}
+	}, known: vor.Status.KnownClusters}
 	// 1. As long as not every cluster has its name, nothing is delivered and nothing taken away.
 	if found.Clusters.Status != metav1.ConditionTrue {
 		r.engine.RestartSettling(vor.UID)
@@ -111,16 +117,22 @@ func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRele
 	found.due(next)
 	r.warnOfFewerAgents(vor, outcomes)
 	// 5. Take away what is wanted no longer.
-	left, err := r.remove(ctx, wanted, works)
-	found.tellOf(left)
+	active := sortActive(wanted, works)
+	left, err := r.remove(ctx, wanted, works, active.selected)
+	found.known = active.known
+	found.tellOf(left, active.unreachable)
 	return found, errors.Join(failure, err)
 }
 
 // tellOf warns of clusters that have left the spec, and have Vald still.
-func (f *findings) tellOf(left rollout.Left) {
-	if left.Retained > 0 {
+func (f *findings) tellOf(left rollout.Left, unreachable []string) {
+	if left.Retained > 0 && len(unreachable) > 0 {
 		f.warnings = append(f.warnings, fmt.Sprintf(
-			"%s no longer in spec.infrastructure: Vald is kept there until the cluster is available, and it and all active clusters are in a ManagedClusterSet that is bound to this namespace", condition.Count(left.Retained, "cluster")))
+			"%s no longer in spec.infrastructure: Vald is kept there while the spec has %s, which this namespace cannot reach: correct or remove the id, or bind its ManagedClusterSet",
+			condition.Count(left.Retained, "cluster"), rollout.Quoted(unreachable)))
+	} else if left.Retained > 0 {
+		f.warnings = append(f.warnings, fmt.Sprintf(
+			"%s no longer in spec.infrastructure: Vald is kept there until the cluster is available and in a ManagedClusterSet that is bound to this namespace, and an active cluster exists", condition.Count(left.Retained, "cluster")))
 	}
 	for _, one := range left.Leaving {
 		f.warnings = append(f.warnings, fmt.Sprintf("cluster %q is no longer in spec.infrastructure: Vald is deleted there at %s",

@@ -175,13 +175,12 @@ func resultOf(standing rollout.Standing, namespace string) Result {
 }
 
 // remove takes Vald away from clusters that are not in the spec any more.
-func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works) (rollout.Left, error) {
+func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works, selected sets.Set[string]) (rollout.Left, error) {
 	// A namespace of a cluster has one work for Vald, whatever the name of the ValdRelease.
 	there := map[string]string{dispatch.WorkName("ValdRelease", p.vor.Namespace, p.vor.Namespace): onlyObject}
-	wanted, selected := map[string]map[string]string{}, sets.New[string]()
-	for _, release := range p.built.Releases {
-		wanted[release.Cluster] = there
-		selected.Insert(release.Cluster)
+	wanted := map[string]map[string]string{}
+	for cluster := range selected {
+		wanted[cluster] = there
 	}
 	return r.engine.Remove(ctx, rollout.Removal{
 		Owner: p.vor.UID, Works: works, Wanted: wanted, Fleet: p.fleet,

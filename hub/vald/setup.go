@@ -42,12 +42,14 @@ type Options struct {
 	Workers int
 	// KeyChanges has an event whenever what was dispatched must be signed anew.
 	KeyChanges <-chan event.GenericEvent
+	// Signer signs again what clusters keep and the spec does not give. If it is nil, that keeps its signature.
+	Signer Signer
 }
 
 // Setup adds the controller to the hub's manager.
 func Setup(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
-		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: options.Engine, config: options.Config,
+		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: options.Engine, config: options.Config, signer: options.Signer,
 		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now,
 		writer: owner.NewWriter[*valdv1.ValdOperatorRelease](mgr.GetClient(), ownerKind, finalizer, time.Now),
 	}

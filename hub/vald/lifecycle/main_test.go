@@ -40,6 +40,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/vald"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
+	"wheelwright.dev/wheelwright/shared/sign"
 )
 
 // patience is how long a test waits for what it knows must come.
@@ -62,6 +63,9 @@ type fleet struct {
 	client client.Client
 	// writes are how many the controller has made.
 	writes atomic.Int64
+	// ring signs, and keyChanges tells the controller of a new one.
+	ring       atomic.Pointer[sign.Ring]
+	keyChanges chan event.GenericEvent
 }
 
 // newFleet makes a namespace that may reach its clusters, of which there are one and two, and starts the controller.
@@ -71,7 +75,8 @@ func newFleet(t *testing.T, environment map[string]string) *fleet {
 	must(t, hub.AddToScheme(scheme))
 	hubClient, err := client.New(hubConfig, client.Options{Scheme: scheme})
 	must(t, err)
-	f := &fleet{t: t, client: hubClient}
+	f := &fleet{t: t, client: hubClient, keyChanges: make(chan event.GenericEvent, 1)}
+	f.ring.Store(sign.NewRing())
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
 	f.create(namespace)
 	f.ns = namespace.Name
@@ -111,9 +116,9 @@ func (f *fleet) run(scheme *runtime.Scheme, environment map[string]string) {
 	must(f.t, ocm.Index(ctx, mgr.GetFieldIndexer()))
 	settings, err := vald.ReadConfig(func(name string) string { return environment[name] })
 	must(f.t, err)
+	dispatcher := ocm.New(ocm.Options{HubClient: mgr.GetClient(), HubReader: mgr.GetAPIReader(), Ring: f.ring.Load, ProgressDeadline: time.Minute})
 	must(f.t, vald.Setup(mgr, vald.Options{
-		Engine: rollout.New(ocm.New(ocm.Options{HubClient: mgr.GetClient(), HubReader: mgr.GetAPIReader(), ProgressDeadline: time.Minute}), rollout.Options{}),
-		Config: settings, Workers: 2, KeyChanges: make(chan event.GenericEvent),
+		Engine: rollout.New(dispatcher, rollout.Options{}), Signer: dispatcher, Config: settings, Workers: 2, KeyChanges: f.keyChanges,
 	}))
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()

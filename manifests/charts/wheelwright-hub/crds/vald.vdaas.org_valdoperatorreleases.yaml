@@ -414,6 +414,14 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              knownClusters:
+                description: |-
+                  knownClusters are the active clusters of the spec that this namespace has been able to reach. If one of them no longer exists, it is gone
+                  and not a typo, so it does not keep Vald from being deleted on other clusters.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               observedGeneration:
                 description: observedGeneration is the generation that this status
                   refers to.

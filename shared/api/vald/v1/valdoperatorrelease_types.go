@@ -49,6 +49,12 @@ type ValdOperatorReleaseStatus struct {
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
 
+	// knownClusters are the active clusters of the spec that this namespace has been able to reach. If one of them no longer exists, it is gone
+	// and not a typo, so it does not keep Vald from being deleted on other clusters.
+	// +listType=atomic
+	// +optional
+	KnownClusters []string `json:"knownClusters,omitempty"`
+
 	// conditions has one entry for each phase that was reached. Entries are never removed, and are all updated in each reconcile.
 	// +listType=map
 	// +listMapKey=type

@@ -361,6 +361,11 @@ func (in *ValdOperatorReleaseStatus) DeepCopyInto(out *ValdOperatorReleaseStatus
 		**out = **in
 	}
 	out.Clusters = in.Clusters
+	if in.KnownClusters != nil {
+		in, out := &in.KnownClusters, &out.KnownClusters
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Conditions != nil {
 		in, out := &in.Conditions, &out.Conditions
 		*out = make([]metav1.Condition, len(*in))
