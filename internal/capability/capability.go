@@ -26,6 +26,12 @@ const (
 	Diagnostics = "diagnostics"
 	// DataPatches: traits can patch outputs with strategic merge patches and JSON patches.
 	DataPatches = "data-patches"
+	// DeletionProtection: the agent honors spec.deletionProtection of a Component.
+	DeletionProtection = "deletion-protection"
+	// FullNames: fromDependency finds a Component whose name does not start with that of its Application.
+	FullNames = "full-names"
+	// Handover: the agent passes objects between Components, as the hub's handover statements ask. No content requires it.
+	Handover = "handover"
 )
 
 // supported are the capabilities of this build.
@@ -35,6 +41,9 @@ var supported = []string{
 	IgnoreFields,
 	Diagnostics,
 	DataPatches,
+	DeletionProtection,
+	FullNames,
+	Handover,
 }
 
 // RequiredBy returns the capabilities that an agent needs to process a Component.
@@ -48,6 +57,9 @@ func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
 	}
 	if len(spec.IgnoreFields) > 0 && !slices.Contains(required, IgnoreFields) {
 		required = append(required, IgnoreFields)
+	}
+	if spec.DeletionProtection {
+		required = append(required, DeletionProtection)
 	}
 	return required
 }

@@ -364,6 +364,11 @@ spec:
                 - files
                 - name
                 type: object
+              deletionProtection:
+                description: |-
+                  deletionProtection retains the component's bound PersistentVolumeClaims and PersistentVolumes, also those of Helm releases,
+                  unless they have the annotation component.oam.dev/gc-strategy: delete.
+                type: boolean
               dependsOn:
                 description: dependsOn lists the Components that must be healthy first.
                 items:

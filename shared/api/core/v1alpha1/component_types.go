@@ -130,6 +130,11 @@ type ComponentSpec struct {
 	// +optional
 	IgnoreFields []IgnoreRule `json:"ignoreFields,omitempty"`
 
+	// deletionProtection retains the component's bound PersistentVolumeClaims and PersistentVolumes, also those of Helm releases,
+	// unless they have the annotation component.oam.dev/gc-strategy: delete.
+	// +optional
+	DeletionProtection bool `json:"deletionProtection,omitempty"`
+
 	// dependsOn lists the Components that must be healthy first.
 	// +listType=map
 	// +listMapKey=name
