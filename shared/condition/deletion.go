@@ -7,6 +7,7 @@ const Retained = "Retained"
 const (
 	// ReasonRetained: an object is no longer rendered, but deleting it would destroy other objects or protected data.
 	ReasonRetained = "Retained"
-	// ReasonConfirmationRequired: another Component wants objects of a deleted one, so its delete workflow waits for a user.
+	// ReasonConfirmationRequired: a deletion waits for a user. Another Component wants objects of a deleted one that has a delete workflow,
+	// or more clusters would be emptied than the removal limit allows.
 	ReasonConfirmationRequired = "ConfirmationRequired"
 )

@@ -8,8 +8,6 @@ const Removing = "Removing"
 const (
 	// ReasonSettling means that a cluster has not been out of the selection for the settling time yet.
 	ReasonSettling = "Settling"
-	// ReasonConfirmationRequired means that more clusters would be emptied than the removal limit allows.
-	ReasonConfirmationRequired = "ConfirmationRequired"
 	// ReasonRetiring means that an Application with spec.retirement is still on some clusters.
 	ReasonRetiring = "Retiring"
 	// ReasonRetired means that an Application with spec.retirement is on no cluster.
