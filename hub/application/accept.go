@@ -80,7 +80,8 @@ func (r *Reconciler) heldLocks(ctx context.Context, app *corev1alpha1.Applicatio
 	if err != nil || last == nil {
 		return locks{}, nil, err
 	}
-	return held.without(changedComponents(withRevision(app, last), app)).current(own(app)), nil, nil
+	before := withRevision(app, last)
+	return held.renamed(before, app).without(changedComponents(before, app)).current(own(app)), nil, nil
 }
 
 func (r *Reconciler) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) (locks, []problem, error) {
@@ -111,11 +112,11 @@ func changedComponents(before, after *corev1alpha1.Application) []string {
 	}
 	was := map[string]string{}
 	for _, component := range before.Spec.Components {
-		was[component.Name] = encode(component)
+		was[componentName(before, component.Name)] = encode(withShortNames(before, component))
 	}
 	var changed []string
 	for _, component := range after.Spec.Components {
-		if was[component.Name] != encode(component) {
+		if was[componentName(after, component.Name)] != encode(withShortNames(after, component)) {
 			changed = append(changed, component.Name)
 		}
 	}
@@ -123,7 +124,7 @@ func changedComponents(before, after *corev1alpha1.Application) []string {
 }
 
 func (r *Reconciler) checkSpec(ctx context.Context, app *corev1alpha1.Application, found map[string]definitions, loaded bool, chosen rollout.Selection) ([]problem, error) {
-	more := checkDependencies(app)
+	more := append(checkDependencies(app), checkNames(app)...)
 	if loaded {
 		wrong, err := checkComponents(ctx, app, found, r.checker)
 		if err != nil {

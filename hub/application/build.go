@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/capability"
@@ -43,6 +44,9 @@ func contents(app *corev1alpha1.Application, found map[string]definitions) (map[
 			return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 		}
 		content = content.WithChunks(digestsOf(component))
+		if len(readsUnprefixed(app, component)) > 0 {
+			content = content.Requiring(capability.FullNames)
+		}
 		built[component.Name] = content.Requiring(capability.RequiredBy(&newComponent(app, component, snapshot).Spec)...)
 	}
 	return built, nil
@@ -126,16 +130,17 @@ func (c *closure) order(component corev1alpha1.ApplicationComponent) []string {
 
 // newComponent is a component as its clusters get it.
 func newComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) *corev1alpha1.Component {
+	component = withShortNames(app, component)
 	made := &corev1alpha1.Component{
 		TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component"},
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: app.Namespace, Name: componentName(app, component.Name),
-			Labels: map[string]string{applicationLabel: app.Name, componentLabel: component.Name},
+			Labels: map[string]string{applicationLabel: app.Name, componentLabel: shortName(app, component.Name)},
 		},
 		Spec: corev1alpha1.ComponentSpec{
 			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot, Content: component.Content,
 			ServiceAccountName: app.Spec.ServiceAccountName, ProgressDeadlineSeconds: component.ProgressDeadlineSeconds,
-			IgnoreFields: component.IgnoreFields,
+			IgnoreFields: component.IgnoreFields, DeletionProtection: ptr.Deref(app.Spec.DeletionProtection, false),
 		},
 	}
 	for _, dependency := range component.DependsOn {
@@ -155,10 +160,6 @@ func buildComponent(app *corev1alpha1.Application, component corev1alpha1.Applic
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-// componentName is the Component's name on the spoke.
-func componentName(app *corev1alpha1.Application, component string) string {
-	return app.Name + "-" + component
-}
 
 func ownerOf(app *corev1alpha1.Application) dispatch.Owner {
 	return dispatch.Owner{Kind: ownerKind, Namespace: app.Namespace, Name: app.Name, UID: app.UID}

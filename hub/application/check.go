@@ -20,7 +20,7 @@ type Checker interface {
 func checkComponent(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found definitions, checker Checker) error {
 	open := &openProperties{}
 	work := evaluate.Work{Type: component.Type, Definition: found.components[component.Type]}
-	work.Context.Namespace, work.Context.Name = app.Namespace, app.Name+"-"+component.Name
+	work.Context.Namespace, work.Context.Name = app.Namespace, componentName(app, component.Name)
 	inline, err := inlineProperties(component, work.Definition)
 	if err != nil {
 		return err

@@ -1,0 +1,46 @@
+package directive
+
+import (
+	"encoding/json"
+	"strings"
+
+	"wheelwright.dev/wheelwright/shared/exact"
+)
+
+// RenameDependencies replaces the components that fromDependency directives name. Properties that name none of them, or cannot be read,
+// stay as they are, byte by byte.
+func RenameDependencies(properties []byte, names map[string]string) []byte {
+	var value any
+	if !Has(properties) || exact.Decode(properties, &value) != nil || !rename(value, names) {
+		return properties
+	}
+	renamed, _ := json.Marshal(value) // it was just decoded
+	return renamed
+}
+
+func rename(value any, names map[string]string) (changed bool) {
+	switch value := value.(type) {
+	case []any:
+		for _, item := range value {
+			changed = rename(item, names) || changed
+		}
+	case map[string]any:
+		for _, field := range value {
+			changed = rename(field, names) || changed
+		}
+		found, _, err := read(value)
+		name := names[found.name]
+		if err != nil || found.from != fromDependency || name == "" {
+			return changed
+		}
+		if long, isLong := value[fromDependency].(map[string]any); isLong {
+			long["component"] = name
+		} else if strings.Contains(name, ".") { // the short form ends the name at the first dot
+			value[fromDependency] = map[string]any{"component": name, "path": found.path}
+		} else {
+			value[fromDependency] = name + "." + found.path
+		}
+		return true
+	}
+	return changed
+}
