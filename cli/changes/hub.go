@@ -102,22 +102,25 @@ func (h Hub) Create(ctx context.Context, made *v1alpha1.ChangeOrder) (*v1alpha1.
 	if err := h.Client.Create(ctx, made); err != nil {
 		return nil, fmt.Errorf("creating ChangeOrder %s: %w", made.Name, err)
 	}
-	return h.Await(ctx, made, func(now *v1alpha1.ChangeOrder) bool {
+	planned, err := h.Await(ctx, made, func(now *v1alpha1.ChangeOrder) bool {
 		return now.Status.Phase != "" && now.Status.ObservedGeneration >= made.Generation
 	})
+	if err != nil {
+		err = h.Demote(ctx, made, err)
+	}
+	return planned, err
 }
 
 // Change changes the spec of an order, and waits until the hub has looked at it. The change is made anew where somebody else was faster, such as the hub
-// itself.
+// itself. An approval or a promotion counts once it is stored, so it is no failure if the hub has not looked at it in time.
 func (h Hub) Change(ctx context.Context, name string, change func(*v1alpha1.ChangeOrder) error) (*v1alpha1.ChangeOrder, error) {
-	var next *v1alpha1.ChangeOrder
+	var before, next *v1alpha1.ChangeOrder
 	var options []client.PatchOption
 	if h.DryRun {
 		options = append(options, client.DryRunAll)
 	}
-	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
-		before, err := h.Order(ctx, name)
-		if err != nil {
+	err := retry.RetryOnConflict(retry.DefaultBackoff, func() (err error) {
+		if before, err = h.Order(ctx, name); err != nil {
 			return err
 		}
 		next = before.DeepCopy()
@@ -132,9 +135,13 @@ func (h Hub) Change(ctx context.Context, name string, change func(*v1alpha1.Chan
 	if h.DryRun {
 		return h.Decide(ctx, next)
 	}
-	return h.Await(ctx, next, func(now *v1alpha1.ChangeOrder) bool {
+	seen, err := h.Await(ctx, next, func(now *v1alpha1.ChangeOrder) bool {
 		return now.Status.ObservedGeneration >= next.Generation || now.Status.Phase.HasEnded()
 	})
+	if err != nil && letsGo(before.Spec, next.Spec) {
+		return next, nil
+	}
+	return seen, err
 }
 
 // Await follows an order until something holds of it.

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // marks of clusters, in the order in which a strip shows them: what is wrong first.
@@ -73,6 +75,11 @@ func (v View) Print(out io.Writer, of *v1alpha1.ChangeOrder) error {
 		message = strings.ToUpper(message[:1]) + message[1:]
 	}
 	fmt.Fprintln(out, terminal.Cut(message, 2*v.Width))
+	for _, warning := range status.Warnings {
+		if warning = terminal.Clean(warning); !strings.Contains(message, warning) {
+			fmt.Fprintln(out, terminal.Cut("Warning: "+warning, 2*v.Width))
+		}
+	}
 	if next := Next(of); next != "" && !v.Simulated {
 		fmt.Fprintln(out, "Next:", next)
 	}
@@ -122,8 +129,11 @@ func Next(of *v1alpha1.ChangeOrder) string {
 		return ""
 	}
 	held := of.Status.Held[0]
-	if held.PackageRevision != "" {
-		return command("retry %s --space %s --conflict ours", of.Name, held.Space)
+	switch {
+	case held.Reason == condition.ReasonConflicts: // without a side, it lists the conflicts
+		return command("retry %s --space %s", of.Name, held.Space)
+	case held.PackageRevision != "" && gate.IsFailure(held.Reason):
+		return command("retry %s", of.Name)
 	}
 	return fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, held.Space, of.Namespace, terminal.Context)
 }

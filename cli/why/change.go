@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -39,6 +40,29 @@ func ExplainOrder(order *changev1alpha1.ChangeOrder) HubAnswer {
 	return HubAnswer{
 		Kind: "ChangeOrder", Name: order.Name, Healthy: changes.IsComplete(order), Next: changes.Next(order),
 		Because: fmt.Sprintf("ChangeOrder %s is %s: %s.", order.Name, cmp.Or(string(order.Status.Phase), "new"), detail(changes.Message(order))),
+	}
+}
+
+// ShowConflicts adds the conflicts of the revision that holds an order to the answer about it. Only then does it suggest taking a side.
+func (a *HubAnswer) ShowConflicts(revision *packagev1alpha1.PackageRevision) {
+	const most, longest = 5, 200
+	conflicts := revision.Status.Conflicts
+	if len(conflicts) == 0 {
+		return
+	}
+	value := func(text string) string {
+		return terminal.Cut(terminal.Clean(cmp.Or(strings.Join(strings.Fields(text), " "), "(absent)")), longest)
+	}
+	for _, one := range conflicts[:min(len(conflicts), most)] {
+		a.Because += fmt.Sprintf("\n  %s\n    before:               %s\n    ours (the Space):     %s\n    theirs (the change):  %s",
+			value(one.File+" "+one.Resource+" "+one.Path), value(one.Base), value(one.Ours), value(one.Theirs))
+	}
+	if more := max(int(revision.Status.ConflictCount), len(conflicts)) - most; more > 0 {
+		a.Because += fmt.Sprintf("\n  and %d more, which the next command lists", more)
+		return
+	}
+	if a.Next != "" {
+		a.Next += " --conflict SIDE, where SIDE is ours or theirs"
 	}
 }
 

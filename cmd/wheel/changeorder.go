@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,11 +68,11 @@ func (h *changeHub) change(command *cobra.Command, name string, change func(user
 	return h.show(command, changed)
 }
 
-// create creates an order. One that the hub refuses stays there, and is looked at again when it changes.
+// create creates an order. One that the hub refuses stays there without its promotion, and is looked at again when it changes.
 func create(ctx context.Context, on changes.Hub, made *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
 	made, err := on.Create(ctx, made)
 	if err == nil && isRefused(made) {
-		return nil, fmt.Errorf("the hub refuses ChangeOrder %s: %s", made.Name, changes.Message(made))
+		return nil, on.Demote(ctx, made, fmt.Errorf("the hub refuses ChangeOrder %s: %s", made.Name, changes.Message(made)))
 	}
 	return made, err
 }
@@ -128,7 +129,11 @@ func orderCreateCommand() *cobra.Command {
 		if err := changes.PrintPlan(command.OutOrStdout(), made); err != nil || made.Status.Workflow == nil || hub.dryRun {
 			return err
 		}
-		fmt.Fprintln(command.OutOrStdout(), "Next:", changes.Command(made, "promote"))
+		next := changes.Command(made, "promote")
+		if spec.PromoteTo != "" {
+			next = changes.Command(made, "status") + " --watch"
+		}
+		fmt.Fprintln(command.OutOrStdout(), "Next:", next)
 		return nil
 	})
 	flags := command.Flags()
@@ -180,7 +185,7 @@ func orderStatusCommand() *cobra.Command {
 		}
 		return hub.show(command, order)
 	})
-	command.Flags().BoolVarP(&follow, "watch", "w", false, "follow the order to its end; exits with 1 if the change does not arrive")
+	command.Flags().BoolVarP(&follow, "watch", "w", false, "follow the order to its end; exits with 1 if the change does not arrive, a Space fails, or a --timeout that you set passes")
 	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; default: human-readable output")
 	command.MarkFlagsMutuallyExclusive("watch", "output")
 	return command
@@ -194,13 +199,19 @@ func (h *changeHub) follow(command *cobra.Command, name string) error {
 	}
 	hub := changes.Hub{Hub: packages.Hub{Client: cluster, Namespace: h.namespace}}
 	screen, errDone := changes.NewScreen(command.OutOrStdout()), errors.New("done")
+	ctx := command.Context()
+	if command.Flags().Changed("timeout") && h.timeout > 0 { // the default is for single requests, and an order can take days
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, h.timeout)
+		defer cancel()
+	}
 	var last *v1alpha1.ChangeOrder
-	err = hub.Follow(command.Context(), name, func(order *v1alpha1.ChangeOrder) error {
+	err = hub.Follow(ctx, name, func(order *v1alpha1.ChangeOrder) error {
 		last = order
 		if err := screen.Show(order); err != nil {
 			return err
 		}
-		if order.Status.Phase.HasEnded() || isRefused(order) {
+		if order.Status.Phase.HasEnded() || isRefused(order) || changes.HasFailed(order) {
 			return errDone
 		}
 		return nil
@@ -208,8 +219,12 @@ func (h *changeHub) follow(command *cobra.Command, name string) error {
 	switch {
 	case command.Context().Err() != nil:
 		return nil
+	case !errors.Is(err, errDone) && ctx.Err() != nil && last != nil:
+		return &exitError{code: exitNotHealthy, err: fmt.Errorf("ChangeOrder %s has not ended within %s: %s", name, h.timeout, changes.Message(last))}
 	case !errors.Is(err, errDone):
 		return err
+	case changes.HasFailed(last):
+		return &exitError{code: exitNotHealthy, err: fmt.Errorf("ChangeOrder %s cannot go on by itself: %s why changeorder %s -n %s%s", name, terminal.Program, name, h.namespace, terminal.Context)}
 	case !changes.IsComplete(last):
 		return &exitError{code: exitNotHealthy}
 	}
@@ -243,6 +258,9 @@ func orderApproveCommand() *cobra.Command {
 			}
 			if stage == "" {
 				return fmt.Errorf("ChangeOrder %s enters no stage now: name one with --stage", name)
+			}
+			if order.Status.Workflow != nil && !slices.ContainsFunc(order.Status.Stages, func(of v1alpha1.StageStatus) bool { return of.Name == stage }) {
+				return fmt.Errorf("ChangeOrder %s has no stage %s: %s lists them", name, stage, changes.Command(order, "plan"))
 			}
 			changes.Decide(order, user, one)
 			return nil
@@ -301,10 +319,15 @@ func orderRetryCommand() *cobra.Command {
 				}
 				if _, err = on.Hub.Change(ctx, revision, func(spec *packagev1alpha1.PackageRevisionSpec) {
 					spec.Tasks[0].Upgrade.Conflict, spec.Tasks[0].Upgrade.Resolve = conflict, resolve
-				}); err == nil {
-					fmt.Fprintf(command.OutOrStdout(), "Space %s can take the change now\n", space)
+				}); err != nil {
+					return err
 				}
-				return err
+				// A status --watch that follows must not find the old conflict. The decision counts even if this wait fails.
+				_, _ = on.Await(ctx, &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Name: name}}, func(now *v1alpha1.ChangeOrder) bool {
+					return !changes.HasConflict(now, space)
+				})
+				fmt.Fprintf(command.OutOrStdout(), "Space %s can take the change now\n", space)
+				return nil
 			})
 		})
 	})

@@ -39,7 +39,13 @@ func whyOrderCommand() *cobra.Command {
 		if err != nil {
 			return why.HubAnswer{}, err
 		}
-		return why.ExplainOrder(order), nil
+		answer := why.ExplainOrder(order)
+		if held := order.Status.Held; len(held) > 0 && changes.HasConflict(order, held[0].Space) {
+			if revision, err := hub.Get(ctx, held[0].PackageRevision); err == nil { // without access to packages, the order's own words remain
+				answer.ShowConflicts(revision)
+			}
+		}
+		return answer, nil
 	})
 	command.Aliases, command.ValidArgsFunction = kinds.ChangeOrder.Aliases, completeNames(kinds.ChangeOrder)
 	return command

@@ -24,6 +24,13 @@ func (l *look) hold(of *stage, members []*member) {
 	}
 }
 
+// IsFailure reports whether a Space is held for another reason than that it is on its way, or waits for its turn.
+func IsFailure(reason string) bool {
+	return !slices.Contains([]string{
+		condition.ReasonProgressing, condition.ReasonWaiting, condition.ReasonQueued, condition.ReasonWindowClosed, condition.ReasonClustersOffline, condition.ReasonUnknown,
+	}, reason)
+}
+
 // evidence is how the Spaces of a stage stand.
 func evidence(of *stage) []changev1alpha1.RecordedSpace {
 	var read []changev1alpha1.RecordedSpace

@@ -89,7 +89,7 @@ func (r *Reconciler) record(ctx context.Context, before, next *changev1alpha1.Ch
 		isNews := !slices.ContainsFunc(before.Status.Held, func(other changev1alpha1.HeldSpace) bool {
 			return other.Space == held.Space && other.Reason == held.Reason
 		})
-		if !isNews || passes[held.Reason] {
+		if !isNews || !gate.IsFailure(held.Reason) {
 			continue
 		}
 		entry := changev1alpha1.ChangeRecordSpec{
@@ -105,10 +105,4 @@ func (r *Reconciler) record(ctx context.Context, before, next *changev1alpha1.Ch
 	return r.write(ctx, next, "", changev1alpha1.ChangeRecordSpec{
 		Type: changev1alpha1.RecordEnded, Message: fmt.Sprintf("%s: %s", next.Status.Phase, made.Message), Evidence: made.Evidence,
 	})
-}
-
-// passes are the reasons of Spaces that are merely on their way, or wait for their turn.
-var passes = map[string]bool{
-	condition.ReasonProgressing: true, condition.ReasonWaiting: true, condition.ReasonQueued: true, condition.ReasonWindowClosed: true,
-	condition.ReasonClustersOffline: true, condition.ReasonUnknown: true,
 }
