@@ -2,13 +2,13 @@ package packages
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/history"
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -35,14 +35,11 @@ func (s *source) Revision(ctx context.Context, namespace string, reference v1alp
 		return found, nil
 	}
 	found.Taken = func(ctx context.Context) (task.Taken, error) {
-		return history{source: s, known: map[string]task.Taken{}}.of(ctx, revision)
+		return history.Of(ctx, s.find, revision)
 	}
 	found.Files, err = s.contents.Get(ctx, namespace, revision.Status.Resources)
 	return found, err
 }
-
-// errNoRevision is an error that passes when somebody creates the revision.
-var errNoRevision = errors.New("there is no PackageRevision")
 
 func (s *source) find(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*v1alpha1.PackageRevision, error) {
 	revision := &v1alpha1.PackageRevision{}
@@ -60,7 +57,7 @@ func (s *source) byNumber(ctx context.Context, namespace, name string) (*v1alpha
 	err := s.contents.hubReader.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, published)
 	owner := metav1.GetControllerOf(published)
 	if apierrors.IsNotFound(err) || err == nil && owner == nil {
-		return nil, task.Retriable(fmt.Errorf("%w %s", errNoRevision, name))
+		return nil, task.Retriable(fmt.Errorf("%w %s", history.ErrNoRevision, name))
 	}
 	revision := &v1alpha1.PackageRevision{}
 	if err == nil {

@@ -111,7 +111,7 @@ func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string,
 		if taken == nil && carrier(facts, facts.Order, one) != nil {
 			continue // its upstream says what the change is
 		}
-		if taken != nil && !isEdited(taken) && l.changesIn(one, taken).minus(l.changesIn(one, former)).minus(has).isEmpty() {
+		if taken != nil && !isEdited(taken) && onlyRemoves(l.changesIn(one, taken), l.changesIn(one, former), has) {
 			return taken.Name, former.Name, nil
 		}
 		break
@@ -132,6 +132,12 @@ func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string,
 	}
 	all := facts.published(l.base)
 	return all[left.newest()].Name, all[first].Name, nil
+}
+
+// onlyRemoves reports whether going from one set of changes to another only removes changes that a Space has. Otherwise it would restore
+// what was rolled back, or remove what was published anew since.
+func onlyRemoves(from, to, has *changeSet) bool {
+	return to.minus(from).isEmpty() && from.minus(to).minus(has).isEmpty()
 }
 
 // isEdited reports whether somebody took the change by hand and made edits of their own in the same revision. A rollback keeps those.

@@ -1,4 +1,5 @@
-package packages
+// Package history finds what a package revision has taken from its upstream, by the tasks that have made it.
+package history
 
 import (
 	"context"
@@ -8,9 +9,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// history finds what the revisions of a package have taken from its upstream.
+// ErrNoRevision is an error that passes when somebody creates the revision.
+var ErrNoRevision = errors.New("there is no PackageRevision")
+
+// Finder returns a revision, or ErrNoRevision.
+type Finder func(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*v1alpha1.PackageRevision, error)
+
+// Of returns what a published revision has taken from its upstream.
+func Of(ctx context.Context, find Finder, revision *v1alpha1.PackageRevision) (task.Taken, error) {
+	return history{find: find, known: map[string]task.Taken{}}.of(ctx, revision)
+}
+
+func samePackage(a, b *v1alpha1.PackageRevision) bool {
+	return a.Spec.Repository == b.Spec.Repository && a.Spec.PackageName == b.Spec.PackageName
+}
+
 type history struct {
-	*source
+	find Finder
 	// known are those that were found, by the name of the revision.
 	known map[string]task.Taken
 }
@@ -22,7 +37,7 @@ func (h history) of(ctx context.Context, revision *v1alpha1.PackageRevision) (ta
 	}
 	stated := task.Taken{Revision: revision.Status.Upstream}
 	if stated.Revision == "" {
-		return stated, errNoRevision
+		return stated, ErrNoRevision
 	}
 	if _, err := h.find(ctx, revision.Namespace, v1alpha1.PackageRevisionRef{Name: stated.Revision}); err != nil {
 		return stated, err
@@ -38,7 +53,7 @@ func (h history) of(ctx context.Context, revision *v1alpha1.PackageRevision) (ta
 		case one.Upgrade != nil:
 			found, err = h.upgraded(ctx, revision, *one.Upgrade)
 		}
-		if errors.Is(err, errNoRevision) {
+		if errors.Is(err, ErrNoRevision) {
 			found, err = stated, nil
 		}
 		if err != nil {
@@ -55,10 +70,10 @@ func (h history) before(ctx context.Context, made *v1alpha1.PackageRevision, fro
 	switch {
 	case err != nil:
 		return task.Taken{}, err
-	case packageOf(revision) != packageOf(made):
+	case !samePackage(revision, made):
 		return task.Taken{Revision: revision.Name}, nil
 	case revision.Status.Revision == 0 || revision.Status.Revision >= made.Status.Revision: // another one, which has the name of a deleted one
-		return task.Taken{}, errNoRevision
+		return task.Taken{}, ErrNoRevision
 	}
 	return h.of(ctx, revision)
 }
@@ -70,7 +85,7 @@ func (h history) upgraded(ctx context.Context, made *v1alpha1.PackageRevision, u
 		return task.Taken{}, err
 	}
 	next, err := h.find(ctx, made.Namespace, upgrade.NewUpstream)
-	if err != nil || packageOf(next) != packageOf(old) || next.Status.Revision >= old.Status.Revision {
+	if err != nil || !samePackage(next, old) || next.Status.Revision >= old.Status.Revision {
 		return task.Taken{Revision: made.Status.Upstream}, err
 	}
 	var found [3]task.Taken
