@@ -71,6 +71,14 @@ func TestAnOrderThatTheHubRefusesFails(t *testing.T) {
 			t.Errorf("%s: %v, exit code %d, %s", create, err, code, out)
 		}
 	}
+	back := &v1alpha1.ChangeOrder{}
+	if err := w.client.Get(t.Context(), client.ObjectKey{Namespace: w.namespace, Name: "old-back"}, back); err != nil || back.Spec.PromoteTo != "" {
+		t.Errorf("the rollback that failed is promoted to %q: %v", back.Spec.PromoteTo, err)
+	}
+	// No hub looks at it again.
+	if out, code := w.wheel(changeOrderCommand(), "status", "old-back", "--watch", "--timeout", "50ms"); code != 1 {
+		t.Errorf("following it until a timeout: exit code %d, %s", code, out)
+	}
 	if out, code := w.wheel(changeOrderCommand(), "status", "fix", "--watch"); code != 1 || !strings.Contains(out, "there is no Space shop") {
 		t.Errorf("following it: exit code %d, %s", code, out)
 	}

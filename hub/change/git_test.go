@@ -1,7 +1,9 @@
 package change_test
 
 import (
+	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -101,6 +103,60 @@ func TestADraftDoesNotUndoWhatWasPushedMeanwhile(t *testing.T) {
 	team.must(team.bob.Hub.Delete(t.Context(), draft.Name))
 	if err := <-published; err == nil {
 		t.Error("it was published")
+	}
+}
+
+// Whoever is told that an approval has failed does not find the revision published later.
+func TestAnApprovalThatFailsIsWithdrawn(t *testing.T) {
+	team := newTeam(t)
+	shop := team.moveToGit()
+	team.space("shop", "", "Base", settings("shop", "hello"))
+	draft := team.begin("shop", "shop", "late", "shop.shop.first")
+	useSecret := func(value string) {
+		team.must(team.admin.Client.Patch(t.Context(), shop, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"git": {"secretRef": `+value+`}}}`))))
+		team.eventually(func() string {
+			if team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
+				return "the hub has not looked at the Repository"
+			}
+			return ""
+		})
+	}
+	await := func(what string, holds func() bool) {
+		team.eventually(func() string {
+			now, err := team.admin.Get(t.Context(), draft.Name)
+			team.must(err)
+			if draft = now; !holds() {
+				return fmt.Sprintf("%s: %+v", what, draft.Status)
+			}
+			return ""
+		})
+	}
+	useSecret(`{"name": "missing"}`)
+	ctx, giveUp := context.WithCancel(t.Context())
+	published := make(chan error, 1)
+	go func(draft *packagev1alpha1.PackageRevision) {
+		_, err := team.bob.Hub.Publish(ctx, draft)
+		published <- err
+	}(draft)
+	await("it does not wait for git", func() bool {
+		return strings.Contains(meta.FindStatusCondition(draft.Status.Conditions, condition.Ready).Message, "Secret missing")
+	})
+	withdrawal := client.RawPatch(types.MergePatchType, []byte(`{"spec": {"lifecycle": "Proposed", "approval": null}}`))
+	if err := team.alice.Client.Patch(t.Context(), draft.DeepCopy(), withdrawal); err == nil || !strings.Contains(err.Error(), "alice cannot withdraw the approval") {
+		t.Errorf("without the permission to approve: %v", err)
+	}
+	giveUp()
+	if err := <-published; err == nil || !strings.Contains(err.Error(), "the approval is withdrawn") {
+		t.Fatalf("giving up: %v", err)
+	}
+	useSecret("null")
+	await("it keeps its number", func() bool { return draft.Status.Revision == 0 && draft.Status.Lifecycle == packagev1alpha1.Proposed })
+	next := team.edit("shop", "first", "next", "welcome")
+	if next.Status.Revision != 2 {
+		t.Errorf("the next revision has number %d", next.Status.Revision)
+	}
+	if err := team.bob.Client.Patch(t.Context(), next, withdrawal); err == nil || !strings.Contains(err.Error(), "it is Published and cannot become Proposed") {
+		t.Errorf("withdrawing the approval of a published revision: %v", err)
 	}
 }
 

@@ -94,6 +94,54 @@ func TestADeletedOrderStaysAborted(t *testing.T) {
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 3 was healthy")
 }
 
+// An order that is deleted on its way says in the log what it held.
+func TestADeletedOrderPublishesNothing(t *testing.T) {
+	team := newTeam(t)
+	team.component()
+	team.edit("shop", "first", "welcome", "welcome")
+	order := team.order("greeting")
+	draft := team.overtake()
+	if _, err := team.bob.Hub.Publish(t.Context(), draft); err == nil {
+		t.Fatal("it is published ahead of the order")
+	}
+	team.awaitWarning("greeting", draft.Name)
+	team.delete(order)
+	report, err := team.admin.Report(t.Context(), "greeting")
+	team.must(err)
+	if last := report.Records[len(report.Records)-1]; last.Type != changev1alpha1.RecordEnded || !strings.Contains(last.Message, draft.Name) {
+		t.Errorf("the log ends with %+v", last)
+	}
+	draft, err = team.admin.Get(t.Context(), draft.Name)
+	team.must(err)
+	if draft.Spec.Lifecycle != packagev1alpha1.Proposed {
+		t.Errorf("it is to be %s", draft.Spec.Lifecycle)
+	}
+}
+
+// overtake makes a draft that brings the base's revision welcome to prod.
+func (t *team) overtake() *packagev1alpha1.PackageRevision {
+	t.Helper()
+	task := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeUpgrade, Upgrade: &packagev1alpha1.PackageUpgradeTaskSpec{
+		OldUpstream: packagev1alpha1.PackageRevisionRef{Name: "shop.shop.first"}, NewUpstream: packagev1alpha1.PackageRevisionRef{Name: "shop.shop.welcome"},
+		LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-prod.main"},
+	}}
+	draft, err := t.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-prod", WorkspaceName: "ahead", Tasks: []packagev1alpha1.Task{task}})
+	t.must(err)
+	return draft
+}
+
+func (t *team) awaitWarning(name, text string) {
+	t.Helper()
+	t.eventually(func() string {
+		order, err := t.admin.Order(t.Context(), name)
+		t.must(err)
+		if warnings := strings.Join(order.Status.Warnings, "; "); !strings.Contains(warnings, text) {
+			return "the order warns: " + warnings
+		}
+		return ""
+	})
+}
+
 // delete deletes an order, and waits until it is gone.
 func (t *team) delete(order *changev1alpha1.ChangeOrder) {
 	t.Helper()

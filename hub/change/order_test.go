@@ -86,12 +86,7 @@ func TestNobodyOvertakesAnOrder(t *testing.T) {
 	team.edit("shop", "first", "welcome", "welcome")
 	team.order("greeting")
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "when somebody promotes the change")
-	task := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeUpgrade, Upgrade: &packagev1alpha1.PackageUpgradeTaskSpec{
-		OldUpstream: packagev1alpha1.PackageRevisionRef{Name: "shop.shop.first"}, NewUpstream: packagev1alpha1.PackageRevisionRef{Name: "shop.shop.welcome"},
-		LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-prod.main"},
-	}}
-	draft, err := team.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-prod", WorkspaceName: "ahead", Tasks: []packagev1alpha1.Task{task}})
-	team.must(err)
+	draft := team.overtake()
 	published := team.publishHeld(draft, "ChangeOrder greeting brings this change to Space shop-prod: stage dev can begin when somebody promotes")
 	if err := <-published; err == nil || !strings.Contains(err.Error(), "its approval is withdrawn") {
 		t.Fatalf("approving it: %v", err)

@@ -34,7 +34,9 @@ type story struct {
 	bringers map[string]keySet
 	// proven keys were brought to all Spaces by an order that completed. gone keys were rolled back, and are in the base no more.
 	proven, gone keySet
-	seen         map[string]int
+	// returned keys came to a Space for a second time, after a rollback that was stopped or overruled. No single order has brought them.
+	returned keySet
+	seen     map[string]int
 }
 
 // handDraft is a revision by which a person takes the newest change of the base.
@@ -83,7 +85,7 @@ func newStory(t *testing.T, seed uint64) *story {
 	}
 	return &story{
 		packages: newPackages(f), random: rand.New(rand.NewPCG(seed, 11)), drafts: map[string]*handDraft{}, orders: map[string]*carried{},
-		bringers: map[string]keySet{}, proven: keySet{"first": true}, gone: keySet{}, seen: map[string]int{},
+		bringers: map[string]keySet{}, proven: keySet{"first": true}, gone: keySet{}, returned: keySet{}, seen: map[string]int{},
 	}
 }
 
@@ -297,6 +299,8 @@ func (s *story) ship(space *changev1alpha1.Space, draft *packagev1alpha1.Package
 		}
 		if s.bringersTo(space.Name, key) == nil {
 			s.bringers[space.Name+" "+key] = keySet{}
+		} else {
+			s.returned[key] = true
 		}
 		s.bringersTo(space.Name, key)[order] = true
 	}
@@ -308,10 +312,9 @@ func (s *story) ship(space *changev1alpha1.Space, draft *packagev1alpha1.Package
 			s.fail("%q removes %s, an edit of %s itself", order, key, space.Name)
 		}
 		if about != nil && about.original != "" {
-			if original := s.orders[about.original]; key > original.key || original.proven[key] {
+			if original := s.orders[about.original]; key > original.key || original.proven[key] && !s.returned[key] {
 				s.fail("%s removes %s from %s, which %s has not brought", order, key, space.Name, about.original)
 			}
-			delete(s.proven, key)
 		}
 	}
 }
@@ -328,10 +331,11 @@ func (s *story) checkRollback(rollback *changev1alpha1.ChangeOrder, original str
 			shared[key] = key != s.orders[original].key
 		}
 	}
+	maps.DeleteFunc(brought, func(key string, _ bool) bool { return s.returned[key] })
 	warned := slices.ContainsFunc(rollback.Status.Warnings, func(warning string) bool { return contains(warning, "keeps the changes") })
 	for name := range s.Spaces {
 		for key := range s.keys(name) {
-			if brought[key] && !shared[key] || s.bringersTo(name, key)[original] && len(s.bringersTo(name, key)) == 1 {
+			if brought[key] && !shared[key] || brought[key] && s.bringersTo(name, key)[original] {
 				s.fail("%s is complete, and %s still has %s", rollback.Name, name, key)
 			}
 		}

@@ -49,7 +49,6 @@ type look struct {
 
 // Decide looks at an order whose workflow is pinned.
 func Decide(facts Facts) Decision {
-	facts.lineage = lineageOf(facts)
 	l := &look{Facts: facts, workflow: facts.Order.Status.Workflow}
 	plan, err := NewPlan(facts, l.workflow.WorkflowSpec)
 	l.readStages(plan)

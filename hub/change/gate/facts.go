@@ -24,8 +24,7 @@ type Facts struct {
 
 	// proposals are the proposed revisions that people have made and that have no number yet, by Space.
 	proposals map[string][]*packagev1alpha1.PackageRevision
-	// lineage is set for the time of one decision.
-	lineage *lineage
+	lineage   *lineage
 }
 
 // NewFacts sorts the objects of a namespace.
@@ -67,6 +66,7 @@ func NewFacts(
 	for i := range windows {
 		facts.Windows = append(facts.Windows, &windows[i])
 	}
+	facts.lineage = lineageOf(facts)
 	return facts
 }
 

@@ -3,6 +3,7 @@ package gate
 import (
 	"math/big"
 	"slices"
+	"sync"
 
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -40,16 +41,19 @@ type lineage struct {
 	facts Facts
 	base  *changev1alpha1.Space
 	known map[*packagev1alpha1.PackageRevision]*changeSet
-	// undone caches undoneBy, by the name of the order.
-	undone map[string]*changeSet
+	// undone caches undoneBy.
+	undone map[*changev1alpha1.ChangeOrder]*changeSet
+	// mutex is held by changeBack, since the revisions of a stage are made in parallel.
+	mutex sync.Mutex
 }
 
-// lineageOf returns the lineage of the order's component. Within one decision, it is shared.
+// lineageOf returns the lineage of the order's component, which copies of the facts share.
 func lineageOf(f Facts) *lineage {
-	if f.lineage != nil {
+	base := f.Spaces[f.Order.Spec.Space]
+	if f.lineage != nil && f.lineage.base == base {
 		return f.lineage
 	}
-	return &lineage{facts: f, base: f.Spaces[f.Order.Spec.Space], known: map[*packagev1alpha1.PackageRevision]*changeSet{}, undone: map[string]*changeSet{}}
+	return &lineage{facts: f, base: base, known: map[*packagev1alpha1.PackageRevision]*changeSet{}, undone: map[*changev1alpha1.ChangeOrder]*changeSet{}}
 }
 
 // changesIn returns the changes in a published revision of a Space. The set is empty if the revision is nil or its origin is unknown.

@@ -90,7 +90,7 @@ func takenBack(f Facts) *changev1alpha1.ChangeOrder {
 		if other.Status.RevisionNumber <= f.Order.Status.RevisionNumber {
 			return other
 		}
-		if l := lineageOf(f); l.base != nil && !l.changesIn(l.base, f.named(l.base, f.Order.Status.PackageRevision)).intersect(l.undoneBy(other)).isEmpty() {
+		if l := lineageOf(f); l.base != nil && other.Status.Workflow != nil && !l.changesIn(l.base, f.named(l.base, f.Order.Status.PackageRevision)).intersect(l.undoneBy(other)).isEmpty() {
 			return other // it carries an earlier revision, which came with the same order
 		}
 	}

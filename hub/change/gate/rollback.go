@@ -37,15 +37,23 @@ func arrival(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.S
 	if taken == nil || compare(f, order, space, taken) != 0 {
 		return nil, nil
 	}
-	for _, revision := range f.published(space) {
-		if revision.Status.Revision < taken.Status.Revision && !isGivenUp(f, revision) {
-			former = revision
-		}
-	}
-	if former == nil {
+	if former = lastWithout(f, order, space); former == nil {
 		return nil, nil
 	}
 	return taken, former
+}
+
+// lastWithout returns the last revision that a Space had before the order's change came, or has if that never came. It can be nil.
+func lastWithout(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (former *packagev1alpha1.PackageRevision) {
+	for _, revision := range f.published(space) {
+		if compare(f, order, space, revision) >= 0 {
+			break
+		}
+		if !isGivenUp(f, revision) {
+			former = revision
+		}
+	}
+	return former
 }
 
 // isGivenUp tells whether a revision came with an order that was aborted. Nobody wants to go back to that.
@@ -65,22 +73,22 @@ func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1al
 }
 
 // undoneBy returns the changes that a rollback removes everywhere: those that the original order brought to the last stage it reached.
-// What a Space of that stage had before does not count, so that one Space that lagged behind cannot take the whole fleet back.
+// What any Space of that or a later stage had before does not count, so that one Space that lagged behind cannot take the whole fleet back.
 func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
-	if found := l.undone[rollback.Name]; found != nil {
+	if found := l.undone[rollback]; found != nil {
 		return found
 	}
 	var found *changeSet
-	for _, stage := range rollback.Status.Stages { // the last stage is first
-		for _, name := range stage.Spaces {
-			if space := l.facts.Spaces[name]; space != nil && name != l.base.Name {
-				switch brought := l.broughtTo(rollback, space); {
-				case brought == nil:
-				case found == nil:
-					found = brought
-				default:
-					found = found.intersect(brought)
-				}
+	p, established, names := &planner{Facts: l.facts}, &changeSet{}, sortedKeys(l.facts.Spaces)
+	for _, stage := range rollback.Status.Workflow.Stages { // the last stage is first
+		for _, name := range p.selected(stage, names) { // also those that have given the change back already
+			space := l.facts.Spaces[name]
+			if name == l.base.Name || !p.comesFrom(space, l.base.Name) {
+				continue
+			}
+			established = established.union(l.changesIn(space, lastWithout(l.facts, rollback, space)))
+			if scope := rollback.Spec.InScopeSpaces; found == nil && (len(scope) == 0 || slices.Contains(scope, name)) {
+				found = l.broughtTo(rollback, space)
 			}
 		}
 		if found != nil {
@@ -93,8 +101,8 @@ func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
 	if found == nil { // the first revision, for which changeBack reports that there is nothing before it
 		found = l.changesIn(l.base, l.facts.named(l.base, rollback.Status.PackageRevision))
 	}
-	l.undone[rollback.Name] = found
-	return found
+	l.undone[rollback] = found.minus(established)
+	return l.undone[rollback]
 }
 
 // changeBack names the two revisions between which a Space gives changes back next, or returns errGivenBack. A variant first returns to its
@@ -102,9 +110,11 @@ func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
 // goes by the base's revisions, in one step for each consecutive run.
 func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string, err error) {
 	l, latest := lineageOf(facts), facts.Latest(space)
-	if l.base == nil {
-		return "", "", fmt.Errorf("there is no Space %s in namespace %s", facts.Order.Spec.Space, facts.Order.Namespace)
+	if l.base == nil || facts.Order.Status.Workflow == nil {
+		return "", "", fmt.Errorf("ChangeOrder %s has no plan, or its Space %s is gone", facts.Order.Name, facts.Order.Spec.Space)
 	}
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
 	has, isFirst := l.changesIn(space, latest), !hasPublished(facts, facts.Order, space)
 	for one := space; isFirst && one != nil && one.Name != l.base.Name; one = facts.Spaces[one.Spec.Upstream] {
 		taken, former := arrival(facts, facts.Order, one)
@@ -153,7 +163,11 @@ func hasGivenBack(f Facts, space *changev1alpha1.Space) bool {
 
 // mayHave reports whether a Space is one of a rollback's: it has had the change, and its clusters may still have all or part of it.
 func mayHave(f Facts, space *changev1alpha1.Space) bool {
-	return hasTaken(f, f.Order, space) || hasPublished(f, f.Order, space) || carrier(f, f.Order, space) != nil && isHeldBack(f, f.Latest(space))
+	if hasTaken(f, f.Order, space) || hasPublished(f, f.Order, space) {
+		return true
+	}
+	l, latest := lineageOf(f), f.Latest(space)
+	return f.Order.Status.Workflow != nil && carrier(f, f.Order, space) != nil && (isHeldBack(f, latest) || !l.changesIn(space, latest).intersect(l.undoneBy(f.Order)).isEmpty())
 }
 
 // leftInBase warns of changes that Spaces give back and the base keeps, since the next order brings them again.

@@ -1,0 +1,71 @@
+package gate_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"wheelwright.dev/wheelwright/hub/change/gate"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+)
+
+func inScope(spaces ...string) func(*changev1alpha1.ChangeOrderSpec) {
+	return func(spec *changev1alpha1.ChangeOrderSpec) { spec.InScopeSpaces = spaces }
+}
+
+func TestAnOrderEndsWithItsScope(t *testing.T) {
+	f := newFleet(t)
+	f.change("change", inScope("shop-dev"))
+	f.expect("dev is not proven", f.run(), "dev", "all stages in scope have the change; waiting for Space shop-dev")
+	f.Pass(time.Hour)
+	made := f.run()
+	want := []string{"stage staging is skipped: spec.inScopeSpaces leaves out shop-staging", "stage prod is skipped: spec.inScopeSpaces leaves out shop-prod-eu, shop-prod-us"}
+	if made.Phase != changev1alpha1.PhaseComplete || !slices.Equal(made.Warnings, want) {
+		t.Errorf("it is %s, and warns %q", made.Phase, made.Warnings)
+	}
+	f.change("next")
+	if phase := f.finish("next"); phase != changev1alpha1.PhaseComplete {
+		t.Errorf("the next order is %s", phase)
+	}
+}
+
+// A scope is no way around the stages that prove a change.
+func TestAScopeSkipsNoProof(t *testing.T) {
+	f := newFleet(t)
+	f.change("change", inScope("shop-dev", "shop-prod-eu"))
+	f.expect("staging is not in scope", f.run(), "dev", "spec.inScopeSpaces leaves out shop-staging. Abort the order and create one with a wider scope, or skip the stage: wheel changeorder approve change --stage staging --force")
+}
+
+func TestAnOrderNamesWhatHasNoEffect(t *testing.T) {
+	f := newFleet(t)
+	f.create("early")
+	if made := f.run(); made.Phase != changev1alpha1.PhaseComplete || !contains(made.Message, "it has brought nothing") || len(made.Warnings) != 1 {
+		t.Errorf("it is %s: %s, and warns %q", made.Phase, made.Message, made.Warnings)
+	}
+	f.change("change").Spec.PromoteTo = "prd"
+	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "live", By: "carol"})
+	made := f.run()
+	f.expect("a typo", made, "", "spec.promoteTo names stage prd, which ChangeWorkflow simulated does not have: choose one of base, dev, staging, prod")
+	if !slices.Equal(made.Warnings, []string{"decision 1 has no effect: ChangeWorkflow simulated has no stage live"}) {
+		t.Errorf("it warns %q", made.Warnings)
+	}
+}
+
+// Neither completing nor being deleted lifts a stop from the clusters that still wait for the change.
+func TestAStoppedOrderStaysStopped(t *testing.T) {
+	f := newFleet(t)
+	f.change("change")
+	f.run()
+	f.Pass(time.Hour)
+	f.run()
+	f.get("change").Spec.Paused = true
+	f.Pass(time.Hour)
+	if made := f.run(); made.Phase != changev1alpha1.PhaseWaiting || gate.Stopped(f.get("change")) == "" {
+		t.Errorf("paused, it is %s: %s", made.Phase, made.Message)
+	}
+	f.get("change").Spec.Paused = false
+	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "r"})
+	if gate.Stopped(f.get("change")) == "" {
+		t.Error("it is not stopped until its status says so")
+	}
+}
