@@ -48,6 +48,9 @@ func (r *Reconciler) endDeleted(ctx context.Context, order *changev1alpha1.Chang
 	if err := r.record(ctx, order, order.DeepCopy(), &gate.Decision{}); err != nil { // decisions made just before
 		return err
 	}
+	if gate.Stopped(order) != "" {
+		message += "; it was stopped, so the revisions that it has published reach no further cluster"
+	}
 	for _, one := range held {
 		message += fmt.Sprintf("; %s", one)
 	}
