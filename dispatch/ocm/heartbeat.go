@@ -54,7 +54,13 @@ func (p *heartbeats) of(cluster string) *heartbeat {
 func (p *heartbeat) wrote(now time.Time) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	p.writes = append(slices.DeleteFunc(p.writes, func(at time.Time) bool { return now.Sub(at) >= p.holds }), now)
+	p.forgetWrites(now)
+	p.writes = append(p.writes, now)
+}
+
+// forgetWrites drops those that are too old to count as answers. The caller holds the mutex.
+func (p *heartbeat) forgetWrites(now time.Time) {
+	p.writes = slices.DeleteFunc(p.writes, func(at time.Time) bool { return now.Sub(at) >= p.holds })
 }
 
 // heard takes the health of a work as the answer to a question asked when the work was written, which saves a write. Only writes of this process
@@ -62,6 +68,7 @@ func (p *heartbeat) wrote(now time.Time) {
 func (p *heartbeat) heard(written, now time.Time) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
+	p.forgetWrites(now)
 	for _, at := range p.writes {
 		if at.UnixMicro() == written.UnixMicro() && !at.After(now) {
 			p.asked, p.answered = later(p.asked, at), later(p.answered, at)
