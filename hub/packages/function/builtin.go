@@ -1,15 +1,15 @@
 package function
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
+	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // Builtin has functions of kpt's catalog.
@@ -18,6 +18,7 @@ type Builtin struct {
 	Workers *Workers
 }
 
+// builtin has the functions by name, and by name and minor version where an old version of the catalog's function does something else.
 var builtin = map[string]RunnerFunc{
 	"apply-replacements": applyReplacements,
 	"apply-setters":      applySetters,
@@ -26,7 +27,11 @@ var builtin = map[string]RunnerFunc{
 	"set-annotations":    setAnnotations,
 	"set-image":          setImage,
 	"set-labels":         setLabels,
+	"set-labels:v0.1":    setCommonLabels,
 	"set-namespace":      setNamespace,
+	"set-namespace:v0.1": setKustomizeNamespace,
+	"set-namespace:v0.2": setKustomizeNamespace,
+	"starlark":           runStarlark,
 }
 
 // catalogs are the addresses of kpt's catalog. Images in other registries are other functions, whatever their names.
@@ -34,48 +39,40 @@ var catalogs = []string{"", "gcr.io/kpt-fn/", "ghcr.io/kptdev/krm-functions-cata
 
 // GetRunner implements Runtime.
 func (b Builtin) GetRunner(_ context.Context, function kptfile.Function) (Runner, error) {
-	image, _, _ := strings.Cut(function.Image, "@")
-	if slash, colon := strings.LastIndex(image, "/"), strings.LastIndex(image, ":"); colon > slash {
-		image = image[:colon]
+	name := builtinName(function)
+	if name == "" || name == "starlark" && b.Workers == nil {
+		return nil, ErrNotFound
 	}
-	for _, catalog := range catalogs {
-		name, ok := strings.CutPrefix(image, catalog)
-		switch {
-		case ok && builtin[name] != nil && b.Workers != nil:
-			return RunnerFunc(func(ctx context.Context, list *ResourceList) error { return b.Workers.run(ctx, name, list) }), nil
-		case ok && builtin[name] != nil:
-			return builtin[name], nil
-		case ok && name == "starlark" && b.Workers != nil:
-			return RunnerFunc(b.starlark), nil
+	if _, err := imageOf(function); err != nil && !isRange(function.Tag) {
+		return nil, err
+	}
+	return RunnerFunc(func(ctx context.Context, list *ResourceList) error {
+		if isRange(function.Tag) {
+			list.warn(fmt.Sprintf("tag %q is a range of versions, which is not resolved: the built-in function runs as for tag latest", function.Tag))
 		}
-	}
-	return nil, ErrNotFound
+		if b.Workers == nil {
+			return builtin[name](ctx, list)
+		}
+		return b.Workers.run(ctx, name, list)
+	}), nil
 }
 
-// decode reads the configuration of a function: the data of a ConfigMap, or the fields of an object of another kind.
-func decode(config *yaml.RNode, into any) error {
-	if config == nil {
-		return errors.New("the function has no configuration: give it a configMap or a configPath")
-	}
-	source := config
-	if config.GetKind() == "ConfigMap" {
-		data, err := config.Pipe(yaml.Get("data"))
-		if err != nil {
-			return err
+// builtinName returns the function's key in builtin, or "".
+func builtinName(function kptfile.Function) string {
+	repository, tag := splitImage(function.Image)
+	for _, catalog := range catalogs {
+		name, ok := strings.CutPrefix(repository, catalog)
+		if !ok || builtin[name] == nil {
+			continue
 		}
-		if data == nil {
-			return errors.New("the ConfigMap of the function's configuration has no data")
+		major, rest, _ := strings.Cut(strings.TrimPrefix(cmp.Or(function.Tag, tag), "v"), ".")
+		minor, _, _ := strings.Cut(rest, ".")
+		if versioned := name + ":v" + major + "." + minor; builtin[versioned] != nil && !isRange(function.Tag) {
+			return versioned
 		}
-		source = data
+		return name
 	}
-	text, err := source.MarshalJSON()
-	if err != nil {
-		return err
-	}
-	if err := json.Unmarshal(text, into); err != nil {
-		return fmt.Errorf("read the function's configuration: %w", err)
-	}
-	return nil
+	return ""
 }
 
 // nodes returns the objects without their places, as kustomize's filters take them.
@@ -85,4 +82,21 @@ func (l *ResourceList) nodes() []*yaml.RNode {
 		nodes[i] = item.RNode
 	}
 	return nodes
+}
+
+// Results are only for people, and there is no room for more.
+const (
+	maxResults = 1000
+	maxMessage = 1000 // bytes
+)
+
+func (l *ResourceList) report(result v1alpha1.ResultItem) {
+	if len(l.Results) < maxResults {
+		result.Message = strings.ToValidUTF8(result.Message[:min(len(result.Message), maxMessage)], "")
+		l.Results = append(l.Results, result)
+	}
+}
+
+func (l *ResourceList) warn(message string) {
+	l.report(v1alpha1.ResultItem{Message: message, Severity: "warning"})
 }

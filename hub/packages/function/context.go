@@ -1,8 +1,10 @@
 package function
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"path"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -24,20 +26,35 @@ data:
   name: ` + packageName + "\n"
 }
 
-// EnsureContext gives each package its context, a ConfigMap with the package's name, and removes those of the packages that they were made of.
+// EnsureContext gives each package its context, a ConfigMap with the package's name. A context that the package has keeps its other values.
 func EnsureContext(_ context.Context, list *ResourceList) error {
+	if list.Config != nil {
+		return list.configError(errors.New("the function has no options"))
+	}
 	var kept, made []*content.Resource
+	present := map[string]*content.Resource{}
 	for _, item := range list.Items {
-		if item.GetKind() == content.KptfileName {
-			node, err := yaml.Parse(NewContext(item.GetName()))
-			if err != nil {
-				return err
-			}
-			made = append(made, &content.Resource{RNode: node, File: path.Join(path.Dir(item.File), content.ContextFile)})
-		}
-		if item.GetKind() != "ConfigMap" || item.GetName() != contextName {
+		if item.GetKind() == "ConfigMap" && item.GetName() == contextName {
+			present[item.File] = item
+		} else {
 			kept = append(kept, item)
 		}
+	}
+	for _, item := range kept {
+		if item.GetKind() != content.KptfileName {
+			continue
+		}
+		file := path.Join(path.Dir(item.File), content.ContextFile)
+		own := cmp.Or(present[file], &content.Resource{RNode: yaml.MustParse(NewContext("example")), File: file})
+		// Porch's package-path is that of the package that this one was cloned from.
+		data, err := own.Pipe(yaml.LookupCreate(yaml.MappingNode, "data"), yaml.Tee(yaml.Clear("package-path")))
+		if err == nil {
+			err = setEntry(data.YNode(), "name", item.GetName())
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", file, err)
+		}
+		made = append(made, own)
 	}
 	if len(made) == 0 {
 		return errors.New("the selectors leave out the Kptfile, which has the package's name")

@@ -1,44 +1,132 @@
 package function
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/filters/fsslice"
+	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// visitScalars calls visit with every value that is neither a mapping nor a list, and its path, such as spec.ports[0].name.
-func visitScalars(node *yaml.Node, at string, visit func(at string, value *yaml.Node)) {
-	if len(at) > content.MaxPath { // a script has made it: the package is refused once all functions have run
+// setString makes a node a string. Unlike kyaml's setters, it keeps the comments and the anchor.
+func setString(node *yaml.Node, text string) {
+	if node.Kind == yaml.ScalarNode && node.Value == text && node.ShortTag() == yaml.NodeTagString {
 		return
 	}
-	switch node.Kind {
-	case yaml.MappingNode:
-		for i := 0; i+1 < len(node.Content); i += 2 {
-			visitScalars(node.Content[i+1], strings.TrimPrefix(at+"."+node.Content[i].Value, "."), visit)
-		}
-	case yaml.SequenceNode:
-		for i, element := range node.Content {
-			visitScalars(element, at+"["+strconv.Itoa(i)+"]", visit)
-		}
-	case yaml.ScalarNode:
-		visit(at, node)
+	if node.Kind != yaml.ScalarNode || node.Style&yaml.TaggedStyle != 0 {
+		node.Style = 0
+	}
+	node.Kind, node.Tag, node.Value, node.Alias, node.Content = yaml.ScalarNode, yaml.NodeTagString, text, nil, nil
+	if node.Style == 0 && isAmbiguous(text) {
+		node.Style = yaml.DoubleQuotedStyle
 	}
 }
 
-// fieldPattern compiles a path in which "*" is any one field or element, and "**" any number of them.
-func fieldPattern(path string) (*regexp.Regexp, error) {
-	quoted := regexp.QuoteMeta(path)
-	for _, replace := range [][2]string{{`\*\*\.`, `(.*\.)?`}, {`\*\*`, `.*`}, {`\*`, `[^.\[\]]*`}} {
-		quoted = strings.ReplaceAll(quoted, replace[0], replace[1])
+// isAmbiguous reports whether a reader of YAML 1.1, such as kubectl, would take the text for a boolean or a number. Asking kyaml is slow, so it is
+// only asked about text that can be one.
+func isAmbiguous(text string) bool {
+	const longestWord = len("false")
+	return text != "" && (text[0] <= '9' || len(text) <= longestWord && strings.Contains("ynotf~", strings.ToLower(text[:1]))) && yaml.IsValueNonString(text)
+}
+
+// entry returns the value of a key of a mapping, or nil.
+func entry(mapping *yaml.Node, key string) *yaml.Node {
+	if mapping == nil {
+		return nil
 	}
-	compiled, err := regexp.Compile("^" + quoted + "$")
-	if err != nil {
-		return nil, fmt.Errorf("by-path is not valid: %w", err)
+	mapping = cmp.Or(mapping.Alias, mapping)
+	for i := 0; mapping.Kind == yaml.MappingNode && i+1 < len(mapping.Content); i += 2 {
+		if mapping.Content[i].Value == key {
+			return mapping.Content[i+1]
+		}
 	}
-	return compiled, nil
+	return nil
+}
+
+// setEntry sets a key of a mapping to a string.
+func setEntry(mapping *yaml.Node, key, text string) error {
+	if mapping = cmp.Or(mapping.Alias, mapping); mapping.Kind != yaml.MappingNode {
+		return fmt.Errorf("cannot set %s in a value that is not a mapping", key)
+	}
+	value := entry(mapping, key)
+	if value == nil {
+		value = &yaml.Node{}
+		mapping.Content = append(mapping.Content, stringNode(key), value)
+	}
+	if value.Alias == nil || value.Alias.Value != text {
+		setString(value, text)
+	}
+	return nil
+}
+
+func stringNode(text string) *yaml.Node {
+	node := &yaml.Node{}
+	setString(node, text)
+	return node
+}
+
+// visitFields calls visit with the fields of the object that the specs name. Those that a spec creates are of the given kind.
+func visitFields(item *content.Resource, specs types.FsSlice, kind yaml.Kind, visit func(*yaml.Node) error) error {
+	filter := fsslice.Filter{FsSlice: specs, CreateKind: kind, SetValue: func(field *yaml.RNode) error {
+		if field.IsTaggedNull() {
+			return nil
+		}
+		return visit(field.YNode())
+	}}
+	if kind == yaml.MappingNode {
+		filter.CreateTag = yaml.NodeTagMap
+	}
+	if _, err := filter.Filter(item.RNode); err != nil {
+		return fmt.Errorf("%s: %w", item.Place(), err)
+	}
+	return nil
+}
+
+// additionalFields returns the fields that a configuration adds, under their current name or the deprecated fieldSpecs.
+func additionalFields(current, deprecated types.FsSlice) (types.FsSlice, error) {
+	all := slices.Concat(current, deprecated)
+	switch {
+	case len(current) > 0 && len(deprecated) > 0:
+		return nil, errors.New("fieldSpecs is the deprecated name of the additional fields: use only one of the two")
+	case slices.ContainsFunc(all, func(spec types.FieldSpec) bool { return spec.Path == "" }):
+		return nil, errors.New("every additional field needs a path")
+	}
+	return all, nil
+}
+
+// keepFormatting returns a function that repairs the values that kustomize's filters have set since. These drop a value's comments and anchor, or
+// keep a type that the new value does not have, as in "!!int http".
+func keepFormatting(items []*content.Resource) (repair func()) {
+	type saved struct {
+		node *yaml.Node
+		was  yaml.Node
+	}
+	var all []saved
+	var save func(node *yaml.Node)
+	save = func(node *yaml.Node) {
+		if node.Kind == yaml.ScalarNode && (node.Tag != yaml.NodeTagString || node.Anchor+node.HeadComment+node.LineComment+node.FootComment != "") {
+			all = append(all, saved{node, *node})
+		}
+		for _, part := range node.Content {
+			save(part)
+		}
+	}
+	for _, item := range items {
+		save(item.YNode())
+	}
+	return func() {
+		for _, one := range all {
+			node, was := one.node, one.was
+			node.Anchor, node.HeadComment, node.LineComment, node.FootComment = was.Anchor, was.HeadComment, was.LineComment, was.FootComment
+			if node.Value != was.Value && was.Tag != yaml.NodeTagString {
+				node.Tag = ""
+			}
+		}
+	}
 }

@@ -18,13 +18,16 @@ import (
 )
 
 // ErrNotFound is returned by a Runtime that does not have the function.
-var ErrNotFound = errors.New("the function is not known")
+var ErrNotFound = errors.New("the function is not known: to run functions that are not built in, pass --function-runner to wheel pkg or to the hub manager")
 
 // ResourceList is what a function works on.
 type ResourceList struct {
+	// Items have paths relative to the package whose pipeline has the function.
 	Items []*content.Resource
 	// Config is the function's configuration: a ConfigMap, or an object of a kind that the function defines. It may be nil.
 	Config *yaml.RNode
+	// ConfigFile is the file that Config comes from, for messages. It may be empty.
+	ConfigFile string
 	// Results are what the function has to say about the objects.
 	Results []v1alpha1.ResultItem
 }

@@ -79,7 +79,7 @@ func TestStarlark(t *testing.T) {
 }
 
 // startRunner serves the reference runner, and returns a Runtime that uses it.
-func startRunner(t *testing.T, served *function.Server) *function.Remote {
+func startRunner(t *testing.T, served evaluator.FunctionEvaluatorServer) *function.Remote {
 	t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -206,13 +206,13 @@ func TestFunctionsThatBlowAPackageUpAreRefused(t *testing.T) {
 			"spec: a # kpt-set: " + strings.Repeat("${a}", 1000) + "\n", ""},
 		"setters that repeat a list": {"{image: apply-setters, configMap: {a: '[" + strings.Repeat("a, ", 10_000) + "a]'}}",
 			"spec:\n" + numbered(100, "  key@: [a] # kpt-set: ${a}\n"), ""},
-		"a text put into each value": {"{image: search-replace, configMap: {by-path: 'spec**', put-value: " + long + "}}",
+		"a text put into each value": {"{image: search-replace, configMap: {by-path: 'spec[*]', put-value: " + long + "}}",
 			"spec:\n" + numbered(300, "- a\n"), ""},
-		"a text put for each match": {"{image: search-replace, configMap: {by-value-regex: a, put-value: '${0}" + long + "'}}",
-			"spec: " + strings.Repeat("a", 1000) + "\n", ""},
+		"a capture group that is repeated": {"{image: search-replace, configMap: {by-value-regex: '^(xx+)', put-value: '" + strings.Repeat("${1}", 1000) + "'}}",
+			"spec: " + long + "\n", ""},
 		"a long annotation": {"{image: set-annotations, configMap: {note: " + long + "}}", "spec: a\n" + numbered(200, "---\n"+shop+"  namespace: n@\n"), ""},
 		"a long namespace": {"{image: set-namespace, configMap: {namespace: " + long + "}}",
-			"  namespace: a\n  annotations: {config.kubernetes.io/depends-on: '" + strings.Repeat("/namespaces/a/x,", 1000) + "'}\n", ""},
+			"  namespace: a\n  annotations: {config.kubernetes.io/depends-on: '" + strings.Repeat("example.com/namespaces/a/Shop/shop,", 1000) + "'}\n", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := withPipeline(test.step)
@@ -225,7 +225,7 @@ func TestFunctionsThatBlowAPackageUpAreRefused(t *testing.T) {
 	}
 	runtime.Workers = newWorkers(t, time.Second)
 	for name, test := range map[string]struct{ step, object, replace string }{
-		"a search that takes long":      {"{image: search-replace, configMap: {by-value-regex: '(a?b?){1000}', put-value: b}}", "spec: " + strings.Repeat(long, 8) + "\n", ""},
+		"a search that takes long":      {"{image: search-replace, configMap: {by-value-regex: '(a?x?){1000}b', put-value: b}}", "spec: " + strings.Repeat(long, 8) + "\n", ""},
 		"an element that never matches": {replace, "from: a\nto: []\n", replacements(1, "from", "to.[name=a+b].x", create)},
 	} {
 		files := withPipeline(test.step)

@@ -3,108 +3,187 @@ package function
 import (
 	"context"
 	"errors"
-	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
-	"sigs.k8s.io/kustomize/api/filters/annotations"
-	"sigs.k8s.io/kustomize/api/filters/labels"
 	"sigs.k8s.io/kustomize/api/types"
-	"sigs.k8s.io/kustomize/kyaml/resid"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// workloads are the kinds with a pod template at spec.template. Their selectors are map of labels at spec.selector.matchLabels.
-var workloads = []resid.Gvk{
-	{Group: "apps", Kind: "Deployment"}, {Group: "apps", Kind: "StatefulSet"}, {Group: "apps", Kind: "DaemonSet"}, {Group: "apps", Kind: "ReplicaSet"},
-}
-
-// metadataFields are where the labels or annotations of an object and of its pods are, if it has a template for these.
-func metadataFields(object *yaml.RNode, field string) types.FsSlice {
-	fields := types.FsSlice{{Path: "metadata/" + field, CreateIfNotPresent: true}}
-	for _, template := range []string{"spec/template", "spec/jobTemplate", "spec/jobTemplate/spec/template"} {
-		if found, err := object.Pipe(yaml.Lookup(strings.Split(template, "/")...)); err != nil || found == nil {
-			continue
+// podTemplates returns the paths of the templates of pods and jobs that the object has.
+func podTemplates(item *content.Resource) (paths []string) {
+	spec := entry(item.YNode(), "spec")
+	switch kind, group := item.GetKind(), item.Group(); {
+	case kind == "Deployment", kind == "ReplicaSet", kind == "DaemonSet", kind == "StatefulSet" && group == "apps",
+		kind == "ReplicationController" && group == "", kind == "Job" && group == "batch":
+		if entry(spec, "template") != nil {
+			paths = append(paths, "spec/template")
 		}
-		for _, kind := range append(workloads, resid.Gvk{Kind: "ReplicationController"}, resid.Gvk{Group: "batch", Kind: "Job"}, resid.Gvk{Group: "batch", Kind: "CronJob"}) {
-			fields = append(fields, types.FieldSpec{Gvk: kind, Path: template + "/metadata/" + field, CreateIfNotPresent: true})
+	case kind == "CronJob" && group == "batch":
+		job := entry(spec, "jobTemplate")
+		if job != nil {
+			paths = append(paths, "spec/jobTemplate")
+		}
+		if entry(entry(job, "spec"), "template") != nil {
+			paths = append(paths, "spec/jobTemplate/spec/template")
 		}
 	}
-	return fields
+	return paths
 }
 
-// selectorFields are where objects select pods by label.
-func selectorFields() types.FsSlice {
-	fields := types.FsSlice{
-		{Gvk: resid.Gvk{Version: "v1", Kind: "Service"}, Path: "spec/selector", CreateIfNotPresent: true},
-		{Gvk: resid.Gvk{Version: "v1", Kind: "ReplicationController"}, Path: "spec/selector", CreateIfNotPresent: true},
-		{Gvk: resid.Gvk{Group: "policy", Kind: "PodDisruptionBudget"}, Path: "spec/selector/matchLabels"},
-		{Gvk: resid.Gvk{Group: "networking.k8s.io", Kind: "NetworkPolicy"}, Path: "spec/podSelector/matchLabels"},
+// labelFields returns the maps of an object that get every label, and the selectors that may also select the pods of others.
+func labelFields(item *content.Resource) (own, selectors []string) {
+	own = []string{"metadata/labels"}
+	for _, template := range podTemplates(item) {
+		own = append(own, template+"/metadata/labels")
+		selectors = append(selectors, template+"/spec/topologySpreadConstraints/labelSelector/matchLabels")
 	}
-	for _, workload := range workloads {
-		fields = append(fields, types.FieldSpec{Gvk: workload, Path: "spec/selector/matchLabels", CreateIfNotPresent: true})
+	switch kind, group := item.GetKind(), item.Group(); {
+	case (kind == "Service" || kind == "ReplicationController") && group == "":
+		own = append(own, "spec/selector")
+	case kind == "Deployment", kind == "ReplicaSet", kind == "DaemonSet":
+		own = append(own, "spec/selector/matchLabels")
+	case kind == "StatefulSet" && group == "apps":
+		own = append(own, "spec/selector/matchLabels", "spec/volumeClaimTemplates[]/metadata/labels")
+	case kind == "Job" && group == "batch", kind == "PodDisruptionBudget" && group == "policy":
+		selectors = append(selectors, "spec/selector/matchLabels")
+	case kind == "CronJob" && group == "batch":
+		selectors = append(selectors, "spec/jobTemplate/spec/selector/matchLabels")
+	case kind == "NetworkPolicy" && group == "networking.k8s.io":
+		selectors = append(selectors, "spec/podSelector/matchLabels", "spec/ingress/from/podSelector/matchLabels", "spec/egress/to/podSelector/matchLabels")
 	}
-	return fields
+	return own, selectors
 }
 
-// setLabels sets labels on all objects, on their pods, and in the selectors that match these.
-func setLabels(_ context.Context, list *ResourceList) error {
-	values, err := metadataValues(list.Config, "labels")
+func specsOf(paths []string, create bool) types.FsSlice {
+	specs := make(types.FsSlice, len(paths))
+	for i, path := range paths {
+		specs[i] = types.FieldSpec{Path: path, CreateIfNotPresent: create}
+	}
+	return specs
+}
+
+// setAll returns a function that sets the values in a mapping. With onlyPresent, it adds no keys.
+func setAll(values map[string]string, onlyPresent bool) func(*yaml.Node) error {
+	keys := slices.Sorted(maps.Keys(values))
+	return func(mapping *yaml.Node) error {
+		for _, key := range keys {
+			if onlyPresent && entry(mapping, key) == nil {
+				continue
+			}
+			if err := setEntry(mapping, key, values[key]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// setLabels sets labels on the objects that are not local, on their pods, and in the selectors of these. Other selectors only get new values for
+// the keys that they have.
+func setLabels(_ context.Context, list *ResourceList) (err error) {
+	var config struct{ Labels map[string]string }
+	if list.hasConfigMap() {
+		config.Labels, err = list.configData()
+	} else {
+		config, err = decodeConfig[struct{ Labels map[string]string }](list, configMap, "SetLabels")
+	}
 	if err != nil {
 		return err
 	}
-	return list.eachDelivered(func(object *yaml.RNode) error {
-		_, err := labels.Filter{Labels: values, FsSlice: append(metadataFields(object, "labels"), selectorFields()...)}.Filter([]*yaml.RNode{object})
-		return err
-	})
-}
-
-// setAnnotations sets annotations on all objects and on their pods.
-func setAnnotations(_ context.Context, list *ResourceList) error {
-	values, err := metadataValues(list.Config, "annotations")
-	if err != nil {
-		return err
+	if len(config.Labels) == 0 {
+		list.warn("there are no labels to set")
+		return nil
 	}
-	return list.eachDelivered(func(object *yaml.RNode) error {
-		_, err := annotations.Filter{Annotations: values, FsSlice: metadataFields(object, "annotations")}.Filter([]*yaml.RNode{object})
-		return err
-	})
-}
-
-// eachDelivered calls change with every object that is not for tools alone.
-func (l *ResourceList) eachDelivered(change func(*yaml.RNode) error) error {
-	for _, item := range l.Items {
+	add, update := setAll(config.Labels, false), setAll(config.Labels, true)
+	for _, item := range list.Items {
 		if item.IsLocal() {
 			continue
 		}
-		if err := change(item.RNode); err != nil {
-			return fmt.Errorf("%s: %w", item.Place(), err)
+		own, selectors := labelFields(item)
+		if err := errors.Join(visitFields(item, specsOf(own, true), yaml.MappingNode, add), visitFields(item, specsOf(selectors, false), 0, update)); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// metadataValues reads the data of a ConfigMap, or the named field of another kind.
-func metadataValues(config *yaml.RNode, field string) (map[string]string, error) {
-	var values map[string]string
-	if config != nil && config.GetKind() != "ConfigMap" {
-		var fields map[string]any
-		if err := decode(config, &fields); err != nil {
-			return nil, err
+type commonLabelsConfig struct {
+	Labels     map[string]string
+	Additional types.FsSlice `yaml:"additionalLabelFields"`
+	Deprecated types.FsSlice `yaml:"fieldSpecs"`
+}
+
+// setCommonLabels is set-labels v0.1, which is kustomize's commonLabels: it adds the labels to every selector that has matchLabels.
+func setCommonLabels(_ context.Context, list *ResourceList) (err error) {
+	var config commonLabelsConfig
+	if list.hasConfigMap() {
+		config.Labels, err = list.configData()
+	} else {
+		config, err = decodeConfig[commonLabelsConfig](list, configMap, "SetLabels", "SetLabelConfig")
+	}
+	if err != nil {
+		return err
+	}
+	return list.setInFields("labels", config.Labels, config.Additional, config.Deprecated, func(item *content.Resource) types.FsSlice {
+		own, selectors := labelFields(item)
+		if kind := item.GetKind(); item.Group() != "apps" || kind != "Deployment" && kind != "StatefulSet" {
+			selectors = slices.DeleteFunc(selectors, func(path string) bool { return strings.Contains(path, "/topologySpreadConstraints/") })
+			return append(specsOf(own, true), specsOf(selectors, false)...)
 		}
-		given, _ := fields[field].(map[string]any)
-		values = make(map[string]string, len(given))
-		for key, value := range given {
-			text, ok := value.(string)
-			if !ok {
-				return nil, errors.New("the value of " + key + " must be a string")
-			}
-			values[key] = text
+		for _, affinity := range []string{"spec/template/spec/affinity/podAffinity", "spec/template/spec/affinity/podAntiAffinity"} {
+			selectors = append(selectors, affinity+"/requiredDuringSchedulingIgnoredDuringExecution/labelSelector/matchLabels",
+				affinity+"/preferredDuringSchedulingIgnoredDuringExecution/podAffinityTerm/labelSelector/matchLabels")
 		}
-	} else if err := decode(config, &values); err != nil {
-		return nil, err
+		return append(specsOf(own, true), specsOf(selectors, false)...)
+	})
+}
+
+type annotationsConfig struct {
+	Annotations map[string]string
+	Additional  types.FsSlice `yaml:"additionalAnnotationFields"`
+	Deprecated  types.FsSlice `yaml:"fieldSpecs"`
+}
+
+// setAnnotations sets annotations on all objects, local ones too, and on their pods.
+func setAnnotations(_ context.Context, list *ResourceList) (err error) {
+	var config annotationsConfig
+	if list.hasConfigMap() {
+		config.Annotations, err = list.configData()
+	} else {
+		config, err = decodeConfig[annotationsConfig](list, configMap, "SetAnnotations", "SetAnnotationConfig")
+	}
+	if err != nil {
+		return err
+	}
+	return list.setInFields("annotations", config.Annotations, config.Additional, config.Deprecated, func(item *content.Resource) types.FsSlice {
+		paths := []string{"metadata/annotations"}
+		for _, template := range podTemplates(item) {
+			paths = append(paths, template+"/metadata/annotations")
+		}
+		return specsOf(paths, true)
+	})
+}
+
+// setInFields sets values in the standard fields of all objects, and in the additional fields of the configuration.
+func (l *ResourceList) setInFields(
+	what string, values map[string]string, current, deprecated types.FsSlice, standard func(*content.Resource) types.FsSlice,
+) error {
+	additional, err := additionalFields(current, deprecated)
+	if err != nil {
+		return l.configError(err)
 	}
 	if len(values) == 0 {
-		return nil, errors.New("there are no " + field + " to set")
+		return l.configError(errors.New("there are no " + what + " to set"))
 	}
-	return values, nil
+	add := setAll(values, false)
+	for _, item := range l.Items {
+		if err := visitFields(item, append(standard(item), additional...), yaml.MappingNode, add); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -1,43 +1,198 @@
 package function
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/api/filters/namespace"
+	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
+	"sigs.k8s.io/kustomize/kyaml/resid"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-const dependsOn = "config.kubernetes.io/depends-on"
+const (
+	dependsOn = "config.kubernetes.io/depends-on"
+	// upstreamIdentifier is where kpt notes what an object is called upstream, as group|kind|namespace|name.
+	upstreamIdentifier = "internal.kpt.dev/upstream-identifier"
+)
 
-// setNamespace puts all objects that live in a namespace into the given one, and changes references to the namespaces that they were in.
-// References to other namespaces stay.
-func setNamespace(_ context.Context, list *ResourceList) error {
-	var config struct {
-		Namespace string `json:"namespace"`
-		Name      string `json:"name"`
+type namespaceConfig struct {
+	Namespace string
+	Matcher   string `yaml:"namespaceMatcher"`
+}
+
+func readNamespaceConfig(list *ResourceList) (config namespaceConfig, err error) {
+	if list.hasConfigMap() && list.Config.GetName() == contextName { // it also has values for other functions
+		var data map[string]string
+		data, err = list.configData()
+		config = namespaceConfig{Namespace: cmp.Or(data["namespace"], data["name"]), Matcher: data["namespaceMatcher"]}
+	} else {
+		config, err = decodeConfig[namespaceConfig](list, configMap, "SetNamespace")
 	}
-	if err := decode(list.Config, &config); err != nil {
+	if err == nil && config.Namespace == "" {
+		err = list.configError(errNoNamespace)
+	}
+	return config, err
+}
+
+var errNoNamespace = errors.New("namespace must not be empty: it is the namespace to set")
+
+// setNamespace replaces every namespace, or the one that namespaceMatcher names: in objects that are not local, in the names of Namespaces, and in
+// references.
+func setNamespace(_ context.Context, list *ResourceList) error {
+	config, err := readNamespaceConfig(list)
+	if err != nil {
 		return err
 	}
-	if config.Namespace == "" && list.Config.GetName() == contextName { // a package can have a namespace of its own, with its name
-		config.Namespace = config.Name
+	items := slices.DeleteFunc(slices.Clone(list.Items), func(item *content.Resource) bool { return item.IsLocal() || item.GetKind() == content.KptfileName })
+	move := namespaceMove{namespaceConfig: config, scopes: customScopes(list.Items), left: map[string]bool{}, moved: map[string]bool{}, origins: map[string]bool{}}
+	for _, item := range items {
+		if err := move.object(item); err != nil {
+			return fmt.Errorf("%s: %w", item.Place(), err)
+		}
 	}
+	if config.Matcher == "" && len(move.origins) > 1 {
+		return fmt.Errorf("upstream has these objects in several namespaces (%s): name the one to replace in namespaceMatcher",
+			strings.Join(slices.Sorted(maps.Keys(move.origins)), ", "))
+	}
+	for _, item := range items {
+		if err := move.references(list, item); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// namespaceMove is one run of set-namespace.
+type namespaceMove struct {
+	namespaceConfig
+	scopes map[string]bool
+	// left are the namespaces that objects were in, moved those objects as depends-on names them, and origins their namespaces upstream.
+	left, moved, origins map[string]bool
+}
+
+func (m namespaceMove) matches(namespaces ...string) bool {
+	return m.Matcher == "" || slices.Contains(namespaces, m.Matcher)
+}
+
+// object moves an object, or renames a Namespace.
+func (m namespaceMove) object(item *content.Resource) error {
+	var origin [4]string
+	copy(origin[:], strings.Split(annotation(item, upstreamIdentifier), "|"))
+	metadata := entry(item.YNode(), "metadata")
+	if item.GetKind() == "Namespace" && item.GetApiVersion() == "v1" && m.matches(item.GetName(), origin[3]) {
+		m.left[item.GetName()] = true
+		return setEntry(metadata, "name", m.Namespace)
+	}
+	if metadata == nil || !livesInNamespace(item, m.scopes) {
+		return nil
+	}
+	if origin[2] != "" && origin[2] != "~C" { // which stands for an unknown scope
+		m.origins[origin[2]] = true
+	}
+	current := "default"
+	if value := entry(metadata, "namespace"); value != nil {
+		current = cmp.Or(cmp.Or(value.Alias, value).Value, current)
+	}
+	if !m.matches(current, origin[2]) {
+		return nil
+	}
+	m.left[current] = true
+	m.moved[item.Group()+"/namespaces/"+current+"/"+item.GetKind()+"/"+item.GetName()] = true
+	return setEntry(metadata, "namespace", m.Namespace)
+}
+
+// referencePaths are the fields that name a namespace, by kind.
+var referencePaths = map[string]string{
+	"RoleBinding": "subjects/namespace", "ClusterRoleBinding": "subjects/namespace", "APIService": "spec/service/namespace",
+	"CustomResourceDefinition":       "spec/conversion/webhook/clientConfig/service/namespace",
+	"ValidatingWebhookConfiguration": webhookService, "MutatingWebhookConfiguration": webhookService,
+}
+
+// webhookService is a field that the catalog's function lacks. It only follows objects that were moved.
+const webhookService = "webhooks/clientConfig/service/namespace"
+
+// references changes the namespaces that an object refers to, once all objects have moved.
+func (m namespaceMove) references(list *ResourceList, item *content.Resource) error {
+	if before := annotation(item, dependsOn); before != "" {
+		targets := strings.Split(before, ",")
+		for i, target := range targets {
+			if parts := strings.Split(target, "/"); m.moved[strings.TrimSpace(target)] {
+				parts[2] = m.Namespace
+				targets[i] = strings.Join(parts, "/")
+			}
+		}
+		if err := setEntry(entry(entry(item.YNode(), "metadata"), "annotations"), dependsOn, strings.Join(targets, ",")); err != nil {
+			return err
+		}
+	}
+	path := referencePaths[item.GetKind()]
+	if path == "" {
+		return nil
+	}
+	return visitFields(item, types.FsSlice{{Path: path}}, 0, func(field *yaml.Node) error {
+		current := cmp.Or(field.Alias, field).Value
+		if current == m.Namespace || !m.matches(current) || path == webhookService && !m.left[current] {
+			return nil
+		}
+		if m.Matcher == "" && !m.left[current] {
+			list.warn(fmt.Sprintf("%s referred to namespace %s, which has no object of the package, and now refers to %s: set namespaceMatcher to keep it",
+				item.Identity(), current, m.Namespace))
+		}
+		setString(field, m.Namespace)
+		return nil
+	})
+}
+
+func annotation(item *content.Resource, key string) string {
+	if value := entry(entry(entry(item.YNode(), "metadata"), "annotations"), key); value != nil {
+		return cmp.Or(value.Alias, value).Value
+	}
+	return ""
+}
+
+// setKustomizeNamespace is set-namespace v0.1 and v0.2, which is kustomize's transformer: it takes unknown kinds for namespaced, and among
+// subjects only moves those named default.
+func setKustomizeNamespace(_ context.Context, list *ResourceList) error {
+	config, err := decodeConfig[struct {
+		Namespace  string
+		Additional types.FsSlice `yaml:"additionalNamespaceFields"`
+		Deprecated types.FsSlice `yaml:"fieldSpecs"`
+	}](list, configMap, "SetNamespace", "SetNamespaceConfig")
+	if list.hasConfigMap() && list.Config.GetName() == contextName {
+		var own namespaceConfig
+		own, err = readNamespaceConfig(list)
+		config.Namespace = own.Namespace
+	}
+	if err != nil {
+		return err
+	}
+	specs, err := additionalFields(config.Additional, config.Deprecated)
 	if config.Namespace == "" {
-		return errors.New("data.namespace must not be empty: it is the namespace to set")
+		err = errNoNamespace
 	}
-	scopes := customScopes(list.Items)
-	former := formerNamespaces(list.Items)
+	if err != nil {
+		return list.configError(err)
+	}
+	specs = append(specs, types.FieldSpec{Gvk: resid.Gvk{Kind: "Namespace"}, Path: "metadata/name"})
+	for _, kind := range []string{"APIService", "CustomResourceDefinition"} {
+		specs = append(specs, types.FieldSpec{Gvk: resid.Gvk{Kind: kind}, Path: referencePaths[kind]})
+	}
+	defer keepFormatting(list.Items)()
 	for _, item := range list.Items {
-		if item.IsLocal() {
+		if item.GetKind() == content.KptfileName {
 			continue
 		}
-		if err := moveObject(item, config.Namespace, former, scopes); err != nil {
-			return err
+		if _, err := (namespace.Filter{Namespace: config.Namespace, FsSlice: specs}).Filter([]*yaml.RNode{item.RNode}); err != nil {
+			return fmt.Errorf("%s: %w", item.Place(), err)
 		}
 	}
 	return nil
@@ -58,54 +213,6 @@ func customScopes(items []*content.Resource) map[string]bool {
 	return scopes
 }
 
-// formerNamespaces are those that the objects are in, or the one that the package makes.
-func formerNamespaces(items []*content.Resource) []string {
-	var in, made []string
-	for _, item := range items {
-		switch {
-		case item.GetKind() == "Namespace" && item.GetApiVersion() == "v1":
-			made = append(made, item.GetName())
-		case item.GetNamespace() != "" && !slices.Contains(in, item.GetNamespace()):
-			in = append(in, item.GetNamespace())
-		}
-	}
-	if len(in) == 0 && len(made) == 1 {
-		return made
-	}
-	return in
-}
-
-func moveObject(item *content.Resource, namespace string, former []string, scopes map[string]bool) error {
-	if item.GetKind() == "Namespace" && item.GetApiVersion() == "v1" {
-		if slices.Contains(former, item.GetName()) {
-			return item.SetName(namespace)
-		}
-		return nil
-	}
-	if item.GetKind() == content.KptfileName {
-		return nil
-	}
-	if livesInNamespace(item, scopes) {
-		if err := item.SetNamespace(namespace); err != nil {
-			return err
-		}
-	}
-	for _, reference := range references(item) {
-		if slices.Contains(former, reference.Value) {
-			reference.Value = namespace
-		}
-	}
-	annotations := item.GetAnnotations()
-	moved := annotations[dependsOn]
-	for _, name := range former {
-		moved = strings.ReplaceAll(moved, "/namespaces/"+name+"/", "/namespaces/"+namespace+"/")
-	}
-	if moved == annotations[dependsOn] {
-		return nil
-	}
-	return item.PipeE(yaml.SetAnnotation(dependsOn, moved))
-}
-
 // livesInNamespace decides by the kind, and for kinds that nobody knows by whether the object is in one now.
 func livesInNamespace(item *content.Resource, scopes map[string]bool) bool {
 	if namespaced, known := scopes[item.Group()+" "+item.GetKind()]; known {
@@ -121,27 +228,4 @@ func livesInNamespace(item *content.Resource, scopes map[string]bool) bool {
 var newerNamespacedKinds = map[string]bool{
 	"autoscaling HorizontalPodAutoscaler": true, "coordination.k8s.io LeaseCandidate": true, "storage.k8s.io CSIStorageCapacity": true,
 	"resource.k8s.io ResourceClaim": true, "resource.k8s.io ResourceClaimTemplate": true,
-}
-
-// references returns the fields of the object that name a namespace.
-func references(item *content.Resource) []*yaml.Node {
-	var paths [][]string
-	switch item.GetKind() {
-	case "RoleBinding", "ClusterRoleBinding":
-		paths = [][]string{{"subjects", "*", "namespace"}}
-	case "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration":
-		paths = [][]string{{"webhooks", "*", "clientConfig", "service", "namespace"}}
-	case "CustomResourceDefinition":
-		paths = [][]string{{"spec", "conversion", "webhook", "clientConfig", "service", "namespace"}}
-	case "APIService":
-		paths = [][]string{{"spec", "service", "namespace"}}
-	}
-	var found []*yaml.Node
-	for _, path := range paths {
-		matches, err := item.Pipe(&yaml.PathMatcher{Path: path})
-		if err == nil && matches != nil {
-			found = append(found, matches.Content()...)
-		}
-	}
-	return found
 }

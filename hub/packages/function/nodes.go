@@ -12,9 +12,10 @@ import (
 
 // nodeList is a list on its way to a worker and back. It has the nodes as they are: written as text and read again, some comments are elsewhere.
 type nodeList struct {
-	Items   []nodeItem
-	Config  *yaml.Node
-	Results []v1alpha1.ResultItem
+	Items      []nodeItem
+	Config     *yaml.Node
+	ConfigFile string
+	Results    []v1alpha1.ResultItem
 }
 
 type nodeItem struct {
@@ -24,7 +25,7 @@ type nodeItem struct {
 }
 
 func encodeNodes(list *ResourceList) ([]byte, error) {
-	sent := nodeList{Results: list.Results}
+	sent := nodeList{ConfigFile: list.ConfigFile, Results: list.Results}
 	if list.Config != nil {
 		sent.Config = list.Config.Document()
 	}
@@ -41,7 +42,7 @@ func decodeNodes(encoded []byte) (*ResourceList, error) {
 	if err := gob.NewDecoder(bytes.NewReader(encoded)).Decode(&sent); err != nil {
 		return nil, err
 	}
-	list := &ResourceList{Results: sent.Results}
+	list := &ResourceList{ConfigFile: sent.ConfigFile, Results: sent.Results}
 	if sent.Config != nil {
 		list.Config = yaml.NewRNode(sent.Config)
 	}

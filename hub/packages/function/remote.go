@@ -43,7 +43,11 @@ func (r *Remote) GetRunner(_ context.Context, function kptfile.Function) (Runner
 	if function.Image == "" {
 		return nil, ErrNotFound
 	}
-	return RunnerFunc(func(ctx context.Context, list *ResourceList) error { return r.run(ctx, function.Image, list) }), nil
+	image, err := imageOf(function)
+	if err != nil {
+		return nil, err
+	}
+	return RunnerFunc(func(ctx context.Context, list *ResourceList) error { return r.run(ctx, image, list) }), nil
 }
 
 // remoteTimeout bounds one function. The runner may have to pull its image first.
@@ -63,7 +67,7 @@ func (r *Remote) run(ctx context.Context, image string, list *ResourceList) erro
 		return fmt.Errorf("the function runner has no such image: %s", status.Convert(err).Message())
 	case codes.DeadlineExceeded:
 		return fmt.Errorf("it did not end in time: %w", context.DeadlineExceeded)
-	case codes.Unavailable:
+	case codes.Unavailable, codes.Unknown: // Porch answers Internal if a function fails, and Unknown if its pod does not start
 		return &UnavailableError{err}
 	default:
 		return &Failure{ExitCode: 1, Stderr: status.Convert(err).Message()}
@@ -72,14 +76,17 @@ func (r *Remote) run(ctx context.Context, image string, list *ResourceList) erro
 	if err != nil {
 		return fmt.Errorf("what it returned cannot be read: %w", err)
 	}
-	list.take(returned)
+	list.Items, list.Results = returned.Items, append(list.Results, returned.Results...)
 	return nil
 }
 
-// UnavailableError says that the function runner cannot be reached, which can pass by itself.
+// UnavailableError says that the function runner cannot be reached or cannot start the function, which can pass by itself.
 type UnavailableError struct{ err error }
 
 func (e *UnavailableError) Error() string {
+	if status.Code(e.err) == codes.Unknown {
+		return "the function runner could not start the function: " + status.Convert(e.err).Message()
+	}
 	return "the function runner cannot be reached: " + status.Convert(e.err).Message()
 }
 

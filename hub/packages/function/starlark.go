@@ -2,77 +2,216 @@ package function
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	starlarkjson "go.starlark.net/lib/json"
 	"go.starlark.net/lib/math"
+	starlarktime "go.starlark.net/lib/time"
 	"go.starlark.net/starlark"
 	"go.starlark.net/starlarkstruct"
 	"go.starlark.net/syntax"
-	"sigs.k8s.io/yaml"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // maxSteps ends scripts that would never end by themselves. It is about a second of work.
 const maxSteps = 20_000_000
 
-// starlark runs a script that changes ctx.resource_list, as kpt's function of the same name does.
-func (b Builtin) starlark(ctx context.Context, list *ResourceList) error {
-	var config struct {
-		Source string `json:"source"`
-	}
-	if err := decode(list.Config, &config); err != nil {
-		return err
-	}
-	if config.Source == "" {
-		return errors.New("the function's configuration has no source")
-	}
-	text, err := encodeList(list)
+// runStarlark runs a script that changes ctx.resource_list. It must run in a worker, which bounds its memory.
+func runStarlark(_ context.Context, list *ResourceList) error {
+	// The script can read every other field of its configuration, so none is unknown.
+	config, err := decodeConfig[map[string]yaml.Node](list, configMap, "StarlarkRun")
 	if err != nil {
 		return err
 	}
-	changed, err := b.Workers.ask(ctx, question{Source: config.Source, List: text})
+	source := config["source"]
+	if source.Alias != nil {
+		source = *source.Alias
+	}
+	if source.Value == "" {
+		return list.configError(errors.New("source must not be empty: it is the script to run"))
+	}
+	origins := origins{}
+	resourceList, err := scriptInput(list, origins)
 	if err != nil {
 		return err
 	}
-	returned, err := decodeList(changed, list.Items)
-	if err != nil {
-		return err
-	}
-	list.take(returned)
-	return nil
-}
-
-// evaluateScript runs a script on a ResourceList and returns what the script made of it.
-func evaluateScript(ctx context.Context, source string, list []byte) ([]byte, error) {
-	thread := &starlark.Thread{Name: "starlark", Print: func(*starlark.Thread, string) {}, Load: loadModule}
+	thread := &starlark.Thread{Name: "starlark", Load: loadModule, Print: func(_ *starlark.Thread, text string) { list.report(v1alpha1.ResultItem{Message: text}) }}
 	thread.SetMaxExecutionSteps(maxSteps)
-	defer context.AfterFunc(ctx, func() { thread.Cancel(context.Cause(ctx).Error()) })()
-	asJSON, err := yaml.YAMLToJSON(list)
-	if err != nil {
-		return nil, err
-	}
-	value, err := starlark.Call(thread, starlarkjson.Module.Members["decode"], starlark.Tuple{starlark.String(asJSON)}, nil)
-	if err != nil {
-		return nil, err
+	starlarktime.SetNow(thread, func() (time.Time, error) {
+		return time.Time{}, errors.New("time.now is not available: a package must render the same every time")
+	})
+	members := starlark.StringDict{"resource_list": resourceList, "environment": starlark.NewDict(0)}
+	if strings.Contains(source.Value, "open_api") { // it takes a second to load
+		if members["open_api"], err = openAPI(thread); err != nil {
+			return err
+		}
 	}
 	known := starlark.StringDict{
-		"ctx":  starlarkstruct.FromStringDict(starlarkstruct.Default, starlark.StringDict{"resource_list": value}),
+		"ctx":  starlarkstruct.FromStringDict(starlarkstruct.Default, members),
 		"json": starlarkjson.Module, "math": math.Module, "struct": starlark.NewBuiltin("struct", starlarkstruct.Make),
 	}
 	// kpt's scripts have loops and conditions outside of functions.
 	options := &syntax.FileOptions{TopLevelControl: true, GlobalReassign: true, While: true, Set: true, Recursion: true}
-	if _, err := starlark.ExecFileOptions(options, thread, "source", source, known); err != nil {
+	if _, err := starlark.ExecFileOptions(options, thread, "source", source.Value, known); err != nil {
 		if failed := (*starlark.EvalError)(nil); errors.As(err, &failed) {
-			return nil, errors.New(strings.TrimSpace(failed.Backtrace()))
+			return errors.New(strings.TrimSpace(failed.Backtrace()))
 		}
+		return err
+	}
+	if err := takeScriptOutput(list, resourceList, origins); err != nil {
+		return fmt.Errorf("what the script left in ctx.resource_list: %w", err)
+	}
+	return nil
+}
+
+func openAPI(thread *starlark.Thread) (starlark.Value, error) {
+	text, err := json.Marshal(openapi.Schema())
+	if err != nil {
 		return nil, err
 	}
-	encoded, err := starlark.Call(thread, starlarkjson.Module.Members["encode"], starlark.Tuple{value}, nil)
-	if err != nil {
-		return nil, fmt.Errorf("what the script left in ctx.resource_list: %w", err)
+	return starlark.Call(thread, starlarkjson.Module.Members["decode"], starlark.Tuple{starlark.String(text)}, nil)
+}
+
+// scriptInput returns the ResourceList as a script sees it.
+func scriptInput(list *ResourceList, origins origins) (*starlark.Dict, error) {
+	items := make([]starlark.Value, len(list.Items))
+	for i, item := range list.Items {
+		var err error
+		if items[i], err = origins.value(item.YNode()); err != nil {
+			return nil, fmt.Errorf("%s: %w", item.Place(), err)
+		}
+		annotations := ensureDict(ensureDict(items[i].(*starlark.Dict), "metadata"), "annotations")
+		for _, annotation := range placeAnnotations(item, i) {
+			set(annotations, annotation[0], starlark.String(annotation[1]))
+		}
 	}
-	text, _ := starlark.AsString(encoded)
-	return yaml.JSONToYAML([]byte(text))
+	config, err := origins.value(list.Config.YNode())
+	if err != nil {
+		return nil, list.configError(err)
+	}
+	input := starlark.NewDict(4)
+	set(input, "apiVersion", starlark.String("config.kubernetes.io/v1"))
+	set(input, "kind", starlark.String("ResourceList"))
+	set(input, "items", starlark.NewList(items))
+	set(input, "functionConfig", config)
+	return input, nil
+}
+
+// takeScriptOutput replaces the objects of the list by those that the script has left, and adds its results.
+func takeScriptOutput(list *ResourceList, output *starlark.Dict, origins origins) error {
+	items, ok := get(output, "items").(starlark.Indexable)
+	if !ok {
+		return errors.New("items must be a list")
+	}
+	made := make([]*content.Resource, items.Len())
+	for i := range made {
+		item, ok := items.Index(i).(*starlark.Dict)
+		if !ok || field(item, "apiVersion") == "" || field(item, "kind") == "" {
+			return fmt.Errorf("item %d is no Kubernetes object", i)
+		}
+		var err error
+		if made[i], err = resourceOf(item, list.Items, origins); err != nil {
+			return fmt.Errorf("%s %s: %w", field(item, "kind"), field(get(item, "metadata"), "name"), err)
+		}
+	}
+	list.Items = made
+	if results := get(output, "results"); results != nil && results != starlark.None {
+		node, err := newBuilder(origins).node(results, nil, 0)
+		if err != nil {
+			return err
+		}
+		decoded, err := decodeResults(yaml.NewRNode(node))
+		list.Results = append(list.Results, decoded...)
+		return err
+	}
+	return nil
+}
+
+// resourceOf returns an item of the script's output as an object, in the text of the one that it was made from.
+func resourceOf(item *starlark.Dict, sent []*content.Resource, origins origins) (*content.Resource, error) {
+	// Copies, because the script's values are frozen by now, and several items can share them.
+	item, metadata, annotations := cloneDict(item), cloneDict(get(item, "metadata")), cloneDict(get(get(item, "metadata"), "annotations"))
+	place := map[string]string{}
+	for _, annotation := range placeAnnotations(&content.Resource{}, 0) {
+		if value, found, _ := annotations.Delete(starlark.String(annotation[0])); found {
+			text, ok := starlark.AsString(value)
+			if !ok { // an index as a number
+				text = value.String()
+			}
+			place[annotation[0]] = text
+		}
+	}
+	resource, before, err := readPlace(place, sent)
+	if err != nil {
+		return nil, err
+	}
+	was := before.YNode()
+	setOrRestore(metadata, "annotations", annotations, entry(was, "metadata"))
+	setOrRestore(item, "metadata", metadata, was)
+	if was != nil && same(item, was) {
+		resource.RNode = before.Copy() // the script may have listed it twice
+		return resource, nil
+	}
+	node, err := newBuilder(origins).node(item, was, 0)
+	if err != nil {
+		return nil, err
+	}
+	document := yaml.Node{Kind: yaml.DocumentNode}
+	if was != nil && before.Document().Kind == yaml.DocumentNode {
+		document = *before.Document() // with its comments
+	}
+	document.Content = []*yaml.Node{node}
+	resource.RNode = yaml.NewRNode(&document)
+	return resource, nil
+}
+
+// setOrRestore sets a key to a dict. One that is empty, since it only held the object's place, becomes what the mapping had: {}, null or nothing.
+func setOrRestore(parent *starlark.Dict, key string, value *starlark.Dict, mapping *yaml.Node) {
+	switch was := entry(mapping, key); {
+	case value.Len() > 0 || was != nil && same(value, was):
+		set(parent, key, value)
+	case was != nil && same(starlark.None, was):
+		set(parent, key, starlark.None)
+	default:
+		_, _, _ = parent.Delete(starlark.String(key)) // as in set
+	}
+}
+
+// get returns the value of a key of a dict, or nil.
+func get(dict starlark.Value, key string) starlark.Value {
+	if mapping, ok := dict.(starlark.Mapping); ok {
+		if value, found, err := mapping.Get(starlark.String(key)); err == nil && found {
+			return value
+		}
+	}
+	return nil
+}
+
+func set(dict *starlark.Dict, key string, value starlark.Value) {
+	_ = dict.SetKey(starlark.String(key), value) // fails only for frozen dicts
+}
+
+func ensureDict(parent *starlark.Dict, key string) *starlark.Dict {
+	dict, ok := get(parent, key).(*starlark.Dict)
+	if !ok {
+		dict = starlark.NewDict(0)
+		set(parent, key, dict)
+	}
+	return dict
+}
+
+// cloneDict returns a shallow copy, which is empty if the value is no dict.
+func cloneDict(value starlark.Value) *starlark.Dict {
+	if dict, ok := value.(*starlark.Dict); ok {
+		return dict.Union(starlark.NewDict(0))
+	}
+	return starlark.NewDict(0)
 }

@@ -1,30 +1,62 @@
 package function
 
 import (
-	"encoding/base64"
 	"fmt"
+	"maps"
+	"strings"
 
+	"github.com/qri-io/starlib/encoding/base64"
+	"github.com/qri-io/starlib/encoding/csv"
+	"github.com/qri-io/starlib/hash"
+	"github.com/qri-io/starlib/re"
+	"github.com/qri-io/starlib/zipfile"
 	starlarkjson "go.starlark.net/lib/json"
+	"go.starlark.net/lib/math"
+	starlarktime "go.starlark.net/lib/time"
 	"go.starlark.net/starlark"
 	"go.starlark.net/starlarkstruct"
 	"sigs.k8s.io/yaml"
 )
 
-// modules are those that scripts of kpt's packages load, by their files and their names.
-var modules = map[string]starlark.StringDict{
-	"krmfn.star": {"krmfn": module("krmfn", map[string]builtinFunction{
-		"match_gvk": matchGVK, "match_name": matchMetadata("name"), "match_namespace": matchMetadata("namespace"),
-	})},
-	"encoding/yaml.star":   {"yaml": module("yaml", map[string]builtinFunction{"loads": loadYAML, "dumps": dumpYAML})},
-	"encoding/json.star":   {"json": module("json", map[string]builtinFunction{"loads": loadYAML, "dumps": dumpJSON})},
-	"encoding/base64.star": {"base64": module("base64", map[string]builtinFunction{"encode": encodeBase64, "decode": decodeBase64})},
-}
-
+// loadModule has the modules of the catalog's function. The catalog takes most of them from starlib, too.
 func loadModule(_ *starlark.Thread, name string) (starlark.StringDict, error) {
-	if found := modules[name]; found != nil {
-		return found, nil
+	switch name {
+	case "krmfn.star":
+		return starlark.StringDict{"krmfn": module("krmfn", map[string]builtinFunction{
+			"match_gvk": matchGVK, "match_name": matchMetadata("name"), "match_namespace": matchMetadata("namespace"),
+		})}, nil
+	case "encoding/yaml.star": // starlib's returns keys in random order
+		return starlark.StringDict{"yaml": module("yaml", map[string]builtinFunction{"loads": loadYAML, "dumps": dumpYAML})}, nil
+	case "encoding/json.star":
+		json := module("json", map[string]builtinFunction{"loads": loadYAML, "dumps": dumpJSON})
+		maps.Copy(json.Members, starlarkjson.Module.Members)
+		return starlark.StringDict{"json": json}, nil
+	case "math.star":
+		return starlark.StringDict{"math": math.Module}, nil
+	case "time.star":
+		return starlark.StringDict{"time": starlarktime.Module}, nil
+	case base64.ModuleName:
+		return base64.LoadModule()
+	case csv.ModuleName:
+		return csv.LoadModule()
+	case hash.ModuleName:
+		return hash.LoadModule()
+	case re.ModuleName:
+		return re.LoadModule()
+	case zipfile.ModuleName:
+		return zipfile.LoadModule()
+	case "bsoup.star", "geo.star", "html.star", "http.star", "xlsx.star":
+		name = strings.TrimSuffix(name, ".star")
+		return starlark.StringDict{name: missingModule{module(name, nil)}}, nil
 	}
 	return nil, fmt.Errorf("there is no module %s", name)
+}
+
+// missingModule is a module of the catalog that is not built in. A script can load it, and fails if it uses it.
+type missingModule struct{ *starlarkstruct.Module }
+
+func (m missingModule) Attr(string) (starlark.Value, error) {
+	return nil, fmt.Errorf("module %s is not built in", m.Name)
 }
 
 type builtinFunction func(*starlark.Thread, *starlark.Builtin, starlark.Tuple, []starlark.Tuple) (starlark.Value, error)
@@ -39,13 +71,8 @@ func module(name string, functions map[string]builtinFunction) *starlarkstruct.M
 
 // field returns a field of a mapping as a string, or "".
 func field(object starlark.Value, name string) string {
-	if mapping, ok := object.(starlark.Mapping); ok {
-		if value, found, err := mapping.Get(starlark.String(name)); err == nil && found {
-			text, _ := starlark.AsString(value)
-			return text
-		}
-	}
-	return ""
+	text, _ := starlark.AsString(get(object, name))
+	return text
 }
 
 func matchGVK(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
@@ -64,12 +91,8 @@ func matchMetadata(key string) builtinFunction {
 		if err := starlark.UnpackArgs(function.Name(), args, named, "resource", &object, key, &wanted); err != nil {
 			return nil, err
 		}
-		mapping, ok := object.(starlark.Mapping)
-		if !ok {
-			return starlark.False, nil
-		}
-		metadata, found, err := mapping.Get(starlark.String("metadata"))
-		return starlark.Bool(err == nil && found && field(metadata, key) == wanted), nil
+		metadata := get(object, "metadata")
+		return starlark.Bool(metadata != nil && field(metadata, key) == wanted), nil
 	}
 }
 
@@ -97,19 +120,4 @@ func dumpYAML(thread *starlark.Thread, function *starlark.Builtin, args starlark
 	text, _ := starlark.AsString(encoded)
 	asYAML, err := yaml.JSONToYAML([]byte(text))
 	return starlark.String(asYAML), err
-}
-
-func encodeBase64(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
-	var text string
-	err := starlark.UnpackArgs(function.Name(), args, named, "src", &text)
-	return starlark.String(base64.StdEncoding.EncodeToString([]byte(text))), err
-}
-
-func decodeBase64(_ *starlark.Thread, function *starlark.Builtin, args starlark.Tuple, named []starlark.Tuple) (starlark.Value, error) {
-	var text string
-	if err := starlark.UnpackArgs(function.Name(), args, named, "src", &text); err != nil {
-		return nil, err
-	}
-	decoded, err := base64.StdEncoding.DecodeString(text)
-	return starlark.String(decoded), err
 }

@@ -26,15 +26,35 @@ const (
 	idAnnotation = "internal.config.kubernetes.io/id"
 )
 
+// placeAnnotations returns the keys and values that tell a function where the object is.
+func placeAnnotations(item *content.Resource, id int) [][2]string {
+	index := strconv.Itoa(item.Index)
+	return [][2]string{
+		{pathAnnotation, item.File}, {indexAnnotation, index}, {legacyPathAnnotation, item.File}, {legacyIndexAnnotation, index}, {idAnnotation, strconv.Itoa(id)},
+	}
+}
+
+// readPlace returns an object without a node at the place that its annotations name, and the one that it was made from, which is empty for a new one.
+func readPlace(annotations map[string]string, sent []*content.Resource) (placed, before *content.Resource, err error) {
+	before = &content.Resource{}
+	if id, err := strconv.Atoi(annotations[idAnnotation]); err == nil && id >= 0 && id < len(sent) {
+		before = sent[id]
+	}
+	placed = &content.Resource{File: changedFrom(before.File, annotations[pathAnnotation], annotations[legacyPathAnnotation])}
+	if index := changedFrom(strconv.Itoa(before.Index), annotations[indexAnnotation], annotations[legacyIndexAnnotation]); index != "" {
+		if placed.Index, err = strconv.Atoi(index); err != nil {
+			return nil, nil, fmt.Errorf("the index %q of an object in %s is no number", index, placed.File)
+		}
+	}
+	return placed, before, nil
+}
+
 // encodeList writes a list as YAML, as the KRM functions specification has it.
 func encodeList(list *ResourceList) ([]byte, error) {
 	items := make([]*yaml.Node, 0, len(list.Items))
 	for i, item := range list.Items {
 		placed := item.Copy()
-		index := strconv.Itoa(item.Index)
-		for _, annotation := range [][2]string{
-			{pathAnnotation, item.File}, {indexAnnotation, index}, {legacyPathAnnotation, item.File}, {legacyIndexAnnotation, index}, {idAnnotation, strconv.Itoa(i)},
-		} {
+		for _, annotation := range placeAnnotations(item, i) {
 			if err := placed.PipeE(yaml.SetAnnotation(annotation[0], annotation[1])); err != nil {
 				return nil, fmt.Errorf("%s: %w", item.Place(), err)
 			}
@@ -87,21 +107,13 @@ func decodeItem(node *yaml.RNode, sent []*content.Resource) (*content.Resource, 
 	if node.YNode().Kind != yaml.MappingNode || node.GetApiVersion() == "" || node.GetKind() == "" {
 		return nil, errors.New("one of its items is no Kubernetes object")
 	}
-	annotations := node.GetAnnotations()
-	before := &content.Resource{}
-	if id, err := strconv.Atoi(annotations[idAnnotation]); err == nil && id >= 0 && id < len(sent) {
-		before = sent[id]
+	resource, before, err := readPlace(node.GetAnnotations(), sent)
+	if err != nil {
+		return nil, err
 	}
-	resource := &content.Resource{RNode: node, File: changedFrom(before.File, annotations[pathAnnotation], annotations[legacyPathAnnotation])}
-	if index := changedFrom(strconv.Itoa(before.Index), annotations[indexAnnotation], annotations[legacyIndexAnnotation]); index != "" {
-		number, err := strconv.Atoi(index)
-		if err != nil {
-			return nil, fmt.Errorf("the index %q of %s is no number", index, resource.Identity())
-		}
-		resource.Index = number
-	}
-	for _, annotation := range []string{pathAnnotation, indexAnnotation, legacyPathAnnotation, legacyIndexAnnotation, idAnnotation} {
-		if err := node.PipeE(yaml.ClearAnnotation(annotation)); err != nil {
+	resource.RNode = node
+	for _, annotation := range placeAnnotations(resource, 0) {
+		if err := node.PipeE(yaml.ClearAnnotation(annotation[0])); err != nil {
 			return nil, err
 		}
 	}
@@ -156,10 +168,4 @@ func decodeResults(results *yaml.RNode) ([]v1alpha1.ResultItem, error) {
 		return nil, fmt.Errorf("its results cannot be read: %w", err)
 	}
 	return decoded, nil
-}
-
-// take replaces the objects of the list by those that a function in another process returned.
-func (l *ResourceList) take(returned *ResourceList) {
-	l.Items = returned.Items
-	l.Results = append(l.Results, returned.Results...)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/internal/kustomize"
+	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
@@ -24,16 +25,17 @@ type Workers struct {
 	pool *worker.Pool[question, finished]
 }
 
-// question is a built-in function with a list as encodeNodes writes it, or the source of a script with one as encodeList does.
+// question is a built-in function with a list as encodeNodes writes it.
 type question struct {
 	Function string
-	Source   string
 	List     []byte
 }
 
+// finished has the list that the function made, or its error and the results up to that.
 type finished struct {
-	List  []byte
-	Error string
+	List    []byte
+	Error   string
+	Results []v1alpha1.ResultItem
 }
 
 // NewWorkers makes Workers. The program must call ServeIfWorker first thing in main.
@@ -56,33 +58,21 @@ func (w *Workers) Close() { w.pool.Close() }
 func ServeIfWorker() {
 	kustomize.ServeIfWorker()
 	worker.Serve(workerKind, func(asked question) finished {
-		answer := answerScript
-		if asked.Function != "" {
-			answer = answerFunction
-		}
-		list, err := answer(context.Background(), asked)
+		list, err := decodeNodes(asked.List)
 		if err != nil {
 			return finished{Error: err.Error()}
 		}
-		return finished{List: list}
+		made, err := answer(builtin[asked.Function], list)
+		if err != nil {
+			return finished{Error: err.Error(), Results: list.Results}
+		}
+		return finished{List: made}
 	})
 }
 
-func answerScript(ctx context.Context, asked question) ([]byte, error) {
-	list, err := evaluateScript(ctx, asked.Source, asked.List)
-	if limit := min(max(2*len(asked.List), minSizeLimit), maxSizeLimit); err == nil && len(list) > limit { // with its annotations
-		return nil, fmt.Errorf("the script makes more than %d MiB", limit>>20)
-	}
-	return list, err
-}
-
-func answerFunction(ctx context.Context, asked question) ([]byte, error) {
-	list, err := decodeNodes(asked.List)
-	if err != nil {
-		return nil, err
-	}
+func answer(function Runner, list *ResourceList) ([]byte, error) {
 	limit := list.SizeLimit()
-	if err := builtin[asked.Function].Run(ctx, list); err != nil {
+	if err := function.Run(context.Background(), list); err != nil {
 		return nil, err
 	}
 	if err := list.CheckSizeWithin(limit); err != nil {
@@ -91,36 +81,28 @@ func answerFunction(ctx context.Context, asked question) ([]byte, error) {
 	return encodeNodes(list)
 }
 
-// run has a worker run a built-in function.
+// run has a worker run a built-in function. What takes too much is ended, and is an error of the function.
 func (w *Workers) run(ctx context.Context, name string, list *ResourceList) error {
 	sent, err := encodeNodes(list)
 	if err != nil {
 		return fmt.Errorf("send the objects to a worker process: %w", err)
 	}
-	changed, err := w.ask(ctx, question{Function: name, List: sent})
+	key := sha256.Sum256(sent)
+	answer, err := w.pool.Call(ctx, string(key[:]), question{Function: name, List: sent})
+	if exceeded := (*worker.Exceeded)(nil); errors.As(err, &exceeded) {
+		return fmt.Errorf("the function %w", exceeded)
+	}
 	if err != nil {
 		return err
 	}
-	returned, err := decodeNodes(changed)
+	if answer.Error != "" {
+		list.Results = answer.Results
+		return errors.New(answer.Error)
+	}
+	returned, err := decodeNodes(answer.List)
 	if err != nil {
 		return fmt.Errorf("read the objects that a worker process made: %w", err)
 	}
 	list.Items, list.Results = returned.Items, returned.Results
 	return nil
-}
-
-// ask has a worker run a function. What takes too much is ended, and is an error of the function.
-func (w *Workers) ask(ctx context.Context, asked question) ([]byte, error) {
-	key := sha256.Sum256(asked.List)
-	answer, err := w.pool.Call(ctx, string(key[:]), asked)
-	if exceeded := (*worker.Exceeded)(nil); errors.As(err, &exceeded) {
-		return nil, fmt.Errorf("the function %w", exceeded)
-	}
-	if err != nil {
-		return nil, err
-	}
-	if answer.Error != "" {
-		return nil, errors.New(answer.Error)
-	}
-	return answer.List, nil
 }

@@ -6,15 +6,19 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/fields"
 )
 
 // Kptfile is what is read of a Kptfile. Its fields are kpt's. They are read as YAML and not as JSON, so that a number can stand for a string.
 type Kptfile struct {
+	Upstream struct {
+		// UpdateStrategy is the strategy of upgrades that name none.
+		UpdateStrategy string `yaml:"updateStrategy"`
+	} `yaml:"upstream"`
 	UpstreamLock struct {
 		Git struct {
 			Repo      string `yaml:"repo"`
@@ -68,7 +72,7 @@ type Pipeline struct {
 type Function struct {
 	Image string `yaml:"image"`
 	Exec  string `yaml:"exec"`
-	// Name tells functions with the same image apart, and Tag is the version of the image if it is not part of it.
+	// Name tells functions with the same image apart, and Tag sets or overrides the version of the image.
 	Name string `yaml:"name"`
 	Tag  string `yaml:"tag"`
 	// ConfigPath is a file of the package with the function's configuration, and ConfigMap the configuration itself.
@@ -110,12 +114,13 @@ func includes(all, wanted map[string]string) bool {
 // Decode reads a Kptfile. A field of the pipeline that does not exist is an error, for without it the package would be another one.
 func Decode(resource *content.Resource) (*Kptfile, error) {
 	var read Kptfile
-	err := resource.YNode().Decode(&read)
-	if pipeline := resource.Field("pipeline"); err == nil && pipeline != nil {
-		err = decodeStrictly(pipeline.Value, &Pipeline{})
-	}
-	if err != nil {
+	if err := resource.YNode().Decode(&read); err != nil {
 		return nil, fmt.Errorf("%s: the Kptfile cannot be read: %w", resource.Place(), err)
+	}
+	if pipeline := resource.Field("pipeline"); pipeline != nil {
+		if unknown := fields.Unknown[Pipeline](pipeline.Value.YNode()); len(unknown) > 0 {
+			return nil, fmt.Errorf("%s: unknown field pipeline.%s: fix or remove it", resource.PlaceOf(unknown[0].Key), unknown[0].Path)
+		}
 	}
 	for _, function := range slices.Concat(read.Pipeline.Mutators, read.Pipeline.Validators) {
 		if function.ConfigPath != "" && len(function.ConfigMap) > 0 {
@@ -123,16 +128,6 @@ func Decode(resource *content.Resource) (*Kptfile, error) {
 		}
 	}
 	return &read, nil
-}
-
-func decodeStrictly(node *yaml.RNode, into any) error {
-	text, err := node.String()
-	if err != nil {
-		return err
-	}
-	decoder := yaml.NewDecoder(strings.NewReader(text))
-	decoder.KnownFields(true)
-	return decoder.Decode(into)
 }
 
 // Read reads the Kptfile of a package.

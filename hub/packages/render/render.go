@@ -19,8 +19,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Render runs the pipelines of all packages in the files, those below others first, and returns the files that they make. The status
-// has the results of every function up to the first one that failed. No file changes if there is an error.
+// Render runs the pipelines of all packages in the files, subpackages first unless the root Kptfile says otherwise, and returns the files that they
+// make. The status has the results of every function up to the first one that failed, and the warnings about each Kptfile under the name of that
+// file. No file changes if there is an error.
 func Render(ctx context.Context, files content.Files, runtime function.Runtime) (content.Files, *v1alpha1.RenderStatus, error) {
 	resources, err := content.Load(files)
 	if err != nil {
@@ -30,13 +31,14 @@ func Render(ctx context.Context, files content.Files, runtime function.Runtime) 
 		return nil, nil, errors.New("there is no Kptfile: a package begins with an init or a clone task")
 	}
 	r := &renderer{files: files, resources: resources, runtime: runtime, status: &v1alpha1.RenderStatus{}}
-	for _, folder := range packageFolders(files) {
+	root := r.inFile(content.KptfileName)
+	for _, folder := range packageFolders(files, len(root) > 0 && kptfile.RendersTopDown(root[0])) {
 		if err := r.runPackage(ctx, folder); err != nil {
 			r.status.Error = err.Error()
 			return nil, r.status, err
 		}
 	}
-	if len(r.status.Result.Items) == 0 { // no function has run
+	if !r.mutated {
 		return maps.Clone(files), r.status, nil
 	}
 	rendered, err := files.Write(r.resources)
@@ -50,8 +52,8 @@ func Render(ctx context.Context, files content.Files, runtime function.Runtime) 
 	return rendered, r.status, nil
 }
 
-// packageFolders returns the folders with a Kptfile, each after those that it contains.
-func packageFolders(files content.Files) []string {
+// packageFolders returns the folders with a Kptfile, each after those that it contains, or with topDown before them.
+func packageFolders(files content.Files, topDown bool) []string {
 	var folders []string
 	for _, name := range files.Paths() {
 		if path.Base(name) == content.KptfileName {
@@ -64,15 +66,35 @@ func packageFolders(files content.Files) []string {
 		}
 		return strings.Count(folder, "/") + 1
 	}
-	slices.SortStableFunc(folders, func(a, b string) int { return depth(b) - depth(a) })
+	slices.SortStableFunc(folders, func(a, b string) int {
+		if topDown {
+			return depth(a) - depth(b)
+		}
+		return depth(b) - depth(a)
+	})
 	return folders
 }
 
 type renderer struct {
 	files     content.Files
-	resources []*content.Resource
+	resources []*content.Resource // ordered by file
 	runtime   function.Runtime
 	status    *v1alpha1.RenderStatus
+	mutated   bool
+}
+
+// span returns the range of the objects whose files have the prefix, so that a subpackage costs only as much as its own objects.
+func (r *renderer) span(prefix string) (from, to int) {
+	from, _ = slices.BinarySearchFunc(r.resources, prefix, func(resource *content.Resource, prefix string) int { return cmp.Compare(resource.File, prefix) })
+	for to = from; to < len(r.resources) && strings.HasPrefix(r.resources[to].File, prefix); {
+		to++
+	}
+	return from, to
+}
+
+func (r *renderer) inFile(name string) []*content.Resource {
+	from, to := r.span(name)
+	return slices.DeleteFunc(slices.Clone(r.resources[from:to]), func(resource *content.Resource) bool { return resource.File != name })
 }
 
 // runPackage runs the pipeline of one package on its objects and on those of the packages below it.
@@ -97,13 +119,20 @@ func (r *renderer) runPackage(ctx context.Context, folder string) error {
 // pipeline reads the package's Kptfile as the functions before have left it.
 func (r *renderer) pipeline(folder string) (*kptfile.Pipeline, error) {
 	name := path.Join(folder, content.KptfileName)
-	at := slices.IndexFunc(r.resources, func(resource *content.Resource) bool { return resource.File == name })
-	if at < 0 {
+	found := r.inFile(name)
+	if len(found) == 0 {
 		return nil, fmt.Errorf("%s is missing: a function has removed it", name)
 	}
-	read, err := kptfile.Decode(r.resources[at])
+	read, err := kptfile.Decode(found[0])
 	if err != nil {
 		return nil, err
+	}
+	var results []v1alpha1.ResultItem
+	for _, warning := range kptfile.Warnings(found[0]) {
+		results = append(results, v1alpha1.ResultItem{Message: warning, Severity: "warning", File: &v1alpha1.ResultFile{Path: name}})
+	}
+	if len(results) > 0 {
+		r.report(name, results, nil)
 	}
 	return &read.Pipeline, nil
 }
@@ -111,6 +140,11 @@ func (r *renderer) pipeline(folder string) (*kptfile.Pipeline, error) {
 func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.Function, validates bool) error {
 	name := cmp.Or(step.Image, step.Exec)
 	results, err := r.apply(ctx, folder, step, validates)
+	for _, result := range results {
+		if result.File != nil {
+			result.File.Path = path.Join(folder, result.File.Path)
+		}
+	}
 	r.report(name, results, err)
 	switch {
 	case err == nil:
@@ -135,11 +169,16 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 	if err != nil {
 		return nil, err
 	}
-	selected, others := split(r.resources, folder, step)
-	list := &function.ResourceList{Items: selected, Config: config}
+	prefix := strings.TrimPrefix(folder+"/", "./")
+	from, to := r.span(prefix)
+	selected, others := split(r.resources[from:to], step)
 	if validates {
-		list.Items = copies(selected)
+		selected = copies(selected)
 	}
+	for _, resource := range selected { // a subpackage renders the same alone and inside its parent
+		resource.File = strings.TrimPrefix(resource.File, prefix)
+	}
+	list := &function.ResourceList{Items: selected, Config: config, ConfigFile: path.Join(folder, cmp.Or(step.ConfigPath, content.KptfileName))}
 	limit := list.SizeLimit()
 	if err := runner.Run(ctx, list); err != nil || validates {
 		return list.Results, err
@@ -150,19 +189,19 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 	if err := list.CheckSizeWithin(limit); err != nil {
 		return list.Results, err
 	}
-	r.resources = append(others, list.Items...)
-	slices.SortFunc(r.resources, func(a, b *content.Resource) int {
+	made := append(others, list.Items...)
+	slices.SortStableFunc(made, func(a, b *content.Resource) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Index, b.Index))
 	})
+	r.resources, r.mutated = slices.Replace(r.resources, from, to, made...), true
 	return list.Results, nil
 }
 
 // split separates the objects that the function sees from the others.
-func split(resources []*content.Resource, folder string, step kptfile.Function) (selected, others []*content.Resource) {
+func split(resources []*content.Resource, step kptfile.Function) (selected, others []*content.Resource) {
 	for _, resource := range resources {
 		matches := func(selector kptfile.Selector) bool { return selector.Matches(resource) }
-		inside := folder == "." || strings.HasPrefix(resource.File, folder+"/")
-		if inside && (len(step.Selectors) == 0 || slices.ContainsFunc(step.Selectors, matches)) && !slices.ContainsFunc(step.Exclude, matches) {
+		if (len(step.Selectors) == 0 || slices.ContainsFunc(step.Selectors, matches)) && !slices.ContainsFunc(step.Exclude, matches) {
 			selected = append(selected, resource)
 		} else {
 			others = append(others, resource)
@@ -183,10 +222,14 @@ func copies(resources []*content.Resource) []*content.Resource {
 func (r *renderer) config(folder string, step kptfile.Function) (*yaml.RNode, error) {
 	if step.ConfigPath != "" {
 		file := path.Join(folder, step.ConfigPath)
-		var found []*content.Resource
-		for _, resource := range r.resources {
-			if resource.File == file && r.files.PackageOf(file) == folder {
-				found = append(found, resource)
+		if r.files.PackageOf(file) != folder {
+			return nil, fmt.Errorf("its configuration must be in the package itself, and %s is not", step.ConfigPath)
+		}
+		found := r.inFile(file)
+		if len(found) == 0 { // .krmignore can hide it from functions
+			var err error
+			if found, err = content.Parse(file, r.files[file]); err != nil {
+				return nil, err
 			}
 		}
 		if len(found) != 1 {
@@ -209,14 +252,14 @@ func (r *renderer) config(folder string, step kptfile.Function) (*yaml.RNode, er
 	return config, nil
 }
 
-// place gives a file to objects that a function has made, and refuses those in files outside of the package.
+// place makes paths relative to the root again, gives a file to new objects, and refuses those in files outside of the package.
 func place(resources []*content.Resource, folder string) error {
 	next := map[string]int{}
 	for _, resource := range resources {
 		if resource.File == "" {
-			resource.File = path.Join(folder, strings.ToLower(resource.GetKind()+"_"+resource.GetName())+".yaml")
+			resource.File = strings.ToLower(resource.GetKind()+"_"+resource.GetName()) + ".yaml"
 		}
-		resource.File = strings.TrimPrefix(path.Clean(resource.File), "/") // paths are relative to the package, however functions write them
+		resource.File = path.Join(folder, resource.File) // paths are relative to the package, however functions write them
 		if folder != "." && !strings.HasPrefix(resource.File, folder+"/") {
 			return fmt.Errorf("it puts %s into %s, outside of the package", resource.Identity(), resource.File)
 		}

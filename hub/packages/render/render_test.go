@@ -76,7 +76,8 @@ func TestFunctionsOfTheCatalog(t *testing.T) {
 		image, config string
 		want          []string // edits of the workload
 	}{
-		{"gcr.io/kpt-fn/set-namespace:v0.4.1", "{namespace: shop}", []string{"namespace: example", "namespace: shop"}},
+		{"gcr.io/kpt-fn/set-namespace:v0.4.1", "{namespace: shop, namespaceMatcher: example}", []string{"namespace: example", "namespace: shop"}},
+		{"set-namespace", "{namespace: shop}", []string{"namespace: example", "namespace: shop", "namespace: monitoring", "namespace: shop"}},
 		{"ghcr.io/kptdev/krm-functions-catalog/apply-setters:v0.2", "{replicas: '3'}", []string{"replicas: 1", "replicas: 3"}},
 		{"apply-setters", "{replicas: 3}", []string{"replicas: 1", "replicas: 3"}}, // a number, as many packages have it
 		{"set-image:v0.1", "{name: nginx, newTag: '2'}", []string{"nginx:1", "nginx:2"}},
@@ -90,7 +91,7 @@ func TestFunctionsOfTheCatalog(t *testing.T) {
 			"        run: web\n    spec", "        run: web\n      annotations:\n        owner: shop\n    spec",
 			"  name: web\nroleRef", "  name: web\n  annotations:\n    owner: shop\nroleRef"}},
 		{"search-replace", "{by-path: 'spec.**.image', put-value: 'caddy:2'}", []string{"nginx:1", "caddy:2"}},
-		{"search-replace", "{by-value-regex: 'nginx:(.*)', put-value: 'mirror/nginx:$1'}", []string{"nginx:1", "mirror/nginx:1"}},
+		{"search-replace", "{by-value-regex: 'nginx:(.*)', put-value: 'mirror/nginx:${1}'}", []string{"nginx:1", "mirror/nginx:1"}},
 	} {
 		t.Run(test.image+" "+test.config, func(t *testing.T) {
 			files := content.Files{
@@ -105,6 +106,9 @@ func TestFunctionsOfTheCatalog(t *testing.T) {
 				t.Errorf("status: %+v", status)
 			}
 			want := content.Files{"Kptfile": files["Kptfile"], "web.yaml": edit(t, workload, test.want...), "README.md": "text"}
+			if test.image == "set-annotations" { // which also annotates local objects
+				want["Kptfile"] = edit(t, files["Kptfile"], "\"true\"\n", "\"true\"\n    owner: shop\n")
+			}
 			if diff := cmp.Diff(want, rendered); diff != "" {
 				t.Errorf("rendered (-want +got):\n%s", diff)
 			}
@@ -202,14 +206,14 @@ func TestTheFirstFailureEndsTheRunAndNamesItsFunction(t *testing.T) {
 		exitCode          int32
 		run               func(*function.ResourceList) error
 	}{
-		{name: "no such function", image: "missing", want: "missing in package b: the function is not known", exitCode: 1},
+		{name: "no such function", image: "missing", want: "missing in package b: the function is not known: to run functions that are not built in, pass --function-runner", exitCode: 1},
 		{name: "exit code", image: "fails", want: "fails in package b: out of luck", exitCode: 7,
 			run: func(*function.ResourceList) error { return &function.Failure{ExitCode: 7, Stderr: "out of luck"} }},
 		{name: "panic", image: "fails", want: "fails in package b: the function panicked", exitCode: 2,
 			run: func(*function.ResourceList) error { panic("no") }},
 		{name: "a file outside of the package", image: "fails", want: "it puts ConfigMap x into x.yaml", exitCode: 1,
 			run: func(list *function.ResourceList) error {
-				list.Items[0].File = "b/../x.yaml"
+				list.Items[0].File = "../x.yaml"
 				return list.Items[0].SetName("x")
 			}},
 	} {
