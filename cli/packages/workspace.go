@@ -19,6 +19,9 @@ import (
 
 // Workspace is a package in a folder.
 type Workspace struct {
+	// FunctionRunner is the address of a runner for functions that are not built in. It may be empty.
+	FunctionRunner string
+
 	dir   string
 	files content.Files // as they are in the folder
 	next  content.Files
@@ -63,6 +66,15 @@ func (w *Workspace) Run(ctx context.Context, next v1alpha1.Task) (*task.Report, 
 	workers, checker := function.NewWorkers(worker.Options{}), evaluate.New(evaluate.Options{})
 	defer workers.Close()
 	defer checker.Close()
-	handler := task.Handler{Source: sources{remotes}, Runtime: function.Multi{function.Builtin{Workers: workers}, vet.Runtime{Checker: checker}}}
+	runtimes := function.Multi{function.Builtin{Workers: workers}, vet.Runtime{Checker: checker}}
+	if w.FunctionRunner != "" {
+		remote, err := function.Connect(w.FunctionRunner)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = remote.Close() }()
+		runtimes = append(runtimes, remote)
+	}
+	handler := task.Handler{Source: sources{remotes}, Runtime: runtimes}
 	return handler.DoPRMutations(ctx, w, nil, []v1alpha1.Task{next}, task.Config{Name: filepath.ToSlash(path)})
 }

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
@@ -23,9 +26,28 @@ func pkgCommand() *cobra.Command {
 
 init, clone, upgrade and render work on a folder, without a cluster, or on the hub. All other commands work on package revisions on the hub.`,
 	}
-	command.AddCommand(pkgInitCommand(), pkgCloneCommand(), pkgRenderCommand(), pkgUpgradeCommand())
+	command.AddCommand(withFunctionRunner(pkgInitCommand()), withFunctionRunner(pkgCloneCommand()))
+	command.AddCommand(withFunctionRunner(pkgRenderCommand()), withFunctionRunner(pkgUpgradeCommand()))
 	command.AddCommand(pkgEditCommand(), pkgPullCommand(), pkgPushCommand(), pkgDiffCommand(), pkgLogCommand(), pkgUndoCommand())
 	command.AddCommand(pkgProposeCommand(), pkgApproveCommand(), pkgRejectCommand(), pkgDeleteCommand())
+	return command
+}
+
+const functionRunnerFlag = "function-runner"
+
+// withFunctionRunner adds the flag that runTask reads to a command that works on a folder or on the hub.
+func withFunctionRunner(command *cobra.Command) *cobra.Command {
+	address := command.Flags().String(functionRunnerFlag, "", "HOST:PORT of a function runner, for functions of a folder that are not built in")
+	command.PreRunE = func(command *cobra.Command, args []string) error {
+		onHub := !isFolder(args[0])
+		if repository := command.Flag("repository"); repository != nil {
+			onHub = repository.Value.String() != ""
+		}
+		if onHub && *address != "" {
+			return errors.New("--function-runner is for packages in folders: the hub uses the runner that its manager was started with")
+		}
+		return nil
+	}
 	return command
 }
 
@@ -106,6 +128,9 @@ func runTask(command *cobra.Command, dir string, next v1alpha1.Task) error {
 	if err != nil {
 		return err
 	}
+	if workspace.FunctionRunner, err = command.Flags().GetString(functionRunnerFlag); err != nil {
+		return err
+	}
 	var report *task.Report
 	err = whileSlow(command, "working on "+dir, func() (err error) {
 		report, err = workspace.Run(command.Context(), next)
@@ -128,6 +153,19 @@ func runTask(command *cobra.Command, dir string, next v1alpha1.Task) error {
 	return nil
 }
 
+// noteFindings reads what the hub found when it rendered the revision, for run to print. The command has succeeded, so an error is only a warning.
+func (h *packageHub) noteFindings(ctx context.Context, hub packages.Hub, revision *v1alpha1.PackageRevision) {
+	if revision.Status.Resources == "" {
+		return
+	}
+	stored := &v1alpha1.PackageRevisionResources{}
+	if err := hub.Client.Get(ctx, client.ObjectKey{Namespace: revision.Namespace, Name: revision.Status.Resources}, stored); err != nil {
+		fmt.Fprintln(&h.findings, "warning: read the results of the functions:", err)
+	} else if stored.Spec.RenderStatus != nil {
+		printFindings(&h.findings, stored.Spec.RenderStatus.Result)
+	}
+}
+
 // printFindings prints what functions found. Errors are printed by the caller.
 func printFindings(out io.Writer, results v1alpha1.ResultList) {
 	for _, function := range results.Items {
@@ -135,11 +173,14 @@ func printFindings(out io.Writer, results v1alpha1.ResultList) {
 			if result.Severity == "info" {
 				continue
 			}
-			place := ""
-			if result.File != nil {
-				place = result.File.Path + ": "
+			parts := []string{function.Image}
+			if result.File != nil && result.File.Path != function.Image { // warnings about a Kptfile have it as their source
+				parts = append(parts, result.File.Path)
 			}
-			fmt.Fprintf(out, "%s: %s%s: %s\n", function.Image, place, result.Severity, result.Message)
+			if result.Severity != "" {
+				parts = append(parts, result.Severity)
+			}
+			fmt.Fprintln(out, strings.Join(append(parts, result.Message), ": "))
 		}
 	}
 }

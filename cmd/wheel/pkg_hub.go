@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ type packageHub struct {
 	namespace, context    string
 	repository, workspace string
 	timeout               time.Duration
+	findings              bytes.Buffer // printed once the progress line is gone
 }
 
 func (h *packageHub) addFlags(command *cobra.Command) {
@@ -47,6 +49,7 @@ func (h *packageHub) run(command *cobra.Command, name string, run func(context.C
 	}
 	ctx, cancel := context.WithTimeout(command.Context(), h.timeout)
 	defer cancel()
+	defer func() { _, _ = h.findings.WriteTo(terminal.Printable(command.ErrOrStderr())) }()
 	return whileSlow(command, name, func() error { return run(ctx, packages.Hub{Client: cluster, Namespace: h.namespace}) })
 }
 
@@ -65,7 +68,9 @@ func (h *packageHub) make(command *cobra.Command, name string, first v1alpha1.Ta
 func (h *packageHub) create(command *cobra.Command, spec v1alpha1.PackageRevisionSpec) error {
 	var made *v1alpha1.PackageRevision
 	err := h.run(command, "waiting for the hub to make the package", func(ctx context.Context, hub packages.Hub) (err error) {
-		made, err = hub.Create(ctx, spec)
+		if made, err = hub.Create(ctx, spec); err == nil {
+			h.noteFindings(ctx, hub, made)
+		}
 		return err
 	})
 	if err != nil {
@@ -126,7 +131,10 @@ func (h *packageHub) changeRevision(
 		if err := change(revision, next); err != nil {
 			return err
 		}
-		_, err = hub.Change(ctx, revision, func(spec *v1alpha1.PackageRevisionSpec) { *spec = *next })
+		rendersAgain := len(next.Tasks) > len(revision.Spec.Tasks)
+		if revision, err = hub.Change(ctx, revision, func(spec *v1alpha1.PackageRevisionSpec) { *spec = *next }); err == nil && rendersAgain {
+			h.noteFindings(ctx, hub, revision)
+		}
 		return err
 	})
 	var conflicts *task.ConflictError

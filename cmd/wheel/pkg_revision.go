@@ -86,6 +86,7 @@ func pkgPushCommand() *cobra.Command {
 		}
 		changed := 0
 		var notDelivered []string
+		noteFindings := hub.noteFindings
 		err = hub.run(command, "waiting for the hub to render "+name, func(ctx context.Context, hub packages.Hub) error {
 			revision, err := hub.Get(ctx, name)
 			if err != nil {
@@ -95,6 +96,7 @@ func pkgPushCommand() *cobra.Command {
 				return err
 			}
 			revision, err = hub.Get(ctx, name)
+			noteFindings(ctx, hub, revision)
 			notDelivered = revision.Status.NotDelivered
 			return err
 		})
