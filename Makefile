@@ -97,8 +97,8 @@ test-upgrade: build ## a running fleet is upgraded from the latest release, or f
 conformance: ## the table of OCM's work agent; WORK_AGENT=/path/to/work runs it against OCM's own binary
 	$(call suite,fleet/ocm/conformance,30m)
 
-kpt: ## packages are rendered and upgraded as with kpt; KPT=/path/to/kpt is a checkout of it, for its test packages
-	$(call suite,test/kpt,10m,KPT=$(abspath $(KPT)))
+kpt: ## packages are rendered and upgraded as with kpt; KPT=/path/to/kpt is a checkout of it, CATALOG=/path/to/catalog one of its function catalog
+	$(call suite,test/kpt,10m,KPT=$(abspath $(KPT)) CATALOG=$(abspath $(CATALOG)))
 
 fuzz: ## hostile definitions, properties, patches and files; FUZZTIME=10m for each target
 	@$(call program,hack/fuzz) -time $(FUZZTIME)

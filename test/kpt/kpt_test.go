@@ -1,4 +1,5 @@
 // Package kpt compares rendering with kpt's own results. KPT names a checkout of kpt, whose end-to-end tests have packages and what kpt made of them.
+// CATALOG names a checkout of its function catalog, which has examples with their results.
 package kpt
 
 import (
@@ -28,6 +29,15 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
+// checkout returns the folder that a variable names. One of the two checkouts is enough to run the tests that need it.
+func checkout(t *testing.T, variable string) string {
+	t.Helper()
+	if os.Getenv(variable) == "" && os.Getenv("KPT")+os.Getenv("CATALOG") != "" {
+		t.Skipf("%s is not set", variable)
+	}
+	return os.Getenv(variable)
+}
+
 // expected is what kpt's tests say of a package.
 type expected struct {
 	ExitCode int    `json:"exitCode"`
@@ -36,9 +46,10 @@ type expected struct {
 }
 
 func TestPackagesRenderAsWithKpt(t *testing.T) {
-	root := filepath.Join(os.Getenv("KPT"), "e2e", "testdata", "fn-render")
+	root := filepath.Join(checkout(t, "KPT"), "e2e", "testdata", "fn-render")
 	cases, err := filepath.Glob(filepath.Join(root, "*", ".expected"))
-	if err != nil || len(cases) < 30 {
+	nested, _ := filepath.Glob(filepath.Join(root, "*", "*", ".expected")) // the same error as before
+	if cases = append(cases, nested...); err != nil || len(cases) < 30 {
 		t.Fatalf("KPT must name a checkout of kpt: %d packages are in %s (%v)", len(cases), root, err)
 	}
 	workers := function.NewWorkers(worker.Options{})

@@ -21,7 +21,7 @@ const randomEdits = 500
 
 // Upgrades give what the library behind kpt's own gives, if the new upstream is taken where both sides changed the same value: that is all that kpt can do.
 func TestUpgradesMergeAsWithKpt(t *testing.T) {
-	objects := objectsOf(t, os.Getenv("KPT"))
+	objects := objectsOf(t, checkout(t, "KPT"))
 	random := rand.New(rand.NewPCG(1, 2))
 	conflicts := 0
 	for n := range randomEdits {
