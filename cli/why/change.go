@@ -51,7 +51,7 @@ func (a *HubAnswer) ShowConflicts(revision *packagev1alpha1.PackageRevision) {
 		return
 	}
 	value := func(text string) string {
-		return terminal.Cut(terminal.Clean(cmp.Or(strings.Join(strings.Fields(text), " "), "(absent)")), longest)
+		return terminal.Cut(cmp.Or(terminal.Clean(text), "(absent)"), longest)
 	}
 	for _, one := range conflicts[:min(len(conflicts), most)] {
 		a.Because += fmt.Sprintf("\n  %s\n    before:               %s\n    ours (the Space):     %s\n    theirs (the change):  %s",
