@@ -90,6 +90,7 @@ fault: build ## the agent killed anywhere, stopped, cut off, refused and misled,
 	$(call suite,test/fault,40m) -test.parallel=4
 	$(call suite,test/fault/hub,40m) -test.parallel=4
 	$(call suite,test/fault/restore,40m) -test.parallel=4
+	$(call suite,hub/change/gate,20m,,TestStoppingAndRollingBack) -seeds=2000
 
 test-upgrade: build ## a running fleet is upgraded from the latest release, or from FROM=commit
 	$(call suite,test/upgrade,20m,FROM=$(FROM))
