@@ -103,9 +103,10 @@ func TestValdRenderCommandRefuses(t *testing.T) {
 		"another kind":          {[]string{"-f", definitions + "/site.yaml"}, `must hold a ValdOperatorRelease of vald.vdaas.org/v1, and holds kind "Component"`},
 		"an unknown field": {[]string{"-f", write(t, strings.Replace(string(examples.Vald), "distanceType", "distance", 1))},
 			"an API server refuses it: there is no field spec.vectorEngine.vald.agent.ngt.distance"},
-		"no environment":   {[]string{"-f", valdExample, "--env-file", "none.env"}, "reading the environment: open none.env"},
-		"no variable":      {[]string{"-f", valdExample, "--env-file", write(t, "X")}, ":1 must have the form NAME=value"},
-		"a wrong variable": {[]string{"-f", valdExample, "--env-file", write(t, "AGENT_PODS_PER_NODE=x")}, `AGENT_PODS_PER_NODE is "x": it must be a whole number`},
+		"a wrong namespace": {[]string{"-f", write(t, strings.Replace(string(examples.Vald), "namespace: search", "namespace: Search", 1))}, `metadata.namespace is "Search"`},
+		"no environment":    {[]string{"-f", valdExample, "--env-file", "none.env"}, "reading the environment: open none.env"},
+		"no variable":       {[]string{"-f", valdExample, "--env-file", write(t, "X")}, ":1 must have the form NAME=value"},
+		"a wrong variable":  {[]string{"-f", valdExample, "--env-file", write(t, "AGENT_PODS_PER_NODE=x")}, `AGENT_PODS_PER_NODE is "x": it must be a whole number`},
 		"unknown node pools": {[]string{"-f", valdExample, "--env-file", write(t, "REQUIRE_NODEPOOL_MATCH=true")},
 			"REQUIRE_NODEPOOL_MATCH is true: say by --capability general,agent which node pools the clusters have"},
 	} {

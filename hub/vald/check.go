@@ -57,6 +57,9 @@ func (p place) String() string {
 
 // checkNames makes sure that every ValdRelease has a name, and one of its own.
 func checkNames(vor *valdv1.ValdOperatorRelease) error {
+	if vor.Namespace != "" && len(validation.IsDNS1123Label(vor.Namespace)) > 0 {
+		return fmt.Errorf("metadata.namespace is %q: use at most 63 lower-case letters, digits and '-', and start and end with a letter or digit", vor.Namespace)
+	}
 	taken := map[string]place{}
 	for i, infrastructure := range vor.Spec.Infrastructure {
 		for j, cluster := range infrastructure.Clusters {
