@@ -123,7 +123,7 @@ func TestFilesWithoutChangesKeepTheirText(t *testing.T) {
 	if written["a.yaml"] != text {
 		t.Errorf("a.yaml changed to:\n%s", written["a.yaml"])
 	}
-	if want := configMap("y") + "data:\n  a: c # stays\n"; written["b.yaml"] != want {
+	if want := configMap("y") + "data:\n    a: c # stays\n"; written["b.yaml"] != want {
 		t.Errorf("b.yaml is:\n%swant:\n%s", written["b.yaml"], want)
 	}
 	if written, err = files.Write(resources[:1]); err != nil || written["b.yaml"] != "" {

@@ -2,40 +2,101 @@ package content
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"io"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/internal/bytecache"
 )
 
-const (
-	// nodeBytes is about how much memory a node takes, without its text.
-	nodeBytes = 170
-	// minCached is the size of the smallest file that is worth caching.
-	minCached = 4 << 10
-)
+// nodeBytes is about how much memory a node takes, without its text.
+const nodeBytes = 170
 
-type source struct{ file, text string }
+// document is a part of a file.
+type document struct {
+	// text is empty if the file can only be parsed as a whole, and node is nil if the text has only comments.
+	text string
+	node *yaml.Node
+}
 
-// decoded has recently parsed files. Rendering, validating and releasing all read the same files, and copying is much faster than parsing.
-var decoded = bytecache.New[source, []*yaml.Node](128 << 20)
+func (d document) isEmpty() bool {
+	return d.node == nil || d.node.Content[0].Kind == yaml.ScalarNode && d.node.Content[0].Tag == yaml.NodeTagNull
+}
+
+// decoded has recently parsed documents by their text. Rendering, merging, validating and releasing all read the same documents, and
+// copying is much faster than parsing.
+var decoded = bytecache.New[string, *yaml.Node](128 << 20)
 
 // decode returns the documents of a YAML or JSON file. The caller may change them.
-func decode(file, text string) ([]*yaml.Node, error) {
-	documents, cached := decoded.Get(source{file, text})
-	if !cached {
-		var err error
-		if documents, err = decodeText(file, text); err != nil {
-			return nil, err
+func decode(file, text string) ([]document, error) {
+	var documents []document
+	lines := 0
+	for _, part := range split(strings.TrimPrefix(text, yamltext.BOM)) {
+		node, ok := decodeDocument(part)
+		if !ok {
+			return decodeWhole(file, text)
 		}
-		if len(text) < minCached || !decoded.Add(source{file, text}, documents, 2*len(text)+nodeBytes*countNodes(documents)) {
-			return documents, nil
+		if node != nil {
+			node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{}, lines)[0]
 		}
+		documents = append(documents, document{part, node})
+		lines += strings.Count(part, "\n")
 	}
-	return copyNodes(documents, map[*yaml.Node]*yaml.Node{}), nil
+	return documents, nil
+}
+
+// split returns the text of each document. Parsed together, documents would get each other's comments.
+func split(text string) []string {
+	if !startsAsJSON(text) {
+		return yamltext.Split(text)
+	}
+	var parts []string
+	for rest := text; rest != ""; {
+		decoder := json.NewDecoder(strings.NewReader(rest))
+		if decoder.Decode(new(json.RawMessage)) != nil {
+			return yamltext.Split(text)
+		}
+		end := len(rest) - len(strings.TrimLeft(rest[decoder.InputOffset():], " \t\r\n"))
+		parts, rest = append(parts, rest[:end]), rest[end:]
+	}
+	return parts
+}
+
+// decodeDocument parses one document. The node is shared, and must not be changed.
+func decodeDocument(text string) (node *yaml.Node, ok bool) {
+	if node, ok := decoded.Get(text); ok {
+		return node, true
+	}
+	parse := decodeYAML
+	if isJSONText(text) {
+		parse = decodeJSON
+	}
+	if IsBinary(text) {
+		return nil, false
+	}
+	nodes, err := parse("", yamltext.WithLineEnds(text, false)) // with CRLF, the parser adds an empty line to each comment
+	if err != nil || len(nodes) != 1 {
+		return nil, err == nil && len(nodes) == 0
+	}
+	decoded.Add(strings.Clone(text), nodes[0], 2*len(text)+nodeBytes*countNodes(nodes))
+	return nodes[0], true
+}
+
+// decodeWhole reads what cannot be read in parts, such as UTF-16 or aliases across documents, and finds the line of a mistake.
+func decodeWhole(file, text string) ([]document, error) {
+	if !IsBinary(text) {
+		text = yamltext.WithLineEnds(text, false)
+	}
+	nodes, err := decodeText(file, text)
+	documents := make([]document, len(nodes))
+	for i, node := range nodes {
+		documents[i].node = node
+	}
+	return documents, err
 }
 
 // decodeText accepts either format under either extension, as kubectl does. The error is that of the format that the name suggests.
@@ -99,8 +160,8 @@ func countNodes(nodes []*yaml.Node) int {
 	return count
 }
 
-// copyNodes makes a deep copy. An alias of a value outside the copied nodes is replaced by that value.
-func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node) []*yaml.Node {
+// copyNodes makes a deep copy, some lines further down. An alias of a value outside the copied nodes is replaced by that value.
+func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node, lines int) []*yaml.Node {
 	if len(nodes) == 0 {
 		return nil
 	}
@@ -110,10 +171,11 @@ func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node) []*yaml.No
 			node = node.Alias
 		}
 		copies[i], pointers[i] = *node, &copies[i]
+		copies[i].Line += lines
 		if node.Anchor != "" {
 			anchors[node] = pointers[i]
 		}
-		copies[i].Alias, copies[i].Content = anchors[node.Alias], copyNodes(node.Content, anchors)
+		copies[i].Alias, copies[i].Content = anchors[node.Alias], copyNodes(node.Content, anchors, lines)
 	}
 	return pointers
 }

@@ -11,16 +11,26 @@ import (
 	"unicode/utf8"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 )
 
 func isJSON(file string) bool { return path.Ext(file) == ".json" }
+
+func startsAsJSON(text string) bool {
+	text = strings.TrimLeft(text, " \t\r\n")
+	return text != "" && (text[0] == '{' || text[0] == '[')
+}
+
+// isJSONText reports whether a document is JSON, whatever its file is called.
+func isJSONText(text string) bool { return startsAsJSON(text) && json.Valid([]byte(text)) }
 
 // decodeJSON reads a stream of JSON values. The YAML parser refuses streams, and escapes such as surrogate pairs.
 func decodeJSON(file, text string) ([]*yaml.Node, error) {
 	if !utf8.ValidString(text) {
 		return nil, fmt.Errorf("%s is not valid UTF-8", file)
 	}
-	text = strings.TrimPrefix(text, "\ufeff")
+	text = strings.TrimPrefix(text, yamltext.BOM)
 	decoder := json.NewDecoder(strings.NewReader(text))
 	decoder.UseNumber()
 	var documents, open []*yaml.Node
@@ -71,21 +81,4 @@ func nodeOf(token json.Token) *yaml.Node {
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: yaml.NodeTagBool, Value: strconv.FormatBool(value)}
 	}
 	return &yaml.Node{Kind: yaml.ScalarNode, Tag: yaml.NodeTagNull, Value: "null"}
-}
-
-func encodeJSON(resources []*Resource) (string, error) {
-	var out strings.Builder
-	encoder := json.NewEncoder(&out)
-	encoder.SetIndent("", "  ")
-	encoder.SetEscapeHTML(false)
-	for _, resource := range resources {
-		fields, err := resource.Map()
-		if err == nil {
-			err = encoder.Encode(fields)
-		}
-		if err != nil {
-			return "", fmt.Errorf("write %s into %s: %w", resource.Identity(), resource.File, err)
-		}
-	}
-	return out.String(), nil
 }

@@ -8,6 +8,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/format/gitignore"
 	"sigs.k8s.io/kustomize/api/konfig"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 )
 
 const (
@@ -54,6 +56,12 @@ func IsManifestName(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || path.Base(name) == KptfileName
 }
 
+// IsClutter reports whether macOS made the file for itself: .DS_Store, or the attributes of another file.
+func IsClutter(name, data string) bool {
+	base := path.Base(name)
+	return base == ".DS_Store" || strings.HasPrefix(base, "._") && strings.HasPrefix(data, "\x00\x05\x16\x07")
+}
+
 // Layout works out the structure of the package.
 func (f Files) Layout() *Layout {
 	entry, explicit := f.headerOf(KptfileName).Metadata.Annotations[PathAnnotation]
@@ -87,7 +95,7 @@ func (f Files) Layout() *Layout {
 			l.Roles[name] = RoleManifest
 		case l.ChartOf(name) != "":
 			l.Roles[name] = RoleChart
-		case !IsManifestName(name) || embedded[name]:
+		case !IsManifestName(name) || embedded[name] || IsClutter(name, f[name]):
 			l.Roles[name] = RoleData
 		case outermost(l.Kustomizations, name) != "" || !l.InEntry(name) && l.Charts[l.Entry] == "": // a chart's Application is beside it
 			l.Roles[name] = RoleSource
@@ -151,7 +159,7 @@ func (f Files) ignored() func(name string) bool {
 		if dir := path.Dir(name); dir != "." {
 			folder = strings.Split(dir, "/")
 		}
-		for line := range strings.Lines(f[name]) {
+		for line := range strings.FieldsFuncSeq(strings.TrimPrefix(f[name], yamltext.BOM), func(r rune) bool { return r == '\n' || r == '\r' }) {
 			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 				patterns = append(patterns, gitignore.ParsePattern(line, folder))
 			}

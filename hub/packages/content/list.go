@@ -33,8 +33,9 @@ func (r *Resource) Expand() ([]*Resource, error) {
 	}
 	var all []*Resource
 	for _, node := range items.Value.Content() {
-		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{})[0] // without aliases into other items
+		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{}, 0)[0] // without aliases into other items
 		item := &Resource{RNode: yaml.NewRNode(node), File: r.File, OverriddenLine: r.OverriddenLine, inList: true}
+		item.inFlow = r.inFlow || items.Value.YNode().Style&yaml.FlowStyle != 0
 		if node.Kind == yaml.MappingNode && item.GetKind() == "" && item.GetApiVersion() == "" { // as API servers return typed lists
 			item.SetApiVersion(r.GetApiVersion())
 			item.SetKind(strings.TrimSuffix(r.GetKind(), "List"))
@@ -67,17 +68,14 @@ func expandLists(documents []*Resource) []*Resource {
 	return all
 }
 
-// restoreList puts objects back into the document that they were expanded from, if that is a List.
-func restoreList(document *Resource, objects []*Resource) []*Resource {
-	if _, err := document.Expand(); err != nil || !document.isList() {
-		return objects
-	}
-	list := yaml.NewRNode(yaml.CopyYNode(document.Document()))
-	items := list.Field("items").Value.YNode()
-	items.Kind, items.Tag, items.Content = yaml.SequenceNode, yaml.NodeTagSeq, nil
-	list.YNode().Style, items.Style = 0, 0 // the objects may have comments
+// withItems returns a List with these objects as its items.
+func withItems(list *Resource, objects []*Resource) *Resource {
+	changed := *list
+	changed.RNode = yaml.NewRNode(copyNodes([]*yaml.Node{list.Document()}, map[*yaml.Node]*yaml.Node{}, 0)[0])
+	items := changed.Field("items").Value.YNode()
+	items.Kind, items.Tag, items.Value, items.Content = yaml.SequenceNode, yaml.NodeTagSeq, "", nil
 	for _, object := range objects {
 		items.Content = append(items.Content, object.YNode())
 	}
-	return []*Resource{{RNode: list, File: document.File}}
+	return &changed
 }

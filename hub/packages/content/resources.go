@@ -28,8 +28,15 @@ type Resource struct {
 	// OverriddenLine is the line of a key that was dropped because its mapping sets it again, or 0.
 	OverriddenLine int
 
+	// source is the text of the document that the object was read from, if there is one.
+	source string
 	inList bool
+	// inFlow is set for objects in JSON, or in a List in brackets.
+	inFlow bool
 }
+
+// TakesComments reports whether a comment can be added to the object without reformatting its file.
+func (r *Resource) TakesComments() bool { return !r.inFlow }
 
 // Place is where the object begins: file and line.
 func (r *Resource) Place() string { return r.PlaceOf(r.YNode()) }
@@ -114,18 +121,24 @@ func parse(file, text string, added *int, lastKeyWins bool) ([]*Resource, error)
 	if err != nil {
 		return nil, err
 	}
+	return objectsOf(file, documents, added, lastKeyWins)
+}
+
+func objectsOf(file string, documents []document, added *int, lastKeyWins bool) ([]*Resource, error) {
 	var resources []*Resource
 	for _, document := range documents {
-		overridden := 0
-		if lastKeyWins {
-			overridden = dropOverridden(document)
+		if document.isEmpty() {
+			continue
 		}
-		if err := checkNodes(document, added); err != nil {
+		resource := &Resource{RNode: yaml.NewRNode(document.node), File: file, Index: len(resources), source: document.text}
+		resource.inFlow = isJSON(file) || isJSONText(document.text)
+		if lastKeyWins {
+			resource.OverriddenLine = dropOverridden(document.node)
+		}
+		if err := checkNodes(document.node, added); err != nil {
 			return nil, fmt.Errorf("%s:%w", file, err)
 		}
-		if content := document.Content[0]; content.Kind != yaml.ScalarNode || content.Tag != yaml.NodeTagNull {
-			resources = append(resources, &Resource{RNode: yaml.NewRNode(document), File: file, Index: len(resources), OverriddenLine: overridden})
-		}
+		resources = append(resources, resource)
 	}
 	if path.Base(file) == KptfileName {
 		if len(resources) != 1 {

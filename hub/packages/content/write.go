@@ -8,47 +8,38 @@ import (
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
+
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 )
 
-// Write returns the files with the given objects in place of those that they have. The text of a file stays as it is where its
-// objects do; a file that loses all its objects goes.
+// Write returns the files with the given objects in place of those that they have. Only the text of changed values and comments
+// changes; a file that loses all its objects goes.
 func (f Files) Write(resources []*Resource) (Files, error) {
-	written := maps.Clone(f)
 	wanted := map[string][]*Resource{}
 	for _, resource := range resources {
 		wanted[resource.File] = append(wanted[resource.File], resource)
 	}
-	layout := f.Layout()
+	written, layout := Files{}, f.Layout()
+	maps.Copy(written, f)
 	for _, name := range f.Paths() {
 		if !layout.isParsed(name) {
 			continue
 		}
-		now := wanted[name]
+		objects := wanted[name]
 		delete(wanted, name)
-		documents, err := parse(name, f[name], new(int), layout.Explicit)
-		if err != nil && (layout.isStrict(name) || len(now) > 0) {
-			return nil, err
-		}
-		present := expandLists(documents)
-		if slices.EqualFunc(present, now, isUntouched) {
-			continue
-		}
-		before, err := encode(present, documents, f[name])
-		if err != nil {
-			return nil, err
-		}
-		after, err := encode(now, documents, f[name])
+		text, err := layout.WriteFile(name, f[name], objects)
 		switch {
-		case err != nil:
+		case err != nil && (layout.isStrict(name) || len(objects) > 0):
 			return nil, err
-		case len(now) == 0:
+		case err != nil:
+		case text == "" && f[name] != "":
 			delete(written, name)
-		case before != after:
-			written[name] = after
+		default:
+			written[name] = text
 		}
 	}
 	for name, objects := range wanted {
-		text, err := encode(objects, nil, "")
+		text, err := layout.WriteFile(name, "", objects)
 		if err != nil {
 			return nil, err
 		}
@@ -57,40 +48,221 @@ func (f Files) Write(resources []*Resource) (Files, error) {
 	return written, nil
 }
 
-// isUntouched saves encoding an object to find out that it has not changed.
-func isUntouched(a, b *Resource) bool {
-	return a.Index == b.Index && equalNodes(a.Document(), b.Document())
-}
-
-func equalNodes(a, b *yaml.Node) bool {
-	return a.Kind == b.Kind && a.Style == b.Style && a.Tag == b.Tag && a.Value == b.Value && a.Anchor == b.Anchor &&
-		a.HeadComment == b.HeadComment && a.LineComment == b.LineComment && a.FootComment == b.FootComment &&
-		slices.EqualFunc(a.Content, b.Content, equalNodes)
-}
-
-// encode writes the objects of one file in the form of the documents and the text that were there.
-func encode(resources, documents []*Resource, earlier string) (string, error) {
-	if len(resources) == 0 {
-		return "", nil
-	}
-	ordered := slices.Clone(resources)
-	slices.SortStableFunc(ordered, func(a, b *Resource) int { return cmp.Compare(a.Index, b.Index) })
-	if len(documents) == 1 {
-		ordered = restoreList(documents[0], ordered)
-	}
-	if isJSON(ordered[0].File) {
-		return encodeJSON(ordered)
-	}
-	indent := yaml.SequenceIndentStyle(yaml.DeriveSeqIndentStyle(earlier))
-	var out strings.Builder
-	encoder := yaml.NewEncoderWithOptions(&out, &yaml.EncoderOptions{SeqIndent: indent})
-	for _, resource := range ordered {
-		if err := encoder.Encode(resource.Document()); err != nil {
-			return "", fmt.Errorf("write %s into %s: %w", resource.Identity(), resource.File, err)
-		}
-	}
-	if err := encoder.Close(); err != nil {
+// WriteFile is Write for the text of one file. It returns "" if the file loses all its objects.
+func (l *Layout) WriteFile(name, text string, objects []*Resource) (string, error) {
+	documents, err := decode(name, text)
+	if err != nil {
 		return "", err
 	}
-	return out.String(), nil
+	old, err := objectsOf(name, documents, new(int), l.Explicit)
+	if err != nil && text != "" {
+		return "", err
+	}
+	objects = slices.Clone(objects)
+	slices.SortStableFunc(objects, func(a, b *Resource) int { return cmp.Compare(a.Index, b.Index) })
+	slots := assign(old, objects)
+	if len(slots) == len(old) && !slices.ContainsFunc(slots, func(s slot) bool { return s.changed || s.moved }) {
+		return text, nil
+	}
+	if len(objects) == 0 {
+		return "", nil
+	}
+	crlf := yamltext.IsCRLF(text)
+	notes, last := notesOf(documents, slots)
+	parts := notes[-1]
+	for i, slot := range slots {
+		part := slot.text
+		if part != "" && !strings.HasSuffix(part, "\n") && (i+1 < len(slots) || len(last)+len(notes[slot.from]) > 0) {
+			part, slot.changed = part+"\n", true // which changes the value of a block scalar at the end
+		}
+		if slot.changed || part == "" || isJSON(name) && !isJSONText(part) {
+			if part, err = writeDocument(name, part, text, slot.Document()); err != nil {
+				return "", fmt.Errorf("write %s into %s: %w", slot.Identity(), name, err)
+			}
+		}
+		if part != slot.text || slot.from < 0 {
+			part = yamltext.WithLineEnds(part, crlf)
+		}
+		if parts = append(parts, part); slot.from >= 0 {
+			parts = append(parts, notes[slot.from]...)
+		}
+	}
+	return join(name, text, append(parts, last...)), nil
+}
+
+// slot is a document to write.
+type slot struct {
+	*Resource
+	// from is its position among the old documents with objects, or -1. text is what it looked like there or in another file.
+	from           int
+	text           string
+	changed, moved bool
+}
+
+// assign finds the old document of each object, and puts items back into their Lists.
+func assign(old, objects []*Resource) []slot {
+	var present []*Resource
+	var homes []int
+	items := make([][]*Resource, len(old))
+	for i, document := range old {
+		items[i] = expandLists([]*Resource{document})
+		present, homes = append(present, items[i]...), append(homes, slices.Repeat([]int{i}, len(items[i]))...)
+	}
+	isList := func(i int) bool { return len(items[i]) != 1 || items[i][0] != old[i] }
+	var slots []slot
+	members := make([][]*Resource, len(old))
+	for i, at := range counterparts(present, objects) {
+		from := -1
+		if at >= 0 {
+			from = homes[at]
+		} else if len(old) == 1 && isList(0) {
+			from = 0
+		}
+		if from < 0 || len(members[from]) == 0 {
+			slots = append(slots, slot{Resource: objects[i], from: from, text: objects[i].source, changed: true})
+		}
+		if from >= 0 {
+			members[from] = append(members[from], objects[i])
+		}
+	}
+	for i := range old { // an empty List has no object that leads to it
+		if len(items[i]) == 0 && len(members[i]) == 0 {
+			slots = slices.Insert(slots, min(i, len(slots)), slot{Resource: old[i], from: i})
+		}
+	}
+	for i := range slots {
+		s := &slots[i]
+		if s.moved = s.from != i; s.from < 0 {
+			continue
+		}
+		s.text = old[s.from].source
+		s.changed = !slices.EqualFunc(items[s.from], members[s.from], func(a, b *Resource) bool { return isUntouched(a.Document(), b.Document()) })
+		if isList(s.from) {
+			s.Resource = withItems(old[s.from], members[s.from])
+		}
+	}
+	return slots
+}
+
+// counterparts returns the position of each object among the present ones, or -1. Functions can rename objects, and forget lines.
+func counterparts(present, objects []*Resource) []int {
+	found, used, left := slices.Repeat([]int{-1}, len(objects)), make([]bool, len(present)), min(len(objects), len(present))
+	type key struct {
+		kind, namespace, name string
+		line                  int
+	}
+	for round, keyOf := range []func(r *Resource) key{
+		func(r *Resource) key { return key{kind: r.GetKind(), namespace: r.GetNamespace(), name: r.GetName()} },
+		func(r *Resource) key { return key{kind: r.GetKind(), name: r.GetName()} },
+		func(r *Resource) key { return key{kind: r.GetKind(), line: r.YNode().Line} },
+		func(r *Resource) key { return key{kind: r.GetKind()} },
+	} {
+		if left == 0 {
+			break
+		}
+		free := map[key][]int{}
+		for i, resource := range present {
+			if !used[i] {
+				key := keyOf(resource)
+				free[key] = append(free[key], i)
+			}
+		}
+		for i, object := range objects {
+			if found[i] >= 0 {
+				continue
+			}
+			key := keyOf(object)
+			if at := free[key]; len(at) > 0 && (round < 2 || object.source == "" || object.source == present[at[0]].source) {
+				found[i], used[at[0]], free[key], left = at[0], true, at[1:], left-1
+			}
+		}
+	}
+	return found
+}
+
+// isUntouched compares two objects, of which one can have lost its document node.
+func isUntouched(a, b *yaml.Node) bool {
+	if a.Kind != b.Kind {
+		a, b = asDocument(a), asDocument(b)
+	}
+	return yamltext.Identical(a, b)
+}
+
+func asDocument(node *yaml.Node) *yaml.Node {
+	if node.Kind == yaml.DocumentNode {
+		return node
+	}
+	return &yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{node}}
+}
+
+// notesOf returns the documents without objects: by the remaining document that they follow, or -1, and those at the end of the file.
+func notesOf(documents []document, slots []slot) (notes map[int][]string, last []string) {
+	remains := map[int]bool{}
+	for _, slot := range slots {
+		remains[slot.from] = true
+	}
+	notes = map[int][]string{}
+	position, after := 0, -1
+	for _, document := range documents {
+		if document.isEmpty() {
+			if document.text != "" {
+				last = append(last, document.text)
+			}
+			continue
+		}
+		if notes[after], last = append(notes[after], last...), nil; remains[position] {
+			after = position
+		}
+		position++
+	}
+	if position == 0 {
+		return map[int][]string{-1: last}, nil
+	}
+	return notes, last
+}
+
+// join makes a file of documents, which starts as the earlier one did.
+func join(name, earlier string, parts []string) string {
+	earlier, hasBOM := strings.CutPrefix(earlier, yamltext.BOM)
+	crlf := yamltext.IsCRLF(earlier)
+	text := strings.Join(parts, "")
+	if !isJSON(name) {
+		text = yamltext.Join(parts, crlf)
+	}
+	marker := yamltext.WithLineEnds(yamltext.Marker+"\n", crlf)
+	if !yamltext.HasMarker(earlier) {
+		text = strings.TrimPrefix(text, marker)
+	} else if !yamltext.HasMarker(text) && !isJSON(name) {
+		text = marker + text
+	}
+	if hasBOM {
+		return yamltext.BOM + text
+	}
+	return text
+}
+
+// writeDocument patches the text of a document. If that does not give exactly the wanted values and comments, it encodes them.
+func writeDocument(name, text, file string, want *yaml.Node) (string, error) {
+	want = asDocument(want)
+	old, _ := decodeDocument(text)
+	lf, asJSON := yamltext.WithLineEnds(text, false), isJSONText(text)
+	var patched string
+	switch {
+	case old == nil || isJSON(name) && !asJSON:
+	case yamltext.Identical(old, want):
+		return text, nil
+	case asJSON:
+		patched = yamltext.PatchJSON(lf, old, want)
+	case !strings.ContainsAny(lf, "\r\u0085\u2028\u2029"): // the parser counts these as lines too
+		patched = yamltext.Patch(lf, old, want)
+	}
+	if got, _ := decodeDocument(patched); got != nil && checkNodes(got, new(int)) == nil && yamltext.Equal(got, want) &&
+		(asJSON || slices.Equal(yamltext.Comments(got), yamltext.Comments(want))) {
+		return patched, nil
+	}
+	if asJSON || isJSON(name) {
+		encoded, err := yamltext.EncodeJSON(want.Content[0], "", "  ")
+		return encoded + "\n", err
+	}
+	return yamltext.Encode(want, yaml.SequenceIndentStyle(yaml.DeriveSeqIndentStyle(cmp.Or(text, file))))
 }

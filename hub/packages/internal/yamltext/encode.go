@@ -1,0 +1,104 @@
+package yamltext
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+)
+
+// Encode writes a value as YAML.
+func Encode(node *yaml.Node, lists yaml.SequenceIndentStyle) (string, error) {
+	text, err := yaml.MarshalWithOptions(forEncoder(node), &yaml.EncoderOptions{SeqIndent: lists})
+	return string(text), err
+}
+
+// forEncoder works around the encoder, which writes "!!merge <<" and moves the comment of a key to the next one if the value is in
+// brackets.
+func forEncoder(node *yaml.Node) *yaml.Node {
+	copied := *node
+	if isMergeKey(node) {
+		copied.Tag = ""
+	}
+	copied.Content = make([]*yaml.Node, len(node.Content))
+	for i, child := range node.Content {
+		value := forEncoder(child)
+		if copied.Content[i] = value; node.Kind != yaml.MappingNode || i%2 == 0 {
+			continue
+		}
+		key := copied.Content[i-1]
+		comment := lineComment(key, value)
+		if key.LineComment, value.LineComment = "", comment; isBlock(value) && value.Anchor == "" {
+			key.LineComment, value.LineComment = comment, ""
+		}
+	}
+	return &copied
+}
+
+// isBlock reports whether the value is a mapping or list with an entry per line.
+func isBlock(node *yaml.Node) bool { return len(node.Content) > 0 && node.Style&yaml.FlowStyle == 0 }
+
+// lineComment returns the comment on the line of a field, which the parser gives to the key or to the value.
+func lineComment(key, value *yaml.Node) string {
+	if key.LineComment == value.LineComment {
+		return strings.Join(commentLines(key.LineComment), " ")
+	}
+	return strings.Join(commentLines(key.LineComment, value.LineComment), " ")
+}
+
+// EncodeJSON writes a value as JSON, with its fields in order and its numbers as they are written. Without indent it takes one line.
+func EncodeJSON(node *yaml.Node, prefix, indent string) (string, error) {
+	node = Flatten(Resolve(node))
+	if node.Kind == yaml.ScalarNode {
+		return scalarJSON(node)
+	}
+	brackets, parts := "[]", []string(nil)
+	if node.Kind == yaml.MappingNode {
+		brackets = "{}"
+	}
+	for _, entry := range entriesOf(node) {
+		part, err := EncodeJSON(entry.value, prefix+indent, indent)
+		if err != nil {
+			return "", err
+		}
+		if entry.key != noKey {
+			part = quote(entry.key.Value) + ": " + part
+		}
+		parts = append(parts, part)
+	}
+	if indent == "" || len(parts) == 0 {
+		return brackets[:1] + strings.Join(parts, ", ") + brackets[1:], nil
+	}
+	line := "\n" + prefix + indent
+	return brackets[:1] + line + strings.Join(parts, ","+line) + "\n" + prefix + brackets[1:], nil
+}
+
+func scalarJSON(node *yaml.Node) (string, error) {
+	switch node.ShortTag() {
+	case yaml.NodeTagNull:
+		return "null", nil
+	case yaml.NodeTagBool:
+		return strings.ToLower(node.Value), nil
+	case yaml.NodeTagInt, yaml.NodeTagFloat:
+		if json.Valid([]byte(node.Value)) {
+			return node.Value, nil
+		}
+		var number float64
+		if err := node.Decode(&number); err != nil {
+			return "", fmt.Errorf("%s is no number: %w", node.Value, err)
+		}
+		text, err := json.Marshal(number)
+		return string(text), err
+	default:
+		return quote(node.Value), nil
+	}
+}
+
+func quote(text string) string {
+	var quoted strings.Builder
+	encoder := json.NewEncoder(&quoted)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(text) // every string can be encoded
+	return strings.TrimSuffix(quoted.String(), "\n")
+}
