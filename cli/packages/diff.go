@@ -18,10 +18,15 @@ func Diff(before, after content.Files) (string, error) {
 		names = content.Files{}
 	}
 	maps.Copy(names, after)
+	delete(names, content.ExecutablesFile)
+	wasExecutable, isExecutable := before.Executables(), after.Executables()
 	var all strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		old, had := before[name]
 		text, has := after[name]
+		if has && wasExecutable[name] != isExecutable[name] {
+			fmt.Fprintf(&all, "Mode of b/%s is now %s\n", name, map[bool]string{false: "644", true: "755"}[isExecutable[name]])
+		}
 		if had == has && old == text {
 			continue
 		}

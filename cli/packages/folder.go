@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -13,9 +14,10 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// Read returns the files in a folder, without git's own and without the link to the hub. Symbolic links are refused: they can lead out of the package.
+// Read returns the files in a folder, without those of git and macOS and without the link to the hub. Symbolic links are refused: they can lead out of the package.
 func Read(dir string) (content.Files, error) {
 	files := content.Files{}
+	var executables []string
 	count, size := 0, int64(0)
 	err := filepath.WalkDir(dir, func(file string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -49,7 +51,12 @@ func Read(dir string) (content.Files, error) {
 		if err != nil {
 			return err
 		}
-		files[filepath.ToSlash(name)] = string(text)
+		if name = filepath.ToSlash(name); name == content.ExecutablesFile || content.IsClutter(name, string(text)) {
+			return nil
+		}
+		if files[name] = string(text); info.Mode()&0o100 != 0 {
+			executables = append(executables, name)
+		}
 		return nil
 	})
 	if err == nil {
@@ -58,12 +65,16 @@ func Read(dir string) (content.Files, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the package in %s: %w", dir, err)
 	}
+	files.SetExecutables(executables)
 	return files, nil
 }
 
 // Write changes the folder from one state to another, and returns how many files changed. Files that are the same are not touched.
 func Write(dir string, before, after content.Files) (int, error) {
-	changed := 0
+	changed, wasExecutable, isExecutable := 0, before.Executables(), after.Executables()
+	before, after = maps.Clone(before), maps.Clone(after)
+	delete(before, content.ExecutablesFile)
+	delete(after, content.ExecutablesFile)
 	// A file can become a folder, or differ from another one in case only, which some file systems take for the same.
 	for _, name := range before.Paths() {
 		if _, ok := after[name]; ok || !inTheWay(name, after) {
@@ -74,11 +85,16 @@ func Write(dir string, before, after content.Files) (int, error) {
 		}
 	}
 	for _, name := range after.Paths() {
-		if text, ok := before[name]; ok && text == after[name] {
+		if text, ok := before[name]; ok && text == after[name] && wasExecutable[name] == isExecutable[name] {
 			continue
 		}
 		changed++
-		if err := replace(filepath.Join(dir, filepath.FromSlash(name)), after[name]); err != nil {
+		file := filepath.Join(dir, filepath.FromSlash(name))
+		err := replace(file, after[name])
+		if err == nil && wasExecutable[name] != isExecutable[name] {
+			err = setExecutable(file, isExecutable[name])
+		}
+		if err != nil {
 			return changed, fmt.Errorf("write the package: %w", err)
 		}
 	}
@@ -95,6 +111,19 @@ func Write(dir string, before, after content.Files) (int, error) {
 		}
 	}
 	return changed, nil
+}
+
+// setExecutable lets those execute a file who can read it, or nobody.
+func setExecutable(file string, executable bool) error {
+	info, err := os.Stat(file)
+	if err != nil {
+		return err
+	}
+	mode := info.Mode().Perm() &^ 0o111
+	if executable {
+		mode |= mode & 0o444 >> 2
+	}
+	return os.Chmod(file, mode)
 }
 
 // inTheWay reports whether a file that goes keeps one of the others from being written.

@@ -64,3 +64,35 @@ func TestAFolderThatIsNoPackageIsNotReadToItsEnd(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestExecutableBitsAreReadAndWritten(t *testing.T) {
+	dir := t.TempDir()
+	var before content.Files
+	for _, executable := range []string{"a.sh", "b.sh"} {
+		after := content.Files{"a.sh": "1", "b.sh": "1"}
+		after.SetExecutables([]string{executable})
+		if changed, err := Write(dir, before, after); err != nil || changed != 2 {
+			t.Fatalf("%d files changed, want 2: %v", changed, err)
+		}
+		if entries, err := os.ReadDir(dir); err != nil || len(entries) != 2 {
+			t.Errorf("the folder has %v: %v", entries, err)
+		}
+		if info, err := os.Stat(filepath.Join(dir, executable)); err != nil || info.Mode().Perm() != 0o755 {
+			t.Errorf("%s is %v: %v", executable, info, err)
+		}
+		if found, err := Read(dir); err != nil || !cmp.Equal(after, found) {
+			t.Error(found, err)
+		}
+		before = after
+	}
+}
+
+func TestFilesOfMacOSAreNoPartOfAPackage(t *testing.T) {
+	dir := t.TempDir()
+	if _, err := Write(dir, nil, content.Files{"a/.DS_Store": "\x00\x00\x00\x01Bud1", "._a.yaml": "\x00\x05\x16\x07\x00", "._mine": "1"}); err != nil {
+		t.Fatal(err)
+	}
+	if found, err := Read(dir); err != nil || !cmp.Equal(content.Files{"._mine": "1"}, found) {
+		t.Error(found, err)
+	}
+}

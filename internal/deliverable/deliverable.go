@@ -153,5 +153,5 @@ func isLocal(object *content.Resource) bool {
 }
 
 func isPackageMetadata(name string) bool {
-	return slices.Contains([]string{content.KptfileName, content.ContextFile, content.IgnoreFile}, path.Base(name))
+	return slices.Contains([]string{content.KptfileName, content.ContextFile, content.IgnoreFile, content.ExecutablesFile}, path.Base(name))
 }
