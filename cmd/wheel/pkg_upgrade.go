@@ -75,7 +75,8 @@ For the package in a folder, OLD is the version that it was cloned from or last 
 in git as REPOSITORY.git/DIR@REF. A package that was cloned from git knows OLD itself. For a published package revision on the hub, NEW is another one; the
 result is a new draft.
 
-Values that both sides changed are conflicts. The command lists them and changes nothing, until you choose a side for all or for each.`,
+Values that both sides changed are conflicts, and so are objects and files that you changed and upstream deleted.
+The command lists them and changes nothing, until you choose a side for all or for each.`,
 		Example: "  wheel pkg upgrade shop --from blueprints/web-v1 --to blueprints/web-v2\n" +
 			"  wheel pkg upgrade shop --from blueprints/web-v1 --to blueprints/web-v2 --take deploy.yaml:spec.replicas=ours --conflict theirs\n" +
 			"  wheel pkg upgrade deployments.shop.main --to blueprints.web.v2",
@@ -103,7 +104,8 @@ Values that both sides changed are conflicts. The command lists them and changes
 	flags := command.Flags()
 	flags.StringVar(&spec.OldUpstream.Name, "from", "", "the old version of the upstream package; default: the one that the package was made from, if it is known")
 	flags.StringVar(&spec.NewUpstream.Name, "to", "", "the new version of the upstream package")
-	flags.StringVar(&strategy, "strategy", string(v1alpha1.ResourceMerge), "resource-merge, fast-forward, force-delete-replace or copy-merge")
+	flags.StringVar(&strategy, "strategy", "",
+		"resource-merge, fast-forward, force-delete-replace or copy-merge; default: upstream.updateStrategy of the Kptfile, or else resource-merge")
 	_ = command.MarkFlagRequired("to") // fails for flags that are not there only
 	decisions.addFlags(command)
 	hub.addFlags(command)

@@ -3,9 +3,6 @@ package merge
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"maps"
-	"path"
-	"slices"
 	"strings"
 
 	"k8s.io/utils/lru"
@@ -25,56 +22,44 @@ type Cache struct{ merges *lru.Cache }
 // NewCache makes a Cache.
 func NewCache() *Cache { return &Cache{merges: lru.New(cachedMerges)} }
 
-// outcome is what came of the contested files of an upgrade, of which some can be gone.
+// outcome is what came of the changed files of an upgrade, of which some can be gone.
 type outcome struct {
-	contested map[string]bool
 	files     content.Files
 	decisions *decisions
 }
 
-// contested merges the contested files, or takes what came of it before.
-func (c *Cache) contested(sides Sides, names map[string]bool, options Options) (*outcome, error) {
+// merge merges the changed files, or takes what came of it before.
+func (c *Cache) merge(changes changes, decisions *decisions) (*outcome, error) {
 	if c == nil {
-		return mergeContested(sides, names, options)
+		return mergeChanges(changes, decisions)
 	}
-	key, err := keyOf(sides, names, options)
+	key, err := keyOf(changes, decisions)
 	if err != nil {
 		return nil, err
 	}
 	if found, ok := c.merges.Get(key); ok {
 		return found.(*outcome), nil
 	}
-	merged, err := mergeContested(sides, names, options)
+	merged, err := mergeChanges(changes, decisions)
 	if err != nil {
 		return nil, err
 	}
-	size := 0
-	for _, text := range merged.files {
-		size += len(text)
-	}
-	if size <= cachedSize {
+	if merged.files.Size() <= cachedSize && len(decisions.open)+len(decisions.warnings) == 0 || changes.Base.Size()+changes.Ours.Size()+changes.Theirs.Size() <= cachedSize {
+		decisions.names = nil
 		c.merges.Add(key, merged)
 	}
 	return merged, nil
 }
 
-// keyOf names all that the merge of the contested files depends on.
-func keyOf(sides Sides, names map[string]bool, options Options) ([sha256.Size]byte, error) {
-	parts := []any{options, slices.Sorted(maps.Keys(names))}
-	for _, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		layout, irrelevant := side.Layout(), sides.Base
-		if mayRepeat(layout) { // sharedNames reads unchanged files too
-			irrelevant = nil
-		}
-		parts = append(parts, changedFiles(side, irrelevant, names).Hash(), layout.Roles)
-		for _, name := range side.Paths() {
-			if path.Base(name) == content.KptfileName { // which say where packages below this one begin
-				parts = append(parts, name)
-			}
-		}
+// keyOf names all that the merge of the changed files depends on.
+func keyOf(changes changes, decisions *decisions) ([sha256.Size]byte, error) {
+	parts := []any{decisions.action, decisions.resolve, decisions.names, changes.names, changes.deleted}
+	for _, side := range changes.all() {
+		layout := side.Layout()
+		parts = append(parts, changes.toParse(side, layout).Hash(), layout.Roles, layout.Explicit)
 	}
-	for _, name := range sides.Theirs.Paths() {
-		if text := sides.Theirs[name]; strings.Contains(text, "CustomResourceDefinition") { // which say how lists are merged
+	for _, name := range changes.Theirs.Paths() {
+		if text := changes.Theirs[name]; strings.Contains(text, "CustomResourceDefinition") { // which say how lists are merged
 			parts = append(parts, name, text)
 		}
 	}

@@ -1,8 +1,10 @@
 package merge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -15,6 +17,42 @@ type decisions struct {
 	open    []v1alpha1.Conflict
 	// samePackage is that of Options.
 	samePackage bool
+	purpose     purpose
+	warnings    []Warning
+	// names has the rendered identities of objects, by their file and their identity before rendering. Users know only the former.
+	names map[string]string
+}
+
+// purpose says what a merge is for.
+type purpose int
+
+const (
+	upgrade purpose = iota
+	// unrender has a rendered package as base and its source as theirs.
+	unrender
+	// findOverlaps has the rendered base as theirs. Values that both sides changed are conflicts even if they agree.
+	findOverlaps
+)
+
+// Warning is about a change of one side that is not in the result, and that needs no decision.
+type Warning struct{ File, Message string }
+
+func (d *decisions) warn(file, resource, path, message string) {
+	if place := strings.TrimSpace(d.nameOf(file, resource) + " " + path); place != "" {
+		message = place + ": " + message
+	}
+	d.warnings = append(d.warnings, Warning{File: file, Message: message})
+}
+
+func (d *decisions) nameOf(file, resource string) string {
+	return cmp.Or(d.names[file+" "+resource], resource)
+}
+
+// part returns the same decisions for a part of the package, with nothing decided yet.
+func (d *decisions) part() *decisions {
+	part := *d
+	part.used, part.open, part.warnings = make([]bool, len(d.used)), nil, nil
+	return &part
 }
 
 func newDecisions(options Options) (*decisions, error) {
@@ -33,6 +71,7 @@ func newDecisions(options Options) (*decisions, error) {
 
 // takesTheirs decides a conflict. One that stays open keeps ours, so that the merge goes on and finds all others.
 func (d *decisions) takesTheirs(conflict v1alpha1.Conflict) bool {
+	conflict.Resource = d.nameOf(conflict.File, conflict.Resource)
 	decided := slices.IndexFunc(d.resolve, func(r v1alpha1.ConflictResolution) bool {
 		return r.File == conflict.File && r.Path == conflict.Path && (r.Resource == "" || r.Resource == conflict.Resource)
 	})
@@ -50,7 +89,7 @@ func (d *decisions) takesTheirs(conflict v1alpha1.Conflict) bool {
 
 // add takes over what was decided about a part of the package.
 func (d *decisions) add(part *decisions) {
-	d.open = append(d.open, part.open...)
+	d.open, d.warnings = append(d.open, part.open...), append(d.warnings, part.warnings...)
 	for i, used := range part.used {
 		d.used[i] = d.used[i] || used
 	}

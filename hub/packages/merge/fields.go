@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -8,27 +9,59 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/origin"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/hub/packages/schema"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // merger merges the three states of one object. Values that a side does not have are nil.
 type merger struct {
-	// decide reports whether a conflict takes theirs.
-	decide func(conflict v1alpha1.Conflict) bool
+	*decisions
+	// file and resource name the object in conflicts.
+	file, resource string
 	// keysAt returns what schema.ListKeys does, for objects without a schema. It may be nil.
 	keysAt func(path string) [][]string
 }
 
+// lazySchema returns the schema of a value, or nil. Loading schemas is slow, and only lists that both sides changed need them.
+type lazySchema func() *openapi.ResourceSchema
+
+// document merges an object, and the comments before and after it, such as a licence. Base may be nil.
+func (m merger) document(base, ours, theirs *content.Resource, known lazySchema) *yaml.RNode {
+	var baseNode, baseDocument *yaml.Node
+	if base != nil {
+		baseNode, baseDocument = base.YNode(), base.Document()
+	}
+	node := relink(m.value("", baseNode, ours.YNode(), theirs.YNode(), known), map[string]*yaml.Node{})
+	document := yaml.Node{}
+	if ours.Document().Kind == yaml.DocumentNode && theirs.Document().Kind == yaml.DocumentNode && (base == nil || baseDocument != baseNode) {
+		document = *m.withComments("", ours.Document(), baseDocument, ours.Document(), theirs.Document())
+	} else if ours.Document().Kind == yaml.DocumentNode { // items of Lists have no document
+		document = *ours.Document()
+	}
+	document.Kind, document.Content = yaml.DocumentNode, []*yaml.Node{node}
+	return yaml.NewRNode(&document)
+}
+
 // value merges the values at a path.
-func (m merger) value(path string, base, ours, theirs *yaml.Node, known *openapi.ResourceSchema) *yaml.Node {
+func (m merger) value(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+	agree := m.purpose != findOverlaps
 	switch {
-	case identical(base, theirs) || identical(ours, theirs):
+	case yamltext.Identical(base, theirs) || agree && yamltext.Identical(ours, theirs):
 		return ours
-	case identical(base, ours):
+	case yamltext.Identical(base, ours):
 		return theirs
+	case isKind(yaml.AliasNode, base) || isKind(yaml.AliasNode, ours) || isKind(yaml.AliasNode, theirs):
+		return m.alias(path, base, ours, theirs, known)
 	case isKind(yaml.MappingNode, ours, theirs) && (base == nil || base.Kind == yaml.MappingNode):
 		return m.mapping(path, base, ours, theirs, known)
+	case m.purpose == unrender && isKind(yaml.MappingNode, base, ours) && theirs == nil: // the pipeline made the mapping, and we added to it
+		if left := m.mapping(path, base, ours, &yaml.Node{}, known); len(left.Content) > 0 {
+			return left
+		}
+		return nil
 	case isKind(yaml.SequenceNode, ours, theirs) && (base == nil || base.Kind == yaml.SequenceNode):
 		if merged := m.list(path, base, ours, theirs, known); merged != nil {
 			return merged
@@ -36,51 +69,108 @@ func (m merger) value(path string, base, ours, theirs *yaml.Node, known *openapi
 	}
 	taken := ours
 	switch {
-	case equal(base, theirs) || equal(ours, theirs):
-	case equal(base, ours):
+	case yamltext.Equal(base, theirs) || agree && yamltext.Equal(ours, theirs):
+	case yamltext.Equal(base, ours):
 		taken = theirs
-	case m.decide(v1alpha1.Conflict{Path: path, Base: text(base), Ours: text(ours), Theirs: text(theirs)}):
+	case m.takesTheirs(v1alpha1.Conflict{File: m.file, Resource: m.resource, Path: path, Base: text(base), Ours: text(ours), Theirs: text(theirs)}):
 		taken = theirs
 	}
-	return withComments(taken, base, ours, theirs)
+	if taken == nil && ours != nil && base != nil && len(addedComments(base, ours)) > 0 {
+		m.warn(m.file, m.resource, path, "upstream removed the value, and your comment went with it")
+	}
+	return m.withComments(path, taken, base, ours, theirs)
 }
 
 func isKind(kind yaml.Kind, nodes ...*yaml.Node) bool {
 	return !slices.ContainsFunc(nodes, func(node *yaml.Node) bool { return node == nil || node.Kind != kind })
 }
 
+// alias merges the values that aliases stand for, as if they were written out. relink decides whether the result can stay an alias.
+func (m merger) alias(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+	sides := []*yaml.Node{base, ours, theirs}
+	for i, side := range sides {
+		if isKind(yaml.AliasNode, side) {
+			sides[i] = expand(side)
+		}
+	}
+	merged := m.value(path, sides[0], sides[1], sides[2], known)
+	form := ours
+	if base != nil && ours != nil && base.Kind == ours.Kind && base.Value == ours.Value {
+		form = theirs
+	}
+	if merged == nil || !isKind(yaml.AliasNode, form) {
+		return merged
+	}
+	return m.withComments(path, &yaml.Node{Kind: yaml.AliasNode, Value: form.Value, Alias: merged}, base, ours, theirs)
+}
+
 // mapping merges field by field.
-func (m merger) mapping(path string, base, ours, theirs *yaml.Node, known *openapi.ResourceSchema) *yaml.Node {
-	merged := *withComments(ours, base, ours, theirs)
+func (m merger) mapping(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+	if inherits(base) || inherits(ours) || inherits(theirs) {
+		return m.inheriting(path, base, ours, theirs, known)
+	}
+	merged := *m.withComments(path, ours, base, ours, theirs)
 	merged.Content = nil
-	names := mergeOrder(fieldNames(base), fieldNames(ours), fieldNames(theirs))
-	inBase, inOurs, inTheirs := fieldsOf(base), fieldsOf(ours), fieldsOf(theirs)
-	for _, name := range names {
+	inBase, inOurs, inTheirs := yamltext.Fields(base), yamltext.Fields(ours), yamltext.Fields(theirs)
+	for _, name := range mergeOrder(fieldNames(base), fieldNames(ours), fieldNames(theirs)) {
 		baseKey, baseValue := inBase(name)
 		oursKey, oursValue := inOurs(name)
 		theirsKey, theirsValue := inTheirs(name)
-		value := m.value(join(path, name), baseValue, oursValue, theirsValue, schema.Field(known, name))
-		if value == nil {
-			continue
+		at := join(path, name)
+		if value := m.value(at, baseValue, oursValue, theirsValue, func() *openapi.ResourceSchema { return schema.Field(known(), name) }); value != nil {
+			merged.Content = append(merged.Content, m.withComments(at, cmp.Or(oursKey, theirsKey), baseKey, oursKey, theirsKey), value)
 		}
-		key := oursKey
-		if key == nil {
-			key = theirsKey
-		}
-		merged.Content = append(merged.Content, withComments(key, baseKey, oursKey, theirsKey), value)
 	}
 	return &merged
 }
 
-// list merges element by element. It returns nil where elements cannot be told apart: such a list is one value.
-func (m merger) list(path string, base, ours, theirs *yaml.Node, known *openapi.ResourceSchema) *yaml.Node {
-	choices := schema.ListKeys(known)
+func inherits(mapping *yaml.Node) bool { return yamltext.Flatten(mapping) != mapping }
+
+// inheriting merges mappings with "<<" as if the inherited fields were written out, and keeps that key if it still gives the result.
+func (m merger) inheriting(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+	flatten := func(mapping *yaml.Node) *yaml.Node {
+		flat := yamltext.Flatten(mapping)
+		for i := 0; flat != mapping && i < len(flat.Content); i++ {
+			if i >= len(mapping.Content)-2 { // the inherited fields come last
+				flat.Content[i] = expand(flat.Content[i])
+			}
+		}
+		return flat
+	}
+	flat := m.mapping(path, flatten(base), flatten(ours), flatten(theirs), known)
+	_, inBase := yamltext.Lookup(base, "<<")
+	key, inOurs := yamltext.Lookup(ours, "<<")
+	_, inTheirs := yamltext.Lookup(theirs, "<<")
+	quiet := merger{decisions: &decisions{action: m.action}}
+	parent := quiet.value(path, inBase, inOurs, inTheirs, known)
+	if key == nil || parent == nil {
+		return flat
+	}
+	short := *flat
+	short.Content = []*yaml.Node{key, parent}
+	for i := 0; i < len(flat.Content); i += 2 {
+		ownOurs, _ := yamltext.Lookup(ours, flat.Content[i].Value)
+		ownTheirs, _ := yamltext.Lookup(theirs, flat.Content[i].Value)
+		if ownOurs != nil || ownTheirs != nil {
+			short.Content = append(short.Content, flat.Content[i:i+2]...)
+		}
+	}
+	if yamltext.Equal(&short, flat) {
+		return &short
+	}
+	return flat
+}
+
+// list merges element by element. It returns nil where elements cannot be told apart, or each side has another order for them: such a
+// list is one value.
+func (m merger) list(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+	choices := schema.ListKeys(known())
 	if m.keysAt != nil {
 		choices = m.keysAt(path)
 	}
 	var indexes [3]map[string]*yaml.Node
 	var orders [3][]string
-	if !slices.ContainsFunc(choices, func(keys []string) bool {
+	chosen := slices.IndexFunc(choices, func(keys []string) bool {
 		for i, side := range []*yaml.Node{base, ours, theirs} {
 			indexes[i], orders[i] = indexElements(side, keys)
 			if indexes[i] == nil {
@@ -88,14 +178,15 @@ func (m merger) list(path string, base, ours, theirs *yaml.Node, known *openapi.
 			}
 		}
 		return true
-	}) {
+	})
+	if chosen < 0 || !sameOrder(orders[0], orders[1]) && !sameOrder(orders[0], orders[2]) && !sameOrder(orders[1], orders[2]) {
 		return nil
 	}
-	known = schema.Elements(known)
-	merged := *withComments(ours, base, ours, theirs)
+	merged := *m.withComments(path, ours, base, ours, theirs)
 	merged.Content = nil
 	for _, id := range mergeOrder(orders[0], orders[1], orders[2]) {
-		value := m.value(path+"["+id+"]", indexes[0][id], indexes[1][id], indexes[2][id], known)
+		label := elementID(cmp.Or(indexes[1][id], indexes[0][id], indexes[2][id]), choices[chosen], true)
+		value := m.value(path+"["+label+"]", indexes[0][id], indexes[1][id], indexes[2][id], func() *openapi.ResourceSchema { return schema.Elements(known()) })
 		if value != nil {
 			merged.Content = append(merged.Content, value)
 		}
@@ -103,7 +194,7 @@ func (m merger) list(path string, base, ours, theirs *yaml.Node, known *openapi.
 	return &merged
 }
 
-// indexElements returns the elements of a list by their keys, written as name=web, and nil where two have the same or one has none.
+// indexElements returns the elements of a list by their keys, and nil where two have the same or one has none.
 func indexElements(list *yaml.Node, keys []string) (map[string]*yaml.Node, []string) {
 	index := map[string]*yaml.Node{}
 	var order []string
@@ -111,16 +202,7 @@ func indexElements(list *yaml.Node, keys []string) (map[string]*yaml.Node, []str
 		return index, nil
 	}
 	for _, element := range list.Content {
-		if element.Kind != yaml.MappingNode {
-			return nil, nil
-		}
-		var parts []string
-		for _, key := range keys {
-			if _, value := lookup(element, key); value != nil {
-				parts = append(parts, key+"="+value.Value)
-			}
-		}
-		id := strings.Join(parts, ",")
+		id := elementID(element, keys, false)
 		if _, ok := index[id]; ok || id == "" {
 			return nil, nil
 		}
@@ -130,11 +212,73 @@ func indexElements(list *yaml.Node, keys []string) (map[string]*yaml.Node, []str
 	return index, order
 }
 
+// elementID writes the keys of an element as name=web. In a label, for paths, the image of a function is complete.
+func elementID(element *yaml.Node, keys []string, label bool) string {
+	if element = yamltext.Flatten(yamltext.Resolve(element)); element.Kind != yaml.MappingNode {
+		return ""
+	}
+	var parts []string
+	for _, key := range keys {
+		field := strings.TrimSuffix(key, anyVersion)
+		if _, value := yamltext.Lookup(element, field); value != nil && field != key && !label {
+			parts = append(parts, field+"="+functionName(yamltext.Resolve(value).Value))
+		} else if value != nil {
+			parts = append(parts, field+"="+yamltext.Resolve(value).Value)
+		}
+	}
+	return strings.Join(parts, ",")
+}
+
+// withComments returns the node with the comments and the anchor of the side that changed them, and ours where both did.
+func (m merger) withComments(path string, node, base, ours, theirs *yaml.Node) *yaml.Node {
+	if node == nil || ours == nil || theirs == nil {
+		return node
+	}
+	base = cmp.Or(base, &yaml.Node{})
+	comment := func(base, ours, theirs string) string {
+		if ours == base {
+			return theirs
+		}
+		if theirs != base && theirs != ours && origin.Strip(theirs) != "" && origin.Strip(theirs) != origin.Strip(base) {
+			m.warn(m.file, m.resource, path, "both changed a comment, and yours stays instead of "+theirs)
+		}
+		return ours
+	}
+	merged := *node
+	merged.HeadComment = comment(base.HeadComment, ours.HeadComment, theirs.HeadComment)
+	merged.LineComment = comment(base.LineComment, ours.LineComment, theirs.LineComment)
+	merged.FootComment = comment(base.FootComment, ours.FootComment, theirs.FootComment)
+	if merged.Kind != yaml.AliasNode {
+		if merged.Anchor = ours.Anchor; ours.Anchor == base.Anchor {
+			merged.Anchor = theirs.Anchor
+		}
+	}
+	return &merged
+}
+
+// addedComments returns the comment lines that only the second value has, other than origins.
+func addedComments(before, after *yaml.Node) []string {
+	known := sets.New("")
+	for _, line := range yamltext.Comments(before) {
+		known.Insert(origin.Strip(line))
+	}
+	var added []string
+	for _, line := range yamltext.Comments(after) {
+		if line = origin.Strip(line); !known.Has(line) {
+			added = append(added, line)
+		}
+	}
+	return added
+}
+
 // mergeOrder returns the names of all sides. They are in the order of theirs, unless ours changed the order; names of the other side
 // only come after the name that they follow there.
 func mergeOrder(base, ours, theirs []string) []string {
+	if slices.Equal(ours, theirs) {
+		return ours
+	}
 	first, second := ours, theirs
-	if slices.Equal(common(ours, base), common(base, ours)) && !slices.Equal(common(theirs, base), common(base, theirs)) {
+	if sameOrder(ours, base) && !sameOrder(theirs, base) {
 		first, second = theirs, ours
 	}
 	known := sets.New(first...)
@@ -152,6 +296,11 @@ func mergeOrder(base, ours, theirs []string) []string {
 		merged = append(append(merged, name), followers[name]...)
 	}
 	return merged
+}
+
+// sameOrder reports whether the names that both have are in the same order.
+func sameOrder(a, b []string) bool {
+	return slices.Equal(a, b) || slices.Equal(common(a, b), common(b, a))
 }
 
 // common returns the names that are among others too.

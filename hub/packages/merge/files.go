@@ -1,6 +1,7 @@
 package merge
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"maps"
@@ -11,64 +12,187 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// mergeFiles takes each file from the side that changed it. Files that both sides changed are merged object by object.
-func mergeFiles(sides Sides, options Options, decisions *decisions) (content.Files, error) {
-	merged := content.Files{}
-	contested := map[string]bool{}
+// changes are the files that a merge has to look into.
+type changes struct {
+	Sides
+	// names are the files that either side changed, and deleted the folders of the packages that we deleted.
+	names, deleted []string
+}
+
+// mergeFiles takes each file from the side that changed it. If both sides changed files, those are merged object by object, since
+// objects can move between them.
+func mergeFiles(sides Sides, cache *Cache, decisions *decisions) (content.Files, error) {
 	var independent []string
-	if !options.SamePackage {
+	if !decisions.samePackage {
 		independent = independentPackages(sides)
 	}
+	deleted := deletedPackages(sides)
+	if decisions.purpose == upgrade {
+		sides = followRenames(sides, independent)
+	}
+	merged, changes := content.Files{}, changes{Sides: sides, deleted: append(deleted, deletedPackages(sides)...)}
+	var oursChanged, theirsChanged bool
 	for _, name := range union(sides.Base, sides.Ours, sides.Theirs) {
 		base, ours, theirs := version(sides.Base, name), version(sides.Ours, name), version(sides.Theirs, name)
 		taken := ours
 		switch {
-		case slices.ContainsFunc(independent, func(folder string) bool { return strings.HasPrefix(name, folder) }):
-		case path.Base(name) == content.KptfileName:
-			kptfile, err := mergeKptfile(name, base, ours, theirs, decisions)
-			if err != nil {
+		case same(base, ours) && same(base, theirs) || name == content.ExecutablesFile:
+		case content.IsClutter(name, cmp.Or(sides.Ours[name], sides.Theirs[name], sides.Base[name])):
+			if same(base, ours) {
+				taken = theirs
+			}
+		case isBelow(name, independent):
+			if !alike(base, theirs) && !alike(ours, theirs) {
+				decisions.warn(name, "", "", "upstream's change is not taken: this subpackage has its own upstream")
+			}
+		case path.Base(name) == content.KptfileName && (base != nil || !isBelow(name, changes.deleted)):
+			var err error
+			if taken, err = mergeKptfile(name, base, ours, theirs, decisions); err != nil {
 				return nil, err
 			}
-			taken = kptfile
-		case same(base, theirs) || same(ours, theirs):
-		case same(base, ours):
-			taken = theirs
+		case name == content.ContextFile && same(base, theirs): // so that copies with different names share a merge
 		default:
-			contested[name] = true
+			changes.names = append(changes.names, name)
+			oursChanged, theirsChanged = oursChanged || !alike(base, ours), theirsChanged || !alike(base, theirs)
+			continue
 		}
-		if taken != nil {
-			merged[name] = *taken
+		put(merged, name, taken)
+	}
+	if oursChanged && theirsChanged {
+		outcome, err := cache.merge(changes, decisions.part())
+		if err != nil {
+			return nil, err
+		}
+		decisions.add(outcome.decisions)
+		maps.Copy(merged, outcome.files)
+	} else {
+		for _, name := range changes.names {
+			put(merged, name, changes.mergeText(name, decisions))
 		}
 	}
-	if len(contested) == 0 {
-		return merged, nil
-	}
-	between, err := options.Cache.contested(sides, contested, options)
-	if err != nil {
-		return nil, err
-	}
-	decisions.add(between.decisions)
-	maps.DeleteFunc(merged, func(name, _ string) bool { return between.contested[name] })
-	maps.Copy(merged, between.files)
+	mergeModes(merged, sides)
 	return merged, nil
 }
 
-// mergeText decides about a file without Kubernetes objects that both sides changed.
-func mergeText(name string, base, ours, theirs *string, decisions *decisions) *string {
-	if ours == nil { // deleted here: it stays away
-		return nil
+func put(files content.Files, name string, text *string) {
+	if text != nil {
+		files[name] = *text
 	}
-	if theirs == nil { // deleted upstream, and changed here
+}
+
+func isBelow(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(name, folder) })
+}
+
+const (
+	staysDeleted     = "upstream changed it, and it stays deleted"
+	inDeletedPackage = "not added, since you deleted its subpackage"
+)
+
+// mergeText merges a file as one value.
+func (c changes) mergeText(name string, decisions *decisions) *string {
+	base, ours, theirs := version(c.Base, name), version(c.Ours, name), version(c.Theirs, name)
+	switch {
+	case same(base, theirs):
+		return ours
+	case base == nil && ours == nil && isBelow(name, c.deleted):
+		decisions.warn(name, "", "", inDeletedPackage)
+		return nil
+	case alike(base, ours):
+		return withOurLineEnds(base, ours, theirs)
+	case alike(base, theirs) || alike(ours, theirs):
+		return ours
+	case ours == nil:
+		decisions.warn(name, "", "", staysDeleted)
+		return nil
+	case decisions.takesTheirs(v1alpha1.Conflict{File: name, Base: excerpt(base), Ours: excerpt(ours), Theirs: excerpt(theirs)}):
+		return withOurLineEnds(base, ours, theirs)
+	default:
 		return ours
 	}
-	conflict := v1alpha1.Conflict{File: name, Base: excerpt(base), Ours: excerpt(ours), Theirs: excerpt(theirs)}
-	if decisions.takesTheirs(conflict) {
+}
+
+// withOurLineEnds returns theirs, with our line ends if we converted them.
+func withOurLineEnds(base, ours, theirs *string) *string {
+	if base == nil || ours == nil || theirs == nil || yamltext.IsCRLF(*base) == yamltext.IsCRLF(*ours) || content.IsBinary(*theirs) {
 		return theirs
 	}
-	return ours
+	converted := yamltext.WithLineEnds(*theirs, yamltext.IsCRLF(*ours))
+	return &converted
+}
+
+// mergeModes makes each file executable or not, like the side that changed that.
+func mergeModes(merged content.Files, sides Sides) {
+	base, ours, theirs := sides.Base.Executables(), sides.Ours.Executables(), sides.Theirs.Executables()
+	var executables []string
+	for name := range merged {
+		executable := ours[name]
+		if version(sides.Ours, name) == nil || ours[name] == base[name] && version(sides.Theirs, name) != nil {
+			executable = theirs[name]
+		}
+		if executable {
+			executables = append(executables, name)
+		}
+	}
+	merged.SetExecutables(executables)
+}
+
+// deletedPackages returns the folders of the packages below this one of which we have no file left.
+func deletedPackages(sides Sides) []string {
+	var folders []string
+	for _, name := range sides.Base.Paths() {
+		if folder, ok := strings.CutSuffix(name, "/"+content.KptfileName); ok && version(sides.Ours, name) == nil {
+			folders = append(folders, folder+"/")
+		}
+	}
+	for name, data := range sides.Ours {
+		folders = slices.DeleteFunc(folders, func(folder string) bool { return strings.HasPrefix(name, folder) && !content.IsClutter(name, data) })
+	}
+	return folders
+}
+
+// followRenames moves a file on all sides if one side renamed it without changing it. Objects need no such help.
+func followRenames(sides Sides, independent []string) Sides {
+	sides = Sides{Base: maps.Clone(sides.Base), Ours: maps.Clone(sides.Ours), Theirs: maps.Clone(sides.Theirs)}
+	only := func(side, other content.Files) map[string][]string {
+		names := map[string][]string{}
+		for name, text := range side {
+			if _, ok := other[name]; ok || text == "" || isBelow(name, independent) || name == content.KptfileName || name == content.ExecutablesFile {
+				continue
+			}
+			if path.Base(name) == content.KptfileName || !content.IsManifestName(name) || !strings.Contains(text, "apiVersion") {
+				text = yamltext.WithLineEnds(text, false)
+				names[text] = append(names[text], name)
+			}
+		}
+		return names
+	}
+	for _, pair := range [][2]content.Files{{sides.Theirs, sides.Ours}, {sides.Ours, sides.Theirs}} {
+		added := only(pair[0], sides.Base)
+		for text, gone := range only(sides.Base, pair[0]) {
+			if len(gone) == 1 && len(added[text]) == 1 && version(pair[1], added[text][0]) == nil {
+				rename(sides.Base, gone[0], added[text][0])
+				rename(pair[1], gone[0], added[text][0])
+			}
+		}
+	}
+	return sides
+}
+
+func rename(files content.Files, from, to string) {
+	text, ok := files[from]
+	if !ok {
+		return
+	}
+	if executables := files.Executables(); executables[from] {
+		files.SetExecutables(append(slices.Collect(maps.Keys(executables)), to))
+	}
+	files[to] = text
+	delete(files, from)
 }
 
 // independentPackages returns the folders of packages below this one that were given an upstream of their own here. They are upgraded by
@@ -80,28 +204,20 @@ func independentPackages(sides Sides) []string {
 		if !ok {
 			continue
 		}
-		if upstream := upstreamOf(ours); upstream != "" && upstream != upstreamOf(sides.Base[name]) {
+		if upstream := upstreamOf(ours); upstream != nil && !yamltext.Equal(upstream, upstreamOf(sides.Base[name])) {
 			folders = append(folders, folder+"/")
 		}
 	}
 	return folders
 }
 
-// upstreamOf returns the upstream that the Kptfile names, and nothing where there is none or the file cannot be read.
-func upstreamOf(kptfile string) string {
-	node, err := yaml.Parse(kptfile)
+// upstreamOf returns the repository that the Kptfile names as upstream, and nil where there is none or the file cannot be read.
+func upstreamOf(kptfile string) *yaml.Node {
+	resource, err := parseKptfile(content.KptfileName, &kptfile)
 	if err != nil {
-		return ""
+		return nil
 	}
-	upstream, err := node.Pipe(yaml.Get("upstream"))
-	if err != nil || upstream == nil {
-		return ""
-	}
-	text, err := upstream.String()
-	if err != nil {
-		return ""
-	}
-	return text
+	return fieldAt(resource.YNode(), "upstream", "git")
 }
 
 // excerpt shortens the text of a file for a conflict.
@@ -121,6 +237,11 @@ func excerpt(text *string) string {
 
 func same(a, b *string) bool {
 	return a == b || a != nil && b != nil && *a == *b
+}
+
+// alike reports whether two states of a file differ at most in their line ends.
+func alike(a, b *string) bool {
+	return same(a, b) || a != nil && b != nil && yamltext.WithLineEnds(*a, false) == yamltext.WithLineEnds(*b, false) && !content.IsBinary(*a)
 }
 
 // union returns the paths that any of the sides has, in order.

@@ -1,32 +1,39 @@
 package merge
 
 import (
+	"path"
 	"slices"
+	"strings"
 
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 )
 
-// ownFields of a Kptfile say which package it is and where it came from. They are never merged.
+// ownFields of a Kptfile say which package it is and where it came from. Where we changed one, it is no edit and upstream's is ignored.
 var ownFields = [][]string{{"metadata", "name"}, {"metadata", "namespace"}, {"upstream"}, {"upstreamLock"}, {"status"}}
 
 // mergeKptfile merges a Kptfile, with the package's own name and upstream. The texts are nil where a side does not have the file.
 func mergeKptfile(name string, base, ours, theirs *string, decisions *decisions) (*string, error) {
-	if ours == nil {
-		if base != nil { // deleted here: it stays away
-			return nil, nil
-		}
-		return theirs, nil
-	}
-	if theirs == nil || same(base, theirs) {
-		if theirs == nil && base != nil && same(base, ours) {
-			return nil, nil
-		}
+	switch {
+	case same(base, theirs):
 		return ours, nil
+	case alike(base, ours):
+		return withOurLineEnds(base, ours, theirs), nil
+	case theirs == nil && ours != nil && sameKptfile(name, *base, *ours):
+		return nil, nil
+	case ours == nil || theirs == nil:
+		var sides [3]content.Files
+		for i, text := range []*string{base, ours, theirs} {
+			sides[i] = content.Files{}
+			put(sides[i], name, text)
+		}
+		return changes{Sides: Sides{sides[0], sides[1], sides[2]}}.mergeText(name, decisions), nil
 	}
-	nodes, resources := make([]*yaml.Node, 3), make([]*content.Resource, 3)
+	var nodes [3]*yaml.Node
+	var resources [3]*content.Resource
 	for i, text := range []*string{base, ours, theirs} {
 		resource, err := parseKptfile(name, text)
 		if err != nil {
@@ -37,41 +44,35 @@ func mergeKptfile(name string, base, ours, theirs *string, decisions *decisions)
 		}
 	}
 	for _, field := range ownFields {
-		if !decisions.samePackage {
+		if !decisions.samePackage && !yamltext.Equal(fieldAt(nodes[0], field...), fieldAt(nodes[1], field...)) {
 			copyField(nodes[0], nodes[1], field)
 			copyField(nodes[2], nodes[1], field)
 		}
 	}
-	merge := merger{
-		keysAt: kptfileKeys,
-		decide: func(conflict v1alpha1.Conflict) bool {
-			conflict.File, conflict.Resource = name, content.KptfileName
-			return decisions.takesTheirs(conflict)
-		},
+	merged, form := resources[2], *withOurLineEnds(base, ours, theirs)
+	if base == nil || !yamltext.Identical(resources[0].Document(), resources[1].Document()) || len(addedNotes(*base, *ours)) > 0 {
+		merge := merger{decisions: decisions, file: name, resource: content.KptfileName, keysAt: kptfileKeys}
+		merged = &content.Resource{RNode: merge.document(resources[0], resources[1], resources[2], func() *openapi.ResourceSchema { return nil }), File: name}
+		form = mergeNotes(base, *ours, theirs)
 	}
-	merged := inDocument(merge.value("", nodes[0], nodes[1], nodes[2], nil), resources[0], resources[1], resources[2])
-	written, err := content.Files{name: *ours}.Write([]*content.Resource{{RNode: merged, File: name}})
-	if err != nil {
-		return nil, err
-	}
-	text := written[name]
-	return &text, nil
+	written, err := new(content.Layout).WriteFile(name, form, []*content.Resource{merged})
+	return &written, err
 }
 
-// sameKptfile reports whether the Kptfiles differ in nothing but the package's own fields.
-func sameKptfile(name, base, ours string) (bool, error) {
+// sameKptfile reports whether the Kptfiles can be read, and differ in nothing but the package's own fields.
+func sameKptfile(name, base, ours string) bool {
 	before, err := parseKptfile(name, &base)
 	if err != nil {
-		return false, err
+		return false
 	}
 	after, err := parseKptfile(name, &ours)
 	if err != nil {
-		return false, err
+		return false
 	}
 	for _, field := range ownFields {
 		copyField(before.YNode(), after.YNode(), field)
 	}
-	return equal(before.YNode(), after.YNode()), nil
+	return yamltext.Equal(before.YNode(), after.YNode())
 }
 
 func parseKptfile(name string, text *string) (*content.Resource, error) {
@@ -85,22 +86,21 @@ func parseKptfile(name string, text *string) (*content.Resource, error) {
 	return resources[0], nil
 }
 
+func fieldAt(node *yaml.Node, path ...string) *yaml.Node {
+	for _, name := range path {
+		_, node = yamltext.Lookup(node, name)
+	}
+	return node
+}
+
 // copyField gives a field the same value as in another mapping, or removes it where that has none.
 func copyField(to, from *yaml.Node, path []string) {
-	for ; len(path) > 1; path = path[1:] {
-		_, to = lookup(to, path[0])
-		_, from = lookup(from, path[0])
-	}
-	if to == nil || to.Kind != yaml.MappingNode {
+	last := len(path) - 1
+	if to = fieldAt(to, path[:last]...); to == nil || to.Kind != yaml.MappingNode {
 		return
 	}
-	key, value := lookup(from, path[0])
-	at := -1
-	for i := 0; i+1 < len(to.Content); i += 2 {
-		if to.Content[i].Value == path[0] {
-			at = i
-		}
-	}
+	key, value := yamltext.Lookup(fieldAt(from, path[:last]...), path[last])
+	at := 2 * slices.Index(fieldNames(to), path[last])
 	switch {
 	case at >= 0 && value != nil:
 		to.Content[at], to.Content[at+1] = key, value
@@ -111,14 +111,25 @@ func copyField(to, from *yaml.Node, path []string) {
 	}
 }
 
+// anyVersion after a key says that its value is an image, of which only the name counts.
+const anyVersion = ":*"
+
 // kptfileKeys tells the functions of a pipeline apart by name, and where one has none by image.
 func kptfileKeys(path string) [][]string {
 	switch path {
 	case "pipeline.mutators", "pipeline.validators":
-		return [][]string{{"name"}, {"image"}, {"exec"}}
+		const image = "image" + anyVersion
+		return [][]string{{"name"}, {image}, {"image"}, {"exec"}, {image, "exec", "configPath"}, {image, "exec", "configPath", "name"}}
 	case "info.readinessGates":
 		return [][]string{{"conditionType"}}
 	default:
 		return nil
 	}
+}
+
+// functionName returns an image without its registry, tag and digest.
+func functionName(image string) string {
+	image, _, _ = strings.Cut(image, "@")
+	image, _, _ = strings.Cut(path.Base(image), ":")
+	return image
 }

@@ -1,303 +1,213 @@
 package merge
 
 import (
-	"fmt"
+	"cmp"
 	"maps"
-	"path"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 
-	"sigs.k8s.io/kustomize/kyaml/yaml"
+	"sigs.k8s.io/kustomize/kyaml/openapi"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/origin"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/hub/packages/schema"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// versions are the three states of one object: base, ours and theirs. Each may be missing.
-type versions [3]*content.Resource
+// mergeChanges merges the changed files object by object.
+func mergeChanges(changes changes, decisions *decisions) (*outcome, error) {
+	matched, err := match(changes, decisions.purpose)
+	if err != nil {
+		return nil, err
+	}
+	var schemaErr error
+	schemas := sync.OnceValue(func() (loaded *schema.Schemas) {
+		loaded, schemaErr = schema.Load(changes.Theirs)
+		return loaded
+	})
+	placed := map[string]map[*object]*content.Resource{}
+	for _, one := range matched.objects {
+		merged := changes.mergeObject(one, schemas, decisions)
+		if merged == nil {
+			continue
+		}
+		file := changes.destination(one)
+		if placed[file] == nil {
+			placed[file] = map[*object]*content.Resource{}
+		}
+		placed[file][one] = merged
+		if decisions.purpose == unrender && one.ours != nil && one.ours.Identity() != merged.Identity() {
+			decisions.names[file+" "+merged.Identity()] = decisions.nameOf(one.ours.File, one.ours.Identity())
+		}
+	}
+	if schemaErr != nil || decisions.purpose == findOverlaps {
+		return &outcome{decisions: decisions}, schemaErr
+	}
+	files, layout := content.Files{}, changes.Ours.Layout()
+	for _, name := range changes.names {
+		if !matched.withObjects[name] {
+			put(files, name, changes.mergeText(name, decisions))
+			continue
+		}
+		text, err := changes.write(name, layout, matched, placed[name])
+		if err != nil {
+			return nil, err
+		}
+		put(files, name, text)
+	}
+	return &outcome{files: files, decisions: decisions}, nil
+}
 
-// mergeContested merges the files that both sides changed, object by object. Files that objects were moved to or from are contested too.
-func mergeContested(sides Sides, contested map[string]bool, options Options) (*outcome, error) {
-	decisions, err := newDecisions(options)
-	if err != nil {
-		return nil, err
+// mergeObject returns the object with the changes of both sides, or nil where it is gone.
+func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decisions *decisions) *content.Resource {
+	switch {
+	case o.ours == nil && o.base != nil:
+		if o.theirs != nil && !yamltext.Equal(o.base.YNode(), o.theirs.YNode()) {
+			decisions.warn(o.theirs.File, o.theirs.Identity(), "", staysDeleted)
+		}
+		return nil
+	case o.ours == nil && isBelow(o.theirs.File, c.deleted):
+		decisions.warn(o.theirs.File, o.theirs.Identity(), "", inDeletedPackage)
+		return nil
+	case o.ours == nil:
+		return o.theirs.Resource
+	case o.theirs == nil && o.base != nil && (!isEdited(o, c.Base) ||
+		decisions.takesTheirs(v1alpha1.Conflict{File: o.ours.File, Resource: o.ours.Identity(), Base: text(o.base.YNode()), Ours: text(o.ours.YNode())})):
+		return nil
+	case o.theirs == nil || o.base != nil && isUntouched(o.base, o.theirs, c.Base, c.Theirs):
+		return o.ours.Resource
+	case o.base != nil && isUntouched(o.base, o.ours, c.Base, c.Ours):
+		return o.theirs.Resource
 	}
-	merged := content.Files{}
-	objects, err := match(sides, contested)
-	if err != nil {
-		return nil, err
+	var base *content.Resource
+	if o.base != nil {
+		base = o.base.Resource
 	}
-	schemas, err := schema.Load(sides.Theirs)
-	if err != nil {
-		return nil, err
+	merged := *o.ours.Resource
+	merged.RNode = merger{decisions: decisions, file: o.ours.File, resource: o.ours.Identity()}.document(base, o.ours.Resource, o.theirs.Resource, func() *openapi.ResourceSchema {
+		if schemas() == nil {
+			return nil
+		}
+		return schemas().Of(o.theirs.Resource)
+	})
+	if noted := cmp.Or(o.theirs.noted, o.ours.noted); noted != "" {
+		origin.Read([]*content.Resource{&merged}) // the sides can have it in different places
+		origin.Set(&merged, noted)
+	}
+	return &merged
+}
+
+// isUntouched reports whether a side has an object in the same file as the base, and did not change that file.
+func isUntouched(before, after *state, base, side content.Files) bool {
+	return before.File == after.File && alike(version(base, before.File), version(side, after.File))
+}
+
+// isEdited reports whether we changed a value of the object or wrote a comment. Earlier releases dropped and moved comments in a file.
+func isEdited(o *object, base content.Files) bool {
+	return !yamltext.Equal(o.base.YNode(), o.ours.YNode()) ||
+		slices.ContainsFunc(addedComments(o.base.Document(), o.ours.Document()), func(line string) bool { return !strings.Contains(base[o.base.File], line) })
+}
+
+// destination returns the file of the side that moved the object, and ours where both did.
+func (c changes) destination(o *object) string {
+	if o.ours == nil || o.base != nil && o.theirs != nil && o.base.File == o.ours.File && !isBelow(o.theirs.File, c.deleted) {
+		return o.theirs.File
+	}
+	return o.ours.File
+}
+
+// write returns the text of a file with these objects, or nil where it is gone. It has our formatting if we changed the file.
+func (c changes) write(name string, layout *content.Layout, matched *matched, objects map[*object]*content.Resource) (*string, error) {
+	base, ours, theirs := version(c.Base, name), version(c.Ours, name), version(c.Theirs, name)
+	isExactly := func(states []*state) bool {
+		return len(states) == len(objects) && !slices.ContainsFunc(states, func(s *state) bool { return objects[s.of] != s.Resource })
+	}
+	form := ""
+	switch {
+	case same(base, theirs) && isExactly(matched.byFile[1][name]):
+		return ours, nil
+	case alike(base, ours) && isExactly(matched.byFile[2][name]):
+		return withOurLineEnds(base, ours, theirs), nil
+	case ours == nil && len(objects) == 0:
+		return nil, nil
+	case theirs != nil && (ours == nil || alike(base, ours)):
+		form = *withOurLineEnds(base, ours, theirs)
+	case ours != nil:
+		form = mergeNotes(base, *ours, theirs)
+	}
+	if len(objects) == 0 {
+		notes := slices.DeleteFunc(yamltext.Split(form), func(document string) bool { return noteOf(document) == "" })
+		if form = yamltext.Join(notes, yamltext.IsCRLF(form)); form == "" {
+			return nil, nil
+		}
+		return &form, nil
+	}
+	var orders [3][]string
+	ids, byID := map[*object]string{}, map[string]*content.Resource{}
+	for i := range orders {
+		for _, state := range matched.byFile[i][name] {
+			if ids[state.of] == "" {
+				ids[state.of] = strconv.Itoa(len(ids))
+			}
+			if merged := objects[state.of]; merged != nil {
+				orders[i], byID[ids[state.of]] = append(orders[i], ids[state.of]), merged
+			}
+		}
 	}
 	var resources []*content.Resource
-	withObjects := map[string]bool{}
-	for _, id := range slices.Sorted(maps.Keys(objects)) {
-		resource, err := mergeResource(objects[id], schemas, decisions)
-		if err != nil {
-			return nil, err
-		}
-		if resource != nil {
-			resources = append(resources, resource)
-		}
-		for _, version := range objects[id] {
-			if version != nil {
-				withObjects[version.File] = true
-			}
-		}
+	for i, id := range mergeOrder(orders[0], orders[1], orders[2]) {
+		resource := *byID[id]
+		resource.File, resource.Index = name, i
+		resources = append(resources, &resource)
 	}
-	files := content.Files{}
-	for name := range contested {
-		base, ours, theirs := version(sides.Base, name), version(sides.Ours, name), version(sides.Theirs, name)
-		text := ours
-		if !withObjects[name] {
-			if text = mergeText(name, base, ours, theirs, decisions); text != nil {
-				merged[name] = *text
-			}
-			continue
-		}
-		if text == nil {
-			text = theirs
-		}
-		if text != nil {
-			files[name] = *text
-		}
-	}
-	written, err := files.Write(resources)
-	if err != nil {
-		return nil, err
-	}
-	maps.Copy(merged, written)
-	return &outcome{contested: contested, files: merged, decisions: decisions}, nil
+	text, err := layout.WriteFile(name, form, resources)
+	return &text, err
 }
 
-// match finds the three states of every object in the contested files. An object that a side moved to another file is found
-// there, and that file becomes contested too.
-func match(sides Sides, contested map[string]bool) (map[string]*versions, error) {
-	resources, err := changedResources(sides, contested)
-	if err != nil {
-		return nil, err
+// noteOf returns the words of a document that has only comments, and "" for any other.
+func noteOf(document string) string {
+	if !yamltext.IsBlank(document) {
+		return ""
 	}
-	shared, err := sharedNames(sides, resources)
-	if err != nil {
-		return nil, err
-	}
-	var indexes [3]map[string]*content.Resource
-	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		index, err := indexOf(side, resources[i], shared)
-		if err != nil {
-			return nil, err
-		}
-		indexes[i] = index
-	}
-	matchRenamedJSON(indexes[0], indexes[1])
-	for {
-		objects := map[string]*versions{}
-		for i, index := range indexes {
-			for id, resource := range index {
-				if !contested[resource.File] {
-					continue
-				}
-				if objects[id] == nil {
-					objects[id] = &versions{}
-				}
-				objects[id][i] = resource
-			}
-		}
-		grown := false
-		for id, object := range objects {
-			for i, index := range indexes {
-				if moved := index[id]; object[i] == nil && moved != nil {
-					contested[moved.File] = true
-					grown = true
-				}
-			}
-		}
-		if !grown {
-			return objects, nil
-		}
-	}
+	return strings.Join(strings.Fields(strings.TrimPrefix(strings.TrimPrefix(document, yamltext.BOM), yamltext.Marker)), " ")
 }
 
-// changedResources returns the objects in the changed files of each side. A file that one side does not parse has objects on no side, and
-// is merged as a whole: otherwise its objects would count as deleted.
-func changedResources(sides Sides, contested map[string]bool) (resources [3][]*content.Resource, err error) {
-	opaque := map[string]bool{}
-	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		layout := side.Layout()
-		var unparsed map[string]error
-		if resources[i], unparsed, err = layout.Parse(changedFiles(side, sides.Base, contested)); err != nil {
-			return resources, err
-		}
-		for name, role := range layout.Roles {
-			if unparsed[name] != nil || role != content.RoleManifest && role != content.RoleSource {
-				opaque[name] = true
-			}
+// addedNotes returns the positions of the documents of comments that only the second text has, and those documents.
+func addedNotes(before, after string) map[int]string {
+	known := map[string]bool{"": true}
+	for _, document := range yamltext.Split(before) {
+		known[noteOf(document)] = true
+	}
+	added := map[int]string{}
+	for i, document := range yamltext.Split(after) {
+		if !known[noteOf(document)] {
+			added[i] = document
 		}
 	}
-	for i := range resources {
-		resources[i] = slices.DeleteFunc(resources[i], func(resource *content.Resource) bool { return opaque[resource.File] })
-	}
-	return resources, nil
+	return added
 }
 
-// matchRenamedJSON gives our renamed objects in JSON files, which cannot have a merge comment, their upstream identity. That is the
-// identity of the only object of the same file and kind that we lack, preferably one with the same name.
-func matchRenamedJSON(base, ours map[string]*content.Resource) {
-	for _, needsName := range []bool{true, false} {
-		unmatched := func(side, other map[string]*content.Resource) map[[3]string][]string {
-			ids := map[[3]string][]string{}
-			for id, resource := range side {
-				if other[id] == nil && path.Ext(resource.File) == ".json" {
-					key := [3]string{resource.File, resource.GetKind()}
-					if needsName {
-						key[2] = resource.GetName()
-					}
-					ids[key] = append(ids[key], id)
-				}
-			}
-			return ids
-		}
-		missing := unmatched(base, ours)
-		for key, ids := range unmatched(ours, base) {
-			if len(ids) == 1 && len(missing[key]) == 1 {
-				ours[missing[key][0]] = ours[ids[0]]
-				delete(ours, ids[0])
-			}
+// mergeNotes applies upstream's changes of documents that have only comments to our text.
+func mergeNotes(base *string, ours string, theirs *string) string {
+	before, after := *cmp.Or(base, new(string)), *cmp.Or(theirs, new(string))
+	removed, added := addedNotes(after, before), addedNotes(before, after)
+	if len(removed)+len(added) == 0 {
+		return ours
+	}
+	gone := map[string]bool{}
+	for _, document := range removed {
+		gone[noteOf(document)] = true
+	}
+	text, crlf := strings.TrimPrefix(ours, yamltext.BOM), yamltext.IsCRLF(ours)
+	documents := slices.DeleteFunc(yamltext.Split(text), func(document string) bool { return gone[noteOf(document)] })
+	missing := addedNotes(ours, after)
+	for _, at := range slices.Sorted(maps.Keys(added)) {
+		if missing[at] != "" {
+			documents = slices.Insert(documents, min(at, len(documents)), yamltext.WithLineEnds(strings.TrimPrefix(added[at], yamltext.BOM), crlf))
 		}
 	}
-}
-
-// changedFiles returns the files that objects can have moved to or from: the contested ones, and those that the side changed.
-func changedFiles(side, base content.Files, contested map[string]bool) content.Files {
-	changed := content.Files{}
-	for name, text := range side {
-		if !contested[name] && (name == content.KptfileName || name == content.ContextFile) { // they are the package's own, and stay where they are
-			continue
-		}
-		if before, ok := base[name]; contested[name] || !ok || before != text {
-			changed[name] = text
-		}
-	}
-	return changed
-}
-
-// mergeComment names the object that this one was cloned from. kpt writes it, so that objects that were renamed here still match.
-var mergeComment = regexp.MustCompile(`kpt-merge:\s*([^\s/]*)/(\S+)`)
-
-// sharedNames returns the identities that several objects of one side may share: objects for tools, and patches with their targets. Such
-// objects are told apart by their files.
-func sharedNames(sides Sides, resources [3][]*content.Resource) (map[string]bool, error) {
-	shared := map[string]bool{}
-	for i, side := range []content.Files{sides.Base, sides.Ours, sides.Theirs} {
-		seen, layout := map[string]*content.Resource{}, side.Layout()
-		if mayRepeat(layout) { // the target of a patch can be in a file that did not change
-			var err error
-			if resources[i], _, err = layout.Parse(side); err != nil {
-				return nil, err
-			}
-		}
-		for _, resource := range resources[i] {
-			id := side.PackageOf(resource.File) + " " + identity(resource)
-			if other := seen[id]; other != nil && (other.IsLocal() || resource.IsLocal() || mayRepeat(layout)) {
-				shared[id] = true
-			}
-			seen[id] = resource
-		}
-	}
-	return shared, nil
-}
-
-// mayRepeat reports whether a package may define an object more than once.
-func mayRepeat(layout *content.Layout) bool { return layout.Explicit || len(layout.Kustomizations) > 0 }
-
-func indexOf(files content.Files, resources []*content.Resource, shared map[string]bool) (map[string]*content.Resource, error) {
-	index, repeats := make(map[string]*content.Resource, len(resources)), map[string]int{}
-	for _, resource := range resources {
-		id := files.PackageOf(resource.File) + " " + identity(resource)
-		if shared[id] {
-			id = resource.File + " " + id
-			repeats[id+resource.Identity()]++ // one file can have several patches for an object
-			id = fmt.Sprint(repeats[id+resource.Identity()], " ", id)
-		}
-		other := index[id]
-		switch {
-		case other == nil:
-		case resource.Identity() == other.Identity():
-			return nil, fmt.Errorf("%s is in the package twice, at %s and at %s: remove one of them", resource.Identity(), other.Place(), resource.Place())
-		default: // one is a copy of the other, and has its comment still: it is an object of its own
-			copied := "copy " + resource.Identity()
-			if strings.HasSuffix(id, "/"+resource.GetName()) {
-				index[id], copied, resource = resource, "copy "+other.Identity(), other
-			}
-			id = copied
-		}
-		index[id] = resource
-	}
-	return index, nil
-}
-
-// identity returns the name under which the object is known upstream.
-func identity(resource *content.Resource) string {
-	name := resource.GetNamespace() + "/" + resource.GetName()
-	if metadata := resource.Field("metadata"); metadata != nil {
-		value := metadata.Value.YNode()
-		for _, comment := range []string{metadata.Key.YNode().LineComment, value.LineComment, value.HeadComment} {
-			if match := mergeComment.FindStringSubmatch(comment); match != nil {
-				name = match[1] + "/" + match[2]
-				break
-			}
-		}
-	}
-	return resource.GetKind() + "." + resource.Group() + " " + name
-}
-
-// mergeResource returns the object with the changes of both sides, or nil where it is gone.
-func mergeResource(object *versions, schemas *schema.Schemas, decisions *decisions) (*content.Resource, error) {
-	base, ours, theirs := object[0], object[1], object[2]
-	switch {
-	case ours == nil && base != nil: // deleted here: it stays away
-		return nil, nil
-	case ours == nil:
-		return theirs, nil
-	case theirs == nil && base != nil && identical(base.YNode(), ours.YNode()): // deleted upstream
-		return nil, nil
-	case theirs == nil && base != nil && decisions.takesTheirs(v1alpha1.Conflict{File: ours.File, Resource: ours.Identity(), Base: text(base.YNode()), Ours: text(ours.YNode())}):
-		return nil, nil
-	case theirs == nil:
-		return ours, nil
-	}
-	merge := merger{
-		decide: func(conflict v1alpha1.Conflict) bool {
-			conflict.File, conflict.Resource = ours.File, ours.Identity()
-			return decisions.takesTheirs(conflict)
-		},
-	}
-	var baseNode *yaml.Node
-	if base != nil {
-		baseNode = base.YNode()
-	}
-	node := merge.value("", baseNode, ours.YNode(), theirs.YNode(), schemas.Of(ours))
-	merged := &content.Resource{RNode: inDocument(node, base, ours, theirs), File: ours.File, Index: ours.Index}
-	if base != nil && base.File == ours.File { // where upstream moved it, it moves
-		merged.File = theirs.File
-	}
-	return merged, nil
-}
-
-// inDocument puts a merged object into a document with the comments before and after it, such as a licence.
-func inDocument(node *yaml.Node, base, ours, theirs *content.Resource) *yaml.RNode {
-	var before *yaml.Node
-	if base != nil {
-		before = base.Document()
-	}
-	document := *withComments(ours.Document(), before, ours.Document(), theirs.Document())
-	if document.Kind != yaml.DocumentNode {
-		return yaml.NewRNode(node)
-	}
-	document.Content = []*yaml.Node{node}
-	return yaml.NewRNode(&document)
+	return ours[:len(ours)-len(text)] + yamltext.Join(documents, crlf)
 }

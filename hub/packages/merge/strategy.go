@@ -1,10 +1,14 @@
 package merge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
+	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -15,6 +19,8 @@ import (
 type Sides struct {
 	Base, Ours, Theirs content.Files
 }
+
+func (s Sides) all() [3]content.Files { return [3]content.Files{s.Base, s.Ours, s.Theirs} }
 
 // Options say how to merge. The zero value merges field by field, and fails on conflicts.
 type Options struct {
@@ -29,56 +35,74 @@ type Options struct {
 
 // Upgrade returns the package with the changes of both sides. Where conflicts remain it returns those, and no files.
 func Upgrade(sides Sides, options Options) (content.Files, []v1alpha1.Conflict, error) {
-	decisions, err := newDecisions(options)
+	result, err := UpgradeRendered(sides, options, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	var merged content.Files
+	return result.Files, result.Conflicts, nil
+}
+
+func mergeByStrategy(sides Sides, options Options, decisions *decisions) (content.Files, error) {
 	switch options.Strategy {
 	case "", v1alpha1.ResourceMerge:
-		merged, err = mergeFiles(sides, options, decisions)
+		return mergeFiles(sides, options.Cache, decisions)
 	case v1alpha1.FastForward:
-		merged, err = fastForward(sides, decisions)
+		return fastForward(sides, decisions)
 	case v1alpha1.ForceDeleteReplace:
-		merged, err = withKptfile(maps.Clone(sides.Theirs), sides, decisions)
+		return withKptfile(maps.Clone(sides.Theirs), sides, decisions)
 	case v1alpha1.CopyMerge:
-		merged, err = withKptfile(copyOver(sides), sides, decisions)
+		return withKptfile(copyOver(sides), sides, decisions)
 	default:
-		err = fmt.Errorf("unknown strategy %q: choose resource-merge, fast-forward, force-delete-replace or copy-merge", options.Strategy)
+		return nil, fmt.Errorf("unknown strategy %q: choose resource-merge, fast-forward, force-delete-replace or copy-merge", options.Strategy)
 	}
-	if err != nil {
-		return nil, nil, err
-	}
-	if len(decisions.open) > 0 {
-		return nil, decisions.open, nil
-	}
-	return merged, nil, decisions.unused()
 }
 
 // fastForward takes theirs if there is no local change but in what every package has of its own in the Kptfile.
 func fastForward(sides Sides, decisions *decisions) (content.Files, error) {
-	var changed []string
-	for _, name := range union(sides.Base, sides.Ours) {
-		ours, inOurs := sides.Ours[name]
-		base, inBase := sides.Base[name]
-		if inOurs == inBase && ours == base {
-			continue
-		}
-		if path.Base(name) == content.KptfileName && inOurs && inBase {
-			same, err := sameKptfile(name, base, ours)
-			if err != nil {
-				return nil, err
-			}
-			if same {
-				continue
-			}
-		}
-		changed = append(changed, name)
+	changed, err := localChanges(sides.Base, sides.Ours)
+	if err != nil {
+		return nil, err
 	}
 	if len(changed) > 0 {
 		return nil, fmt.Errorf("a fast-forward is not possible, for there are local changes in %s: choose resource-merge", strings.Join(changed, ", "))
 	}
 	return withKptfile(maps.Clone(sides.Theirs), sides, decisions)
+}
+
+// localChanges returns the files with edits other than of formatting, and of where objects are.
+func localChanges(base, ours content.Files) ([]string, error) {
+	edited, changes := sets.New[string](), changes{Sides: Sides{Base: base, Ours: ours, Theirs: base}}
+	for _, name := range union(base, ours) {
+		before, after := version(base, name), version(ours, name)
+		switch {
+		case alike(before, after) || name == content.ExecutablesFile || content.IsClutter(name, cmp.Or(ours[name], base[name])):
+		case path.Base(name) != content.KptfileName:
+			changes.names = append(changes.names, name)
+		case before == nil || after == nil || !sameKptfile(name, *before, *after):
+			edited.Insert(name)
+		}
+	}
+	wasExecutable, isExecutable := base.Executables(), ours.Executables()
+	for name := range ours { // earlier releases made no file of a clone executable
+		if len(isExecutable) > 0 && wasExecutable[name] != isExecutable[name] {
+			edited.Insert(name)
+		}
+	}
+	matched, err := match(changes, upgrade)
+	if err != nil {
+		return nil, err
+	}
+	for _, object := range matched.objects {
+		if object.base == nil || object.ours == nil || isEdited(object, base) {
+			edited.Insert(cmp.Or(object.ours, object.base).File)
+		}
+	}
+	for _, name := range changes.names {
+		if !matched.withObjects[name] || len(addedNotes(base[name], ours[name])) > 0 {
+			edited.Insert(name)
+		}
+	}
+	return sets.List(edited), nil
 }
 
 // copyOver takes every file of theirs, and of ours those that upstream never had.
@@ -87,7 +111,13 @@ func copyOver(sides Sides) content.Files {
 	for name := range sides.Base {
 		delete(merged, name)
 	}
+	executables := sides.Ours.Executables()
+	maps.DeleteFunc(executables, func(name string, _ bool) bool {
+		return version(merged, name) == nil || version(sides.Theirs, name) != nil
+	})
+	maps.Copy(executables, sides.Theirs.Executables())
 	maps.Copy(merged, sides.Theirs)
+	merged.SetExecutables(slices.Collect(maps.Keys(executables)))
 	return merged
 }
 

@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
+	origins "wheelwright.dev/wheelwright/hub/packages/internal/origin"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -31,7 +31,7 @@ func (h Handler) clone(ctx context.Context, files content.Files, spec v1alpha1.P
 		return nil, errors.New("it has no Kptfile, and so is no package")
 	}
 	for _, name := range upstream.Files.Paths() {
-		if present, ok := files[name]; ok && name != content.KptfileName && present != upstream.Files[name] {
+		if present, ok := files[name]; ok && name != content.KptfileName && name != content.ExecutablesFile && present != upstream.Files[name] {
 			report.Collisions = append(report.Collisions, name)
 		}
 	}
@@ -40,15 +40,30 @@ func (h Handler) clone(ctx context.Context, files content.Files, spec v1alpha1.P
 	if err != nil {
 		return nil, err
 	}
-	if made, err = withOrigins(made); err != nil {
+	report.Upstream, report.Lock = upstream.Revision, upstream.Lock
+	if made, err = asClone(ctx, made, path.Base(config.Name), config); err != nil {
 		return nil, err
 	}
-	report.Upstream, report.Lock = upstream.Revision, upstream.Lock
-	named := yaml.Tee(yaml.LookupCreate(yaml.MappingNode, "metadata"), yaml.SetField("name", yaml.NewStringRNode(path.Base(config.Name))))
-	if err := kptfile.Edit(made, ".", append(origin(upstream.Lock), named)...); err != nil || !config.Deployment {
-		return made, err
+	return made, kptfile.Edit(made, ".", origin(upstream.Lock)...)
+}
+
+// asClone gives a copy of a package its name, its origins and, in a deployment, its context.
+func asClone(ctx context.Context, files content.Files, name string, config Config) (content.Files, error) {
+	files, err := withOrigins(files)
+	if err != nil {
+		return nil, err
 	}
-	return withContext(ctx, made)
+	named := yaml.FilterFunc(func(node *yaml.RNode) (*yaml.RNode, error) {
+		value, err := node.Pipe(yaml.LookupCreate(yaml.ScalarNode, "metadata", "name"))
+		if err == nil {
+			value.YNode().SetString(name) // comments stay
+		}
+		return node, err
+	})
+	if err := kptfile.Edit(files, ".", named); err != nil || !config.Deployment {
+		return files, err
+	}
+	return withContext(ctx, files)
 }
 
 func (h Handler) find(ctx context.Context, namespace string, upstream v1alpha1.UpstreamPackage) (*Package, error) {
@@ -93,18 +108,10 @@ func withOrigins(files content.Files) (content.Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, resource := range resources {
-		metadata := resource.Field("metadata")
-		if metadata == nil || resource.GetKind() == content.KptfileName || strings.Contains(metadata.Key.YNode().LineComment, "kpt-merge:") {
-			continue
+	for i, noted := range origins.Read(resources) {
+		if noted == "" {
+			origins.Set(resources[i], origins.Name(resources[i]))
 		}
-		if node := resource.YNode(); node.Style&yaml.FlowStyle != 0 || node.Column > 1 { // in braces or in a List, the comment needs a block
-			if resource.GetName() == "" {
-				continue
-			}
-			node.Style, metadata.Value.YNode().Style = 0, 0
-		}
-		metadata.Key.YNode().LineComment = "# kpt-merge: " + resource.GetNamespace() + "/" + resource.GetName()
 	}
 	return files.Write(resources)
 }
@@ -122,7 +129,12 @@ func origin(lock *v1alpha1.Locator) []yaml.Filter {
 
 // setLocator sets a field of the Kptfile to a place in git. Other settings in the same field, such as updateStrategy, stay.
 func setLocator(field string, git map[string]string) yaml.Filter {
-	place := yaml.NewMapRNode(&git)
+	place := yaml.NewMapRNode(nil)
+	for _, key := range []string{"repo", "directory", "ref", "commit"} { // in a fixed order, so that equal clones have equal bytes
+		if value, ok := git[key]; ok {
+			place.YNode().Content = append(place.YNode().Content, yaml.NewStringRNode(key).YNode(), yaml.NewStringRNode(value).YNode())
+		}
+	}
 	return yaml.FilterFunc(func(kptfile *yaml.RNode) (*yaml.RNode, error) {
 		return kptfile, kptfile.PipeE(yaml.LookupCreate(yaml.MappingNode, field),
 			yaml.Tee(yaml.SetField("type", yaml.NewStringRNode("git"))), yaml.SetField("git", place))

@@ -142,18 +142,31 @@ func (h Handler) run(ctx context.Context, draft Draft, tasks []v1alpha1.Task, co
 		return report, nil
 	}
 	files := draft.GetResources()
+	var upgraded *merge.Result
 	for _, task := range tasks {
 		if err := ctx.Err(); err != nil {
 			return report, err
 		}
-		next, err := h.apply(ctx, files, task, config, report)
+		var err error
+		switch {
+		case task.Type == v1alpha1.TaskTypeRender: // every run ends with one
+		case task.Type == v1alpha1.TaskTypeUpgrade && task.Upgrade != nil:
+			if upgraded, err = h.upgrade(ctx, *task.Upgrade, config, report); err == nil {
+				files = upgraded.Files
+			}
+		default:
+			upgraded = nil
+			files, err = h.apply(ctx, files, task, config, report)
+		}
 		if err != nil {
 			return report, fmt.Errorf("task %s: %w", task.Type, err)
 		}
-		files = next
 	}
 	rendered, status, err := render.Render(ctx, files, h.Runtime)
 	report.Render = status
+	if err == nil && upgraded != nil {
+		rendered, err = finish(upgraded, rendered, status)
+	}
 	if err != nil {
 		return report, err
 	}
@@ -169,10 +182,6 @@ func (h Handler) apply(ctx context.Context, files content.Files, task v1alpha1.T
 		return h.clone(ctx, files, *task.Clone, config, report)
 	case task.Type == v1alpha1.TaskTypeEdit && task.Edit != nil:
 		return h.edit(ctx, *task.Edit, config, report)
-	case task.Type == v1alpha1.TaskTypeUpgrade && task.Upgrade != nil:
-		return h.upgrade(ctx, *task.Upgrade, config, report)
-	case task.Type == v1alpha1.TaskTypeRender: // every run ends with one
-		return files, nil
 	default:
 		return nil, errors.New("the task is not supported, or does not have the field that its type names")
 	}

@@ -4,17 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
+	"wheelwright.dev/wheelwright/hub/packages/render"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // upgrade merges the changes between two upstream revisions into the local one. Where these are revisions of the package itself, it takes a change
 // back, and keeps those that came later.
-func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSpec, config Config, report *Report) (content.Files, error) {
+func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSpec, config Config, report *Report) (*merge.Result, error) {
 	var found [3]*Package
 	for i, reference := range []v1alpha1.PackageRevisionRef{spec.OldUpstream, spec.LocalPackageRevisionRef, spec.NewUpstream} {
 		revision, err := h.published(ctx, config.Namespace, reference)
@@ -27,45 +30,128 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	if ours.Repository != config.Repository || ours.Name != config.Name {
 		return nil, fmt.Errorf("%s is a revision of %s in %s, and not of this package", spec.LocalPackageRevisionRef.Name, ours.Name, ours.Repository)
 	}
-	goesBack := theirs.Repository == base.Repository && theirs.Name == base.Name && theirs.Number < base.Number
-	sides, err := sidesOf(base, ours, theirs)
-	if err == nil && ours.Taken != nil && base.Revision == ours.Upstream && !goesBack {
+	goesBack := theirs.Repository == base.Repository && theirs.Name == base.Name && 0 < theirs.Number && theirs.Number < base.Number
+	sides, isOwn := merge.Sides{Base: base.Files, Ours: ours.Files, Theirs: theirs.Files}, theirs.Repository == config.Repository && theirs.Name == config.Name
+	options := merge.Options{Strategy: spec.Strategy, Conflict: spec.Conflict, Resolve: spec.Resolve, Cache: h.Merges}
+	var renderBase merge.Render
+	var err error
+	if ours.Taken != nil && base.Revision == ours.Upstream && !goesBack {
 		sides.Base, err = h.taken(ctx, config.Namespace, ours, sides.Base)
+	}
+	if err == nil && !isOwn {
+		renderBase = h.renderOld(ctx)
+		sides, err = asClones(ctx, sides, config)
+	}
+	if err == nil && !isOwn && options.Strategy == "" {
+		options.Strategy, err = strategyOf(ours.Files)
 	}
 	if err != nil {
 		return nil, err
 	}
-	merged, conflicts, err := merge.Upgrade(sides, merge.Options{Strategy: spec.Strategy, Conflict: spec.Conflict, Resolve: spec.Resolve, Cache: h.Merges})
+	merged, err := merge.UpgradeRendered(sides, options, renderBase)
 	switch {
+	case err != nil && options.Strategy != spec.Strategy:
+		return nil, fmt.Errorf("with upstream.updateStrategy of the Kptfile: %w", err)
 	case err != nil:
 		return nil, err
-	case len(conflicts) > 0:
-		return nil, &ConflictError{Conflicts: conflicts}
-	case merged[content.KptfileName] == "":
+	case len(merged.Conflicts) > 0:
+		return nil, &ConflictError{Conflicts: merged.Conflicts}
+	case merged.Files[content.KptfileName] == "":
 		return nil, errors.New("nothing would be left of the Kptfile")
-	}
-	if merged, err = withOrigins(merged); err != nil {
-		return nil, err
 	}
 	before := base.Revision
 	report.Upstream, report.Lock = theirs.Revision, theirs.Lock
-	if theirs.Repository == config.Repository && theirs.Name == config.Name { // a revision of its own brings the upstream of that one
+	if isOwn { // a revision of its own brings the upstream of that one
 		before, report.Upstream, report.Lock = base.Upstream, theirs.Upstream, nil
 	}
 	if goesBack && ours.Upstream != before { // what came later stays
 		report.Upstream, report.Lock = ours.Upstream, nil
 	}
-	return merged, kptfile.Edit(merged, ".", origin(report.Lock)...)
+	return merged, kptfile.Edit(merged.Files, ".", origin(report.Lock)...)
 }
 
-// sidesOf notes the origins of objects in upstream as they are in ours, so that what nobody changed is the same.
-func sidesOf(base, ours, theirs *Package) (merge.Sides, error) {
-	before, err := withOrigins(base.Files)
+func strategyOf(files content.Files) (v1alpha1.MergeStrategy, error) {
+	read, err := kptfile.Read(files)
 	if err != nil {
-		return merge.Sides{}, err
+		return "", err
 	}
-	after, err := withOrigins(theirs.Files)
-	return merge.Sides{Base: before, Ours: ours.Files, Theirs: after}, err
+	return v1alpha1.MergeStrategy(read.Upstream.UpdateStrategy), nil
+}
+
+// asClones changes both upstream versions as a clone would, so that what nobody changed is the same on all sides.
+func asClones(ctx context.Context, sides merge.Sides, config Config) (merge.Sides, error) {
+	own, err := content.Parse(content.KptfileName, sides.Ours[content.KptfileName])
+	if err != nil {
+		return sides, err
+	}
+	if sides.Base, err = asClone(ctx, sides.Base, own[0].GetName(), config); err != nil {
+		return sides, err
+	}
+	sides.Theirs, err = asClone(ctx, sides.Theirs, own[0].GetName(), config)
+	return sides, err
+}
+
+// renderOld runs the mutators of an old version. If one fails, for instance because its image is gone, nothing is known to be output
+// of the pipeline: it then counts as a local edit, and is kept or reported.
+func (h Handler) renderOld(ctx context.Context) merge.Render {
+	return func(files content.Files) (content.Files, error) {
+		runtime := mutatorsOf(files, h.Runtime)
+		if len(runtime.images) == 0 {
+			return files, nil
+		}
+		rendered, _, err := render.Render(ctx, files, runtime)
+		if err != nil && ctx.Err() == nil && !function.IsTemporary(err) {
+			return files, nil
+		}
+		return rendered, err
+	}
+}
+
+// mutators is a Runtime that skips the functions that only validate.
+type mutators struct {
+	function.Runtime
+	images map[string]bool
+}
+
+func mutatorsOf(files content.Files, runtime function.Runtime) mutators {
+	found := mutators{runtime, map[string]bool{}}
+	for name, text := range files {
+		if path.Base(name) != content.KptfileName {
+			continue
+		}
+		if read, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil {
+			for _, step := range read.Pipeline.Mutators {
+				found.images[step.Image] = true
+			}
+		}
+	}
+	return found
+}
+
+// GetRunner implements function.Runtime.
+func (m mutators) GetRunner(ctx context.Context, step kptfile.Function) (function.Runner, error) {
+	if !m.images[step.Image] {
+		return function.RunnerFunc(func(context.Context, *function.ResourceList) error { return nil }), nil
+	}
+	return m.Runtime.GetRunner(ctx, step)
+}
+
+// finish completes an upgrade once it is rendered, and lists its warnings before the results of the functions.
+func finish(upgraded *merge.Result, rendered content.Files, status *v1alpha1.RenderStatus) (content.Files, error) {
+	const maxWarnings = 100 // they are stored with the contents
+	finished, err := upgraded.Finish(rendered)
+	if err != nil || len(upgraded.Warnings) == 0 {
+		return finished, err
+	}
+	item := v1alpha1.FunctionResult{Image: string(v1alpha1.TaskTypeUpgrade)}
+	for _, warning := range upgraded.Warnings[:min(len(upgraded.Warnings), maxWarnings)] {
+		item.Results = append(item.Results, v1alpha1.ResultItem{Severity: "warning", Message: fmt.Sprintf("%.500s", warning.Message), File: &v1alpha1.ResultFile{Path: warning.File}})
+	}
+	if more := len(upgraded.Warnings) - maxWarnings; more > 0 {
+		item.Results = append(item.Results, v1alpha1.ResultItem{Severity: "warning", Message: fmt.Sprintf("%d more warnings are not shown", more)})
+	}
+	status.Result.Items = slices.Insert(status.Result.Items, 0, item)
+	return finished, nil
 }
 
 // Taken is what a package has from its upstream, whatever was changed in the package itself: the files of a revision, without the changes that were

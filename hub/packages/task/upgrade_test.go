@@ -1,0 +1,117 @@
+package task_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/render"
+	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+)
+
+// with returns the files with others added or replaced, given as pairs of name and text. An empty text removes the file.
+func with(files content.Files, pairs ...string) content.Files {
+	files = maps.Clone(files)
+	for i := 0; i < len(pairs); i += 2 {
+		if files[pairs[i]] = pairs[i+1]; pairs[i+1] == "" {
+			delete(files, pairs[i])
+		}
+	}
+	return files
+}
+
+// Each case clones base and edits the clone. The upgrade gives a clone of want with the same edit, or of theirs if there is no want.
+func TestUpgradeCases(t *testing.T) {
+	plain := content.Files{"Kptfile": kptfile("web"), "a.yaml": settings("a", "one"), "b.yaml": settings("b", "two"), "notes.md": "notes\n"}
+	namespaced := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-namespace:v0.4.1\n    configMap: {namespace: first}\n")
+	nested := with(plain, "db/Kptfile", kptfile("db"), "db/c.yaml", settings("c", "three"), "db/README.md", "db\n")
+	anchored := with(plain, "a.yaml", "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: &l\n    app: a\nspec:\n  selector: *l\nmore:\n  <<: *l\n  own: x\n")
+	noted := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
+	type edit = func(content.Files) content.Files
+	replace := func(old, replacement string) edit {
+		return func(files content.Files) content.Files { return replaceAll(files, old, replacement) }
+	}
+	set := func(pairs ...string) edit {
+		return func(files content.Files) content.Files { return with(files, pairs...) }
+	}
+	rendered := func(first edit) edit {
+		return func(files content.Files) content.Files {
+			files, _, err := render.Render(t.Context(), first(files), functions{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return files
+		}
+	}
+	const strategy = "upstream:\n  type: git\n"
+	for name, test := range map[string]struct {
+		base, theirs, want content.Files
+		edit, wantEdit     edit
+		strategy           v1alpha1.MergeStrategy
+		conflict, warning  string
+		refusal            string
+	}{
+		"both add to an anchor": {base: anchored, edit: replace("app: a\n", "app: a\n    team: x\n"), theirs: replaceAll(anchored, "    app: a\n", "    tier: web\n    app: a\n")},
+		"a function gets another version and registry": {base: namespaced, edit: replace("{namespace: first}", "{namespace: mine}"),
+			wantEdit: rendered(replace("{namespace: first}", "{namespace: mine}")),
+			theirs:   replaceAll(namespaced, "gcr.io/kpt-fn/set-namespace:v0.4.1", "ghcr.io/kptdev/krm-functions-catalog/set-namespace:v0.4.5")},
+		"what our configuration rendered is no edit": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: with(namespaced, "b.yaml", "")},
+		"both configure a function": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: replaceAll(namespaced, "first", "second"),
+			conflict: "Kptfile Kptfile pipeline.mutators[image=gcr.io/kpt-fn/set-namespace:v0.4.1].configMap.namespace"},
+		"a conflict has the rendered name": {base: namespaced, edit: replace("one", "ours"), theirs: replaceAll(namespaced, "one", "theirs"), conflict: "a.yaml ConfigMap first/a data.key"},
+		"the pipeline overwrites an edit": {base: namespaced, edit: replace("  namespace: first", "  namespace: mine"), wantEdit: set(), theirs: replaceAll(namespaced, "one", "theirs"),
+			warning: "a.yaml: ConfigMap a metadata.namespace: the pipeline overwrites your value mine"},
+		"the old pipeline fails": {base: namespaced, edit: set(), theirs: replaceAll(namespaced, "one", "theirs")},
+		"a deleted subpackage": {base: nested, edit: set("db/Kptfile", "", "db/c.yaml", "", "db/README.md", "", "db/d.yaml", "", "db/e.md", ""),
+			theirs: with(nested, "db/d.yaml", settings("d", "four"), "db/e.md", "new\n"), warning: "db/d.yaml: ConfigMap d: not added"},
+		"a deleted subpackage is renamed": {base: nested, edit: set("db/Kptfile", "", "db/c.yaml", "", "db/README.md", ""), want: nested,
+			theirs: with(plain, "sql/Kptfile", kptfile("db"), "sql/c.yaml", nested["db/c.yaml"], "sql/README.md", "db\n")},
+		"a deleted text is renamed":  {base: plain, edit: set("notes.md", "", "new.md", ""), theirs: with(plain, "notes.md", "", "new.md", "notes\n")},
+		"an edited text is renamed":  {base: plain, edit: replace("notes\n", "ours\n"), theirs: with(plain, "notes.md", "", "new.md", "notes\n")},
+		"an edited text is deleted":  {base: plain, edit: replace("notes\n", "ours\n"), theirs: with(plain, "notes.md", ""), conflict: "notes.md  "},
+		"a deleted text is changed":  {base: plain, edit: set("notes.md", ""), theirs: with(plain, "notes.md", "new\n"), warning: "notes.md: upstream changed it"},
+		"a commented object is gone": {base: plain, edit: replace("one", "one # keep"), theirs: with(plain, "a.yaml", ""), conflict: "a.yaml ConfigMap a "},
+		"a licence changes":          {base: noted, edit: replace("one", "ours"), theirs: replaceAll(noted, "licence 1", "licence 2")},
+		"both change a comment": {base: noted, edit: replace("why", "ours"), theirs: replaceAll(noted, "why", "theirs"), want: noted,
+			warning: "data.key: both changed a comment"},
+		"the Kptfile's strategy holds": {base: plain, theirs: plain, refusal: "with upstream.updateStrategy of the Kptfile: a fast-forward is not possible",
+			edit: func(files content.Files) content.Files {
+				return replaceAll(replaceAll(files, "one", "ours"), strategy, strategy+"  updateStrategy: fast-forward\n")
+			}},
+		"the task's strategy wins": {base: plain, theirs: replaceAll(plain, "two", "theirs"), strategy: v1alpha1.ResourceMerge, edit: func(files content.Files) content.Files {
+			return replaceAll(replaceAll(files, "one", "ours"), strategy, strategy+"  updateStrategy: fast-forward\n")
+		}},
+		"an unknown strategy": {base: plain, theirs: plain, edit: replace(strategy, strategy+"  updateStrategy: merge\n"), refusal: `unknown strategy "merge"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ours := test.edit(cloned(t, test.base))
+			if name == "the old pipeline fails" {
+				gone := replace("set-namespace:v0.4.1", "gone:v1")
+				test.base, ours = gone(test.base), gone(ours)
+			}
+			result := upgraded(t, test.base, ours, test.theirs, "", test.strategy)
+			switch {
+			case test.conflict != "":
+				if c := result.conflicts; len(c) != 1 || c[0].File+" "+c[0].Resource+" "+c[0].Path != test.conflict {
+					t.Errorf("got %v and the conflicts %v", result.err, c)
+				}
+			case test.refusal != "":
+				if result.err == nil || !strings.Contains(result.err.Error(), test.refusal) {
+					t.Errorf("got %v", result.err)
+				}
+			default:
+				if test.want == nil {
+					test.want = test.theirs
+				}
+				if test.wantEdit == nil {
+					test.wantEdit = test.edit
+				}
+				result.expect(t, test.wantEdit(cloned(t, test.want)))
+				if !strings.Contains(result.warnings, test.warning) || test.warning == "" && result.warnings != "" {
+					t.Errorf("the warnings are %q", result.warnings)
+				}
+			}
+		})
+	}
+}
