@@ -7,6 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -22,7 +23,7 @@ const defaultAccountAnnotation = "core.wheelwright.dev/default-account"
 func byDefault(objects []rollout.Object, account string) []rollout.Object {
 	marked := slices.Clone(objects)
 	for i := range marked {
-		marked[i].Annotations = map[string]string{defaultAccountAnnotation: account}
+		marked[i].Annotations = labels.Merge(marked[i].Annotations, labels.Set{defaultAccountAnnotation: account})
 	}
 	return marked
 }

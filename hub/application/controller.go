@@ -34,6 +34,7 @@ type Reconciler struct {
 	diagnostics Diagnostics
 	// defaultAccount is the ServiceAccount of Applications that name none, or "" for the agent's rights.
 	defaultAccount string
+	protection     Protection
 	now            func() time.Time
 }
 
@@ -84,9 +85,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Application) (*outcome, error) {
 	r.memory.Of(app.UID).look = nil // what it has found is not in force any more, even where this one fails
 	named := app.Spec.ServiceAccountName
-	app, err := r.withAccount(ctx, app)
+	app, err := r.withAccount(ctx, r.protection.applyTo(app))
 	if err != nil {
 		return nil, err
+	}
+	if app.Spec.Retirement != nil {
+		return r.retire(ctx, app)
 	}
 	// 1. Clusters.
 	fleet, chosen, err := rollout.Select(ctx, r.hubClient, app.Namespace, app.Spec.Placement)

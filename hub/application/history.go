@@ -142,6 +142,8 @@ type rebuilt struct {
 	objects []rollout.Object
 	// contents are what a cluster keeps that has the revision already.
 	contents rollout.Contents
+	// protected is that of rollout.Former.
+	protected rollout.Contents
 }
 
 // former is what clusters have that keep it. A revision that cannot be built any more stays as it is where it is.
@@ -162,17 +164,22 @@ func (r *Reconciler) former(ctx context.Context, app *corev1alpha1.Application) 
 		return found, err
 	}
 	present, defaults := acting.Spec.ServiceAccountName, works.ValuesOf(defaultAccountAnnotation)
+	wasProtected := works.ValuesOf(protectedAnnotation).Has("true")
+	if isProtected(app) {
+		found.Protected = rollout.Contents{}
+	}
 	known, all := r.memory.Of(app.UID), make(map[string]rebuilt, len(kept))
 	for i := range kept {
-		key := strings.Join(append([]string{kept[i].Name, app.Spec.ServiceAccountName, present}, sets.List(defaults)...), "/")
+		key := strings.Join(append([]string{kept[i].Name, app.Spec.ServiceAccountName, present, fmt.Sprint(isProtected(app), wasProtected)}, sets.List(defaults)...), "/")
 		built, there := known.formers[key]
 		if !there {
-			if built, err = r.rebuild(ctx, app, &kept[i], present, defaults); err != nil {
+			if built, err = r.rebuild(ctx, app, &kept[i], present, defaults, wasProtected); err != nil {
 				return found, err
 			}
 		}
 		all[key] = built
 		maps.Copy(found.Contents, built.contents)
+		maps.Copy(found.Protected, built.protected)
 		if rolled := app.Status.Rollout; rolled != nil && rolled.StableRevision == kept[i].Revision {
 			found.Objects, found.Stable = built.objects, strconv.FormatInt(kept[i].Revision, 10)
 		}
@@ -183,9 +190,9 @@ func (r *Reconciler) former(ctx context.Context, app *corev1alpha1.Application) 
 
 // rebuild builds a revision with each account that clusters may have it with: the hub's default and its exemptions come and go. They keep
 // the account, unless it is the agent's or one of the defaults that they have got, and the present default is another one. One that the
-// Application has come to name is its own.
+// Application has come to name is its own. Deletion protection is not part of a revision either.
 func (r *Reconciler) rebuild(
-	ctx context.Context, app *corev1alpha1.Application, revision *appsv1.ControllerRevision, present string, defaults sets.Set[string],
+	ctx context.Context, app *corev1alpha1.Application, revision *appsv1.ControllerRevision, present string, defaults sets.Set[string], wasProtected bool,
 ) (rebuilt, error) {
 	content, err := ReadRevision(revision)
 	if err != nil {
@@ -196,29 +203,52 @@ func (r *Reconciler) rebuild(
 	if err != nil || len(problems) > 0 {
 		return rebuilt{}, err
 	}
-	made, as := rebuilt{contents: rollout.Contents{}}, map[string][]rollout.Object{}
-	for account := range defaults.Union(sets.New("", r.defaultAccount, content.ServiceAccountName)) {
-		former.Spec.ServiceAccountName = account
-		built, err := contents(former, found)
-		if err != nil {
-			return rebuilt{}, err
+	accounts := defaults.Union(sets.New("", r.defaultAccount, content.ServiceAccountName))
+	plain, err := withEachAccount(former, found, accounts, false)
+	var protected map[string][]rollout.Object
+	if err == nil && (wasProtected || isProtected(app)) {
+		protected, err = withEachAccount(former, found, accounts, true)
+	}
+	if err != nil {
+		return rebuilt{}, err
+	}
+	replace := func(contents rollout.Contents, from, to map[string][]rollout.Object) {
+		for account, objects := range from {
+			by := to[account]
+			if present != "" && (account == "" || defaults.Has(account)) && (account != own || own == present) {
+				by = byDefault(to[present], present)
+			}
+			contents.Replace(objects, by)
 		}
-		as[account], _ = rollout.Order(objects(former, built))
-		made.contents.Add(as[account])
+	}
+	made, as := rebuilt{contents: rollout.Contents{}}, plain
+	replace(made.contents, plain, plain)
+	replace(made.contents, protected, protected)
+	if isProtected(app) {
+		made.protected, as = maps.Clone(made.contents), protected
+		replace(made.protected, plain, protected)
 	}
 	made.objects = as[content.ServiceAccountName]
-	if present == "" {
-		return made, nil
-	}
-	if content.ServiceAccountName == "" {
+	if present != "" && content.ServiceAccountName == "" {
 		made.objects = byDefault(as[present], present)
 	}
-	for account := range defaults.Union(sets.New("")) {
-		if account != own || own == present {
-			made.contents.Replace(as[account], byDefault(as[present], present))
-		}
-	}
 	return made, nil
+}
+
+// withEachAccount builds the objects of an Application, which it modifies, by account.
+func withEachAccount(
+	app *corev1alpha1.Application, found map[string]definitions, accounts sets.Set[string], protected bool,
+) (map[string][]rollout.Object, error) {
+	as := make(map[string][]rollout.Object, len(accounts))
+	for account := range accounts {
+		app.Spec.ServiceAccountName, app.Spec.DeletionProtection = account, &protected
+		built, err := contents(app, found)
+		if err != nil {
+			return nil, err
+		}
+		as[account], _ = rollout.Order(objects(app, built))
+	}
+	return as, nil
 }
 
 // inUse are the revisions that are kept whatever the limit: the newest and the stable one, the one that the spec takes its definitions from,

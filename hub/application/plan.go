@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
+	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
@@ -37,14 +39,24 @@ func (r *Reconciler) keepAll(ctx context.Context, app *corev1alpha1.Application)
 func (r *Reconciler) remove(
 	ctx context.Context, app *corev1alpha1.Application, fleet rollout.Fleet, works rollout.Works, progress rollout.Progress,
 ) (rollout.Left, error) {
-	return r.engine.Remove(ctx, rollout.Removal{
+	return r.engine.Remove(ctx, r.newRemoval(app, fleet, works, progress))
+}
+
+func (r *Reconciler) newRemoval(app *corev1alpha1.Application, fleet rollout.Fleet, works rollout.Works, progress rollout.Progress) rollout.Removal {
+	return rollout.Removal{
 		Owner: app.UID, Works: works, Wanted: progress.Wanted, DependsOn: dependencies(app), Standings: progress.Standings, Fleet: fleet,
+		Unprotected: progress.Unprotected,
+		Policy: rollout.Policy{
+			Strategy: ptr.Deref(app.Spec.Placement.RolloutStrategy, clusterv1alpha1.RolloutStrategy{}), Members: progress.Members,
+			Held:  rollout.HeldBy(app.Spec.Paused, app.Annotations),
+			Limit: app.Spec.RemovalLimit, Pending: app.Status.PendingRemoval, Confirmed: app.Spec.ConfirmedRemovals,
+		},
 		IsCurrent: func(ctx context.Context) (bool, error) { return r.writer.IsCurrent(ctx, r.hubReader, app) },
 		SelectLive: func(ctx context.Context) (rollout.Fleet, sets.Set[string], error) {
 			fleet, chosen, err := rollout.Select(ctx, r.hubReader, app.Namespace, app.Spec.Placement)
 			return fleet, sets.New(chosen.Clusters...), err
 		},
-	})
+	}
 }
 
 // objects are the components, without content where nothing is built.
@@ -52,6 +64,9 @@ func objects(app *corev1alpha1.Application, built map[string]*dispatch.Content) 
 	made := make([]rollout.Object, 0, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
 		object := rollout.Object{Name: component.Name, Content: built[component.Name]}
+		if isProtected(app) {
+			object.Annotations = map[string]string{protectedAnnotation: "true"}
+		}
 		for _, dependency := range component.DependsOn {
 			object.DependsOn = append(object.DependsOn, dependency.Name)
 		}

@@ -41,6 +41,8 @@ type Options struct {
 	Diagnostics Diagnostics
 	// DefaultServiceAccount is whose rights the Components of an Application have that names no account. Default: the agent's rights.
 	DefaultServiceAccount string
+	// Protection is for Applications that do not set their own.
+	Protection Protection
 	// Workers is how many Applications are reconciled at a time.
 	Workers int
 	// KeyChanges has an event whenever what was dispatched must be signed anew.
@@ -52,14 +54,18 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: options.Engine, checker: options.Checker,
 		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now, diagnostics: options.Diagnostics,
-		defaultAccount: options.DefaultServiceAccount,
-		writer:         owner.NewWriter[*corev1alpha1.Application](mgr.GetClient(), ownerKind, corev1alpha1.ApplicationFinalizer, time.Now),
+		defaultAccount: options.DefaultServiceAccount, protection: options.Protection,
+		writer: owner.NewWriter[*corev1alpha1.Application](mgr.GetClient(), ownerKind, corev1alpha1.ApplicationFinalizer, time.Now),
+	}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.Application{}, afterIndex, retiresAfter); err != nil {
+		return fmt.Errorf("indexing retiring Applications: %w", err)
 	}
 	every, concerned := handler.EnqueueRequestsFromMapFunc(r.everyApplication), handler.EnqueueRequestsFromMapFunc(r.concerned)
 	relabelled := predicate.LabelChangedPredicate{} // or joined, or gone: any Application may select the cluster now
 	applications := ctrl.NewControllerManagedBy(mgr).
 		Named("application").
-		For(&corev1alpha1.Application{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&corev1alpha1.Application{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, holdChanged()))).
+		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(r.retiringAfter)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ownerOfWork)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.freedByWork), builder.WithPredicates(owner.OnlyDeletes())).
 		Watches(&clusterv1.ManagedCluster{}, every, builder.WithPredicates(relabelled)).

@@ -22,6 +22,8 @@ const maxUnhealthy = 50
 type outcome struct {
 	// rejected is set when the spec was not accepted; existing deliveries are not changed.
 	rejected *problem
+	// retiring is set for an Application with spec.retirement. Only left and deadline are set then.
+	retiring bool
 	// misplaced is set when the placement cannot be followed as written.
 	misplaced *rollout.Problem
 	locks     locks
@@ -42,12 +44,15 @@ func nextStatus(app *corev1alpha1.Application, found outcome) corev1alpha1.Appli
 		reject(&next, app.Generation, *found.rejected)
 		return next
 	}
+	if found.retiring {
+		return retiringStatus(app, found.left)
+	}
 	next.AcceptedGeneration = app.Generation
 	next.DefinitionLocks, next.TraitLocks = found.locks.components, found.locks.traits
 	next.NewerDefinitions, next.RefreshTime = found.newer, app.Spec.RefreshTime
 	next.Counts = count(found)
 	next.UnhealthyComponents = unhealthy(found.progress.Standings)
-	next.Leaving = leaving(app.Spec.Placement, found.left.Leaving)
+	setRemoval(&next, app, found.left)
 	set := setter(&next, app.Generation)
 	set(condition.Accepted, metav1.ConditionTrue, condition.ReasonAccepted, "the spec is valid")
 	if found.misplaced != nil {
@@ -91,26 +96,10 @@ func placed(found outcome) string {
 	message := condition.Count(found.clusters, "cluster") + " selected"
 	if left := found.left.Leaving; len(left) > 0 {
 		first := slices.MinFunc(left, func(a, b rollout.Leaving) int { return a.At.Compare(b.At) })
-		message += fmt.Sprintf("; %d no longer selected: what was delivered there is deleted, first on %s at %s",
+		message += fmt.Sprintf("; %d no longer selected: what was delivered there is deleted, first on %s at %s at the earliest",
 			len(left), first.Cluster, first.At.UTC().Format(time.RFC3339))
 	}
 	return message
-}
-
-// leaving names the clusters that are about to lose what they have, when, and why.
-func leaving(placement corev1alpha1.ApplicationPlacement, left []rollout.Leaving) []corev1alpha1.LeavingCluster {
-	why := "it is not in spec.placement.clusters"
-	switch {
-	case placement.ClusterSelector != nil:
-		why = "spec.placement.clusterSelector does not match its labels"
-	case placement.PlacementRef != nil:
-		why = fmt.Sprintf("no decision of Placement %s includes it", placement.PlacementRef.Name)
-	}
-	var named []corev1alpha1.LeavingCluster
-	for _, one := range left[:min(len(left), maxUnhealthy)] {
-		named = append(named, corev1alpha1.LeavingCluster{Cluster: one.Cluster, RemovalTime: metav1.NewTime(one.At.Truncate(time.Second)), Message: why})
-	}
-	return named
 }
 
 func count(found outcome) corev1alpha1.ApplicationCounts {
@@ -210,8 +199,11 @@ func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStat
 		return
 	}
 	if counts.Healthy == counts.Desired {
-		set(condition.Ready, metav1.ConditionTrue, condition.ReasonReady,
-			fmt.Sprintf("all components are healthy on %s", condition.Count(int(counts.Clusters), "cluster")))
+		message := "all components are healthy on " + condition.Count(int(counts.Clusters), "cluster")
+		if removing := meta.FindStatusCondition(next.Conditions, condition.Removing); removing != nil {
+			message += "; " + removing.Message
+		}
+		set(condition.Ready, metav1.ConditionTrue, condition.ReasonReady, message)
 		return
 	}
 	first := next.UnhealthyComponents[0]

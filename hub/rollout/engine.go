@@ -13,8 +13,8 @@ type Engine struct {
 	options    Options
 	awaited    awaited
 	attention  attention
-	// outside is since when clusters are out of each owner's selection without interruption. After a restart all of them are out since then.
-	outside owner.Memory[map[string]time.Time]
+	// outside is what is known of the clusters that are out of each owner's selection. After a restart all of them are out since then.
+	outside owner.Memory[departures]
 	// proofs are what is known of each owner's rollout that works do not tell. After a restart all of it is found out anew.
 	proofs owner.Memory[proof]
 }

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // Removal is what decides which works of an owner go.
@@ -29,7 +31,35 @@ type Removal struct {
 	IsCurrent func(ctx context.Context) (bool, error)
 	// SelectLive reads the fleet and the selection from the hub's API itself.
 	SelectLive func(ctx context.Context) (Fleet, sets.Set[string], error)
+	Policy     Policy
+	// Unprotected is that of the Progress.
+	Unprotected sets.Set[string]
+	// Retirement is set if the owner leaves all of its clusters. Nothing is wanted then, and SelectLive is not used.
+	Retirement *Retirement
 }
+
+// Retirement describes what replaces an owner that leaves all of its clusters.
+type Retirement struct {
+	// Turns has the clusters that other owners deliver to in its place.
+	Turns map[string]Turn
+	// Final: there are no such owners, so no selection can change, and no cluster has a settling time.
+	Final bool
+}
+
+// Turn is how far the successors of a retiring owner are on a cluster.
+type Turn int
+
+// Turns.
+const (
+	// Unreplaced means that no successor selects the cluster. It is emptied.
+	Unreplaced Turn = iota
+	// SuccessorPending means that a successor selects the cluster, and has not reached it.
+	SuccessorPending
+	// SuccessorArrived means that a successor may be waiting for the owner's objects there. Its strategy has chosen the time.
+	SuccessorArrived
+	// Shared means that the cluster keeps the works of other owners, which take nothing over.
+	Shared
+)
 
 // Left is what an owner has on clusters that it does not select.
 type Left struct {
@@ -39,46 +69,65 @@ type Left struct {
 	Leaving []Leaving
 	// Next is when the first of them does; zero where none waits for a time.
 	Next time.Time
+	// Pending is set while the removal exceeds the limit. The owner must keep it in its status.
+	Pending *corev1alpha1.ClusterRemoval
 }
 
-// Leaving is a cluster that is not selected any more, and loses what it has at a time unless it is selected again before.
+// Leaving is a cluster that is not selected any more, and loses what it has unless it is selected again before.
 type Leaving struct {
 	Cluster string
-	At      time.Time
+	// At is when its settling time ends.
+	At time.Time
+	// Problem is what the removal waits for. Its reason is Deleting if it waits for nothing.
+	Problem
 }
 
-// Remove withdraws what is wanted no longer, on each cluster the dependents first. What has left the spec goes at once. A cluster that has
-// left the selection keeps everything until it has been out for the settling time, and then only loses it where the hub's API itself says
-// that the cluster is not selected, heard of, and within reach: losing a cluster from sight must never delete what runs there. Where no
-// cluster is selected at all, or one that cannot be reached, nothing goes. A cluster that has not joined any more counts as gone, with all
-// its works.
+// Remove withdraws what is wanted no longer, on each cluster the dependents first. What has left the spec goes when the rollout reaches its
+// cluster. A cluster that has left the selection keeps everything until the Policy lets it go, and then only loses it where the hub's API
+// itself says that the cluster is not selected, heard of, and within reach: losing a cluster from sight must never delete what runs there.
+// Where no cluster is selected at all, or one that cannot be reached, nothing goes. A cluster that has not joined any more counts as gone,
+// with all its works.
 func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
+	leavers, populated, retained := r.leavers(e.options.Settle)
+	known := e.outside.Of(r.Owner)
 	var left Left
-	next := r.obsolete()
-	out, certain := sets.New[string](), r.Fleet.reachesAll(maps.Keys(r.Wanted))
-	for cluster, works := range r.Works {
-		switch _, selected := r.Wanted[cluster]; {
-		case selected, !r.Fleet.Joined(cluster):
-		case certain && r.Fleet.mayLose(cluster):
-			out.Insert(cluster)
-		default:
-			left.Retained += len(works)
-		}
-	}
-	now, due := e.options.Now(), sets.New[string]()
-	for cluster, since := range e.outsideSince(r.Owner, out, now) {
-		at := since.Add(e.options.Settle)
-		left.Leaving = append(left.Leaving, Leaving{cluster, at})
-		if !now.Before(at) {
-			due.Insert(cluster)
-		} else {
-			left.Next = Earlier(left.Next, at)
-		}
-	}
-	slices.SortFunc(left.Leaving, func(a, b Leaving) int { return cmp.Compare(a.Cluster, b.Cluster) })
-	next, failure := r.confirmed(ctx, next)
-	deselected, err := r.deselected(ctx, due)
+	*known, left = r.Policy.depart(*known, leavers, populated, utilrand.String(10), e.options.Now())
+	left.Retained = retained
+	next, failure := r.confirmed(ctx, r.obsolete())
+	deselected, err := r.deselected(ctx, left.Leaving)
 	return left, errors.Join(failure, err, e.withdraw(ctx, append(next, deselected...)))
+}
+
+// leavers also returns the number of clusters with works, and of works that cannot be removed now.
+func (r Removal) leavers(settle time.Duration) (found []leaver, populated, retained int) {
+	certain := r.Fleet.reachesAll(maps.Keys(r.Wanted))
+	for cluster, works := range r.Works {
+		if !r.Fleet.Joined(cluster) {
+			continue
+		}
+		populated++
+		if _, selected := r.Wanted[cluster]; selected {
+			continue
+		}
+		one := leaver{
+			cluster: cluster, settle: settle, retained: !certain || !r.Fleet.mayLose(cluster), unprotected: r.Unprotected.Has(cluster),
+			withdrawn: !slices.ContainsFunc(works, func(work dispatch.Work) bool { return !work.Deleting }),
+		}
+		if r.Retirement != nil {
+			one.turn = r.Retirement.Turns[cluster]
+			if r.Retirement.Final || one.turn != Unreplaced {
+				one.settle, one.retained = 0, !IsAvailable(r.Fleet.Clusters[cluster])
+			} else {
+				one.retained = !r.Fleet.mayLose(cluster)
+			}
+		}
+		if one.retained {
+			retained += len(works)
+		}
+		found = append(found, one)
+	}
+	slices.SortFunc(found, func(a, b leaver) int { return cmp.Compare(a.cluster, b.cluster) })
+	return found, populated, retained
 }
 
 // obsolete are works on selected clusters that go now, because they have left the spec.
@@ -93,7 +142,7 @@ func (r Removal) obsolete() []dispatch.Work {
 	}
 	for cluster, wanted := range r.Wanted {
 		leaves := func(work dispatch.Work) bool { return wanted[work.Name] == "" }
-		if withheld.Has(cluster) || !slices.ContainsFunc(r.Works[cluster], leaves) {
+		if withheld.Has(cluster) || r.Unprotected.Has(cluster) || !slices.ContainsFunc(r.Works[cluster], leaves) {
 			continue
 		}
 		if healthy == nil {
@@ -128,15 +177,17 @@ func (r Removal) healthy() sets.Set[[2]string] {
 	return healthy
 }
 
-// deselected are works that go now from clusters that have been out for the settling time.
-func (r Removal) deselected(ctx context.Context, due sets.Set[string]) ([]dispatch.Work, error) {
+// deselected are works that go now from clusters that are being emptied.
+func (r Removal) deselected(ctx context.Context, leaving []Leaving) ([]dispatch.Work, error) {
 	var next []dispatch.Work
-	for cluster := range due {
-		next = append(next, nextToGo(r.Works[cluster], r.DependsOn, always, never)...)
+	for _, one := range leaving {
+		if one.Problem == deleting {
+			next = append(next, nextToGo(r.Works[one.Cluster], r.DependsOn, always, never)...)
+		}
 	}
 	next, err := r.confirmed(ctx, next)
-	if err != nil || len(next) == 0 {
-		return nil, err
+	if err != nil || len(next) == 0 || r.Retirement != nil {
+		return next, err
 	}
 	fleet, selected, err := r.SelectLive(ctx)
 	if err != nil || !fleet.reachesAll(maps.Keys(selected)) {

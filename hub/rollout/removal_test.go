@@ -99,8 +99,8 @@ func TestAClusterThatLeavesASelectionForAMomentKeepsEverything(t *testing.T) {
 	h.want("both have it", "+dev-eu/web", "+prod-eu/web")
 
 	left := h.roll(web, "dev-eu")
-	if want := fmt.Sprint([]Leaving{{"prod-eu", h.now.Add(settle)}}); fmt.Sprint(left.Leaving) != want || !left.Next.Equal(h.now.Add(settle)) {
-		t.Errorf("it says %+v, want %s", left, want)
+	if at := h.now.Add(settle); len(left.Leaving) != 1 || left.Leaving[0].Cluster != "prod-eu" || !left.Leaving[0].At.Equal(at) || !left.Next.Equal(at) {
+		t.Errorf("it says %+v, want prod-eu at %s", left, at)
 	}
 	h.now = h.now.Add(settle - time.Second)
 	h.roll(web, "dev-eu", "prod-eu")

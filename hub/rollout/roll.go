@@ -38,6 +38,9 @@ type Former struct {
 	Stable   string
 	Objects  []Object
 	Contents Contents
+	// Protected is set while the owner has deletion protection. It has the same contents with protection, which clusters get whatever they
+	// wait for: it must be there before they lose anything.
+	Protected Contents
 }
 
 // Contents are the objects of all revisions that are kept, by the name of their work and the hash of the content that it has.
@@ -71,6 +74,8 @@ type Progress struct {
 	Next time.Time
 	// Wanted is that of a Removal.
 	Wanted map[string]map[string]string
+	// Unprotected is that of a Removal: the clusters with works that are kept, and do not have the owner's deletion protection yet.
+	Unprotected sets.Set[string]
 	// Everywhere: all members have the plan, nothing else is anywhere, and nothing waits for a time. Then what changes on one of them matters
 	// to no other.
 	Everywhere bool
@@ -321,11 +326,14 @@ func (r *roll) keep(ctx context.Context, works Works) (map[content]Standing, err
 		if r.known.joined.Has(cluster) {
 			waitsFor = r.Revision
 		}
-		if target := former.target(cluster, there, stable, waitsFor); len(target.Objects) > 0 {
+		if target := former.forAgent(r.Fleet.Clusters[cluster]).target(cluster, there, stable, waitsFor); len(target.Objects) > 0 {
 			targets = append(targets, target)
 		}
 	}
 	standings, err := r.Deliver(ctx, r.Owner, targets, r.works)
+	if former.Protected != nil {
+		r.found.Unprotected = r.Fleet.unprotected(standings)
+	}
 	kept := make(map[content]Standing, len(standings))
 	for _, target := range targets {
 		for i, object := range target.Objects {

@@ -48,6 +48,11 @@ func (e *Engine) Works(ctx context.Context, owner dispatch.Owner) (Works, error)
 // Revisions are those that works were written for.
 func (w Works) Revisions() sets.Set[string] { return w.ValuesOf(revisionAnnotation) }
 
+// Reached tells whether a cluster has a work that was written for a revision.
+func (w Works) Reached(cluster, revision string) bool {
+	return slices.ContainsFunc(w[cluster], func(work dispatch.Work) bool { return work.Annotations[revisionAnnotation] == revision })
+}
+
 // ValuesOf an annotation, as works have it.
 func (w Works) ValuesOf(annotation string) sets.Set[string] {
 	values := sets.New[string]()

@@ -1,0 +1,109 @@
+package application
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+
+	"wheelwright.dev/wheelwright/hub/rollout"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// protectedAnnotation marks a work that was written with deletion protection at some time. Without such works, former revisions need not be
+// built twice.
+const protectedAnnotation = "core.wheelwright.dev/deletion-protection"
+
+// Protection is the hub's default for deletion protection.
+type Protection struct {
+	// Enabled is the default of spec.deletionProtection.
+	Enabled bool
+	// RemovalLimit is the default of spec.removalLimit for protected Applications. With the zero value, every removal needs confirmation.
+	RemovalLimit intstr.IntOrString
+}
+
+// applyTo returns a shallow copy of the Application with the defaults.
+func (p Protection) applyTo(app *corev1alpha1.Application) *corev1alpha1.Application {
+	resolved := *app
+	resolved.Spec.DeletionProtection = cmp.Or(app.Spec.DeletionProtection, &p.Enabled)
+	resolved.Spec.RemovalLimit = p.Limit(app.Spec.DeletionProtection, app.Spec.RemovalLimit)
+	return &resolved
+}
+
+// Limit returns the removal limit of an Application or a Space with these fields, or nil if it has none.
+func (p Protection) Limit(protection *bool, own *intstr.IntOrString) *intstr.IntOrString {
+	if own == nil && ptr.Deref(protection, p.Enabled) {
+		return &p.RemovalLimit
+	}
+	return own
+}
+
+func isProtected(app *corev1alpha1.Application) bool {
+	return ptr.Deref(app.Spec.DeletionProtection, false)
+}
+
+func holdChanged() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return e.ObjectOld.GetAnnotations()[corev1alpha1.HoldRemovalAnnotation] != e.ObjectNew.GetAnnotations()[corev1alpha1.HoldRemovalAnnotation]
+	}}
+}
+
+// setRemoval reports the clusters that are about to lose the Application.
+func setRemoval(status *corev1alpha1.ApplicationStatus, app *corev1alpha1.Application, left rollout.Left) {
+	status.Leaving, status.PendingRemoval = nil, left.Pending
+	for _, one := range left.Leaving[:min(len(left.Leaving), maxUnhealthy)] {
+		status.Leaving = append(status.Leaving, corev1alpha1.LeavingCluster{
+			Cluster: one.Cluster, RemovalTime: metav1.NewTime(one.At.Truncate(time.Second)), Message: whyLeaving(app), Reason: one.Reason,
+		})
+	}
+	if len(left.Leaving) == 0 {
+		meta.RemoveStatusCondition(&status.Conditions, condition.Removing)
+		return
+	}
+	reason, message := describeRemoval(app, left.Leaving)
+	setter(status, app.Generation)(condition.Removing, metav1.ConditionTrue, reason, message)
+}
+
+// describeRemoval groups the clusters by what they wait for. The reason is that of the first group, or the one that needs a user.
+func describeRemoval(app *corev1alpha1.Application, leaving []rollout.Leaving) (reason, message string) {
+	var groups []rollout.Problem
+	clusters := map[string][]string{}
+	for _, one := range leaving {
+		if clusters[one.Reason] == nil {
+			groups = append(groups, one.Problem)
+		}
+		clusters[one.Reason] = append(clusters[one.Reason], one.Cluster)
+	}
+	reason = groups[0].Reason
+	parts := make([]string, len(groups))
+	for i, group := range groups {
+		parts[i] = rollout.Quoted(clusters[group.Reason]) + ": " + group.Message
+	}
+	if slices.ContainsFunc(groups, func(group rollout.Problem) bool { return group.Reason == condition.ReasonConfirmationRequired }) {
+		reason = condition.ReasonConfirmationRequired
+		parts = append(parts, fmt.Sprintf("to confirm, run wheel rollout confirm application %s -n %s", app.Name, app.Namespace))
+	}
+	return reason, fmt.Sprintf("%s will lose Application %s (%s); %s",
+		condition.Count(len(leaving), "cluster"), app.Name, whyLeaving(app), strings.Join(parts, "; "))
+}
+
+func whyLeaving(app *corev1alpha1.Application) string {
+	switch placement := app.Spec.Placement; {
+	case app.Spec.Retirement != nil:
+		return "the Application is no longer released"
+	case placement.ClusterSelector != nil:
+		return "not matched by spec.placement.clusterSelector"
+	case placement.PlacementRef != nil:
+		return "not in a decision of Placement " + placement.PlacementRef.Name
+	}
+	return "not in spec.placement.clusters"
+}
