@@ -7,6 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -14,7 +15,7 @@ import (
 
 // newApplication returns an Application of one component for the target of the Space.
 func (b *builder) newApplication(name, component, typ string, properties []byte) *corev1alpha1.Application {
-	return &corev1alpha1.Application{
+	app := &corev1alpha1.Application{
 		TypeMeta:   metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"},
 		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace(b.space), Name: name},
 		Spec: corev1alpha1.ApplicationSpec{
@@ -23,6 +24,16 @@ func (b *builder) newApplication(name, component, typ string, properties []byte)
 			ServiceAccountName: b.space.Spec.ServiceAccountName,
 		},
 	}
+	b.protect(app)
+	return app
+}
+
+// protect gives an Application the deletion protection of the Space, unless it has its own, and the confirmations.
+func (b *builder) protect(app *corev1alpha1.Application) {
+	spec := b.space.Spec.DeepCopy()
+	app.Spec.DeletionProtection = cmp.Or(app.Spec.DeletionProtection, spec.DeletionProtection)
+	app.Spec.RemovalLimit = cmp.Or(app.Spec.RemovalLimit, spec.RemovalLimit)
+	app.Spec.ConfirmedRemovals = ptr.Deref(spec.ConfirmedRemovals, nil)
 }
 
 // addApplication completes an Application with what the Space says. Its placement can name some of the clusters of the target, and have a strategy
@@ -39,7 +50,11 @@ func (b *builder) addApplication(resource *content.Resource) error {
 	if account != "" && app.Spec.ServiceAccountName != "" && app.Spec.ServiceAccountName != account {
 		return fmt.Errorf("spec.serviceAccountName must be %s, as in the Space, or be omitted", account)
 	}
+	if app.Spec.Retirement != nil || app.Spec.ConfirmedRemovals != nil {
+		return errors.New("the Space sets spec.retirement and spec.confirmedRemovals: remove them, and confirm removals in the Space")
+	}
 	app.Spec.ServiceAccountName = cmp.Or(app.Spec.ServiceAccountName, account)
+	b.protect(app)
 	var outside []string
 	for _, cluster := range placement.Clusters {
 		if !b.clusters.Has(cluster) {

@@ -37,29 +37,29 @@ type refusal struct{ error }
 // Unwrap returns the error itself.
 func (r *refusal) Unwrap() error { return r.error }
 
-// release writes the objects of a revision, all or none: the API server is asked first whether it takes each of them.
-func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) error {
+// release writes and returns the objects of a revision, all or none: the API server is asked first whether it takes each of them.
+func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) ([]*unstructured.Unstructured, error) {
 	made, err := r.build(ctx, space, revision)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	objects, err := made.Encode()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if len(objects) == 0 {
-		return &refusal{fmt.Errorf("package %s has nothing to deliver: to take everything off the clusters, remove spec.target of Space %s", space.Spec.Package.Name, space.Name)}
+		return nil, &refusal{fmt.Errorf("package %s has nothing to deliver: to take everything off the clusters, remove spec.target of Space %s", space.Spec.Package.Name, space.Name)}
 	}
 	for _, object := range objects {
 		if err := r.claim(ctx, space, object); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	if err := r.writeAll(ctx, space, objects, made.Chunks); err != nil {
-		return err
+		return nil, err
 	}
 	note(space, revision, objects, metav1.NewTime(r.now()))
-	return nil
+	return objects, nil
 }
 
 func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, error) {

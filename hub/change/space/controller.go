@@ -5,11 +5,16 @@ import (
 	"errors"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/tools/record"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -22,7 +27,10 @@ type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	writer    *owner.Writer[*changev1alpha1.Space]
-	now       func() time.Time
+	recorder  record.EventRecorder
+	// protection is the hub's default.
+	protection application.Protection
+	now        func() time.Time
 }
 
 // retryRefused is how long until a release that was refused is tried again. What is missing on the hub, such as a namespace, may be there by then.
@@ -62,29 +70,49 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, wait *time.Duration) error {
 	space.Status.ObservedGeneration = space.Generation
-	if space.Spec.Target == nil {
-		if _, err := r.removeAll(ctx, space); err != nil {
-			return err
-		}
-	}
-	if space.Spec.Target == nil || len(published) == 0 && space.Status.Release == nil {
-		describeUnreleased(space, len(published) > 0)
-		return nil
-	}
-	wanted, kept, err := r.choose(ctx, space, published, wait)
+	there, err := owned(ctx, r.hubClient, space)
 	if err != nil {
 		return err
 	}
-	there, err := owned(ctx, r.hubClient, space)
+	// 1. Deliver.
+	var plan removal
+	if plan.frozen, err = r.closedFor(ctx, space, "", wait); err != nil {
+		return err
+	}
+	var failure error
+	switch {
+	case space.Spec.Target == nil && plan.frozen != "" && space.Status.Release != nil:
+		failure = r.pause(ctx, space, present(space, there))
+		describe(space, present(space, there), nil, condition.ReasonPaused, plan.frozen)
+		setter(space)(condition.Ready, metav1.ConditionFalse, condition.ReasonPaused, "spec.target was removed, and the release stays: "+plan.frozen)
+	case space.Spec.Target == nil || len(published) == 0 && space.Status.Release == nil:
+		plan.retire = space.Spec.Target == nil && plan.frozen == ""
+		describeUnreleased(space, len(published) > 0)
+	default:
+		failure = r.deliver(ctx, space, published, there, &plan, wait)
+	}
+	// 2. Remove what the release does not have, or hold that.
+	describeRemoval(space, there, r.protection)
+	return errors.Join(failure, r.carryOut(ctx, space, there, plan))
+}
+
+// deliver releases the revision that a Space should have or pauses the present one, describes the release, and completes the plan.
+func (r *Reconciler) deliver(
+	ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, there []released, plan *removal, wait *time.Duration,
+) error {
+	wanted, kept, err := r.choose(ctx, space, published, wait)
 	if err != nil {
+		plan.stopped = "retrying after an error"
 		return err
 	}
 	var failure error
 	switch objects := present(space, there); {
 	case wanted == nil:
-		failure = r.pause(ctx, space, objects)
+		plan.stopped, failure = kept, r.pause(ctx, space, objects)
 	case isDue(space, wanted, objects):
-		failure = r.release(ctx, space, wanted)
+		var written []*unstructured.Unstructured
+		written, failure = r.release(ctx, space, wanted)
+		plan.successors = withNewContent(written, there)
 	}
 	reason := condition.ReasonPaused
 	switch {
@@ -100,10 +128,8 @@ func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space,
 		newest = &published[len(published)-1]
 	}
 	describe(space, present(space, there), newest, reason, kept)
-	if wanted == nil || failure != nil {
-		return failure
-	}
-	return r.remove(ctx, outdated(space, there))
+	plan.retire = wanted != nil && failure == nil
+	return failure
 }
 
 // writeStatus returns how long to wait for a write that was put off.
@@ -113,7 +139,11 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 	}
 	significant := owner.Differ(before.Status.Conditions, next.Status.Conditions) || !equality.Semantic.DeepEqual(before.Status.Release, next.Status.Release) ||
 		!equality.Semantic.DeepEqual(before.Status.Objects, next.Status.Objects)
-	return r.writer.WriteStatus(ctx, before, next, significant)
+	wait, err := r.writer.WriteStatus(ctx, before, next, significant)
+	if removing := owner.NewReason(before.Status.Conditions, next.Status.Conditions, condition.Removing); removing != nil && err == nil {
+		r.recorder.Event(next, corev1.EventTypeWarning, condition.Removing, removing.Message)
+	}
+	return wait, err
 }
 
 // reconcileDelete deletes what was released, and lets the Space go when all of it is gone from the clusters.

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages"
@@ -27,7 +28,13 @@ import (
 
 // Setup adds the controller to the hub's manager, which must have that of packages too.
 func Setup(mgr ctrl.Manager, workers int) error {
+	return SetupWithProtection(mgr, workers, application.Protection{})
+}
+
+// SetupWithProtection is Setup with the hub's default for deletion protection.
+func SetupWithProtection(mgr ctrl.Manager, workers int, protection application.Protection) error {
 	r := &Reconciler{
+		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), protection: protection,
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), now: time.Now,
 		writer: owner.NewWriter[*changev1alpha1.Space](mgr.GetClient(), "Space", changev1alpha1.SpaceFinalizer, time.Now),
 	}
