@@ -78,7 +78,7 @@ func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey
 		if event == watch.Deleted {
 			return false, fmt.Errorf("there is no Application %s", key)
 		}
-		for _, cause := range causesOf(app) {
+		for _, cause := range append(causesOf(app), removalOf(app)...) {
 			if _, known := told.Get(cause); !known {
 				told.Add(cause, true)
 				tell(cause)
@@ -112,11 +112,23 @@ func causesOf(app *corev1alpha1.Application) []string {
 	return lines
 }
 
+// removalOf returns a line about the clusters that are about to lose the Application, if there are any.
+func removalOf(app *corev1alpha1.Application) []string {
+	removing := meta.FindStatusCondition(app.Status.Conditions, condition.Removing)
+	if removing == nil || removing.ObservedGeneration != app.Generation {
+		return nil
+	}
+	return []string{terminal.Clean("Warning: " + removing.Message)}
+}
+
 // read tells how an Application's rollout stands, in a sentence.
 func read(app *corev1alpha1.Application) (Outcome, string) {
 	accepted := meta.FindStatusCondition(app.Status.Conditions, condition.Accepted)
 	rolledOut := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
+	removing := meta.FindStatusCondition(app.Status.Conditions, condition.Removing)
 	switch {
+	case app.Spec.Retirement != nil && app.Status.ObservedGeneration == app.Generation:
+		return readRetirement(app, removing)
 	case app.DeletionTimestamp != nil:
 		return Failed, "the Application is being deleted"
 	case app.Status.ObservedGeneration != app.Generation || accepted == nil:
@@ -125,6 +137,8 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 		return Failed, "the spec is refused: " + accepted.Message
 	case rolledOut == nil:
 		return "", "waits for the hub to begin"
+	case needsConfirmation(removing) && rolledOut.Status != metav1.ConditionFalse:
+		return Failed, rolledOut.Message + "; the removal from other clusters needs confirmation"
 	case rolledOut.Status == metav1.ConditionTrue:
 		return Healthy, rolledOut.Message
 	}
@@ -144,4 +158,21 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 		return Failed, message
 	}
 	return "", rolledOut.Message
+}
+
+func needsConfirmation(removing *metav1.Condition) bool {
+	return removing != nil && removing.Reason == condition.ReasonConfirmationRequired
+}
+
+// readRetirement is read for an Application that leaves all of its clusters.
+func readRetirement(app *corev1alpha1.Application, removing *metav1.Condition) (Outcome, string) {
+	switch counts := app.Status.Counts; {
+	case needsConfirmation(removing):
+		return Failed, "the Application is no longer released, and its removal needs confirmation"
+	case counts.Leaving > 0:
+		return "", "the Application is no longer released, and is still on " + condition.Count(int(counts.Leaving), "cluster")
+	case counts.Retained > 0:
+		return Offline, "the Application is no longer released, and is still on clusters that are unavailable"
+	}
+	return Healthy, "the Application is no longer released, and is on no cluster"
 }

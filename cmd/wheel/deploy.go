@@ -24,6 +24,7 @@ type deployOptions struct {
 	clusters          []string
 	selector, context string
 	timeout           time.Duration
+	protect           bool
 }
 
 func deployCommand() *cobra.Command {
@@ -32,7 +33,7 @@ func deployCommand() *cobra.Command {
 		Use:   "deploy NAME (PATH | --chart CHART --version VERSION)",
 		Short: "Deploy manifests, a kustomization or a Helm chart to clusters",
 		Long: "Publish manifests, a kustomization or a Helm chart as the next revision of a package, and wait until it is healthy on its clusters.\n" +
-			"Exits with 1 if that fails, times out or needs an approval, and with 3 if only unavailable clusters are left.",
+			"Exits with 1 if that fails, times out or needs an approval or a confirmation, and with 3 if only unavailable clusters are left.",
 		Example: "  wheel deploy shop ./overlays/prod -n shop --cluster-selector env=prod\n" +
 			"  wheel deploy podinfo --chart podinfo --repo https://charts.example.com --version 6.7.0 -f values.yaml -n shop --clusters a,b",
 		Args: cobra.RangeArgs(1, 2),
@@ -45,6 +46,7 @@ func deployCommand() *cobra.Command {
 	flags.StringVar(&o.selector, "cluster-selector", "", "labels of the clusters to deploy to, such as env=prod")
 	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount on the clusters to deploy with; default: that of the last run")
 	flags.StringVar(&o.deployment.Repository, "package-repository", "", `Repository of a new package; default: the namespace's Repository that requires approval, or else "default"`)
+	flags.BoolVar(&o.protect, "deletion-protection", true, "keep bound volumes, and wait for confirmation before many clusters are emptied; an existing Space keeps its setting by default")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait; 0 waits until the rollout ends")
 	addChartFlags(flags, &o.source.Chart, &o.source.Release)
 	command.MarkFlagsMutuallyExclusive("clusters", "cluster-selector")
@@ -84,6 +86,9 @@ func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
 		return errors.New("specify what to deploy: a path after NAME, or --chart")
 	case flags.Changed("clusters") && len(o.clusters) == 0, flags.Changed("cluster-selector") && strings.TrimSpace(o.selector) == "":
 		return errors.New("--clusters and --cluster-selector must not be empty")
+	}
+	if command.Flags().Changed("deletion-protection") {
+		o.deployment.DeletionProtection = &o.protect
 	}
 	ctx := command.Context()
 	if o.timeout > 0 {

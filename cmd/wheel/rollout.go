@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -20,7 +22,7 @@ type applicationFlags struct{ namespace, context string }
 
 func rolloutCommand() *cobra.Command {
 	command := &cobra.Command{Use: "rollout", Short: "Watch and control the rollout of an Application"}
-	command.AddCommand(rolloutStatus(), rolloutHistory(), rolloutUndo(), rolloutPause("pause", true), rolloutPause("resume", false), rolloutRefresh())
+	command.AddCommand(rolloutStatus(), rolloutHistory(), rolloutUndo(), rolloutPause("pause", true), rolloutPause("resume", false), rolloutRefresh(), rolloutConfirm())
 	return command
 }
 
@@ -50,7 +52,7 @@ func rolloutVerb(verb, short string, run func(*cobra.Command, client.WithWatch, 
 
 func rolloutStatus() *cobra.Command {
 	var timeout time.Duration
-	command := rolloutVerb("status", "Follow a rollout to its end; exits with 1 where it fails, and with 3 where only unavailable clusters are left",
+	command := rolloutVerb("status", "Follow a rollout to its end; exits with 1 where it fails or a removal needs confirmation, and with 3 where only unavailable clusters are left",
 		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
 			ctx := command.Context()
 			if timeout > 0 {
@@ -128,5 +130,37 @@ func rolloutRefresh() *cobra.Command {
 		})
 	command.Flags().BoolVar(&dryRun, "dry-run", false, "show how the rendered objects would change, without changing anything")
 	command.Flags().StringVar(&values, "values", "", "with --dry-run, a file with what only the clusters know, as for "+terminal.Program+" render --values")
+	return command
+}
+
+func rolloutConfirm() *cobra.Command {
+	var clusters []string
+	var dryRun bool
+	command := rolloutVerb("confirm", "Allow the removal from the clusters that wait for confirmation, once",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			if command.Flags().Changed("clusters") && len(clusters) == 0 {
+				return errors.New("--clusters must not be empty")
+			}
+			confirmation := rollouts.Confirmation{OfSpace: command.Flags().Arg(0) == "space", Key: key, Clusters: clusters, DryRun: dryRun}
+			return confirmation.Run(command.Context(), terminal.Printable(command.OutOrStdout()), hubClient)
+		})
+	command.Use = "confirm (application | space) NAME"
+	command.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) != 2 || !slices.Contains([]string{"application", "app", "space"}, args[0]) {
+			return errors.New("specify whose removal: application NAME, or space NAME")
+		}
+		return nil
+	}
+	command.ValidArgsFunction = func(command *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
+		switch {
+		case len(args) == 0:
+			return []string{"application", "space"}, cobra.ShellCompDirectiveNoFileComp
+		case args[0] == "space":
+			return completeNames(kinds.Space, "space")(command, args, begun)
+		}
+		return completeNames(kinds.Application, "application")(command, args, begun)
+	}
+	command.Flags().StringSliceVar(&clusters, "clusters", nil, "clusters to confirm; default: all that wait now")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "print the field to commit with GitOps, without changing anything")
 	return command
 }

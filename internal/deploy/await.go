@@ -8,12 +8,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/kinds"
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -42,6 +44,44 @@ func (d *Deployment) await(ctx context.Context, space *v1alpha1.Space, revision 
 	// What became healthy may be a newer revision of somebody else.
 	if last, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return readRelease(space, revision) }); last != rollouts.Healthy {
 		return last, err
+	}
+	if last, err := d.awaitRemoval(ctx, space); last != rollouts.Healthy {
+		return last, err
+	}
+	return outcome, nil
+}
+
+// awaitRemoval reports the Applications that the release no longer has, once the hub has decided about them. It fails if that needs
+// confirmation.
+func (d *Deployment) awaitRemoval(ctx context.Context, space *v1alpha1.Space) (rollouts.Outcome, error) {
+	apps := &corev1alpha1.ApplicationList{}
+	err := d.Hub.Client.List(ctx, apps, client.InNamespace(release.Namespace(space)), client.MatchingLabels{v1alpha1.SpaceUIDLabel: string(space.UID)})
+	if err != nil {
+		return "", fmt.Errorf("listing the Applications of Space %s: %w", space.Name, err)
+	}
+	outcome := rollouts.Healthy
+	report := func(conditions []metav1.Condition) {
+		if removing := meta.FindStatusCondition(conditions, condition.Removing); removing != nil {
+			d.Report("Warning: " + removing.Message)
+			if removing.Reason == condition.ReasonConfirmationRequired {
+				outcome = rollouts.Failed
+			}
+		}
+	}
+	for _, app := range apps.Items {
+		if app.Spec.Retirement == nil {
+			continue
+		}
+		err := rollouts.Follow(ctx, d.Hub.Client, client.ObjectKeyFromObject(&app), func(event watch.EventType, now *corev1alpha1.Application) (bool, error) {
+			if event != watch.Deleted && now.Status.ObservedGeneration == now.Generation {
+				report(now.Status.Conditions)
+				return true, nil
+			}
+			return event == watch.Deleted, nil
+		})
+		if err != nil {
+			return "", err
+		}
 	}
 	return outcome, nil
 }

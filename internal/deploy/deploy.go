@@ -28,6 +28,8 @@ type Deployment struct {
 	Target         *corev1alpha1.ApplicationPlacement
 	Repository     string
 	ServiceAccount string
+	// DeletionProtection is on for a new Space if it is not set.
+	DeletionProtection *bool
 }
 
 // Run publishes the files if they changed, and follows the rollout to its end.

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/kinds"
@@ -86,6 +87,10 @@ func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha
 		}
 	}
 	spec.ServiceAccountName = cmp.Or(d.ServiceAccount, spec.ServiceAccountName)
+	if space.current == nil { // an existing Space keeps what it has, or a new wheel would change its workloads
+		spec.DeletionProtection = ptr.To(true)
+	}
+	spec.DeletionProtection = cmp.Or(d.DeletionProtection, spec.DeletionProtection)
 	if d.Target != nil {
 		spec.Target = cmp.Or(spec.Target, d.Target.DeepCopy()) // the rollout strategy stays
 		spec.Target.Clusters, spec.Target.ClusterSelector, spec.Target.PlacementRef = d.Target.Clusters, d.Target.ClusterSelector, nil
