@@ -5,6 +5,7 @@ metadata:
   namespace: demo
   name: store
 spec:
+  deletionProtection: true
   placement:
     clusterSelector:
       matchLabels:

@@ -19,6 +19,7 @@ metadata:
   namespace: shop
   name: shop
 spec:
+  deletionProtection: true
   placement:
     clusterSelector:
       matchLabels:

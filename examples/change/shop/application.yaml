@@ -3,6 +3,7 @@ kind: Application
 metadata:
   name: shop
 spec:
+  deletionProtection: true
   components:
     - name: web
       type: server
