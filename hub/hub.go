@@ -62,6 +62,8 @@ type Options struct {
 	AgentClusterAdmin bool
 	// DefaultServiceAccount is that of application.Options.
 	DefaultServiceAccount string
+	// Protection is the default for Applications and Spaces.
+	Protection application.Protection
 	// GitDir and InsecureGit are those of packages.Options.
 	GitDir      string
 	InsecureGit bool
@@ -130,7 +132,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	}
 	err = application.Setup(mgr, application.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{Settle: options.SettlingTime}), Checker: evaluator, Workers: options.Workers, KeyChanges: options.Keys.Changes(),
-		DefaultServiceAccount: options.DefaultServiceAccount, Diagnostics: dispatcher,
+		DefaultServiceAccount: options.DefaultServiceAccount, Diagnostics: dispatcher, Protection: options.Protection,
 	})
 	if err != nil {
 		return err
@@ -145,7 +147,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := setupPackages(ctx, mgr, evaluator, options); err != nil {
 		return err
 	}
-	if err := change.Setup(mgr, dispatcher, options.Workers); err != nil {
+	if err := change.SetupWithProtection(mgr, dispatcher, options.Workers, options.Protection); err != nil {
 		return err
 	}
 	if err := options.Keys.Setup(mgr); err != nil {

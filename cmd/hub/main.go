@@ -15,6 +15,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub"
+	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/vald"
 	"wheelwright.dev/wheelwright/internal/program"
@@ -33,7 +34,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	own := hub.Options{}
+	own, limit := hub.Options{}, ""
 	common := program.Options{Name: "hub", Lease: "wheelwright-hub"}
 	err := common.Parse(args, func(set *flag.FlagSet) {
 		set.StringVar(&own.AgentImage, "agent-image", "wheelwright/wheelwright:dev", "Image that the addon installs on clusters.")
@@ -45,6 +46,8 @@ func run(ctx context.Context, args []string) error {
 		set.DurationVar(&own.SettlingTime, "settling-time", time.Minute, "How long a cluster must have been out of a selection before it loses what was delivered to it.")
 		set.DurationVar(&own.AnswerHolds, "answer-holds", dispatch.DefaultAnswerHolds,
 			"How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.")
+		set.BoolVar(&own.Protection.Enabled, "deletion-protection", false, "Default of spec.deletionProtection of Applications and Spaces.")
+		set.StringVar(&limit, "removal-limit", "10%", "Number or percentage of clusters that an edit can empty without confirmation, under deletion protection.")
 		set.StringVar(&own.GitDir, "git-dir", "", "Folder for copies of the git repositories of packages, which is emptied at the start. Default: a temporary one.")
 		set.StringVar(&own.FunctionRunner, "function-runner", "", "Address of a function runner, such as Porch's, for functions of packages that are not built in.")
 		set.BoolVar(&own.InsecureGit, "insecure-git", false, "Allow git repositories without TLS, for demonstrations.")
@@ -54,6 +57,9 @@ func run(ctx context.Context, args []string) error {
 	}
 	if own.AnswerHolds <= 0 || own.AnswerHolds > dispatch.MaxAnswerHolds {
 		return fmt.Errorf("--answer-holds=%s: use a duration above 0 and at most %s", own.AnswerHolds, dispatch.MaxAnswerHolds)
+	}
+	if own.Protection.RemovalLimit, err = application.ParseRemovalLimit(limit); err != nil {
+		return fmt.Errorf("--removal-limit=%s: %w", limit, err)
 	}
 	if program.Namespace() == "" {
 		return errors.New("the environment variable POD_NAMESPACE must name the hub's own namespace, which has its keys and its lease")

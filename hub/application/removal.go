@@ -2,7 +2,9 @@ package application
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +31,16 @@ type Protection struct {
 	Enabled bool
 	// RemovalLimit is the default of spec.removalLimit for protected Applications. With the zero value, every removal needs confirmation.
 	RemovalLimit intstr.IntOrString
+}
+
+var limitPattern = regexp.MustCompile(`^([0-9]{1,9}|(100|[1-9]?[0-9])%)$`)
+
+// ParseRemovalLimit reads a value of spec.removalLimit from text.
+func ParseRemovalLimit(text string) (intstr.IntOrString, error) {
+	if !limitPattern.MatchString(text) {
+		return intstr.IntOrString{}, errors.New("use a number of clusters, or a percentage such as 10%")
+	}
+	return intstr.Parse(text), nil
 }
 
 // applyTo returns a shallow copy of the Application with the defaults.

@@ -182,3 +182,11 @@ func TestRetirementFollowsTheStrategy(t *testing.T) {
 		s.by.Finish()
 	}
 }
+
+func TestParseRemovalLimit(t *testing.T) {
+	for text, isValid := range map[string]bool{"0": true, "12": true, "10%": true, "100%": true, "": false, "-1": false, "101%": false, "0.5": false} {
+		if limit, err := ParseRemovalLimit(text); (err == nil) != isValid || isValid && limit.String() != text {
+			t.Errorf("%q: got %v, %v", text, limit, err)
+		}
+	}
+}

@@ -29,7 +29,12 @@ import (
 
 // Setup adds the controllers of Spaces and ChangeOrders to the hub's manager, which must have that of packages too.
 func Setup(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int) error {
-	return errors.Join(space.Setup(mgr, workers), order.Setup(mgr, dispatcher, workers))
+	return SetupWithProtection(mgr, dispatcher, workers, application.Protection{})
+}
+
+// SetupWithProtection is Setup with the hub's default for deletion protection.
+func SetupWithProtection(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int, protection application.Protection) error {
+	return errors.Join(space.SetupWithProtection(mgr, workers, protection), order.Setup(mgr, dispatcher, workers))
 }
 
 // Guard refuses packages that the Spaces which have them cannot deliver, and changes that an order does not let in yet.

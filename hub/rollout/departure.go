@@ -99,7 +99,7 @@ func (p Policy) depart(before departures, leavers []leaver, populated int, unuse
 		case p.Held != nil:
 			leaving.Problem = *p.Held
 		case now.Before(leaving.At):
-			leaving.Problem = Problem{condition.ReasonSettling, "the removal starts at " + leaving.At.UTC().Format(time.RFC3339) + " at the earliest"}
+			leaving.Problem = Problem{condition.ReasonSettling, "waiting for the settling time, until " + leaving.At.UTC().Format(time.RFC3339)}
 			left.Next = Earlier(left.Next, leaving.At)
 		case one.turn == SuccessorPending:
 			leaving.Problem = Problem{condition.ReasonWaitingForRollout, "waiting for the new release to arrive there"}

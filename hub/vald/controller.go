@@ -112,13 +112,13 @@ func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRele
 		return found, nil
 	}
 	// 4. Deliver, and read back.
-	outcomes, next, failure := r.roll(ctx, wanted, works)
+	outcomes, progress, failure := r.roll(ctx, wanted, works)
 	found.sumUp(wanted.built, outcomes)
-	found.due(next)
+	found.due(progress.Next)
 	r.warnOfFewerAgents(vor, outcomes)
 	// 5. Take away what is wanted no longer.
 	active := sortActive(wanted, works)
-	left, err := r.remove(ctx, wanted, works, active.selected)
+	left, err := r.remove(ctx, wanted, works, active.selected, progress.Members)
 	found.known = active.known
 	found.tellOf(left, active.unreachable)
 	return found, errors.Join(failure, err)
@@ -135,8 +135,8 @@ func (f *findings) tellOf(left rollout.Left, unreachable []string) {
 			"%s no longer in spec.infrastructure: Vald is kept there until the cluster is available and in a ManagedClusterSet that is bound to this namespace, and an active cluster exists", condition.Count(left.Retained, "cluster")))
 	}
 	for _, one := range left.Leaving {
-		f.warnings = append(f.warnings, fmt.Sprintf("cluster %q is no longer in spec.infrastructure: Vald is deleted there at %s",
-			one.Cluster, one.At.UTC().Format(time.RFC3339)))
+		f.warnings = append(f.warnings, fmt.Sprintf("cluster %q is no longer in spec.infrastructure: Vald is deleted there at %s or later: %s",
+			one.Cluster, one.At.UTC().Format(time.RFC3339), one.Message))
 	}
 	f.due(left.Next)
 }

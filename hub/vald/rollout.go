@@ -49,10 +49,10 @@ type outcome struct {
 
 // roll brings all releases to their clusters, as far as the rollout strategy allows, and reads how they stand. A cluster that cannot be
 // written does not hold up the others.
-func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]outcome, time.Time, error) {
+func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]outcome, rollout.Progress, error) {
 	found, made := p.prepareAll()
 	wanted := rollout.Plan{Owner: ownerOf(p.vor), Revision: strconv.FormatInt(p.vor.Generation, 10), Strategy: p.strategy, Fleet: p.fleet,
-		Paused: p.vor.Annotations[valdv1.PausedAnnotation] == "true"}
+		Paused: p.isPaused()}
 	indexes := map[string]int{}
 	for i, one := range made {
 		if one.Content != nil {
@@ -72,8 +72,10 @@ func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]o
 			found[i].fewer = fmt.Sprintf("from %d to %d", running.agents, agents)
 		}
 	}
-	return found, progress.Next, err
+	return found, progress, err
 }
+
+func (p plan) isPaused() bool { return p.vor.Annotations[valdv1.PausedAnnotation] == "true" }
 
 // strategyOf reads the rollout strategy from the annotation, since the kind is Vald's and has no place for it.
 func strategyOf(vor *valdv1.ValdOperatorRelease) (clusterv1alpha1.RolloutStrategy, error) {
@@ -175,7 +177,7 @@ func resultOf(standing rollout.Standing, namespace string) Result {
 }
 
 // remove takes Vald away from clusters that are not in the spec any more.
-func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works, selected sets.Set[string]) (rollout.Left, error) {
+func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works, selected sets.Set[string], members []rollout.Member) (rollout.Left, error) {
 	// A namespace of a cluster has one work for Vald, whatever the name of the ValdRelease.
 	there := map[string]string{dispatch.WorkName("ValdRelease", p.vor.Namespace, p.vor.Namespace): onlyObject}
 	wanted := map[string]map[string]string{}
@@ -184,6 +186,7 @@ func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works, se
 	}
 	return r.engine.Remove(ctx, rollout.Removal{
 		Owner: p.vor.UID, Works: works, Wanted: wanted, Fleet: p.fleet,
+		Policy:    rollout.Policy{Strategy: p.strategy, Members: members, Held: rollout.HeldBy(p.isPaused(), p.vor.Annotations)},
 		IsCurrent: func(ctx context.Context) (bool, error) { return r.writer.IsCurrent(ctx, r.hubReader, p.vor) },
 		SelectLive: func(ctx context.Context) (rollout.Fleet, sets.Set[string], error) {
 			fleet, err := rollout.ReadFleet(ctx, r.hubReader, p.vor.Namespace)

@@ -29,6 +29,12 @@ logLevel: info # debug, info, error, or a number above 0 for more than debug
 # users replace objects.
 settlingTime: 60s
 
+# The default of spec.deletionProtection of Applications and Spaces, which retains bound volumes and applies removalLimit. Changing it
+# rewrites their ManifestWorks once, and changes no workload. See docs/rollouts.md.
+deletionProtection: false
+# The number or percentage of clusters that an edit or a relabeling can empty without confirmation, under deletion protection.
+removalLimit: 10%
+
 # How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.
 # A longer time saves writes, and lets a cluster that died within that time open a gate. See docs/ocm.md.
 answerHolds: 10s

@@ -65,6 +65,12 @@ spec:
             {{- with .Values.agentClusterAdmin }}
             - --agent-cluster-admin={{ . }}
             {{- end }}
+            {{- with .Values.deletionProtection }}
+            - --deletion-protection={{ . }}
+            {{- end }}
+            {{- if not (kindIs "invalid" .Values.removalLimit) }}
+            - --removal-limit={{ .Values.removalLimit }}
+            {{- end }}
             {{- with .Values.defaultServiceAccount }}
             - --default-service-account={{ . }}
             {{- end }}
