@@ -111,6 +111,8 @@ func FromHub(app *corev1alpha1.Application) ApplicationAnswer {
 		answer.Next = "look again in a few seconds, and then whether the hub's manager runs: kubectl" + terminal.Context + " get deployment -A -l app.kubernetes.io/name=wheelwright-hub"
 	case ready.Status == metav1.ConditionTrue:
 		answer.Healthy, answer.Because = true, fmt.Sprintf("Application %s is healthy: %s.", key, detail(ready.Message))
+	case app.Spec.Retirement != nil:
+		answer.Because = fmt.Sprintf("Application %s is leaving its clusters: %s.", key, detail(ready.Message))
 	case app.Status.AcceptedGeneration != app.Generation:
 		answer.Because = fmt.Sprintf("Application %s is refused: %s.", key, detail(ready.Message))
 		answer.Next = edit

@@ -68,7 +68,7 @@ func (r *Reconciler) turns(ctx context.Context, app *corev1alpha1.Application) (
 		if err != nil {
 			return nil, nil, err
 		}
-		if chosen.Problem != nil || other.Status.AcceptedGeneration != other.Generation || !other.DeletionTimestamp.IsZero() {
+		if chosen.Problem != nil || other.Status.AcceptedGeneration != other.Generation || other.Spec.Retirement != nil || other.DeletionTimestamp != nil {
 			held = unknown
 		}
 		for _, cluster := range chosen.Clusters {
@@ -100,6 +100,9 @@ func hasArrived(app *corev1alpha1.Application, works rollout.Works, cluster stri
 func retiringStatus(app *corev1alpha1.Application, left rollout.Left) corev1alpha1.ApplicationStatus {
 	next := *app.Status.DeepCopy()
 	next.ObservedGeneration, next.UnhealthyComponents = app.Generation, nil
+	if next.Rollout != nil { // otherwise, no spec was ever accepted
+		next.AcceptedGeneration = app.Generation
+	}
 	next.Counts = corev1alpha1.ApplicationCounts{Retained: int32(left.Retained), Leaving: int32(len(left.Leaving))}
 	next.Conditions = slices.DeleteFunc(next.Conditions, func(one metav1.Condition) bool { return one.Type != condition.Ready && one.Type != condition.Removing })
 	setRemoval(&next, app, left)

@@ -896,6 +896,39 @@ spec:
             description: SpaceSpec describes a variant of a component, and where it
               is delivered to.
             properties:
+              confirmedRemovals:
+                description: |-
+                  confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entries from status.pendingRemovals. They have no
+                  effect on later removals.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-map-keys:
+                - id
+                x-kubernetes-list-type: map
+              deletionProtection:
+                description: deletionProtection is that of the released Applications
+                  that do not set it. Defaults to the hub's setting.
+                type: boolean
               ignoreFields:
                 description: ignoreFields lists fields that others own. It is added
                   to every component that is released, including that of the plain
@@ -963,6 +996,17 @@ spec:
                 x-kubernetes-validations:
                 - message: 'the package of a Space cannot change: create another Space'
                   rule: self == oldSelf
+              removalLimit:
+                anyOf:
+                - type: integer
+                - type: string
+                description: removalLimit is that of the released Applications that
+                  do not set it.
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: removalLimit must be a number of clusters, or a percentage
+                    such as 10%
+                  rule: 'type(self) == int ? self >= 0 && self <= 2147483647 : self.matches(''^(100|[1-9]?[0-9])%$'')'
               serviceAccountName:
                 description: serviceAccountName is that of the Applications that are
                   released.
@@ -1335,7 +1379,7 @@ spec:
                 type: object
               conditions:
                 description: |-
-                  conditions are Ready, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
+                  conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
                   is so now. The last transition time tells since when.
                 items:
                   description: Condition contains details for one aspect of the current
@@ -1431,6 +1475,30 @@ spec:
               observedGeneration:
                 format: int64
                 type: integer
+              pendingRemovals:
+                description: pendingRemovals are those of its Applications.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               release:
                 description: release that is delivered.
                 properties:
@@ -1609,6 +1677,16 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    fullName:
+                      description: |-
+                        fullName is the name of the Component on the spoke. Defaults to <application>-<name>. To rename a component without any change
+                        on its clusters, set it to the name that the Component has there.
+                      maxLength: 63
+                      type: string
+                      x-kubernetes-validations:
+                      - message: fullName must consist of lower-case letters, digits,
+                          '-' and '.', and start and end with a letter or digit
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                     ignoreFields:
                       description: |-
                         ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
@@ -1658,7 +1736,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     name:
                       description: name of the component, unique in the Application.
-                        On a spoke, the Component is named <application>-<name>.
+                        On a spoke, the Component is named <application>-<name>, unless
+                        fullName is set.
                       maxLength: 61
                       minLength: 1
                       type: string
@@ -1725,6 +1804,35 @@ spec:
                 type: array
                 x-kubernetes-list-map-keys:
                 - name
+                x-kubernetes-list-type: map
+              confirmedRemovals:
+                description: |-
+                  confirmedRemovals allows the removal from clusters that wait for confirmation. Copy the entry from status.pendingRemoval. It
+                  has no effect on later removals.
+                items:
+                  description: ClusterRemoval is a removal from more clusters than
+                    the removalLimit allows.
+                  properties:
+                    clusters:
+                      description: clusters that lose what was delivered to them.
+                      items:
+                        maxLength: 63
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: set
+                    id:
+                      description: id identifies the removal. The hub never uses an
+                        id twice.
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                  required:
+                  - id
+                  type: object
+                maxItems: 256
+                type: array
+                x-kubernetes-list-map-keys:
+                - id
                 x-kubernetes-list-type: map
               definitionRevision:
                 description: |-
@@ -1856,14 +1964,19 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                 type: object
+              deletionProtection:
+                description: |-
+                  deletionProtection retains bound PersistentVolumeClaims and PersistentVolumes that would be deleted, unless they are annotated
+                  otherwise, and applies the hub's removalLimit. Defaults to the hub's setting.
+                type: boolean
               parameters:
                 description: parameters are values that several components can share.
                   Properties refer to them with fromParameter.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               paused:
-                description: paused stops the delivery of new content to all clusters
-                  until it is unset.
+                description: paused stops the delivery of new content to all clusters,
+                  and the removal of content, until it is unset.
                 type: boolean
               placement:
                 description: placement selects the clusters.
@@ -2192,6 +2305,46 @@ spec:
                 x-kubernetes-validations:
                 - message: refreshTime must be a time such as 2026-01-31T09:30:00Z
                   rule: self > timestamp('1970-01-01T00:00:00Z')
+              removalLimit:
+                anyOf:
+                - type: integer
+                - type: string
+                description: |-
+                  removalLimit is the number or percentage of clusters that an edit or a relabeling can empty without confirmation. Defaults
+                  to the hub's limit with deletionProtection, and to no limit without it.
+                x-kubernetes-int-or-string: true
+                x-kubernetes-validations:
+                - message: removalLimit must be a number of clusters, or a percentage
+                    such as 10%
+                  rule: 'type(self) == int ? self >= 0 && self <= 2147483647 : self.matches(''^(100|[1-9]?[0-9])%$'')'
+              retirement:
+                description: |-
+                  retirement removes the Application from all clusters, in the order of its rollout strategy. A Space sets it on an Application
+                  that it no longer releases, and deletes the Application afterwards.
+                properties:
+                  after:
+                    description: after lists the Applications that stay. It leaves
+                      no cluster that one of them selects before their rollout has
+                      reached it.
+                    items:
+                      maxLength: 253
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                  namespace:
+                    description: namespace of these Applications. Another one than
+                      its own is allowed only if they belong to the same Space.
+                    maxLength: 63
+                    type: string
+                  successors:
+                    description: successors are those of them that may take over its
+                      objects. It leaves a cluster as soon as they arrive there.
+                    items:
+                      maxLength: 253
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                type: object
               revisionHistoryLimit:
                 default: 10
                 description: |-
@@ -2403,9 +2556,13 @@ spec:
                     message:
                       description: message describes why the cluster is not selected.
                       type: string
+                    reason:
+                      description: reason is what the removal waits for, or Deleting.
+                      type: string
                     removalTime:
-                      description: removalTime is when the content is deleted there,
-                        unless the placement selects the cluster again before.
+                      description: removalTime is the earliest time at which the content
+                        is deleted there, unless the placement selects the cluster
+                        again before.
                       format: date-time
                       type: string
                   required:
@@ -2489,6 +2646,27 @@ spec:
                 maxItems: 50
                 type: array
                 x-kubernetes-list-type: atomic
+              pendingRemoval:
+                description: |-
+                  pendingRemoval is set from when a removal exceeds the removalLimit until it is complete or reverted. It lists the clusters
+                  that are not confirmed yet.
+                properties:
+                  clusters:
+                    description: clusters that lose what was delivered to them.
+                    items:
+                      maxLength: 63
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: set
+                  id:
+                    description: id identifies the removal. The hub never uses an
+                      id twice.
+                    maxLength: 63
+                    minLength: 1
+                    type: string
+                required:
+                - id
+                type: object
               refreshTime:
                 description: refreshTime is the last spec.refreshTime that was applied.
                 format: date-time
@@ -2630,8 +2808,8 @@ spec:
         x-kubernetes-validations:
         - message: '<application>-<component> names the Component on the spoke and
             must have at most 63 characters: shorten one of the names'
-          rule: self.spec.components.all(c, size(self.metadata.name) + size(c.name)
-            <= 62)
+          rule: self.spec.components.all(c, has(c.fullName) || size(self.metadata.name)
+            + size(c.name) <= 62)
     served: true
     storage: true
     subresources:

@@ -48,6 +48,7 @@ spec:
             - --settling-time=60s
             - --answer-holds=10s
             - --git-dir=/var/cache/wheelwright/git
+            - --removal-limit=10%
           env:
             - name: POD_NAMESPACE
               valueFrom:
