@@ -26,6 +26,8 @@ type Policy struct {
 	// Pending is what the owner's status has of Left.Pending. It is read after a restart.
 	Pending   *corev1alpha1.ClusterRemoval
 	Confirmed []corev1alpha1.ClusterRemoval
+	// unanswered: the members have not proven yet that they are alive.
+	unanswered bool
 }
 
 // HeldBy returns what holds the removals of an owner with these annotations, or nil.
@@ -184,6 +186,8 @@ func (p Policy) pace(before departures, next *departures, populated int, now tim
 		return 0, "waiting for the removal from " + Quoted(sets.List(next.begun)), time.Time{}
 	case now.Before(until):
 		return 0, "waiting for minSuccessTime, until " + until.UTC().Format(time.RFC3339), until
+	case p.unanswered:
+		return 0, "waiting for the selected clusters to confirm that they are healthy", time.Time{}
 	}
 	return size, "waiting for the previous clusters", time.Time{}
 }

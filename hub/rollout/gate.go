@@ -126,6 +126,36 @@ func passing(members []*Member, check func(Member) (bool, error)) ([]*Member, er
 	return slices.DeleteFunc(members, func(member *Member) bool { return member.Phase != Succeeded }), err
 }
 
+// proveRemoval gives the policy to follow now. Before a strategy empties the first cluster because the selected ones are healthy, these must
+// answer. Their health is not read again: the cache that shows an answer shows all that came before it.
+func (e *Engine) proveRemoval(ctx context.Context, r Removal, depart func(Policy) (departures, Left), now time.Time) (Policy, error) {
+	known, held := &e.proofs.Of(r.Owner).removal, r.Policy
+	held.unanswered = true
+	with, left := depart(r.Policy)
+	if len(left.Leaving) == 0 || slices.ContainsFunc(r.Policy.Members, func(member Member) bool { return member.Phase == Progressing }) {
+		*known = success{}
+		return r.Policy, nil
+	}
+	if without, _ := depart(held); with.begun.Len() == without.begun.Len() || !known.used.IsZero() {
+		known.asking = time.Time{}
+		return r.Policy, nil
+	}
+	var witnesses []string
+	for _, member := range r.Policy.Members {
+		if member.Phase == Succeeded {
+			witnesses = append(witnesses, member.Cluster)
+		}
+	}
+	known.asking = cmp.Or(known.asking, now)
+	gate := dispatch.Gate{WaitEnded: known.asking, Asking: known.asking} // a removal always follows the settling time
+	silent, err := e.silent(ctx, nameOfOwner(r.Works[left.Leaving[0].Cluster][0].Owner), gate, witnesses...)
+	if len(silent) > 0 {
+		return held, err
+	}
+	*known = success{used: now}
+	return r.Policy, err
+}
+
 // dependent is an object on a cluster that waits for its dependencies.
 type dependent struct{ cluster, object string }
 

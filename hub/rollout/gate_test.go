@@ -173,3 +173,24 @@ func TestDependentsNeedARecentAnswer(t *testing.T) {
 	a.answer(0, "a")
 	a.after(0, objects, "+a/edge")
 }
+
+// Workloads move to cluster c, which may have died since it became healthy.
+func TestARemovalNeedsAnAnswerOfTheSelectedClusters(t *testing.T) {
+	s := newShrinking(t, "a b c")
+	questions := questiontest.New(t, s.by, func() time.Time { return s.now }, "c")
+	s.Engine = New(questions, s.options)
+	s.policy.Strategy = progressive("1", "0", 10*time.Minute)
+	s.after(9*time.Minute, "c")
+	if left := s.after(time.Minute, "c"); !strings.Contains(left.Leaving[0].Message, "to confirm") {
+		t.Errorf("it waits with %q", left.Leaving[0].Message)
+	}
+	s.after(2*time.Minute, "c")
+	questions.Answer("c")
+	s.now = s.now.Add(time.Minute)
+	s.after(0, "c", "-a/web")
+	s.by.Finish()
+	s.after(10*time.Minute, "c", "-b/web")
+	if got := questions.Asked.Load(); got != 1 {
+		t.Errorf("%d questions to one cluster", got)
+	}
+}

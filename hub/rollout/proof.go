@@ -92,6 +92,8 @@ type proof struct {
 	joined sets.Set[string]
 	// successes are those of the clusters that are healthy with it.
 	successes map[string]*success
+	// removal is the success of all selected clusters, which lets others be emptied.
+	removal success
 	// asking has, for each dependent, since when it lacks nothing but its cluster's answer.
 	asking sync.Map
 }

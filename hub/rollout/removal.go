@@ -89,13 +89,17 @@ type Leaving struct {
 // with all its works.
 func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
 	leavers, populated, retained := r.leavers(e.options.Settle)
-	known := e.outside.Of(r.Owner)
+	known, now := e.outside.Of(r.Owner), e.options.Now()
+	depart := func(p Policy) (departures, Left) {
+		return p.depart(*known, leavers, populated, utilrand.String(10), now)
+	}
+	policy, unasked := e.proveRemoval(ctx, r, depart, now)
 	var left Left
-	*known, left = r.Policy.depart(*known, leavers, populated, utilrand.String(10), e.options.Now())
+	*known, left = depart(policy)
 	left.Retained = retained
 	next, failure := r.confirmed(ctx, r.obsolete())
 	deselected, err := r.deselected(ctx, left.Leaving)
-	return left, errors.Join(failure, err, e.withdraw(ctx, append(next, deselected...)))
+	return left, errors.Join(unasked, failure, err, e.withdraw(ctx, append(next, deselected...)))
 }
 
 // leavers also returns the number of clusters with works, and of works that cannot be removed now.
