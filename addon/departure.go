@@ -21,7 +21,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
-	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/teardown"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -168,7 +168,7 @@ func ownersOf(works []dispatch.Work) string {
 
 // drop deletes works with their objects, the dependents first. The end of each is an event.
 func (d *Departure) drop(ctx context.Context, works []dispatch.Work) error {
-	for _, work := range rollout.NextToGo(works) {
+	for _, work := range teardown.All(works, nil) {
 		if err := d.works.Withdraw(ctx, work); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
@@ -18,7 +19,6 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
-	"wheelwright.dev/wheelwright/hub/rollout"
 )
 
 // SetupDetach adds the controller that keeps the addon on a cluster until the cluster is clear.
@@ -55,7 +55,11 @@ func concernsDepartures() predicate.Predicate {
 		CreateFunc: func(event.CreateEvent) bool { return false },
 		UpdateFunc: func(e event.UpdateEvent) bool {
 			before, after := e.ObjectOld.(*clusterv1.ManagedCluster), e.ObjectNew.(*clusterv1.ManagedCluster)
-			return !after.DeletionTimestamp.IsZero() || !rollout.IsAvailable(before) && rollout.IsAvailable(after)
+			return !after.DeletionTimestamp.IsZero() || !isAvailable(before) && isAvailable(after)
 		},
 	}
+}
+
+func isAvailable(cluster *clusterv1.ManagedCluster) bool {
+	return meta.IsStatusConditionTrue(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable)
 }

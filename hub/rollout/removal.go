@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/teardown"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -152,7 +153,7 @@ func (r Removal) obsolete() []dispatch.Work {
 		if healthy == nil {
 			healthy = r.healthy()
 		}
-		next = append(next, nextToGo(r.Works[cluster], r.DependsOn, leaves, func(work dispatch.Work) bool {
+		next = append(next, teardown.Some(r.Works[cluster], r.DependsOn, leaves, func(work dispatch.Work) bool {
 			return healthy.Has([2]string{cluster, wanted[work.Name]})
 		})...)
 	}
@@ -186,7 +187,7 @@ func (r Removal) deselected(ctx context.Context, leaving []Leaving) ([]dispatch.
 	var next []dispatch.Work
 	for _, one := range leaving {
 		if one.Problem == deleting {
-			next = append(next, nextToGo(r.Works[one.Cluster], r.DependsOn, always, never)...)
+			next = append(next, teardown.All(r.Works[one.Cluster], r.DependsOn)...)
 		}
 	}
 	next, err := r.confirmed(ctx, next)

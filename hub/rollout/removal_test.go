@@ -12,6 +12,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/teardown"
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
@@ -262,12 +263,12 @@ func TestWorksWithoutNotesGoInTheOrderOfTheSpec(t *testing.T) {
 		"one":     {[]dispatch.Work{db}, []dispatch.Work{db}},
 		"nothing": {nil, nil},
 	} {
-		if got := nextToGo(row.works, inSpec, always, never); fmt.Sprint(got) != fmt.Sprint(row.want) {
+		if got := teardown.All(row.works, inSpec); fmt.Sprint(got) != fmt.Sprint(row.want) {
 			t.Errorf("%s: %v go first, want %v", name, got, row.want)
 		}
 	}
 	inSpec["db"] = []string{"web"}
-	if got := nextToGo([]dispatch.Work{db, web}, inSpec, always, never); len(got) != 2 {
+	if got := teardown.All([]dispatch.Work{db, web}, inSpec); len(got) != 2 {
 		t.Errorf("of a circle only %v go", got)
 	}
 }

@@ -13,13 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/teardown"
 )
 
 // Annotations of works. They are written with the content.
 const (
-	// dependsOnAnnotation has the names of those works that a work must leave its cluster before, separated by commas. What leaves a spec takes its
-	// dependencies out of it, too.
-	dependsOnAnnotation = "rollout.wheelwright.dev/depends-on"
 	// revisionAnnotation is the revision that the content was written for, and writtenAnnotation when that was, or hasFailed.
 	revisionAnnotation = "rollout.wheelwright.dev/revision"
 	writtenAnnotation  = "rollout.wheelwright.dev/written"
@@ -64,19 +62,6 @@ func (w Works) ValuesOf(annotation string) sets.Set[string] {
 	return values
 }
 
-// dependencies are the names of the works that a work depends on. Those of one that was written before there were such annotations are taken
-// from the spec.
-func dependencies(work dispatch.Work, inSpec map[string][]string) []string {
-	names, known := work.Annotations[dependsOnAnnotation]
-	switch {
-	case !known:
-		return inSpec[work.Name]
-	case names == "":
-		return nil
-	}
-	return strings.Split(names, ",")
-}
-
 // annotations of the work of an object that is written to a cluster.
 func (c *cluster) annotations(object Object) map[string]string {
 	made := map[string]string{}
@@ -84,7 +69,7 @@ func (c *cluster) annotations(object Object) map[string]string {
 	name := object.Content.WorkName()
 	at := slices.IndexFunc(c.works, func(work dispatch.Work) bool { return work.Name == name })
 	if c.held && at >= 0 {
-		for _, key := range []string{dependsOnAnnotation, revisionAnnotation, writtenAnnotation} {
+		for _, key := range []string{teardown.DependsOnAnnotation, revisionAnnotation, writtenAnnotation} {
 			made[key] = c.works[at].Annotations[key]
 		}
 		return made
@@ -94,9 +79,9 @@ func (c *cluster) annotations(object Object) map[string]string {
 		needs.Insert(c.done[dependency].Content.WorkName())
 	}
 	if at >= 0 {
-		needs = needs.Union(c.obsolete().Intersection(sets.New(dependencies(c.works[at], nil)...)))
+		needs = needs.Union(c.obsolete().Intersection(sets.New(teardown.Dependencies(c.works[at], nil)...)))
 	}
-	made[dependsOnAnnotation] = strings.Join(sets.List(needs), ",")
+	made[teardown.DependsOnAnnotation] = strings.Join(sets.List(needs), ",")
 	if c.Revision != "" {
 		made[revisionAnnotation], made[writtenAnnotation] = c.Revision, c.options.Now().UTC().Format(time.RFC3339)
 		if c.hasFailedWith(object) {
@@ -123,30 +108,7 @@ func (c *cluster) obsolete() sets.Set[string] {
 }
 
 // NextToGo picks from works that are all to leave one cluster those that go now, which are those that none of the others depends on.
-func NextToGo(works []dispatch.Work) []dispatch.Work { return nextToGo(works, nil, always, never) }
-
-// nextToGo picks from the works of a cluster those that go now, which are those that nothing there depends on. One that stays does not
-// depend on one that leaves as soon as it is healthy without it.
-func nextToGo(works []dispatch.Work, inSpec map[string][]string, leaves, healthy func(dispatch.Work) bool) []dispatch.Work {
-	var leaving []dispatch.Work
-	byLeaving, byStaying := sets.New[string](), sets.New[string]()
-	for _, work := range works {
-		switch {
-		case leaves(work):
-			leaving = append(leaving, work)
-			byLeaving.Insert(dependencies(work, inSpec)...)
-		case !healthy(work):
-			byStaying.Insert(dependencies(work, inSpec)...)
-		}
-	}
-	free := func(needed sets.Set[string]) []dispatch.Work {
-		return slices.DeleteFunc(slices.Clone(leaving), func(work dispatch.Work) bool { return needed.Has(work.Name) })
-	}
-	if len(free(byLeaving)) == 0 {
-		return free(byStaying) // dependencies that go round in a circle, over several specs, give no order
-	}
-	return free(byLeaving.Union(byStaying))
-}
+func NextToGo(works []dispatch.Work) []dispatch.Work { return teardown.All(works, nil) }
 
 // withdraw deletes works; one that fails does not keep the others.
 func (e *Engine) withdraw(ctx context.Context, works []dispatch.Work) error {
@@ -168,7 +130,7 @@ func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet
 	for cluster, there := range works {
 		if fleet.Joined(cluster) {
 			left = append(left, there...)
-			next = append(next, nextToGo(there, inSpec, always, never)...)
+			next = append(next, teardown.All(there, inSpec)...)
 		}
 	}
 	if len(left) == 0 {
@@ -194,6 +156,3 @@ func (e *Engine) confirmGone(ctx context.Context, owner dispatch.Owner, fleet Fl
 	}
 	return nil
 }
-
-func always(dispatch.Work) bool { return true }
-func never(dispatch.Work) bool  { return false }
