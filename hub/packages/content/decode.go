@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/bytecache"
 )
 
-// nodeBytes is about how much memory a node takes, without its text.
-const nodeBytes = 170
+// entryBytes is about how much memory an entry of the cache takes, without its texts.
+const entryBytes = 200
 
 // document is a part of a file.
 type document struct {
@@ -28,20 +28,17 @@ func (d document) isEmpty() bool {
 }
 
 // decoded has recently parsed documents by their text. Rendering, merging, validating and releasing all read the same documents, and
-// copying is much faster than parsing.
-var decoded = bytecache.New[string, *yaml.Node](128 << 20)
+// unpacking is much faster than parsing.
+var decoded = bytecache.New[string, packed](128 << 20)
 
 // decode returns the documents of a YAML or JSON file. The caller may change them.
 func decode(file, text string) ([]document, error) {
 	var documents []document
 	lines := 0
 	for _, part := range split(strings.TrimPrefix(text, yamltext.BOM)) {
-		node, ok := decodeDocument(part)
+		node, ok := decodeDocument(part, lines)
 		if !ok {
 			return decodeWhole(file, text)
-		}
-		if node != nil {
-			node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{}, lines)[0]
 		}
 		documents = append(documents, document{part, node})
 		lines += strings.Count(part, "\n")
@@ -66,10 +63,10 @@ func split(text string) []string {
 	return parts
 }
 
-// decodeDocument parses one document. The node is shared, and must not be changed.
-func decodeDocument(text string) (node *yaml.Node, ok bool) {
-	if node, ok := decoded.Get(text); ok {
-		return node, true
+// decodeDocument parses one document that follows some lines.
+func decodeDocument(text string, lines int) (node *yaml.Node, ok bool) {
+	if found, ok := decoded.Get(text); ok {
+		return found.unpack(lines), true
 	}
 	parse := decodeYAML
 	if isJSONText(text) {
@@ -82,8 +79,17 @@ func decodeDocument(text string) (node *yaml.Node, ok bool) {
 	if err != nil || len(nodes) != 1 {
 		return nil, err == nil && len(nodes) == 0
 	}
-	decoded.Add(strings.Clone(text), nodes[0], 2*len(text)+nodeBytes*countNodes(nodes))
+	parsed := pack(nodes[0], len(text))
+	decoded.Add(strings.Clone(text), parsed, entryBytes+len(text)+len(parsed.data))
+	shiftLines(nodes[0], lines)
 	return nodes[0], true
+}
+
+func shiftLines(node *yaml.Node, lines int) {
+	node.Line += lines
+	for _, child := range node.Content {
+		shiftLines(child, lines)
+	}
 }
 
 // decodeWhole reads what cannot be read in parts, such as UTF-16 or aliases across documents, and finds the line of a mistake.
@@ -152,16 +158,8 @@ func dropOverridden(node *yaml.Node) (line int) {
 	return line
 }
 
-func countNodes(nodes []*yaml.Node) int {
-	count := len(nodes)
-	for _, node := range nodes {
-		count += countNodes(node.Content)
-	}
-	return count
-}
-
-// copyNodes makes a deep copy, some lines further down. An alias of a value outside the copied nodes is replaced by that value.
-func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node, lines int) []*yaml.Node {
+// copyNodes makes a deep copy. An alias of a value outside the copied nodes is replaced by that value.
+func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node) []*yaml.Node {
 	if len(nodes) == 0 {
 		return nil
 	}
@@ -171,11 +169,10 @@ func copyNodes(nodes []*yaml.Node, anchors map[*yaml.Node]*yaml.Node, lines int)
 			node = node.Alias
 		}
 		copies[i], pointers[i] = *node, &copies[i]
-		copies[i].Line += lines
 		if node.Anchor != "" {
 			anchors[node] = pointers[i]
 		}
-		copies[i].Alias, copies[i].Content = anchors[node.Alias], copyNodes(node.Content, anchors, lines)
+		copies[i].Alias, copies[i].Content = anchors[node.Alias], copyNodes(node.Content, anchors)
 	}
 	return pointers
 }

@@ -33,7 +33,7 @@ func (r *Resource) Expand() ([]*Resource, error) {
 	}
 	var all []*Resource
 	for _, node := range items.Value.Content() {
-		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{}, 0)[0] // without aliases into other items
+		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{})[0] // without aliases into other items
 		item := &Resource{RNode: yaml.NewRNode(node), File: r.File, OverriddenLine: r.OverriddenLine, inList: true}
 		item.inFlow = r.inFlow || items.Value.YNode().Style&yaml.FlowStyle != 0
 		if node.Kind == yaml.MappingNode && item.GetKind() == "" && item.GetApiVersion() == "" { // as API servers return typed lists
@@ -71,7 +71,7 @@ func expandLists(documents []*Resource) []*Resource {
 // withItems returns a List with these objects as its items.
 func withItems(list *Resource, objects []*Resource) *Resource {
 	changed := *list
-	changed.RNode = yaml.NewRNode(copyNodes([]*yaml.Node{list.Document()}, map[*yaml.Node]*yaml.Node{}, 0)[0])
+	changed.RNode = yaml.NewRNode(copyNodes([]*yaml.Node{list.Document()}, map[*yaml.Node]*yaml.Node{})[0])
 	items := changed.Field("items").Value.YNode()
 	items.Kind, items.Tag, items.Value, items.Content = yaml.SequenceNode, yaml.NodeTagSeq, "", nil
 	for _, object := range objects {

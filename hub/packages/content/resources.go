@@ -285,7 +285,7 @@ func Indentation(node *yaml.Node, depth int) int {
 }
 
 func checkKeys(mapping *yaml.Node) error {
-	lines := make(map[string]int, len(mapping.Content)/2)
+	lines := map[string]int{} // a small one stays on the stack
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		key := mapping.Content[i]
 		if first, ok := lines[key.Value]; ok && key.Kind == yaml.ScalarNode {

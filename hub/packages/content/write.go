@@ -244,7 +244,7 @@ func join(name, earlier string, parts []string) string {
 // writeDocument patches the text of a document. If that does not give exactly the wanted values and comments, it encodes them.
 func writeDocument(name, text, file string, want *yaml.Node) (string, error) {
 	want = asDocument(want)
-	old, _ := decodeDocument(text)
+	old, _ := decodeDocument(text, 0)
 	lf, asJSON := yamltext.WithLineEnds(text, false), isJSONText(text)
 	var patched string
 	switch {
@@ -256,7 +256,7 @@ func writeDocument(name, text, file string, want *yaml.Node) (string, error) {
 	case !strings.ContainsAny(lf, "\r\u0085\u2028\u2029"): // the parser counts these as lines too
 		patched = yamltext.Patch(lf, old, want)
 	}
-	if got, _ := decodeDocument(patched); got != nil && checkNodes(got, new(int)) == nil && yamltext.Equal(got, want) &&
+	if got, _ := decodeDocument(patched, 0); got != nil && checkNodes(got, new(int)) == nil && yamltext.Equal(got, want) &&
 		(asJSON || slices.Equal(yamltext.Comments(got), yamltext.Comments(want))) {
 		return patched, nil
 	}

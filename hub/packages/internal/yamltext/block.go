@@ -10,7 +10,7 @@ import (
 // Patch changes the text of a YAML document, which has LF line ends and was parsed as old, so that it says want. The parser does not
 // tell where values end or comments are, so the result is a best guess: callers must parse it and compare.
 func Patch(text string, old, want *yaml.Node) string {
-	p := &patcher{text: text, lines: slices.Collect(strings.Lines(strings.TrimSuffix(text, "\n") + "\n"))}
+	p := &patcher{text: text, lines: slices.AppendSeq(make([]string, 0, strings.Count(text, "\n")+1), strings.Lines(strings.TrimSuffix(text, "\n")+"\n"))}
 	root, wanted := old.Content[0], want.Content[0]
 	from, to := root.Line-1, len(p.lines)
 	if isBlock(root) {
@@ -84,7 +84,7 @@ func (p *patcher) collection(old, want *yaml.Node, from, to int) []string {
 		}
 		places[i], to = at, at.start
 	}
-	out := slices.Clone(p.lines[from:to])
+	out := append(make([]string, 0, places[len(places)-1].end-from+4), p.lines[from:to]...)
 	last, kept := len(entries)-1, make([]bool, len(entries))
 	var trailer []string // what follows the last entry stays last
 	for _, step := range align(entries, want) {

@@ -56,6 +56,9 @@ func sameNotes(a, b *yaml.Node) bool {
 var oldBooleans = []string{"y", "n", "yes", "no", "on", "off"}
 
 func sameScalar(a, b *yaml.Node) bool {
+	if a.Value == b.Value && a.Tag == b.Tag && a.Style == b.Style {
+		return true
+	}
 	tag := a.ShortTag()
 	switch {
 	case tag != b.ShortTag():
@@ -143,7 +146,9 @@ func Comments(nodes ...*yaml.Node) []string {
 	var collect func(nodes []*yaml.Node)
 	collect = func(nodes []*yaml.Node) {
 		for _, node := range nodes {
-			lines = append(lines, commentLines(node.HeadComment, node.LineComment, node.FootComment)...)
+			if !sameNotes(node, noKey) {
+				lines = append(lines, commentLines(node.HeadComment, node.LineComment, node.FootComment)...)
+			}
 			collect(node.Content)
 		}
 	}

@@ -3,6 +3,7 @@ package yamltext
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
@@ -10,8 +11,43 @@ import (
 
 // Encode writes a value as YAML.
 func Encode(node *yaml.Node, lists yaml.SequenceIndentStyle) (string, error) {
+	if text, ok := appendSimple(nil, node, ""); ok {
+		return string(text), nil
+	}
 	text, err := yaml.MarshalWithOptions(forEncoder(node), &yaml.EncoderOptions{SeqIndent: lists})
 	return string(text), err
+}
+
+// appendSimple writes what functions mostly set, much faster than the encoder: mappings of plain words, or a list of one.
+func appendSimple(text []byte, node *yaml.Node, indent string) ([]byte, bool) {
+	switch {
+	case !isBare(node) || len(node.Content) == 0:
+		return nil, false
+	case node.Kind == yaml.SequenceNode && indent == "" && len(node.Content) == 1 && isWord(node.Content[0]):
+		return append(text, "- "+node.Content[0].Value+"\n"...), true
+	}
+	ok := node.Kind == yaml.MappingNode
+	for i := 0; ok && i < len(node.Content); i += 2 {
+		key, value := node.Content[i], node.Content[i+1]
+		if text = append(text, indent+key.Value+":"...); !isWord(key) {
+			return nil, false
+		}
+		if isWord(value) {
+			text = append(text, " "+value.Value+"\n"...)
+		} else {
+			text, ok = appendSimple(append(text, '\n'), value, indent+"  ")
+		}
+	}
+	return text, ok
+}
+
+func isBare(node *yaml.Node) bool { return node.Style == 0 && sameNotes(node, noKey) }
+
+var word = regexp.MustCompile(`^\w[\w./:-]{0,99}$`)
+
+func isWord(node *yaml.Node) bool {
+	return node.Kind == yaml.ScalarNode && isBare(node) && word.MatchString(node.Value) && !strings.HasSuffix(node.Value, ":") &&
+		node.ShortTag() == (&yaml.Node{Kind: yaml.ScalarNode, Value: node.Value}).ShortTag()
 }
 
 // forEncoder works around the encoder, which writes "!!merge <<" and moves the comment of a key to the next one if the value is in

@@ -50,13 +50,23 @@ type step struct {
 
 // align returns the wanted entries in the order to write them. Fields keep their old order, and new ones follow their predecessors.
 func align(old []entry, want *yaml.Node) []step {
+	wanted := entriesOf(want)
+	steps := make([]step, 0, len(wanted))
+	if len(wanted) >= len(old) && slices.EqualFunc(old, wanted[:len(old)], func(a, b entry) bool { return a.name() == b.name() }) {
+		for i, entry := range wanted { // the usual case, which needs no index
+			if i >= len(old) {
+				i = -1
+			}
+			steps = append(steps, step{entry, i})
+		}
+		return steps
+	}
 	positions := make(map[string][]int, len(old))
 	for i, entry := range old {
 		positions[entry.name()] = append(positions[entry.name()], i)
 	}
-	var steps []step
 	used := make([]bool, len(old))
-	for _, entry := range entriesOf(want) {
+	for _, entry := range wanted {
 		from := -1
 		if found := positions[entry.name()]; len(found) > 0 {
 			from, positions[entry.name()], used[found[0]] = found[0], found[1:], true
