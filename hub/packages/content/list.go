@@ -35,7 +35,7 @@ func (r *Resource) Expand() ([]*Resource, error) {
 	for _, node := range items.Value.Content() {
 		node = copyNodes([]*yaml.Node{node}, map[*yaml.Node]*yaml.Node{})[0] // without aliases into other items
 		item := &Resource{RNode: yaml.NewRNode(node), File: r.File, OverriddenLine: r.OverriddenLine, inList: true}
-		item.inFlow = r.inFlow || items.Value.YNode().Style&yaml.FlowStyle != 0
+		item.noComments = r.noComments || items.Value.YNode().Style&yaml.FlowStyle != 0
 		if node.Kind == yaml.MappingNode && item.GetKind() == "" && item.GetApiVersion() == "" { // as API servers return typed lists
 			item.SetApiVersion(r.GetApiVersion())
 			item.SetKind(strings.TrimSuffix(r.GetKind(), "List"))

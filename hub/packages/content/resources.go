@@ -31,12 +31,12 @@ type Resource struct {
 	// source is the text of the document that the object was read from, if there is one.
 	source string
 	inList bool
-	// inFlow is set for objects in JSON, or in a List in brackets.
-	inFlow bool
+	// noComments is set for objects in JSON, in a List in brackets, or in a file that cannot be patched.
+	noComments bool
 }
 
 // TakesComments reports whether a comment can be added to the object without reformatting its file.
-func (r *Resource) TakesComments() bool { return !r.inFlow }
+func (r *Resource) TakesComments() bool { return !r.noComments }
 
 // Place is where the object begins: file and line.
 func (r *Resource) Place() string { return r.PlaceOf(r.YNode()) }
@@ -131,7 +131,7 @@ func objectsOf(file string, documents []document, added *int, lastKeyWins bool) 
 			continue
 		}
 		resource := &Resource{RNode: yaml.NewRNode(document.node), File: file, Index: len(resources), source: document.text}
-		resource.inFlow = isJSON(file) || isJSONText(document.text)
+		resource.noComments = isJSON(file) || document.text == "" || isJSONText(document.text)
 		if lastKeyWins {
 			resource.OverriddenLine = dropOverridden(document.node)
 		}

@@ -30,8 +30,6 @@ const (
 	upgrade purpose = iota
 	// unrender has a rendered package as base and its source as theirs.
 	unrender
-	// findOverlaps has the rendered base as theirs. Values that both sides changed are conflicts even if they agree.
-	findOverlaps
 )
 
 // Warning is about a change of one side that is not in the result, and that needs no decision.

@@ -47,9 +47,8 @@ func (m merger) document(base, ours, theirs *content.Resource, known lazySchema)
 
 // value merges the values at a path.
 func (m merger) value(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
-	agree := m.purpose != findOverlaps
 	switch {
-	case yamltext.Identical(base, theirs) || agree && yamltext.Identical(ours, theirs):
+	case yamltext.Identical(base, theirs) || yamltext.Identical(ours, theirs):
 		return ours
 	case yamltext.Identical(base, ours):
 		return theirs
@@ -69,7 +68,7 @@ func (m merger) value(path string, base, ours, theirs *yaml.Node, known lazySche
 	}
 	taken := ours
 	switch {
-	case yamltext.Equal(base, theirs) || agree && yamltext.Equal(ours, theirs):
+	case yamltext.Equal(base, theirs) || yamltext.Equal(ours, theirs):
 	case yamltext.Equal(base, ours):
 		taken = theirs
 	case m.takesTheirs(v1alpha1.Conflict{File: m.file, Resource: m.resource, Path: path, Base: text(base), Ours: text(ours), Theirs: text(theirs)}):

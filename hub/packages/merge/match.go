@@ -94,7 +94,7 @@ func match(changes changes, purpose purpose) (*matched, error) {
 	setOurs, setTheirs := func(o *object, s *state) { o.ours = s }, func(o *object, s *state) { o.theirs = s }
 	pair(sides[0], sides[1], setOurs, append(slices.Clone(byOrigin), byPlace(wasRenamed)))
 	rules := byOrigin
-	if purpose != upgrade { // the pipeline made one of the other
+	if purpose == unrender {
 		rules = append(slices.Clone(rules), byPlace(func(a, b *state) bool { return a.noted == "" && b.noted == "" }))
 	}
 	pair(sides[0], sides[2], setTheirs, rules)

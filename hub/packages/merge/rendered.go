@@ -1,12 +1,15 @@
 package merge
 
 import (
+	"fmt"
 	"maps"
 	"path"
-	"slices"
 	"strings"
 
+	"sigs.k8s.io/kustomize/kyaml/yaml"
+
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -23,7 +26,6 @@ type Result struct {
 	// sides have our files without the output of the pipeline, and ours has them as they were.
 	sides Sides
 	ours  content.Files
-	names map[string]string
 }
 
 // UpgradeRendered is Upgrade for a rendered clone of the base. It renders the base to find out what the pipeline wrote, and takes that
@@ -33,13 +35,14 @@ func UpgradeRendered(sides Sides, options Options, render Render) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	result := &Result{ours: sides.Ours, names: map[string]string{}}
+	result := &Result{ours: sides.Ours}
+	decisions.names = map[string]string{}
 	if render != nil {
-		if sides.Ours, err = withoutOutput(sides.Base, sides.Ours, render, result.names); err != nil {
+		if sides.Ours, err = withoutOutput(sides.Base, sides.Ours, render, decisions.names); err != nil {
 			return nil, err
 		}
 	}
-	result.sides, decisions.names = sides, result.names
+	result.sides = sides
 	merged, err := mergeByStrategy(sides, options, decisions)
 	if err != nil {
 		return nil, err
@@ -108,15 +111,18 @@ func configuration(files content.Files) []string {
 // Finish takes the rendered Files. It restores our formatting where the pipeline wrote its output again, and adds a warning for each
 // local edit that the pipeline overwrote.
 func (r *Result) Finish(rendered content.Files) (content.Files, error) {
-	overlaps := changes{Sides: Sides{Base: r.Files, Ours: r.sides.Theirs, Theirs: rendered}}
+	edited := changes{Sides: Sides{Base: rendered, Ours: r.sides.Theirs, Theirs: r.Files}}
 	finished, layout := maps.Clone(rendered), rendered.Layout()
 	for _, name := range rendered.Paths() {
 		ours, text := version(r.ours, name), rendered[name]
-		if path.Base(name) != content.KptfileName && text != r.Files[name] && !alike(version(r.Files, name), version(r.sides.Theirs, name)) {
-			overlaps.names = append(overlaps.names, name)
+		if text == r.Files[name] && (ours == nil || *ours == r.sides.Ours[name]) || alike(version(r.Files, name), version(r.sides.Theirs, name)) {
+			continue // the pipeline wrote nothing, or we edited nothing
 		}
-		if ours == nil || *ours == text || *ours == r.sides.Ours[name] || alike(version(r.sides.Base, name), version(r.sides.Ours, name)) ||
-			r.Files[name] == r.sides.Theirs[name] {
+		if ours != nil && *ours == text {
+			continue
+		}
+		edited.names = append(edited.names, name)
+		if ours == nil || *ours == r.sides.Ours[name] || alike(version(r.sides.Base, name), version(r.sides.Ours, name)) {
 			continue
 		}
 		objects, _, err := layout.Parse(content.Files{name: text})
@@ -127,21 +133,58 @@ func (r *Result) Finish(rendered content.Files) (content.Files, error) {
 			return nil, err
 		}
 	}
-	if len(overlaps.names) == 0 {
+	if len(edited.names) == 0 {
 		return finished, nil
 	}
-	found := &decisions{purpose: findOverlaps, names: r.names}
-	if _, err := mergeChanges(overlaps, found); err != nil {
-		return nil, err
-	}
-	for _, overlap := range slices.DeleteFunc(found.open, func(c v1alpha1.Conflict) bool { return c.Base == "" || c.Path == "" || r.isOutput(c) }) {
-		message := overlap.Resource + " " + overlap.Path + ": the pipeline overwrites your value " + overlap.Base + ": change its configuration instead"
-		r.Warnings = append(r.Warnings, Warning{File: overlap.File, Message: message})
-	}
-	return finished, nil
+	return finished, r.warnOfOverwritten(edited)
 }
 
-// isOutput reports whether the pipeline only added to a list or mapping that we changed too.
-func (r *Result) isOutput(overlap v1alpha1.Conflict) bool {
-	return strings.ContainsAny(overlap.Base, "\n[{") && strings.Count(overlap.Theirs, "\n") > strings.Count(overlap.Base, "\n")
+// warnOfOverwritten takes the rendered result as base, the new upstream as ours, and the result before rendering as theirs.
+func (r *Result) warnOfOverwritten(edited changes) error {
+	matched, err := match(edited, unrender)
+	if err != nil {
+		return err
+	}
+	for _, o := range matched.objects {
+		if o.base == nil || o.theirs == nil || o.base.GetKind() == content.KptfileName {
+			continue
+		}
+		var upstream *yaml.Node
+		if o.ours != nil {
+			upstream = o.ours.YNode()
+		}
+		overwritten("", o.theirs.YNode(), upstream, o.base.YNode(), func(path, value string) {
+			message := fmt.Sprintf("%s %s: the pipeline overwrites your value %s: change its configuration instead", o.base.Identity(), path, value)
+			r.Warnings = append(r.Warnings, Warning{File: o.base.File, Message: message})
+		})
+	}
+	return nil
+}
+
+// overwritten reports the values of merged that are neither upstream's nor in rendered.
+func overwritten(path string, merged, upstream, rendered *yaml.Node, report func(path, value string)) {
+	if yamltext.Equal(merged, upstream) || yamltext.Equal(merged, rendered) {
+		return
+	}
+	merged, upstream, rendered = yamltext.Flatten(yamltext.Resolve(merged)), yamltext.Flatten(yamltext.Resolve(upstream)), yamltext.Flatten(yamltext.Resolve(rendered))
+	switch {
+	case isKind(yaml.MappingNode, merged, rendered):
+		inUpstream, inRendered := yamltext.Fields(upstream), yamltext.Fields(rendered)
+		for i, name := range fieldNames(merged) {
+			_, before := inUpstream(name)
+			_, after := inRendered(name)
+			overwritten(join(path, name), merged.Content[2*i+1], before, after, report)
+		}
+	case isKind(yaml.SequenceNode, merged, rendered) && len(merged.Content) <= len(rendered.Content):
+		byName, _ := indexElements(upstream, []string{"name"})
+		for i, element := range merged.Content {
+			before := byName[elementID(element, []string{"name"}, false)]
+			if byName == nil && i < len(upstream.Content) {
+				before = upstream.Content[i]
+			}
+			overwritten(fmt.Sprintf("%s[%d]", path, i), element, before, rendered.Content[i], report)
+		}
+	default:
+		report(path, text(merged))
+	}
 }

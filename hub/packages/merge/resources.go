@@ -43,8 +43,8 @@ func mergeChanges(changes changes, decisions *decisions) (*outcome, error) {
 			decisions.names[file+" "+merged.Identity()] = decisions.nameOf(one.ours.File, one.ours.Identity())
 		}
 	}
-	if schemaErr != nil || decisions.purpose == findOverlaps {
-		return &outcome{decisions: decisions}, schemaErr
+	if schemaErr != nil {
+		return nil, schemaErr
 	}
 	files, layout := content.Files{}, changes.Ours.Layout()
 	for _, name := range changes.names {

@@ -49,9 +49,9 @@ func mergeByStrategy(sides Sides, options Options, decisions *decisions) (conten
 	case v1alpha1.FastForward:
 		return fastForward(sides, decisions)
 	case v1alpha1.ForceDeleteReplace:
-		return withKptfile(maps.Clone(sides.Theirs), sides, decisions)
+		return replacing(maps.Clone(sides.Theirs), sides, decisions)
 	case v1alpha1.CopyMerge:
-		return withKptfile(copyOver(sides), sides, decisions)
+		return replacing(copyOver(sides), sides, decisions)
 	default:
 		return nil, fmt.Errorf("unknown strategy %q: choose resource-merge, fast-forward, force-delete-replace or copy-merge", options.Strategy)
 	}
@@ -67,6 +67,20 @@ func fastForward(sides Sides, decisions *decisions) (content.Files, error) {
 		return nil, fmt.Errorf("a fast-forward is not possible, for there are local changes in %s: choose resource-merge", strings.Join(changed, ", "))
 	}
 	return withKptfile(maps.Clone(sides.Theirs), sides, decisions)
+}
+
+// replacing takes these files in place of ours, and warns of the local changes that they lack.
+func replacing(files content.Files, sides Sides, decisions *decisions) (content.Files, error) {
+	changed, err := localChanges(sides.Base, sides.Ours)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range changed {
+		if name != content.KptfileName && !alike(version(files, name), version(sides.Ours, name)) {
+			decisions.warn(name, "", "", "the strategy discards your changes")
+		}
+	}
+	return withKptfile(files, sides, decisions)
 }
 
 // localChanges returns the files with edits other than of formatting, and of where objects are.

@@ -61,8 +61,7 @@ func TestUpgradeCases(t *testing.T) {
 			conflict: "Kptfile Kptfile pipeline.mutators[image=gcr.io/kpt-fn/set-namespace:v0.4.1].configMap.namespace"},
 		"a conflict has the rendered name": {base: namespaced, edit: replace("one", "ours"), theirs: replaceAll(namespaced, "one", "theirs"), conflict: "a.yaml ConfigMap first/a data.key"},
 		"the pipeline overwrites an edit": {base: namespaced, edit: replace("  namespace: first", "  namespace: mine"), wantEdit: set(), theirs: replaceAll(namespaced, "one", "theirs"),
-			warning: "a.yaml: ConfigMap a metadata.namespace: the pipeline overwrites your value mine"},
-		"the old pipeline fails": {base: namespaced, edit: set(), theirs: replaceAll(namespaced, "one", "theirs")},
+			warning: "a.yaml: ConfigMap first/a metadata.namespace: the pipeline overwrites your value mine"},
 		"a deleted subpackage": {base: nested, edit: set("db/Kptfile", "", "db/c.yaml", "", "db/README.md", "", "db/d.yaml", "", "db/e.md", ""),
 			theirs: with(nested, "db/d.yaml", settings("d", "four"), "db/e.md", "new\n"), warning: "db/d.yaml: ConfigMap d: not added"},
 		"a deleted subpackage is renamed": {base: nested, edit: set("db/Kptfile", "", "db/c.yaml", "", "db/README.md", ""), want: nested,
@@ -82,15 +81,12 @@ func TestUpgradeCases(t *testing.T) {
 		"the task's strategy wins": {base: plain, theirs: replaceAll(plain, "two", "theirs"), strategy: v1alpha1.ResourceMerge, edit: func(files content.Files) content.Files {
 			return replaceAll(replaceAll(files, "one", "ours"), strategy, strategy+"  updateStrategy: fast-forward\n")
 		}},
+		"a strategy discards an edit": {base: plain, theirs: plain, edit: replace("one", "ours"), wantEdit: set(), strategy: v1alpha1.ForceDeleteReplace,
+			warning: "a.yaml: the strategy discards your changes"},
 		"an unknown strategy": {base: plain, theirs: plain, edit: replace(strategy, strategy+"  updateStrategy: merge\n"), refusal: `unknown strategy "merge"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			ours := test.edit(cloned(t, test.base))
-			if name == "the old pipeline fails" {
-				gone := replace("set-namespace:v0.4.1", "gone:v1")
-				test.base, ours = gone(test.base), gone(ours)
-			}
-			result := upgraded(t, test.base, ours, test.theirs, "", test.strategy)
+			result := upgraded(t, test.base, test.edit(cloned(t, test.base)), test.theirs, "", test.strategy)
 			switch {
 			case test.conflict != "":
 				if c := result.conflicts; len(c) != 1 || c[0].File+" "+c[0].Resource+" "+c[0].Path != test.conflict {
@@ -113,5 +109,26 @@ func TestUpgradeCases(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestAnUpgradeWorksIfTheOldPipelineFails(t *testing.T) {
+	base := content.Files{"Kptfile": kptfile("web") + "pipeline:\n  mutators:\n" + pipelines[1], "a.yaml": settings("a", "one")}
+	theirs := replaceAll(base, "one", "theirs")
+	ours := replaceAll(cloned(t, base), "set-namespace", "gone")
+	upgraded(t, replaceAll(base, "set-namespace", "gone"), ours, theirs, "", "").expect(t, cloned(t, theirs))
+}
+
+func TestACloneKeepsFilesThatTakeNoOrigin(t *testing.T) {
+	var utf16 strings.Builder
+	for _, letter := range settings("a", "one") {
+		utf16.WriteString(string(letter) + "\x00")
+	}
+	files := content.Files{
+		"Kptfile": kptfile("web"), "db/Kptfile": strings.Replace(kptfile("db"), "metadata:", "metadata: # kpt-merge: /db", 1), "a.yaml": "\xff\xfe" + utf16.String(),
+		"b.yaml": settings("b", "&shared   one") + "---\n" + settings("c", "*shared"), "._b.yaml": "\x00\x05\x16\x07", ".krmignore": "\ufeffbroken.yaml\r", "broken.yaml": "{",
+	}
+	if got := with(cloned(t, files), "Kptfile", files["Kptfile"]); !maps.Equal(files, got) {
+		t.Error(show(got))
 	}
 }

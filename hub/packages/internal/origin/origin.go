@@ -3,6 +3,7 @@
 package origin
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 
@@ -75,8 +76,8 @@ func take(resource *content.Resource) (own, earlier string) {
 	found := &earlier
 	visit := func(comment *string) {
 		if name := read(*comment); name != "" && comment != home {
-			if *comment = Strip(*comment); *found == "" {
-				*found = name
+			if *found = cmp.Or(*found, name); home != nil {
+				*comment = Strip(*comment)
 			}
 		}
 	}
