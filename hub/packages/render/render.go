@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -138,10 +139,10 @@ func (r *renderer) pipeline(folder string) (*kptfile.Pipeline, error) {
 }
 
 func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.Function, validates bool) error {
-	name := cmp.Or(step.Image, step.Exec)
+	name := cmp.Or(step.Image, step.Exec, content.KptfileName)
 	results, err := r.apply(ctx, folder, step, validates)
 	for _, result := range results {
-		if result.File != nil {
+		if result.File != nil && result.File.Path != "" {
 			result.File.Path = path.Join(folder, result.File.Path)
 		}
 	}
@@ -160,6 +161,9 @@ func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.
 func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Function, validates bool) ([]v1alpha1.ResultItem, error) {
 	if step.Exec != "" {
 		return nil, errors.New("functions that are programs of the machine are not run: use one with an image")
+	}
+	if step.Image == "" {
+		return nil, errors.New("a function of the pipeline has no image")
 	}
 	runner, err := r.runtime.GetRunner(ctx, step)
 	if err != nil {
@@ -201,7 +205,8 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 func split(resources []*content.Resource, step kptfile.Function) (selected, others []*content.Resource) {
 	for _, resource := range resources {
 		matches := func(selector kptfile.Selector) bool { return selector.Matches(resource) }
-		if (len(step.Selectors) == 0 || slices.ContainsFunc(step.Selectors, matches)) && !slices.ContainsFunc(step.Exclude, matches) {
+		excludes := func(selector kptfile.Selector) bool { return !reflect.ValueOf(selector).IsZero() && matches(selector) } // as in kpt
+		if (len(step.Selectors) == 0 || slices.ContainsFunc(step.Selectors, matches)) && !slices.ContainsFunc(step.Exclude, excludes) {
 			selected = append(selected, resource)
 		} else {
 			others = append(others, resource)

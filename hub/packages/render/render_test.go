@@ -180,7 +180,7 @@ func object(name string) string {
 
 func TestPackagesBelowAreRenderedFirst(t *testing.T) {
 	files := content.Files{
-		"Kptfile": kptfileOf("top", "pipeline:\n  mutators:\n  - image: top\n  - image: selected\n    selectors: [{name: c}]\n  - image: others\n    exclude: [{name: c}]\n  validators:\n  - image: check\n"),
+		"Kptfile": kptfileOf("top", "pipeline:\n  mutators:\n  - image: top\n  - image: selected\n    selectors: [{name: c}]\n  - image: others\n    exclude: [{name: c}, {}]\n  validators:\n  - image: check\n"),
 		"a.yaml":  object("a"), "b/Kptfile": kptfileOf("below", "pipeline:\n  mutators:\n  - image: below\n"), "b/b.yaml": object("b"),
 		"b/c/Kptfile": kptfileOf("lowest", "pipeline:\n  mutators:\n  - image: lowest\n"), "b/c/c.yaml": object("c"),
 	}

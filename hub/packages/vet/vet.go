@@ -4,6 +4,7 @@ package vet
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -36,6 +37,9 @@ func (r Runtime) GetRunner(_ context.Context, wanted kptfile.Function) (function
 
 // run checks every Application. What the hub would refuse is a result, with the object that it is about.
 func (r Runtime) run(ctx context.Context, list *function.ResourceList) error {
+	if list.Config != nil {
+		return errors.New("the function has no options: remove its configMap or configPath")
+	}
 	definitions := reader{own: map[string]*content.Resource{}, others: r.Definitions}
 	for _, item := range list.Items {
 		if item.Group() == corev1alpha1.GroupVersion.Group {
