@@ -29,7 +29,7 @@ func (d document) isEmpty() bool {
 
 // decoded has recently parsed documents by their text. Rendering, merging, validating and releasing all read the same documents, and
 // unpacking is much faster than parsing.
-var decoded = bytecache.New[string, packed](128 << 20)
+var decoded = bytecache.New[string, yamltext.Packed](128 << 20)
 
 // decode returns the documents of a YAML or JSON file. The caller may change them.
 func decode(file, text string) ([]document, error) {
@@ -66,7 +66,7 @@ func split(text string) []string {
 // decodeDocument parses one document that follows some lines.
 func decodeDocument(text string, lines int) (node *yaml.Node, ok bool) {
 	if found, ok := decoded.Get(text); ok {
-		return found.unpack(lines), true
+		return found.Unpack(lines), true
 	}
 	parse := decodeYAML
 	if isJSONText(text) {
@@ -79,8 +79,8 @@ func decodeDocument(text string, lines int) (node *yaml.Node, ok bool) {
 	if err != nil || len(nodes) != 1 {
 		return nil, err == nil && len(nodes) == 0
 	}
-	parsed := pack(nodes[0], len(text))
-	decoded.Add(strings.Clone(text), parsed, entryBytes+len(text)+len(parsed.data))
+	parsed := yamltext.Pack(nodes[0], len(text))
+	decoded.Add(strings.Clone(text), parsed, entryBytes+len(text)+len(parsed.Data))
 	shiftLines(nodes[0], lines)
 	return nodes[0], true
 }

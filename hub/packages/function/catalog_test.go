@@ -111,6 +111,8 @@ func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
 			custom("base: &base\n  a: 01\nkept: *base\nchanged:« *base→\n  a: 2»\nmerged:\n  <<: *base\n  b: «2→3»\n"), ""},
 		"a script changes an anchor, and not its aliases": {"starlark", starlarkRun("r['base']['a'] = 2"),
 			custom("base: &base\n  a: «1→2»\nalias:« *base→\n  a: 1»\nmerged:\n«  <<: *base→  a: 1»\n"), ""},
+		"an alias of a value in another object": {"starlark", starlarkRun("r['copy'] = r['list'][1]['a']"),
+			object("v1", "Secret", "base: &base {a: b}\n---\n") + custom("list: [«*base→&base {a: b}», *base]\n«→copy: b\n»"), ""},
 		"modules": {"starlark", starlarkRun("load('encoding/json.star', 'json')\nload('re.star', 're')\nload('hash.star', 'hash')\nload('http.star', 'http')\n" +
 			"r['key'] = re.sub('a+', 'b', json.encode(json.decode('\"aa\"'))[1:-1]) + hash.sha256('')[:4]\nprint('done')"), custom("key: «a→be3b0»\n"), "done"},
 	} {

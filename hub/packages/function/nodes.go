@@ -7,30 +7,34 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // nodeList is a list on its way to a worker and back. It has the nodes as they are: written as text and read again, some comments are elsewhere.
 type nodeList struct {
 	Items      []nodeItem
-	Config     *yaml.Node
+	Config     *yamltext.Packed
 	ConfigFile string
 	Results    []v1alpha1.ResultItem
 }
 
 type nodeItem struct {
-	Node  *yaml.Node
+	Node  yamltext.Packed
 	File  string
 	Index int
 }
 
+// usualSize is about the length of the text of an object.
+const usualSize = 256
+
 func encodeNodes(list *ResourceList) ([]byte, error) {
 	sent := nodeList{ConfigFile: list.ConfigFile, Results: list.Results}
 	if list.Config != nil {
-		sent.Config = list.Config.Document()
+		sent.Config = new(yamltext.Pack(list.Config.Document(), usualSize))
 	}
 	for _, item := range list.Items {
-		sent.Items = append(sent.Items, nodeItem{Node: item.Document(), File: item.File, Index: item.Index})
+		sent.Items = append(sent.Items, nodeItem{Node: yamltext.Pack(item.Document(), usualSize), File: item.File, Index: item.Index})
 	}
 	var encoded bytes.Buffer
 	err := gob.NewEncoder(&encoded).Encode(sent)
@@ -44,24 +48,10 @@ func decodeNodes(encoded []byte) (*ResourceList, error) {
 	}
 	list := &ResourceList{ConfigFile: sent.ConfigFile, Results: sent.Results}
 	if sent.Config != nil {
-		list.Config = yaml.NewRNode(sent.Config)
+		list.Config = yaml.NewRNode(sent.Config.Unpack(0))
 	}
 	for _, item := range sent.Items {
-		link(item.Node, map[string]*yaml.Node{})
-		list.Items = append(list.Items, &content.Resource{RNode: yaml.NewRNode(item.Node), File: item.File, Index: item.Index})
+		list.Items = append(list.Items, &content.Resource{RNode: yaml.NewRNode(item.Node.Unpack(0)), File: item.File, Index: item.Index})
 	}
 	return list, nil
-}
-
-// link has aliases refer to the nodes with their anchors, of which they have got copies.
-func link(node *yaml.Node, anchors map[string]*yaml.Node) {
-	if node.Anchor != "" {
-		anchors[node.Anchor] = node
-	}
-	if anchor := anchors[node.Value]; node.Kind == yaml.AliasNode && anchor != nil {
-		node.Alias = anchor
-	}
-	for _, part := range node.Content {
-		link(part, anchors)
-	}
 }

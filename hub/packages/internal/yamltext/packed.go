@@ -1,4 +1,4 @@
-package content
+package yamltext
 
 import (
 	"encoding/binary"
@@ -6,18 +6,23 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 )
 
-// packed is a parsed document in a tenth of the memory of its nodes, and without pointers for the garbage collector to follow.
-type packed struct {
-	nodes int
-	data  string
+// Packed is a parsed document in a tenth of the memory of its nodes, and without pointers for the garbage collector to follow.
+type Packed struct {
+	Nodes int
+	Data  string
 }
+
+// foreignAlias marks an alias whose anchor is in another document. A copy of what it refers to follows it.
+const foreignAlias = 1 << 6
 
 func textsOf(node *yaml.Node) [6]*string {
 	return [6]*string{&node.Tag, &node.Value, &node.Anchor, &node.HeadComment, &node.LineComment, &node.FootComment}
 }
 
-func pack(document *yaml.Node, sizeHint int) packed {
+// Pack packs a document. sizeHint is about the length of its text.
+func Pack(document *yaml.Node, sizeHint int) Packed {
 	data, nodes := make([]byte, 0, 3*sizeHint), 0
+	anchors := map[string]bool{}
 	var add func(node *yaml.Node)
 	add = func(node *yaml.Node) {
 		nodes++
@@ -32,17 +37,26 @@ func pack(document *yaml.Node, sizeHint int) packed {
 		for _, number := range [...]int{node.Line, node.Column, len(node.Content)} {
 			data = binary.AppendUvarint(data, uint64(number))
 		}
+		if node.Anchor != "" {
+			anchors[node.Anchor] = true
+		}
+		if node.Alias != nil && !anchors[node.Value] {
+			data[present] |= foreignAlias
+			target := *node.Alias
+			target.Anchor = node.Value
+			add(&target)
+		}
 		for _, child := range node.Content {
 			add(child)
 		}
 	}
 	add(document)
-	return packed{nodes, string(data)}
+	return Packed{nodes, string(data)}
 }
 
-// unpack returns new nodes, some lines further down.
-func (p packed) unpack(lines int) *yaml.Node {
-	u := unpacker{data: p.data, lines: lines, nodes: make([]yaml.Node, p.nodes), children: make([]*yaml.Node, p.nodes-1)}
+// Unpack returns new nodes, some lines further down.
+func (p Packed) Unpack(lines int) *yaml.Node {
+	u := unpacker{data: p.Data, lines: lines, nodes: make([]yaml.Node, p.Nodes), children: make([]*yaml.Node, p.Nodes-1)}
 	return u.node()
 }
 
@@ -77,6 +91,9 @@ func (u *unpacker) node() *yaml.Node {
 	}
 	if count := u.number(); count > 0 {
 		node.Content, u.children = u.children[:count:count], u.children[count:]
+	}
+	if present&foreignAlias != 0 {
+		node.Alias = u.node()
 	}
 	for i := range node.Content {
 		node.Content[i] = u.node()
