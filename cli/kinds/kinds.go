@@ -2,6 +2,7 @@
 package kinds
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"wheelwright.dev/wheelwright/cli/live"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -128,7 +130,7 @@ func componentState(component *corev1alpha1.Component) state {
 }
 
 func packageState(revision *packagev1alpha1.PackageRevision) state {
-	number := "-"
+	number := cmp.Or(packagerevision.Version(revision), "-")
 	if revision.Status.PublishTimestamp != nil {
 		number = fmt.Sprint(revision.Status.Revision)
 	}

@@ -9,28 +9,60 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/internal/selectable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// published returns the published revisions of the package that a revision is of, the newest first.
+// published returns the published revisions of the package that a revision is of: those with a number, and then the versions, each the newest first.
 func (h Hub) published(ctx context.Context, revision *v1alpha1.PackageRevision) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
 	err := selectable.List(ctx, h.Client, found, client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}, client.InNamespace(h.Namespace))
 	if err != nil {
 		return nil, fmt.Errorf("listing the revisions of package %s: %w", revision.Spec.PackageName, err)
 	}
-	revisions := slices.DeleteFunc(found.Items, func(other v1alpha1.PackageRevision) bool { return other.Status.PublishTimestamp == nil })
-	slices.SortFunc(revisions, func(a, b v1alpha1.PackageRevision) int { return cmp.Compare(b.Status.Revision, a.Status.Revision) })
+	revisions := slices.DeleteFunc(found.Items, func(other v1alpha1.PackageRevision) bool { return !packagerevision.IsPublished(&other) })
+	slices.SortFunc(revisions, func(a, b v1alpha1.PackageRevision) int {
+		if order := cmp.Compare(b.Status.Revision, a.Status.Revision); order != 0 {
+			return order
+		}
+		return packagerevision.CompareVersions(packagerevision.Version(&b), packagerevision.Version(&a))
+	})
 	return revisions, nil
 }
 
-// Before returns the published revision that comes before this one, or nil if it is the first.
+// Before returns the numbered revision that comes before this one, or nil if it is the first.
 func (h Hub) Before(ctx context.Context, revision *v1alpha1.PackageRevision) (*v1alpha1.PackageRevision, error) {
 	published, err := h.published(ctx, revision)
 	for i := range published {
-		if revision.Status.PublishTimestamp == nil || published[i].Status.Revision < revision.Status.Revision {
+		if isBefore(&published[i], revision) {
 			return &published[i], err
+		}
+	}
+	return nil, err
+}
+
+func isBefore(other, revision *v1alpha1.PackageRevision) bool {
+	return other.Status.PublishTimestamp != nil && (revision.Status.PublishTimestamp == nil || other.Status.Revision < revision.Status.Revision)
+}
+
+// Base returns the revision that this one is best compared with, or nil. Unlike Before, it considers versions.
+func (h Hub) Base(ctx context.Context, revision *v1alpha1.PackageRevision) (*v1alpha1.PackageRevision, error) {
+	published, err := h.published(ctx, revision)
+	own, sources := packagerevision.Version(revision), packagerevision.NamedBy(revision.Spec.Tasks)
+	for _, fits := range []func(other *v1alpha1.PackageRevision, version string) bool{
+		func(other *v1alpha1.PackageRevision, version string) bool {
+			return version != "" && packagerevision.IsNamed(other, sources)
+		},
+		func(other *v1alpha1.PackageRevision, _ string) bool { return own == "" && isBefore(other, revision) },
+		func(_ *v1alpha1.PackageRevision, version string) bool {
+			return version != "" && revision.Status.PublishTimestamp == nil && (own == "" || packagerevision.CompareVersions(version, own) < 0)
+		},
+	} {
+		for i := range published {
+			if fits(&published[i], packagerevision.Version(&published[i])) {
+				return &published[i], nil
+			}
 		}
 	}
 	return nil, err
@@ -57,7 +89,8 @@ func (h Hub) Log(ctx context.Context, revision *v1alpha1.PackageRevision) ([]Ent
 		entries = append(entries, Entry{Contents: change.Resources, Change: change.Cause, Time: change.Time.Time})
 	}
 	for _, other := range published {
-		entries = append(entries, Entry{Contents: other.Status.Resources, Change: "published", By: other.Status.PublishedBy, Time: other.Status.PublishTimestamp.Time})
+		at := cmp.Or(other.Status.PublishTimestamp, &other.CreationTimestamp) // of a version, when the hub found it
+		entries = append(entries, Entry{Contents: other.Status.Resources, Change: "published", By: other.Status.PublishedBy, Time: at.Time})
 	}
 	return entries, nil
 }

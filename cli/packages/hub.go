@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/internal/approval"
 	"wheelwright.dev/wheelwright/internal/contentstore"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -41,6 +42,11 @@ func (h Hub) Create(ctx context.Context, spec v1alpha1.PackageRevisionSpec) (*v1
 	revision := &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: h.Namespace, Name: name}, Spec: spec}
 	if err := h.Client.Create(ctx, revision); err != nil {
 		if apierrors.IsAlreadyExists(err) {
+			if published, err := h.published(ctx, revision); err == nil { // another workspace would be refused too
+				if err := packagerevision.CheckNew(spec, published); err != nil {
+					return nil, err
+				}
+			}
 			return nil, fmt.Errorf("there is a PackageRevision %s already: choose another --workspace", name)
 		}
 		return nil, fmt.Errorf("creating PackageRevision %s: %w", name, err)
@@ -107,7 +113,7 @@ func outcomeOf(revision *v1alpha1.PackageRevision, generation int64) (bool, erro
 		return false, nil
 	}
 	switch {
-	case ready.Status == metav1.ConditionTrue:
+	case ready.Status == metav1.ConditionTrue, ready.Reason == condition.ReasonGatesNotMet: // gates only keep a draft from being proposed
 		return true, nil
 	case ready.Reason == condition.ReasonWaiting, ready.Reason == condition.ReasonProgressing:
 		return false, nil
@@ -153,7 +159,7 @@ func (h Hub) Push(ctx context.Context, revision *v1alpha1.PackageRevision, files
 		}
 	}
 	changed, err := h.Change(ctx, revision, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = pushed.Name })
-	if err == nil && changed.Spec.Resources != pushed.Name {
+	if changed != nil && changed.Spec.Resources != pushed.Name {
 		return nil, fmt.Errorf("somebody else has changed %s at the same moment, and your files are not in it: pull it, and push again", revision.Name)
 	}
 	return changed, err

@@ -121,9 +121,13 @@ func (h Hub) PushFolder(ctx context.Context, revision *v1alpha1.PackageRevision,
 	if err != nil {
 		return 0, err
 	}
-	pushed, err := h.Push(ctx, revision, files)
-	if err != nil {
-		return 0, err
+	pushed, blocked := h.Push(ctx, revision, files)
+	if blocked != nil {
+		if pushed == nil || pushed.Status.Pushed != pushed.Spec.Resources {
+			return 0, blocked
+		}
+		// The folder follows the draft all the same. Otherwise the push of a fix would be refused as out of date.
+		blocked = fmt.Errorf("%s has the files of %s, but cannot be proposed: %w", pushed.Name, dir, blocked)
 	}
 	rendered, err := h.Files(ctx, pushed.Status.Resources)
 	if err != nil {
@@ -137,5 +141,5 @@ func (h Hub) PushFolder(ctx context.Context, revision *v1alpha1.PackageRevision,
 	if err != nil {
 		return changed, err
 	}
-	return changed, Link{Namespace: pushed.Namespace, Revision: pushed.Name, Resources: pushed.Status.Resources}.write(dir)
+	return changed, errors.Join(blocked, Link{Namespace: pushed.Namespace, Revision: pushed.Name, Resources: pushed.Status.Resources}.write(dir))
 }

@@ -4,9 +4,11 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -19,7 +21,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-var inGit = regexp.MustCompile(`^(.+?\.git)(/[^@]*)?(?:@(.+))?$`)
+// The addresses of Azure DevOps end with _git/NAME instead of .git.
+var inGit = regexp.MustCompile(`^(.+?\.git|https?://.+?/_git/[^/@]+)(/[^@]*)?(?:@(.+))?$`)
 
 // ParseSource reads where a package is: REPOSITORY.git[/DIR][@REF], or else a folder or a PackageRevision.
 func ParseSource(text string) v1alpha1.UpstreamPackage {
@@ -45,7 +48,7 @@ func Upstream(dir string) (string, error) {
 		return "", err
 	}
 	from := read.UpstreamLock.Git
-	if !strings.HasSuffix(from.Repo, ".git") {
+	if !strings.HasSuffix(from.Repo, ".git") && !strings.Contains(from.Repo, "/_git/") {
 		from.Repo += ".git"
 	}
 	return from.Repo + "/" + from.Directory + "@" + from.Commit, nil
@@ -58,6 +61,9 @@ type sources struct{ remotes *git.Remotes }
 func (s sources) Revision(ctx context.Context, _ string, reference v1alpha1.PackageRevisionRef) (*task.Package, error) {
 	if source := ParseSource(reference.Name); source.Git != nil {
 		return s.Git(ctx, "", *source.Git)
+	}
+	if strings.Contains(reference.Name, "://") {
+		return nil, errors.New("the address of a package in git must have the form REPOSITORY.git/DIR@REF")
 	}
 	path, err := filepath.Abs(reference.Name)
 	if err != nil {
@@ -73,11 +79,22 @@ func (s sources) Revision(ctx context.Context, _ string, reference v1alpha1.Pack
 	return &task.Package{Files: files, Name: filepath.ToSlash(path), Published: true}, content.Check(files)
 }
 
-// Git implements task.Source. Where the server asks for credentials, git's own helpers are asked for them.
+// Git implements task.Source. Where the server asks for credentials or has a private CA, git's own configuration is asked for them.
 func (s sources) Git(ctx context.Context, _ string, reference v1alpha1.GitPackage) (*task.Package, error) {
+	ca := ""
 	found, err := s.read(ctx, reference, git.Credentials{})
-	if errors.Is(err, git.ErrCredentials) {
+	if errors.As(err, new(x509.UnknownAuthorityError)) {
+		var unreadable error
+		if ca, unreadable = configuredCA(ctx, reference.Repo); unreadable != nil {
+			return nil, unreadable
+		}
+		if ca != "" {
+			found, err = s.read(ctx, reference, git.Credentials{CA: ca})
+		}
+	}
+	if errors.Is(err, git.ErrCredentials) && strings.HasPrefix(reference.Repo, "http") {
 		if credentials, asked := askGit(ctx, reference.Repo); asked == nil {
+			credentials.CA = ca
 			found, err = s.read(ctx, reference, credentials)
 		}
 	}
@@ -94,6 +111,22 @@ func (s sources) read(ctx context.Context, reference v1alpha1.GitPackage, creden
 		return nil, err
 	}
 	return remote.Read(ctx, reference.Ref, reference.Directory)
+}
+
+// configuredCA returns the CA bundle that git uses for an address, or "" if none is configured.
+func configuredCA(ctx context.Context, address string) (string, error) {
+	file := os.Getenv("GIT_SSL_CAINFO")
+	if file == "" {
+		out, _ := exec.CommandContext(ctx, "git", "config", "--type=path", "--get-urlmatch", "http.sslCAInfo", address).Output() // fails if it is not set
+		if file = strings.TrimSpace(string(out)); file == "" {
+			return "", nil
+		}
+	}
+	bundle, err := os.ReadFile(file)
+	if err != nil {
+		return "", fmt.Errorf("reading the CA bundle that git is configured with: %w", err)
+	}
+	return string(bundle), nil
 }
 
 // askGit returns the user name and password that git's credential helpers have for an address.

@@ -12,6 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -88,7 +89,7 @@ func (h *packageHub) next(command *cobra.Command, name string, first func(*v1alp
 		if err != nil {
 			return err
 		}
-		if local.Status.PublishTimestamp == nil {
+		if !packagerevision.IsPublished(local) {
 			return fmt.Errorf("%s is not published: it can be changed itself, with %s pkg pull and push", name, terminal.Program)
 		}
 		task, err := first(local)

@@ -16,6 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -85,7 +86,7 @@ func pkgPushCommand() *cobra.Command {
 			return fmt.Errorf("%s was not pulled from the hub: name the draft with --revision", args[0])
 		}
 		changed := 0
-		var notDelivered []string
+		var notDelivered, gates []string
 		noteFindings := hub.noteFindings
 		err = hub.run(command, "waiting for the hub to render "+name, func(ctx context.Context, hub packages.Hub) error {
 			revision, err := hub.Get(ctx, name)
@@ -97,11 +98,14 @@ func pkgPushCommand() *cobra.Command {
 			}
 			revision, err = hub.Get(ctx, name)
 			noteFindings(ctx, hub, revision)
-			notDelivered = revision.Status.NotDelivered
+			notDelivered, gates = revision.Status.NotDelivered, revision.Status.UnmetGates
 			return err
 		})
 		if err != nil {
 			return err
+		}
+		if len(gates) > 0 {
+			fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "Before it can be proposed, these conditions in the status of the Kptfile must be True:", strings.Join(gates, ", "))
 		}
 		for _, line := range notDelivered {
 			fmt.Fprintln(command.ErrOrStderr(), "Not delivered to clusters:", line)
@@ -153,7 +157,7 @@ func compare(ctx context.Context, hub packages.Hub, revision *v1alpha1.PackageRe
 	if with != "" {
 		other, err = hub.Get(ctx, with)
 	} else {
-		other, err = hub.Before(ctx, revision)
+		other, err = hub.Base(ctx, revision)
 	}
 	if err != nil {
 		return "", err
@@ -253,32 +257,26 @@ func pkgRejectCommand() *cobra.Command {
 func pkgDeleteCommand() *cobra.Command {
 	var confirmed bool
 	command := revisionCommand("delete REVISION", "Delete a revision; one that is published takes --published", func(command *cobra.Command, hub *packageHub, args []string) error {
-		published := false
-		err := hub.run(command, "reading the hub", func(ctx context.Context, hub packages.Hub) error {
-			revision, err := hub.Get(ctx, args[0])
-			if err == nil {
-				published = revision.Status.Lifecycle == v1alpha1.Published
+		var revision *v1alpha1.PackageRevision
+		err := hub.run(command, "deleting", func(ctx context.Context, hub packages.Hub) (err error) {
+			if revision, err = hub.Get(ctx, args[0]); err != nil {
+				return err
 			}
-			return err
+			if revision.Status.Lifecycle == v1alpha1.Published && !confirmed {
+				return errors.New("it is published, and others may use it: add --published to delete it all the same")
+			}
+			return hub.Remove(ctx, revision)
 		})
 		if err != nil {
 			return err
 		}
-		if published && !confirmed {
-			return errors.New("it is published, and others may use it: add --published to delete it all the same")
-		}
-		if published {
-			if err := hub.changeRevision(command, args[0], "proposed for deletion", func(_ *v1alpha1.PackageRevision, spec *v1alpha1.PackageRevisionSpec) error {
-				spec.Lifecycle = v1alpha1.DeletionProposed
-				return nil
-			}); err != nil {
-				return err
-			}
-		}
-		if err := hub.run(command, "deleting", func(ctx context.Context, hub packages.Hub) error { return hub.Delete(ctx, args[0]) }); err != nil {
-			return err
+		if revision.Status.Lifecycle == v1alpha1.Published {
+			fmt.Fprintf(command.OutOrStdout(), "%s is proposed for deletion\n", args[0])
 		}
 		fmt.Fprintf(command.OutOrStdout(), "%s is deleted\n", args[0])
+		if packagerevision.Version(revision) != "" {
+			fmt.Fprintln(command.ErrOrStderr(), "The hub does not delete the tags of versions: the revision comes back unless you delete its tag in git.")
+		}
 		return nil
 	})
 	command.Flags().BoolVar(&confirmed, "published", false, "delete the revision even if it is published")

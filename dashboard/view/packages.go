@@ -11,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dashboard/state"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -99,7 +100,7 @@ func NewPackage(s *state.State, revision *packagev1alpha1.PackageRevision, files
 }
 
 func describeRevision(revision *packagev1alpha1.PackageRevision) []string {
-	number := ""
+	number := packagerevision.Version(revision)
 	if revision.Status.PublishTimestamp != nil {
 		number = fmt.Sprint(revision.Status.Revision)
 	}

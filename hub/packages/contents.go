@@ -151,9 +151,10 @@ func (c *contents) chunksOf(ctx context.Context, key client.ObjectKey) ([]string
 	return contentstore.ChunkNames(head), nil
 }
 
-// publishedName is <repository>.<package>.v<number>.
+// publishedName is <repository>.<package>.v<number>, or ends with the version.
 func publishedName(revision *v1alpha1.PackageRevision) string {
-	return fmt.Sprintf("%s.%s.v%d", revision.Spec.Repository, strings.ReplaceAll(revision.Spec.PackageName, "/", "."), revision.Status.Revision)
+	label := strings.ToLower(strings.ReplaceAll(labelOf(revision), "+", "-"))
+	return revision.Spec.Repository + "." + strings.ReplaceAll(revision.Spec.PackageName, "/", ".") + "." + label
 }
 
 func newContents(revision *v1alpha1.PackageRevision, name string) *v1alpha1.PackageRevisionResources {

@@ -103,7 +103,7 @@ func (r *Reconciler) changeContents(ctx context.Context, revision *v1alpha1.Pack
 	status, spec, cause := &revision.Status, revision.Spec, causeOf(revision.Spec.Tasks)
 	switch next {
 	case stepCreate:
-		if err := r.checkOverlap(ctx, revision, func(other v1alpha1.PackageRevisionStatus) bool { return other.Resources != "" }); err != nil {
+		if err := r.checkNew(ctx, repository, revision); err != nil {
 			return err
 		}
 		outcome, err = r.engine.CreatePackageRevision(ctx, repository, revision)

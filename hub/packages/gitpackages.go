@@ -1,10 +1,12 @@
 package packages
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,12 +18,14 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // gitPackages reads packages from git repositories, and publishes them there.
 type gitPackages struct {
+	hubClient client.Reader // has the indexes
 	hubReader client.Reader // reads live: Secrets are in no cache
 	remotes   *git.Remotes
 	now       func() time.Time
@@ -59,7 +63,13 @@ func (g *gitPackages) remoteOf(ctx context.Context, repository *v1alpha1.Reposit
 
 // Read returns a package that a clone task names.
 func (g *gitPackages) Read(ctx context.Context, namespace string, reference v1alpha1.GitPackage) (*task.Package, error) {
+	if err := g.remotes.Check(reference.Repo); err != nil {
+		return nil, err
+	}
 	remote, err := g.remote(ctx, namespace, reference.Repo, reference.SecretRef)
+	if retried := (task.RetriableError{}); reference.SecretRef == nil && errors.As(err, &retried) { // there is no Secret to mend
+		err = retried.Unwrap()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +94,30 @@ func directoryOf(repository *v1alpha1.Repository, packageName string) string {
 }
 
 func tagOf(repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) string {
-	return fmt.Sprintf("%s/v%d", directoryOf(repository, revision.Spec.PackageName), revision.Status.Revision)
+	return directoryOf(repository, revision.Spec.PackageName) + "/" + labelOf(revision)
+}
+
+// replaceable returns the commits whose files a revision may replace on the branch, the newest first: those of the numbered revisions that the hub
+// shows, and those of the versions that it was made from. It also returns the highest of the other versions, if there is one.
+func replaceable(revision *v1alpha1.PackageRevision, siblings []v1alpha1.PackageRevision) (commits []string, highest *v1alpha1.PackageRevision) {
+	var known []*v1alpha1.PackageRevisionStatus
+	sources := packagerevision.NamedBy(revision.Spec.Tasks)
+	for i := range siblings {
+		other := &siblings[i]
+		switch version := packagerevision.Version(other); {
+		case !packagerevision.IsPublished(other) || other.Status.SelfLock == nil:
+		case other.Status.Revision > 0 || packagerevision.IsNamed(other, sources):
+			known = append(known, &other.Status)
+		case version != "" && (highest == nil || packagerevision.CompareVersions(version, packagerevision.Version(highest)) > 0):
+			highest = other
+		}
+	}
+	slices.SortFunc(known, func(a, b *v1alpha1.PackageRevisionStatus) int { return cmp.Compare(b.Revision, a.Revision) })
+	commits = make([]string, len(known)) // not nil, which would stand for all tags
+	for i, status := range known {
+		commits[i] = status.SelfLock.Git.Commit
+	}
+	return commits, highest
 }
 
 // Publish implements engine.Git.
@@ -96,10 +129,18 @@ func (g *gitPackages) Publish(
 		return nil, err
 	}
 	directory, tag := directoryOf(repository, revision.Spec.PackageName), tagOf(repository, revision)
+	siblings, err := list(ctx, g.hubClient, revision.Namespace, byPackage, packageOf(revision))
+	if err != nil {
+		return nil, task.Retriable(err)
+	}
+	known, version := replaceable(revision, siblings)
 	commit, err := remote.Publish(ctx, git.Publication{
 		Branch: repository.Spec.Git.Branch, Directory: directory, Tag: tag, Files: files, ID: string(revision.UID),
-		Order: orderOf(repository, revision), Author: revision.Spec.Approval.By, Time: g.now(),
+		Order: orderOf(repository, revision), Author: revision.Spec.Approval.By, Time: g.now(), Known: known,
 	})
+	if errors.Is(err, git.ErrChanged) && version != nil {
+		err = fmt.Errorf("%w; if they are those of version %s, make the draft from that instead: wheel pkg edit %s -n %s", err, labelOf(version), version.Name, version.Namespace)
+	}
 	if errors.Is(err, git.ErrTagTaken) {
 		return nil, engine.ErrNumberTaken
 	}
@@ -129,12 +170,20 @@ func (g *gitPackages) Import(ctx context.Context, repository *v1alpha1.Repositor
 	if found == nil {
 		return nil, retriable(err)
 	}
+	if _, isPackage := found.Files[content.KptfileName]; err == nil && !isPackage && packagerevision.Version(revision) != "" { // Go modules have such tags too
+		err = git.ContentError{Err: fmt.Errorf("the folder %s has no Kptfile at the tag %s, and so is no package", directory, tag)}
+	}
 	lock := lockOf(repository.Spec.Git.Repo, tag, directory, found.Commit)
 	imported := &engine.Imported{Files: found.Files, Lock: lock, Time: found.Time}
 	if publisher, order, _ := strings.Cut(found.Order(tag), "/"); publisher == string(repository.UID) {
 		imported.Order = order
 	}
 	return imported, retriable(err)
+}
+
+// cannotRemove reports whether an error of remove would come again with each attempt.
+func cannotRemove(err error) bool {
+	return git.IsRefused(err) || errors.Is(err, git.ErrTooLarge) || errors.Is(err, git.ErrAddress)
 }
 
 // remove deletes the tag of a revision that is published, or was just being published. Otherwise it would come back with the next look at the repository.

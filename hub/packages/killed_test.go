@@ -70,7 +70,7 @@ func newProcess(t *testing.T, hubClient client.Client) *Reconciler {
 		t.Fatal(err)
 	}
 	stored := &contents{hubClient: hubClient, hubReader: hubClient}
-	inGit := &gitPackages{hubReader: hubClient, remotes: remotes, now: time.Now}
+	inGit := &gitPackages{hubClient: hubClient, hubReader: hubClient, remotes: remotes, now: time.Now}
 	handles := task.Handler{Source: &source{hubClient: hubClient, contents: stored, git: inGit}, Runtime: function.Builtin{}}
 	return &Reconciler{hubClient: hubClient, engine: &engine.Engine{Tasks: handles, Store: stored, Git: inGit}, git: inGit, now: time.Now}
 }

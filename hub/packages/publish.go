@@ -4,14 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"wheelwright.dev/wheelwright/hub/packages/engine"
-	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -31,6 +32,11 @@ func (r *Reconciler) chooseNumber(ctx context.Context, revision *v1alpha1.Packag
 		return err
 	}
 	// Of two that were made at the same moment, one is published.
+	if slices.ContainsFunc(revision.Spec.Tasks, func(task v1alpha1.Task) bool { return task.Clone != nil }) {
+		if err := packagerevision.CheckNew(revision.Spec, siblings); err != nil {
+			return err
+		}
+	}
 	if err := r.checkOverlap(ctx, revision, func(other v1alpha1.PackageRevisionStatus) bool { return other.Revision > 0 }); err != nil {
 		return err
 	}
@@ -67,21 +73,23 @@ func (r *Reconciler) publish(ctx context.Context, revision *v1alpha1.PackageRevi
 	if err != nil {
 		return err
 	}
-	status, outcome := &revision.Status, (*engine.Outcome)(nil)
+	status, outcome, isVersion := &revision.Status, (*engine.Outcome)(nil), packagerevision.Version(revision) != ""
 	if next == stepImport {
-		if status.Revision = numberInGit(revision); status.Revision == 0 || repository.Spec.Git == nil {
+		if status.Revision = numberInGit(revision); status.Revision == 0 && !isVersion || repository.Spec.Git == nil {
 			return fmt.Errorf("a revision that is created as %s must be one of a git repository, with v and its number as workspaceName", v1alpha1.Published)
 		}
 		outcome, err = r.engine.ImportPackageRevision(ctx, repository, revision)
 	} else {
 		outcome, err = r.engine.PublishPackageRevision(ctx, repository, revision)
 	}
-	if errors.Is(err, engine.ErrNumberTaken) { // by a deleted revision, whose contents go soon, or by one that the guard has to know of first
+	if errors.Is(err, engine.ErrNumberTaken) && isVersion {
+		err = task.Retriable(fmt.Errorf("the contents %s of a deleted revision have yet to go", publishedName(revision)))
+	} else if errors.Is(err, engine.ErrNumberTaken) { // by a deleted revision, whose contents go soon, or by one that the guard has to know of first
 		err = task.Retriable(fmt.Errorf("the hub has yet to read revision %d, which somebody else has published: %w", status.Revision, err))
 		status.Revision = 0
 	}
 	if outcome != nil {
-		status.SelfLock = outcome.Lock // also of files that cannot be used: see unknown
+		status.SelfLock = outcome.Lock // also of files that cannot be used: see compareTags
 	}
 	if err != nil {
 		return err
@@ -97,7 +105,9 @@ func (r *Reconciler) publish(ctx context.Context, revision *v1alpha1.PackageRevi
 		status.PublishedBy = revision.Spec.Approval.By
 	}
 	status.Lifecycle, status.Resources, status.History = v1alpha1.Published, outcome.Resources, nil
-	status.PublishTimestamp = &published
+	if !isVersion { // Spaces deliver what has a time
+		status.PublishTimestamp = &published
+	}
 	return nil
 }
 
@@ -113,7 +123,7 @@ func (r *Reconciler) release(ctx context.Context, revision *v1alpha1.PackageRevi
 	if err == nil && repository.DeletionTimestamp.IsZero() && repository.Spec.Git != nil {
 		err = r.git.remove(ctx, repository, revision)
 	}
-	if git.IsRefused(err) || errors.Is(err, git.ErrTooLarge) { // who cannot delete the tag finds the revision again with the next look at the repository
+	if cannotRemove(err) { // who cannot delete the tag finds the revision again with the next look at the repository
 		err = nil
 	}
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/internal/selectable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -47,8 +48,10 @@ func Published(ctx context.Context, hubReader client.Reader, namespace, reposito
 	return published, nil
 }
 
-// IsUnread reports whether a revision is published in git, and the hub has yet to read it from there.
-func IsUnread(revision *v1alpha1.PackageRevision) bool { return due(revision) == stepImport }
+// IsUnread reports whether a revision is published in git with a number, and the hub has yet to read it from there.
+func IsUnread(revision *v1alpha1.PackageRevision) bool {
+	return due(revision) == stepImport && packagerevision.Version(revision) == ""
+}
 
 // numberInGit is the number of a revision that was found in git, or 0 where its workspace is not named like one.
 func numberInGit(revision *v1alpha1.PackageRevision) int64 {
@@ -64,7 +67,7 @@ func addIndexes(ctx context.Context, indexer client.FieldIndexer) error {
 	for name, keys := range map[string]func(*v1alpha1.PackageRevision) []string{
 		byPackage:    func(revision *v1alpha1.PackageRevision) []string { return []string{packageOf(revision)} },
 		byRepository: func(revision *v1alpha1.PackageRevision) []string { return []string{revision.Spec.Repository} },
-		byUpstream:   upstreamsOf,
+		byUpstream:   packagerevision.Needs,
 		byFolder: func(revision *v1alpha1.PackageRevision) []string {
 			var keys []string
 			for _, folder := range foldersOf(revision.Spec.PackageName) {
@@ -92,7 +95,8 @@ func foldersOf(name string) []string {
 	return folders
 }
 
-// checkOverlap refuses a package within another one that exists, or around it: publishing the outer one would replace the inner one.
+// checkOverlap refuses a package within another one that exists, or around it: publishing the outer one would replace the inner one. Versions do
+// not count: catalogs tag subpackages too, and the folder is checked again in git.
 func (r *Reconciler) checkOverlap(ctx context.Context, revision *v1alpha1.PackageRevision, exists func(v1alpha1.PackageRevisionStatus) bool) error {
 	within := func(index, value string) error {
 		found, err := list(ctx, r.hubClient, revision.Namespace, index, value)
@@ -100,7 +104,7 @@ func (r *Reconciler) checkOverlap(ctx context.Context, revision *v1alpha1.Packag
 			return err
 		}
 		for i := range found {
-			if other := &found[i]; exists(other.Status) {
+			if other := &found[i]; exists(other.Status) && packagerevision.Version(other) == "" {
 				return fmt.Errorf("package %s overlaps with package %s of the same repository: choose a name in another folder", revision.Spec.PackageName, other.Spec.PackageName)
 			}
 		}
@@ -114,29 +118,25 @@ func (r *Reconciler) checkOverlap(ctx context.Context, revision *v1alpha1.Packag
 	return within(byFolder, packageOf(revision))
 }
 
-func packageOf(revision *v1alpha1.PackageRevision) string {
-	return revision.Spec.Repository + " " + revision.Spec.PackageName
-}
-
-// upstreamsOf returns the revisions that this one needs: its upstream, for the next upgrade, and what tasks name that were not carried out.
-func upstreamsOf(revision *v1alpha1.PackageRevision) []string {
-	var names []string
-	if revision.Status.Upstream != "" {
-		names = append(names, revision.Status.Upstream)
-	}
-	tasks := revision.Spec.Tasks
-	for _, task := range tasks[min(len(tasks), int(revision.Status.Tasks)):] {
-		switch {
-		case task.Clone != nil && task.Clone.Upstream.UpstreamRef != nil:
-			names = append(names, task.Clone.Upstream.UpstreamRef.Name)
-		case task.Edit != nil:
-			names = append(names, task.Edit.Source.Name)
-		case task.Upgrade != nil:
-			names = append(names, task.Upgrade.OldUpstream.Name, task.Upgrade.NewUpstream.Name, task.Upgrade.LocalPackageRevisionRef.Name)
+// checkNew refuses a revision that could never be published, or that would replace a package by an unrelated one.
+func (r *Reconciler) checkNew(ctx context.Context, repository *v1alpha1.Repository, revision *v1alpha1.PackageRevision) error {
+	if repository.Spec.Git != nil {
+		if err := r.git.remotes.Check(repository.Spec.Git.Repo); err != nil {
+			return fmt.Errorf("nothing can be published in Repository %s: %w", repository.Name, err)
 		}
 	}
-	slices.Sort(names)
-	return slices.Compact(names)
+	siblings, err := list(ctx, r.hubClient, revision.Namespace, byPackage, packageOf(revision))
+	if err != nil {
+		return err
+	}
+	if err := packagerevision.CheckNew(revision.Spec, siblings); err != nil {
+		return err
+	}
+	return r.checkOverlap(ctx, revision, func(other v1alpha1.PackageRevisionStatus) bool { return other.Resources != "" })
+}
+
+func packageOf(revision *v1alpha1.PackageRevision) string {
+	return revision.Spec.Repository + " " + revision.Spec.PackageName
 }
 
 // list returns the revisions with a value in an index. They can be those of a cache, and must not be changed.
@@ -153,7 +153,7 @@ func list(ctx context.Context, hubReader client.Reader, namespace, index, value 
 // its package, of which one is the latest, with those that are to be published.
 func (r *Reconciler) related(ctx context.Context, object client.Object) []reconcile.Request {
 	revision := object.(*v1alpha1.PackageRevision)
-	names := upstreamsOf(revision)
+	names := packagerevision.Needs(revision)
 	for _, index := range []struct{ name, value string }{
 		{byUpstream, revision.Name}, {byUpstream, publishedName(revision)}, {byPackage, packageOf(revision)},
 	} {

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -47,7 +48,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		return err
 	}
 	remotes.Limit(options.Workers * 3 / 4) // the others are for packages that need no git server
-	inGit := &gitPackages{hubReader: mgr.GetAPIReader(), remotes: remotes, now: time.Now}
+	inGit := &gitPackages{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), remotes: remotes, now: time.Now}
 	handles := task.Handler{Source: &source{hubClient: mgr.GetClient(), contents: stored, git: inGit}, Runtime: options.Runtime, Merges: merge.NewCache()}
 	r := &Reconciler{hubClient: mgr.GetClient(), engine: &engine.Engine{Tasks: handles, Store: stored, Git: inGit, Guard: options.Guard}, git: inGit, now: time.Now}
 	if err := mgr.Add(&collector{contents: stored, after: collectAfter, every: collectEvery}); err != nil {
@@ -86,7 +87,7 @@ func repositoryRequest(_ context.Context, object client.Object) []reconcile.Requ
 // isPublished passes that a revision is published, that a published one is gone, and that somebody else has the number of one, as in git.
 func isPublished() predicate.Predicate {
 	published := func(object client.Object) bool {
-		return object.(*v1alpha1.PackageRevision).Status.PublishTimestamp != nil
+		return packagerevision.IsPublished(object.(*v1alpha1.PackageRevision))
 	}
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return published(e.Object) },

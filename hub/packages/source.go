@@ -3,6 +3,7 @@ package packages
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +21,7 @@ type source struct {
 	git       *gitPackages
 }
 
-// Revision implements task.Source. The name is that of a PackageRevision, or <repository>.<package>.v<number>.
+// Revision implements task.Source. The name is that of a PackageRevision, or <repository>.<package>.v<number or version>.
 func (s *source) Revision(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*task.Package, error) {
 	revision, err := s.find(ctx, namespace, reference)
 	if err != nil {
@@ -42,6 +43,9 @@ func (s *source) Revision(ctx context.Context, namespace string, reference v1alp
 }
 
 func (s *source) find(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*v1alpha1.PackageRevision, error) {
+	if strings.ContainsAny(reference.Name, "/:@") {
+		return nil, fmt.Errorf("%q cannot be the name of a PackageRevision: name one of the hub, or clone from git as REPOSITORY.git/DIR@REF", reference.Name)
+	}
 	revision := &v1alpha1.PackageRevision{}
 	err := s.hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: reference.Name}, revision)
 	if apierrors.IsNotFound(err) {

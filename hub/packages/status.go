@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/internal/approval"
+	"wheelwright.dev/wheelwright/internal/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -124,7 +125,7 @@ func judge(revision *v1alpha1.PackageRevision, failure error) {
 	} else if status.Resources != "" {
 		set(condition.Rendered, true, condition.ReasonRendered, "All functions of the package succeeded.")
 	}
-	if status.Revision > 0 && (status.Lifecycle == v1alpha1.Published || status.Lifecycle == v1alpha1.DeletionProposed) {
+	if packagerevision.IsPublished(revision) {
 		set(condition.Published, true, condition.ReasonPublished, "The revision is published, and its contents never change.")
 	}
 	reason, message := blocked(*status)

@@ -9,7 +9,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/packages/engine"
-	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -33,7 +32,7 @@ func (r *Reconciler) freeNumber(ctx context.Context, revision *v1alpha1.PackageR
 	}
 	if repository.Spec.Git != nil {
 		// A server that refuses these credentials has not taken the tag either.
-		if err := r.git.remove(ctx, repository, revision); err != nil && !git.IsRefused(err) && !errors.Is(err, git.ErrTooLarge) {
+		if err := r.git.remove(ctx, repository, revision); err != nil && !cannotRemove(err) {
 			return task.Retriable(fmt.Errorf("its approval was withdrawn, and the hub has yet to check that git has no tag for it: %w", err))
 		}
 	}

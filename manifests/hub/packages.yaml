@@ -201,6 +201,13 @@ spec:
     - expression: "!has(object.spec.git) || !has(object.spec.git.secretRef) || authorizer.group('').resource('secrets').namespace(request.namespace).name(object.spec.git.secretRef.name).check('get').allowed()"
       reason: Forbidden
       messageExpression: "request.userInfo.username + ' cannot use the Secret ' + object.spec.git.secretRef.name + ': that takes the permission to get it'"
+    # The address cannot be changed later. Whether the hub accepts addresses without TLS is known only to its manager.
+    - expression: "request.operation != 'CREATE' || !has(object.spec.git) || !object.spec.git.repo.matches('://[^/@]*:[^/]*@')"
+      message: "spec.git.repo must not contain a password: put it into a Secret, and name that in spec.git.secretRef"
+    - expression: >-
+        request.operation != 'CREATE' || !has(object.spec.git) ||
+        object.spec.git.repo.matches('^(?i:(https?|ssh|git)://[^/ ]+(/[^?#]*)?|[^/: ]+:/?[^/].*|(file://|[.]{0,2})/.+)$')
+      message: "spec.git.repo must be an address such as https://HOST/PATH, ssh://USER@HOST/PATH or USER@HOST:PATH"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
