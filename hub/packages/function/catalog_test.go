@@ -77,6 +77,10 @@ func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
 		"set-namespace v0.1": {"set-namespace:v0.1.4", "SetNamespace\nnamespace: shop\nadditionalNamespaceFields: [{kind: Shop, path: spec/target}]\n",
 			custom("«→  namespace: shop\n»spec:\n  target: «old→shop» # where\n"), ""},
 
+		"subjects in set-namespace v0.2": {"set-namespace:v0.2", "{namespace: shop}", object("v1", "ServiceAccount", "  namespace: «old→shop» # ours\n---\n") +
+			object("rbac.authorization.k8s.io/v1", "ClusterRoleBinding",
+				"subjects:\n- {kind: ServiceAccount, name: a, namespace: «old→shop»}\n- {kind: ServiceAccount, name: b, namespace: monitoring}\n"), ""},
+
 		"labels of a StatefulSet": {"set-labels", "{app: 'no'}", object("apps/v1", "StatefulSet", "  labels: &labels\n    app: «a→\"no\"» # kpt-set: ${app}\n"+
 			"spec:\n  selector:\n    matchLabels: *labels\n  volumeClaimTemplates:\n  - metadata:\n      name: data\n«→      labels:\n        app: \"no\"\n»"), ""},
 		"other selectors get no new keys": {"set-labels", "SetLabels\nlabels: {app: b, version: 1.10}\n", object("policy/v1", "PodDisruptionBudget",
@@ -93,6 +97,7 @@ func TestFunctionsChangeWhatTheirOptionsSayAndNothingElse(t *testing.T) {
 			custom("port: «80→a» # named\n"), ""},
 
 		"a value of another type":  {"search-replace", "{by-path: 'ports[0].target', put-value: http}", custom("ports:\n- target: «80→http»\n- target: 81\n"), ""},
+		"a field without a value":  {"search-replace", "{by-path: spec.type, put-value: NodePort}", custom("spec:\n  type:«→ NodePort»\n"), ""},
 		"a missing field":          {"search-replace", "{by-path: spec.type, put-value: NodePort}", custom("«→spec:\n  type: NodePort\n»"), ""},
 		"** in a file's path":      {"search-replace", "{by-file-path: '**/a.yaml', by-value: old, put-value: new}", custom("key: «old→new»\n"), ""},
 		"* is also a list element": {"search-replace", "{by-path: 'spec.*.key', put-value: '2'}", custom("spec:\n  list:\n  - key: «1→2»\n  key: 1\n"), ""},
@@ -178,11 +183,16 @@ func TestFunctionsRefuseWhatTheyDoNotDo(t *testing.T) {
 }
 
 func TestAContextKeepsItsOtherValues(t *testing.T) {
-	files := withPipeline("image: ensure-context")
-	files[content.ContextFile] = function.NewContext("example") + "  region: eu\n  package-path: /example\n"
-	rendered, _, err := render.Render(t.Context(), files, function.Builtin{})
-	if want := function.NewContext("web") + "  region: eu\n"; err != nil || rendered[content.ContextFile] != want {
-		t.Errorf("got\n%s%v", rendered[content.ContextFile], err)
+	empty, _, _ := strings.Cut(function.NewContext(""), "  name: \n")
+	for before, want := range map[string]string{
+		function.NewContext("example") + "  region: eu\n  package-path: /example\n": function.NewContext("web") + "  region: eu\n",
+		empty: function.NewContext("web"),
+	} {
+		files := withPipeline("image: ensure-context")
+		files[content.ContextFile] = before
+		if rendered, _, err := render.Render(t.Context(), files, function.Builtin{}); err != nil || rendered[content.ContextFile] != want {
+			t.Errorf("got\n%s%v", rendered[content.ContextFile], err)
+		}
 	}
 }
 

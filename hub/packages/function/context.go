@@ -1,7 +1,6 @@
 package function
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,9 +44,12 @@ func EnsureContext(_ context.Context, list *ResourceList) error {
 			continue
 		}
 		file := path.Join(path.Dir(item.File), content.ContextFile)
-		own := cmp.Or(present[file], &content.Resource{RNode: yaml.MustParse(NewContext("example")), File: file})
+		own := present[file]
+		if own == nil || yaml.IsMissingOrNull(yaml.NewRNode(entry(own.YNode(), "data"))) {
+			own = &content.Resource{RNode: yaml.MustParse(NewContext("example")), File: file}
+		}
 		// Porch's package-path is that of the package that this one was cloned from.
-		data, err := own.Pipe(yaml.LookupCreate(yaml.MappingNode, "data"), yaml.Tee(yaml.Clear("package-path")))
+		data, err := own.Pipe(yaml.Get("data"), yaml.Tee(yaml.Clear("package-path")))
 		if err == nil {
 			err = setEntry(data.YNode(), "name", item.GetName())
 		}

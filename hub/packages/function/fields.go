@@ -49,6 +49,14 @@ func entry(mapping *yaml.Node, key string) *yaml.Node {
 	return nil
 }
 
+// entryText returns the text of the value of a key of a mapping, or "".
+func entryText(mapping *yaml.Node, key string) string {
+	if value := entry(mapping, key); value != nil {
+		return cmp.Or(value.Alias, value).Value
+	}
+	return ""
+}
+
 // setEntry sets a key of a mapping to a string.
 func setEntry(mapping *yaml.Node, key, text string) error {
 	if mapping = cmp.Or(mapping.Alias, mapping); mapping.Kind != yaml.MappingNode {

@@ -98,10 +98,7 @@ func (m namespaceMove) object(item *content.Resource) error {
 	if origin[2] != "" && origin[2] != "~C" { // which stands for an unknown scope
 		m.origins[origin[2]] = true
 	}
-	current := "default"
-	if value := entry(metadata, "namespace"); value != nil {
-		current = cmp.Or(cmp.Or(value.Alias, value).Value, current)
-	}
+	current := cmp.Or(entryText(metadata, "namespace"), "default")
 	if !m.matches(current, origin[2]) {
 		return nil
 	}
@@ -153,14 +150,11 @@ func (m namespaceMove) references(list *ResourceList, item *content.Resource) er
 }
 
 func annotation(item *content.Resource, key string) string {
-	if value := entry(entry(entry(item.YNode(), "metadata"), "annotations"), key); value != nil {
-		return cmp.Or(value.Alias, value).Value
-	}
-	return ""
+	return entryText(entry(entry(item.YNode(), "metadata"), "annotations"), key)
 }
 
 // setKustomizeNamespace is set-namespace v0.1 and v0.2, which is kustomize's transformer: it takes unknown kinds for namespaced, and among
-// subjects only moves those named default.
+// subjects moves those named default and the package's own ServiceAccounts.
 func setKustomizeNamespace(_ context.Context, list *ResourceList) error {
 	config, err := decodeConfig[struct {
 		Namespace  string
@@ -186,13 +180,38 @@ func setKustomizeNamespace(_ context.Context, list *ResourceList) error {
 	for _, kind := range []string{"APIService", "CustomResourceDefinition"} {
 		specs = append(specs, types.FieldSpec{Gvk: resid.Gvk{Kind: kind}, Path: referencePaths[kind]})
 	}
+	accounts := map[string]bool{}
+	for _, item := range list.Items {
+		if item.GetKind() == "ServiceAccount" {
+			accounts[item.GetName()] = true
+		}
+	}
 	defer keepFormatting(list.Items)()
 	for _, item := range list.Items {
+		if err := moveSubjects(item, accounts, config.Namespace); err != nil {
+			return err
+		}
 		if item.GetKind() == content.KptfileName {
 			continue
 		}
 		if _, err := (namespace.Filter{Namespace: config.Namespace, FsSlice: specs}).Filter([]*yaml.RNode{item.RNode}); err != nil {
 			return fmt.Errorf("%s: %w", item.Place(), err)
+		}
+	}
+	return nil
+}
+
+// moveSubjects sets the namespace of the subjects of a binding that are one of the named ServiceAccounts.
+func moveSubjects(item *content.Resource, accounts map[string]bool, to string) error {
+	subjects := entry(item.YNode(), "subjects")
+	if kind := item.GetKind(); subjects == nil || kind != "RoleBinding" && kind != "ClusterRoleBinding" {
+		return nil
+	}
+	for _, subject := range subjects.Content {
+		if entryText(subject, "kind") == "ServiceAccount" && accounts[entryText(subject, "name")] {
+			if err := setEntry(subject, "namespace", to); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
