@@ -44,7 +44,14 @@ func (c *Cache) merge(changes changes, decisions *decisions) (*outcome, error) {
 	if err != nil {
 		return nil, err
 	}
-	if merged.files.Size() <= cachedSize && len(decisions.open)+len(decisions.warnings) == 0 || changes.Base.Size()+changes.Ours.Size()+changes.Theirs.Size() <= cachedSize {
+	size := merged.files.Size()
+	for _, conflict := range decisions.open {
+		size += len(conflict.Path) + len(conflict.Base) + len(conflict.Ours) + len(conflict.Theirs)
+	}
+	for _, warning := range decisions.warnings {
+		size += len(warning.Message)
+	}
+	if size <= cachedSize {
 		decisions.names = nil
 		c.merges.Add(key, merged)
 	}

@@ -197,6 +197,9 @@ func mayRepeat(layout *content.Layout) bool { return layout.Explicit || len(layo
 // statesOf returns the objects in the changed files of each side. A file that has something else than objects on one side has objects on
 // no side, and is merged as a whole: otherwise its objects would count as deleted.
 func statesOf(changes changes) (sides [3][]*state, err error) {
+	if len(changes.names) == 0 {
+		return sides, nil
+	}
 	names, shared := sets.New(changes.names...), sets.New[[3]string]()
 	for i, side := range changes.all() {
 		layout := side.Layout()

@@ -3,14 +3,11 @@ package merge
 import (
 	"fmt"
 	"maps"
-	"path"
-	"strings"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
-	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -54,60 +51,6 @@ func UpgradeRendered(sides Sides, options Options, render Render) (*Result, erro
 	return result, decisions.unused()
 }
 
-// withoutOutput returns ours without what the pipeline wrote when it was cloned, or later with our configuration.
-func withoutOutput(base, ours content.Files, render Render, names map[string]string) (content.Files, error) {
-	takeOut := func(source content.Files) error {
-		rendered, err := render(source)
-		if err == nil && !maps.Equal(rendered, source) {
-			keepOurs := &decisions{purpose: unrender, action: v1alpha1.ConflictOurs, samePackage: true, names: names}
-			ours, err = mergeFiles(Sides{Base: rendered, Ours: ours, Theirs: source}, nil, keepOurs)
-		}
-		return err
-	}
-	if err := takeOut(base); err != nil {
-		return nil, err
-	}
-	configured := maps.Clone(base)
-	for _, name := range configuration(ours) {
-		put(configured, name, version(ours, name))
-	}
-	edited, err := localChanges(base, configured)
-	if err == nil && len(edited) > 0 {
-		err = takeOut(configured)
-	}
-	if err != nil { // our configuration can repeat an object that we moved
-		return ours, ignoreInvalid(configured, err)
-	}
-	return ours, nil
-}
-
-// ignoreInvalid drops an error that comes from files that are no package.
-func ignoreInvalid(files content.Files, err error) error {
-	if content.Check(files) != nil {
-		return nil
-	}
-	return err
-}
-
-// configuration returns the files that functions are configured in.
-func configuration(files content.Files) []string {
-	var names []string
-	for name, text := range files {
-		if strings.Contains(text, "config.kubernetes.io/local-config") || path.Base(name) == content.KptfileName {
-			names = append(names, name)
-		}
-		if path.Base(name) != content.KptfileName {
-			continue
-		}
-		if read, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil { // rendering the result reports mistakes
-			for _, function := range read.Pipeline.Mutators {
-				names = append(names, path.Join(path.Dir(name), function.ConfigPath))
-			}
-		}
-	}
-	return names
-}
-
 // Finish takes the rendered Files. It restores our formatting where the pipeline wrote its output again, and adds a warning for each
 // local edit that the pipeline overwrote.
 func (r *Result) Finish(rendered content.Files) (content.Files, error) {
@@ -115,13 +58,12 @@ func (r *Result) Finish(rendered content.Files) (content.Files, error) {
 	finished, layout := maps.Clone(rendered), rendered.Layout()
 	for _, name := range rendered.Paths() {
 		ours, text := version(r.ours, name), rendered[name]
-		if text == r.Files[name] && (ours == nil || *ours == r.sides.Ours[name]) || alike(version(r.Files, name), version(r.sides.Theirs, name)) {
-			continue // the pipeline wrote nothing, or we edited nothing
-		}
-		if ours != nil && *ours == text {
+		if same(ours, &text) || alike(version(r.Files, name), version(r.sides.Theirs, name)) {
 			continue
 		}
-		edited.names = append(edited.names, name)
+		if text != r.Files[name] {
+			edited.names = append(edited.names, name)
+		}
 		if ours == nil || *ours == r.sides.Ours[name] || alike(version(r.sides.Base, name), version(r.sides.Ours, name)) {
 			continue
 		}

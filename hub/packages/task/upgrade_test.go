@@ -28,6 +28,8 @@ func TestUpgradeCases(t *testing.T) {
 	nested := with(plain, "db/Kptfile", kptfile("db"), "db/c.yaml", settings("c", "three"), "db/README.md", "db\n")
 	anchored := with(plain, "a.yaml", "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: &l\n    app: a\nspec:\n  selector: *l\nmore:\n  <<: *l\n  own: x\n")
 	noted := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
+	withSetter := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: apply-setters\n    configMap: {size: large}\n", "a.yaml", settings("a", "small # kpt-set: ${size}"))
+	selecting := with(namespaced, "Kptfile", namespaced["Kptfile"]+"    selectors: [{name: a}]\n")
 	type edit = func(content.Files) content.Files
 	replace := func(old, replacement string) edit {
 		return func(files content.Files) content.Files { return replaceAll(files, old, replacement) }
@@ -57,6 +59,12 @@ func TestUpgradeCases(t *testing.T) {
 			wantEdit: rendered(replace("{namespace: first}", "{namespace: mine}")),
 			theirs:   replaceAll(namespaced, "gcr.io/kpt-fn/set-namespace:v0.4.1", "ghcr.io/kptdev/krm-functions-catalog/set-namespace:v0.4.5")},
 		"what our configuration rendered is no edit": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: with(namespaced, "b.yaml", "")},
+		"the output of a function that we removed stays": {base: namespaced, theirs: replaceAll(namespaced, "one", "theirs"),
+			edit: replace("pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-namespace:v0.4.1\n    configMap: {namespace: first}\n", "")},
+		"the value of a setter that we removed stays": {base: withSetter, theirs: replaceAll(withSetter, "two", "theirs"), edit: replace(" # kpt-set: ${size}", "")},
+		"the output stays where we left a selector":   {base: selecting, theirs: replaceAll(selecting, "one", "theirs"), edit: replace("  name: a\n", "  name: mine\n")},
+		"upstream changes the default of a setter that we set": {base: withSetter, edit: rendered(replace("{size: large}", "{size: huge}")),
+			theirs: replaceAll(withSetter, "small", "tiny")},
 		"both configure a function": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: replaceAll(namespaced, "first", "second"),
 			conflict: "Kptfile Kptfile pipeline.mutators[image=gcr.io/kpt-fn/set-namespace:v0.4.1].configMap.namespace"},
 		"a conflict has the rendered name": {base: namespaced, edit: replace("one", "ours"), theirs: replaceAll(namespaced, "one", "theirs"), conflict: "a.yaml ConfigMap first/a data.key"},
