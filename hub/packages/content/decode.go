@@ -79,6 +79,7 @@ func decodeDocument(text string, lines int) (node *yaml.Node, ok bool) {
 	if err != nil || len(nodes) != 1 {
 		return nil, err == nil && len(nodes) == 0
 	}
+	yamltext.FixAnchorComments(nodes[0], text)
 	parsed := yamltext.Pack(nodes[0], len(text))
 	decoded.Add(strings.Clone(text), parsed, entryBytes+len(text)+len(parsed.Data))
 	shiftLines(nodes[0], lines)

@@ -24,6 +24,8 @@ func TestWriteChangesOnlyWhatDiffers(t *testing.T) {
 		"comments":         {"# one\na:   1 # two\n# three\n\nb:   2\n", "# uno\na: 1\n# tres\n\nb: 2 # dos\n", "# uno\na:   1\n# tres\n\nb:   2 # dos\n"},
 		"merge keys":       {"a: &a {k:   1}\nb:   {}\n", "a: &a {k: 1}\nb: {}\nc:\n  <<: *a\n", "a: &a {k:   1}\nb:   {}\nc:\n  <<: *a\n"},
 		"no last line end": {"a: |\n  x", "a: x\n---\n" + configMap("b"), "a: x\n---\n" + configMap("b")},
+		"folded text":      {"a: 1\n", "a: >-\n  b\n   c\nd: {e: }\n", "a: |-\n  b\n   c\nd: {e: null}\n"},
+		"after an anchor":  {"a: &a # one\n    b:   1 # two\n", "a: &a # uno\n  c: 2\n  b: 1 # two\n", "a: &a # uno\n    c: 2\n    b:   1 # two\n"},
 		"a long plain":     {"a: one\n  two\nb:   1\n", "a: three\nb: 1\n", "a: three\nb:   1\n"},
 	} {
 		for _, newline := range []string{"\n", "\r\n"} {

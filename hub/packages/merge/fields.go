@@ -280,19 +280,21 @@ func mergeOrder(base, ours, theirs []string) []string {
 	if sameOrder(ours, base) && !sameOrder(theirs, base) {
 		first, second = theirs, ours
 	}
-	known := sets.New(first...)
-	followers := map[string][]string{} // by the name that they come after, or "" for those before all others
-	after := ""
+	places := make(map[string]int, len(first))
+	for i, name := range first {
+		places[name] = i + 1
+	}
+	followers, after := make([][]string, len(first)+1), 0 // by the place of the name that they come after, or 0 for those before all others
 	for _, name := range second {
-		if known.Has(name) {
-			after = name
+		if place, known := places[name]; known {
+			after = place
 		} else {
 			followers[after] = append(followers[after], name)
 		}
 	}
-	merged := slices.Clone(followers[""])
-	for _, name := range first {
-		merged = append(append(merged, name), followers[name]...)
+	merged := followers[0]
+	for i, name := range first {
+		merged = append(append(merged, name), followers[i+1]...)
 	}
 	return merged
 }

@@ -50,6 +50,8 @@ func TestObjectsMergeFieldByField(t *testing.T) {
 	}{
 		{name: "different fields", ours: []string{"replicas: 1", "replicas: 3"}, theirs: []string{"web:1", "web:2"},
 			want: []string{"replicas: 1", "replicas: 3", "web:1", "web:2"}},
+		{name: "an empty key", ours: []string{"spec:\n", "'': 1\nspec:\n"}, theirs: []string{"apiVersion", "first: 1\napiVersion"},
+			want: []string{"spec:\n", "'': 1\nspec:\n", "apiVersion", "first: 1\napiVersion"}},
 		{name: "the same change", ours: []string{"web:1", "web:2"}, theirs: []string{"web:1", "web:2"}, want: []string{"web:1", "web:2"}},
 		{name: "one element each", ours: []string{"log:1", "log:ours"}, theirs: []string{"web:1", "web:2"},
 			want: []string{"log:1", "log:ours", "web:1", "web:2"}},

@@ -122,7 +122,7 @@ var styles = []style{
 	{"apiVersion: v1\nkind: ConfigMap\nmetadata: {META}\ndata:\n  DATA\n", "%s: %s", ", ", "\n  "},
 	{"apiVersion: v1\nkind: ConfigMap\ndata: { DATA }\nmetadata: { META }\n", "%s: %s", ", ", ",\n  "},
 	{"{apiVersion: v1, kind: ConfigMap, metadata: {META}, data: {DATA}}\n", "%s: %s", ", ", ", "},
-	{"apiVersion: v1\nkind: ConfigMap\nmetadata: &meta\n  META\ndata: &data\n  DATA\n", "%s: %s", "\n  ", "\n  "},
+	{"apiVersion: v1\nkind: ConfigMap\nmetadata: &meta\n  META\ndata: &data # shared\n  DATA\n", "%s: %s", "\n  ", "\n  "},
 }
 
 // write returns the object in a style. The one with anchors has an alias of the data as well.

@@ -26,7 +26,7 @@ func TestUpgradeCases(t *testing.T) {
 	plain := content.Files{"Kptfile": kptfile("web"), "a.yaml": settings("a", "one"), "b.yaml": settings("b", "two"), "notes.md": "notes\n"}
 	namespaced := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-namespace:v0.4.1\n    configMap: {namespace: first}\n")
 	nested := with(plain, "db/Kptfile", kptfile("db"), "db/c.yaml", settings("c", "three"), "db/README.md", "db\n")
-	anchored := with(plain, "a.yaml", "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: &l\n    app: a\nspec:\n  selector: *l\nmore:\n  <<: *l\n  own: x\n")
+	anchored := with(plain, "a.yaml", "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: &l # shared\n    app: a\nspec:\n  selector: *l\nmore:\n  <<: *l\n  own: x\n")
 	noted := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
 	withSetter := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: apply-setters\n    configMap: {size: large}\n", "a.yaml", settings("a", "small # kpt-set: ${size}"))
 	selecting := with(namespaced, "Kptfile", namespaced["Kptfile"]+"    selectors: [{name: a}]\n")

@@ -106,8 +106,6 @@ func place(resource *content.Resource) *string {
 		return &root.LineComment
 	case value.Style&yaml.FlowStyle != 0 || value.Kind == yaml.AliasNode:
 		return &value.LineComment
-	case value.Anchor != "" && len(value.Content) > 1 && value.Content[1].Kind == yaml.ScalarNode: // the parser drops or moves a comment after an anchor
-		return &value.Content[1].LineComment
 	default:
 		return &key.LineComment
 	}

@@ -14,7 +14,7 @@ func Encode(node *yaml.Node, lists yaml.SequenceIndentStyle) (string, error) {
 	if text, ok := appendSimple(nil, node, ""); ok {
 		return string(text), nil
 	}
-	text, err := yaml.MarshalWithOptions(forEncoder(node), &yaml.EncoderOptions{SeqIndent: lists})
+	text, err := yaml.MarshalWithOptions(forEncoder(node, false), &yaml.EncoderOptions{SeqIndent: lists})
 	return string(text), err
 }
 
@@ -50,23 +50,39 @@ func isWord(node *yaml.Node) bool {
 		node.ShortTag() == (&yaml.Node{Kind: yaml.ScalarNode, Value: node.Value}).ShortTag()
 }
 
-// forEncoder works around the encoder, which writes "!!merge <<" and moves the comment of a key to the next one if the value is in
-// brackets.
-func forEncoder(node *yaml.Node) *yaml.Node {
+// forEncoder works around the encoder, which writes "!!merge <<", turns an empty value in brackets into a string, adds lines to
+// folded text, and moves the comment of a key to the next one if the value is in brackets.
+func forEncoder(node *yaml.Node, inFlow bool) *yaml.Node {
 	copied := *node
 	if isMergeKey(node) {
 		copied.Tag = ""
 	}
+	if node.Style&yaml.FoldedStyle != 0 && strings.Contains(strings.TrimSuffix(node.Value, "\n"), "\n") {
+		copied.Style ^= yaml.FoldedStyle | yaml.LiteralStyle
+	}
+	if inFlow && node.Kind == yaml.ScalarNode && node.Value == "" && node.ShortTag() == yaml.NodeTagNull {
+		copied.Value = "null"
+	}
 	copied.Content = make([]*yaml.Node, len(node.Content))
 	for i, child := range node.Content {
-		value := forEncoder(child)
+		value := forEncoder(child, inFlow || node.Style&yaml.FlowStyle != 0)
 		if copied.Content[i] = value; node.Kind != yaml.MappingNode || i%2 == 0 {
 			continue
 		}
 		key := copied.Content[i-1]
 		comment := lineComment(key, value)
-		if key.LineComment, value.LineComment = "", comment; isBlock(value) && value.Anchor == "" {
-			key.LineComment, value.LineComment = comment, ""
+		switch key.LineComment, value.LineComment = "", ""; {
+		case !isBlock(value):
+			value.LineComment = comment
+		case value.Anchor == "":
+			key.LineComment = comment
+		case comment != "": // it would come between the key and the anchor
+			first := value.Content[min(1, len(value.Content)-1)]
+			if isBlock(first) || value.Kind != yaml.MappingNode {
+				key.HeadComment = strings.TrimSpace(key.HeadComment + "\n" + comment)
+			} else {
+				first.LineComment = strings.TrimSpace(first.LineComment + " " + comment)
+			}
 		}
 	}
 	return &copied
