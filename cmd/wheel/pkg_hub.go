@@ -96,8 +96,8 @@ func (h *packageHub) next(command *cobra.Command, name string, first func(*v1alp
 		spec = v1alpha1.PackageRevisionSpec{
 			Repository: local.Spec.Repository, PackageName: local.Spec.PackageName, WorkspaceName: h.workspace, Tasks: []v1alpha1.Task{task},
 		}
-		if spec.WorkspaceName == "" {
-			spec.WorkspaceName = fmt.Sprintf("draft-%d", local.Status.Revision+1)
+		if err == nil && spec.WorkspaceName == "" {
+			spec.WorkspaceName, err = hub.FreeWorkspace(ctx, local)
 		}
 		return err
 	})
