@@ -37,7 +37,7 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 			carried = facts.named(base, spec.PackageRevision)
 		}
 		if carried == nil {
-			return nil, fmt.Errorf("package %s of Space %s has no published %s: the order begins when it is published", base.Spec.Package.Name, base.Name, strings.TrimSpace("revision "+spec.PackageRevision))
+			return nil, fmt.Errorf("package %s of Space %s has no published %s", base.Spec.Package.Name, base.Name, strings.TrimSpace("revision "+spec.PackageRevision))
 		}
 		status.PackageRevision, status.PackageRevisionUID = carried.Name, carried.UID
 		status.RevisionNumber, status.Contents = carried.Status.Revision, carried.Status.Resources
