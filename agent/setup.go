@@ -31,6 +31,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/notify"
 	"wheelwright.dev/wheelwright/agent/observation"
@@ -140,6 +141,8 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		return fmt.Errorf("adding the operations of workflow steps: %w", err)
 	}
 	charts := helm.New(operations, evaluator, keyedhash.New(options.HashKey), options.Helm)
+	board := custody.NewBoard(mgr.GetClient())
+	charts.UseBoard(board)
 	actions := charts.Actions()
 	maps.Copy(actions, notify.New(operations, options.Notify).Actions())
 	workflows, err := engine.New(engine.Options{
@@ -164,6 +167,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		HashKey:  options.HashKey,
 		Accounts: accounts,
 		Engine:   workflows,
+		Board:    board,
 		Releases: charts.NewMonitor(accounts.Agent(), evaluator),
 
 		Operations: operations, Clock: options.Clock, Wrap: options.Wrap,

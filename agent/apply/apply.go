@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -42,6 +43,7 @@ type Applier struct {
 	live        Live
 	discover    Discover
 	memory      *memory
+	guard       custody.Guard
 }
 
 // Discover makes a mapper that knows what the API server serves now. That of a client also keeps versions that are not served any more.
@@ -51,6 +53,7 @@ type Discover func() (meta.RESTMapper, error)
 func NewApplier(spokeClient client.Client, spokeReader client.Reader, live Live, discover Discover) *Applier {
 	return &Applier{
 		spokeClient: spokeClient, writer: spokeClient, spokeReader: spokeReader, live: live, discover: discover, memory: newMemory(),
+		guard: custody.Guard{Agent: spokeReader, Actor: spokeClient},
 	}
 }
 
@@ -124,10 +127,19 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 			return State{}, err
 		}
 	}
-	if err := a.checkFree(ctx, owner, wanted, live); err != nil {
-		if owned := (*OwnedError)(nil); errors.As(err, &owned) && wanted.Policy.Ownership == corev1alpha1.OwnershipShared {
+	if live == nil && !behind && wanted.Output.Object.GetKind() == "Service" && a.guard.Board.Leaves(ctx, owner) && !wanted.Unwatched {
+		return State{Output: wanted.Output, Absent: true}, nil // a successor may have deleted it for its node port
+	}
+	err = a.checkFree(ctx, owner, wanted, live)
+	if owned := (*OwnedError)(nil); errors.As(err, &owned) {
+		if live, err = a.adopt(ctx, owner, wanted, owned); err == nil {
+			return a.write(ctx, owner, wanted, live)
+		}
+		if errors.As(err, &owned) && wanted.Policy.Ownership == corev1alpha1.OwnershipShared {
 			return a.share(ctx, owner, wanted, owned)
 		}
+	}
+	if err != nil {
 		return State{}, err
 	}
 	expected := wanted.preserving(live)

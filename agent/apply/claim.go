@@ -18,7 +18,7 @@ func (a *Applier) checkFree(ctx context.Context, owner object.Owner, wanted Obje
 	if live == nil {
 		return nil
 	}
-	if other, owned := object.OwnerOf(live.GetLabels()); owned && other.UID != owner.UID && !takesOver(wanted, live) {
+	if other, owned := object.OwnerOf(live.GetLabels()); owned && other.UID != owner.UID && (!takesOver(wanted, live) || a.guard.Board.Leaves(ctx, owner)) {
 		exists, err := a.exists(ctx, other)
 		if err != nil {
 			return err

@@ -48,14 +48,14 @@ func (f Failures) Unwrap() []error {
 
 // hold tells whether objects that these need must stay. What cannot be removed for lack of a right may stay for good.
 func (f Failures) hold() bool {
-	return slices.ContainsFunc(f, func(failure Failure) bool { return !IsDenied(failure.Err) })
+	return slices.ContainsFunc(f, func(failure Failure) bool { return !IsDenied(failure.Err) && !awaitsSuccessor(failure.Err) })
 }
 
 // Retry gives those that only trying again mends: no event tells when. It is nil when there are none.
 func (f Failures) Retry() error {
 	retry := slices.DeleteFunc(slices.Clone(f), func(failure Failure) bool {
 		_, waits := failure.Err.(*TerminatingError)
-		return waits || failure.Err == errNotYet || IsDenied(failure.Err)
+		return waits || failure.Err == errNotYet || IsDenied(failure.Err) || awaitsSuccessor(failure.Err)
 	})
 	if len(retry) == 0 {
 		return nil

@@ -31,6 +31,7 @@ type Removal struct {
 // a right is missing. An object whose labels do not name owner, or not any more, is left alone and counts as gone.
 func (a *Applier) Remove(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource) Removal {
 	var removal Removal
+	a = a.deleting(owner, resources)
 	resources = slices.Clone(resources)
 	slices.Reverse(resources)
 	for _, equals := range adjacent(resources, placeOf) {
@@ -74,7 +75,7 @@ func placeOf(resource corev1alpha1.TrackedResource) place {
 var errNotYet = fmt.Errorf("is deleted after those")
 
 // letGo ends what owner has of one object: to its other sharers it goes over, one that is retained becomes nobody's, and any
-// other is deleted. The error is a *TerminatingError for an object that is not gone at once, as one with finalizers.
+// other is deleted if the guard allows it. The error is a *TerminatingError for an object that is not gone at once, as one with finalizers.
 func (a *Applier) letGo(ctx context.Context, owner object.Owner, resource corev1alpha1.TrackedResource) error {
 	return a.end(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
 		if !object.IsOwnedBy(live.Labels, owner) {
@@ -83,12 +84,11 @@ func (a *Applier) letGo(ctx context.Context, owner object.Owner, resource corev1
 		if handed, err := a.handOver(ctx, owner, live); handed || err != nil {
 			return true, err
 		}
-		// Deleting the Component's own namespace would delete the Component, and each would wait for the other.
-		if resource.Retain || object.KeyOfTracked(resource) == (object.Key{Kind: "Namespace", Name: owner.Namespace}) {
+		if resource.Retain {
 			_, err := a.patchMetadata(ctx, live, metadata{removeOwner: true})
 			return true, err
 		}
-		return false, a.deleteSeen(ctx, live)
+		return a.deleteUnwanted(ctx, resource, live)
 	})
 }
 
@@ -97,6 +97,9 @@ func (a *Applier) deleteOwned(ctx context.Context, owner object.Owner, resource 
 	return a.end(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
 		if !object.IsOwnedBy(live.Labels, owner) {
 			return true, nil
+		}
+		if err := a.deleting(owner, nil).guard.CheckCascade(ctx, object.KeyOfTracked(resource), live); err != nil {
+			return false, err
 		}
 		return false, a.deleteSeen(ctx, live)
 	})
@@ -121,6 +124,8 @@ func (a *Applier) end(
 			return nil
 		case err == nil && live.DeletionTimestamp != nil:
 			return &TerminatingError{Finalizers: live.Finalizers}
+		case awaitsSuccessor(err):
+			return err
 		case err != nil && !apierrors.IsConflict(err):
 			return fmt.Errorf("cannot be deleted: %w", err)
 		}

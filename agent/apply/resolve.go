@@ -54,6 +54,17 @@ func Resolve(mapper meta.RESTMapper, outputs []cue.Output, namespace string) ([]
 	return objects, failures
 }
 
+// KeyFor is the key that a rendered object has on the cluster. An unknown kind is taken to be namespaced.
+func KeyFor(mapper meta.RESTMapper, rendered *unstructured.Unstructured, namespace string) object.Key {
+	key, kind := object.KeyOf(rendered), rendered.GroupVersionKind()
+	if mapping, err := mapper.RESTMapping(kind.GroupKind(), kind.Version); err == nil && mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		key.Namespace = ""
+	} else if key.Namespace == "" {
+		key.Namespace = namespace
+	}
+	return key
+}
+
 func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Object, error) {
 	kind := output.Object.GroupVersionKind()
 	if output.Object.IsList() && strings.HasSuffix(kind.Kind, "List") {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -92,12 +93,17 @@ type metadata struct {
 	owner *object.Owner
 	// removeOwner: the object loses all by which it is known to be a Component's.
 	removeOwner bool
-	sharers     []object.Owner
+	// retainedFrom names the Component that would have deleted the object.
+	retainedFrom string
+	sharers      []object.Owner
 }
 
 // patchMetadata writes to the object as it was seen, and to no other: one that somebody wrote to since makes a conflict.
 func (a *Applier) patchMetadata(ctx context.Context, seen client.Object, next metadata) (client.Object, error) {
-	labels, annotations := map[string]any{}, map[string]any{corev1alpha1.SharedByAnnotation: nil}
+	labels, annotations := map[string]any{custody.RetainedLabel: nil}, map[string]any{corev1alpha1.SharedByAnnotation: nil}
+	if next.retainedFrom != "" {
+		labels[custody.RetainedLabel] = next.retainedFrom
+	}
 	if len(next.sharers) > 0 {
 		annotations[corev1alpha1.SharedByAnnotation] = object.SharersText(next.sharers)
 	}

@@ -17,7 +17,7 @@ import (
 
 // write applies the object, and where a field of it is immutable, makes it again if it may.
 func (a *Applier) write(ctx context.Context, owner object.Owner, wanted Object, before *unstructured.Unstructured) (State, error) {
-	answer, err := a.patch(ctx, wanted, client.ForceOwnership)
+	answer, err := a.patchFreeingPorts(ctx, wanted)
 	if refused := immutable(err); refused != nil {
 		if !wanted.Policy.Recreate {
 			return State{}, refused
@@ -27,6 +27,9 @@ func (a *Applier) write(ctx context.Context, owner object.Owner, wanted Object, 
 	answer, err = a.replace(ctx, wanted, isOwned(before, owner), answer, err)
 	if err == nil {
 		answer, err = a.restoreSpec(ctx, wanted, answer)
+	}
+	if err == nil {
+		answer, err = a.clearRetained(ctx, answer)
 	}
 	if err != nil {
 		return State{}, err

@@ -100,6 +100,7 @@ func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (re
 	if pass.halt = r.advance(ctx, pass); pass.halt.isSuperseded() {
 		return reconcile.Result{}, errSuperseded
 	}
+	r.endIntent(ctx, pass)
 	r.publish(component, noticesOf(pass))
 	status := statusAfter(pass)
 	pass.recheckIn(untilDeadline(component, status, pass.now))
@@ -116,6 +117,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 	for _, next := range []step{
 		r.verify, // 1
 		r.identify,
+		r.beginIntent,
 		checkIgnoreFields,
 		r.loadContent,
 		r.loadDefinitions, // 2
@@ -178,6 +180,7 @@ func (r *Reconciler) forget(ctx context.Context, name types.NamespacedName) {
 	r.settled.Keep(name, nil)
 	r.users.Forget(name)
 	r.deliverer.Watcher.Forget(ctx, name)
+	r.deliverer.Board.Forget(name)
 	if owner, ok := r.owners.LoadAndDelete(name); ok {
 		r.deliverer.Applier.Forget(owner.(object.Owner))
 		r.operations.Cancel(owner.(object.Owner).UID)

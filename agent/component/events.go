@@ -55,6 +55,8 @@ func eventsBetween(before, after corev1alpha1.ComponentStatus) []notice {
 func workflowEvents(before, after metav1.Condition) []notice {
 	switch {
 	case after.Reason == before.Reason, before.Reason == "":
+	case after.Reason == condition.ReasonConfirmationRequired:
+		return []notice{{corev1.EventTypeWarning, after.Reason, after.Message}}
 	case after.Reason == condition.ReasonWorkflowSucceeded, after.Reason == condition.ReasonWorkflowSuspended:
 		return []notice{{corev1.EventTypeNormal, after.Reason, after.Message}}
 	}
@@ -65,7 +67,7 @@ func workflowEvents(before, after metav1.Condition) []notice {
 func isFailure(reason string) bool {
 	switch reason {
 	case condition.ReasonProgressing, condition.ReasonWaitingForDependency, condition.ReasonWaitingForOutput, condition.ReasonDeleting,
-		condition.ReasonWorkflowRunning, condition.ReasonWorkflowSuspended:
+		condition.ReasonWorkflowRunning, condition.ReasonWorkflowSuspended, condition.ReasonConfirmationRequired:
 		return false
 	}
 	return true
@@ -90,7 +92,7 @@ func appliedNotice(states []apply.State) []notice {
 
 // noticesOf tells what a pass changed and found.
 func noticesOf(pass *pass) []notice {
-	notices := warnings(pass)
+	notices := append(warnings(pass), retainedNotices(pass)...)
 	if pass.delivery != nil {
 		notices = append(append(appliedNotice(pass.delivery.States), notices...), damageNotice(pass)...)
 	}

@@ -12,6 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/versions"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -32,6 +33,11 @@ type pass struct {
 
 	// identity is found by verify and identify.
 	identity identity.Identity
+	// intent is what the Component wanted when beginIntent ran, and succession what others want of a deleted one.
+	intent     *custody.Intent
+	succession custody.Succession
+	// retained describes the objects that were kept instead of deleted.
+	retained []string
 	// content is what spec.content refers to, once loadContent has verified it.
 	content []byte
 	// work is what to evaluate: definitions by loadDefinitions, properties by resolve, and the context by compare.

@@ -87,7 +87,8 @@ func (r *Reconciler) listReleases(ctx context.Context, pass *pass) {
 
 func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool) (*helm.Assessment, error) {
 	assessment, err := r.releases.Assess(ctx, helm.Subject{
-		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(), Repair: repair,
+		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(),
+		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
 	})
 	if assessment == nil {
 		return nil, err

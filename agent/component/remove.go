@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -36,6 +37,8 @@ func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Compone
 		return reconcile.Result{}, r.writeStatus(ctx, component, statusOfRemoval(pass, "All objects that it owns are being deleted."))
 	}
 	waits, err := r.removeAll(ctx, pass)
+	pass.retained = r.deliverer.Board.TakeReports(object.OwnerFor(component))
+	r.publish(component, noticesOf(pass))
 	if errors.Is(err, errSuperseded) {
 		return reconcile.Result{}, err
 	}
@@ -43,7 +46,6 @@ func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Compone
 		status := statusOfRemoval(pass, fmt.Sprintf("The objects that it owns cannot be deleted: %v.", pass.redactError(err)))
 		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, component, status))
 	}
-	r.publish(component, noticesOf(pass))
 	if waits != "" {
 		return reconcile.Result{RequeueAfter: pass.recheckAfter()}, r.writeStatus(ctx, component, statusOfRemoval(pass, waits))
 	}
@@ -61,13 +63,25 @@ func (r *Reconciler) removeAll(ctx context.Context, pass *pass) (string, error) 
 	if err := r.identifyForRemoval(ctx, pass); err != nil {
 		return "", err
 	}
-	hasWorkflow, err := r.loadRemoval(ctx, pass)
-	if err != nil {
+	r.beginIntent(ctx, pass)
+	var err error
+	if pass.succession, err = r.successionOf(ctx, pass); err != nil {
 		return "", err
+	}
+	hasWorkflow, err := r.loadRemoval(ctx, pass)
+	switch {
+	case err != nil:
+		return "", err
+	case pass.succession.Returns && !hasBegunDeleting(pass):
+		return "", nil // the next Component of this name takes over the tracker
+	case pass.succession.Wait != nil && !hasBegunDeleting(pass):
+		pass.recheckIn(successorRecheck)
+		return fmt.Sprintf("Its deletion %v.", pass.succession.Wait), nil
 	}
 	if pass.delivery, err = r.deliverer.Begin(ctx, pass.component, pass.identity); err != nil {
 		return "", err
 	}
+	pass.delivery.NamespaceGoes = pass.namespaceGoes
 	if hasWorkflow {
 		return r.removeByWorkflow(ctx, pass)
 	}
@@ -92,6 +106,7 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 	}
 	meta.RemoveStatusCondition(&status.Conditions, condition.Pruning)
 	keepLifecycle(pass, &status)
+	setRetained(&status, pass)
 	conditions := []metav1.Condition{
 		{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: condition.ReasonDeleting, Message: message},
 		{Type: condition.Healthy, Status: metav1.ConditionFalse, Reason: condition.ReasonDeleting, Message: message},
@@ -100,7 +115,7 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 	if pass.lifecycle.hasWorkflow && pass.lifecycle.run != nil {
 		ofWorkflow := removalCondition(pass)
 		conditions = append(conditions, ofWorkflow)
-		if ofWorkflow.Status == metav1.ConditionFalse {
+		if ofWorkflow.Status == metav1.ConditionFalse || ofWorkflow.Reason == condition.ReasonConfirmationRequired {
 			conditions[0].Reason = ofWorkflow.Reason
 			deleting.status, deleting.reason = condition.Stalled, ofWorkflow.Reason
 		}

@@ -43,8 +43,12 @@ func (r *Reconciler) loadRemoval(ctx context.Context, pass *pass) (bool, error) 
 	id := removalID(pass)
 	r.actOnRequest(pass, id)
 	if last := pass.lifecycle.run; last == nil || last.ChangeID != id {
+		if pass.succession.Wait != nil {
+			return false, nil
+		}
 		// A person can terminate it from now on, whatever keeps its first step from running.
 		begun := workflow.Begin(last, id, workflow.Delete, metav1.NewTime(pass.now))
+		holdForConfirmation(pass, &begun)
 		pass.lifecycle.run = &begun
 	}
 	if pass.lifecycle.run.Phase == workflow.PhaseTerminated {
@@ -76,6 +80,9 @@ func (r *Reconciler) isUsable(ctx context.Context, pass *pass) (bool, error) {
 
 // removeByWorkflow makes one pass over the workflow of the deletion, and says what it waits for, or "".
 func (r *Reconciler) removeByWorkflow(ctx context.Context, pass *pass) (string, error) {
+	if awaitsConfirmation(pass.lifecycle.run) {
+		return pass.lifecycle.run.Message, nil
+	}
 	last := pass.component.Status.Lifecycle
 	params, err := r.formerParams(ctx, pass, last.Target)
 	if err != nil {
@@ -96,6 +103,9 @@ func (r *Reconciler) removeByWorkflow(ctx context.Context, pass *pass) (string, 
 		return fmt.Sprintf("%s; %s.", strings.TrimSuffix(pass.resolved.Text(halted.message), "."), howToTerminate(pass.component)), nil
 	}
 	if err != nil {
+		return "", err
+	}
+	if err := pass.delivery.TrackDeferred(ctx); err != nil {
 		return "", err
 	}
 	switch phase := pass.lifecycle.run.Phase; {
@@ -135,6 +145,8 @@ func removalCondition(pass *pass) metav1.Condition {
 		reached.Status, reached.Reason = metav1.ConditionFalse, condition.ReasonWorkflowFailed
 		reached.Message = fmt.Sprintf("In the delete workflow, %s; to try again, %s; %s.",
 			detail, howToRestart(pass.component), howToTerminate(pass.component))
+	case awaitsConfirmation(made):
+		reached.Reason, reached.Message = condition.ReasonConfirmationRequired, made.Message
 	case made.Suspended || made.Phase == workflow.PhaseSuspended:
 		reached.Reason = condition.ReasonWorkflowSuspended
 	}

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/tracker"
@@ -49,6 +50,8 @@ type Parts struct {
 	Operations Operations
 	// Releases assesses Helm releases. If it is nil, they do not count toward health.
 	Releases *helm.Monitor
+	// Board has what each Component wants. Default: one that Helm steps do not use.
+	Board *custody.Board
 	// HashKey keys the hashes of resolved properties. Without one, a change of a source begins no upgrade when it
 	// happens while the agent is not running.
 	HashKey []byte
@@ -70,6 +73,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 	if err != nil {
 		return err
 	}
+	if parts.Board == nil {
+		parts.Board = custody.NewBoard(mgr.GetClient())
+	}
 	hasher := keyedhash.New(parts.HashKey)
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(),
@@ -83,7 +89,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		chunks:    chunk.NewCache(),
 		deliverer: &delivery.Deliverer{
 			Mapper: mgr.GetRESTMapper(), SpokeReader: mgr.GetAPIReader(),
-			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher, Autoscalers: scalers,
+			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher, Autoscalers: scalers, Board: parts.Board,
 		},
 		engine:     parts.Engine,
 		operations: parts.Operations,
@@ -113,6 +119,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(ownerOfChunk)).
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
 		WatchesRawSource(scalers.Source()).
+		WatchesRawSource(parts.Board).
 		WithOptions(options)
 	if parts.Releases != nil {
 		controller.WatchesRawSource(parts.Releases)

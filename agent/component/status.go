@@ -55,6 +55,7 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 	}
 	pass.progress(sum, exportsError).set(&status, pass)
 	setPruning(&status, pass)
+	setRetained(&status, pass)
 	return status
 }
 

@@ -22,6 +22,7 @@ func (r *Reconciler) carryOut(ctx context.Context, pass *pass) *halt {
 	if halted := r.beginDelivery(ctx, pass); halted != nil {
 		return pass.unlessWorkflowRuns(halted)
 	}
+	r.previewIntent(ctx, pass)
 	if !running || pass.lifecycle.isDispatched() {
 		if halted := r.deliver(ctx, pass); halted != nil {
 			return pass.unlessWorkflowRuns(halted)
@@ -39,6 +40,7 @@ func (r *Reconciler) carryOut(ctx context.Context, pass *pass) *halt {
 	}
 	pass.lifecycle.change.Completed = true
 	pass.delivery.WithJobs = false
+	r.previewIntent(ctx, pass)
 	return r.deliver(ctx, pass) // steps after dispatch may set keys that the template reads; and dispatch itself may have been skipped
 }
 
@@ -126,6 +128,13 @@ func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Cha
 	change.Ignored = pass.delivery.Ignored()
 	if archive := pass.content; pass.hasContent(corev1alpha1.ContentChart) {
 		change.Chart = func(context.Context) ([]byte, error) { return archive, nil }
+	}
+	save := change.Save
+	change.Save = func(ctx context.Context, run workflow.Run) error { // a step that is saved as done never defers its objects again
+		if err := pass.delivery.TrackDeferred(ctx); err != nil {
+			return err
+		}
+		return save(ctx, run)
 	}
 	result, err := r.engine.Run(ctx, change)
 	if result.Run.ChangeID != "" {

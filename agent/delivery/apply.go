@@ -18,6 +18,7 @@ import (
 // Apply makes a rendering live: it records, applies, and then removes what is not rendered any more. Nothing is removed unless all of the
 // rendering was applied. The error is an apply.Failures where objects could not be applied.
 func (d *Delivery) Apply(ctx context.Context, rendering *render.Rendering) error {
+	d.Announce(rendering, true)
 	objects, failures := d.prepare(ctx, rendering.Outputs)
 	wanted := tracker.Wanted{Resources: d.resourcesOf(objects)}
 	if len(failures) == 0 && len(rendering.Pending()) == 0 {
@@ -49,6 +50,7 @@ func (d *Delivery) ApplyAfter(ctx context.Context, outputs []cue.Output) error {
 	for i := range added {
 		added[i].After = true
 	}
+	d.announceExtras(added, nil)
 	wanted := tracker.Wanted{Hash: d.wanted.Hash, Resources: append(slices.Clone(d.wanted.Resources), added...)}
 	if err := d.record(ctx, wanted); err != nil {
 		return err
@@ -88,6 +90,7 @@ func (d *Delivery) ApplyForStep(ctx context.Context, step string, outputs []cue.
 	for i := range wanted.Resources {
 		wanted.Resources[i].Step = step
 	}
+	d.announceExtras(wanted.Resources, nil)
 	if d.ledger != nil {
 		wanted.Hash = d.ledger.RenderHash
 	}
@@ -123,7 +126,7 @@ func (d *Delivery) noteDamage() {
 // apply applies objects that are recorded, and notes those that are never to be applied again. What is wanted is then what the tracker
 // holds.
 func (d *Delivery) apply(ctx context.Context, objects []apply.Object, wanted tracker.Wanted) ([]apply.State, apply.Failures) {
-	states, err := d.Applier.As(d.identity.Actor.Client).Apply(ctx, d.owner, objects)
+	states, err := d.applier().Apply(ctx, d.owner, objects)
 	var failures apply.Failures
 	if !errors.As(err, &failures) && err != nil {
 		failures = apply.Failures{{Err: err}}
@@ -192,6 +195,9 @@ func (d *Delivery) RemoveUnwanted(ctx context.Context) error {
 // collectGarbage removes what an earlier rendering left. What cannot be removed yet does not hold up the Component: what others do with
 // objects that it does not want any more says nothing of those that it wants.
 func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.TrackedResource) error {
+	if err := d.TrackDeferred(ctx); err != nil {
+		return err
+	}
 	ofSteps := slices.DeleteFunc(slices.Clone(d.ledger.Resources), func(resource corev1alpha1.TrackedResource) bool {
 		return !isOfStep(resource) || !d.KeepsStep(resource.Step)
 	})
@@ -199,7 +205,8 @@ func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.Tra
 	if len(leftover) == 0 {
 		return nil
 	}
-	removal := d.Applier.As(d.identity.Actor.Client).Remove(ctx, d.owner, leftover)
+	d.announceExtras(nil, leftover)
+	removal := d.applier().Remove(ctx, d.owner, leftover)
 	d.leave(removal.Left)
 	ledger, err := d.Trackers.Drop(ctx, d.ledger, removal.Gone)
 	if err != nil {

@@ -18,6 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/render"
@@ -56,6 +57,8 @@ type Deliverer struct {
 	Hasher keyedhash.Hasher
 	// Autoscalers may be nil. Only the HorizontalPodAutoscalers that a Component renders count then.
 	Autoscalers *autoscalers.Index
+	// Board may be nil. No objects pass between Components then.
+	Board *custody.Board
 
 	readable readable
 }
@@ -75,6 +78,8 @@ type Delivery struct {
 	KeepsStep func(id string) bool
 	// WithJobs makes Jobs wake the Component, as it must be while its workflow runs.
 	WithJobs bool
+	// NamespaceGoes is set if the Component is deleted with its namespace. Nothing waits for successors then.
+	NamespaceGoes bool
 
 	*Deliverer
 	component *corev1alpha1.Component

@@ -10,11 +10,14 @@ import (
 // Remove deletes all that the Component owns, and then its tracker. It gives what is still there; the error is about what has to be tried
 // again.
 func (d *Delivery) Remove(ctx context.Context) (apply.Failures, error) {
+	if err := d.TrackDeferred(ctx); err != nil {
+		return nil, err
+	}
 	if err := d.recoverLedger(ctx); err != nil || d.ledger == nil {
 		return nil, err
 	}
 	d.Watch(ctx) // removal reads for itself, and is tried again where nothing can be seen
-	removal := d.Applier.As(d.identity.Actor.Client).Remove(ctx, d.owner, d.ledger.Resources)
+	removal := d.applier().Remove(ctx, d.owner, d.ledger.Resources)
 	if d.leave(removal.Left); len(removal.Left) > 0 {
 		return removal.Left, removal.Left.Retry()
 	}

@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"slices"
 
+	"k8s.io/utils/lru"
+
 	"wheelwright.dev/wheelwright/agent/background"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
+	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
@@ -42,6 +45,9 @@ type Helm struct {
 	hasher  keyedhash.Hasher
 	// monitor is nil until NewMonitor is called.
 	monitor *Monitor
+	// board and blocked are nil until UseBoard is called. blocked has the last *blockedError of each step.
+	board   *custody.Board
+	blocked *lru.Cache
 }
 
 // New makes a Helm whose operations run in pool. What others wrote for them is read in processes first. With another hasher, a later agent
@@ -77,7 +83,7 @@ func (h *Helm) action(
 		}
 		subject := request.Identity.Component.Namespace + "/" + parameters.Release
 		planned := operation{helm: h, request: request, parameters: parameters, journal: &journal{}}
-		return h.pool.Advance(background.Work{
+		work := background.Work{
 			Identity: request.Identity, Name: fmt.Sprintf("%s of release %s", name, subject), Subject: subject,
 			// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
 			Limit: 4 * parameters.timeout, Doing: planned.journal.read,
@@ -89,6 +95,10 @@ func (h *Helm) action(
 				}
 				return op.run(do)
 			},
+		}
+		return h.advanceUnblocked(planned, name == Install || name == Upgrade, func(version int64) (workflow.Outcome, error) {
+			planned.version = version // before the operation starts: a later reconcile has its own copy
+			return h.pool.Advance(work)
 		})
 	}
 }

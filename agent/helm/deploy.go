@@ -27,6 +27,9 @@ func (o *operation) deploy() (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := o.inherit(history); err != nil {
+		return nil, err
+	}
 	if done, err := o.adopt(history); done != nil || err != nil {
 		return done, err
 	}
@@ -66,7 +69,11 @@ func (o *operation) finish(deployed *release.Release, earlier []*release.Release
 		if err != nil {
 			return nil, err
 		}
+		o.announce(objects) // an agent that was restarted has not rendered the chart
 		if _, err := o.deleteObjects(earlier, objects); err != nil {
+			return nil, err
+		}
+		if err := o.handOverSpared(objects); err != nil {
 			return nil, err
 		}
 	}
@@ -213,6 +220,7 @@ func (o *operation) apply(last *release.Release, history []*release.Release) (*r
 	upgrade.Description, upgrade.TakeOwnership = o.description(), o.parameters.TakeOver
 	upgrade.DisableOpenAPIValidation = leaveValidationToTheServer
 	upgrade.SkipSchemaValidation = validatedByWorker
+	upgrade.PostRenderer = adopter{o, last}
 	return upgrade.Run(o.parameters.Release, o.source.Chart, o.values())
 }
 
@@ -227,6 +235,7 @@ func (o *operation) install(replace bool) (*release.Release, error) {
 	install.TakeOwnership = o.parameters.TakeOver
 	install.DisableOpenAPIValidation = leaveValidationToTheServer
 	install.SkipSchemaValidation = validatedByWorker
+	install.PostRenderer = adopter{operation: o}
 	return install.Run(o.source.Chart, o.values())
 }
 

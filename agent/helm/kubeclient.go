@@ -1,7 +1,9 @@
 package helm
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"helm.sh/helm/v3/pkg/kube"
@@ -25,6 +27,11 @@ type kubeClient struct {
 
 func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 	c.annotateCRDs(objects)
+	if len(objects) > 0 { // a hook that was spared instead of deleted is there already
+		if objects = objects.Filter(func(object *resource.Info) bool { return !c.operation.isSpared(object) }); len(objects) == 0 {
+			return &kube.Result{}, nil
+		}
+	}
 	return c.Client.Create(objects)
 }
 
@@ -44,20 +51,40 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	isRollback := c.updated || o.source == nil
 	c.updated = true
 	c.annotateCRDs(target)
+	dropped := original.Difference(target)
 	target, err := c.withoutNewerCRDs(target, isRollback)
 	if err != nil {
 		return &kube.Result{}, err
 	}
-	original = original.Filter(func(object *resource.Info) bool { return o.mayDelete(object) || target.Contains(object) })
-	if !isRollback {
+	if isRollback { // Helm rejects an existing object that the last revision lacks, such as one that was spared
+		original = append(original.Intersect(target), cloneAll(target.Difference(original))...)
+	} else {
+		original = original.Intersect(target)
 		if err := c.revertFailed(target); err != nil {
 			return &kube.Result{}, err
 		}
 	}
-	if err := c.preserveIgnored(original, target); err != nil {
+	if err := c.preserveIgnored(slices.Concat(dropped, original), target); err != nil { // a dropped autoscaler counts too
 		return &kube.Result{}, err
 	}
-	return update(original, target, force)
+	result, err := update(original, target, force)
+	if err != nil || len(dropped) == 0 {
+		return result, err
+	}
+	return result, c.deleteDropped(dropped)
+}
+
+// deleteDropped takes the place of the deletions in Helm's update, which nothing can intercept. As there, an object that cannot be deleted
+// fails no upgrade by itself: finish tries again, and reports it.
+func (c *kubeClient) deleteDropped(dropped kube.ResourceList) error {
+	live, err := c.operation.present(cloneAll(dropped))
+	if err != nil {
+		return err
+	}
+	if _, errs := c.Delete(live.Filter(mayGo)); len(errs) > 0 {
+		c.Log("Failed to delete objects: %v", errors.Join(errs...))
+	}
+	return nil
 }
 
 // revertFailed removes the fields that only a failed revision set. Helm compares with the last deployed revision, and would keep them.
@@ -147,15 +174,12 @@ func (c *kubeClient) annotateCRDs(objects kube.ResourceList) {
 }
 
 func (c *kubeClient) Delete(objects kube.ResourceList) (*kube.Result, []error) {
-	if objects = objects.Filter(c.operation.mayDelete); len(objects) == 0 {
-		return &kube.Result{}, nil
-	}
-	return c.Client.Delete(objects)
+	return c.DeleteWithPropagationPolicy(objects, metav1.DeletePropagationBackground)
 }
 
 // DeleteWithPropagationPolicy is how Helm deletes the objects of a release that it uninstalls.
 func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, policy metav1.DeletionPropagation) (*kube.Result, []error) {
-	objects, err := c.deletable(objects)
+	objects, err := c.operation.deletable(objects)
 	if err != nil {
 		return nil, []error{err}
 	}
@@ -165,39 +189,16 @@ func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, poli
 	return c.Client.DeleteWithPropagationPolicy(objects, policy)
 }
 
+// WaitForDelete waits only for the objects that are being deleted: others were spared, or have a new owner.
 func (c *kubeClient) WaitForDelete(objects kube.ResourceList, timeout time.Duration) error {
-	objects, err := c.deletable(objects)
+	live, err := c.operation.present(cloneAll(objects))
 	if err != nil {
 		return err
 	}
-	return c.Client.WaitForDelete(objects, timeout)
-}
-
-// deletable also drops the objects that another release has taken over from a managed one. Helm would delete them by name.
-func (c *kubeClient) deletable(objects kube.ResourceList) (kube.ResourceList, error) {
-	o := c.operation
-	if objects = objects.Filter(o.mayDelete); !o.parameters.Managed {
-		return objects, nil
-	}
-	live, err := o.present(cloneAll(objects))
-	return live.Filter(func(object *resource.Info) bool {
-		owner := releaseOf(annotationsOf(object))
-		return owner == "" || owner == o.name()
-	}), err
+	return c.Client.WaitForDelete(live.Filter(func(object *resource.Info) bool { return contentOf(object).GetDeletionTimestamp() != nil }), timeout)
 }
 
 func (o *operation) protectsCRDs() bool { return o.parameters.Managed || o.parameters.UpgradeCRDs }
-
-// mayDelete is false for objects whose deletion would also delete data that the user did not ask to delete.
-func (o *operation) mayDelete(object *resource.Info) bool {
-	switch object.Mapping.GroupVersionKind.GroupKind().String() {
-	case "PersistentVolumeClaim", "PersistentVolume":
-		return !o.renamed
-	case "Namespace": // the Component's own one would wait for the Component, which waits for the uninstall
-		return !o.renamed && object.Name != o.request.Identity.Component.Namespace
-	}
-	return !isCRD(object) || !o.protectsCRDs()
-}
 
 func isCRD(object *resource.Info) bool {
 	return object.Mapping.GroupVersionKind.GroupKind() == crdKind.GroupKind()

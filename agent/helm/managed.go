@@ -107,7 +107,7 @@ func (o *operation) uninstallOwned(replacement string) error {
 		}
 		parameters := *o.parameters
 		parameters.Release = record.release
-		other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, renamed: replacement != ""}.bind(o.ctx)
+		other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, renamed: replacement != "", version: o.version}.bind(o.ctx)
 		if err == nil {
 			_, err = other.uninstall()
 		}

@@ -14,6 +14,7 @@ import (
 	"helm.sh/helm/v3/pkg/releaseutil"
 	"helm.sh/helm/v3/pkg/storage/driver"
 
+	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -41,6 +42,9 @@ type operation struct {
 	failed *release.Release
 	// renamed is set while a release is uninstalled because one with another name replaces it.
 	renamed bool
+	// version is that of the Board when the operation began.
+	version int64
+	spared  *spared
 }
 
 // bind sets Helm up so that its way to the cluster ends with ctx.
@@ -49,7 +53,7 @@ func (o operation) bind(ctx context.Context) (*operation, error) {
 	if err != nil {
 		return nil, err
 	}
-	o.ctx, o.config = ctx, config
+	o.ctx, o.config, o.spared = ctx, config, &spared{objects: map[object.Key]sparedObject{}}
 	config.KubeClient = &kubeClient{Client: config.KubeClient.(*kube.Client), operation: &o}
 	o.openRecords(secrets)
 	return &o, nil

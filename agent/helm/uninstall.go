@@ -41,6 +41,9 @@ func (o *operation) uninstall() (map[string]any, error) {
 	if err := o.checkOwner(last); err != nil {
 		return nil, err
 	}
+	if err := o.checkNotInherited(); err != nil {
+		return nil, err
+	}
 	defer o.nameLeft(history)
 	if last.Info.Status != release.StatusUninstalled {
 		if err := o.clearHooks(last, runsAt(release.HookPreDelete, release.HookPostDelete)); err != nil {
@@ -58,6 +61,9 @@ func (o *operation) uninstall() (map[string]any, error) {
 	}
 	if err := o.config.KubeClient.(kube.InterfaceExt).WaitForDelete(left, o.parameters.timeout); err != nil {
 		return nil, fmt.Errorf("objects of release %s are still there: %w", o.name(), err)
+	}
+	if err := o.handOverSpared(nil); err != nil {
+		return nil, err
 	}
 	if o.parameters.KeepHistory {
 		return returns, nil
@@ -120,7 +126,7 @@ func (o *operation) build(record *release.Release) (kube.ResourceList, error) {
 // held are those of the objects that are there, are not to be kept, and have Helm's marks of the release. Once it let go of them, others
 // may have made their own under the same names.
 func (o *operation) held(objects kube.ResourceList) (kube.ResourceList, error) {
-	found, err := o.present(objects.Filter(mayGo).Filter(o.mayDelete))
+	found, err := o.present(objects.Filter(mayGo))
 	return found.Filter(func(object *resource.Info) bool {
 		return releaseOf(annotationsOf(object)) == o.name() &&
 			mayGo(object) // a person may have said since that it is to be kept
@@ -161,7 +167,7 @@ func (o *operation) nameLeft(history []*release.Release) {
 		return
 	}
 	left, err := o.objectsOf(history, nil)
-	if err != nil || len(left) == 0 {
+	if left = left.Filter(func(object *resource.Info) bool { return !o.isSpared(object) }); err != nil || len(left) == 0 {
 		return
 	}
 	var names []string

@@ -81,7 +81,7 @@ func (l lookup) data(kind string, key types.NamespacedName) (map[string]any, err
 // Dependency reads what a Component of the same namespace exports while it is healthy.
 func (l lookup) Dependency(name string) (map[string]any, bool, error) {
 	upstream := &corev1alpha1.Component{}
-	key := client.ObjectKey{Namespace: l.Component.Namespace, Name: siblingName(l.Component, name)}
+	key := client.ObjectKey{Namespace: l.Component.Namespace, Name: directive.ComponentOf(l.Component, name)}
 	err := l.SpokeClient.Get(l.ctx, key, upstream)
 	l.Read.Note(versions.Component, key, upstream.ResourceVersion)
 	if apierrors.IsNotFound(err) {
@@ -98,12 +98,4 @@ func (l lookup) Dependency(name string) (map[string]any, bool, error) {
 		return nil, false, fmt.Errorf("decoding the exports of Component %s: %w", key, err)
 	}
 	return exports, true, nil
-}
-
-// siblingName is the Component that a name means: one of the same Application has the Application's name before its own.
-func siblingName(component *corev1alpha1.Component, name string) string {
-	if app := component.Labels[corev1alpha1.ApplicationLabel]; app != "" {
-		return app + "-" + name
-	}
-	return name
 }

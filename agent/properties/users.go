@@ -70,7 +70,7 @@ func sourcesOf(component *corev1alpha1.Component) []source {
 			found = append(found, source{one.Kind, one.Name})
 		}
 		for _, name := range directive.Dependencies(properties) {
-			found = append(found, source{versions.Component.Kind, siblingName(component, name)})
+			found = append(found, source{versions.Component.Kind, directive.ComponentOf(component, name)})
 		}
 	}
 	return found

@@ -2,10 +2,22 @@ package directive
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/exact"
 )
+
+// ComponentOf returns the Component that a fromDependency directive of another one names. In an Application, that has the Application's
+// name as a prefix, unless dependsOn has the name as it is, which fullName allows.
+func ComponentOf(component *corev1alpha1.Component, name string) string {
+	app := component.Labels[corev1alpha1.ApplicationLabel]
+	if app == "" || !strings.HasPrefix(name, app+"-") && slices.Contains(component.Spec.DependsOn, corev1alpha1.Dependency{Name: name}) {
+		return name
+	}
+	return app + "-" + name
+}
 
 // RenameDependencies replaces the components that fromDependency directives name. Properties that name none of them, or cannot be read,
 // stay as they are, byte by byte.

@@ -1,0 +1,98 @@
+package custody
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/agent/object"
+)
+
+const releaseAnnotation = "meta.helm.sh/release-name"
+
+// OwnerOf returns the Component that owns an object, by its labels or through a Helm release. It is false for an object of nobody.
+func (b *Board) OwnerOf(ctx context.Context, asker object.Owner, live metav1.Object) (owner object.Owner, owned bool) {
+	if owner, owned = object.OwnerOf(live.GetLabels()); owned {
+		return owner, true
+	}
+	release, namespace := live.GetAnnotations()[releaseAnnotation], live.GetAnnotations()["meta.helm.sh/release-namespace"]
+	b.look(ctx, asker, func(v view) bool {
+		if in := v.namespaces[namespace]; in != nil {
+			for _, one := range in.entries {
+				if one.Deployed[release] != nil && (!owned || !v.leaves(one)) {
+					owner, owned = one.Owner, true
+				}
+			}
+		}
+		return true
+	})
+	return owner, owned
+}
+
+// NeedsNodePorts reports whether an object is a Service that asks for particular node ports.
+func NeedsNodePorts(wanted *unstructured.Unstructured) bool { return len(nodePortsOf(wanted)) > 0 }
+
+func nodePortsOf(wanted *unstructured.Unstructured) []int32 {
+	service := &corev1.Service{}
+	if wanted.GetAPIVersion() != "v1" || wanted.GetKind() != "Service" || runtime.DefaultUnstructuredConverter.FromUnstructured(wanted.Object, service) != nil {
+		return nil
+	}
+	return nodePorts(service)
+}
+
+func nodePorts(service *corev1.Service) []int32 {
+	ports := []int32{service.Spec.HealthCheckNodePort}
+	for _, port := range service.Spec.Ports {
+		ports = append(ports, port.NodePort)
+	}
+	return slices.DeleteFunc(ports, func(port int32) bool { return port == 0 })
+}
+
+// FreeNodePorts deletes the released Services that hold node ports of a wanted one, and reports whether there were any. It does not
+// wait for successors, because these may depend on the Component that needs the port. The error is a *WaitError if a Component still
+// wants such a Service.
+func (g *Guard) FreeNodePorts(ctx context.Context, wanted *unstructured.Unstructured) (freed bool, err error) {
+	ports, services := nodePortsOf(wanted), &corev1.ServiceList{}
+	if err := g.list(ctx, services, client.InNamespace(wanted.GetNamespace())); err != nil {
+		return false, fmt.Errorf("looking for the Service that has its node port: %w", err)
+	}
+	for i := range services.Items {
+		holder := &services.Items[i]
+		if holder.Name == wanted.GetName() || !slices.ContainsFunc(nodePorts(holder), func(port int32) bool { return slices.Contains(ports, port) }) {
+			continue
+		}
+		key := object.Key{Kind: "Service", Namespace: holder.Namespace, Name: holder.Name}
+		owner, owned := g.Board.OwnerOf(ctx, g.Owner, holder)
+		if !owned || isToRetain(holder) || len(object.Sharers(holder.Annotations)) > 0 {
+			continue
+		}
+		if !g.Board.MayAdopt(ctx, g.Owner, owner, key, holder) || g.isWanted(ctx, key) {
+			if owner == g.Owner {
+				continue // the API server reports the conflict
+			}
+			return freed, &WaitError{Why: fmt.Sprintf("%s of Component %s has the node port", key, owner.Name)}
+		}
+		err := g.Actor.Delete(ctx, holder, client.Preconditions{UID: &holder.UID, ResourceVersion: &holder.ResourceVersion})
+		if client.IgnoreNotFound(err) != nil {
+			return freed, fmt.Errorf("deleting %s, which has its node port: %w", key, err)
+		}
+		freed = true
+	}
+	return freed, nil
+}
+
+// HasNeighbors reports whether another Component shares the namespace of owner, or owner is nested.
+func (b *Board) HasNeighbors(ctx context.Context, owner object.Owner) (has bool) {
+	b.look(ctx, owner, func(v view) bool {
+		components, err := v.list(owner.Namespace)
+		has = err != nil || len(components) > 1 || v.self.Parent != nil
+		return true
+	})
+	return has
+}
