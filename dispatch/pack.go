@@ -12,6 +12,7 @@ import (
 
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 
+	"wheelwright.dev/wheelwright/internal/handover"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
@@ -32,6 +33,8 @@ type Delivery struct {
 	Annotations map[string]string
 	// Existing: a work that is gone is not made again. Somebody may have deleted it since it was listed.
 	Existing bool
+	// Handover is written with the content, and by itself is no reason to write. It may be nil.
+	Handover *handover.Statement
 }
 
 // Features are what the hub's ManifestWork API offers beyond its oldest supported release.
@@ -93,6 +96,9 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	annotations[OwnerAnnotation] = d.Owner.String()
 	annotations[RevisionAnnotation] = revision
 	d.Content.annotateChunks(annotations)
+	if d.Handover != nil {
+		annotations[handover.Annotation] = d.Handover.Encode()
+	}
 	if d.Content.healthObject().signed != nil && terms.Ring != nil {
 		labels[SigningEpochLabel] = terms.SigningEpoch()
 		labels[SealLabel] = labels[SigningEpochLabel]
@@ -125,8 +131,10 @@ func (d Delivery) manifest(ring *sign.Ring, revision string, sequence int64) (ma
 	if err != nil {
 		return nil, err
 	}
-	spec["signed"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(envelope)
-	return manifest, err
+	if spec["signed"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(envelope); err != nil {
+		return nil, err
+	}
+	return manifest, d.addHandover(manifest, ring, revision)
 }
 
 // NextSequence is the sequence for what comes after a work, nil where there is none. It follows the clock, so that it also grows

@@ -20,6 +20,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/handover"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -181,6 +182,11 @@ func (p *Dispatcher) put(ctx context.Context, packed *unstructured.Unstructured,
 	} else {
 		packed.SetResourceVersion(existing.ResourceVersion)
 		packed.SetUID(existing.UID)
+		if existing.Annotations[handover.Annotation] != "" && packed.GetAnnotations()[handover.Annotation] == "" { // a merge patch would keep it
+			if err := unstructured.SetNestedField(packed.Object, nil, "metadata", "annotations", handover.Annotation); err != nil {
+				return err
+			}
+		}
 		patch, err := packed.MarshalJSON()
 		if err != nil {
 			return err

@@ -160,7 +160,6 @@ func buildComponent(app *corev1alpha1.Application, component corev1alpha1.Applic
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-
 func ownerOf(app *corev1alpha1.Application) dispatch.Owner {
 	return dispatch.Owner{Kind: ownerKind, Namespace: app.Namespace, Name: app.Name, UID: app.UID}
 }

@@ -19,3 +19,8 @@ func Components(app *corev1alpha1.Application) ([]*corev1alpha1.Component, error
 	}
 	return components, errors.Join(errs...)
 }
+
+// ComponentName is the name of the Component on the spoke for a component of an Application.
+func ComponentName(app *corev1alpha1.Application, component string) string {
+	return componentName(app, component)
+}

@@ -45,6 +45,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	changed := r.engine.Changed(request.NamespacedName)
 	app := &corev1alpha1.Application{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, app); apierrors.IsNotFound(err) {
+		r.engine.ForgetAnnouncement(request.NamespacedName)
 		return ctrl.Result{}, r.endDiagnosis(ctx, request.NamespacedName)
 	} else if err != nil {
 		return ctrl.Result{}, err
@@ -128,6 +129,9 @@ func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Applicatio
 		plan.Objects = byDefault(plan.Objects, account)
 	}
 	plan.Members, plan.Fleet = chosen.Members(), fleet
+	if err := r.announceWanted(ctx, app, plan.Objects, chosen.Clusters); err != nil {
+		return nil, err
+	}
 	progress, failure := r.engine.Roll(ctx, plan, works)
 	// 4. Take away what is wanted no longer.
 	left, err := r.remove(ctx, app, fleet, works, progress)
@@ -149,6 +153,9 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 	}
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, app.Namespace)
 	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if err := r.announceWanted(ctx, app, nil, nil); err != nil {
 		return ctrl.Result{}, err
 	}
 	left, err := r.engine.Teardown(ctx, ownerOf(app), fleet, dependencies(app))

@@ -37,6 +37,9 @@ func (r *Reconciler) retire(ctx context.Context, app *corev1alpha1.Application) 
 	if err != nil {
 		return nil, err
 	}
+	if err := r.announceWanted(ctx, app, nil, nil); err != nil {
+		return nil, err
+	}
 	former := func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) }
 	progress, failure := r.engine.Roll(ctx, rollout.Plan{Owner: ownerOf(app), Fleet: fleet, Former: former}, works)
 	removal := r.newRemoval(app, fleet, works, progress)

@@ -76,6 +76,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		Watches(&clusterv1beta1.PlacementDecision{}, handler.EnqueueRequestsFromMapFunc(r.applicationsIn)).
 		Watches(&corev1alpha1.TraitDefinition{}, handler.EnqueueRequestsFromMapFunc(r.usersOfDefinition), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&corev1alpha1.ComponentDefinition{}, handler.EnqueueRequestsFromMapFunc(r.usersOfDefinition), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		WatchesRawSource(r.engine.HandoverSource()).
 		WatchesRawSource(source.Channel(options.KeyChanges, every)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers})
 	if options.DefaultServiceAccount != "" {
@@ -89,6 +90,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 
 // ownerOfWork maps a work to the Application that it is for, and a cluster's answer to those that wait for one.
 func (r *Reconciler) ownerOfWork(ctx context.Context, work client.Object) []reconcile.Request {
+	r.engine.NoticeWork(work)
 	work = r.parentOf(ctx, work)
 	if asker, ok := ocm.Asker(work); ok {
 		r.engine.Notice(asker, rollout.Change{Cluster: work.GetNamespace()})

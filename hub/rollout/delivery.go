@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/handover"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -31,6 +32,8 @@ type cluster struct {
 	// works that the owner has there already.
 	works []dispatch.Work
 	done  map[string]done
+	// statement is for the objects that are written, once handoverFor has made it.
+	statement *handover.Statement
 }
 
 func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
@@ -84,6 +87,9 @@ func (c *cluster) bring(ctx context.Context, object Object) (Standing, error) {
 		}
 	}
 	delivery.Annotations = c.annotations(object)
+	if delivery.Handover, err = c.handoverFor(ctx, object); err != nil {
+		return standing, err
+	}
 	if err := c.dispatcher.Deliver(ctx, delivery); err != nil {
 		return undelivered(err, standing)
 	}

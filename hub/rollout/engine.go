@@ -13,6 +13,8 @@ type Engine struct {
 	options    Options
 	awaited    awaited
 	attention  attention
+	// announcements are what owners want, for those that hand objects over to them.
+	announcements announcements
 	// outside is what is known of the clusters that are out of each owner's selection. After a restart all of them are out since then.
 	outside owner.Memory[departures]
 	// proofs are what is known of each owner's rollout that works do not tell. After a restart all of it is found out anew.

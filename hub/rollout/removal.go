@@ -100,7 +100,7 @@ func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
 	left.Retained = retained
 	next, failure := r.confirmed(ctx, r.obsolete())
 	deselected, err := r.deselected(ctx, left.Leaving)
-	return left, errors.Join(unasked, failure, err, e.withdraw(ctx, append(next, deselected...)))
+	return left, errors.Join(unasked, failure, err, e.prepareHandover(ctx, r.Works, r.Wanted), e.withdraw(ctx, append(next, deselected...)))
 }
 
 // leavers also returns the number of clusters with works, and of works that cannot be removed now.

@@ -110,11 +110,15 @@ func (c *cluster) obsolete() sets.Set[string] {
 // NextToGo picks from works that are all to leave one cluster those that go now, which are those that none of the others depends on.
 func NextToGo(works []dispatch.Work) []dispatch.Work { return teardown.All(works, nil) }
 
-// withdraw deletes works; one that fails does not keep the others.
+// withdraw deletes works once their successors are ready for it; one that fails does not keep the others.
 func (e *Engine) withdraw(ctx context.Context, works []dispatch.Work) error {
 	failures := make([]error, 0, len(works))
 	for _, work := range works {
-		failures = append(failures, e.dispatcher.Withdraw(ctx, work))
+		may, err := e.mayWithdraw(ctx, work)
+		if may {
+			err = e.dispatcher.Withdraw(ctx, work)
+		}
+		failures = append(failures, err)
 	}
 	return errors.Join(failures...)
 }
@@ -141,7 +145,7 @@ func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet
 		e.proofs.Forget(owner.UID)
 		e.attention.forget(types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
 	}
-	return left, e.withdraw(ctx, next)
+	return left, errors.Join(e.prepareHandover(ctx, works, nil), e.withdraw(ctx, next))
 }
 
 // confirmGone returns an error where the hub's API has works of an owner that the cache does not show. The owner may be deleted right after

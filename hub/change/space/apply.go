@@ -111,11 +111,14 @@ func (r *Reconciler) claim(ctx context.Context, space *changev1alpha1.Space, obj
 
 // writeAll asks the API server first. It can still refuse one later, such as when a quota has room for another one only.
 func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, objects []*unstructured.Unstructured, chunks map[string][]chunk.Chunk) error {
-	for _, object := range objects {
-		if err := r.write(ctx, object.DeepCopy(), []string{metav1.DryRunAll}); err != nil {
+	dryRuns := make([]*unstructured.Unstructured, len(objects))
+	for i, object := range objects {
+		dryRuns[i] = object.DeepCopy()
+		if err := r.write(ctx, dryRuns[i], []string{metav1.DryRunAll}); err != nil {
 			return err
 		}
 	}
+	introduce(objects, dryRuns)
 	if len(chunks) > 0 {
 		defer chunk.Lock(release.Namespace(space))()
 	}
