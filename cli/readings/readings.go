@@ -81,6 +81,11 @@ func stateOf(app *corev1alpha1.Application, unhealthy map[[2]string]corev1alpha1
 
 func componentOf(app *corev1alpha1.Application, work *workv1.ManifestWork) string {
 	_, name, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
+	for _, component := range app.Spec.Components {
+		if component.FullName == name {
+			return component.Name
+		}
+	}
 	return strings.TrimPrefix(name, app.Name+"-")
 }
 

@@ -40,17 +40,13 @@ func needs(component *corev1alpha1.Component) []client.ObjectKey {
 			names = append(names, dependency.Name)
 		}
 	}
-	prefix := ""
-	if application := component.Labels[corev1alpha1.ApplicationLabel]; application != "" {
-		prefix = application + "-"
-	}
 	properties := [][]byte{corev1alpha1.Raw(component.Spec.Properties)}
 	for _, trait := range component.Spec.Traits {
 		properties = append(properties, corev1alpha1.Raw(trait.Properties))
 	}
 	for _, one := range properties {
 		for _, name := range directive.Dependencies(one) {
-			names = append(names, prefix+name)
+			names = append(names, directive.ComponentOf(component, name))
 		}
 	}
 	var keys []client.ObjectKey

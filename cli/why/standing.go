@@ -62,6 +62,12 @@ func (s *subject) deleting() *finding {
 	if component.DeletionTimestamp == nil {
 		return nil
 	}
+	if ready := s.condition(condition.Ready); ready.Reason == condition.ReasonConfirmationRequired {
+		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message,
+			next: fmt.Sprintf("%s to keep the data, or %s", s.wheel("workflow terminate"), s.wheel("workflow resume"))}
+	} else if strings.HasPrefix(ready.Message, "Its deletion waits") {
+		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message, next: "fix or remove that Component, if this lasts"}
+	}
 	if said := s.condition(condition.Workflow); strings.HasPrefix(said.Message, "In the delete workflow") && said.Status != metav1.ConditionTrue {
 		if found := s.workflowStopped(); found != nil {
 			found.because = "is being deleted; it " + found.because
@@ -136,6 +142,9 @@ func (s *subject) healthy() *finding {
 	}
 	if pruning := s.condition(condition.Pruning); pruning.Status == metav1.ConditionTrue {
 		return &finding{healthy: true, reason: condition.ReasonReady, because: "is healthy. " + detail(pruning.Message), next: s.wheel("tree")}
+	}
+	if retained := s.condition(condition.Retained); retained.Status == metav1.ConditionTrue {
+		return &finding{healthy: true, reason: condition.ReasonReady, because: "is healthy. " + detail(retained.Message)}
 	}
 	return &finding{healthy: true, reason: condition.ReasonReady, because: "is healthy: nothing to do"}
 }
