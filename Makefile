@@ -91,6 +91,7 @@ fault: build ## the agent killed anywhere, stopped, cut off, refused and misled,
 	$(call suite,test/fault/hub,40m) -test.parallel=4
 	$(call suite,test/fault/restore,40m) -test.parallel=4
 	$(call suite,hub/change/gate,20m,,TestStoppingAndRollingBack) -seeds=2000
+	$(call suite,test/e2e,40m,REFACTORINGS=140 SEED=$(or $(SEED),2),Refactorings)
 
 test-upgrade: build ## a running fleet is upgraded from the latest release, or from FROM=commit
 	$(call suite,test/upgrade,20m,FROM=$(FROM))
