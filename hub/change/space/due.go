@@ -133,8 +133,9 @@ func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space,
 	}
 	attributes := gate.Attributes(space, map[string]*changev1alpha1.Space{upstream.Name: upstream})
 	closed, next := gate.CheckWindows(all, attributes, order, r.now())
-	if !next.IsZero() {
-		*wait = max(next.Sub(r.now()), time.Millisecond)
+	// A reconcile asks with and without the exceptions of an order, and the earlier change counts.
+	if until := max(next.Sub(r.now()), time.Millisecond); !next.IsZero() && (*wait == 0 || until < *wait) {
+		*wait = until
 	}
 	if closed == nil {
 		return "", nil
