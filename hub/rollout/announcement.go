@@ -23,12 +23,17 @@ type Announcement struct {
 	// Objects are wanted on Clusters. An owner that is leaving all clusters has neither.
 	Objects  []Object
 	Clusters sets.Set[string]
-	// Named are the works whose Component the user named. They pass to this owner from one that no longer wants them.
+	// Named are the works whose Component the user named. They pass to this owner from one that no longer wants them, as all do
+	// between siblings.
 	Named sets.Set[string]
 	// Siblings change together with the owner. Their Components are successors of its own.
 	Siblings []Peer
 	// Neighbors lists the other owners of the namespace that are being delivered. A withdrawal waits for them for a limited time.
 	Neighbors func(context.Context) ([]Peer, error)
+}
+
+func (a *Announcement) hasSibling(owner dispatch.Owner) bool {
+	return slices.ContainsFunc(a.Siblings, func(peer Peer) bool { return peer.Key == keyOf(owner) })
 }
 
 // Peer is another owner, at the lowest generation that counts.

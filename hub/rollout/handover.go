@@ -259,7 +259,8 @@ func (s *site) release(ctx context.Context, work dispatch.Work, isDue bool) (rea
 	}
 	all := slices.Concat(s.wanted, neighbors)
 	if at := slices.IndexFunc(all, func(one wantedComponent) bool {
-		return one.work == work.Name && one.by.Named.Has(work.Name) && one.by != s.own
+		// A sibling cannot write a Component of the same name while this work is there, so it could never adopt the objects.
+		return one.work == work.Name && one.by != s.own && (one.by.Named.Has(work.Name) || s.own.hasSibling(one.by.Owner))
 	}); at >= 0 {
 		return false, s.Transfer(ctx, work, all[at].by.Owner)
 	}

@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/handover"
 )
 
-// handoverCluster is a dispatcher for one cluster. Its log has +write, ~amendment and -withdrawal, with the successors after a colon
+// handoverCluster is a dispatcher for one cluster. Its log has +write, ~amendment, >transfer and -withdrawal, with the successors after a colon
 // and ! for a release.
 type handoverCluster struct {
 	dispatch.Dispatcher
@@ -41,8 +41,11 @@ func newHandoverCluster(t *testing.T) *handoverCluster {
 func (c *handoverCluster) EnsureNamespace(context.Context, string, string) error { return nil }
 func (c *handoverCluster) HandsOver(context.Context, string) (bool, error)       { return !c.isOld, nil }
 
-func (c *handoverCluster) Transfer(context.Context, dispatch.Work, dispatch.Owner) error {
-	c.t.Error("no Component has a full name")
+func (c *handoverCluster) Transfer(_ context.Context, work dispatch.Work, to dispatch.Owner) error {
+	state := c.states[work.Name]
+	work.Owner, state.Owner = to, to.UID
+	c.works[work.Name], c.states[work.Name] = work, state
+	c.log = append(c.log, ">"+work.Object)
 	return nil
 }
 
@@ -186,6 +189,17 @@ func TestHandoverWaitsForSiblings(t *testing.T) {
 	c.reconcile("one", "a1", peer("two"), "+a?")
 	c.reconcile("two", "b1", peer("one"), "+b:a")
 	c.reconcile("one", "a1", peer("two"), "~a:b")
+}
+
+func TestHandoverTransfersAComponentOfTheSameNameOnlyToASibling(t *testing.T) {
+	for want, siblings := range map[string][]Peer{">a": peer("new"), "-a": nil} {
+		c := newHandoverCluster(t)
+		c.reconcile("old", "a1", nil, "+a")
+		c.arrive(true)
+		c.related = peer("new")
+		c.reconcile("new", "a2*", nil, "")
+		c.reconcile("old", "", siblings, want)
+	}
 }
 
 func TestHandoverWaitsForNeighborsForALimitedTime(t *testing.T) {
