@@ -130,3 +130,15 @@ func TestFilesWithoutChangesKeepTheirText(t *testing.T) {
 		t.Errorf("the file of a removed object is still there: %v, %v", written, err)
 	}
 }
+
+func TestOldRevisionsDeliverWhatAMisreadPatternDidNotIgnore(t *testing.T) {
+	for _, patterns := range []string{"\ufeffa.yaml\n", "# skip\ra.yaml\r"} {
+		files := content.Files{content.IgnoreFile: patterns, "a.yaml": configMap("a")}
+		if old, err := files.YAMLDocuments(); err != nil || len(old) != 1 {
+			t.Errorf("%q: an old revision has %d objects: %v", patterns, len(old), err)
+		}
+		if now, err := files.Resources(); err != nil || len(now) != 0 {
+			t.Errorf("%q: a new revision has %d objects: %v", patterns, len(now), err)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package content
 
 import (
+	"iter"
 	"path"
 	"slices"
 	"strings"
@@ -66,7 +67,7 @@ func IsClutter(name, data string) bool {
 func (f Files) Layout() *Layout {
 	entry, explicit := f.headerOf(KptfileName).Metadata.Annotations[PathAnnotation]
 	l := &Layout{Entry: path.Clean(entry), Explicit: explicit, Charts: map[string]string{}, Kustomizations: map[string]string{}, Roles: map[string]Role{}}
-	paths, isIgnored, embedded := f.Paths(), f.ignored(), map[string]bool{}
+	paths, isIgnored, embedded := f.Paths(), f.ignored(editorLines), map[string]bool{}
 	for _, name := range paths {
 		if path.Base(name) == ChartFile && !isIgnored(name) && f.headerOf(name).Kind == "" {
 			l.Charts[path.Dir(name)] = name
@@ -149,7 +150,12 @@ func (f Files) headerOf(name string) (read header) {
 	return read
 }
 
-func (f Files) ignored() func(name string) bool {
+// editorLines splits a text that may have a byte order mark, and any kind of line ends.
+func editorLines(text string) iter.Seq[string] {
+	return strings.FieldsFuncSeq(strings.TrimPrefix(text, yamltext.BOM), func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
+func (f Files) ignored(lines func(string) iter.Seq[string]) func(name string) bool {
 	var patterns []gitignore.Pattern
 	for _, name := range f.Paths() {
 		if path.Base(name) != IgnoreFile {
@@ -159,7 +165,7 @@ func (f Files) ignored() func(name string) bool {
 		if dir := path.Dir(name); dir != "." {
 			folder = strings.Split(dir, "/")
 		}
-		for line := range strings.FieldsFuncSeq(strings.TrimPrefix(f[name], yamltext.BOM), func(r rune) bool { return r == '\n' || r == '\r' }) {
+		for line := range lines(f[name]) {
 			if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 				patterns = append(patterns, gitignore.ParsePattern(line, folder))
 			}
