@@ -142,3 +142,9 @@ func TestOldRevisionsDeliverWhatAMisreadPatternDidNotIgnore(t *testing.T) {
 		}
 	}
 }
+
+func TestAKptfileIsNoList(t *testing.T) {
+	if err := content.Check(content.Files{"Kptfile": "apiVersion: v1\nkind: List\nitems: []\n"}); err == nil || !strings.Contains(err.Error(), "must be a Kptfile") {
+		t.Errorf("got %v", err)
+	}
+}

@@ -144,6 +144,9 @@ func objectsOf(file string, documents []document, added *int, lastKeyWins bool) 
 		if len(resources) != 1 {
 			return nil, fmt.Errorf("%s has %d documents, and must have one", file, len(resources))
 		}
+		if missingField(resources[0]) == "" && resources[0].isList() {
+			return nil, fmt.Errorf("%s is a %s, and must be a %s", file, resources[0].GetKind(), KptfileName)
+		}
 	} else if !slices.ContainsFunc(resources, isObject) {
 		return nil, nil
 	}
