@@ -219,13 +219,12 @@ func checkNodes(document *yaml.Node, added *int) error {
 		if above > MaxPath {
 			return 0, fmt.Errorf("%d: the value is too deep: the names of the fields around it have more than %d characters together", node.Line, MaxPath)
 		}
-		if known, ok := sizes[node]; ok {
-			if known == 0 {
-				return 0, fmt.Errorf("%d: the alias refers to something that contains it", node.Line)
-			}
-			return known, nil
-		}
 		if node.Anchor != "" { // no other node is visited twice
+			if known, ok := sizes[node]; ok && known == 0 {
+				return 0, fmt.Errorf("%d: the alias refers to something that contains it", node.Line)
+			} else if ok {
+				return known, nil
+			}
 			sizes[node] = 0 // being counted
 		}
 		total := 1 + textOf(node)/textPerNode
@@ -288,6 +287,9 @@ func Indentation(node *yaml.Node, depth int) int {
 }
 
 func checkKeys(mapping *yaml.Node) error {
+	if len(mapping.Content) <= 2 {
+		return nil
+	}
 	lines := map[string]int{} // a small one stays on the stack
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		key := mapping.Content[i]

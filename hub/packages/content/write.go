@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
@@ -69,14 +70,14 @@ func (l *Layout) WriteFile(name, text string, objects []*Resource) (string, erro
 	}
 	crlf := yamltext.IsCRLF(text)
 	notes, last := notesOf(documents, slots)
-	parts := notes[-1]
+	parts, lists := notes[-1], sync.OnceValue(func() string { return yaml.DeriveSeqIndentStyle(text) })
 	for i, slot := range slots {
 		part := slot.text
 		if part != "" && !strings.HasSuffix(part, "\n") && (i+1 < len(slots) || len(last)+len(notes[slot.from]) > 0) {
 			part, slot.changed = part+"\n", true // which changes the value of a block scalar at the end
 		}
 		if slot.changed || part == "" || isJSON(name) && !isJSONText(part) {
-			if part, err = writeDocument(name, part, text, slot.Document()); err != nil {
+			if part, err = writeDocument(name, part, lists, slot.Document()); err != nil {
 				return "", fmt.Errorf("write %s into %s: %w", slot.Identity(), name, err)
 			}
 		}
@@ -242,7 +243,8 @@ func join(name, earlier string, parts []string) string {
 }
 
 // writeDocument patches the text of a document. If that does not give exactly the wanted values and comments, it encodes them.
-func writeDocument(name, text, file string, want *yaml.Node) (string, error) {
+// A new document indents lists as listsOfFile says.
+func writeDocument(name, text string, listsOfFile func() string, want *yaml.Node) (string, error) {
 	want = asDocument(want)
 	old, _ := decodeDocument(text, 0)
 	lf, asJSON := yamltext.WithLineEnds(text, false), isJSONText(text)
@@ -264,5 +266,8 @@ func writeDocument(name, text, file string, want *yaml.Node) (string, error) {
 		encoded, err := yamltext.EncodeJSON(want.Content[0], "", "  ")
 		return encoded + "\n", err
 	}
-	return yamltext.Encode(want, yaml.SequenceIndentStyle(yaml.DeriveSeqIndentStyle(cmp.Or(text, file))))
+	if text == "" {
+		return yamltext.Encode(want, yaml.SequenceIndentStyle(listsOfFile()))
+	}
+	return yamltext.Encode(want, yaml.SequenceIndentStyle(yaml.DeriveSeqIndentStyle(text)))
 }

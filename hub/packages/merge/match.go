@@ -23,6 +23,8 @@ type state struct {
 	scope string
 	// mayRepeat is set if another file may define an object of the same name.
 	mayRepeat bool
+	// untouched is set if the file is as in the base.
+	untouched bool
 	of        *object
 }
 
@@ -208,9 +210,13 @@ func statesOf(changes changes) (sides [3][]*state, err error) {
 			return sides, err
 		}
 		parsed, seen := sets.New[string](), map[[3]string]*state{}
+		untouched := map[string]bool{}
+		for _, name := range changes.names {
+			untouched[name] = i > 0 && alike(version(changes.Base, name), version(side, name))
+		}
 		for n, noted := range origin.Read(resources) {
 			r := resources[n]
-			s := &state{Resource: r, kind: r.GetKind() + "." + r.Group(), name: origin.Name(r), noted: noted, scope: side.PackageOf(r.File)}
+			s := &state{Resource: r, kind: r.GetKind() + "." + r.Group(), name: origin.Name(r), noted: noted, scope: side.PackageOf(r.File), untouched: untouched[r.File]}
 			s.origin, s.mayRepeat = cmp.Or(noted, s.name), mayRepeat(layout) || r.GetName() == "" || r.IsLocal()
 			id := [3]string{s.kind, s.scope, s.origin}
 			if other := seen[id]; other != nil && (s.mayRepeat || other.mayRepeat) {

@@ -77,9 +77,9 @@ func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decision
 	case o.theirs == nil && o.base != nil && (!isEdited(o, c.Base) ||
 		decisions.takesTheirs(v1alpha1.Conflict{File: o.ours.File, Resource: o.ours.Identity(), Base: text(o.base.YNode()), Ours: text(o.ours.YNode())})):
 		return nil
-	case o.theirs == nil || o.base != nil && isUntouched(o.base, o.theirs, c.Base, c.Theirs):
+	case o.theirs == nil || o.base != nil && isUntouched(o.base, o.theirs):
 		return o.ours.Resource
-	case o.base != nil && isUntouched(o.base, o.ours, c.Base, c.Ours):
+	case o.base != nil && isUntouched(o.base, o.ours):
 		return o.theirs.Resource
 	}
 	var base *content.Resource
@@ -101,9 +101,7 @@ func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decision
 }
 
 // isUntouched reports whether a side has an object in the same file as the base, and did not change that file.
-func isUntouched(before, after *state, base, side content.Files) bool {
-	return before.File == after.File && alike(version(base, before.File), version(side, after.File))
-}
+func isUntouched(before, after *state) bool { return before.File == after.File && after.untouched }
 
 // isEdited reports whether we changed a value of the object or wrote a comment. Earlier releases dropped and moved comments in a file.
 func isEdited(o *object, base content.Files) bool {
