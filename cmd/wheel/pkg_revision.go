@@ -51,12 +51,15 @@ func pkgPullCommand() *cobra.Command {
 	command := revisionCommand("pull REVISION DIR", "Bring the files of a revision into a folder, merged with the changes there", func(command *cobra.Command, hub *packageHub, args []string) error {
 		return decisions.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
 			changed := 0
+			warn := func(warning merge.Warning) {
+				fmt.Fprintf(&hub.findings, "%s: warning: %s\n", warning.File, warning.Message)
+			}
 			err := hub.run(command, "pulling "+args[0], func(ctx context.Context, hub packages.Hub) error {
 				revision, err := hub.Get(ctx, args[0])
 				if err != nil {
 					return err
 				}
-				changed, err = hub.Pull(ctx, revision, args[1], merge.Options{Conflict: conflict, Resolve: resolve})
+				changed, err = hub.Pull(ctx, revision, args[1], merge.Options{Conflict: conflict, Resolve: resolve, Warn: warn})
 				return err
 			})
 			if err == nil {

@@ -198,3 +198,12 @@ func TestAResolutionOfNoConflictIsRefused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestAChangeThatIsNotTakenIsReported(t *testing.T) {
+	var files []string
+	options := merge.Options{SamePackage: true, Warn: func(warning merge.Warning) { files = append(files, warning.File) }}
+	merged, _, err := merge.Upgrade(merge.Sides{Base: content.Files{"a.md": "old"}, Ours: content.Files{}, Theirs: content.Files{"a.md": "new"}}, options)
+	if err != nil || len(merged) != 0 || len(files) != 1 || files[0] != "a.md" {
+		t.Errorf("got %v with warnings about %v: %v", merged, files, err)
+	}
+}

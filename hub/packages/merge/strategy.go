@@ -31,6 +31,8 @@ type Options struct {
 	SamePackage bool
 	// Cache has the results of equal merges. It may be nil.
 	Cache *Cache `json:"-"`
+	// Warn is called by Upgrade for each warning of a merge without conflicts. It may be nil.
+	Warn func(Warning) `json:"-"`
 }
 
 // Upgrade returns the package with the changes of both sides. Where conflicts remain it returns those, and no files.
@@ -38,6 +40,11 @@ func Upgrade(sides Sides, options Options) (content.Files, []v1alpha1.Conflict, 
 	result, err := UpgradeRendered(sides, options, nil)
 	if err != nil {
 		return nil, nil, err
+	}
+	if options.Warn != nil {
+		for _, warning := range result.Warnings {
+			options.Warn(warning)
+		}
 	}
 	return result.Files, result.Conflicts, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
@@ -67,6 +68,11 @@ func (r *Report) Add(before *Report) {
 	r.Collisions = append(before.Collisions, r.Collisions...)
 	if r.Render == nil {
 		r.Render = before.Render
+	} else if before.Render != nil { // functions repeat their results with each run, and an upgrade does not
+		warnings := slices.DeleteFunc(slices.Clone(before.Render.Result.Items), func(item v1alpha1.FunctionResult) bool {
+			return item.Image != string(v1alpha1.TaskTypeUpgrade)
+		})
+		r.Render.Result.Items = append(warnings, r.Render.Result.Items...)
 	}
 	if r.Upstream == "" && r.Lock == nil {
 		r.Upstream, r.Lock = before.Upstream, before.Lock

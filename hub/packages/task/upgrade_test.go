@@ -7,6 +7,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/render"
+	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -138,5 +139,16 @@ func TestACloneKeepsFilesThatTakeNoOrigin(t *testing.T) {
 	}
 	if got := with(cloned(t, files), "Kptfile", files["Kptfile"]); !maps.Equal(files, got) {
 		t.Error(show(got))
+	}
+}
+
+func TestTheWarningsOfAnUpgradeOutlastLaterTasks(t *testing.T) {
+	reportOf := func(items ...v1alpha1.FunctionResult) *task.Report {
+		return &task.Report{Render: &v1alpha1.RenderStatus{Result: v1alpha1.ResultList{Items: items}}}
+	}
+	report := reportOf(v1alpha1.FunctionResult{Image: "new"})
+	report.Add(reportOf(v1alpha1.FunctionResult{Image: "upgrade"}, v1alpha1.FunctionResult{Image: "old"}))
+	if items := report.Render.Result.Items; len(items) != 2 || items[0].Image != "upgrade" || items[1].Image != "new" {
+		t.Errorf("got %+v", items)
 	}
 }
