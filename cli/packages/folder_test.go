@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 func TestFoldersAreChangedToTheFilesOfAPackage(t *testing.T) {
@@ -94,5 +95,16 @@ func TestFilesOfMacOSAreNoPartOfAPackage(t *testing.T) {
 	}
 	if found, err := Read(dir); err != nil || !cmp.Equal(content.Files{"._mine": "1"}, found) {
 		t.Error(found, err)
+	}
+}
+
+func TestAMistakeNamesItsFolder(t *testing.T) {
+	dir := t.TempDir()
+	if _, err := Write(dir, nil, content.Files{"Kptfile": "{"}); err != nil {
+		t.Fatal(err)
+	}
+	_, err := sources{}.Revision(t.Context(), "", v1alpha1.PackageRevisionRef{Name: dir})
+	if err == nil || !strings.Contains(err.Error(), "in "+dir+": Kptfile:") {
+		t.Errorf("got %v", err)
 	}
 }

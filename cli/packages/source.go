@@ -76,7 +76,10 @@ func (s sources) Revision(ctx context.Context, _ string, reference v1alpha1.Pack
 	if _, ok := files[content.KptfileName]; !ok {
 		return nil, fmt.Errorf("%s is not a package: it has no Kptfile", reference.Name)
 	}
-	return &task.Package{Files: files, Name: filepath.ToSlash(path), Published: true}, content.Check(files)
+	if err := content.Check(files); err != nil {
+		return nil, fmt.Errorf("in %s: %w", reference.Name, err)
+	}
+	return &task.Package{Files: files, Name: filepath.ToSlash(path), Published: true}, nil
 }
 
 // Git implements task.Source. Where the server asks for credentials or has a private CA, git's own configuration is asked for them.

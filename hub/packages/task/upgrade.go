@@ -40,7 +40,7 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	}
 	if err == nil && !isOwn {
 		renderBase = h.renderOld(ctx)
-		sides, err = asClones(ctx, sides, config)
+		sides, err = asClones(ctx, sides, spec, config)
 	}
 	if err == nil && !isOwn && options.Strategy == "" {
 		options.Strategy, err = strategyOf(ours.Files)
@@ -79,16 +79,18 @@ func strategyOf(files content.Files) (v1alpha1.MergeStrategy, error) {
 }
 
 // asClones changes both upstream versions as a clone would, so that what nobody changed is the same on all sides.
-func asClones(ctx context.Context, sides merge.Sides, config Config) (merge.Sides, error) {
+func asClones(ctx context.Context, sides merge.Sides, spec v1alpha1.PackageUpgradeTaskSpec, config Config) (merge.Sides, error) {
 	own, err := content.Parse(content.KptfileName, sides.Ours[content.KptfileName])
 	if err != nil {
-		return sides, err
+		return sides, fmt.Errorf("in %s: %w", spec.LocalPackageRevisionRef.Name, err)
 	}
 	if sides.Base, err = asClone(ctx, sides.Base, own[0].GetName(), config); err != nil {
-		return sides, err
+		return sides, fmt.Errorf("in %s: %w", spec.OldUpstream.Name, err)
 	}
-	sides.Theirs, err = asClone(ctx, sides.Theirs, own[0].GetName(), config)
-	return sides, err
+	if sides.Theirs, err = asClone(ctx, sides.Theirs, own[0].GetName(), config); err != nil {
+		return sides, fmt.Errorf("in %s: %w", spec.NewUpstream.Name, err)
+	}
+	return sides, nil
 }
 
 // renderOld runs the mutators of an old version. If one fails, for instance because its image is gone, nothing is known to be output

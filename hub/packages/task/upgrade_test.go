@@ -152,3 +152,13 @@ func TestTheWarningsOfAnUpgradeOutlastLaterTasks(t *testing.T) {
 		t.Errorf("got %+v", items)
 	}
 }
+
+func TestAnUpgradeNamesTheBrokenSide(t *testing.T) {
+	good := content.Files{"Kptfile": kptfile("web")}
+	ours, broken := cloned(t, good), with(good, "a.yaml", "{")
+	for side, result := range map[string]upgrade{"old": upgraded(t, broken, ours, good, "", ""), "new": upgraded(t, good, ours, broken, "", "")} {
+		if result.err == nil || !strings.Contains(result.err.Error(), "in "+side+": a.yaml:") {
+			t.Errorf("%s: got %v", side, result.err)
+		}
+	}
+}
