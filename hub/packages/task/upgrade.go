@@ -42,8 +42,9 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 		renderBase = h.renderOld(ctx)
 		sides, err = asClones(ctx, sides, spec, config)
 	}
+	var warnings []merge.Warning
 	if err == nil && !isOwn && options.Strategy == "" {
-		options.Strategy, err = strategyOf(ours.Files)
+		options.Strategy, warnings, err = strategyOf(ours.Files, base.Files)
 	}
 	if err != nil {
 		return nil, err
@@ -59,6 +60,7 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	case merged.Files[content.KptfileName] == "":
 		return nil, errors.New("nothing would be left of the Kptfile")
 	}
+	merged.Warnings = append(warnings, merged.Warnings...)
 	before := base.Revision
 	report.Upstream, report.Lock = theirs.Revision, theirs.Lock
 	if isOwn { // a revision of its own brings the upstream of that one
@@ -70,12 +72,22 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	return merged, kptfile.Edit(merged.Files, ".", origin(report.Lock)...)
 }
 
-func strategyOf(files content.Files) (v1alpha1.MergeStrategy, error) {
-	read, err := kptfile.Read(files)
+// strategyOf returns the strategy of our Kptfile. A clone also copies the one with which its upstream takes its own upgrades, and that
+// must not discard our edits.
+func strategyOf(ours, base content.Files) (v1alpha1.MergeStrategy, []merge.Warning, error) {
+	read, err := kptfile.Read(ours)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	return v1alpha1.MergeStrategy(read.Upstream.UpdateStrategy), nil
+	strategy := v1alpha1.MergeStrategy(read.Upstream.UpdateStrategy)
+	if strategy != v1alpha1.ForceDeleteReplace && strategy != v1alpha1.CopyMerge {
+		return strategy, nil, nil
+	}
+	if upstream, err := kptfile.Read(base); err == nil && upstream.Upstream != read.Upstream {
+		return strategy, nil, nil
+	}
+	message := fmt.Sprintf("upstream.updateStrategy %s was copied from upstream, and is not applied: to discard your edits, name it as the strategy of the upgrade", strategy)
+	return "", []merge.Warning{{File: content.KptfileName, Message: message}}, nil
 }
 
 // asClones changes both upstream versions as a clone would, so that what nobody changed is the same on all sides.

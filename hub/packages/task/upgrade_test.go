@@ -31,6 +31,7 @@ func TestUpgradeCases(t *testing.T) {
 	noted := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
 	withSetter := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: apply-setters\n    configMap: {size: large}\n", "a.yaml", settings("a", "small # kpt-set: ${size}"))
 	selecting := with(namespaced, "Kptfile", namespaced["Kptfile"]+"    selectors: [{name: a}]\n")
+	replacing := with(plain, "Kptfile", kptfile("web")+"upstream:\n  updateStrategy: force-delete-replace\n")
 	type edit = func(content.Files) content.Files
 	replace := func(old, replacement string) edit {
 		return func(files content.Files) content.Files { return replaceAll(files, old, replacement) }
@@ -92,6 +93,12 @@ func TestUpgradeCases(t *testing.T) {
 		}},
 		"a strategy discards an edit": {base: plain, theirs: plain, edit: replace("one", "ours"), wantEdit: set(), strategy: v1alpha1.ForceDeleteReplace,
 			warning: "a.yaml: the strategy discards your changes"},
+		"our own strategy discards an edit": {base: plain, theirs: plain, warning: "a.yaml: the strategy discards your changes",
+			wantEdit: replace(strategy, strategy+"  updateStrategy: copy-merge\n"), edit: func(files content.Files) content.Files {
+				return replaceAll(replaceAll(files, "one", "ours"), strategy, strategy+"  updateStrategy: copy-merge\n")
+			}},
+		"upstream's strategy discards no edit": {base: replacing, theirs: replaceAll(replacing, "two", "theirs"), edit: replace("one", "ours"),
+			warning: "Kptfile: upstream.updateStrategy force-delete-replace was copied from upstream"},
 		"an unknown strategy": {base: plain, theirs: plain, edit: replace(strategy, strategy+"  updateStrategy: merge\n"), refusal: `unknown strategy "merge"`},
 	} {
 		t.Run(name, func(t *testing.T) {
