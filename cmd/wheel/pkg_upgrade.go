@@ -82,7 +82,10 @@ The command lists them and changes nothing, until you choose a side for all or f
 			"  wheel pkg upgrade deployments.shop.main --to blueprints.web.v2",
 		Args: cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			spec.LocalPackageRevisionRef.Name, spec.Strategy = args[0], v1alpha1.MergeStrategy(strategy)
+			spec.LocalPackageRevisionRef.Name = args[0]
+			if command.Flags().Changed("strategy") { // otherwise the Kptfile can name one
+				spec.Strategy = v1alpha1.MergeStrategy(strategy)
+			}
 			return decisions.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
 				spec.Conflict, spec.Resolve = conflict, resolve
 				if !isFolder(args[0]) {
@@ -104,8 +107,8 @@ The command lists them and changes nothing, until you choose a side for all or f
 	flags := command.Flags()
 	flags.StringVar(&spec.OldUpstream.Name, "from", "", "the old version of the upstream package; default: the one that the package was made from, if it is known")
 	flags.StringVar(&spec.NewUpstream.Name, "to", "", "the new version of the upstream package")
-	flags.StringVar(&strategy, "strategy", "",
-		"resource-merge, fast-forward, force-delete-replace or copy-merge; default: upstream.updateStrategy of the Kptfile, or else resource-merge")
+	flags.StringVar(&strategy, "strategy", string(v1alpha1.ResourceMerge),
+		"resource-merge, fast-forward, force-delete-replace or copy-merge; without the flag, upstream.updateStrategy of the Kptfile comes before the default")
 	_ = command.MarkFlagRequired("to") // fails for flags that are not there only
 	decisions.addFlags(command)
 	hub.addFlags(command)
