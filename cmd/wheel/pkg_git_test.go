@@ -99,7 +99,7 @@ func TestACatalogWithVersions(t *testing.T) {
 	}
 	w.patch(draft, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": "bob", "resources": %q}}}`, draft.Status.Resources)) // the command would wait too
 	shows("get packagerevision", "has changes that belong to no revision", "wheel pkg edit catalog.web.v2-0-0")
-	does("delete catalog.web.main", "is deleted")
+	w.patch(draft, `{"spec": {"lifecycle": "Proposed", "approval": null}}`)
 	does("edit catalog.web.v2-0-0", "catalog.web.draft-1 is a draft now")
 	does("pull catalog.web.draft-1 next", "files changed")
 
