@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 
 	"wheelwright.dev/wheelwright/internal/handover"
 )
@@ -21,7 +22,7 @@ func introduce(objects, dryRuns []*unstructured.Unstructured) {
 	for _, object := range objects {
 		annotations := object.GetAnnotations()
 		if delete(annotations, handover.ReleaseAnnotation); len(generations) > 1 && object.GetKind() == "Application" {
-			annotations[handover.ReleaseAnnotation] = string(encoded)
+			annotations = labels.Merge(annotations, labels.Set{handover.ReleaseAnnotation: string(encoded)})
 		}
 		object.SetAnnotations(annotations)
 	}
