@@ -20,7 +20,10 @@ func deletingStatus(app *corev1alpha1.Application, left []dispatch.Work) corev1a
 	for _, work := range left {
 		clusters.Insert(work.Cluster)
 	}
-	setter(&next, app.Generation)(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, fmt.Sprintf(
-		"waiting for %s to be deleted from %s", condition.Count(len(left), "object"), rollout.Quoted(sets.List(clusters))))
+	message := fmt.Sprintf("waiting for %s to be deleted from %s", condition.Count(len(left), "object"), rollout.Quoted(sets.List(clusters)))
+	if wait := rollout.HandoverWait(left); wait != "" {
+		message += "; " + wait
+	}
+	setter(&next, app.Generation)(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, message)
 	return next
 }

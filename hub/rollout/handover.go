@@ -3,11 +3,13 @@ package rollout
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/handover"
@@ -240,6 +242,29 @@ func (e *Engine) mayWithdraw(ctx context.Context, work dispatch.Work) (bool, err
 		return err == nil, err
 	}
 	return s.release(ctx, work, true)
+}
+
+// HandoverWait explains why one of these works is released but not withdrawn yet. It is empty if there is none.
+func HandoverWait(works []dispatch.Work) string {
+	awaited, isWaiting := sets.New[string](), false
+	for _, work := range works {
+		statement := handover.Of(work.Annotations)
+		if work.Deleting || statement == nil || !statement.Release {
+			continue
+		}
+		isWaiting = true
+		awaited.Insert(statement.Unknown...)
+		for _, successor := range statement.Successors {
+			awaited.Insert("Component " + successor.Name)
+		}
+	}
+	switch {
+	case !isWaiting:
+		return ""
+	case len(awaited) == 0:
+		return "other Applications of the namespace may take over objects, and are not delivered yet: fix, pause or delete them"
+	}
+	return fmt.Sprintf("%s may take over objects, and must be delivered first", Quoted(sets.List(awaited)))
 }
 
 // release lets others adopt the objects of a work, and reports whether all that may want them are on the cluster. Unless the work is due

@@ -220,3 +220,24 @@ func TestHandoverLeavesOldAgentsAlone(t *testing.T) {
 	c.reconcile("app", "a1 b1", nil, "+a +b")
 	c.reconcile("app", "a2 c1", nil, "+a +c -b")
 }
+
+func TestHandoverWaitNamesWhatIsAwaited(t *testing.T) {
+	successors := []handover.Successor{{Name: "shop-new"}}
+	for _, row := range []struct {
+		statement *handover.Statement
+		deleting  bool
+		want      string
+	}{
+		{nil, false, ""},
+		{&handover.Statement{Successors: successors}, false, ""},
+		{&handover.Statement{Release: true, Successors: successors}, true, ""},
+		{&handover.Statement{Release: true, Successors: successors}, false, "Component shop-new"},
+		{&handover.Statement{Release: true, Unknown: []string{"Application refused"}}, false, "Application refused"},
+		{&handover.Statement{Release: true}, false, "other Applications of the namespace"},
+	} {
+		got := HandoverWait([]dispatch.Work{{Deleting: row.deleting, Annotations: map[string]string{handover.Annotation: row.statement.Encode()}}})
+		if !strings.Contains(got, row.want) || (got == "") != (row.want == "") {
+			t.Errorf("%+v gives %q, want %q", row.statement, got, row.want)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/teardown"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // Removal is what decides which works of an owner go.
@@ -100,6 +101,11 @@ func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
 	left.Retained = retained
 	next, failure := r.confirmed(ctx, r.obsolete())
 	deselected, err := r.deselected(ctx, left.Leaving)
+	for i, one := range left.Leaving {
+		if wait := HandoverWait(r.Works[one.Cluster]); wait != "" && one.Problem == deleting {
+			left.Leaving[i].Problem = Problem{condition.ReasonWaiting, wait}
+		}
+	}
 	return left, errors.Join(unasked, failure, err, e.prepareHandover(ctx, r.Works, r.Wanted), e.withdraw(ctx, append(next, deselected...)))
 }
 
