@@ -83,7 +83,7 @@ func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space,
 	switch {
 	case space.Spec.Target == nil && plan.frozen != "" && space.Status.Release != nil:
 		failure = r.pause(ctx, space, present(space, there))
-		describe(space, present(space, there), nil, condition.ReasonPaused, plan.frozen)
+		describe(space, present(space, there), nil, nil, condition.ReasonPaused, plan.frozen)
 		setter(space)(condition.Ready, metav1.ConditionFalse, condition.ReasonPaused, "spec.target was removed, and the release stays: "+plan.frozen)
 	case space.Spec.Target == nil || len(published) == 0 && space.Status.Release == nil:
 		plan.retire = space.Spec.Target == nil && plan.frozen == ""
@@ -127,8 +127,8 @@ func (r *Reconciler) deliver(
 	if len(published) > 0 {
 		newest = &published[len(published)-1]
 	}
-	describe(space, present(space, there), newest, reason, kept)
 	plan.retire = wanted != nil && failure == nil
+	describe(space, present(space, there), plan.remaining(space, there), newest, reason, kept)
 	return failure
 }
 

@@ -162,6 +162,14 @@ func judge(object released) metav1.Condition {
 	return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: name + ": " + object.ready.Message}
 }
 
+func judgeRemaining(object released) metav1.Condition {
+	message := fmt.Sprintf("%s %s is no longer released, and has not left its clusters yet", object.kind, object.GetName())
+	if object.current && object.ready.Reason == condition.ReasonRetiring {
+		message = object.ready.Message
+	}
+	return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: message}
+}
+
 func severity(one metav1.Condition) int {
 	switch {
 	case one.Status == metav1.ConditionTrue:
@@ -183,10 +191,13 @@ func setter(space *changev1alpha1.Space) func(typ string, status metav1.Conditio
 }
 
 // describe writes the conditions of a release. Where the newest revision is not released, or not on, reason and kept say why. It is nil where all were
-// deleted.
-func describe(space *changev1alpha1.Space, objects []released, newest *packagev1alpha1.PackageRevision, reason, kept string) {
+// deleted. A release is not complete, and opens no gate, while objects that it dropped are remaining.
+func describe(space *changev1alpha1.Space, objects, remaining []released, newest *packagev1alpha1.PackageRevision, reason, kept string) {
 	set := setter(space)
 	clusters, synced, healthy := sum(objects)
+	if len(remaining) > 0 && healthy.Status != metav1.ConditionFalse {
+		healthy = judgeRemaining(remaining[0])
+	}
 	space.Status.Clusters = clusters
 	release := space.Status.Release
 	if release == nil {

@@ -65,6 +65,17 @@ func (p removal) next(space *changev1alpha1.Space, object released, protection a
 	return next
 }
 
+// remaining are the objects that the release dropped and that available clusters still have, by name.
+func (p removal) remaining(space *changev1alpha1.Space, there []released) []released {
+	return slices.DeleteFunc(sortedByName(outdated(space, there)), func(object released) bool {
+		app, isApplication := object.Object.(*corev1alpha1.Application)
+		isRetiring := isApplication && app.Spec.Retirement != nil
+		hasLeft := isRetiring && object.current && (object.ready.Reason == condition.ReasonRetired || object.ready.Reason == condition.ReasonClustersOffline)
+		// Without p.retire, it can belong to a newer release that was only partly written.
+		return hasLeft || !object.GetDeletionTimestamp().IsZero() || !p.retire && !isRetiring
+	})
+}
+
 // retire has an Application leave its clusters behind the present release. It keeps its own strategy and protection, if it has them.
 func retire(app *corev1alpha1.Application, space *changev1alpha1.Space, successors []string) {
 	if app.Spec.Retirement != nil {

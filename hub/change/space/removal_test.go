@@ -3,13 +3,16 @@ package space
 import (
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"wheelwright.dev/wheelwright/hub/application"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 func TestWhatHoldsARemoval(t *testing.T) {
@@ -34,6 +37,40 @@ func TestWhatHoldsARemoval(t *testing.T) {
 			next := row.plan.next(space, readApplication(&corev1alpha1.Application{ObjectMeta: want.object}), application.Protection{}).(*corev1alpha1.Application)
 			if next.Annotations[corev1alpha1.HoldRemovalAnnotation] != want.hold || (next.Spec.Retirement != nil) != want.retires {
 				t.Errorf("%s: %s has %v and %+v", name, next.UID, next.Annotations, next.Spec.Retirement)
+			}
+		}
+	}
+}
+
+// A revision that only drops an Application must not count as proven in a stage that still runs it.
+func TestAReleaseIsNotHealthyWhileWhatItDroppedRemains(t *testing.T) {
+	dropped := func(reason string, observed int64) released {
+		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: "dropped", UID: "dropped", Generation: 2}}
+		app.Status.ObservedGeneration, app.Status.Conditions = observed, []metav1.Condition{{Type: condition.Ready, Reason: reason}}
+		if reason != condition.ReasonHealthy {
+			app.Spec.Retirement = &corev1alpha1.Retirement{}
+		}
+		return readApplication(app)
+	}
+	kept := released{Object: &corev1alpha1.Application{}, current: true, synced: true, ready: metav1.Condition{Status: metav1.ConditionTrue}}
+	for name, row := range map[string]struct {
+		plan    removal
+		object  released
+		healthy bool
+	}{
+		"just dropped":                  {removal{retire: true}, dropped(condition.ReasonHealthy, 2), false},
+		"retiring":                      {removal{retire: true}, dropped(condition.ReasonRetiring, 2), false},
+		"held by a window":              {removal{frozen: "window"}, dropped(condition.ReasonRetiring, 2), false},
+		"an outdated status":            {removal{retire: true}, dropped(condition.ReasonClustersOffline, 1), false},
+		"only on unavailable clusters":  {removal{retire: true}, dropped(condition.ReasonClustersOffline, 2), true},
+		"retired":                       {removal{retire: true}, dropped(condition.ReasonRetired, 2), true},
+		"of a release that was refused": {removal{}, dropped(condition.ReasonHealthy, 2), true},
+	} {
+		space := &changev1alpha1.Space{Status: changev1alpha1.SpaceStatus{Release: &changev1alpha1.Release{}}}
+		describe(space, []released{kept}, row.plan.remaining(space, []released{row.object}), &packagev1alpha1.PackageRevision{}, "", "")
+		for _, typ := range []string{condition.Healthy, condition.Succeeded, condition.Ready} {
+			if got := meta.IsStatusConditionTrue(space.Status.Conditions, typ); got != row.healthy {
+				t.Errorf("%s: %s is %t, want %t", name, typ, got, row.healthy)
 			}
 		}
 	}

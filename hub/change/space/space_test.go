@@ -117,7 +117,7 @@ func TestAnotherRevisionOfTheSameNameIsReleased(t *testing.T) {
 	revision.Status.Revision, revision.Status.Resources = 1, "shop.shop.v1"
 	space := &changev1alpha1.Space{}
 	note(space, revision, nil, metav1.Now())
-	describe(space, []released{readApplication(&corev1alpha1.Application{})}, revision, "", "")
+	describe(space, []released{readApplication(&corev1alpha1.Application{})}, nil, revision, "", "")
 	if isDue(space, revision, nil) {
 		t.Error("what is released is due")
 	}
@@ -126,7 +126,7 @@ func TestAnotherRevisionOfTheSameNameIsReleased(t *testing.T) {
 	if !isDue(space, other, nil) {
 		t.Error("another revision is not due")
 	}
-	describe(space, nil, other, condition.ReasonPaused, "the window is closed")
+	describe(space, nil, nil, other, condition.ReasonPaused, "the window is closed")
 	if ready := meta.FindStatusCondition(space.Status.Conditions, condition.Ready); ready.Message != "revision 1 is not released, and the former revision 1 stays: the window is closed" {
 		t.Errorf("it says %s", ready.Message)
 	}
