@@ -118,6 +118,7 @@ func (r *Reconciler) changeContents(ctx context.Context, revision *v1alpha1.Pack
 		return err
 	}
 	noteContents(status, outcome, cause, r.now())
+	noteMergeWarnings(status, outcome.Render)
 	if next == stepResources {
 		status.Pushed = spec.Resources
 	} else {

@@ -51,6 +51,30 @@ func noteContents(status *v1alpha1.PackageRevisionStatus, outcome *engine.Outcom
 	}
 }
 
+// noteMergeWarnings keeps the warnings of an upgrade in a condition, because the render status of the contents does not outlast the draft.
+func noteMergeWarnings(status *v1alpha1.PackageRevisionStatus, rendered *v1alpha1.RenderStatus) {
+	if rendered == nil {
+		return
+	}
+	var warnings []string
+	for _, item := range rendered.Result.Items {
+		if item.Image != string(v1alpha1.TaskTypeUpgrade) {
+			continue
+		}
+		for _, result := range item.Results {
+			if result.File != nil {
+				result.Message = result.File.Path + ": " + result.Message
+			}
+			warnings = append(warnings, result.Message)
+		}
+	}
+	if len(warnings) > 0 {
+		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
+			Type: condition.MergeWarnings, Status: metav1.ConditionTrue, Reason: condition.MergeWarnings, Message: condition.Message(strings.Join(warnings, "; ")),
+		})
+	}
+}
+
 // noteReport records what the last change had to say, whether it succeeded or not.
 func noteReport(status *v1alpha1.PackageRevisionStatus, outcome *engine.Outcome, failure error) {
 	status.Conflicts, status.ConflictCount = nil, 0

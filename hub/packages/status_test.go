@@ -29,3 +29,19 @@ func TestWhatStaysSoInGitIsNotTriedAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeWarningsOutlastLaterChangesOfTheDraft(t *testing.T) {
+	status, rendered := &v1alpha1.PackageRevisionStatus{}, &v1alpha1.RenderStatus{}
+	rendered.Result.Items = []v1alpha1.FunctionResult{{Image: "set-labels", Results: []v1alpha1.ResultItem{{Message: "of a function"}}}}
+	if noteMergeWarnings(status, rendered); len(status.Conditions) != 0 {
+		t.Errorf("the results of a function give %v", status.Conditions)
+	}
+	upgraded := rendered.DeepCopy()
+	upgraded.Result.Items = append(upgraded.Result.Items, v1alpha1.FunctionResult{
+		Image: string(v1alpha1.TaskTypeUpgrade), Results: []v1alpha1.ResultItem{{Message: "it stays deleted", File: &v1alpha1.ResultFile{Path: "a.yaml"}}},
+	})
+	noteMergeWarnings(status, upgraded)
+	if noteMergeWarnings(status, rendered); len(status.Conditions) != 1 || status.Conditions[0].Message != "a.yaml: it stays deleted" {
+		t.Errorf("the conditions are %v", status.Conditions)
+	}
+}

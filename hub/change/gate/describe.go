@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
@@ -72,6 +73,23 @@ func (l *look) describeStages() {
 	}
 }
 
+// mergeWarnings are those of the revisions that the order has published. Nobody else sees the merges that an order makes.
+func (l *look) mergeWarnings() []string {
+	var warnings []string
+	for name, space := range l.Spaces {
+		for _, revision := range l.published(space) {
+			if found := meta.FindStatusCondition(revision.Status.Conditions, condition.MergeWarnings); found != nil && HasMade(l.Order, revision) {
+				warnings = append(warnings, fmt.Sprintf("the merge into Space %s (PackageRevision %s) warns: %.500s", name, revision.Name, found.Message))
+			}
+		}
+	}
+	slices.Sort(warnings)
+	if more := len(warnings) - maxHeld; more > 0 {
+		return append(warnings[:maxHeld], fmt.Sprintf("%d more PackageRevisions have the condition %s", more, condition.MergeWarnings))
+	}
+	return warnings
+}
+
 // addWarnings reports what the order holds, leaves behind or ignores. The message of an order that ends names what stays held.
 func (l *look) addWarnings() {
 	l.made.Warnings = append(l.made.Warnings, l.leftInBase()...)
@@ -84,6 +102,7 @@ func (l *look) addWarnings() {
 			l.made.Warnings = append(l.made.Warnings, fmt.Sprintf("decision %d has no effect: ChangeWorkflow %s has no stage %s", one.Number, l.workflow.Name, one.Stage))
 		}
 	}
+	l.made.Warnings = append(l.made.Warnings, l.mergeWarnings()...)
 	l.made.Withheld = Withholds(l.Facts)
 	for _, one := range l.made.Withheld[:min(len(l.made.Withheld), maxHeld)] {
 		l.made.Warnings = append(l.made.Warnings, one.String())

@@ -5,12 +5,27 @@ import (
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 func inScope(spaces ...string) func(*changev1alpha1.ChangeOrderSpec) {
 	return func(spec *changev1alpha1.ChangeOrderSpec) { spec.InScopeSpaces = spaces }
+}
+
+func TestAnOrderListsTheWarningsOfItsOwnMerges(t *testing.T) {
+	f := newFleet(t)
+	f.change("change")
+	f.run()
+	for i := range f.Revisions {
+		f.Revisions[i].Status.Conditions = append(f.Revisions[i].Status.Conditions, metav1.Condition{Type: condition.MergeWarnings, Message: "it stays deleted"})
+	}
+	if got := f.run().Warnings; len(got) != 2 || !contains(got[0], "Space shop-dev") || !contains(got[1], "shop-staging.r2) warns: it stays deleted") {
+		t.Errorf("it warns %q", got)
+	}
 }
 
 func TestAnOrderEndsWithItsScope(t *testing.T) {

@@ -96,6 +96,9 @@ func (r *Result) warnOfOverwritten(edited changes) error {
 			upstream = o.ours.YNode()
 		}
 		overwritten("", o.theirs.YNode(), upstream, o.base.YNode(), func(path, value string) {
+			if o.base.GetKind() == "Secret" { // warnings reach the status of ChangeOrders
+				value = "(hidden)"
+			}
 			message := fmt.Sprintf("%s %s: the pipeline overwrites your value %s: change its configuration instead", o.base.Identity(), path, value)
 			r.Warnings = append(r.Warnings, Warning{File: o.base.File, Message: message})
 		})
