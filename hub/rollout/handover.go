@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -132,7 +133,7 @@ func (c *cluster) handoverFor(ctx context.Context, object Object) (*handover.Sta
 	}
 	// A Component that others wait for needs a statement even if it names nobody: its sequence tells them that it is newer.
 	mayBeAwaited := len(own.Siblings) > 0 || slices.ContainsFunc(c.works, func(work dispatch.Work) bool { return names(work, object.Content.AsSuccessor()) })
-	if !mayBeAwaited && (at < 0 || len(own.Objects) < 2) {
+	if !mayBeAwaited && (len(c.works) == 0 || len(own.Objects) < 2) {
 		return nil, nil
 	}
 	if c.statement == nil { // before the first write, which makes the cache stale
@@ -145,8 +146,13 @@ func (c *cluster) handoverFor(ctx context.Context, object Object) (*handover.Sta
 		}
 		c.statement = s.statement()
 	}
-	isOther := func(successor handover.Successor) bool { return successor != object.Content.AsSuccessor() }
-	if !mayBeAwaited && !slices.ContainsFunc(c.statement.Successors, isOther) {
+	// A new Component has nothing to give. It may need to take from one whose update waits for it.
+	isConcerned := func(successor handover.Successor) bool {
+		return successor != object.Content.AsSuccessor() && (at >= 0 || slices.ContainsFunc(c.works, func(work dispatch.Work) bool {
+			return work.Name == workOf(successor) && !strings.HasPrefix(work.Annotations[dispatch.RevisionAnnotation], successor.Digest)
+		}))
+	}
+	if !mayBeAwaited && !slices.ContainsFunc(c.statement.Successors, isConcerned) {
 		return nil, nil
 	}
 	return c.statement, nil

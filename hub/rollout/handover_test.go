@@ -184,6 +184,13 @@ func TestHandoverRepairsStatementsOfRevertedChanges(t *testing.T) {
 	c.reconcile("app", "a2 b1 c1", nil, "")
 }
 
+func TestHandoverTellsANewDependencyOfTheUpdateThatWaitsForIt(t *testing.T) {
+	c := newHandoverCluster(t)
+	c.reconcile("app", "a1", nil, "+a")
+	c.arrive(true)
+	c.reconcile("app", "b1 a2*", nil, "+b:a")
+}
+
 func TestHandoverWaitsForSiblings(t *testing.T) {
 	c := newHandoverCluster(t)
 	c.reconcile("one", "a1", peer("two"), "+a?")

@@ -55,6 +55,23 @@ func TestObjectsPassToAnApplicationThatWasAddedFirst(t *testing.T) {
 	}
 }
 
+// The update that drops the object waits until its new owner is healthy.
+func TestObjectsPassFromADependentToItsDependency(t *testing.T) {
+	namespace, typ := newNamespace(t), newObjectsDefinition(t)
+	app := newApplication(t, namespace, "shop", onClusters("dev-eu"), component("web", typ, objects(namedConfig("db"), namedConfig("web"))))
+	awaitReady(t, app)
+	before := uidsOnSpoke(t, namespace, "db", "web")
+	edit(t, app, func(app *corev1alpha1.Application) {
+		app.Spec.Components = nil
+		component("db", typ, objects(namedConfig("db")))(app)
+		component("web", typ, objects(namedConfig("web")), "db")(app)
+	})
+	awaitReady(t, app)
+	if after := uidsOnSpoke(t, namespace, "db", "web"); !maps.Equal(before, after) {
+		t.Errorf("the UIDs went from %v to %v", before, after)
+	}
+}
+
 func TestARenameThatKeepsTheFullNameChangesNothing(t *testing.T) {
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	renamed := func(app *corev1alpha1.Application) {

@@ -72,7 +72,7 @@ func (g *Guard) FreeNodePorts(ctx context.Context, wanted *unstructured.Unstruct
 		if !owned || isToRetain(holder) || len(object.Sharers(holder.Annotations)) > 0 {
 			continue
 		}
-		if !g.Board.MayAdopt(ctx, g.Owner, owner, key, holder) || g.isWanted(ctx, key) {
+		if !g.Board.MayAdopt(ctx, g.Owner, owner, key, holder) || g.isWantedNext(ctx, key) {
 			if owner == g.Owner {
 				continue // the API server reports the conflict
 			}
@@ -85,6 +85,15 @@ func (g *Guard) FreeNodePorts(ctx context.Context, wanted *unstructured.Unstruct
 		freed = true
 	}
 	return freed, nil
+}
+
+// isWantedNext is isWanted without the Components whose content is about to be replaced.
+func (g *Guard) isWantedNext(ctx context.Context, key object.Key) (wanted bool) {
+	g.Board.look(ctx, g.Owner, func(v view) bool {
+		wanted = v.self.wants(key) || slices.ContainsFunc(v.others(), func(other *entry) bool { return other.wants(key) && !v.supersedes(other) })
+		return true
+	})
+	return wanted
 }
 
 // HasNeighbors reports whether another Component shares the namespace of owner, or owner is nested.

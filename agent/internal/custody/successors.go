@@ -303,6 +303,19 @@ func (v view) hasReleased(owner *entry, key object.Key, live metav1.Object) bool
 	return v.leaves(owner) || owner.isRecorded() && !owner.wants(key)
 }
 
+// supersedes reports whether the change that self belongs to replaces the content that another Component still has. What that wants no
+// longer counts against self: its update may be waiting for self to become healthy.
+func (v view) supersedes(other *entry) bool {
+	lineage, otherLineage := v.lineage(v.self), v.lineage(other)
+	own, theirs := lineage[len(lineage)-1], otherLineage[len(otherLineage)-1]
+	isOutdated := func(one *entry) bool {
+		return slices.ContainsFunc(own.Handover.Successors, func(successor handover.Successor) bool {
+			return successor.Namespace == one.Owner.Namespace && successor.Name == one.Owner.Name && !strings.HasPrefix(one.Revision, successor.Digest)
+		})
+	}
+	return isOutdated(theirs) && !isOutdated(own) && theirs.Handover.Sequence <= own.Handover.Sequence
+}
+
 // Leaves reports whether a Component is being deleted, or is about to be. b may be nil.
 func (b *Board) Leaves(ctx context.Context, owner object.Owner) (leaves bool) {
 	b.look(ctx, owner, func(v view) bool {
@@ -316,7 +329,7 @@ func (b *Board) Leaves(ctx context.Context, owner object.Owner) (leaves bool) {
 func (b *Board) MayAdopt(ctx context.Context, adopter, owner object.Owner, key object.Key, live metav1.Object) (may bool) {
 	b.look(ctx, adopter, func(v view) bool {
 		found, _ := v.current(nameOf(owner))
-		if may = found != nil && found.Owner == owner && !v.leaves(v.self) && v.hasReleased(found, key, live); !may {
+		if may = found != nil && found.Owner == owner && !v.leaves(v.self) && (v.hasReleased(found, key, live) || v.supersedes(found)); !may {
 			v.subscribe(adopter, owner.Namespace)
 		}
 		return true
@@ -403,7 +416,8 @@ func (b *Board) ReleaseOwnerOf(ctx context.Context, asker, owner object.Owner) (
 		found, exists := v.current(nameOf(owner))
 		described = ReleaseOwner{Exists: exists && (found == nil || found.Owner == owner), Awaitable: v.self.Dispatched}
 		if described.Exists && found != nil {
-			described.Leaves, described.SameIdentity = v.leaves(found) && !v.leaves(v.self), sameIdentity(v.self, found)
+			described.SameIdentity = sameIdentity(v.self, found)
+			described.Leaves = (v.leaves(found) || described.SameIdentity && v.supersedes(found)) && !v.leaves(v.self)
 		}
 		return true
 	})
