@@ -144,8 +144,13 @@ func (v view) awaited() string {
 	for _, one := range lineage {
 		if one.Parent != nil {
 			v.subscribe(v.self.Owner, one.Parent.Namespace)
-			if parent, exists := v.current(nameOf(*one.Parent)); parent == nil && exists {
+			parent, exists := v.current(nameOf(*one.Parent))
+			if parent == nil && exists {
 				return "Component " + one.Parent.Name
+			}
+			// Somebody deleted a child that is still wanted. That is no handover, and the parent waits to create it again.
+			if parent != nil && one.Deleting && !v.leaves(parent) && parent.wants(keyOf(one.Owner)) {
+				break
 			}
 		}
 		if !v.leaves(one) && !(v.byHelm && one == v.self) {
