@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/hub/application"
+	hubapplication "wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/internal/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -160,7 +160,7 @@ func causeOf(ctx context.Context, app *corev1alpha1.Application, reading corev1a
 	}
 	ctx, cancel := context.WithTimeout(ctx, clusterPatience)
 	defer cancel()
-	key := client.ObjectKey{Namespace: app.Namespace, Name: application.ComponentName(app, reading.Component)}
+	key := client.ObjectKey{Namespace: app.Namespace, Name: hubapplication.ComponentName(app, reading.Component)}
 	answer, err := ask(ctx, key, reading.Cluster, reach)
 	if errors.As(err, new(*live.AbsentError)) {
 		cause.Because = fmt.Sprintf("%s. The cluster does not have Component %s.", detail(reading.Message), key)
