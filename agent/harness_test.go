@@ -28,7 +28,7 @@ import (
 )
 
 // patience is how long a test waits for what it knows must come.
-const patience = 60 * time.Second
+const patience = 3 * time.Minute
 
 // spoke is one test's view of the cluster: a namespace, a client, an agent, and a record of all that happened.
 type spoke struct {

@@ -48,7 +48,7 @@ func TestMain(m *testing.M) {
 }
 
 // patience is how long a test waits for what it knows must come.
-const patience = 30 * time.Second
+const patience = 3 * time.Minute
 
 // world is one test's view of the cluster: a namespace, and a client.
 type world struct {

@@ -55,6 +55,7 @@ func deploy(helm *action.Configuration, name, namespace string, chart *chart.Cha
 	if errors.Is(err, driver.ErrNoDeployedReleases) || errors.Is(err, driver.ErrReleaseNotFound) {
 		install := action.NewInstall(helm)
 		install.ReleaseName, install.Namespace, install.Replace = name, namespace, true
+		install.DisableOpenAPIValidation = true // parsing the schemas of all CRDs takes most of the time
 		return install.Run(chart, values)
 	}
 	if err != nil {
@@ -63,6 +64,7 @@ func deploy(helm *action.Configuration, name, namespace string, chart *chart.Cha
 	upgrade := func(dry bool) (*release.Release, error) {
 		upgrade := action.NewUpgrade(helm)
 		upgrade.Namespace, upgrade.DryRun, upgrade.ResetValues = namespace, dry, true
+		upgrade.DisableOpenAPIValidation = true
 		return upgrade.Run(name, chart, values)
 	}
 	candidate, err := upgrade(true)

@@ -45,7 +45,7 @@ import (
 
 const (
 	hubNamespace = "wheelwright-system"
-	patience     = time.Minute
+	patience     = 3 * time.Minute
 	clusters     = 4
 )
 

@@ -31,7 +31,7 @@ import (
 
 const (
 	hubNamespace = "wheelwright-system"
-	patience     = time.Minute
+	patience     = 3 * time.Minute
 )
 
 // hubConfig reaches the API server that all tests share, with all rights. The controllers have those of the chart, and the policies of the

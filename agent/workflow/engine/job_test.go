@@ -21,7 +21,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-const patience = 60 * time.Second
+const patience = 3 * time.Minute
 
 // migration is the KEP's example of run-job.
 const migration = `

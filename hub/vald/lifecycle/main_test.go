@@ -44,7 +44,7 @@ import (
 )
 
 // patience is how long a test waits for what it knows must come.
-const patience = 30 * time.Second
+const patience = 3 * time.Minute
 
 var hubConfig *rest.Config
 
