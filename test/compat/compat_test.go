@@ -40,7 +40,11 @@ func TestCRDs(t *testing.T) {
 		return tree(t, map[string]string{"manifests/crds/a_b.yaml": "spec: {versions: [{served: true, schema: {openAPIV3Schema: {" + schema + "}}}]}"})
 	}
 	const guarded = `properties: {a: {}}, x-kubernetes-validations: [{rule: "!has(self.a) || self.a > 1"}]`
+	rule := func(text string) string { return `x-kubernetes-validations: [{rule: "` + text + `"}]` }
 	for _, c := range [][]string{ // old, current, findings
+		{rule("self.all(c, size(c.a) < 9)"), rule("self.all(c, has(c.b) || size(c.a) < 9)")},
+		{rule("self.all(c, size(c.a) < 9)"), rule("self.all(c, has(c.b) || size(c.a) < 8)"), "new rule"},
+		{rule("self.all(c, c.a) == false"), rule("self.all(c, has(c.b) || c.a) == false"), "new rule"},
 		{"properties: {a: {}}", "properties: {a: {}, b: {required: [c]}}"},
 		{"items: {properties: {a: {}}}", "items: {properties: {b: {}}}", "[*].a: removed"},
 		{"additionalProperties: {type: string}", "additionalProperties: {type: integer}", "type changed"},

@@ -74,7 +74,7 @@ func (r *report) schema(where string, old, current *schema) {
 		}
 	}
 	for _, rule := range missing(rules(current), rules(old)) {
-		if !guardsNewField(rule, old, current) {
+		if !guardsNewField(rule, old, current) && !slices.Contains(rules(old), withoutExemption(rule)) {
 			r.addf(where, "new rule %q: only a rule that starts with '!has(self.NEWFIELD) ||' is known to accept existing objects", rule)
 		}
 	}
@@ -87,6 +87,12 @@ func (r *report) schema(where string, old, current *schema) {
 	}
 	r.schema(where+"[*]", elements(old), elements(current))
 }
+
+// exemption matches a rule that holds for all items of a list, unless they have a field.
+var exemption = regexp.MustCompile(`^([\w.]+\.all\(\w+, )has\([\w.]+\) \|\| ([^()?]*(?:\([^()]*\)[^()?]*)*\))$`)
+
+// withoutExemption returns the stricter rule that exempts no item. Whatever that accepts, the rule accepts too.
+func withoutExemption(rule string) string { return exemption.ReplaceAllString(rule, "$1$2") }
 
 func (r *report) keywords(where string, old, current *schema) {
 	junctors := func(s *schema) schema { return schema{AllOf: s.AllOf, AnyOf: s.AnyOf, OneOf: s.OneOf, Not: s.Not} }
