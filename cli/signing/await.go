@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
-	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -36,9 +35,12 @@ func (h Hub) await(ctx context.Context, what string, left func(context.Context) 
 		poll = time.Second
 	}
 	news, done := h.Steps.Follow(what)
-	err := wait.PollUntilContextCancel(ctx, poll, true, func(ctx context.Context) (bool, error) {
+	var took time.Duration
+	// A list of a large hub's works takes seconds, and must leave the API server time for the hub's writes.
+	err := wait.DelayFunc(func() time.Duration { return max(poll, 4*took) }).Until(ctx, true, true, func(ctx context.Context) (bool, error) {
+		began := time.Now()
 		names, err := left(ctx)
-		if len(names) > 0 {
+		if took = time.Since(began); len(names) > 0 {
 			news("waiting for " + some(names))
 		}
 		return len(names) == 0, err
@@ -56,15 +58,15 @@ func some(names []string) string {
 }
 
 // awaitTrust waits until the addon has brought the keys of ring, or later ones, to every cluster that is reached.
-func (h Hub) awaitTrust(ctx context.Context, what string, ring *sign.Ring) error {
+func (h Hub) awaitTrust(ctx context.Context, what string, ring *sign.Ring, clusters *reach) error {
 	known := map[string]bool{}
 	return h.await(ctx, what, func(ctx context.Context) ([]string, error) {
-		reached, err := h.reached(ctx)
+		err := clusters.update(ctx, h.Client)
 		if err != nil {
 			return nil, err
 		}
 		var left []string
-		for cluster := range reached {
+		for cluster := range clusters.reachable {
 			if !known[cluster] {
 				if known[cluster], err = h.knows(ctx, cluster, ring.Version); err != nil {
 					return nil, err
@@ -80,14 +82,13 @@ func (h Hub) awaitTrust(ctx context.Context, what string, ring *sign.Ring) error
 
 // awaitEpoch waits until what works carry to clusters that are reached is signed in the current epoch. What is being deleted is not signed
 // again, and can stay for long. Agents delete it as they have accepted it, whichever keys are dropped.
-func (h Hub) awaitEpoch(ctx context.Context, what string, ring *sign.Ring) error {
+func (h Hub) awaitEpoch(ctx context.Context, what string, ring *sign.Ring, clusters *reach) error {
 	return h.await(ctx, what, func(ctx context.Context) ([]string, error) {
 		works, err := h.works(ctx, ring.SigningEpoch())
 		if len(works) == 0 || err != nil {
 			return nil, err
 		}
-		reached, err := h.reached(ctx)
-		if err != nil {
+		if err := clusters.update(ctx, h.Client); err != nil {
 			return nil, err
 		}
 		deleted, err := h.deletedOwners(ctx)
@@ -97,7 +98,7 @@ func (h Hub) awaitEpoch(ctx context.Context, what string, ring *sign.Ring) error
 		var left []string
 		for i := range works {
 			work := &works[i]
-			if reached[work.Namespace] && work.DeletionTimestamp.IsZero() && !deleted[work.Labels[dispatch.OwnerUIDLabel]] {
+			if clusters.awaits(work) && work.DeletionTimestamp.IsZero() && !deleted[work.Labels[dispatch.OwnerUIDLabel]] {
 				left = append(left, fmt.Sprintf("%s on %s", work.Annotations[dispatch.ObjectAnnotation], work.Namespace))
 			}
 		}
@@ -139,29 +140,6 @@ func (h Hub) works(ctx context.Context, epoch string) ([]metav1.PartialObjectMet
 		signed := dispatch.SigningEpochOf(&work)
 		return signed == "" || signed == epoch
 	}), nil
-}
-
-// reached are the clusters that have the addon and are available.
-func (h Hub) reached(ctx context.Context) (map[string]bool, error) {
-	clusters, addons := &clusterv1.ManagedClusterList{}, &addonv1alpha1.ManagedClusterAddOnList{}
-	if err := h.Client.List(ctx, clusters); err != nil {
-		return nil, fmt.Errorf("listing the clusters: %w", err)
-	}
-	if err := h.Client.List(ctx, addons); err != nil {
-		return nil, fmt.Errorf("listing the addons: %w", err)
-	}
-	available := map[string]bool{}
-	for _, cluster := range clusters.Items {
-		available[cluster.Name] = meta.IsStatusConditionTrue(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable)
-	}
-	reached := map[string]bool{}
-	for i := range addons.Items {
-		addon := &addons.Items[i]
-		if addon.Name == dispatch.AddonName && available[addon.Namespace] && dispatch.CheckOpen(addon.Namespace, addon) == nil {
-			reached[addon.Namespace] = true
-		}
-	}
-	return reached, nil
 }
 
 // knows tells whether the addon has brought keys of that version, or later ones, to a cluster.

@@ -18,6 +18,10 @@ import (
 // Clusters that are away follow when they are back. How far it has come stands in the keys, so it goes on where an earlier one was
 // interrupted.
 func (h Hub) Rotate(ctx context.Context) error {
+	clusters, err := newReach(ctx, h.Client)
+	if err != nil {
+		return err
+	}
 	goesOn := false
 	ring, err := h.change(ctx, func(now *sign.Ring) *sign.Ring {
 		if goesOn = now.Next != nil || now.Former != nil; goesOn {
@@ -29,7 +33,7 @@ func (h Hub) Rotate(ctx context.Context) error {
 		return err
 	}
 	if next := ring.Next; next != nil {
-		if err := h.awaitTrust(ctx, "clusters trust key "+next.ID(), ring); err != nil {
+		if err := h.awaitTrust(ctx, "clusters trust key "+next.ID(), ring, clusters); err != nil {
 			return err
 		}
 		ring, err = h.change(ctx, func(now *sign.Ring) *sign.Ring {
@@ -42,7 +46,7 @@ func (h Hub) Rotate(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := h.awaitEpoch(ctx, "works are signed by key "+ring.Signing.ID(), ring); err != nil {
+	if err := h.awaitEpoch(ctx, "works are signed by key "+ring.Signing.ID(), ring, clusters); err != nil {
 		return err
 	}
 	former := ring.Former
@@ -55,7 +59,7 @@ func (h Hub) Rotate(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := h.awaitTrust(ctx, "clusters trust no other key", ring); err != nil {
+	if err := h.awaitTrust(ctx, "clusters trust no other key", ring, clusters); err != nil {
 		return err
 	}
 	if goesOn {
@@ -66,14 +70,18 @@ func (h Hub) Rotate(ctx context.Context) error {
 
 // Resign has the hub sign everything anew, and waits for it.
 func (h Hub) Resign(ctx context.Context) error {
+	clusters, err := newReach(ctx, h.Client)
+	if err != nil {
+		return err
+	}
 	ring, err := h.change(ctx, (*sign.Ring).NextEpoch)
 	if err != nil {
 		return err
 	}
-	if err := h.awaitTrust(ctx, "clusters have the keys of the hub", ring); err != nil {
+	if err := h.awaitTrust(ctx, "clusters have the keys of the hub", ring, clusters); err != nil {
 		return err
 	}
-	return h.awaitEpoch(ctx, "works are re-signed", ring)
+	return h.awaitEpoch(ctx, "works are re-signed", ring, clusters)
 }
 
 func (h Hub) change(ctx context.Context, change func(*sign.Ring) *sign.Ring) (*sign.Ring, error) {

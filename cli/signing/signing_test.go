@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -115,13 +116,49 @@ func TestRotateDoesNotWaitForDeletions(t *testing.T) {
 	}
 }
 
+// The addon reports that it is not installed when a rewrite of its work meets a conflict, and a rotation rewrites it three times.
+func TestRotateWaitsForAClusterWhoseAgentIsBeingUpdated(t *testing.T) {
+	w := newWorld(t, "dev-eu")
+	w.before = func(int) {
+		addon := &addonv1alpha1.ManagedClusterAddOn{}
+		w.must(w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: dispatch.AddonName}, addon))
+		if w.ring().Next != nil {
+			addon.Status.Conditions[0].Status = metav1.ConditionFalse
+			w.must(w.api.Update(t.Context(), addon))
+		}
+	}
+	hub := w.hub()
+	defer hub.Steps.Close()
+	w.must(hub.Rotate(t.Context()))
+	if left, err := hub.works(t.Context(), w.ring().SigningEpoch()); err != nil || len(left) > 0 {
+		t.Errorf("the key was retired before %d works were re-signed (%v)", len(left), err)
+	}
+}
+
+func TestRotateWaitsForTheSecretsOfUnreachableClusters(t *testing.T) {
+	w := newWorld(t, "dev-eu", "prod-us-away")
+	secret, key := &workv1.ManifestWork{}, client.ObjectKey{Namespace: "prod-us-away", Name: "web"} // the last that the world re-signs
+	w.must(w.api.Get(t.Context(), key, secret))
+	secret.Labels[dispatch.OwnerUIDLabel], secret.Annotations[dispatch.OwnerAnnotation] = "secret-1", dispatch.SecretOwner+"/shop/db"
+	w.must(w.api.Update(t.Context(), secret))
+	w.before = func(int) {
+		w.must(w.api.Get(t.Context(), key, secret))
+		if ring := w.ring(); len(ring.Retired) > 0 && dispatch.SigningEpochOf(secret) != ring.SigningEpoch() {
+			t.Fatal("the key was retired before the Secret was re-signed")
+		}
+	}
+	hub := w.hub()
+	defer hub.Steps.Close()
+	w.must(hub.Rotate(t.Context()))
+}
+
 // Two people who rotate at once get one new key, and both wait for it.
 func TestWhoRotatesTogetherGetsOneKey(t *testing.T) {
 	w := newWorld(t, "dev-eu")
 	other := w.hub()
 	defer other.Steps.Close()
-	w.before = func(call int) {
-		if call == 4 { // the first one has drawn a key, and looks who trusts it
+	w.before = func(int) {
+		if w.ring().Next != nil { // the first one has drawn a key, and looks who trusts it
 			w.before = func(int) {}
 			w.must(other.Rotate(t.Context()))
 		}

@@ -129,7 +129,7 @@ func (w *world) act() bool {
 	for i := range works.Items {
 		work := &works.Items[i]
 		switch {
-		case work.Labels[dispatch.OwnerUIDLabel] != "": // which is being deleted
+		case work.Labels[dispatch.OwnerUIDLabel] != "" && work.Annotations[dispatch.OwnerAnnotation] == "": // which is being deleted
 			continue
 		case work.Labels[dispatch.KindLabel] == dispatch.KindObject && work.Labels[dispatch.SigningEpochLabel] != ring.SigningEpoch():
 			work.Labels[dispatch.SigningEpochLabel] = ring.SigningEpoch()

@@ -39,10 +39,9 @@ func (p *Dispatcher) needsSignature(owner dispatch.Owner, work *workv1.ManifestW
 }
 
 func (p *Dispatcher) resign(ctx context.Context, owner dispatch.Owner, key client.ObjectKey, contentOf func(*unstructured.Unstructured) (*dispatch.Content, error)) error {
-	if err := p.checkOpen(ctx, key.Namespace); err != nil {
-		if closed := (*dispatch.ClosedError)(nil); errors.As(err, &closed) { // a rotation does not wait for such a cluster
-			return nil
-		}
+	// A write could undo the orphaning of a disabled addon's works. An agent that is not installed is no obstacle: the signature that
+	// contentOf may need is valid only until the rotation ends.
+	if addon, err := p.addonOf(ctx, key.Namespace); err != nil || addon == nil || !addon.DeletionTimestamp.IsZero() {
 		return err
 	}
 	work, err := getWork(ctx, p.hubReader, key) // the cache has no manifests

@@ -35,6 +35,14 @@ func TestOnlyUnchangedWorksAreSignedAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		addon, err := p.addonOf(t.Context(), d.Cluster)
+		if err != nil {
+			t.Fatal(err)
+		}
+		addon.Status.Conditions = nil // as while the agent's work is being rewritten
+		if err := h.api.Update(t.Context(), addon); err != nil {
+			t.Fatal(err)
+		}
 		ring = ring.NextEpoch()
 		for range 2 {
 			if err := p.Resign(t.Context(), d.Owner, contentOf); (err != nil) != edited {

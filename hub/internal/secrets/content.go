@@ -113,7 +113,7 @@ func verifiedContent(manifest *unstructured.Unstructured, key types.NamespacedNa
 	}
 	statement, err := trustedKeys(ring).Verify(shown.Spec.Signed, sign.Subject{Cluster: claimed.Cluster, Kind: kind, Namespace: key.Namespace, Name: key.Name})
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: create Secret %s on the hub again, or remove it from spec.secrets", err, key)
 	}
 	var spec corev1alpha1.EncryptedSecretSpec
 	if err := statement.DecodeSpec(&spec); err != nil {
