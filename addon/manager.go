@@ -3,11 +3,11 @@ package addon
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"k8s.io/client-go/rest"
 	"open-cluster-management.io/addon-framework/pkg/addonmanager"
 	"open-cluster-management.io/addon-framework/pkg/utils"
-	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	addonclient "open-cluster-management.io/api/client/addon/clientset/versioned"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -29,6 +29,7 @@ type Manager struct {
 	short     *abbreviations
 	hubReader client.Reader
 	changes   <-chan event.GenericEvent
+	updates   keyUpdates
 }
 
 // Options of NewManager.
@@ -41,6 +42,8 @@ type Options struct {
 	Image string
 	// ClusterAdmin grants the agent cluster-admin, except where an AddOnDeploymentConfig sets clusterAdmin to false.
 	ClusterAdmin bool
+	// Reserve, if set, paces the works that a key rotation rewrites. See ocm.Dispatcher.ReserveForRotation.
+	Reserve func(size int) time.Duration
 }
 
 // NewManager makes a Manager on addon-framework.
@@ -61,7 +64,10 @@ func NewManager(options Options) (*Manager, error) {
 	if err := framework.AddAgent(abbreviatingAddon{installer, short}); err != nil {
 		return nil, fmt.Errorf("adding the agent to the addon manager: %w", err)
 	}
-	return &Manager{framework: framework, config: options.Config, short: short, hubReader: options.HubReader, changes: options.Keys.Changes()}, nil
+	return &Manager{
+		framework: framework, config: options.Config, short: short, hubReader: options.HubReader, changes: options.Keys.Changes(),
+		updates: keyUpdates{keys: options.Keys, reserve: options.Reserve, trigger: func(cluster string) { framework.Trigger(cluster, dispatch.AddonName) }},
+	}, nil
 }
 
 // Start implements manager.Runnable.
@@ -69,28 +75,20 @@ func (m *Manager) Start(ctx context.Context) error {
 	if err := m.startFramework(ctx); err != nil {
 		return fmt.Errorf("starting the addon manager: %w", err)
 	}
+	var resume <-chan time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-m.changes:
-			if err := m.bringKeys(ctx); err != nil {
+			if err := m.updates.queueAll(ctx, m.hubReader); err != nil {
 				return err
 			}
+		case <-resume:
+		}
+		resume = nil
+		if wait := m.updates.send(); wait > 0 {
+			resume = time.After(wait)
 		}
 	}
-}
-
-// bringKeys has each cluster's agent installed anew, with the keys as they are now.
-func (m *Manager) bringKeys(ctx context.Context) error {
-	addons := &addonv1alpha1.ManagedClusterAddOnList{}
-	if err := m.hubReader.List(ctx, addons); err != nil {
-		return fmt.Errorf("listing the clusters that need other keys: %w", err)
-	}
-	for i := range addons.Items {
-		if addons.Items[i].Name == dispatch.AddonName {
-			m.framework.Trigger(addons.Items[i].Namespace, dispatch.AddonName)
-		}
-	}
-	return nil
 }

@@ -173,7 +173,7 @@ func TestAKeyRotationIsPaced(t *testing.T) {
 		s.answer(t, d)
 		s.keys = s.keys.Prepare(sign.NewPrivateKey()).Promote()
 		works := 0
-		for ; s.pacer.reserve(d.Content, s.clock).IsZero(); works++ {
+		for ; s.ReserveForRotation(d.Content.Size()) == 0; works++ {
 		}
 		if works < 5000 || works > 10_000 {
 			t.Fatalf("%d small works fit into a window", works)

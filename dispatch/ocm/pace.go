@@ -28,8 +28,8 @@ type pacer struct {
 	spent int
 }
 
-// reserve returns zero if a work with this content may be written now, and otherwise when the next window begins.
-func (p *pacer) reserve(content *dispatch.Content, now time.Time) time.Time {
+// reserve returns zero if a work with manifests of this size may be written now, and otherwise when the next window begins.
+func (p *pacer) reserve(size int, now time.Time) time.Time {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if !now.Before(p.ends) {
@@ -38,8 +38,18 @@ func (p *pacer) reserve(content *dispatch.Content, now time.Time) time.Time {
 	if p.spent >= resignBudget {
 		return p.ends
 	}
-	p.spent += versionsPerWrite * (content.Size() + workOverhead)
+	p.spent += versionsPerWrite * (size + workOverhead)
 	return time.Time{}
+}
+
+// ReserveForRotation counts a work that another writer rewrites for a key rotation against the same budget as re-signing. It returns
+// zero if manifests of this size may be written now, and otherwise how long to wait before asking again.
+func (p *Dispatcher) ReserveForRotation(size int) time.Duration {
+	now := p.now()
+	if until := p.pacer.reserve(size, now); !until.IsZero() {
+		return until.Sub(now)
+	}
+	return 0
 }
 
 // isStillTrusted reports whether a work is signed with the previous key of a rotation that is in progress. Clusters accept it, so
@@ -59,7 +69,7 @@ func (p *Dispatcher) pace(ctx context.Context, d dispatch.Delivery, existing *wo
 	if !d.Paced || existing == nil || !isOf(existing, d.Content) || !p.isStillTrusted(existing) {
 		return nil
 	}
-	until := p.pacer.reserve(d.Content, p.now())
+	until := p.pacer.reserve(d.Content.Size(), p.now())
 	if until.IsZero() {
 		return nil
 	}
