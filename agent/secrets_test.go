@@ -157,6 +157,14 @@ func TestASecretOfSomebodyElseIsLeftAlone(t *testing.T) {
 	h.awaitHealth("web", h.bringUser(pasted, "db"), false)
 	h.awaitHealth("web", h.bringUser(readsDB, "db"), true)
 	h.awaitSecret(condition.ReasonSecretsWritten, "ours")
+
+	t.Log("and render it again in one change, without a deletion in between")
+	before := h.object("v1", "Secret", "db").GetUID()
+	h.awaitHealth("web", h.bringUser(pasted), true)
+	h.awaitSecret(condition.ReasonSecretConflict, "pasted")
 	h.must(h.client.Delete(t.Context(), manifest))
-	h.awaitSecret("", "")
+	h.awaitSecret("", "pasted")
+	if h.object("v1", "Secret", "db").GetUID() != before {
+		t.Error("the Secret was deleted and created again")
+	}
 }

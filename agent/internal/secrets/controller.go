@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/trust"
 	"wheelwright.dev/wheelwright/internal/encryption"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -120,6 +121,12 @@ func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.Encrypted
 		return nil, err
 	}
 	key := spec.target.Secret
+	if _, renderer, err := r.ownSecret(ctx, key); err != nil {
+		return nil, err
+	} else if renderer != "" {
+		return &outcome{reason: condition.ReasonSecretConflict, retry: true, message: fmt.Sprintf(
+			"Component %s renders Secret %s too: remove it from that component, or from spec.secrets", renderer, key)}, nil
+	}
 	err = r.asAccount(key.Namespace, spec.ServiceAccountNames, func(accountClient client.Client) error {
 		return write(ctx, accountClient, key, content, spec.RestartWorkloads)
 	})
@@ -131,7 +138,7 @@ func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.Encrypted
 
 // keep is the outcome for content that cannot be used. Components continue with a Secret that was written before.
 func (r *reconciler) keep(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, reason, message string) (*outcome, error) {
-	secret, err := r.ownSecret(ctx, client.ObjectKeyFromObject(encrypted))
+	secret, _, err := r.ownSecret(ctx, client.ObjectKeyFromObject(encrypted))
 	return &outcome{reason: reason, message: message, usable: secret != nil}, err
 }
 
@@ -141,7 +148,7 @@ func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.Encrypt
 		return nil, nil
 	}
 	key := client.ObjectKeyFromObject(encrypted)
-	secret, err := r.ownSecret(ctx, key)
+	secret, _, err := r.ownSecret(ctx, key)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +161,7 @@ func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.Encrypt
 			return nil, err
 		}
 		err = r.asAccount(key.Namespace, spec.ServiceAccountNames, func(accountClient client.Client) error {
-			return client.IgnoreNotFound(accountClient.Delete(ctx, secret, client.Preconditions{UID: &secret.UID}))
+			return client.IgnoreNotFound(accountClient.Delete(ctx, secret, client.Preconditions{UID: &secret.UID, ResourceVersion: &secret.ResourceVersion}))
 		})
 		if err != nil {
 			return failed(key, encryption.Content{}, err)
@@ -185,18 +192,28 @@ func (r *reconciler) verify(ctx context.Context, encrypted *corev1alpha1.Encrypt
 	return spec, nil
 }
 
-// ownSecret returns the metadata of a Secret that came from the hub, or nil.
-func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName) (*metav1.PartialObjectMetadata, error) {
-	secret := &metav1.PartialObjectMetadata{}
+// ownSecret returns the metadata of a Secret that came from the hub, or nil. Once a Component has applied it, it belongs to that
+// Component, which is returned instead: otherwise the two would overwrite each other, and the removal would delete what it renders.
+func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName) (secret *metav1.PartialObjectMetadata, renderer string, err error) {
+	secret = &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	if err := r.spokeReader.Get(ctx, key, secret); client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("reading Secret %s: %w", key, err)
+		return nil, "", fmt.Errorf("reading Secret %s: %w", key, err)
+	}
+	if owner, owned := object.OwnerOf(secret.Labels); owned {
+		component, name := &corev1alpha1.Component{}, types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}
+		if err := r.spokeClient.Get(ctx, name, component); client.IgnoreNotFound(err) != nil {
+			return nil, "", fmt.Errorf("reading Component %s: %w", name, err)
+		}
+		if component.UID == owner.UID {
+			return nil, name.String(), nil
+		}
 	}
 	if !isFromHub(secret) {
-		return nil, nil
+		return nil, "", nil
 	}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret")) // reading may clear it
-	return secret, nil
+	return secret, "", nil
 }
 
 // asAccount calls act with each identity in turn, until one is not forbidden.
