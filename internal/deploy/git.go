@@ -121,6 +121,9 @@ func (d *Deployment) fetch(ctx context.Context, change *spaceChange) (*packagev1
 		return nil, err
 	}
 	change.current = space.DeepCopy()
+	for _, line := range space.Status.Git.Skipped {
+		d.Report("Not delivered: " + line)
+	}
 	revision, err := d.Hub.Get(ctx, space.Status.Git.PackageRevision)
 	if err == nil {
 		d.reportNotDelivered(revision)

@@ -2447,6 +2447,14 @@ spec:
                   ref:
                     description: ref is the branch or tag, such as refs/heads/main.
                     type: string
+                  skipped:
+                    description: |-
+                      skipped lists the files of that commit's directory that are left out of the package, with one entry for each reason. The revision's
+                      status.notDelivered lists those that are in the package and are not delivered.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
               objects:
                 description: objects that it consists of.

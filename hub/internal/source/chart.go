@@ -32,22 +32,22 @@ type chartRequest struct {
 }
 
 type chartResponse struct {
-	Files content.Files
-	Error string
+	Folder *deliverable.Folder
+	Error  string
 }
 
 // ServeIfWorker loads charts for another process and then exits, if this one was started to do so. Otherwise it returns at once.
 func ServeIfWorker() {
 	worker.Serve(workerKind, func(request chartRequest) chartResponse {
-		files, err := loadChart(request)
+		folder, err := loadChart(request)
 		if err != nil {
 			return chartResponse{Error: err.Error()}
 		}
-		return chartResponse{Files: files}
+		return chartResponse{Folder: folder}
 	})
 }
 
-func readChart(ctx context.Context, request chartRequest) (content.Files, error) {
+func readChart(ctx context.Context, request chartRequest) (*deliverable.Folder, error) {
 	response, err := chartWorkers.Call(ctx, request.Root, request)
 	switch {
 	case err != nil:
@@ -55,11 +55,11 @@ func readChart(ctx context.Context, request chartRequest) (content.Files, error)
 	case response.Error != "":
 		return nil, errors.New(response.Error)
 	}
-	return response.Files, nil
+	return response.Folder, nil
 }
 
 // loadChart returns a package with the chart and an Application for it.
-func loadChart(request chartRequest) (content.Files, error) {
+func loadChart(request chartRequest) (*deliverable.Folder, error) {
 	folder, err := deliverable.ReadWithin(context.Background(), request.Root, filepath.Join(request.Root, request.Directory), request.Package)
 	if err != nil {
 		return nil, err
@@ -86,5 +86,5 @@ func loadChart(request chartRequest) (content.Files, error) {
 		}
 		properties.Values = chartutil.MergeTables(values, properties.Values)
 	}
-	return folder.Files, deliverable.AddHelmApplication(folder.Files, request.Space, properties)
+	return folder, deliverable.AddHelmApplication(folder.Files, request.Space, properties)
 }

@@ -31,6 +31,7 @@ func Interval(spec *changev1alpha1.GitSource) time.Duration {
 type reading struct {
 	generation int64
 	commit     packagev1alpha1.Commit
+	skipped    []string
 	// invalid is why it is no package.
 	invalid error
 }
@@ -65,7 +66,7 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 		return failedFetch(err, latest)
 	}
 	f.memory.fetched.Store(ptr.To(f.memory.listed))
-	status.Ref, status.Commit, status.PackageRevision = at.ref, at.commit, ""
+	status.Ref, status.Commit, status.PackageRevision, status.Skipped = at.ref, at.commit, "", read.skipped
 	loop, err := r.findLoop(ctx, f, at.ref)
 	if err != nil {
 		return outcome{}, err
@@ -108,7 +109,7 @@ func readingInStatus(space *changev1alpha1.Space, followed *packagev1alpha1.Pack
 	if !isReady(space) || followed == nil || followed.Name != space.Status.Git.PackageRevision {
 		return nil
 	}
-	read := &reading{generation: ready.ObservedGeneration, commit: *followed.Spec.Commit}
+	read := &reading{generation: ready.ObservedGeneration, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
 	read.commit.ID = space.Status.Git.Commit
 	return read
 }

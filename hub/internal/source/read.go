@@ -24,8 +24,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// maxLine bounds the author and the subject of a commit, in bytes.
-const maxLine = 256
+// maxLine bounds the author and the subject of a commit, and maxSkipped an entry of status.git.skipped, in bytes.
+const maxLine, maxSkipped = 256, 4096
 
 // invalidError is the fault of a commit or of the Space's spec, so reading again does not help.
 type invalidError struct{ error }
@@ -33,24 +33,27 @@ type invalidError struct{ error }
 // read turns a commit into the files of a package, and remembers the result. An invalid commit is such a result, and no error.
 func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files, error) {
 	read := &reading{generation: f.space.Generation, commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
-	var files content.Files
+	var folder *deliverable.Folder
 	snapshot, err := at.remote.Snapshot(ctx, at.commit, selectionOf(f.space.Spec.Git))
 	if err == nil {
-		files, err = r.packageOf(ctx, f.space, snapshot.Files)
+		folder, err = r.packageOf(ctx, f.space, snapshot.Files)
 	}
 	switch {
 	case errors.As(err, new(git.ContentError)), errors.As(err, new(invalidError)):
-		read.invalid = err
+		f.memory.read, read.invalid = read, err
+		return nil, nil
 	case err != nil:
 		return nil, err
-	default:
-		read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author), oneLine(snapshot.Subject), files.Hash()
-		if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
-			read.commit.Time = &metav1.Time{Time: snapshot.Time}
-		}
+	}
+	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author, maxLine), oneLine(snapshot.Subject, maxLine), folder.Files.Hash()
+	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
+		read.commit.Time = &metav1.Time{Time: snapshot.Time}
+	}
+	for _, line := range deliverable.Summary(folder.Notices) {
+		read.skipped = append(read.skipped, oneLine(line, maxSkipped))
 	}
 	f.memory.read = read
-	return files, nil
+	return folder.Files, nil
 }
 
 // inRepository cleans a path of the spec. A leading slash is the root of the repository.
@@ -67,7 +70,7 @@ func selectionOf(spec *changev1alpha1.GitSource) git.Selection {
 }
 
 // packageOf reads the Space's directory as wheel deploy does, from a checkout that has only regular files.
-func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files) (content.Files, error) {
+func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files) (*deliverable.Folder, error) {
 	root, err := r.remotes.TempDir()
 	if err != nil {
 		return nil, fmt.Errorf("checking out the commit: %w", err)
@@ -76,13 +79,13 @@ func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space,
 	if root, err = checkOut(root, repository); err != nil {
 		return nil, err
 	}
-	files, err := readCheckout(ctx, root, space, repository)
+	folder, err := readCheckout(ctx, root, space, repository)
 	if err == nil {
-		err = content.Check(files)
+		err = content.Check(folder.Files)
 	}
 	switch {
 	case err == nil:
-		return files, nil
+		return folder, nil
 	case function.IsTemporary(err) || ctx.Err() != nil:
 		return nil, errBusy
 	}
@@ -124,7 +127,7 @@ func checkOut(dir string, files content.Files) (string, error) {
 	return root, nil
 }
 
-func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files) (content.Files, error) {
+func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files) (*deliverable.Folder, error) {
 	spec, name := space.Spec.Git, path.Base(space.Spec.Package.Name)
 	directory := inRepository(spec.Directory)
 	has := func(file string) bool {
@@ -143,7 +146,7 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 	if err != nil {
 		return nil, err
 	}
-	return folder.Files, checkNotEmpty(ctx, folder.Files, directory)
+	return folder, checkNotEmpty(ctx, folder.Files, directory)
 }
 
 // checkNotEmpty refuses a directory without objects, which is usually a wrong path or a move, and would delete every workload.
@@ -165,12 +168,12 @@ func hasPipeline(files content.Files) bool {
 }
 
 // oneLine makes text from a commit safe to store and to print.
-func oneLine(text string) string {
+func oneLine(text string, limit int) string {
 	text = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
-	}, text[:min(len(text), maxLine)])
+	}, text[:min(len(text), limit)])
 	return strings.TrimSpace(text)
 }

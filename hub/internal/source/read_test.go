@@ -88,18 +88,20 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 		"base/kustomization.yaml": "resources: [settings.yaml]", "base/settings.yaml": settings, "base/notes.txt": "unused",
 		"envs/prod/kustomization.yaml": "resources: [../../base]\nnamePrefix: prod-",
 		"chart/Chart.yaml":             "{apiVersion: v2, name: shop, version: 1.0.0}", "chart/templates/settings.yaml": settings,
+		"chart/.helmignore": "old.yaml", "chart/old.yaml": settings,
 		"values/a.yaml": "{image: {name: shop, tag: a}, replicas: 1}", "values/b.yaml": "{image: {tag: b}, gone: null}",
 		"elsewhere/module": "submodule", "elsewhere/link": "->/nowhere",
 	})
 	helm := &changev1alpha1.GitHelm{ValuesFiles: []string{"values/a.yaml", "/values/b.yaml"}, Values: &runtime.RawExtension{Raw: []byte(`{"replicas": 3}`)}}
 	for _, row := range []struct {
-		spec changev1alpha1.GitSource
-		want string
+		spec          changev1alpha1.GitSource
+		want, skipped string
 	}{
-		{changev1alpha1.GitSource{Directory: "/plain/"}, "Kptfile README.md settings.yaml"},
-		{changev1alpha1.GitSource{Directory: "./current"}, "Kptfile README.md settings.yaml"},
-		{changev1alpha1.GitSource{Directory: "envs/prod"}, "Kptfile base/kustomization.yaml base/settings.yaml envs/prod/kustomization.yaml"},
-		{changev1alpha1.GitSource{Directory: "chart", Helm: helm}, "Kptfile application.yaml chart/Chart.yaml chart/templates/settings.yaml"},
+		{changev1alpha1.GitSource{Directory: "/plain/"}, "Kptfile README.md settings.yaml", ""},
+		{changev1alpha1.GitSource{Directory: "./current"}, "Kptfile README.md settings.yaml", ""},
+		{changev1alpha1.GitSource{Directory: "base"}, "Kptfile kustomization.yaml settings.yaml", "notes.txt (not referenced by the kustomization)"},
+		{changev1alpha1.GitSource{Directory: "envs/prod"}, "Kptfile base/kustomization.yaml base/settings.yaml envs/prod/kustomization.yaml", ""},
+		{changev1alpha1.GitSource{Directory: "chart", Helm: helm}, "Kptfile application.yaml chart/Chart.yaml chart/templates/settings.yaml", "old.yaml (excluded by Helm's ignore rules)"},
 	} {
 		f := following(row.spec)
 		files, err := r.read(t.Context(), f, at)
@@ -107,6 +109,9 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 		must(t, f.memory.read.invalid)
 		if got := strings.Join(files.Paths(), " "); got != row.want {
 			t.Errorf("%s has the files %s, want %s", row.spec.Directory, got, row.want)
+		}
+		if got := strings.Join(f.memory.read.skipped, "; "); got != row.skipped {
+			t.Errorf("%s skips %q, want %q", row.spec.Directory, got, row.skipped)
 		}
 		if commit := f.memory.read.commit; commit.Author != "Ann <ann@example.com>" || commit.Subject != "Add  [2Jthe shop" || commit.ID != at.commit {
 			t.Errorf("the commit is recorded as %+v", commit)

@@ -92,6 +92,11 @@ type GitSourceStatus struct {
 	// commit cannot be read as a package.
 	// +optional
 	PackageRevision string `json:"packageRevision,omitempty"`
+	// skipped lists the files of that commit's directory that are left out of the package, with one entry for each reason. The revision's
+	// status.notDelivered lists those that are in the package and are not delivered.
+	// +optional
+	// +listType=atomic
+	Skipped []string `json:"skipped,omitempty"`
 	// lastHandledFetch is the value of the annotation change.wheelwright.dev/fetch at the last fetch.
 	// +optional
 	LastHandledFetch string `json:"lastHandledFetch,omitempty"`
