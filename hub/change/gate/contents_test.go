@@ -11,6 +11,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/packages/content"
@@ -59,7 +60,11 @@ type carried struct {
 // several revisions of the base in one order, aborts, deletions and rollbacks, checked on the files.
 func TestStoppingAndRollingBack(t *testing.T) {
 	seen := map[string]int{}
+	played := sets.New[uint64](646, 647, 673, 800, 805, 1252, 1989) // each has shown a fault
 	for seed := range *seeds {
+		played.Insert(seed)
+	}
+	for _, seed := range sets.List(played) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := newStory(t, seed)
 			s.seen = seen

@@ -74,7 +74,7 @@ func lastWithout(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alph
 		if compare(f, order, space, revision) >= 0 {
 			break
 		}
-		if !isGivenUp(f, revision) {
+		if !isGivenUp(f, revision) || isProven(f, space, revision) {
 			former = revision
 		}
 	}
@@ -88,6 +88,18 @@ func isGivenUp(facts Facts, revision *packagev1alpha1.PackageRevision) bool {
 	})
 }
 
+// isProven reports whether an order has completed with a revision of a Space. Two orders can carry the same change, and aborting one does
+// not undo the other's result.
+func isProven(f Facts, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) bool {
+	hasSpace := func(stage changev1alpha1.StageStatus) bool {
+		return slices.Contains(stage.Spaces, space.Name) || slices.Contains(stage.Joined, space.Name)
+	}
+	return slices.ContainsFunc(f.Orders, func(order *changev1alpha1.ChangeOrder) bool {
+		return order.Status.Phase == changev1alpha1.PhaseComplete && order.Spec.Reverts == "" && compare(f, order, space, revision) == 0 &&
+			(order.Spec.Space == space.Name || slices.ContainsFunc(order.Status.Stages, hasSpace))
+	})
+}
+
 // broughtTo returns the changes that came to a Space together with the order's, or nil if that is unknown.
 func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
 	taken, former := arrival(l.facts, order, space)
@@ -95,6 +107,20 @@ func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1al
 		return l.changesIn(space, taken).minus(had)
 	}
 	return nil
+}
+
+// keptSince returns the changes that came to a variant with the order's, and that it has had ever since. For a variant that had lagged
+// behind, these are more than undoneBy. One that went and came again belongs to the order that brought it again.
+func (l *lineage) keptSince(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
+	kept := l.broughtTo(order, space)
+	if kept == nil || space.Name == l.base.Name {
+		return &changeSet{}
+	}
+	all := l.facts.published(space)
+	for _, revision := range all[slices.Index(all, carrier(l.facts, order, space)):] {
+		kept = kept.intersect(l.changesIn(space, revision))
+	}
+	return kept
 }
 
 // undoneBy returns the changes that a rollback removes everywhere: those that the original order brought to the last stage it reached.
@@ -157,7 +183,7 @@ func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string,
 		}
 		break
 	}
-	left := l.undoneBy(facts.Order).intersect(has)
+	left := l.undoneBy(facts.Order).union(l.keptSince(facts.Order, space)).intersect(has)
 	if left.isEmpty() {
 		if of, newer, older := l.goesBack(space, latest); of != nil && isFirst && isHeldBack(facts, latest) {
 			return newer.Name, older.Name, nil // an aborted rollback has published it, and clusters may not have got that
@@ -209,10 +235,10 @@ func (l *look) leftInBase() []string {
 	}
 	staying := line.changesIn(line.base, l.Latest(line.base)).minus(line.undoneBy(l.Order))
 	kept, spaces := &changeSet{}, []string(nil)
-	for _, of := range l.stages {
-		for _, one := range of.members {
-			if brought := line.broughtTo(l.Order, one.Space); one.Name != line.base.Name && brought != nil && !brought.intersect(staying).isEmpty() {
-				kept, spaces = kept.union(brought.intersect(staying)), append(spaces, one.Name)
+	for _, name := range l.spacesSoFar() {
+		if space := l.Spaces[name]; space != nil && name != line.base.Name {
+			if brought := line.broughtTo(l.Order, space); brought != nil && !brought.intersect(staying).isEmpty() {
+				kept, spaces = kept.union(brought.intersect(staying)), append(spaces, name)
 			}
 		}
 	}
@@ -227,4 +253,22 @@ func (l *look) leftInBase() []string {
 	}
 	return []string{fmt.Sprintf("Space %s keeps the changes of its revisions %s, which other Spaces had before ChangeOrder %s: the next order brings them to %s again",
 		line.base.Name, strings.Join(numbers, ", "), l.Order.Spec.Reverts, strings.Join(spaces, ", "))}
+}
+
+// spacesSoFar names the members of all stages, and the Spaces of the plan that have left them, as after another rollback of the same order.
+func (l *look) spacesSoFar() []string {
+	var names []string
+	for _, of := range l.stages {
+		for _, one := range of.members {
+			names = append(names, one.Name)
+		}
+	}
+	for _, stage := range l.Order.Status.Stages {
+		for _, name := range stage.Spaces {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }
