@@ -1,9 +1,13 @@
 package fault
 
 import (
+	"fmt"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
+
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // edits are what a person may do to the state of a workflow that is under way.
@@ -45,12 +49,31 @@ func TestStateThatIsEditedByHandDoesNothingTwice(t *testing.T) {
 				if !running {
 					l.start()
 				}
-				l.awaitHealthy(edit.name, "r1")
-				l.wantEffects(edit.name, "create", edit.name)
-				l.wantTold(edit.name, "create", edit.name, 2)
+				if edit.name == "lifecycle-removed" || edit.name == "status-removed" {
+					l.wantHaltUntilRestart(edit.name)
+				} else {
+					l.awaitHealthy(edit.name, "r1")
+					l.wantEffects(edit.name, "create", edit.name)
+					l.wantTold(edit.name, "create", edit.name, 2)
+				}
 				l.wantDeleted(edit.name)
 			}
 		})
+	}
+}
+
+// wantHaltUntilRestart is for a Component that no longer knows which change it is in. Nothing may run again until a user asks for that.
+func (l *lane) wantHaltUntilRestart(name string) {
+	l.t.Helper()
+	l.awaitReason(name, condition.Ready, condition.ReasonStatusLost)
+	if found := l.effects(name); found.Jobs["before"] != 1 || found.Jobs["behind"] != 0 || found.Release != "1 deployed" {
+		l.t.Errorf("while %s waits for a decision: %s", name, pretty(found))
+	}
+	l.wantTold(name, "create", name, 1)
+	l.patch(name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"annotations":{%q:"restart/1"}}}`, corev1alpha1.WorkflowRequestAnnotation))
+	l.awaitHealthy(name, "r1")
+	if found := l.effects(name); found.Jobs["behind"] != 1 || found.Text != "A" {
+		l.t.Errorf("after the restart of %s: %s", name, pretty(found))
 	}
 }
 

@@ -36,11 +36,15 @@ func TestAThousandComponents(t *testing.T) {
 	}
 	timed("created", func(name string) { l.create(l.component(name, "r1", plainDefinition, text("a"))) }, l.unhealthyAt("r1", count))
 	timed("upgraded", func(name string) { l.dispatch(name, "r2", text("b")) }, l.unhealthyAt("r2", count))
-	list := &corev1.ConfigMapList{}
-	l.must(shared.client.List(context.Background(), list, client.InNamespace(l.ns), client.HasLabels{"core.wheelwright.dev/output"}))
-	if len(list.Items) != 2*count {
-		t.Errorf("there are %d objects, want %d", len(list.Items), 2*count)
-	}
+	// Pruning waits until all Components of the namespace have rendered, since one of them may want the object, and health does not.
+	timed("pruned", func(string) {}, func() int {
+		list := &corev1.ConfigMapList{}
+		l.must(shared.client.List(context.Background(), list, client.InNamespace(l.ns), client.HasLabels{"core.wheelwright.dev/output"}))
+		if len(list.Items) < 2*count {
+			t.Fatalf("there are %d objects, want %d", len(list.Items), 2*count)
+		}
+		return len(list.Items) - 2*count
+	})
 	timed("deleted", l.delete, func() int { return len(l.components()) })
 }
 
