@@ -14,10 +14,16 @@ import (
 // agentWorkSize is an upper bound for the manifests of the agent's work, which carries the keys.
 const agentWorkSize = 96 << 10
 
+// Budget limits what a key rotation adds to etcd. ocm.Dispatcher implements it.
+type Budget interface {
+	// ReserveForRotation returns zero if manifests of this size may be written now, and otherwise how long to wait.
+	ReserveForRotation(size int) time.Duration
+}
+
 // keyUpdates has the agents' works rewritten after the keys have changed.
 type keyUpdates struct {
 	keys    Keys
-	reserve func(size int) time.Duration
+	budget  Budget
 	trigger func(cluster string)
 	pending []string
 }
@@ -41,10 +47,10 @@ func (u *keyUpdates) queueAll(ctx context.Context, hubReader client.Reader) erro
 // since it follows a restore or a leak.
 func (u *keyUpdates) send() time.Duration {
 	ring := u.keys.Ring()
-	paced := u.reserve != nil && ring.Epoch != ring.Version
+	paced := u.budget != nil && ring.Epoch != ring.Version
 	for ; len(u.pending) > 0; u.pending = u.pending[1:] {
 		if paced {
-			if wait := u.reserve(agentWorkSize); wait > 0 {
+			if wait := u.budget.ReserveForRotation(agentWorkSize); wait > 0 {
 				return wait
 			}
 		}

@@ -9,17 +9,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-func TestARotationReachesTheAgentsWithinTheBudget(t *testing.T) {
-	all, keys, budget := []string{"a", "b", "c"}, &testKeys{sign.NewRing().Prepare(sign.NewPrivateKey())}, 0
-	var sent []string
-	updates := keyUpdates{keys: keys, pending: all, trigger: func(cluster string) { sent = append(sent, cluster) }}
-	updates.reserve = func(int) time.Duration {
-		if budget == 0 {
-			return time.Minute
-		}
-		budget--
-		return 0
+// writesLeft is a Budget of a number of writes.
+type writesLeft int
+
+func (left *writesLeft) ReserveForRotation(int) time.Duration {
+	if *left == 0 {
+		return time.Minute
 	}
+	*left--
+	return 0
+}
+
+func TestARotationReachesTheAgentsWithinTheBudget(t *testing.T) {
+	all, keys, budget := []string{"a", "b", "c"}, &testKeys{sign.NewRing().Prepare(sign.NewPrivateKey())}, writesLeft(0)
+	var sent []string
+	updates := keyUpdates{keys: keys, budget: &budget, pending: all, trigger: func(cluster string) { sent = append(sent, cluster) }}
 	for _, window := range []struct {
 		wait time.Duration
 		sent []string

@@ -29,7 +29,7 @@ type Manager struct {
 	short     *abbreviations
 	hubReader client.Reader
 	changes   <-chan event.GenericEvent
-	updates   keyUpdates
+	updates   *keyUpdates
 }
 
 // Options of NewManager.
@@ -42,8 +42,8 @@ type Options struct {
 	Image string
 	// ClusterAdmin grants the agent cluster-admin, except where an AddOnDeploymentConfig sets clusterAdmin to false.
 	ClusterAdmin bool
-	// Reserve, if set, paces the works that a key rotation rewrites. See ocm.Dispatcher.ReserveForRotation.
-	Reserve func(size int) time.Duration
+	// Budget, if set, paces the works that a key rotation rewrites.
+	Budget Budget
 }
 
 // NewManager makes a Manager on addon-framework.
@@ -66,7 +66,7 @@ func NewManager(options Options) (*Manager, error) {
 	}
 	return &Manager{
 		framework: framework, config: options.Config, short: short, hubReader: options.HubReader, changes: options.Keys.Changes(),
-		updates: keyUpdates{keys: options.Keys, reserve: options.Reserve, trigger: func(cluster string) { framework.Trigger(cluster, dispatch.AddonName) }},
+		updates: &keyUpdates{keys: options.Keys, budget: options.Budget, trigger: func(cluster string) { framework.Trigger(cluster, dispatch.AddonName) }},
 	}, nil
 }
 

@@ -202,7 +202,7 @@ func setupPackages(ctx context.Context, mgr ctrl.Manager, checker application.Ch
 func setupAddon(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, options Options) error {
 	installer, err := addon.NewManager(addon.Options{
 		Config: mgr.GetConfig(), HubReader: mgr.GetClient(), Keys: options.Keys, Image: options.AgentImage, ClusterAdmin: options.AgentClusterAdmin,
-		Reserve: dispatcher.ReserveForRotation,
+		Budget: dispatcher,
 	})
 	if err != nil {
 		return err
