@@ -23,11 +23,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/dispatch/ocm"
 )
 
 // resync is addon-framework's own period.
 const resync = 10 * time.Minute
+
+func selectAddon(options *metav1.ListOptions) {
+	options.LabelSelector = addonv1alpha1.AddonLabelKey + "=" + dispatch.AddonName
+}
 
 // startFramework is the Start of addon-framework, with informers that keep less.
 func (m *Manager) startFramework(ctx context.Context) error {
@@ -39,17 +42,13 @@ func (m *Manager) startFramework(ctx context.Context) error {
 	if err := errors.Join(kubeErr, workErr, addonErr, clusterErr, configErr); err != nil {
 		return err
 	}
-	ours := func(options *metav1.ListOptions) {
-		options.LabelSelector = addonv1alpha1.AddonLabelKey + "=" + dispatch.AddonName
-	}
-	kubeInformers := kubeinformers.NewSharedInformerFactoryWithOptions(kube, resync, kubeinformers.WithTweakListOptions(ours))
+	kubeInformers := kubeinformers.NewSharedInformerFactoryWithOptions(kube, resync, kubeinformers.WithTweakListOptions(selectAddon))
 	addonInformers := addoninformers.NewSharedInformerFactoryWithOptions(addons, resync, addoninformers.WithTransform(cache.TransformStripManagedFields()))
 	clusterInformers := clusterinformers.NewSharedInformerFactoryWithOptions(clusters, resync, clusterinformers.WithTransform(cache.TransformStripManagedFields()))
 	configInformers := dynamicinformer.NewDynamicSharedInformerFactory(configs, resync)
 	workInformers := workinformers.NewSharedInformerFactoryWithOptions(works, resync, workinformers.WithTransform(m.short.transform))
 	workInformers.InformerFor(&workv1.ManifestWork{}, func(workclient.Interface, time.Duration) toolscache.SharedIndexInformer {
-		source := toolscache.NewFilteredListWatchFromClient(works.WorkV1().RESTClient(), "manifestworks", metav1.NamespaceAll, ours)
-		return toolscache.NewSharedIndexInformer(ocm.PagedWorks(source, m.short.transform), &workv1.ManifestWork{}, resync, toolscache.Indexers{
+		return toolscache.NewSharedIndexInformer(agentWorks(works.WorkV1().RESTClient(), m.short.transform), &workv1.ManifestWork{}, resync, toolscache.Indexers{
 			toolscache.NamespaceIndex:           toolscache.MetaNamespaceIndexFunc,
 			index.ManifestWorkByAddon:           index.IndexManifestWorkByAddon,
 			index.ManifestWorkByHostedAddon:     index.IndexManifestWorkByHostedAddon,
