@@ -19,13 +19,14 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/internal/deliverable"
+	"wheelwright.dev/wheelwright/internal/diagnosis"
 	"wheelwright.dev/wheelwright/internal/kustomize"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// maxLine bounds the author and the subject of a commit, and maxSkipped an entry of status.git.skipped, in bytes.
-const maxLine, maxSkipped = 256, 4096
+// maxLine bounds the author and the subject of a commit, in bytes.
+const maxLine = 256
 
 // invalidError is the fault of a commit or of the Space's spec, so reading again does not help.
 type invalidError struct{ error }
@@ -45,12 +46,12 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	case err != nil:
 		return nil, err
 	}
-	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author, maxLine), oneLine(snapshot.Subject, maxLine), folder.Files.Hash()
+	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author), oneLine(snapshot.Subject), folder.Files.Hash()
 	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
 		read.commit.Time = &metav1.Time{Time: snapshot.Time}
 	}
 	for _, line := range deliverable.Summary(folder.Notices) {
-		read.skipped = append(read.skipped, oneLine(line, maxSkipped))
+		read.skipped = append(read.skipped, diagnosis.Bound(line))
 	}
 	f.memory.read = read
 	return folder.Files, nil
@@ -168,12 +169,12 @@ func hasPipeline(files content.Files) bool {
 }
 
 // oneLine makes text from a commit safe to store and to print.
-func oneLine(text string, limit int) string {
+func oneLine(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
-	}, text[:min(len(text), limit)])
+	}, text[:min(len(text), maxLine)])
 	return strings.TrimSpace(text)
 }

@@ -82,6 +82,21 @@ func following(spec changev1alpha1.GitSource) *facts {
 
 const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n"
 
+func TestALongListOfSkippedFilesKeepsItsCountAndReason(t *testing.T) {
+	files := content.Files{"kustomization.yaml": "resources: [settings.yaml]", "settings.yaml": settings}
+	for n := range 25 {
+		files[fmt.Sprintf("%s-%d.txt", strings.Repeat("ü", 110), n)] = "unused"
+	}
+	r, at := serve(t, files)
+	f := following(changev1alpha1.GitSource{})
+	_, err := r.read(t.Context(), f, at)
+	must(t, errors.Join(err, f.memory.read.invalid))
+	got := strings.Join(f.memory.read.skipped, "; ")
+	if len(got) > 1024 || !strings.Contains(got, " … ") || !strings.HasSuffix(got, " and 5 more (not referenced by the kustomization)") {
+		t.Errorf("the skipped files are %q", got)
+	}
+}
+
 func TestADirectoryBecomesAPackage(t *testing.T) {
 	r, at := serve(t, content.Files{
 		"plain/settings.yaml": "->../shared/settings.yaml", "plain/README.md": "text", "shared/settings.yaml": settings, "current": "->plain",
