@@ -36,6 +36,9 @@ func (h *largeHub) flips(ctx context.Context) ([]record, error) {
 		return nil, err
 	}
 	defer events.Stop()
+	if err := awaitRest(ctx, h.manager); err != nil { // it may still be cleaning up after the previous measurement
+		return nil, err
+	}
 	before, err := served(ctx, h.fleet.Hub().Config, isWriteOrList)
 	if err != nil {
 		return nil, err

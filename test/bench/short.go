@@ -32,5 +32,5 @@ func longest() time.Duration {
 	if isShort() {
 		return 5 * time.Minute
 	}
-	return time.Hour
+	return 90 * time.Minute // scale takes about 70 on two cores
 }
