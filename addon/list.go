@@ -10,32 +10,49 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/klog/v2"
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
+// worksPerPage is small, because the API server decodes all other works of these clusters to fill a page.
+const worksPerPage = 10
+
 // agentWorks lists and watches the agents' works. It lists them in one request, which the API server answers from its cache. Pages come
-// from etcd, where the server decodes all other works to find these, and times out on a large hub. Each work is transformed as it
-// arrives, so that the manifests of all clusters are never in memory at once.
+// from etcd and cost as much as all works of the hub, so they are the fallback for a server that is too busy to finish that request.
 func agentWorks(works rest.Interface, transform toolscache.TransformFunc) *toolscache.ListWatch {
 	source := toolscache.NewFilteredListWatchFromClient(works, "manifestworks", metav1.NamespaceAll, selectAddon)
 	return &toolscache.ListWatch{
 		WatchFuncWithContext: source.WatchFuncWithContext,
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
 			selectAddon(&options)
-			options.Limit = 0
-			body, err := works.Get().Resource("manifestworks").VersionedParams(&options, metav1.ParameterCodec).
-				SetHeader("Accept", runtime.ContentTypeJSON).Stream(ctx)
-			if err != nil {
-				return nil, err
+			if options.Continue == "" {
+				acceptsPages := options.Limit > 0
+				options.Limit = 0
+				list, err := listWorks(ctx, works, options, transform)
+				if err == nil || !acceptsPages {
+					return list, err
+				}
+				klog.FromContext(ctx).Error(err, "listing the agents' works in pages instead")
 			}
-			defer body.Close()
-			list, err := decodeWorks(body, transform)
-			if err != nil {
-				return nil, fmt.Errorf("reading the list of the agents' works: %w", err)
-			}
-			return list, nil
+			options.ResourceVersion, options.ResourceVersionMatch, options.Limit = "", "", worksPerPage
+			return listWorks(ctx, works, options, transform)
 		},
 	}
+}
+
+// listWorks transforms each work as it arrives, so that the manifests of all clusters are never in memory at once.
+func listWorks(ctx context.Context, works rest.Interface, options metav1.ListOptions, transform toolscache.TransformFunc) (runtime.Object, error) {
+	body, err := works.Get().Resource("manifestworks").VersionedParams(&options, metav1.ParameterCodec).
+		SetHeader("Accept", runtime.ContentTypeJSON).Stream(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	list, err := decodeWorks(body, transform)
+	if err != nil {
+		return nil, fmt.Errorf("reading the list of the agents' works: %w", err)
+	}
+	return list, nil
 }
 
 func decodeWorks(body io.Reader, transform toolscache.TransformFunc) (*workv1.ManifestWorkList, error) {

@@ -6,9 +6,11 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/rest"
+	toolscache "k8s.io/client-go/tools/cache"
+	"k8s.io/client-go/tools/pager"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	workclient "open-cluster-management.io/api/client/work/clientset/versioned"
 	workv1 "open-cluster-management.io/api/work/v1"
@@ -21,34 +23,53 @@ const twoWorks = `{"apiVersion":"work.open-cluster-management.io/v1","items":[` 
 	`{"metadata":{"namespace":"a","managedFields":[{"manager":"hub"}]}},{"metadata":{"namespace":"b"}}` +
 	`],"kind":"ManifestWorkList","metadata":{"continue":"","resourceVersion":"7"}}`
 
-// listFrom lists as a reflector does, from a server that answers with body and refuses pages.
-func listFrom(t *testing.T, body string) (runtime.Object, error) {
+// serveWorks returns the source of an informer. Its server has an answer for each query, without the selector, and times out on others.
+func serveWorks(t *testing.T, answers map[string]string) *toolscache.ListWatch {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		query := request.URL.Query()
-		if query.Has("limit") || query.Get("resourceVersion") != "0" || query.Get("labelSelector") != addonv1alpha1.AddonLabelKey+"="+dispatch.AddonName {
-			t.Errorf("the query %q does not ask the cache for all of the agents' works", request.URL.RawQuery)
+		if selector := query.Get("labelSelector"); selector != addonv1alpha1.AddonLabelKey+"="+dispatch.AddonName {
+			t.Errorf("the selector is %q", selector)
 		}
-		fmt.Fprint(w, body)
+		query.Del("labelSelector")
+		answer, known := answers[query.Encode()]
+		if !known {
+			w.WriteHeader(http.StatusGatewayTimeout)
+		}
+		fmt.Fprint(w, answer)
 	}))
-	defer server.Close()
+	t.Cleanup(server.Close)
 	works := workclient.NewForConfigOrDie(&rest.Config{Host: server.URL}).WorkV1().RESTClient()
-	return agentWorks(works, newAbbreviations().transform).ListWithContext(t.Context(), metav1.ListOptions{ResourceVersion: "0", Limit: 500})
+	return agentWorks(works, newAbbreviations().transform)
 }
 
-func TestAgentWorksAreListedFromTheCacheAndTransformed(t *testing.T) {
-	found, err := listFrom(t, twoWorks)
-	if err != nil {
-		t.Fatal(err)
-	}
-	list := found.(*workv1.ManifestWorkList)
-	if list.ResourceVersion != "7" || len(list.Items) != 2 || list.Items[0].ManagedFields != nil || list.Items[1].Namespace != "b" {
-		t.Errorf("the list is %+v", list)
+func TestAgentWorksAreListedAndTransformed(t *testing.T) {
+	const (
+		first = `{"items":[{"metadata":{"namespace":"a","managedFields":[{"manager":"hub"}]}}],"metadata":{"continue":"b","resourceVersion":"7"}}`
+		last  = `{"items":[{"metadata":{"namespace":"b"}}],"metadata":{"resourceVersion":"7"}}`
+	)
+	for name, answers := range map[string]map[string]string{
+		"from the cache":               {"resourceVersion=0": twoWorks},
+		"in pages after a timeout":     {"limit=10": first, "continue=b&limit=10": last},
+		"in pages after a cut-off one": {"resourceVersion=0": twoWorks[:130], "limit=10": first, "continue=b&limit=10": last},
+	} {
+		t.Run(name, func(t *testing.T) {
+			list, _, err := pager.New(serveWorks(t, answers).ListWithContext).List(t.Context(), metav1.ListOptions{ResourceVersion: "0"})
+			if err != nil {
+				t.Fatal(err)
+			}
+			items, err := meta.ExtractList(list)
+			if err != nil || len(items) != 2 || list.(metav1.ListInterface).GetResourceVersion() != "7" ||
+				items[0].(*workv1.ManifestWork).ManagedFields != nil || items[1].(*workv1.ManifestWork).Namespace != "b" {
+				t.Errorf("the list is %+v: %v", list, err)
+			}
+		})
 	}
 }
 
-func TestATruncatedListOfAgentWorksFails(t *testing.T) {
+func TestACallerWithoutALimitGetsNoPartOfTheList(t *testing.T) {
 	for length := range len(twoWorks) {
-		if found, err := listFrom(t, twoWorks[:length]); err == nil {
+		source := serveWorks(t, map[string]string{"": twoWorks[:length], "limit=10": twoWorks})
+		if found, err := source.ListWithContext(t.Context(), metav1.ListOptions{}); err == nil {
 			t.Errorf("%q was read as %+v", twoWorks[:length], found)
 		}
 	}
