@@ -27,6 +27,7 @@ import (
 
 var shared struct {
 	dir   string
+	wheel string
 	fleet *fleet.Embedded
 	// clients are by the name of the cluster: hub, dev, staging and prod.
 	clients map[string]client.WithWatch
@@ -55,6 +56,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 		return 1, err
 	}
 	shared.dir, shared.prometheus = dir, fmt.Sprintf("127.0.0.1:%d", ports[0])
+	shared.wheel = filepath.Join(binaries, "wheel")
 	shared.fleet, err = fleet.Up(ctx, assets, binaries, fleet.Options{
 		Dir: filepath.Join(dir, "fleet"), Spokes: demo.GitOpsSpokes(), HubFlags: []string{"--insecure-git", "--prometheus-server=main=http://" + shared.prometheus},
 	})
