@@ -86,14 +86,11 @@ func (d *Delivery) ApplyForStep(ctx context.Context, step string, outputs []cue.
 	for i := range objects {
 		objects[i].Unwatched = true
 	}
-	wanted := tracker.Wanted{Resources: d.resourcesOf(objects)}
+	wanted := tracker.Wanted{Hash: d.recordedHash(), Resources: d.resourcesOf(objects)}
 	for i := range wanted.Resources {
 		wanted.Resources[i].Step = step
 	}
 	d.announceExtras(wanted.Resources, nil)
-	if d.ledger != nil {
-		wanted.Hash = d.ledger.RenderHash
-	}
 	if err := d.record(ctx, wanted); err != nil {
 		return nil, err
 	}

@@ -65,11 +65,7 @@ func (d *Delivery) Tracked() []corev1alpha1.TrackedResource {
 // TrackDeferred records the objects that Helm operations have left to the tracker's garbage collection.
 func (d *Delivery) TrackDeferred(ctx context.Context) error {
 	return d.Board.TakeDeferred(d.owner, func(deferred []corev1alpha1.TrackedResource) error {
-		wanted := tracker.Wanted{Resources: deferred}
-		if d.ledger != nil {
-			wanted.Hash = d.ledger.RenderHash
-		}
-		return d.record(ctx, wanted)
+		return d.record(ctx, tracker.Wanted{Hash: d.recordedHash(), Resources: deferred})
 	})
 }
 

@@ -32,8 +32,9 @@ func (d *Delivery) recovered(ctx context.Context, resources []corev1alpha1.Track
 	if err != nil {
 		return nil, err
 	}
+	known := keysOf(resources).Union(keysOf(d.Tracked()))
 	for _, live := range found {
-		if slices.ContainsFunc(resources, isTracked(object.KeyOf(live))) {
+		if known.Has(object.KeyOf(live)) {
 			continue
 		}
 		applied, err := d.hasApplied(ctx, live)
@@ -52,12 +53,22 @@ func (d *Delivery) recovered(ctx context.Context, resources []corev1alpha1.Track
 	return resources, nil
 }
 
-// mayLack tells whether the tracker of a Component that was processed before is not as the agent wrote it.
+// mayLack reports whether the tracker of a Component that was processed before may be incomplete. A lost tracker can be written again
+// by a workflow step, or before a watch has listed its kind. So the search goes on until a whole rendering is recorded, which happens only
+// when all of its kinds are listed.
 func (d *Delivery) mayLack() bool {
 	if d.ledger == nil {
 		return d.component.Status.Lifecycle != nil
 	}
-	return d.ledger.IsEdited()
+	return d.recordedHash() == ""
+}
+
+// recordedHash is the hash of the whole rendering that the tracker lists, or "" if it may list only a part.
+func (d *Delivery) recordedHash() string {
+	if d.ledger == nil || d.ledger.IsEdited() {
+		return ""
+	}
+	return d.ledger.RenderHash
 }
 
 // hasApplied tells whether the agent applied an object for the Component. Labels alone do not say so: a copy of an object that a person

@@ -34,10 +34,7 @@ func (d *Delivery) IsEmpty() bool { return d.ledger == nil }
 
 // recoverLedger adds to the tracker what it should name and does not.
 func (d *Delivery) recoverLedger(ctx context.Context) error {
-	var held tracker.Wanted
-	if d.ledger != nil {
-		held = tracker.Wanted{Hash: d.ledger.RenderHash, Resources: d.ledger.Resources}
-	}
+	held := tracker.Wanted{Hash: d.recordedHash(), Resources: d.Tracked()}
 	resources, err := d.recovered(ctx, held.Resources)
 	if err != nil || len(resources) == len(held.Resources) {
 		return err
