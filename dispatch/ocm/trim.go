@@ -98,16 +98,16 @@ func (s *sharedStrings) shareMap(values map[string]string) map[string]string {
 // memory at once when the hub starts.
 func NewInformer(source toolscache.ListerWatcher, object runtime.Object, resync time.Duration, indexers toolscache.Indexers) toolscache.SharedIndexInformer {
 	if _, isWork := object.(*workv1.ManifestWork); isWork {
-		source = PagedWorks(toolscache.ToListerWatcherWithContext(source), Trim)
+		source = pagedWorks(toolscache.ToListerWatcherWithContext(source), Trim)
 	}
 	return toolscache.NewSharedIndexInformer(source, object, resync, indexers)
 }
 
-// worksPerPage is the size of a page of PagedWorks.
+// worksPerPage is the size of a page of pagedWorks.
 const worksPerPage = 250
 
-// PagedWorks lists works in pages, and applies a transformation to each work in place before it reads the next page.
-func PagedWorks(source toolscache.ListerWatcherWithContext, transform toolscache.TransformFunc) *toolscache.ListWatch {
+// pagedWorks lists works in pages, and applies a transformation to each work in place before it reads the next page.
+func pagedWorks(source toolscache.ListerWatcherWithContext, transform toolscache.TransformFunc) *toolscache.ListWatch {
 	return &toolscache.ListWatch{
 		WatchFuncWithContext: source.WatchWithContext,
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {

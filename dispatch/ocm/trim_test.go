@@ -36,7 +36,7 @@ func TestTrimmingChangesNoReading(t *testing.T) {
 
 func TestWorksAreListedInPagesUnlessAllAreAskedFor(t *testing.T) {
 	var got metav1.ListOptions
-	paged := PagedWorks(&toolscache.ListWatch{ListWithContextFunc: func(_ context.Context, options metav1.ListOptions) (runtime.Object, error) {
+	paged := pagedWorks(&toolscache.ListWatch{ListWithContextFunc: func(_ context.Context, options metav1.ListOptions) (runtime.Object, error) {
 		got = options
 		return &workv1.ManifestWorkList{Items: []workv1.ManifestWork{{Spec: workv1.ManifestWorkSpec{DeleteOption: &workv1.DeleteOption{}}}}}, nil
 	}}, Trim)
