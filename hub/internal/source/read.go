@@ -168,13 +168,17 @@ func hasPipeline(files content.Files) bool {
 	return err == nil && len(read.Pipeline.Mutators) > 0
 }
 
-// oneLine makes text from a commit safe to store and to print.
+// oneLine makes text from a commit safe to store and to print. An ellipsis marks where it was truncated.
 func oneLine(text string) string {
+	const ellipsis = "…"
+	if len(text) > maxLine {
+		text = strings.ToValidUTF8(text[:maxLine-len(ellipsis)], "") + ellipsis
+	}
 	text = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
 			return ' '
 		}
 		return r
-	}, text[:min(len(text), maxLine)])
+	}, text)
 	return strings.TrimSpace(text)
 }

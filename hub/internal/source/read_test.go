@@ -220,3 +220,16 @@ func TestFollowersShareAListingAlsoIfItFails(t *testing.T) {
 	list(since, git.Credentials{BearerToken: "other"}, 2)
 	list(time.Now(), git.Credentials{}, 3)
 }
+
+func TestLongCommitTextIsTruncatedVisibly(t *testing.T) {
+	fits := strings.Repeat("a", maxLine)
+	for text, want := range map[string]string{
+		fits:                         fits,
+		fits + "b":                   fits[3:] + "…",
+		strings.Repeat("é", maxLine): strings.Repeat("é", 126) + "…",
+	} {
+		if got := oneLine(text); got != want {
+			t.Errorf("oneLine(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
