@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"k8s.io/utils/lru"
 
@@ -43,6 +44,8 @@ type Helm struct {
 	pool    *background.Pool
 	workers reader.Workers
 	hasher  keyedhash.Hasher
+	// preparation is preparationLimit, except in tests.
+	preparation time.Duration
 	// monitor is nil until NewMonitor is called.
 	monitor *Monitor
 	// board and blocked are nil until UseBoard is called. blocked has the last *blockedError of each step.
@@ -56,7 +59,7 @@ func New(pool *background.Pool, processes reader.Processes, hasher keyedhash.Has
 	if options.MaxChartSize <= 0 {
 		options.MaxChartSize = defaultMaxChartSize
 	}
-	return &Helm{options: options, pool: pool, workers: reader.Workers{Processes: patient{processes}}, hasher: hasher}
+	return &Helm{options: options, pool: pool, workers: reader.Workers{Processes: patient{processes}}, hasher: hasher, preparation: preparationLimit}
 }
 
 // Actions are those that engine.Options takes.
@@ -86,7 +89,7 @@ func (h *Helm) action(
 		work := background.Work{
 			Identity: request.Identity, Name: fmt.Sprintf("%s of release %s", name, subject), Subject: subject,
 			// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
-			Limit: 4 * parameters.timeout, Doing: planned.journal.read,
+			Limit: h.preparation + 4*parameters.timeout, Doing: planned.journal.read,
 			Finished: func() { h.monitor.recordsChanged(request.Identity.Component) },
 			Do: func(ctx context.Context) (map[string]any, error) {
 				op, err := planned.bind(ctx)

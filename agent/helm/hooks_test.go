@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// inVain is the timeout of what is waited for in vain. All else that an operation does has to fit into three more.
+// inVain is the timeout of what is waited for in vain.
 const inVain = "5s"
 
 // hook is a template of a Job that runs at an event of the release and that no node can run. Its name is another one in each rendering.

@@ -285,9 +285,16 @@ func TestALaterEventEndsTheOperationOfAnEarlierOne(t *testing.T) {
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
 
+func TestTheTimeoutDoesNotCoverFetchingAndRendering(t *testing.T) {
+	s := newSpoke(t)
+	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0")), "timeout": "1ns"})
+	s.wantRecords("db", "1 deployed")
+}
+
 func TestAnOperationEndsAtItsTimeout(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0")), "timeout": "100ms"}
+	s.helm.AllowNoPreparation()
 	_ = s.stuck()
 	_, err := s.finish(helm.Install, "create", parameters)
 	final := (*workflow.FailureError)(nil)

@@ -24,6 +24,8 @@ const (
 	grace = 5 * time.Second
 	// cleanupLimit bounds what is done about a release after its operation was ended.
 	cleanupLimit = 10 * time.Second
+	// preparationLimit is the time for what Helm's timeout does not cover: downloading the chart, waiting for a worker, and rendering.
+	preparationLimit = downloadLimit + time.Minute
 )
 
 // operation is one run of one action.
