@@ -71,6 +71,9 @@ func toUpdate(required, live *unstructured.Unstructured, want ownership) (*unstr
 	if onlyMetadata(required) {
 		desired = live.DeepCopy()
 	}
+	if isAggregatedRole(required) {
+		desired.Object["rules"] = live.DeepCopy().Object["rules"]
+	}
 	desired.SetResourceVersion(live.GetResourceVersion())
 	desired.SetLabels(labels)
 	desired.SetAnnotations(annotations)
@@ -87,6 +90,12 @@ func onlyMetadata(object *unstructured.Unstructured) bool {
 		return true
 	}
 	return false
+}
+
+// isAggregatedRole reports whether the control plane owns the rules of a ClusterRole. Replacing them would revoke its permissions until
+// they are aggregated again, so OCM's work agent keeps them.
+func isAggregatedRole(object *unstructured.Unstructured) bool {
+	return object.GroupVersionKind().GroupKind().String() == "ClusterRole.rbac.authorization.k8s.io" && object.Object["aggregationRule"] != nil
 }
 
 // sameContent compares what an update of the manifest can change: neither metadata, which is

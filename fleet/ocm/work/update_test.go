@@ -100,3 +100,39 @@ func TestDropNullCreationTimes(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestAnUpdateKeepsAggregatedRules(t *testing.T) {
+	owned := ownership{reference: reference("ours", "1")}
+	role := func(fields string) *unstructured.Unstructured {
+		u := &unstructured.Unstructured{}
+		if err := u.UnmarshalJSON([]byte(`{"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole", ` + fields + `}`)); err != nil {
+			t.Fatal(err)
+		}
+		u.SetOwnerReferences(append(u.GetOwnerReferences(), owned.reference))
+		return u
+	}
+	const (
+		selector = `"aggregationRule": {"clusterRoleSelectors": [{"matchLabels": {"a": "true"}}]}, `
+		another  = `"aggregationRule": {"clusterRoleSelectors": [{"matchLabels": {"b": "true"}}]}, `
+		rules    = `"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]`
+		none     = `"rules": []`
+	)
+	for name, row := range map[string]struct {
+		required, want string
+		changed        bool
+	}{
+		"resync":               {selector + none, selector + rules, false},
+		"another selector":     {another + none, another + rules, true},
+		"no longer aggregated": {none, none, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			desired, changed := toUpdate(role(row.required), role(selector+rules), owned)
+			if diff := cmp.Diff(content(role(row.want)), content(desired)); diff != "" {
+				t.Errorf("content (-want +got):\n%s", diff)
+			}
+			if changed != row.changed {
+				t.Errorf("changed %v, want %v", changed, row.changed)
+			}
+		})
+	}
+}
