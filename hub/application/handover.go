@@ -52,6 +52,16 @@ func (r *Reconciler) announceWanted(ctx context.Context, app *corev1alpha1.Appli
 	return nil
 }
 
+// spaceIndex finds Applications by the UID of their Space. Every feedback event looks up siblings, and a label selector would scan the namespace.
+const spaceIndex = "spaceUID"
+
+func spaceUID(app client.Object) []string {
+	if uid := app.GetLabels()[changev1alpha1.SpaceUIDLabel]; uid != "" {
+		return []string{uid}
+	}
+	return nil
+}
+
 // siblings are the other Applications of its Space. The Space writes them one by one, so those of its own release count even before they exist.
 func (r *Reconciler) siblings(ctx context.Context, app *corev1alpha1.Application) ([]rollout.Peer, error) {
 	space := app.Labels[changev1alpha1.SpaceUIDLabel]
@@ -69,7 +79,7 @@ func (r *Reconciler) siblings(ctx context.Context, app *corev1alpha1.Application
 	}
 	for namespace := range namespaces {
 		list := &corev1alpha1.ApplicationList{}
-		err := r.hubClient.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels{changev1alpha1.SpaceUIDLabel: space}, client.UnsafeDisableDeepCopy)
+		err := r.hubClient.List(ctx, list, client.InNamespace(namespace), client.MatchingFields{spaceIndex: space}, client.UnsafeDisableDeepCopy)
 		if err != nil {
 			return nil, fmt.Errorf("listing the other Applications of its Space: %w", err)
 		}

@@ -65,6 +65,9 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.Application{}, claimsIndex, mayReadClaims); err != nil {
 		return fmt.Errorf("indexing Applications that read claims: %w", err)
 	}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.Application{}, spaceIndex, spaceUID); err != nil {
+		return fmt.Errorf("indexing Applications by Space: %w", err)
+	}
 	every, concerned := handler.EnqueueRequestsFromMapFunc(r.everyApplication), handler.EnqueueRequestsFromMapFunc(r.concerned)
 	relabelled := predicate.LabelChangedPredicate{} // or joined, or gone: any Application may select the cluster now
 	applications := ctrl.NewControllerManagedBy(mgr).

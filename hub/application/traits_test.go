@@ -76,7 +76,8 @@ func hubWith(t testing.TB, objects ...client.Object) *Reconciler {
 			t.Fatal(err)
 		}
 	}
-	hubClient := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&corev1alpha1.Application{}).Build()
+	hubClient := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&corev1alpha1.Application{}).
+		WithIndex(&corev1alpha1.Application{}, spaceIndex, spaceUID).Build()
 	evaluator := evaluate.New(evaluate.Options{Size: 1})
 	t.Cleanup(evaluator.Close)
 	return &Reconciler{hubClient: hubClient, hubReader: hubClient, checker: evaluator}

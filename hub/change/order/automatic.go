@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/internal/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -32,11 +33,12 @@ const cachedHashes = 4096
 type automation struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
+	spaces    spaceindex.Index
 	hashes    *lru.Cache
 }
 
-func setupAutomation(mgr ctrl.Manager, workers int) error {
-	a := &automation{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), hashes: lru.New(cachedHashes)}
+func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) error {
+	a := &automation{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, hashes: lru.New(cachedHashes)}
 	specOrOwnStatus := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*changev1alpha1.Space), e.ObjectNew.(*changev1alpha1.Space)
 		return before.Generation != after.Generation || !equality.Semantic.DeepEqual(before.Status.AutomaticOrders, after.Status.AutomaticOrders)
@@ -68,7 +70,7 @@ func (a *automation) ofSpace(ctx context.Context, object client.Object) (request
 
 func (a *automation) ofRevision(ctx context.Context, object client.Object) []reconcile.Request {
 	if revision := object.(*packagev1alpha1.PackageRevision); revision.Status.PublishTimestamp != nil {
-		return ofSpacesWith(ctx, a.hubClient, revision, a.ofSpace)
+		return ofSpacesWith(ctx, a.spaces, revision, a.ofSpace)
 	}
 	return nil
 }

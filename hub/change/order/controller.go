@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -22,6 +23,7 @@ import (
 type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
+	spaces    spaceindex.Index
 	// engine asks clusters whether they are healthy.
 	engine *rollout.Engine
 	writer *owner.Writer[*changev1alpha1.ChangeOrder]

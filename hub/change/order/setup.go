@@ -19,6 +19,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/approval"
@@ -35,12 +36,17 @@ func Setup(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int) error 
 
 // SetupWithChecks is Setup with the Prometheus servers that checks may query.
 func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int, servers *promquery.Servers) error {
+	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "changeorder")
+	if err != nil {
+		return err
+	}
 	r := &Reconciler{
+		spaces:    spaces,
 		prober:    &prober{servers: servers, orders: map[types.UID]*queries{}},
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: rollout.New(dispatcher, rollout.Options{}), now: time.Now,
 		writer: owner.NewWriter[*changev1alpha1.ChangeOrder](mgr.GetClient(), "ChangeOrder", changev1alpha1.OrderFinalizer, time.Now),
 	}
-	err := ctrl.NewControllerManagedBy(mgr).
+	err = ctrl.NewControllerManagedBy(mgr).
 		Named("changeorder").
 		For(&changev1alpha1.ChangeOrder{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.ofOrder), builder.WithPredicates(concernsOthers())).
@@ -54,7 +60,7 @@ func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers i
 	if err != nil {
 		return fmt.Errorf("setting up the controller of ChangeOrders: %w", err)
 	}
-	return setupAutomation(mgr, workers)
+	return setupAutomation(mgr, spaces, workers)
 }
 
 // concernsOthers passes what other orders of the same Spaces wait for.
@@ -117,20 +123,14 @@ func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []rec
 	if revision.Status.PublishTimestamp == nil && approval.Reason(revision) == "" {
 		return nil
 	}
-	return ofSpacesWith(ctx, r.hubClient, revision, r.ofSpace)
+	return ofSpacesWith(ctx, r.spaces, revision, r.ofSpace)
 }
 
 // ofSpacesWith gives the requests of the Spaces whose package a revision is of.
-func ofSpacesWith(ctx context.Context, cached client.Reader, revision *packagev1alpha1.PackageRevision, ofSpace handler.MapFunc) []reconcile.Request {
-	spaces := &changev1alpha1.SpaceList{}
-	if err := cached.List(ctx, spaces, client.InNamespace(revision.Namespace), client.UnsafeDisableDeepCopy); err != nil {
-		return nil // only a cache that is shutting down fails to list
-	}
+func ofSpacesWith(ctx context.Context, spaces spaceindex.Index, revision *packagev1alpha1.PackageRevision, ofSpace handler.MapFunc) []reconcile.Request {
 	var requests []reconcile.Request
-	for i := range spaces.Items {
-		if of := spaces.Items[i].Spec.Package; of.Repository == revision.Spec.Repository && of.Name == revision.Spec.PackageName {
-			requests = append(requests, ofSpace(ctx, &spaces.Items[i])...)
-		}
+	for _, space := range spaces.Of(ctx, revision) {
+		requests = append(requests, ofSpace(ctx, &space)...)
 	}
 	return requests
 }

@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -37,10 +38,14 @@ func SetupWithProtection(mgr ctrl.Manager, workers int, protection application.P
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), now: time.Now, protection: protection,
 		writer: owner.NewWriter[*changev1alpha1.Space](mgr.GetClient(), "Space", changev1alpha1.SpaceFinalizer, time.Now),
 	}
-	err := ctrl.NewControllerManagedBy(mgr).
+	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "space")
+	if err != nil {
+		return err
+	}
+	err = ctrl.NewControllerManagedBy(mgr).
 		Named("space").
 		For(&changev1alpha1.Space{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofPackage), builder.WithPredicates(Published())).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(ofPackage(spaces)), builder.WithPredicates(Published())).
 		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
 		Watches(&valdv1.ValdOperatorRelease{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
 		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.everySpace)).
@@ -77,11 +82,13 @@ func keeps() predicate.Predicate {
 }
 
 // ofPackage gives the Spaces whose package a revision is of.
-func (r *Reconciler) ofPackage(ctx context.Context, object client.Object) []reconcile.Request {
-	spec := object.(*packagev1alpha1.PackageRevision).Spec
-	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, func(space *changev1alpha1.Space) bool {
-		return space.Spec.Package.Repository == spec.Repository && space.Spec.Package.Name == spec.PackageName
-	}, client.InNamespace(object.GetNamespace()))
+func ofPackage(spaces spaceindex.Index) handler.MapFunc {
+	return func(ctx context.Context, object client.Object) (found []reconcile.Request) {
+		for _, space := range spaces.Of(ctx, object.(*packagev1alpha1.PackageRevision)) {
+			found = append(found, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&space)})
+		}
+		return found
+	}
 }
 
 // ofReleased gives the Space that has released an object.

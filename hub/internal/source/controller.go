@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/git"
@@ -35,6 +36,7 @@ var errBusy = errors.New("the hub is busy")
 type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
+	spaces    spaceindex.Index
 	remotes   *git.Remotes
 	memories  memories
 }

@@ -16,16 +16,27 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/requests"
 )
 
+// waitingIndex finds the Spaces that clone their upstream and are not ready.
+const waitingIndex = "waitsForUpstream"
+
 // Setup adds the controller to the hub's manager, which must have that of packages too.
 func Setup(mgr ctrl.Manager, remotes *git.Remotes, workers int) (*Reconciler, error) {
-	r := &Reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), remotes: remotes}
-	err := ctrl.NewControllerManagedBy(mgr).
+	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "source")
+	if err != nil {
+		return nil, err
+	}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &changev1alpha1.Space{}, waitingIndex, waitsForUpstream); err != nil {
+		return nil, fmt.Errorf("indexing Spaces that wait for their upstream: %w", err)
+	}
+	r := &Reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, remotes: remotes}
+	err = ctrl.NewControllerManagedBy(mgr).
 		Named("source").
 		For(&changev1alpha1.Space{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision)).
@@ -42,13 +53,27 @@ func hasSource(space *changev1alpha1.Space) bool {
 	return space.Spec.Git != nil || space.Spec.CloneUpstream
 }
 
+func waitsForUpstream(object client.Object) []string {
+	if space := object.(*changev1alpha1.Space); space.Spec.CloneUpstream && !isReady(space) {
+		return []string{"true"}
+	}
+	return nil
+}
+
 // ofRevision returns the Spaces of a revision's package. A published revision can also be what a clone waits for.
 func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []reconcile.Request {
 	revision := object.(*packagev1alpha1.PackageRevision)
-	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, func(space *changev1alpha1.Space) bool {
-		isOwn := space.Spec.Package == changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-		return hasSource(space) && isOwn || space.Spec.CloneUpstream && isPublished(revision) && !isReady(space)
-	}, client.InNamespace(object.GetNamespace()))
+	var found []reconcile.Request
+	if isPublished(revision) {
+		found = requests.ForList[*changev1alpha1.Space](ctx, r.hubClient, &changev1alpha1.SpaceList{}, nil,
+			client.InNamespace(revision.Namespace), client.MatchingFields{waitingIndex: "true"})
+	}
+	for _, space := range r.spaces.Of(ctx, revision) {
+		if hasSource(&space) {
+			found = append(found, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&space)})
+		}
+	}
+	return found
 }
 
 func (r *Reconciler) ofRepository(ctx context.Context, repository client.Object) []reconcile.Request {
