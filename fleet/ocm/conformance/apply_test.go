@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
@@ -32,6 +33,7 @@ func TestApply(t *testing.T) {
 	t.Run("A22", generationWithoutEffect)
 	t.Run("A23", reorderedManifests)
 	t.Run("A24", sharedObject)
+	t.Run("AggregatedRole", aggregatedRole)
 }
 
 func nothingBeforeTheFinalizer(t *testing.T) {
@@ -233,6 +235,25 @@ func namespaceOnClusterScoped(t *testing.T) {
 	if namespace := record.Status.AppliedResources[0].Namespace; namespace != "" {
 		t.Errorf("namespace %q in the record, want none", namespace)
 	}
+}
+
+func aggregatedRole(t *testing.T) {
+	r := unpolled(t)
+	role := newObject("rbac.authorization.k8s.io/v1", "ClusterRole", "", r.namespace, map[string]any{
+		"aggregationRule": map[string]any{"clusterRoleSelectors": []any{map[string]any{"matchLabels": map[string]any{"aggregate": "true"}}}},
+		"rules":           []any{},
+	})
+	w := manifestWork{name: "aggregated", manifests: []object{role}}
+	r.create(w)
+	r.awaitWork(w.name, applied(metav1.ConditionTrue))
+	// No controller aggregates rules on this spoke.
+	r.edit(role, map[string]any{"rules": []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"pods"}, Verbs: []string{"get"}}}})
+	aggregated := r.mustLive(role).Object["rules"]
+
+	role.SetLabels(map[string]string{"an": "update"})
+	r.update(w)
+	updated := r.awaitLive(role, field("update", "metadata", "labels", "an"))
+	r.must(field(aggregated, "rules")(updated))
 }
 
 func uidInManifest(t *testing.T) {
