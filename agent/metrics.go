@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
-	"wheelwright.dev/wheelwright/internal/metrics"
-	"wheelwright.dev/wheelwright/internal/version"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/version"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

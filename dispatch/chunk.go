@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	workv1 "open-cluster-management.io/api/work/v1"
 
-	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

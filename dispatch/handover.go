@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	workv1 "open-cluster-management.io/api/work/v1"
 
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/agent/object"
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
 // applied is what the API server answered to the last apply of an object.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"wheelwright.dev/wheelwright/agent/object"
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/lifecycle"
-	"wheelwright.dev/wheelwright/internal/helmrecord"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/versions"
-	"wheelwright.dev/wheelwright/internal/chunk"
-	"wheelwright.dev/wheelwright/internal/plain"
+	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -116,12 +116,12 @@ type withObjects struct {
 }
 
 func (e withObjects) Render(ctx context.Context, work evaluate.Work) (*evaluate.Rendering, error) {
-	work.Properties, _ = plain.Inline(work.Properties)
+	work.Properties, _ = rawmanifests.Inline(work.Properties)
 	rendering, err := e.Evaluator.Render(ctx, work)
 	if err != nil {
 		return nil, err
 	}
-	outputs, err := plain.Outputs(e.stored, work.Context.Namespace)
+	outputs, err := rawmanifests.Outputs(e.stored, work.Context.Namespace)
 	if err != nil {
 		return nil, cue.NewError([]cue.Problem{{Path: "spec.content", Message: err.Error()}})
 	}

@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/agent/identity"
-	"wheelwright.dev/wheelwright/internal/diagnosis"
-	"wheelwright.dev/wheelwright/internal/permission"
+	"wheelwright.dev/wheelwright/internal/component/permission"
+	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

@@ -3,7 +3,7 @@ package component
 import (
 	"context"
 
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/lifecycle"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
-	"wheelwright.dev/wheelwright/internal/steptype"
+	"wheelwright.dev/wheelwright/internal/component/steptype"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"

@@ -25,7 +25,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/tracker"
 	"wheelwright.dev/wheelwright/agent/versions"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
-	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
 )

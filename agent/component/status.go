@@ -12,7 +12,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/workflow"
-	"wheelwright.dev/wheelwright/internal/dispatcher"
+	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -66,7 +66,7 @@ func setSpecWarnings(status *corev1alpha1.ComponentStatus, pass *pass) {
 	if pass.rendering == nil {
 		return
 	}
-	if warning := dispatcher.Warning(pass.rendering.Dispatcher()); warning != "" {
+	if warning := dispatchertrait.Warning(pass.rendering.Dispatcher()); warning != "" {
 		setCondition(status, pass, metav1.Condition{
 			Type: condition.SpecWarnings, Status: metav1.ConditionTrue, Reason: condition.ReasonWarned, Message: warning,
 		})

@@ -3,7 +3,7 @@ package delivery
 import (
 	"context"
 
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
 // Ignored finds the fields of the Component's objects that others own. The result stays valid after the pass.

@@ -15,8 +15,8 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/internal/objectwatch"
 	"wheelwright.dev/wheelwright/agent/object"
-	"wheelwright.dev/wheelwright/internal/helmrecord"
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

@@ -23,7 +23,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/internal/objectwatch"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/internal/drift"
-	"wheelwright.dev/wheelwright/internal/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
 )
 
 // Repairs of drift that keeps returning back off, as they do for outputs.

@@ -15,7 +15,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"wheelwright.dev/wheelwright/agent/keyedhash"
-	"wheelwright.dev/wheelwright/internal/helmrecord"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
 // openRecords gives Helm the Secrets of the namespace for its records of releases. With the agent's own permissions, Helm goes by signed ones

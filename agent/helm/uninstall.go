@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/cli-runtime/pkg/resource"
 
-	"wheelwright.dev/wheelwright/internal/helmrecord"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
 // maxNamed bounds the objects that a message names.

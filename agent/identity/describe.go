@@ -3,7 +3,7 @@ package identity
 import (
 	"fmt"
 
-	"wheelwright.dev/wheelwright/internal/permission"
+	"wheelwright.dev/wheelwright/internal/component/permission"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

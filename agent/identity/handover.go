@@ -2,7 +2,7 @@ package identity
 
 import (
 	"wheelwright.dev/wheelwright/agent/trust"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/sign"
 )

@@ -26,7 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/trust"
 	"wheelwright.dev/wheelwright/agent/versions"
-	"wheelwright.dev/wheelwright/internal/permission"
+	"wheelwright.dev/wheelwright/internal/component/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/requests"

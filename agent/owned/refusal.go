@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	toolscache "k8s.io/client-go/tools/cache"
 
-	"wheelwright.dev/wheelwright/internal/permission"
+	"wheelwright.dev/wheelwright/internal/component/permission"
 )
 
 // UnwatchedError says that the agent cannot watch a kind, so that it cannot keep objects of that kind as they are rendered.

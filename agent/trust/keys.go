@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"wheelwright.dev/wheelwright/internal/metrics"
-	"wheelwright.dev/wheelwright/internal/single"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/objectcache"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -52,7 +52,7 @@ func SetupKeys(ctx context.Context, mgr ctrl.Manager, trust *Trust) error {
 	}
 	name := types.NamespacedName{Namespace: trust.options.Namespace, Name: DeliveredKeys}
 	// The manager's own cache would hold all ConfigMaps of the cluster, of which it has only the metadata.
-	delivered, err := single.NewCache(mgr, &corev1.ConfigMap{}, name)
+	delivered, err := objectcache.NewCache(mgr, &corev1.ConfigMap{}, name)
 	if err != nil {
 		return err
 	}

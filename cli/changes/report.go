@@ -12,7 +12,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/selectable"
+	"wheelwright.dev/wheelwright/internal/packages/fieldlist"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -27,7 +27,7 @@ type Report struct {
 // Report reads the log of an order, the oldest entry first. Where several orders had the same name, it is about the newest.
 func (h Hub) Report(ctx context.Context, name string) (*Report, error) {
 	records := &v1alpha1.ChangeRecordList{}
-	if err := selectable.List(ctx, h.Client, records, client.MatchingFields{"spec.order": name}, client.InNamespace(h.Namespace)); err != nil {
+	if err := fieldlist.List(ctx, h.Client, records, client.MatchingFields{"spec.order": name}, client.InNamespace(h.Namespace)); err != nil {
 		return nil, fmt.Errorf("reading the log of ChangeOrder %s: %w", name, err)
 	}
 	if len(records.Items) == 0 {

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"wheelwright.dev/wheelwright/cli/offline"
-	"wheelwright.dev/wheelwright/internal/documents"
-	"wheelwright.dev/wheelwright/internal/steptype"
+	"wheelwright.dev/wheelwright/internal/component/steptype"
+	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
@@ -30,7 +30,7 @@ type ImportOptions struct {
 // each object in the stream. One that cannot be imported does not keep the others from it. The error is about the stream or
 // the folder itself.
 func Import(ctx context.Context, bench *offline.Workbench, input io.Reader, options ImportOptions) ([]Result, error) {
-	read, err := documents.Read(input)
+	read, err := yamlstream.Read(input)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ type importer struct {
 	taken map[string]bool
 }
 
-func (i *importer) take(ctx context.Context, one documents.Document) Result {
+func (i *importer) take(ctx context.Context, one yamlstream.Document) Result {
 	if one.Err != nil {
 		return failed("-", "-", Skipped, one.Err)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/builtin"
+	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 

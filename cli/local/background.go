@@ -13,7 +13,7 @@ import (
 	"syscall"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // message is what a fleet in the background tells the one who started it, a JSON line each.

@@ -10,7 +10,7 @@ import (
 	"syscall"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // Folder is the folder of a fleet. A lock on a file in it is held for as long as the fleet runs, by the process that runs

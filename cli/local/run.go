@@ -14,7 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
-	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
 )
 
 // Run claims the folder, starts an embedded fleet in it and hands it to use. The fleet ends when use returns, and with ctx;

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/builtin"
+	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"
 )

@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	agentrender "wheelwright.dev/wheelwright/agent/render"
-	"wheelwright.dev/wheelwright/internal/dispatcher"
+	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -81,7 +81,7 @@ func (b *Workbench) render(ctx context.Context, definitions library, work evalua
 	}
 	result := &Result{Rendering: rendering, bench: b, definitions: definitions, work: work}
 	err = result.renderLive(ctx)
-	if warning := dispatcher.Warning(rendering.Dispatcher); warning != "" && err == nil {
+	if warning := dispatchertrait.Warning(rendering.Dispatcher); warning != "" && err == nil {
 		result.Warnings = append(result.Warnings, warning)
 	}
 	return result, err

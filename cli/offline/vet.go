@@ -10,7 +10,7 @@ import (
 
 	cuelang "cuelang.org/go/cue"
 
-	"wheelwright.dev/wheelwright/internal/steptype"
+	"wheelwright.dev/wheelwright/internal/component/steptype"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/render"
 )

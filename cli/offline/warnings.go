@@ -1,7 +1,7 @@
 package offline
 
 import (
-	"wheelwright.dev/wheelwright/internal/dispatcher"
+	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
@@ -14,7 +14,7 @@ func Warnings(dir string) ([]cue.Problem, error) {
 	var warnings []cue.Problem
 	for _, one := range folder.read {
 		if one.kind == kindTrait {
-			warnings = append(warnings, one.place.inFolder(dispatcher.Warnings(one.definition.Definition))...)
+			warnings = append(warnings, one.place.inFolder(dispatchertrait.Warnings(one.definition.Definition))...)
 		}
 	}
 	return warnings, nil

@@ -11,7 +11,7 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/approval"
+	"wheelwright.dev/wheelwright/internal/packages/approval"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

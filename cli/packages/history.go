@@ -9,15 +9,15 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/packagerevision"
-	"wheelwright.dev/wheelwright/internal/selectable"
+	"wheelwright.dev/wheelwright/internal/packages/fieldlist"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // published returns the published revisions of the package that a revision is of: those with a number, and then the versions, each the newest first.
 func (h Hub) published(ctx context.Context, revision *v1alpha1.PackageRevision) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
-	err := selectable.List(ctx, h.Client, found, client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}, client.InNamespace(h.Namespace))
+	err := fieldlist.List(ctx, h.Client, found, client.MatchingFields{"spec.repository": revision.Spec.Repository, "spec.packageName": revision.Spec.PackageName}, client.InNamespace(h.Namespace))
 	if err != nil {
 		return nil, fmt.Errorf("listing the revisions of package %s: %w", revision.Spec.PackageName, err)
 	}

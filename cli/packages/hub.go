@@ -17,9 +17,9 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/approval"
-	"wheelwright.dev/wheelwright/internal/contentstore"
-	"wheelwright.dev/wheelwright/internal/packagerevision"
+	"wheelwright.dev/wheelwright/internal/packages/approval"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

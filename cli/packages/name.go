@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/selectable"
+	"wheelwright.dev/wheelwright/internal/packages/fieldlist"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -15,7 +15,7 @@ import (
 func (h Hub) FreeWorkspace(ctx context.Context, after *v1alpha1.PackageRevision) (string, error) {
 	found := &v1alpha1.PackageRevisionList{}
 	fields := client.MatchingFields{"spec.repository": after.Spec.Repository, "spec.packageName": after.Spec.PackageName}
-	if err := selectable.List(ctx, h.Client, found, fields, client.InNamespace(h.Namespace)); err != nil {
+	if err := fieldlist.List(ctx, h.Client, found, fields, client.InNamespace(h.Namespace)); err != nil {
 		return "", fmt.Errorf("listing the revisions of package %s: %w", after.Spec.PackageName, err)
 	}
 	for number := after.Status.Revision + 1; ; number++ {

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/version"
+	"wheelwright.dev/wheelwright/internal/platform/version"
 )
 
 // Versions of the programs of a fleet.

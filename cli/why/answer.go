@@ -12,8 +12,8 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/diagnosis"
-	"wheelwright.dev/wheelwright/internal/permission"
+	"wheelwright.dev/wheelwright/internal/component/permission"
+	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

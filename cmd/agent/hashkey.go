@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/helmrecord"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
 // hashKeySecret holds the key of the hashes that Components' statuses have of resolved properties, and of the signatures by which the agent

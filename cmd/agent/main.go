@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 
 	"wheelwright.dev/wheelwright/agent"
-	"wheelwright.dev/wheelwright/internal/program"
+	"wheelwright.dev/wheelwright/internal/platform/program"
 )
 
 // gcPercent lets garbage be half of what is in use: the agent holds its cluster's objects for as long as it lives, and makes little

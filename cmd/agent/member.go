@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/membership"
 	"wheelwright.dev/wheelwright/agent/trust"
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/encryption"
+	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 )
 
 // member is what the agent knows of the fleet that its cluster belongs to.

@@ -20,8 +20,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/vald"
-	"wheelwright.dev/wheelwright/internal/program"
-	"wheelwright.dev/wheelwright/internal/promquery"
+	"wheelwright.dev/wheelwright/internal/platform/program"
+	"wheelwright.dev/wheelwright/internal/platform/promquery"
 )
 
 func main() {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"wheelwright.dev/wheelwright/internal/hubcheck"
+	"wheelwright.dev/wheelwright/internal/wheel/hubcheck"
 )
 
 func checkCommand() *cobra.Command {

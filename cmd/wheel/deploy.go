@@ -14,8 +14,8 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/deliverable"
-	"wheelwright.dev/wheelwright/internal/deploy"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
 type deployOptions struct {

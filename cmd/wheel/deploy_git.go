@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"wheelwright.dev/wheelwright/internal/deploy"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
 func addGitFlags(command *cobra.Command, git *deploy.Git) {

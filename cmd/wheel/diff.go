@@ -18,9 +18,9 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet/apply"
-	"wheelwright.dev/wheelwright/internal/deliverable"
-	"wheelwright.dev/wheelwright/internal/deploy"
-	"wheelwright.dev/wheelwright/internal/preview"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
+	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )

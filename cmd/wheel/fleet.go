@@ -16,8 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
-	"wheelwright.dev/wheelwright/internal/installation"
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 const (

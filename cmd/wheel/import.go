@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/documents"
-	"wheelwright.dev/wheelwright/internal/velaimport"
+	"wheelwright.dev/wheelwright/internal/wheel/velaimport"
+	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -30,7 +30,7 @@ func importCommand() *cobra.Command {
 			if len(validation.IsDNS1123Label(localCluster)) > 0 {
 				return fmt.Errorf("--local-cluster %q is not the name of a ManagedCluster", localCluster)
 			}
-			var input []documents.Document
+			var input []yamlstream.Document
 			for _, file := range files {
 				read, err := readImport(command.InOrStdin(), file)
 				if err != nil {
@@ -45,7 +45,7 @@ func importCommand() *cobra.Command {
 	return command
 }
 
-func readImport(input io.Reader, name string) ([]documents.Document, error) {
+func readImport(input io.Reader, name string) ([]yamlstream.Document, error) {
 	if name != "-" {
 		file, err := os.Open(name)
 		if err != nil {
@@ -54,7 +54,7 @@ func readImport(input io.Reader, name string) ([]documents.Document, error) {
 		defer file.Close()
 		input = file
 	}
-	read, err := documents.Read(input)
+	read, err := yamlstream.Read(input)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

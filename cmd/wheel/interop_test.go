@@ -14,7 +14,7 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/selectable"
+	"wheelwright.dev/wheelwright/internal/packages/fieldlist"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -63,7 +63,7 @@ func TestListByUnselectableField(t *testing.T) {
 	}
 	newWorld(t).createApplicationAs("b")
 	list := &corev1alpha1.ApplicationList{}
-	err := selectable.List(t.Context(), w.client, list, client.MatchingFields{"spec.serviceAccountName": "b"}, client.InNamespace(w.namespace))
+	err := fieldlist.List(t.Context(), w.client, list, client.MatchingFields{"spec.serviceAccountName": "b"}, client.InNamespace(w.namespace))
 	if err != nil || len(list.Items) != 1 || list.Items[0].Name != "b" {
 		t.Errorf("got %v, %v", list.Items, err)
 	}

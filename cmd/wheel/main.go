@@ -19,7 +19,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/preview"
+	"wheelwright.dev/wheelwright/internal/wheel/preview"
 )
 
 func main() {

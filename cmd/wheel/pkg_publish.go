@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/deliverable"
-	"wheelwright.dev/wheelwright/internal/deploy"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
 func pkgPublishCommand() *cobra.Command {

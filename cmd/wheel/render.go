@@ -9,7 +9,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/deploy"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/deploy"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
 // isComponent reports whether wheel render reads a path as a single Component. That includes pipes, which can be read only once.

@@ -9,7 +9,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/cli/versions"
-	"wheelwright.dev/wheelwright/internal/version"
+	"wheelwright.dev/wheelwright/internal/platform/version"
 )
 
 func versionCommand() *cobra.Command {

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
-	"wheelwright.dev/wheelwright/internal/version"
+	"wheelwright.dev/wheelwright/internal/platform/version"
 )
 
 func TestVersions(t *testing.T) {

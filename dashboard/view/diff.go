@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/preview"
+	"wheelwright.dev/wheelwright/internal/wheel/preview"
 )
 
 // The limits of a page. The command line shows everything.

@@ -11,7 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dashboard/state"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packagerevision"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

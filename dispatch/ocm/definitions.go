@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/capability"
+	"wheelwright.dev/wheelwright/internal/protocol/capability"
 )
 
 func sharesDefinitions(work metav1.Object) bool {

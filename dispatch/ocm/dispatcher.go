@@ -19,8 +19,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/chunk"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 	"wheelwright.dev/wheelwright/shared/sign"
 )

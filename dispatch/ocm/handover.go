@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/capability"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 )
 
 // HandsOver reports whether the agent of a cluster acts on handover statements.

@@ -16,8 +16,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"wheelwright.dev/wheelwright/internal/installation"
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // Where the sources of the control planes are in the checkout: the programs, and the module that pins the release of the CRDs.

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // errorLines bounds how much of the compiler's output an error repeats.

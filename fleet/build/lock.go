@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // lockPoll is how often a busy lock is tried again: the kernel has no way to wait for a file

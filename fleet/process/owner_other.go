@@ -7,7 +7,7 @@ import (
 	"sync"
 	"syscall"
 
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // ownedByParent makes a child the leader of its own process group. Only Linux can promise that

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 const (

@@ -3,7 +3,7 @@ package main
 import (
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
 )
 
 func metricsPage() (*page, error) {

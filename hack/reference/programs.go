@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/builtin"
+	"wheelwright.dev/wheelwright/internal/component/builtin"
 )
 
 // output runs a program of bin without a kubeconfig, so that nothing on this machine shows in the reference.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
 )
 
 // sources are the directories that an installation is copied from.

@@ -14,7 +14,7 @@ import (
 	"syscall"
 
 	"wheelwright.dev/wheelwright/fleet/build"
-	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
 )
 
 func main() {

@@ -9,7 +9,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/chart/loader"
 
-	"wheelwright.dev/wheelwright/internal/installation"
+	"wheelwright.dev/wheelwright/internal/platform/installation"
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 

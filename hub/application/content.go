@@ -12,8 +12,8 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
-	"wheelwright.dev/wheelwright/internal/chunk"
-	"wheelwright.dev/wheelwright/internal/plain"
+	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -45,8 +45,8 @@ func FitsInline(app *corev1alpha1.Application) (bool, error) {
 func inlineProperties(component corev1alpha1.ApplicationComponent, def definition.Definition) ([]byte, error) {
 	properties := rawProperties(component.Properties)
 	isStored, hasObjects := false, component.Content != nil && component.Content.Format == corev1alpha1.ContentObjects
-	if def.Files["template.cue"] == plain.Template {
-		properties, isStored = plain.Inline(properties)
+	if def.Files["template.cue"] == rawmanifests.Template {
+		properties, isStored = rawmanifests.Inline(properties)
 	}
 	switch {
 	case isStored && !hasObjects:

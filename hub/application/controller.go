@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
-	"wheelwright.dev/wheelwright/internal/chunk"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

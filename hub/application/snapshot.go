@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"wheelwright.dev/wheelwright/internal/steptype"
+	"wheelwright.dev/wheelwright/internal/component/steptype"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"

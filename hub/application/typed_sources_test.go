@@ -8,7 +8,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/capability"
+	"wheelwright.dev/wheelwright/internal/protocol/capability"
 )
 
 // An old agent rejects the field type of fromSource.

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/lru"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
-	"wheelwright.dev/wheelwright/internal/override"
+	"wheelwright.dev/wheelwright/hub/internal/override"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/directive"

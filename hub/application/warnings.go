@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	"wheelwright.dev/wheelwright/internal/dispatcher"
+	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -18,7 +18,7 @@ func specWarnings(found map[string]definitions) string {
 	warnings := sets.New[string]()
 	for _, of := range found {
 		for typ, trait := range of.traits {
-			for _, warning := range dispatcher.Warnings(trait.Definition) {
+			for _, warning := range dispatchertrait.Warnings(trait.Definition) {
 				warnings.Insert(fmt.Sprintf("trait %s: %s %s", typ, warning.Path, warning.Message))
 			}
 		}

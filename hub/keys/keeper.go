@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"wheelwright.dev/wheelwright/internal/single"
+	"wheelwright.dev/wheelwright/internal/platform/objectcache"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
@@ -61,7 +61,7 @@ func (k *Keeper) Changes() <-chan event.GenericEvent {
 
 // Setup watches the Secret, on every replica: one that becomes the leader must not sign with old keys.
 func (k *Keeper) Setup(mgr ctrl.Manager) error {
-	secrets, err := single.NewCache(mgr, &corev1.Secret{}, k.name)
+	secrets, err := objectcache.NewCache(mgr, &corev1.Secret{}, k.name)
 	if err != nil {
 		return err
 	}

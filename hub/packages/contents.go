@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

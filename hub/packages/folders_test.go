@@ -17,8 +17,8 @@ import (
 	cli "wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
-	"wheelwright.dev/wheelwright/internal/contentstore"
-	"wheelwright.dev/wheelwright/internal/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

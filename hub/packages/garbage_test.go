@@ -22,7 +22,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

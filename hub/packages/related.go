@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"wheelwright.dev/wheelwright/internal/packagerevision"
-	"wheelwright.dev/wheelwright/internal/selectable"
+	"wheelwright.dev/wheelwright/internal/packages/fieldlist"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -147,7 +147,7 @@ func packageOf(revision *v1alpha1.PackageRevision) string {
 // list returns the revisions with a value in an index. They can be those of a cache, and must not be changed.
 func list(ctx context.Context, hubReader client.Reader, namespace, index, value string) ([]v1alpha1.PackageRevision, error) {
 	found := &v1alpha1.PackageRevisionList{}
-	err := selectable.List(ctx, hubReader, found, client.MatchingFields{index: value}, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
+	err := fieldlist.List(ctx, hubReader, found, client.MatchingFields{index: value}, client.InNamespace(namespace), client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, fmt.Errorf("listing PackageRevisions whose %s is %s: %w", index, value, err)
 	}

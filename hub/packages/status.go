@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/approval"
-	"wheelwright.dev/wheelwright/internal/packagerevision"
+	"wheelwright.dev/wheelwright/internal/packages/approval"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"wheelwright.dev/wheelwright/internal/packagerevision"
+	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 )
 
 // An object that is wanted before and after a change must survive it, but only the agent knows the objects. The hub therefore names,

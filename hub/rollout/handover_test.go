@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 )
 
 // handoverCluster is a dispatcher for one cluster. Its log has +write, ~amendment, >transfer and -withdrawal, with the successors after a colon

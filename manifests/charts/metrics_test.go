@@ -18,7 +18,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"wheelwright.dev/wheelwright/fleet/testplane"
-	"wheelwright.dev/wheelwright/internal/program"
+	"wheelwright.dev/wheelwright/internal/platform/program"
 )
 
 // checkMetrics checks that an installed program may serve secure metrics, and answers those alone that have the role delivered for that.

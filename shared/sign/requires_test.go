@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"wheelwright.dev/wheelwright/internal/capability"
+	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )

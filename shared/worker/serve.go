@@ -10,7 +10,7 @@ import (
 	"runtime/debug"
 	"strconv"
 
-	"wheelwright.dev/wheelwright/internal/posix"
+	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
 // gcPercent trades memory, which is bounded, for less collecting.

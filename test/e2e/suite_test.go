@@ -28,7 +28,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet/testplane"
-	"wheelwright.dev/wheelwright/internal/preview"
+	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"

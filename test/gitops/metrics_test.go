@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
-	"wheelwright.dev/wheelwright/internal/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
 	"wheelwright.dev/wheelwright/manifests/charts"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"

@@ -92,7 +92,7 @@ func checkWithheld(t *testing.T) {
 	t.Helper()
 	bindNamespace(t, "capability")
 	hub.apply(t, "testdata/capability.yaml")
-	if old.has("internal/ignore") {
+	if old.has("shared/api/core/v1alpha1/ignore_types.go") {
 		t.Log("the release's agents have the capability already")
 		return
 	}

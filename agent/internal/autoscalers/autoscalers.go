@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
 const byTarget = "spec.scaleTargetRef"

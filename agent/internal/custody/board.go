@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/agent/object"
-	"wheelwright.dev/wheelwright/internal/handover"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

@@ -18,7 +18,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/encryption"
+	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

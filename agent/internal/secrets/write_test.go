@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"wheelwright.dev/wheelwright/internal/encryption"
+	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 )
 
 func TestARefusalDoesNotQuoteValues(t *testing.T) {

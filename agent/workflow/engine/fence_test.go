@@ -18,7 +18,7 @@ func TestOnlyTwoPackagesImportTheEngine(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	allowed := []string{"agent/workflow/engine", "shared/patch", "internal/pins"}
+	allowed := []string{"agent/workflow/engine", "shared/patch"}
 	files := 0
 	err = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {

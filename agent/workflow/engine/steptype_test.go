@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"wheelwright.dev/wheelwright/internal/steptype"
+	"wheelwright.dev/wheelwright/internal/component/steptype"
 )
 
 // The hub and the command line know steps from tables, because they do not link the engine.

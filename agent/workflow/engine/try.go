@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
-	"wheelwright.dev/wheelwright/internal/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )

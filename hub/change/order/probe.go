@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
-	"wheelwright.dev/wheelwright/internal/promquery"
+	"wheelwright.dev/wheelwright/internal/platform/promquery"
 )
 
 // queriesPerOrder is how many queries one order has in flight. The limit is not shared, so that a slow query delays no other order.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
-	"wheelwright.dev/wheelwright/internal/approval"
+	"wheelwright.dev/wheelwright/internal/packages/approval"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 

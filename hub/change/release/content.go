@@ -3,8 +3,8 @@ package release
 import (
 	"encoding/json"
 
-	"wheelwright.dev/wheelwright/internal/chunk"
-	"wheelwright.dev/wheelwright/internal/plain"
+	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
+	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
 )
@@ -36,15 +36,15 @@ func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.Raw
 	if len(stored) == 0 {
 		return nil // the Application is refused with its size
 	}
-	content, component := plain.Encode(stored), &app.Spec.Components[0]
+	content, component := rawmanifests.Encode(stored), &app.Spec.Components[0]
 	var err error
 	if component.Content, err = b.attach(app, corev1alpha1.ContentObjects, content); err != nil {
 		return err
 	}
-	if _, err := plain.Outputs(content, app.Namespace); err != nil { // every agent would refuse it
+	if _, err := rawmanifests.Outputs(content, app.Namespace); err != nil { // every agent would refuse it
 		return err
 	}
-	component.Properties.Raw, err = plain.Placeholder(len(stored), inline)
+	component.Properties.Raw, err = rawmanifests.Placeholder(len(stored), inline)
 	return err
 }
 

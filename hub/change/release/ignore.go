@@ -3,7 +3,7 @@ package release
 import (
 	"fmt"
 
-	"wheelwright.dev/wheelwright/internal/ignore"
+	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
 // addIgnoreFields adds the rules of the Space to every component that it releases.

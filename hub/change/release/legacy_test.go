@@ -6,7 +6,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )

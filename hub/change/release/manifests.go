@@ -8,14 +8,14 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/plain"
+	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // manifestsType is the definition of a component that consists of objects as they are. Without a health expression, each object is judged by
 // its kind.
-const manifestsType = plain.Type
+const manifestsType = rawmanifests.Type
 
 func manifestsName(space *changev1alpha1.Space) string { return space.Name + "-manifests" }
 
@@ -28,15 +28,15 @@ func (b *builder) wrap() (*corev1alpha1.Application, error) {
 			return nil, fmt.Errorf("%s: %w", resource.Place(), err)
 		}
 		trim(fields)
-		object, err := json.Marshal(plain.Entry{Name: outputName(resource), Value: fields})
+		object, err := json.Marshal(rawmanifests.Entry{Name: outputName(resource), Value: fields})
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", resource.Place(), err)
 		}
 		objects = append(objects, object)
 	}
 	definition := corev1alpha1.OwnDefinition{Name: manifestsType}
-	definition.Files = map[string]string{"template.cue": plain.Template}
-	app := b.newApplication(manifestsName(b.space), "objects", manifestsType, plain.Encode(objects))
+	definition.Files = map[string]string{"template.cue": rawmanifests.Template}
+	app := b.newApplication(manifestsName(b.space), "objects", manifestsType, rawmanifests.Encode(objects))
 	app.Spec.Definitions = &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{definition}}
 	if fits, err := application.FitsInline(app); fits || err != nil {
 		return app, err

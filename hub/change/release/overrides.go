@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"wheelwright.dev/wheelwright/internal/override"
+	"wheelwright.dev/wheelwright/hub/internal/override"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

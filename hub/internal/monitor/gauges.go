@@ -16,8 +16,8 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/internal/state"
-	"wheelwright.dev/wheelwright/internal/metrics"
-	"wheelwright.dev/wheelwright/internal/version"
+	"wheelwright.dev/wheelwright/internal/platform/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/version"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )

@@ -18,9 +18,9 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
-	"wheelwright.dev/wheelwright/internal/deliverable"
-	"wheelwright.dev/wheelwright/internal/diagnosis"
-	"wheelwright.dev/wheelwright/internal/kustomize"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )

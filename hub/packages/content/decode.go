@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
-	"wheelwright.dev/wheelwright/internal/bytecache"
+	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 )
 
 // entryBytes is about how much memory an entry of the cache takes, without its texts.

@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"wheelwright.dev/wheelwright/internal/kustomize"
+	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )

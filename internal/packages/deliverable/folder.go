@@ -1,0 +1,249 @@
+package deliverable
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/chart"
+	"helm.sh/helm/v3/pkg/chart/loader"
+	"helm.sh/helm/v3/pkg/ignore"
+	"sigs.k8s.io/kustomize/api/konfig"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+)
+
+// LinkFile says which revision a folder was pulled from. It is no part of the package.
+const LinkFile = ".wheel-revision.yaml"
+
+const kptfileFormat = `apiVersion: kpt.dev/v1
+kind: Kptfile
+metadata:
+  name: %q
+  annotations:
+    config.kubernetes.io/local-config: "true"
+    ` + content.PathAnnotation + ": %q\n"
+
+// Folder is what a user has on disk, as a package.
+type Folder struct {
+	// Files include a Kptfile.
+	Files content.Files
+	// Entry is the directory in Files that is delivered.
+	Entry string
+	// IsChart is set if a bare chart was read, not a package that contains one.
+	IsChart bool
+	// Notices name what was left out of Files.
+	Notices []Notice
+
+	within string
+}
+
+// NewFolder returns a package that has only a Kptfile.
+func NewFolder(packageName string) *Folder {
+	return &Folder{Files: content.Files{content.KptfileName: fmt.Sprintf(kptfileFormat, packageName, ".")}, Entry: "."}
+}
+
+// ReadFolder reads a package, a folder of manifests, a kustomization with the files that it references, a chart's folder or archive, or a
+// single manifest. The program must call function.ServeIfWorker first thing in main.
+func ReadFolder(ctx context.Context, location, packageName string) (*Folder, error) {
+	return ReadWithin(ctx, "", location, packageName)
+}
+
+// ReadWithin is ReadFolder for untrusted files: a kustomization can read nothing outside root, which must be absolute and contain no links.
+func ReadWithin(ctx context.Context, root, location, packageName string) (*Folder, error) {
+	f := &Folder{Files: content.Files{}, Entry: ".", within: root}
+	if err := f.read(ctx, location); err != nil {
+		return nil, fmt.Errorf("reading %s: %w", location, err)
+	}
+	if _, ok := f.Files[content.KptfileName]; ok {
+		f.Entry = f.Files.Layout().Entry
+	} else {
+		f.Files[content.KptfileName] = fmt.Sprintf(kptfileFormat, packageName, f.Entry)
+	}
+	return f, nil
+}
+
+func (f *Folder) read(ctx context.Context, location string) error {
+	location, err := filepath.Abs(location)
+	if err != nil {
+		return err
+	}
+	name := filepath.Base(location)
+	if location, err = filepath.EvalSymlinks(location); err != nil {
+		return err
+	}
+	info, err := os.Stat(location)
+	if err != nil {
+		return err
+	}
+	markers := append(konfig.RecognizedKustomizationFileNames(), content.KptfileName, content.ChartFile)
+	switch {
+	case info.IsDir():
+		return f.readDirectory(ctx, location, markers)
+	case !info.Mode().IsRegular():
+		return fmt.Errorf("it is %s: save it to one first", reasonIrregular)
+	case strings.HasSuffix(name, ".tgz"), strings.HasSuffix(name, ".tar.gz"):
+		return f.readChart(location)
+	case slices.Contains(markers, name):
+		return fmt.Errorf("a %s describes its directory: pass the directory instead", name)
+	case !content.IsManifestName(name): // kubectl reads a file that it is given whatever its name
+		name += ".yaml"
+	}
+	return f.load(map[string]string{name: location})
+}
+
+func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string) error {
+	// The layout of the top-level marker files tells what kind of folder this is.
+	top, found := NewFolder("top"), map[string]string{}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		if name := entry.Name(); !entry.IsDir() && (slices.Contains(markers, name) || name == content.IgnoreFile) {
+			found[name] = filepath.Join(dir, name)
+		}
+	}
+	if err := top.load(found); err != nil {
+		return err
+	}
+	switch layout := top.Files.Layout(); {
+	case found[content.KptfileName] != "":
+		return f.readManifests(dir, true)
+	case len(layout.Charts) > 0:
+		if err := f.readChart(dir); err != nil {
+			return err
+		}
+		return f.noteLeftOut(dir, reasonHelmIgnored)
+	case len(layout.Kustomizations) > 0:
+		if err := f.readKustomization(ctx, dir); err != nil {
+			return err
+		}
+		return f.noteLeftOut(dir, reasonUnreferenced)
+	}
+	return f.readManifests(dir, false)
+}
+
+// readManifests follows links to manifests, as kubectl does. Unless the folder is a package, other hidden files stay on disk: they often
+// hold credentials.
+func (f *Folder) readManifests(dir string, isPackage bool) error {
+	paths := map[string]string{}
+	err := walk(dir, func(name string, entry fs.DirEntry) error {
+		isHidden := strings.Contains("/"+name, "/.") && entry.Name() != content.IgnoreFile && entry.Name() != ignore.HelmIgnore
+		switch isManifest := content.IsManifestName(name); {
+		case entry.IsDir():
+		case !isManifest && !entry.Type().IsRegular():
+			f.Notices = append(f.Notices, Notice{name, reasonIrregular})
+		case !isManifest && isHidden && !isPackage:
+			f.Notices = append(f.Notices, Notice{name, reasonHidden})
+		default:
+			paths[name] = filepath.Join(dir, name)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return f.load(paths)
+}
+
+func (f *Folder) readKustomization(ctx context.Context, dir string) error {
+	root, inputs, err := kustomize.Inputs(ctx, f.within, dir)
+	if err != nil {
+		return err
+	}
+	relative := func(name string) string { return filepath.ToSlash(filepath.Join(".", strings.TrimPrefix(name, root))) }
+	paths := map[string]string{}
+	for name := range inputs {
+		paths[relative(name)] = name
+	}
+	f.Entry = relative(dir)
+	return f.load(paths)
+}
+
+func (f *Folder) readChart(location string) error {
+	loaded, err := loader.Load(location)
+	if err != nil {
+		return err
+	}
+	for _, dependency := range loaded.Metadata.Dependencies {
+		if !slices.ContainsFunc(loaded.Dependencies(), func(sub *chart.Chart) bool { return sub.Name() == dependency.Name }) {
+			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
+		}
+	}
+	f.Entry, f.IsChart = "chart", true
+	for _, file := range loaded.Raw {
+		// The ignore rules have been applied. Applying them to an unpacked archive could remove files of its subcharts.
+		if file.Name != ignore.HelmIgnore && !slices.Contains(strings.Split(file.Name, "/"), ".git") {
+			f.Files[f.Entry+"/"+file.Name] = string(file.Data)
+		}
+	}
+	return content.CheckSize(len(f.Files), int64(f.Files.Size()))
+}
+
+// load reads files from disk, by their names in the package. It checks their total size first.
+func (f *Folder) load(paths map[string]string) error {
+	var size int64
+	for _, file := range paths {
+		info, err := os.Stat(file)
+		if err != nil {
+			return err
+		}
+		if !info.Mode().IsRegular() {
+			return fmt.Errorf("%s is %s", file, reasonIrregular)
+		}
+		size += info.Size()
+	}
+	if err := content.CheckSize(len(paths), size); err != nil {
+		return err
+	}
+	for name, file := range paths {
+		data, err := os.ReadFile(file)
+		if err != nil {
+			return err
+		}
+		f.Files[name] = string(data)
+	}
+	return nil
+}
+
+// noteLeftOut adds a notice for each file or whole directory in the entry point on disk that was not read.
+func (f *Folder) noteLeftOut(dir, reason string) error {
+	taken := map[string]bool{}
+	for name := range f.Files {
+		for name = filepath.FromSlash(name); !taken[name]; name = filepath.Dir(name) {
+			taken[name] = true
+		}
+	}
+	return walk(dir, func(name string, entry fs.DirEntry) error {
+		if taken[filepath.Join(f.Entry, name)] || name == ignore.HelmIgnore {
+			return nil
+		}
+		if entry.IsDir() {
+			f.Notices = append(f.Notices, Notice{name + "/", reason})
+			return fs.SkipDir
+		}
+		f.Notices = append(f.Notices, Notice{name, reason})
+		return nil
+	})
+}
+
+// walk visits everything below dir except git's data and the link to the hub.
+func walk(dir string, visit func(name string, entry fs.DirEntry) error) error {
+	return fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case entry.Name() == ".git" && entry.IsDir():
+			return fs.SkipDir
+		case entry.Name() == ".git" || entry.Name() == LinkFile:
+			return nil
+		}
+		return visit(name, entry)
+	})
+}

@@ -1,0 +1,203 @@
+package deploy
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"helm.sh/helm/v3/pkg/action"
+	"helm.sh/helm/v3/pkg/chart/loader"
+	"helm.sh/helm/v3/pkg/chartutil"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/cli-runtime/pkg/resource"
+	clusterv1 "open-cluster-management.io/api/cluster/v1"
+	"sigs.k8s.io/yaml"
+
+	"wheelwright.dev/wheelwright/cli/offline"
+	"wheelwright.dev/wheelwright/hub/application"
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// Renderer shows the objects that a package delivers, without a cluster.
+type Renderer struct {
+	Bench *offline.Workbench
+	// Options name the folder of definitions, the file of context values and the default namespace.
+	Options offline.Options
+	// Cluster is the one to render for. It may be nil.
+	Cluster *clusterv1.ManagedCluster
+	// Emit receives each object, and where it comes from.
+	Emit func(from string, object *unstructured.Unstructured)
+	Warn func(string)
+}
+
+// Render emits plain objects as they are, and the outputs of Applications and Components.
+func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.Folder) error {
+	set, err := deliverable.Of(ctx, folder.Files)
+	if err != nil {
+		return err
+	}
+	for _, line := range deliverable.Summary(append(folder.Notices, set.Notices...)) {
+		r.Warn("not delivered: " + line)
+	}
+	var found documents
+	for _, object := range set.Objects {
+		if err := found.add(object, r.emitPlain); err != nil {
+			return fmt.Errorf("%s: %w", object.Place(), err)
+		}
+	}
+	for _, app := range found.applications {
+		app.Namespace, app.Spec.Definitions = cmp.Or(app.Namespace, r.Options.Namespace, "default"), cmp.Or(found.definitions, app.Spec.Definitions)
+		if err := r.renderApplication(ctx, app, folder.Files); err != nil {
+			return fmt.Errorf("rendering Application %s: %w", app.Name, err)
+		}
+	}
+	for _, component := range found.components {
+		component.Namespace = cmp.Or(component.Namespace, r.Options.Namespace, "default")
+		if err := r.renderComponent(ctx, component, found.definitions, folder.Files); err != nil {
+			return fmt.Errorf("rendering Component %s: %w", component.Name, err)
+		}
+	}
+	if r.Options.Context != "" && len(found.applications)+len(found.components) == 0 {
+		return errors.New("--values needs a Component, an Application or a chart without a Kptfile, and there is none")
+	}
+	if set.Chart != "" && len(found.applications) == 0 {
+		return r.renderChart(ctx, folder.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
+	}
+	return nil
+}
+
+// documents are the objects of a package that Wheelwright evaluates.
+type documents struct {
+	applications []*corev1alpha1.Application
+	components   []*corev1alpha1.Component
+	definitions  *corev1alpha1.OwnDefinitions
+}
+
+// add keeps an object that Wheelwright evaluates, and emits any other.
+func (d *documents) add(object *content.Resource, emit func(string, *unstructured.Unstructured) error) error {
+	own := cmp.Or(d.definitions, &corev1alpha1.OwnDefinitions{})
+	switch group := corev1alpha1.GroupVersion.Group; object.GetKind() + "." + object.Group() {
+	case "Application." + group:
+		app, err := decode[corev1alpha1.Application](object)
+		d.applications = append(d.applications, app)
+		return err
+	case "Component." + group:
+		component, err := decode[corev1alpha1.Component](object)
+		d.components = append(d.components, component)
+		return err
+	case "ComponentDefinition." + group:
+		def, err := decode[corev1alpha1.ComponentDefinition](object)
+		d.definitions, own.Components = own, append(own.Components, corev1alpha1.OwnDefinition{Name: def.Name, DefinitionContent: def.Spec.DefinitionContent})
+		return err
+	case "TraitDefinition." + group:
+		def, err := decode[corev1alpha1.TraitDefinition](object)
+		d.definitions, own.Traits = own, append(own.Traits, corev1alpha1.OwnTraitDefinition{Name: def.Name, TraitContent: def.Spec.TraitContent})
+		return err
+	}
+	fields, err := object.Map()
+	if err != nil {
+		return err
+	}
+	return emit("file: "+object.File, &unstructured.Unstructured{Object: fields})
+}
+
+func (r *Renderer) emitPlain(from string, object *unstructured.Unstructured) error {
+	object, err := r.withClusterValues(object)
+	if err == nil {
+		r.Emit(from, object)
+	}
+	return err
+}
+
+func decode[T any](object *content.Resource) (*T, error) {
+	into := new(T)
+	encoded, err := object.MarshalJSON()
+	if err != nil {
+		return into, err
+	}
+	return into, yaml.UnmarshalStrict(encoded, into)
+}
+
+func (r *Renderer) renderApplication(ctx context.Context, app *corev1alpha1.Application, files content.Files) error {
+	app, err := r.forCluster(app)
+	if err != nil {
+		return err
+	}
+	components, err := application.Components(app)
+	if err != nil {
+		return err
+	}
+	for i, component := range components {
+		if err := r.renderComponent(ctx, component, app.Spec.Definitions, files); err != nil {
+			return fmt.Errorf("component %q: %w", app.Spec.Components[i].Name, err)
+		}
+	}
+	return nil
+}
+
+func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.Component, own *corev1alpha1.OwnDefinitions, files content.Files) error {
+	component.Status.Lifecycle = &corev1alpha1.LifecycleChange{Cluster: cmp.Or(r.Cluster, anyCluster).Name}
+	result, err := r.Bench.RenderComponent(ctx, component, own, r.Options)
+	if err != nil {
+		return err
+	}
+	for _, warning := range append(result.Warnings, result.Waiting()...) {
+		r.Warn(component.Name + ": " + warning)
+	}
+	for _, output := range result.Objects {
+		r.Emit("component: "+component.Name+", output: "+output.Name, output.Object)
+	}
+	return r.RenderRelease(ctx, result, files)
+}
+
+// RenderRelease emits the objects of the chart, if the result is that of the built-in type helm.
+func (r *Renderer) RenderRelease(ctx context.Context, result *offline.Result, files content.Files) error {
+	work := result.Work()
+	if helm, _ := builtin.Find(builtin.Component, "helm"); work.Definition.Hash() != helm.Hash() {
+		return nil
+	}
+	properties := helmProperties{ReleaseName: work.Context.Name}
+	if err := json.Unmarshal(result.Properties, &properties); err != nil {
+		return err
+	}
+	if !strings.HasPrefix(properties.Chart, ".") {
+		r.Warn(fmt.Sprintf("%s: the objects of chart %s are not shown, because the clusters download it", work.Context.Name, properties.Chart))
+		return nil
+	}
+	return r.renderChart(ctx, files, work.Context.Namespace, properties)
+}
+
+// renderChart does what helm template --include-crds --no-hooks does.
+func (r *Renderer) renderChart(ctx context.Context, files content.Files, namespace string, properties helmProperties) error {
+	archive, err := deliverable.Chart(files, properties.Chart)
+	if err != nil {
+		return fmt.Errorf("%w, and render the folder that contains it", err)
+	}
+	chart, err := loader.LoadArchive(bytes.NewReader(archive))
+	if err != nil {
+		return fmt.Errorf("reading chart %s: %w", properties.Chart, err)
+	}
+	install := action.NewInstall(&action.Configuration{Log: func(string, ...any) {}})
+	install.ReleaseName, install.Namespace, install.IncludeCRDs = properties.ReleaseName, namespace, !properties.SkipCRDs
+	install.DryRun, install.ClientOnly, install.SkipSchemaValidation = true, true, true // a schema can refer to the network
+	install.KubeVersion = &chartutil.KubeVersion{Version: "v1.33.0", Major: "1", Minor: "33"}
+	release, err := install.RunWithContext(ctx, chart, properties.Values)
+	if err != nil {
+		return fmt.Errorf("rendering chart %s: %w", chart.Name(), err)
+	}
+	if len(release.Hooks) > 0 {
+		r.Warn(fmt.Sprintf("chart %s: its hooks and tests (%d) are not shown", chart.Name(), len(release.Hooks)))
+	}
+	objects, err := resource.NewLocalBuilder().Unstructured().Stream(strings.NewReader(release.Manifest), "chart "+chart.Name()).Flatten().Do().Infos()
+	for _, info := range objects {
+		r.Emit("chart: "+chart.Name(), info.Object.(*unstructured.Unstructured))
+	}
+	return err
+}

@@ -1,0 +1,71 @@
+package deploy
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+
+	"helm.sh/helm/v3/pkg/chartutil"
+	"helm.sh/helm/v3/pkg/cli/values"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+)
+
+const chartFile = "chart.tgz"
+
+// Source is what to deploy: a local Path, or a remote Chart.
+type Source struct {
+	Path    string
+	Chart   RemoteChart
+	Release Release
+}
+
+// Release has the settings of a chart, whether it is local or remote.
+type Release struct {
+	Name     string
+	Values   values.Options
+	TakeOver bool
+}
+
+type helmProperties = deliverable.HelmProperties
+
+// Read makes a package of the source. A chart gets an Application with one component of type helm.
+func (s Source) Read(ctx context.Context, name string) (*deliverable.Folder, error) {
+	if s.Path == "" {
+		folder := deliverable.NewFolder(name)
+		properties, err := s.Chart.resolve(ctx, folder.Files)
+		if err != nil {
+			return nil, fmt.Errorf("chart %s: %w", s.Chart.Name, err)
+		}
+		return folder, s.Release.addApplication(folder.Files, name, properties)
+	}
+	if s.Chart != (RemoteChart{}) {
+		return nil, errors.New("a local path cannot be combined with --chart and its flags, such as --repo and --version")
+	}
+	folder, err := deliverable.ReadFolder(ctx, s.Path, name)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(folder.Files) == 1: // the Kptfile
+		return nil, fmt.Errorf("%s has nothing to deliver: it is empty", s.Path)
+	case folder.IsChart:
+		return folder, s.Release.addApplication(folder.Files, name, helmProperties{Chart: "./" + folder.Entry})
+	case !reflect.ValueOf(s.Release).IsZero():
+		return nil, fmt.Errorf("--values, --set, --release-name and --take-over apply only to charts, and %s is not one, or has a Kptfile", s.Path)
+	}
+	return folder, nil
+}
+
+func (r Release) addApplication(files content.Files, name string, properties helmProperties) (err error) {
+	properties.ReleaseName, properties.TakeOver = cmp.Or(r.Name, name), r.TakeOver
+	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
+		return fmt.Errorf("release %q: %w", properties.ReleaseName, err)
+	}
+	if properties.Values, err = r.Values.MergeValues(nil); err != nil {
+		return fmt.Errorf("reading the values: %w", err)
+	}
+	return deliverable.AddHelmApplication(files, name, properties)
+}
