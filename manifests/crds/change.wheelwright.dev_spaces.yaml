@@ -233,6 +233,52 @@ spec:
                   rule: '!has(self.branch) || !has(self.semver)'
                 - message: tagPrefix needs semver
                   rule: '!has(self.tagPrefix) || has(self.semver)'
+              healthRules:
+                description: healthRules are added to every component that is released,
+                  after its own.
+                items:
+                  description: |-
+                    HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
+                    are evaluated in the order inProgress, failed, current, and the first that is true decides. If none is, the object is progressing.
+                  properties:
+                    current:
+                      description: current is true if the object is healthy.
+                      maxLength: 4096
+                      type: string
+                    failed:
+                      description: failed is true if the object has failed.
+                      maxLength: 4096
+                      type: string
+                    group:
+                      description: group is the API group of the objects, such as
+                        cert-manager.io. It is empty for the core group.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    ignore:
+                      description: 'ignore exempts the objects from the assessment:
+                        they are healthy if they exist.'
+                      type: boolean
+                    inProgress:
+                      description: inProgress is true if the object is still being
+                        reconciled.
+                      maxLength: 4096
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Certificate. If it
+                        is empty, the rule applies to the kinds of the group that
+                        have no rule.
+                      maxLength: 63
+                      type: string
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'a health rule needs either current, or ignore: true
+                      without expressions'
+                    rule: 'has(self.ignore) && self.ignore ? !has(self.current) &&
+                      !has(self.inProgress) && !has(self.failed) : has(self.current)'
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               ignoreFields:
                 description: ignoreFields lists fields that others own. It is added
                   to every component that is released, including that of the plain

@@ -41,6 +41,10 @@ const (
 	Handover = "handover"
 	// TypedSources: fromSource can have a type.
 	TypedSources = "typed-sources"
+	// HealthRules: the agent honors spec.healthRules of Components and Observations.
+	HealthRules = "health-rules"
+	// CrashDetection: a Component stays unhealthy between the restarts of a crashing container. No content requires it.
+	CrashDetection = "crash-detection"
 )
 
 // supported are the capabilities of this build.
@@ -57,6 +61,8 @@ var supported = []string{
 	Steps,
 	Handover,
 	TypedSources,
+	HealthRules,
+	CrashDetection,
 }
 
 // RequiredBy returns the capabilities that an agent needs to process a Component.
@@ -85,6 +91,9 @@ func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
 	}
 	if spec.DeletionProtection {
 		required = append(required, DeletionProtection)
+	}
+	if len(spec.HealthRules) > 0 {
+		required = append(required, HealthRules)
 	}
 	return required
 }

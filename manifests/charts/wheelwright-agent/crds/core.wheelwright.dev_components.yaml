@@ -351,6 +351,52 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              healthRules:
+                description: healthRules assess the component's objects, instead of
+                  the built-in rules. The first rule for a kind applies.
+                items:
+                  description: |-
+                    HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
+                    are evaluated in the order inProgress, failed, current, and the first that is true decides. If none is, the object is progressing.
+                  properties:
+                    current:
+                      description: current is true if the object is healthy.
+                      maxLength: 4096
+                      type: string
+                    failed:
+                      description: failed is true if the object has failed.
+                      maxLength: 4096
+                      type: string
+                    group:
+                      description: group is the API group of the objects, such as
+                        cert-manager.io. It is empty for the core group.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    ignore:
+                      description: 'ignore exempts the objects from the assessment:
+                        they are healthy if they exist.'
+                      type: boolean
+                    inProgress:
+                      description: inProgress is true if the object is still being
+                        reconciled.
+                      maxLength: 4096
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Certificate. If it
+                        is empty, the rule applies to the kinds of the group that
+                        have no rule.
+                      maxLength: 63
+                      type: string
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'a health rule needs either current, or ignore: true
+                      without expressions'
+                    rule: 'has(self.ignore) && self.ignore ? !has(self.current) &&
+                      !has(self.inProgress) && !has(self.failed) : has(self.current)'
+                maxItems: 128
+                type: array
+                x-kubernetes-list-type: atomic
               ignoreFields:
                 description: |-
                   ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
@@ -527,6 +573,22 @@ spec:
           status:
             description: ComponentStatus is the observed state of a Component.
             properties:
+              assessment:
+                description: assessment records how the agent assessed the health.
+                  It is internal to the agent.
+                properties:
+                  version:
+                    description: version of the agent's built-in assessment.
+                    format: int32
+                    type: integer
+                  withheldRevision:
+                    description: |-
+                      withheldRevision is a revision that an earlier agent reported as healthy, and that this one has not found healthy yet. The
+                      agent reports no health for it, which closes gates and rolls nothing back.
+                    type: string
+                required:
+                - version
+                type: object
               conditions:
                 description: conditions describe the progress of the Component, and
                   what it is waiting for.

@@ -85,6 +85,11 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxItems=32
 	// +optional
 	IgnoreFields *[]corev1alpha1.IgnoreRule `json:"ignoreFields,omitempty"` // a pointer keeps SpaceSpec comparable
+	// healthRules are added to every component that is released, after its own.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +optional
+	HealthRules *[]corev1alpha1.HealthRule `json:"healthRules,omitempty"`
 	// deletionProtection is that of the released Applications that do not set it. Defaults to the hub's setting.
 	// +optional
 	DeletionProtection *bool `json:"deletionProtection,omitempty"`

@@ -744,6 +744,15 @@ func (in *SpaceSpec) DeepCopyInto(out *SpaceSpec) {
 			}
 		}
 	}
+	if in.HealthRules != nil {
+		in, out := &in.HealthRules, &out.HealthRules
+		*out = new([]corev1alpha1.HealthRule)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]corev1alpha1.HealthRule, len(*in))
+			copy(*out, *in)
+		}
+	}
 	if in.DeletionProtection != nil {
 		in, out := &in.DeletionProtection, &out.DeletionProtection
 		*out = new(bool)

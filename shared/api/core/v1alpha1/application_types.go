@@ -63,6 +63,12 @@ type ApplicationComponent struct {
 	// +optional
 	IgnoreFields []IgnoreRule `json:"ignoreFields,omitempty"`
 
+	// healthRules assess the component's objects, instead of the built-in rules. The first rule for a kind applies.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	HealthRules []HealthRule `json:"healthRules,omitempty"`
+
 	// dependsOn lists components of this Application that must be healthy, on the same cluster and at their current revision,
 	// before this one is delivered or updated there.
 	// +listType=map

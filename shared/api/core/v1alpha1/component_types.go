@@ -138,6 +138,12 @@ type ComponentSpec struct {
 	// +optional
 	IgnoreFields []IgnoreRule `json:"ignoreFields,omitempty"`
 
+	// healthRules assess the component's objects, instead of the built-in rules. The first rule for a kind applies.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=128
+	// +optional
+	HealthRules []HealthRule `json:"healthRules,omitempty"`
+
 	// deletionProtection retains the component's bound PersistentVolumeClaims and PersistentVolumes, also those of Helm releases,
 	// unless they have the annotation component.oam.dev/gc-strategy: delete.
 	// +optional
@@ -215,6 +221,10 @@ type ComponentStatus struct {
 	// +kubebuilder:validation:MaxItems=1
 	// +optional
 	Health []RevisionHealth `json:"health,omitempty"`
+
+	// assessment records how the agent assessed the health. It is internal to the agent.
+	// +optional
+	Assessment *HealthAssessment `json:"assessment,omitempty"`
 
 	// details are named values that describe the live objects, if the definition has status.details, as in KubeVela: at most 32,
 	// with 256 characters each. Names of a trait's values are prefixed with its type, such as gateway.host.
