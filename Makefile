@@ -6,8 +6,10 @@ FLEET ?= embedded
 FUZZTIME ?= 30s
 # RUN is a regular expression that chooses tests of a suite.
 RUN ?=
-# RACE=1 runs the tests of packages with the race detector.
+# RACE=1 runs the tests of all packages with the race detector, RACE=concurrent only those that hack/unit-tests.sh lists. Both need gcc.
 RACE ?=
+# COUNT=1 runs the tests of packages even if Go has cached their results. Suites always run.
+COUNT ?=
 PREFIX ?= $(HOME)/.local
 
 # The same as in fleet/build. Without support for plugins and without debug information, the largest programs link in half of the time.
@@ -20,7 +22,7 @@ export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpat
 program = $(GO) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
 suite = $(GO) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
 
-.PHONY: demo demo-change demo-packages demo-vald install dist test test-quick ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-gitops e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short test-upgrade compat lint generate generate-sources verify build programs clean
+.PHONY: demo demo-change demo-packages demo-vald install dist test test-quick test-all test-race ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-interrupt e2e-gitops e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short test-upgrade compat lint generate generate-sources verify build programs clean
 
 demo: build ## a hub and two clusters, an application delivered, changed and deleted
 	@bin/wheel demo
@@ -48,12 +50,18 @@ dist: ## a release in dist/; VERSION=v0.1.0 PLATFORMS="linux/amd64 darwin/arm64"
 
 test: build unit e2e ## the tests of all packages, and one end-to-end pass
 
+test-all: build ## the same with the race detector on all packages, then the polling pass and the interrupt tests
+	@$(MAKE) --no-print-directory --jobs=1 test-race e2e e2e-poll e2e-interrupt
+
+test-race: build ## the tests of all packages with the race detector
+	@$(MAKE) --no-print-directory unit RACE=1
+
 test-quick: ## the packages whose tests need no API server
-	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh quick
+	@GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh quick
 
 unit: ## the tests of all packages, including those against real API servers
-	@GO=$(GO) RACE=$(RACE) hack/unit-tests.sh
-	$(GO) test -C hack/tools/image .
+	@GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh
+	$(GO) test -C hack/tools/image $(COUNT:%=-count=%) .
 
 soak-short:
 	$(call program,test/soak) -renders 20000
@@ -63,6 +71,8 @@ soak: ## a million renders: memory must stay flat
 
 # The tests whose result depends on how work agents report.
 feedback = Healthy|Dependent|CutOff|Delivered|TrueMeansLive|BreaksOneCluster|NotCalledApplied
+# The tests that start a fleet for each of their cases, only to end it.
+interrupts = ^TestAnInterrupted
 
 e2e: build ## a whole fleet, and the command line
 	@$(MAKE) --no-print-directory --jobs=2 e2e-fleet e2e-command-line
@@ -78,7 +88,10 @@ e2e-gitops: build ## from a commit to prod, with checks, a rollback and alerts; 
 	$(call suite,test/gitops,20m)
 
 e2e-command-line:
-	$(call suite,test/cli,20m)
+	$(call suite,test/cli,20m) $(if $(RUN),,-test.skip=$(interrupts))
+
+e2e-interrupt: build ## fleets and suites leave nothing behind when they are interrupted or killed
+	$(call suite,test/cli,20m,,$(interrupts))
 
 e2e-kind: ## the same suite on kind clusters, with OCM's own programs; needs Docker and clusteradm; NODE_IMAGE=kindest/node:v1.36.1
 	$(call suite,test/e2e,80m,FLEET=kind)

@@ -1,4 +1,4 @@
-# What has to pass before a change lands is in .ci/run, so that it runs anywhere.
+# What has to pass before a change lands is in .ci/run, so that it runs anywhere. The other jobs add what 'make test-all' runs beyond it.
 name: ci
 on:
   pull_request:
@@ -9,8 +9,19 @@ permissions:
   contents: read
 jobs:
   run:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: run, command: .ci/run }
+          - { name: race, command: make test-race }
+          - { name: poll, command: make e2e-poll }
+          - { name: interrupt, command: make e2e-interrupt }
+    env:
+      COUNT: 1 # the restored Go cache has test results too
     steps:
       - uses: actions/checkout@v4
         with:
@@ -18,9 +29,16 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
-      # The control planes of the tests are compiled once, and again when their modules change.
+          cache: false # it would give all jobs the cache of the one that finishes first
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ~/.cache/go-build
+            ~/go/pkg/mod
+          key: go-${{ runner.os }}-${{ matrix.name }}-${{ hashFiles('**/go.mod', '**/go.sum', 'Makefile') }}
+      # The programs of the control plane and of the latest release.
       - uses: actions/cache@v4
         with:
           path: ~/.cache/wheelwright
-          key: wheelwright-${{ runner.os }}-${{ hashFiles('fleet/controlplane/**', 'go.sum') }}
-      - run: .ci/run
+          key: wheelwright-${{ runner.os }}-${{ matrix.name }}-${{ hashFiles('fleet/controlplane/**', 'go.sum', 'test/internal/released/released.go') }}
+      - run: ${{ matrix.command }}
