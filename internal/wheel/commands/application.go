@@ -1,0 +1,150 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/cli/kinds"
+	"wheelwright.dev/wheelwright/cli/live"
+	"wheelwright.dev/wheelwright/cli/readings"
+	"wheelwright.dev/wheelwright/cli/spokes"
+	"wheelwright.dev/wheelwright/cli/why"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+// applicationInspection is a command that looks into an Application on the hub, and into its clusters.
+type applicationInspection struct {
+	namespace, output string
+	spokes            spokes.Options
+	hubClient         client.Client
+	reached           *spokes.Spokes
+}
+
+// command makes `application NAME`, which stands below a verb.
+func (i *applicationInspection) command(short string, run func(*cobra.Command, *corev1alpha1.Application) error) *cobra.Command {
+	command := &cobra.Command{
+		Use: "application NAME", Aliases: kinds.Application.Aliases, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: completeNames(kinds.Application),
+		RunE: func(command *cobra.Command, args []string) error {
+			app, err := i.read(command.Context(), args[0])
+			if err != nil {
+				return &exitError{code: exitUnknown, err: err}
+			}
+			return run(command, app)
+		},
+	}
+	flags := command.Flags()
+	flags.StringVarP(&i.namespace, "namespace", "n", "default", "namespace of the Application on the hub")
+	flags.StringVar(&i.spokes.Hub, "context", "", "context of the hub in the kubeconfig")
+	flags.StringToStringVar(&i.spokes.Contexts, "cluster-context", nil, "contexts of clusters in the kubeconfig, as CLUSTER=CONTEXT; default: the cluster's own name")
+	flags.StringVar(&i.spokes.Proxy, "cluster-proxy", "", "URL of the service of OCM's cluster-proxy, for clusters without a context; it gets your token for the hub")
+	flags.StringVar(&i.spokes.ProxyCA, "cluster-proxy-ca", "", "file with the certificates of that service; default: those of this machine")
+	flags.StringVarP(&i.output, "output", "o", "", "json or yaml; default: human-readable output")
+	return command
+}
+
+func (i *applicationInspection) read(ctx context.Context, name string) (app *corev1alpha1.Application, err error) {
+	if !slices.Contains([]string{"", "json", "yaml"}, i.output) {
+		return nil, fmt.Errorf("unknown output %q: use json or yaml, or none", i.output)
+	}
+	if i.hubClient, err = clusterClient(i.spokes.Hub); err != nil {
+		return nil, err
+	}
+	if i.reached, err = spokes.New(i.spokes); err != nil {
+		return nil, err
+	}
+	app = &corev1alpha1.Application{}
+	if err := i.hubClient.Get(ctx, client.ObjectKey{Namespace: i.namespace, Name: name}, app); err != nil {
+		return nil, fmt.Errorf("reading Application %s/%s: %w", i.namespace, name, err)
+	}
+	return app, nil
+}
+
+func (i *applicationInspection) reach(cluster string) (client.Reader, string, error) {
+	config, context, err := i.reached.Config(cluster)
+	if err != nil {
+		return nil, "", err
+	}
+	spokeClient, err := live.Connect(config)
+	return spokeClient, context, err
+}
+
+func whyApplicationCommand() *cobra.Command {
+	ask := &applicationInspection{}
+	command := ask.command("Explain what blocks an Application on its clusters", func(command *cobra.Command, app *corev1alpha1.Application) error {
+		var answer why.ApplicationAnswer
+		err := whileSlow(command, "asking the clusters of Application "+app.Name, func() (err error) {
+			answer, err = why.ExplainApplication(command.Context(), app, ask.reach)
+			return err
+		})
+		return printAnswer(command, &answer, answer.Healthy, ask.output, err)
+	})
+	command.Long = "Show the health of an Application, the cause on each unhealthy cluster, and what to do next.\n" +
+		"The exit code is 0 if it is healthy, 1 if it is not, and 2 if that cannot be determined."
+	return command
+}
+
+// maxClusters is how many clusters a tree shows that nobody named.
+const maxClusters = 10
+
+func treeApplicationCommand() *cobra.Command {
+	show, all := &applicationInspection{}, false
+	var clusters []string
+	command := show.command("Show an Application on its clusters, down to the pods", func(command *cobra.Command, app *corev1alpha1.Application) error {
+		rows, err := readings.List(command.Context(), show.hubClient, app)
+		if err != nil {
+			return err
+		}
+		shown := clusters
+		if len(shown) == 0 {
+			shown = clustersOf(rows)
+		}
+		left := 0
+		if len(clusters) == 0 && len(shown) > maxClusters {
+			left = len(shown) - maxClusters
+			shown = shown[:maxClusters]
+		}
+		var tree *live.Node
+		err = whileSlow(command, "reading what is below Application "+app.Name, func() (err error) {
+			tree, err = live.ApplicationTree(command.Context(), app, shown, show.reach)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if left > 0 {
+			tree.Unread = append(tree.Unread, fmt.Sprintf("and %d more clusters: select them with --cluster", left))
+		}
+		if show.output != "" {
+			return printValue(command, tree, show.output)
+		}
+		printer := live.Printer{Now: time.Now(), All: all}
+		return printer.Print(command.OutOrStdout(), tree)
+	})
+	command.Flags().BoolVar(&all, "all", false, "show all objects, including healthy ones")
+	command.Flags().StringSliceVar(&clusters, "cluster", nil, fmt.Sprintf("clusters to show; default: %d of them, unhealthy ones first", maxClusters))
+	return command
+}
+
+// clustersOf are the clusters of an Application, those first where something is not healthy.
+func clustersOf(rows []readings.Row) []string {
+	healthy := map[string]bool{}
+	for _, row := range rows {
+		before, known := healthy[row.Cluster]
+		healthy[row.Cluster] = row.State == "Healthy" && (before || !known)
+	}
+	names := make([]string, 0, len(healthy))
+	for name := range healthy {
+		names = append(names, name)
+	}
+	rank := map[bool]int{true: 1}
+	slices.SortFunc(names, func(a, b string) int {
+		return cmp.Or(cmp.Compare(rank[healthy[a]], rank[healthy[b]]), cmp.Compare(a, b))
+	})
+	return names
+}

@@ -1,0 +1,61 @@
+package commands
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"wheelwright.dev/wheelwright/internal/wheel/hubcheck"
+)
+
+func checkCommand() *cobra.Command {
+	var flags hubFlags
+	var output string
+	command := &cobra.Command{
+		Use:   "check",
+		Short: "Examine a hub before or after installation, and print the fix for each problem",
+		Long: `Examine a hub before or after installation, and print the fix for each problem.
+
+It checks the versions of Kubernetes and OCM, the CRDs, the hub manager, the addon on each
+cluster, and the cluster set bindings. It changes nothing.
+
+The exit code is 1 if there are errors, 2 if something could not be checked, and 0 otherwise.
+Installation steps that remain are warnings.`,
+		Args: cobra.NoArgs,
+		RunE: func(command *cobra.Command, _ []string) error {
+			switch found, err := checkHub(command, flags, output); {
+			case found.Has(hubcheck.Error):
+				return &exitError{code: exitNotHealthy, err: err}
+			case err != nil || found.Has(hubcheck.Unknown):
+				return &exitError{code: exitUnknown, err: err}
+			}
+			return nil
+		},
+	}
+	flags.add(command)
+	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; default: human-readable output")
+	return command
+}
+
+func checkHub(command *cobra.Command, flags hubFlags, output string) (found hubcheck.Findings, err error) {
+	if !slices.Contains([]string{"", "json", "yaml"}, output) {
+		return nil, fmt.Errorf("unknown output %q: use json or yaml, or none", output)
+	}
+	config, err := kubeconfig(flags.context)
+	if err != nil {
+		return nil, err
+	}
+	config.Timeout = 30 * time.Second
+	if err := whileSlow(command, "checking the hub", func() (err error) {
+		found, err = hubcheck.Run(command.Context(), config, flags.namespace)
+		return err
+	}); err != nil {
+		return nil, err
+	}
+	if output != "" {
+		return found, printValue(command, found, output)
+	}
+	return found, found.Print(command.OutOrStdout())
+}

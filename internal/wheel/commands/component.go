@@ -1,0 +1,63 @@
+package commands
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/cli/kinds"
+	"wheelwright.dev/wheelwright/cli/terminal"
+)
+
+// inspection is a command that reads one Component of a cluster, or some, and shows what it found.
+type inspection struct {
+	spokeFlags
+	output string
+	// outputs are the formats that there are, beside the one for people.
+	outputs []string
+	// cluster is set when the command runs.
+	cluster client.WithWatch
+}
+
+// command makes `component NAME`, which stands below each verb.
+func (i *inspection) command(short string, run func(command *cobra.Command, name string) error) *cobra.Command {
+	command := &cobra.Command{
+		Use: "component NAME", Aliases: kinds.Component.Aliases, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: completeNames(kinds.Component),
+		RunE: func(command *cobra.Command, args []string) error {
+			if err := i.connect(); err != nil {
+				return err
+			}
+			return run(command, args[0])
+		},
+	}
+	i.add(command)
+	command.Flags().StringVarP(&i.output, "output", "o", "", strings.Join(i.outputs, " or ")+"; default: human-readable output")
+	return command
+}
+
+func (i *inspection) connect() (err error) {
+	if i.output != "" && !slices.Contains(i.outputs, i.output) {
+		return fmt.Errorf("unknown output %q: use %s, or none", i.output, strings.Join(i.outputs, " or "))
+	}
+	i.cluster, err = clusterClient(i.context)
+	return err
+}
+
+func (i *inspection) key(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: i.namespace, Name: name}
+}
+
+// verb makes a command that has a subcommand for each kind that it can be asked of.
+func verb(name, short string, kinds ...*cobra.Command) *cobra.Command {
+	command := &cobra.Command{Use: name, Short: short}
+	command.AddCommand(kinds...)
+	return command
+}
+
+// whileSlow tells on stderr what is going on, where it takes long.
+func whileSlow(command *cobra.Command, name string, run func() error) error {
+	return terminal.WhileSlow(command.ErrOrStderr(), name, run)
+}

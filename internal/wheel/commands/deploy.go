@@ -1,0 +1,145 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
+)
+
+type deployOptions struct {
+	deployment        deploy.Deployment
+	source            deploy.Source
+	git               deploy.Git
+	clusters          []string
+	selector, context string
+	timeout           time.Duration
+	protect           bool
+	dryRun            bool
+	output            string
+}
+
+func deployCommand() *cobra.Command {
+	o := &deployOptions{}
+	command := &cobra.Command{
+		Use:   "deploy NAME (PATH | --git URL --path DIR | --chart CHART --version VERSION)",
+		Short: "Deploy manifests, a kustomization or a Helm chart to clusters",
+		Long: "Publish manifests, a kustomization or a Helm chart as the next revision of a package, and wait until it is healthy on its clusters.\n" +
+			"With --git, the hub publishes the newest commit, and every later one that changes the directory.\n" +
+			"Exits with 1 if that fails, times out or needs an approval or a confirmation, and with 3 if only unavailable clusters are left.",
+		Example: "  wheel deploy shop ./overlays/prod -n shop --cluster-selector env=prod\n" +
+			"  wheel deploy shop --git https://git.example.com/shop.git --path deploy -n shop --cluster-selector env=dev\n" +
+			"  wheel deploy podinfo --chart podinfo --repo https://charts.example.com --version 6.7.0 -f values.yaml -n shop --clusters a,b",
+		Args: cobra.RangeArgs(1, 2),
+		RunE: o.run,
+	}
+	flags := command.Flags()
+	flags.StringVarP(&o.deployment.Hub.Namespace, "namespace", "n", "default", "namespace on the hub, and default namespace on the clusters")
+	flags.StringVar(&o.context, "context", "", "context of the hub in the kubeconfig")
+	flags.StringSliceVar(&o.clusters, "clusters", nil, "clusters to deploy to; default: those of the last run")
+	flags.StringVar(&o.selector, "cluster-selector", "", "labels of the clusters to deploy to, such as env=prod")
+	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount on the clusters to deploy with; default: that of the last run")
+	flags.StringSliceVar(&o.deployment.Secrets, "secret", nil, `Secrets of the namespace on the hub to copy to the clusters, or "" for none; default: those of the last run`)
+	flags.StringVar(&o.deployment.Repository, "package-repository", "", `Repository of a new package; default: the namespace's Repository that requires approval, or else "default"`)
+	flags.BoolVar(&o.protect, "deletion-protection", true, "keep bound volumes, and wait for confirmation before many clusters are emptied; an existing Space keeps its setting by default")
+	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait; 0 waits until the rollout ends")
+	addChartFlags(flags, &o.source.Chart, &o.source.Release)
+	addGitFlags(command, &o.git)
+	command.MarkFlagsMutuallyExclusive("clusters", "cluster-selector")
+	o.addDryRun(command)
+	return command
+}
+
+func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *deploy.Release) {
+	flags.StringVar(&chart.Name, "chart", "", "remote chart: a name in --repo, an oci:// reference, or REPO/NAME of your Helm configuration")
+	flags.StringVar(&chart.Repository, "repo", "", "URL of the chart repository")
+	flags.StringVar(&chart.Version, "version", "", "exact version of the remote chart")
+	flags.StringVar(&chart.Digest, "digest", "", "expected digest of the chart archive, as sha256:HEX")
+	flags.StringVar(&chart.Access.Username, "username", "", "user name for the chart repository or registry")
+	flags.StringVar(&chart.Access.Password, "password", "", "password for the chart repository or registry")
+	flags.StringVar(&chart.Access.CAFile, "ca-file", "", "CA bundle that verifies the chart repository or registry")
+	flags.BoolVar(&chart.Access.PlainHTTP, "plain-http", false, "connect to the registry without TLS")
+	flags.BoolVar(&chart.PullOnClusters, "pull-on-clusters", false, "let each cluster download the chart, instead of adding it to the package")
+	flags.StringVar(&chart.CredentialsSecret, "credentials-secret", "", "with --pull-on-clusters, Secret on the clusters with username and password")
+	flags.StringVar(&chart.CASecret, "ca-secret", "", "with --pull-on-clusters, Secret on the clusters with ca.crt")
+	flags.StringSliceVarP(&release.Values.ValueFiles, "values", "f", nil, "file with values for the chart; later files win")
+	flags.StringArrayVar(&release.Values.Values, "set", nil, "value for the chart, such as image.tag=v2")
+	flags.StringArrayVar(&release.Values.StringValues, "set-string", nil, "value for the chart that is always a string")
+	flags.StringVar(&release.Name, "release-name", "", "name of the Helm release; default: NAME")
+	flags.BoolVar(&release.TakeOver, "take-over", false, "adopt an existing Helm release of that name")
+}
+
+func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
+	if o.deployment.Name = args[0]; len(args) == 2 {
+		o.source.Path = args[1]
+	}
+	if o.deployment.Target, err = parseTarget(o.clusters, o.selector); err != nil {
+		return err
+	}
+	if err := o.useGit(command); err != nil {
+		return err
+	}
+	switch flags := command.Flags(); {
+	case len(validation.IsDNS1123Label(args[0])) > 0:
+		return fmt.Errorf("%q is not a valid NAME: use lower-case letters, digits and '-'", args[0])
+	case o.source.Path == "" && o.source.Chart.Name == "" && o.deployment.Git == nil:
+		return errors.New("specify what to deploy: a path after NAME, or --chart, or --git")
+	case flags.Changed("clusters") && len(o.clusters) == 0, flags.Changed("cluster-selector") && strings.TrimSpace(o.selector) == "":
+		return errors.New("--clusters and --cluster-selector must not be empty")
+	}
+	if command.Flags().Changed("deletion-protection") {
+		o.deployment.DeletionProtection = &o.protect
+	}
+	ctx := command.Context()
+	if o.timeout > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, o.timeout)
+		defer cancel()
+	}
+	if o.dryRun {
+		return o.diff(ctx, command)
+	}
+	outcome, err := o.deploy(ctx, command)
+	why := fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, args[0], o.deployment.Hub.Namespace, terminal.Context)
+	switch {
+	case errors.Is(ctx.Err(), context.DeadlineExceeded) && wait.Interrupted(err) && (o.deployment.Files != nil || o.deployment.Git != nil):
+		return fmt.Errorf("timed out after %s; the hub continues with what is published. Next: %s", o.timeout, why)
+	case err != nil:
+		return err
+	case outcome == rollouts.Failed:
+		return &exitError{code: exitNotHealthy, err: fmt.Errorf("the rollout failed. Next: %s", why)}
+	case outcome == rollouts.Offline:
+		return &exitError{code: exitOffline}
+	}
+	return nil
+}
+
+func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rollouts.Outcome, error) {
+	folder, err := &deliverable.Folder{}, error(nil)
+	if o.deployment.Git == nil {
+		if folder, err = o.source.Read(ctx, o.deployment.Name); err != nil {
+			return "", err
+		}
+	}
+	d := &o.deployment
+	d.Files, d.ReleaseName = folder.Files, o.source.Release.Name
+	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
+	for _, line := range deliverable.Summary(folder.Notices) {
+		d.Report("Not delivered: " + line)
+	}
+	if d.Hub.Client, err = clusterClient(o.context); err != nil {
+		return "", err
+	}
+	return d.Run(ctx)
+}

@@ -1,0 +1,129 @@
+package commands
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/yaml"
+
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/wheel/velaimport"
+	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+func importCommand() *cobra.Command {
+	var localCluster string
+	command := &cobra.Command{
+		Use:   "import FILE|-...",
+		Short: "Convert KubeVela Applications, and list what cannot be converted",
+		Long: "Convert KubeVela Applications, with the Policy and Workflow objects that they refer to, and print the result as YAML.\n" +
+			"What cannot be converted is listed with its nearest equivalent; the Application is then paused, and the exit code is 1.",
+		Args: cobra.MinimumNArgs(1),
+		RunE: func(command *cobra.Command, files []string) error {
+			if len(validation.IsDNS1123Label(localCluster)) > 0 {
+				return fmt.Errorf("--local-cluster %q is not the name of a ManagedCluster", localCluster)
+			}
+			var input []yamlstream.Document
+			for _, file := range files {
+				read, err := readImport(command.InOrStdin(), file)
+				if err != nil {
+					return err
+				}
+				input = append(input, read...)
+			}
+			return printConverted(command.OutOrStdout(), command.ErrOrStderr(), velaimport.Convert(input, localCluster))
+		},
+	}
+	command.Flags().StringVar(&localCluster, "local-cluster", "local-cluster", "ManagedCluster that KubeVela calls local")
+	return command
+}
+
+func readImport(input io.Reader, name string) ([]yamlstream.Document, error) {
+	if name != "-" {
+		file, err := os.Open(name)
+		if err != nil {
+			return nil, fmt.Errorf("opening the Applications to import: %w", err)
+		}
+		defer file.Close()
+		input = file
+	}
+	read, err := yamlstream.Read(input)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	for i := range read {
+		if read[i].Err != nil {
+			read[i].Err = fmt.Errorf("%s: %w", name, read[i].Err)
+		}
+	}
+	return read, nil
+}
+
+// printConverted writes the Applications to out, and what became of each object to report.
+func printConverted(out, report io.Writer, results []velaimport.Result) error {
+	say := func(format string, args ...any) { fmt.Fprintln(report, terminal.Clean(fmt.Sprintf(format, args...))) }
+	complete, incomplete := 0, 0
+	for _, result := range results {
+		switch {
+		case result.Err != nil && result.Object == "":
+			incomplete++
+			say("%v", result.Err)
+		case result.Err != nil:
+			incomplete++
+			say("%s: failed: %v", result.Object, result.Err)
+			continue
+		case len(result.Applications) == 0:
+			say("%s: skipped", result.Object)
+		case len(result.Gaps) > 0:
+			incomplete++
+			say("%s: partly converted, and paused", result.Object)
+		default:
+			complete++
+			say("%s: converted", result.Object)
+		}
+		for _, gap := range result.Gaps {
+			fmt.Fprintln(report, "  not converted:", terminal.Clean(gap))
+		}
+		for _, note := range result.Notes {
+			fmt.Fprintln(report, "  note:", terminal.Clean(note))
+		}
+		for _, app := range result.Applications {
+			if err := printApplication(out, app, result.Gaps); err != nil {
+				return err
+			}
+		}
+	}
+	switch {
+	case incomplete > 0:
+		return fmt.Errorf("%d of %d objects were not converted completely", incomplete, complete+incomplete)
+	case complete == 0:
+		return errors.New("the input has no Application of core.oam.dev")
+	}
+	return nil
+}
+
+func printApplication(out io.Writer, app *corev1alpha1.Application, gaps []string) error {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(app)
+	if err != nil {
+		return fmt.Errorf("encoding Application %s: %w", app.Name, err)
+	}
+	delete(content, "status")
+	unstructured.RemoveNestedField(content, "metadata", "creationTimestamp")
+	text, err := yaml.Marshal(content)
+	if err != nil {
+		return fmt.Errorf("encoding Application %s: %w", app.Name, err)
+	}
+	head := "---\n"
+	for _, gap := range gaps {
+		head += "# Not converted: " + terminal.Clean(gap) + "\n"
+	}
+	_, err = io.WriteString(out, head+string(text))
+	return err
+}

@@ -1,0 +1,76 @@
+package commands
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func runWithInput(t *testing.T, input string, args ...string) (stdout, stderr string, err error) {
+	var out, report strings.Builder
+	root := rootCommand()
+	root.SetIn(strings.NewReader(input))
+	root.SetOut(&out)
+	root.SetErr(&report)
+	root.SetArgs(args)
+	err = root.ExecuteContext(t.Context())
+	return out.String(), report.String(), err
+}
+
+func TestImport(t *testing.T) {
+	const input = `apiVersion: core.oam.dev/v1beta1
+kind: Application
+metadata:
+  name: shop
+  uid: "1"
+  labels: {team: a}
+  annotations: {app.oam.dev/service-account-name: deployer, app.oam.dev/publishVersion: one}
+status: {status: running}
+spec:
+  components: [{name: web, type: webservice, properties: {image: nginx}}]
+`
+	const want = `---
+apiVersion: core.wheelwright.dev/v1alpha1
+kind: Application
+metadata:
+  labels:
+    team: a
+  name: shop
+spec:
+  components:
+  - fullName: web
+    name: web
+    properties:
+      image: nginx
+    type: webservice
+  placement:
+    clusters:
+    - dev
+  serviceAccountName: deployer
+`
+	out, report, err := runWithInput(t, input, "import", "-", "--local-cluster", "dev")
+	if err != nil || out != want || !strings.Contains(report, "KubeVela's definition of webservice") || !strings.Contains(report, "publishVersion") {
+		t.Errorf("got %v and\n%s\n%s", err, out, report)
+	}
+	out, report, err = runWithInput(t, input+"  policies: [{name: p, type: \"a\\nkind: Secret\"}]\n", "import", "-")
+	if err == nil || !strings.HasPrefix(out, "---\n# Not converted: policy \"p\" of type a kind: Secret;") || !strings.Contains(report, "partly converted") {
+		t.Errorf("with a gap, got %v and\n%s\n%s", err, out, report)
+	}
+	if out, _, err = runWithInput(t, "apiVersion: argoproj.io/v1alpha1\nkind: Application", "import", "-"); err == nil || out != "" {
+		t.Errorf("without an Application of KubeVela, got %v and %q", err, out)
+	}
+}
+
+func TestVetWarnsOfADispatcherAndSucceeds(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "trait"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "trait", "local.cue"), []byte("phase: \"pre\"\nparameters: {}\ndispatcher: name: \"local\""), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if _, report, err := runWithInput(t, "", "vet", dir); err != nil || !strings.HasPrefix(report, "warning: trait/local.cue:3:1: dispatcher: has no effect") {
+		t.Errorf("got %v and %q", err, report)
+	}
+}

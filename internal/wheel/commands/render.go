@@ -1,0 +1,145 @@
+package commands
+
+import (
+	"encoding/json"
+	"fmt"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
+
+	"wheelwright.dev/wheelwright/cli/offline"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
+	"wheelwright.dev/wheelwright/shared/evaluate"
+)
+
+// fromContext is the value of --status without a file. The file may also stand behind the flag as a word of its own.
+const fromContext = "context"
+
+func renderCommand() *cobra.Command {
+	var options offline.Options
+	var release deploy.Release
+	var output, live, cluster string
+	command := &cobra.Command{
+		Use:   "render [-f] PATH [--definitions DIR]",
+		Short: "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
+		Args: func(command *cobra.Command, args []string) error {
+			if len(args) == 1 && !command.Flags().Changed("filename") && !command.Flags().Changed("status") {
+				return command.Flags().Set("filename", args[0])
+			}
+			if command.Flags().Changed("status") && live == fromContext {
+				return cobra.MaximumNArgs(1)(command, args)
+			}
+			return cobra.NoArgs(command, args)
+		},
+		RunE: func(command *cobra.Command, args []string) error {
+			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
+			defer bench.Close()
+			if release.Name != "" || cluster != "" || !isComponent(command.Context(), options.Component) {
+				return renderSource(command, bench, options, release, cluster, output)
+			}
+			result, err := bench.Render(command.Context(), options)
+			if err != nil {
+				return err
+			}
+			for _, warning := range result.Warnings {
+				fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", warning)
+			}
+			for _, waiting := range result.Waiting() {
+				fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", waiting)
+			}
+			if command.Flags().Changed("status") {
+				return printStatus(command, result, statusFile(live, args), output)
+			}
+			objects := objectsOf(result)
+			if err := newRenderer(command, bench, options, &objects).RenderRelease(command.Context(), result, nil); err != nil {
+				return err
+			}
+			return printObjects(command, objects, output)
+		},
+	}
+	command.Flags().StringVarP(&options.Component, "filename", "f", "", "file of a Component or an Application, or a path that "+terminal.Program+" deploy accepts")
+	command.Flags().StringVarP(&options.Namespace, "namespace", "n", "", `namespace of a chart, and of a Component or Application that has none (default "default")`)
+	command.Flags().StringVar(&release.Name, "release-name", "", "name of the Helm release, if the path is a chart")
+	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions: component/<name>/*.cue, trait/<name>/*.cue, or files in KubeVela's form")
+	command.Flags().StringVar(&options.Context, "values", "", "file with values that override the definition's context: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values")
+	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the values of fromCluster and context.cluster")
+	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
+	command.Flags().Lookup("status").NoOptDefVal = fromContext
+	command.Flags().StringVarP(&output, "output", "o", "yaml", "yaml or json")
+	_ = command.MarkFlagRequired("filename") // fails for flags that are not there only
+	return command
+}
+
+// rendered is an object, and what it comes from.
+type rendered struct {
+	from   string
+	object map[string]any
+}
+
+func objectsOf(result *offline.Result) []rendered {
+	objects := make([]rendered, 0, len(result.Objects))
+	for _, object := range result.Objects {
+		objects = append(objects, rendered{"output: " + object.Name, object.Object.Object})
+	}
+	return objects
+}
+
+// printObjects prints what kubectl apply -f - takes: a stream of YAML documents, or a List in JSON.
+func printObjects(command *cobra.Command, objects []rendered, output string) error {
+	if output != "yaml" {
+		items := make([]any, 0, len(objects))
+		for _, one := range objects {
+			items = append(items, one.object)
+		}
+		return printValue(command, map[string]any{"apiVersion": "v1", "kind": "List", "items": items}, output)
+	}
+	for i, one := range objects {
+		if i > 0 {
+			fmt.Fprintln(command.OutOrStdout(), "---")
+		}
+		fmt.Fprintln(command.OutOrStdout(), "#", terminal.Clean(one.from))
+		if err := printValue(command, one.object, output); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// printValue prints a value as YAML or JSON.
+func printValue(command *cobra.Command, value any, output string) error {
+	switch output {
+	case "json":
+		encoder := json.NewEncoder(command.OutOrStdout())
+		encoder.SetIndent("", "  ")
+		encoder.SetEscapeHTML(false)
+		return encoder.Encode(value)
+	case "yaml":
+		content, err := yaml.Marshal(value)
+		if err != nil {
+			return err
+		}
+		_, err = command.OutOrStdout().Write(content)
+		return err
+	}
+	return fmt.Errorf("unknown output %q: use yaml or json", output)
+}
+
+func printStatus(command *cobra.Command, result *offline.Result, file, output string) error {
+	status, err := result.Status(command.Context(), file)
+	if err != nil {
+		return err
+	}
+	return printValue(command, status, output)
+}
+
+// statusFile is the file that --status names, or "".
+func statusFile(live string, args []string) string {
+	if live != fromContext {
+		return live
+	}
+	if len(args) == 1 {
+		return args[0]
+	}
+	return ""
+}

@@ -1,0 +1,71 @@
+package commands
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"wheelwright.dev/wheelwright/cli/offline"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
+)
+
+// isComponent reports whether wheel render reads a path as a single Component. That includes pipes, which can be read only once.
+func isComponent(ctx context.Context, path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return err != nil || !info.IsDir()
+	}
+	encoded, err := offline.ReadJSON(ctx, path)
+	var kind metav1.TypeMeta
+	return err == nil && (json.Unmarshal(encoded, &kind) != nil || kind.Kind == "" || kind.Kind == "Component")
+}
+
+// newRenderer returns a renderer that appends to objects, and prints its warnings.
+func newRenderer(command *cobra.Command, bench *offline.Workbench, options offline.Options, objects *[]rendered) *deploy.Renderer {
+	return &deploy.Renderer{
+		Bench: bench, Options: options,
+		Emit: func(from string, object *unstructured.Unstructured) {
+			*objects = append(*objects, rendered{from, object.Object})
+		},
+		Warn: func(warning string) { fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", warning) },
+	}
+}
+
+// renderSource prints the objects of an Application, or of anything that wheel deploy accepts.
+func renderSource(command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, cluster, output string) error {
+	if command.Flags().Changed("status") {
+		if cluster != "" {
+			return errors.New("--status cannot be used with --managed-cluster: set cluster in the file of --values")
+		}
+		return fmt.Errorf("--status needs a file with one Component, which %s is not", options.Component)
+	}
+	const name = "release-name" // as in helm template
+	folder, err := deploy.Source{Path: options.Component, Release: release}.Read(command.Context(), name)
+	if err == nil && folder.IsChart && options.Context != "" {
+		release.Values.ValueFiles, options.Context = []string{options.Context}, ""
+		folder, err = deploy.Source{Path: options.Component, Release: release}.Read(command.Context(), name)
+	}
+	if err != nil {
+		return err
+	}
+	var objects []rendered
+	renderer := newRenderer(command, bench, options, &objects)
+	if cluster != "" {
+		if renderer.Cluster, err = deploy.ReadCluster(command.Context(), cluster); err != nil {
+			return err
+		}
+	}
+	if err := renderer.Render(command.Context(), name, folder); err != nil {
+		return err
+	}
+	if len(objects) == 0 {
+		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", options.Component, "renders no objects")
+	}
+	return printObjects(command, objects, output)
+}

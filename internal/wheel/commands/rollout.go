@@ -1,0 +1,166 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/cli/kinds"
+	"wheelwright.dev/wheelwright/cli/offline"
+	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/shared/evaluate"
+)
+
+// applicationFlags say where an Application is.
+type applicationFlags struct{ namespace, context string }
+
+func rolloutCommand() *cobra.Command {
+	command := &cobra.Command{Use: "rollout", Short: "Watch and control the rollout of an Application"}
+	command.AddCommand(rolloutStatus(), rolloutHistory(), rolloutUndo(), rolloutPause("pause", true), rolloutPause("resume", false), rolloutRefresh(), rolloutConfirm())
+	return command
+}
+
+// rolloutVerb is a command for one Application.
+func rolloutVerb(verb, short string, run func(*cobra.Command, client.WithWatch, client.ObjectKey) error) *cobra.Command {
+	var flags applicationFlags
+	command := &cobra.Command{
+		Use: verb + " application NAME", Short: short, ValidArgsFunction: completeNames(kinds.Application, "application"),
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 2 || args[0] != "application" && args[0] != "app" {
+				return fmt.Errorf("specify the Application: application NAME")
+			}
+			return nil
+		},
+		RunE: func(command *cobra.Command, args []string) error {
+			hubClient, err := clusterClient(flags.context)
+			if err != nil {
+				return err
+			}
+			return run(command, hubClient, client.ObjectKey{Namespace: flags.namespace, Name: args[1]})
+		},
+	}
+	command.Flags().StringVarP(&flags.namespace, "namespace", "n", "default", "namespace of the Application on the hub")
+	command.Flags().StringVar(&flags.context, "context", "", "context of the hub in the kubeconfig")
+	return command
+}
+
+func rolloutStatus() *cobra.Command {
+	var timeout time.Duration
+	command := rolloutVerb("status", "Wait for a rollout to finish; exits with 1 if it fails or a removal needs confirmation, and with 3 if only unavailable clusters are left",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			ctx := command.Context()
+			if timeout > 0 {
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(ctx, timeout)
+				defer cancel()
+			}
+			outcome, err := rollouts.Await(ctx, hubClient, key, func(message string) { fmt.Fprintln(command.OutOrStdout(), message) })
+			switch {
+			case err != nil:
+				return fmt.Errorf("following the rollout of Application %s: %w", key, err)
+			case outcome == rollouts.Failed:
+				return &exitError{code: exitNotHealthy}
+			case outcome == rollouts.Offline:
+				return &exitError{code: exitOffline}
+			}
+			return nil
+		})
+	command.Flags().DurationVar(&timeout, "timeout", 0, "how long to wait; 0 waits until the rollout ends")
+	return command
+}
+
+func rolloutHistory() *cobra.Command {
+	var revision int64
+	command := rolloutVerb("history", "List the stored revisions",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			return rollouts.History(command.Context(), command.OutOrStdout(), hubClient, key, revision)
+		})
+	command.Flags().Int64Var(&revision, "revision", 0, "show this revision")
+	return command
+}
+
+func rolloutUndo() *cobra.Command {
+	var revision int64
+	command := rolloutVerb("undo", "Roll back to an earlier revision and its definitions, under the rollout strategy",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			number, err := rollouts.Undo(command.Context(), hubClient, key, revision)
+			if err != nil {
+				return err
+			}
+			_, err = fmt.Fprintf(command.OutOrStdout(), "Application %s rolls back to revision %d\n", key, number)
+			return err
+		})
+	command.Flags().Int64Var(&revision, "to-revision", 0, "the revision to roll back to; 0 is the previous one")
+	return command
+}
+
+func rolloutPause(verb string, paused bool) *cobra.Command {
+	short := map[bool]string{true: "Pause a rollout", false: "Resume a paused rollout"}[paused]
+	return rolloutVerb(verb, short, func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+		if err := rollouts.Pause(command.Context(), hubClient, key, paused); err != nil {
+			return err
+		}
+		_, err := fmt.Fprintf(command.OutOrStdout(), "Application %s %sd\n", key, verb)
+		return err
+	})
+}
+
+func rolloutRefresh() *cobra.Command {
+	var dryRun bool
+	var values string
+	command := rolloutVerb("refresh", "Update all components to the hub's current definitions",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			if dryRun {
+				bench := offline.NewWorkbench(evaluate.Options{})
+				defer bench.Close()
+				return rollouts.PreviewRefresh(command.Context(), terminal.Printable(command.OutOrStdout()), hubClient, bench, key, values)
+			}
+			if err := rollouts.Refresh(command.Context(), hubClient, key); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(command.OutOrStdout(), "Application %s refreshed: %s rollout status application %s -n %s%s follows it\n",
+				key, terminal.Program, key.Name, key.Namespace, terminal.Context)
+			return err
+		})
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "show how the rendered objects would change, without changing anything")
+	command.Flags().StringVar(&values, "values", "", "with --dry-run, a file with what only the clusters know, as for "+terminal.Program+" render --values")
+	return command
+}
+
+func rolloutConfirm() *cobra.Command {
+	var clusters []string
+	var dryRun bool
+	command := rolloutVerb("confirm", "Allow the removal from the clusters that wait for confirmation, once",
+		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
+			if command.Flags().Changed("clusters") && len(clusters) == 0 {
+				return errors.New("--clusters must not be empty")
+			}
+			confirmation := rollouts.Confirmation{OfSpace: command.Flags().Arg(0) == "space", Key: key, Clusters: clusters, DryRun: dryRun}
+			return confirmation.Run(command.Context(), terminal.Printable(command.OutOrStdout()), hubClient)
+		})
+	command.Use = "confirm (application | space) NAME"
+	command.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) != 2 || !slices.Contains([]string{"application", "app", "space"}, args[0]) {
+			return errors.New("specify the owner of the removal: application NAME, or space NAME")
+		}
+		return nil
+	}
+	command.ValidArgsFunction = func(command *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
+		switch {
+		case len(args) == 0:
+			return []string{"application", "space"}, cobra.ShellCompDirectiveNoFileComp
+		case args[0] == "space":
+			return completeNames(kinds.Space, "space")(command, args, begun)
+		}
+		return completeNames(kinds.Application, "application")(command, args, begun)
+	}
+	command.Flags().StringSliceVar(&clusters, "clusters", nil, "clusters to confirm; default: all that wait now")
+	command.Flags().BoolVar(&dryRun, "dry-run", false, "print the field to commit with GitOps, without changing anything")
+	return command
+}
