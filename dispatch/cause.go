@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
@@ -15,19 +14,8 @@ import (
 // boolean, so it never reads as Healthy.
 func NewCauseQuery(namespace string, about corev1alpha1.ObservedComponent) (*Content, error) {
 	sum := sha256.Sum256([]byte(about.Namespace + "/" + about.Name))
-	content, err := NewSignedContent(&unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": corev1alpha1.GroupVersion.String(), "kind": "Observation",
-		"metadata": map[string]any{"namespace": namespace, "name": fmt.Sprintf("wheelwright-cause-%x", sum[:10])},
-		"spec": map[string]any{
-			"question":  string(corev1alpha1.QuestionCause),
-			"component": map[string]any{"namespace": about.Namespace, "name": about.Name, "revision": about.Revision},
-		},
-	}}, corev1alpha1.GroupVersion.WithResource("observations"))
-	if err != nil {
-		return nil, err
-	}
-	content.asksCause = true
-	return content, nil
+	return NewQuery(namespace, fmt.Sprintf("wheelwright-cause-%x", sum[:10]),
+		corev1alpha1.ObservationSpec{Question: corev1alpha1.QuestionCause, Component: &about})
 }
 
 // feedback is the one value that the work of this content returns.

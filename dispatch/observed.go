@@ -45,16 +45,8 @@ func newObservation(object *unstructured.Unstructured) (*Content, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", describe(object), err)
 	}
-	return NewSignedContent(&unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": corev1alpha1.GroupVersion.String(), "kind": "Observation",
-		"metadata": map[string]any{
-			"namespace": object.GetNamespace(), "name": strings.ToLower(object.GetKind()) + "-" + object.GetName(),
-		},
-		"spec": map[string]any{
-			"question": string(corev1alpha1.QuestionDeployed),
-			"object": map[string]any{
-				"apiVersion": object.GetAPIVersion(), "kind": object.GetKind(), "name": object.GetName(), "specHash": hash,
-			},
-		},
-	}}, corev1alpha1.GroupVersion.WithResource("observations"))
+	return NewQuery(object.GetNamespace(), strings.ToLower(object.GetKind())+"-"+object.GetName(), corev1alpha1.ObservationSpec{
+		Question: corev1alpha1.QuestionDeployed,
+		Object:   &corev1alpha1.ObservedObject{APIVersion: object.GetAPIVersion(), Kind: object.GetKind(), Name: object.GetName(), SpecHash: hash},
+	})
 }

@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -48,11 +47,7 @@ func askerKeys(work client.Object) []string {
 
 // AnswersCauses reports whether the agent of a cluster supports diagnostic queries.
 func (p *Dispatcher) AnswersCauses(ctx context.Context, name string) (bool, error) {
-	cluster, err := get(ctx, p.hubClient, types.NamespacedName{Name: name}, &clusterv1.ManagedCluster{})
-	if err != nil {
-		return false, fmt.Errorf("reading ManagedCluster %s: %w", name, err)
-	}
-	return len(capability.Missing(capability.ClaimOf(cluster), capability.Diagnostics)) == 0, nil
+	return p.agentHas(ctx, name, capability.Diagnostics)
 }
 
 // CauseQueries returns the open queries of an asker, from the cache. Withdraw ends one.
@@ -81,14 +76,12 @@ func (p *Dispatcher) AskCause(ctx context.Context, asker types.NamespacedName, q
 	if err != nil {
 		return "", err
 	}
-	err = p.Deliver(ctx, dispatch.Delivery{
-		Cluster: query.Cluster, Content: content,
-		Owner: dispatch.Owner{Kind: dispatch.AddonOwner, Namespace: addon.Namespace, Name: addon.Name, UID: addon.UID},
-		Annotations: map[string]string{
-			askerNamespaceAnnotation: asker.Namespace, askerNameAnnotation: asker.Name,
-			aboutNameAnnotation: query.Component, aboutRevisionAnnotation: query.Revision,
-		},
-	})
+	delivery := queryDelivery(addon, content)
+	delivery.Annotations = map[string]string{
+		askerNamespaceAnnotation: asker.Namespace, askerNameAnnotation: asker.Name,
+		aboutNameAnnotation: query.Component, aboutRevisionAnnotation: query.Revision,
+	}
+	err = p.Deliver(ctx, *delivery)
 	if errors.Is(err, dispatch.ErrTerminating) || errors.As(err, new(*dispatch.ClosedError)) {
 		return "", nil
 	}

@@ -1,7 +1,6 @@
 package ocm
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,10 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	workv1 "open-cluster-management.io/api/work/v1"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
@@ -97,34 +93,6 @@ func (p *Dispatcher) createChunk(ctx context.Context, key types.NamespacedName, 
 	return client.IgnoreAlreadyExists(p.hubClient.Create(ctx, packed))
 }
 
-// collectChunks deletes the works of chunks that a parent no longer needs. If it needs one again at this very moment, the deletion
-// wakes its owner, which delivers it again.
-func (p *Dispatcher) collectChunks(ctx context.Context, key types.NamespacedName) error {
-	list := &workv1.ManifestWorkList{}
-	if err := p.hubClient.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingFields{parentIndex: key.Name}); err != nil {
-		return fmt.Errorf("listing the chunks of work %s: %w", key, err)
-	}
-	unused := list.Items
-	for _, reader := range []client.Reader{p.hubClient, p.hubReader} { // the API server confirms what the cache says
-		if len(unused) == 0 {
-			return nil
-		}
-		parent, err := getWork(ctx, reader, key)
-		if err != nil {
-			return err
-		}
-		unused = slices.DeleteFunc(unused, func(work workv1.ManifestWork) bool {
-			return !work.DeletionTimestamp.IsZero() || dispatch.NeedsChunk(parent, &work)
-		})
-	}
-	for i := range unused {
-		if err := p.Withdraw(ctx, workOf(&unused[i])); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // orphanChunks is Orphan for the chunks of a parent: the agent needs them to keep maintaining its Component.
 func (p *Dispatcher) orphanChunks(ctx context.Context, parent types.NamespacedName) (bool, error) {
 	list := &workv1.ManifestWorkList{}
@@ -155,22 +123,4 @@ func (p *Dispatcher) orphanChunks(ctx context.Context, parent types.NamespacedNa
 		}
 	}
 	return all, nil
-}
-
-// SetupChunks adds the controller that deletes the works of unreferenced chunks. A request names a parent.
-func SetupChunks(mgr ctrl.Manager, p *Dispatcher) error {
-	parent := func(_ context.Context, work client.Object) []reconcile.Request {
-		name := cmp.Or(work.GetAnnotations()[dispatch.ParentAnnotation], work.GetName())
-		return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: work.GetNamespace(), Name: name}}}
-	}
-	err := ctrl.NewControllerManagedBy(mgr).
-		Named("chunk-work").
-		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(parent)).
-		Complete(reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-			return reconcile.Result{}, p.collectChunks(ctx, request.NamespacedName)
-		}))
-	if err != nil {
-		return fmt.Errorf("setting up the controller of chunk works: %w", err)
-	}
-	return setupDefinitions(mgr, p)
 }

@@ -73,7 +73,7 @@ func (s *signing) deliver(deliveries ...dispatch.Delivery) {
 
 // shared collects unused definitions, and returns the rest.
 func (s *signing) shared() []workv1.ManifestWork {
-	s.must(s.collectDefinitions(s.t.Context(), "dev-eu", "shop"))
+	s.must(s.collect(s.t.Context(), chunkGroup{cluster: "dev-eu", namespace: "shop"}))
 	list := &workv1.ManifestWorkList{}
 	s.must(s.api.List(s.t.Context(), list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk}))
 	return list.Items

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	"wheelwright.dev/wheelwright/shared/resourceversion"
@@ -116,6 +117,15 @@ func (p *Dispatcher) checkAccepts(ctx context.Context, d dispatch.Delivery) erro
 		return fmt.Errorf("reading ManagedCluster %s: %w", d.Cluster, err)
 	}
 	return d.CheckCapabilities(cluster)
+}
+
+// agentHas reports whether the agent of a cluster advertises a capability.
+func (p *Dispatcher) agentHas(ctx context.Context, cluster, name string) (bool, error) {
+	found, err := get(ctx, p.hubClient, types.NamespacedName{Name: cluster}, &clusterv1.ManagedCluster{})
+	if err != nil {
+		return false, fmt.Errorf("reading ManagedCluster %s: %w", cluster, err)
+	}
+	return len(capability.Missing(capability.ClaimOf(found), name)) == 0, nil
 }
 
 func (p *Dispatcher) deliver(ctx context.Context, d dispatch.Delivery, mayWrite func() error) error {

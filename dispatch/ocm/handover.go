@@ -8,7 +8,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -19,11 +18,8 @@ import (
 
 // HandsOver reports whether the agent of a cluster acts on handover statements.
 func (p *Dispatcher) HandsOver(ctx context.Context, cluster string) (bool, error) {
-	found, err := get(ctx, p.hubClient, types.NamespacedName{Name: cluster}, &clusterv1.ManagedCluster{})
-	if err != nil {
-		return false, fmt.Errorf("reading ManagedCluster %s: %w", cluster, err)
-	}
-	return p.ring() != nil && len(capability.Missing(capability.ClaimOf(found), capability.Handover)) == 0, nil
+	has, err := p.agentHas(ctx, cluster, capability.Handover)
+	return has && p.ring() != nil, err
 }
 
 // StateOf reads a work from the cache.

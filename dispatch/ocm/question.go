@@ -6,7 +6,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 
 	"wheelwright.dev/wheelwright/dispatch"
@@ -15,20 +14,20 @@ import (
 
 // newQuestion is a question to a cluster's agent. Asked at another time, it is another one.
 func newQuestion(addon *addonv1alpha1.ManagedClusterAddOn, question corev1alpha1.Question, asked time.Time) (*dispatch.Delivery, error) {
-	content, err := dispatch.NewSignedContent(&unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": corev1alpha1.GroupVersion.String(), "kind": "Observation",
-		"metadata": map[string]any{
-			"namespace": dispatch.InstallNamespace(addon), "name": "wheelwright-" + strings.ToLower(string(question)),
-		},
-		"spec": map[string]any{"question": string(question), "asked": asked.UTC().Format(metav1.RFC3339Micro)},
-	}}, corev1alpha1.GroupVersion.WithResource("observations"))
+	content, err := dispatch.NewQuery(dispatch.InstallNamespace(addon), "wheelwright-"+strings.ToLower(string(question)),
+		corev1alpha1.ObservationSpec{Question: question, Asked: &metav1.MicroTime{Time: asked}})
 	if err != nil {
 		return nil, err
 	}
+	return queryDelivery(addon, content), nil
+}
+
+// queryDelivery addresses a query to the cluster of an addon, which owns its work.
+func queryDelivery(addon *addonv1alpha1.ManagedClusterAddOn, query *dispatch.Content) *dispatch.Delivery {
 	return &dispatch.Delivery{
-		Cluster: addon.Namespace, Content: content,
+		Cluster: addon.Namespace, Content: query,
 		Owner: dispatch.Owner{Kind: dispatch.AddonOwner, Namespace: addon.Namespace, Name: addon.Name, UID: addon.UID},
-	}, nil
+	}
 }
 
 // IsUnused tells whether a cluster that the addon is leaving has no Components any more, by people or by the hub. It is not known as
