@@ -78,7 +78,7 @@ func (g *Guard) Check(ctx context.Context, key object.Key, live metav1.Object, i
 }
 
 // CheckCascade returns a *RetainedError if deleting an object would destroy something that is to stay. Claims that the object owns are
-// detached from it instead.
+// detached from it instead. For a Namespace, the error is a *WaitError until it is known which Components use it.
 func (g *Guard) CheckCascade(ctx context.Context, key object.Key, live metav1.Object) error {
 	switch (schema.GroupKind{Group: key.Group, Kind: key.Kind}) {
 	case schema.GroupKind{Kind: "Namespace"}:
@@ -108,6 +108,9 @@ func (g *Guard) checkNamespace(ctx context.Context, live metav1.Object) error {
 	if at := slices.IndexFunc(g.Retaining, func(key object.Key) bool { return key.Namespace == name }); at >= 0 {
 		return retained("%s is retained", g.Retaining[at])
 	}
+	if err := g.checkAllSeen(ctx); err != nil {
+		return err
+	}
 	if user := g.userOf(ctx, name); user != "" {
 		return retained("Component %s uses it", user)
 	}
@@ -116,11 +119,34 @@ func (g *Guard) checkNamespace(ctx context.Context, live metav1.Object) error {
 		return fmt.Errorf("listing its claims: %w", err)
 	}
 	for i := range claims.Items {
-		if claim := &claims.Items[i]; g.claimStays(ctx, claim) {
+		claim := &claims.Items[i]
+		if stays, err := g.claimStays(ctx, claim); err != nil {
+			return err
+		} else if stays {
 			return retained("%s is retained", claimKey(claim.Namespace, claim.Name))
 		}
 	}
 	return nil
+}
+
+// checkAllSeen returns a *WaitError while nothing is known of a Component, as after a restart. One in any namespace may use another.
+func (g *Guard) checkAllSeen(ctx context.Context) (err error) {
+	g.Board.look(ctx, g.Owner, func(v view) bool {
+		var components []corev1alpha1.Component
+		if components, err = v.list(metav1.NamespaceAll); err != nil {
+			err = fmt.Errorf("listing the Components that may use it: %w", err)
+		}
+		for i := range components {
+			owner := object.OwnerFor(&components[i])
+			if found := v.entryOf(owner); owner != g.Owner && components[i].DeletionTimestamp == nil && (found == nil || !found.Seen && found.Outputs == nil) {
+				v.subscribe(g.Owner, owner.Namespace)
+				err = undecided("Component " + nameOf(owner).String())
+				break
+			}
+		}
+		return true
+	})
+	return err
 }
 
 // userOf names a Component that is in a namespace or wants objects in it, or is "".
@@ -200,21 +226,26 @@ func (g *Guard) checkClaim(ctx context.Context, key object.Key) error {
 	if g.protects(ctx, claim, isBound(claim)) {
 		return retained("it is bound, and deletion protection is on: " + toDelete)
 	}
+	if reclaims, err := g.reclaimsStayingVolume(ctx, claim); err != nil || !reclaims {
+		return err
+	}
+	return retained("Kubernetes would reclaim %s, which is to stay", object.Key{Kind: volumeKind, Name: claim.Spec.VolumeName})
+}
+
+// reclaimsStayingVolume reports whether deleting a claim would destroy a volume that is to stay.
+func (g *Guard) reclaimsStayingVolume(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
 	if claim.Spec.VolumeName == "" {
-		return nil
+		return false, nil
 	}
 	volume, volumeKey := &corev1.PersistentVolume{}, object.Key{Kind: volumeKind, Name: claim.Spec.VolumeName}
 	if err := g.get(ctx, client.ObjectKey{Name: volumeKey.Name}, volume); apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-		return nil
+		return false, nil
 	} else if err != nil {
-		return err
+		return false, fmt.Errorf("reading %s: %w", volumeKey, err)
 	}
 	_, isManaged := object.OwnerOf(volume.Labels)
 	stays := isToRetain(volume) || g.isWanted(ctx, volumeKey) || isManaged && g.protects(ctx, volume, true)
-	if stays && volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain {
-		return retained("Kubernetes would reclaim %s, which is to stay", volumeKey)
-	}
-	return nil
+	return stays && volume.Spec.PersistentVolumeReclaimPolicy != corev1.PersistentVolumeReclaimRetain, nil
 }
 
 func (g *Guard) checkVolume(ctx context.Context, key object.Key) error {
@@ -233,11 +264,15 @@ func (g *Guard) checkVolume(ctx context.Context, key object.Key) error {
 	if err := g.get(ctx, client.ObjectKey{Namespace: reference.Namespace, Name: reference.Name}, claim); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	goes := claim.DeletionTimestamp != nil || g.Going.Has(claimKey(claim.Namespace, claim.Name)) && !g.claimStays(ctx, claim)
-	if claim.UID == reference.UID && !goes {
-		return retained("%s is bound to it", claimKey(claim.Namespace, claim.Name))
+	if claim.UID != reference.UID || claim.DeletionTimestamp != nil {
+		return nil
 	}
-	return nil
+	if g.Going.Has(claimKey(claim.Namespace, claim.Name)) {
+		if stays, err := g.claimStays(ctx, claim); err != nil || !stays {
+			return err
+		}
+	}
+	return retained("%s is bound to it", claimKey(claim.Namespace, claim.Name))
 }
 
 // detachClaims keeps Kubernetes' garbage collector from deleting claims that are to stay together with their owner.
@@ -247,9 +282,17 @@ func (g *Guard) detachClaims(ctx context.Context, key object.Key, live metav1.Ob
 		return fmt.Errorf("listing the claims that it may own: %w", err)
 	}
 	isOwner := func(reference metav1.OwnerReference) bool { return reference.UID == live.GetUID() }
-	staying := slices.DeleteFunc(claims.Items, func(claim corev1.PersistentVolumeClaim) bool {
-		return !slices.ContainsFunc(claim.OwnerReferences, isOwner) || !g.claimStays(ctx, &claim)
-	})
+	var staying []corev1.PersistentVolumeClaim
+	for _, claim := range claims.Items {
+		if !slices.ContainsFunc(claim.OwnerReferences, isOwner) {
+			continue
+		}
+		if stays, err := g.claimStays(ctx, &claim); err != nil {
+			return err
+		} else if stays {
+			staying = append(staying, claim)
+		}
+	}
 	if len(staying) > 0 && key.Group == "apps" { // its controller would attach them again
 		set := &metav1.PartialObjectMetadata{
 			TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: key.Kind},
@@ -271,9 +314,15 @@ func (g *Guard) detachClaims(ctx context.Context, key object.Key, live metav1.Ob
 	return nil
 }
 
-func (g *Guard) claimStays(ctx context.Context, claim *corev1.PersistentVolumeClaim) bool {
-	return claim.DeletionTimestamp == nil &&
-		(isToRetain(claim) || g.protects(ctx, claim, isBound(claim)) || g.isWanted(ctx, claimKey(claim.Namespace, claim.Name)))
+// claimStays reports whether a claim must survive the deletion of its namespace, its owner or its volume.
+func (g *Guard) claimStays(ctx context.Context, claim *corev1.PersistentVolumeClaim) (bool, error) {
+	if claim.DeletionTimestamp != nil {
+		return false, nil
+	}
+	if isToRetain(claim) || g.protects(ctx, claim, isBound(claim)) || g.isWanted(ctx, claimKey(claim.Namespace, claim.Name)) {
+		return true, nil
+	}
+	return g.reclaimsStayingVolume(ctx, claim)
 }
 
 func (g *Guard) isWanted(ctx context.Context, key object.Key) (wanted bool) {
