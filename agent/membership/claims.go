@@ -39,6 +39,8 @@ const (
 )
 
 // SetupClaims adds the controller that keeps the claims.
+//
+// Deprecated: Use SetupClaimsWithKey.
 func SetupClaims(mgr ctrl.Manager) error { return SetupClaimsWithKey(mgr, "") }
 
 // SetupClaimsWithKey is SetupClaims with one more claim, unless it is empty: the public key for which the hub encrypts Secrets.

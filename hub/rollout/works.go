@@ -122,6 +122,8 @@ func (c *cluster) obsolete() sets.Set[string] {
 }
 
 // NextToGo picks from works that are all to leave one cluster those that go now, which are those that none of the others depends on.
+//
+// Deprecated: Use Engine.Remove, which withdraws works in this order.
 func NextToGo(works []dispatch.Work) []dispatch.Work { return teardown.All(works, nil) }
 
 // withdraw deletes works once their successors are ready for it; one that fails does not keep the others.

@@ -82,6 +82,8 @@ func (f Files) Resources() ([]*Resource, error) {
 }
 
 // ResourceFiles returns the files that can have Kubernetes objects, in order.
+//
+// Deprecated: Use Resources, whose objects name their files.
 func (f Files) ResourceFiles() []string {
 	layout := f.Layout()
 	return slices.DeleteFunc(f.Paths(), func(name string) bool { return !layout.isParsed(name) })
