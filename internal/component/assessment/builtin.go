@@ -26,6 +26,8 @@ type builtinRule struct {
 	Failed     string   `json:"failed"`
 	Ignore     bool     `json:"ignore"`
 	Message    string   `json:"message"`
+	// Conventions stands in for the expressions.
+	Conventions bool `json:"conventions"`
 
 	// compiled defers the compilation until an object needs the rule.
 	compiled func() (builtinPrograms, error)
@@ -87,6 +89,9 @@ func (r *builtinRule) compile() (builtinPrograms, error) {
 func (r *builtinRule) assess(s *subject) Result {
 	if r.Ignore {
 		return Result{State: Healthy, Exempt: true, Message: "its kind reports no health"}
+	}
+	if r.Conventions && len(s.status) > 0 {
+		return byConventions(s)
 	}
 	programs, err := r.compiled()
 	var decisive check

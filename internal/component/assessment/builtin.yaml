@@ -1,8 +1,9 @@
 # Built-in health rules. current, inProgress, failed and ignore mean the same as in a user's rule. In addition:
 #
-#   groups    "*.example.org" covers all subgroups. The most specific group wins.
-#   kinds     Without any, the rule covers the kinds of the groups that have no rule.
-#   message   An expression that explains an object that is not healthy. Without it, or if it is empty, the worst condition or phase does.
+#   groups       "*.example.org" covers all subgroups. The most specific group wins.
+#   kinds        Without any, the rule covers the kinds of the groups that have no rule.
+#   message      An expression that explains an object that is not healthy. If it is missing or empty, the worst condition or phase does.
+#   conventions  Instead of expressions: the kind always gets a status, and the general conventions read it correctly.
 #
 # The variables are metadata, spec and status, which are empty if the object lacks them. status.observedGeneration and deletionTimestamp
 # are checked outside of the rules. These macros read the conditions of status, or of any map with a list of conditions. All but the last
@@ -339,6 +340,135 @@
 - groups: [notification.toolkit.fluxcd.io]
   kinds: [Alert, Provider]
   ignore: true
+
+# AWS Controllers for Kubernetes.
+- groups: ["*.services.k8s.aws"]
+  failed: status.isTrue('ACK.Terminal')
+  current: status.isTrue('ACK.ResourceSynced')
+
+# Flink Kubernetes Operator. A suspended deployment has no job manager.
+- groups: [flink.apache.org]
+  kinds: [FlinkDeployment]
+  failed: status.?jobManagerDeploymentStatus.orValue('') == 'ERROR' || status.?jobStatus.?state.orValue('') == 'FAILED'
+  current: >-
+    status.?jobStatus.?state.orValue('') in ['SUSPENDED', 'FINISHED'] ||
+    status.?jobManagerDeploymentStatus.orValue('') == 'READY' && (!has(spec.job) || status.?jobStatus.?state.orValue('') == 'RUNNING')
+
+# GitOps Promoter. Every kind with a controller reports Ready. Its phases describe commits, not the object.
+- groups: [promoter.argoproj.io]
+  kinds: [ArgoCDCommitStatus, ChangeTransferPolicy, ClusterScmProvider, CommitStatus, GitCommitStatus, GitRepository, PromotionStrategy, PullRequest, ScmProvider, TimedCommitStatus, WebRequestCommitStatus]
+  failed: status.isFalse('Ready')
+  current: status.isTrue('Ready')
+
+# Gloo Edge. Each installation writes a state, as a name or a number: Pending 0, Accepted 1, Rejected 2, Warning 3. A warning means that a
+# part of the configuration is not served. The kinds of the second rule get a status only while they are in use.
+- groups: [gateway.solo.io, gloo.solo.io]
+  kinds: [Gateway, VirtualService, Proxy, Upstream, UpstreamGroup]
+  failed: &glooFailed >-
+    has(status.statuses) ? status.statuses.exists(n, status.statuses[n].?state.orValue(0) in ['Rejected', 2]) : status.?state.orValue(0) in ['Rejected', 2]
+  current: >-
+    has(status.statuses) ? size(status.statuses) > 0 && status.statuses.all(n, status.statuses[n].?state.orValue(0) in ['Accepted', 1]) :
+    status.?state.orValue(0) in ['Accepted', 1]
+  message: &glooMessage >-
+    has(status.statuses) ? status.statuses.map(n, status.statuses[n].?reason.orValue('')).join(' ').trim() : status.?reason.orValue('')
+- groups: ["*.solo.io"]
+  kinds: [MatchableHttpGateway, RouteOption, RouteTable, Settings, VirtualHostOption]
+  failed: *glooFailed
+  current: >-
+    has(status.statuses) ? status.statuses.all(n, status.statuses[n].?state.orValue(0) in ['Accepted', 1]) : status.?state.orValue(1) in ['Accepted', 1]
+  message: *glooMessage
+
+# Grafana Operator. An installation goes through stages.
+- groups: [grafana.integreatly.org]
+  kinds: [Grafana]
+  failed: status.?stageStatus.orValue('') == 'failed'
+  current: status.?stage.orValue('') == 'complete' && status.?stageStatus.orValue('') == 'success'
+  message: "'stage ' + status.stage + ': ' + status.?lastMessage.orValue(status.stageStatus)"
+
+# KubeVirt. A machine may be stopped by its spec, and a volume may wait for its first consumer.
+- groups: [kubevirt.io]
+  kinds: [VirtualMachine]
+  failed: status.isTrue('Failure') || status.?printableStatus.orValue('').matches('^Err|Error$|BackOff$')
+  current: >-
+    status.isTrue('Ready') || status.?printableStatus.orValue('') == 'Paused' ||
+    status.?printableStatus.orValue('') == 'Stopped' && !spec.?running.orValue(false) && spec.?runStrategy.orValue('') != 'Always'
+- groups: [cdi.kubevirt.io]
+  kinds: [DataVolume]
+  failed: status.?phase.orValue('') == 'Failed'
+  current: status.?phase.orValue('') in ['Succeeded', 'WaitForFirstConsumer', 'PendingPopulation', 'UploadReady']
+
+# MariaDB Operator.
+- groups: [k8s.mariadb.com, mariadb.mmontes.io]
+  kinds: [MariaDB, MaxScale, Database, User, Grant]
+  failed: status.isFalse('Ready') && status.reason('Ready') == 'Failed'
+  current: status.isTrue('Ready') || status.reason('Ready') == 'Suspended'
+
+# MinIO Operator. currentState is a sentence until the tenant is set up.
+- groups: [minio.min.io]
+  kinds: [Tenant]
+  current: status.?currentState.orValue('') == 'Initialized' && status.?healthStatus.orValue('') != 'red'
+  message: "status.currentState == 'Initialized' ? '' : status.currentState"
+
+# OpenKruise. A partition, a pause or OnDelete keeps pods on an old revision.
+- groups: [apps.kruise.io]
+  kinds: [CloneSet, StatefulSet]
+  current: >-
+    has(status.observedGeneration) && status.?readyReplicas.or(status.?updatedReadyReplicas).orValue(0) >= spec.?replicas.orValue(1) && (
+      spec.?updateStrategy.?type.orValue('') == 'OnDelete' || spec.?updateStrategy.?paused.or(spec.?updateStrategy.?rollingUpdate.?paused).orValue(false) ||
+      status.?updatedReadyReplicas.orValue(0) >=
+      status.?expectedUpdatedReplicas.orValue(spec.?replicas.orValue(1) - spec.?updateStrategy.?rollingUpdate.?partition.orValue(0)))
+  message: >-
+    '%d of %d pods are ready, and %d of them are up to date'.format(
+    [status.?readyReplicas.orValue(0), spec.?replicas.orValue(1), status.?updatedReadyReplicas.orValue(0)])
+- groups: [apps.kruise.io]
+  kinds: [DaemonSet]
+  current: >-
+    has(status.observedGeneration) && status.?numberReady.orValue(0) >= status.?desiredNumberScheduled.orValue(0) && (
+      spec.?updateStrategy.?type.orValue('') == 'OnDelete' || spec.?updateStrategy.?rollingUpdate.?partition.orValue(0) != 0 ||
+      spec.?updateStrategy.?rollingUpdate.?selector.hasValue() || spec.?updateStrategy.?rollingUpdate.?paused.orValue(false) ||
+      status.?updatedNumberScheduled.orValue(0) >= status.?desiredNumberScheduled.orValue(0))
+  message: >-
+    '%d of %d pods are ready, and %d are up to date'.format(
+    [status.?numberReady.orValue(0), status.?desiredNumberScheduled.orValue(0), status.?updatedNumberScheduled.orValue(0)])
+
+# Operator Lifecycle Manager. With manual approval, a pending upgrade is normal.
+- groups: [operators.coreos.com]
+  kinds: [Subscription]
+  failed: status.isTrue('ResolutionFailed') || status.isTrue('InstallPlanFailed')
+  current: >-
+    has(status.installedCSV) && (status.?state.orValue('') == 'AtLatestKnown' || spec.?installPlanApproval.orValue('') == 'Manual')
+
+# Tasks, for which running is not the end: Argo Workflows and Tekton.
+- groups: [argoproj.io]
+  kinds: [Workflow]
+  failed: status.?phase.orValue('') in ['Failed', 'Error']
+  current: status.?phase.orValue('') == 'Succeeded'
+  message: *phase
+- groups: [tekton.dev]
+  kinds: [PipelineRun, TaskRun]
+  failed: status.isFalse('Succeeded')
+  current: status.isTrue('Succeeded')
+
+# Kinds that follow the conventions.
+- {groups: [acid.zalan.do], kinds: [postgresql], conventions: true}
+- {groups: [argoproj.io], kinds: [Application, ApplicationSet, EventBus, EventSource, Sensor], conventions: true}
+- {groups: [ceph.rook.io], kinds: [CephCluster, CephBlockPool, CephFilesystem, CephObjectStore], conventions: true}
+- {groups: [clickhouse.altinity.com, clickhouse-keeper.altinity.com], kinds: [ClickHouseInstallation, ClickHouseKeeperInstallation], conventions: true}
+- {groups: [core.humio.com], kinds: [HumioAction, HumioAlert, HumioCluster, HumioIngestToken, HumioParser, HumioRepository, HumioView], conventions: true}
+- {groups: [flagger.app], kinds: [Canary], conventions: true}
+- {groups: [grafana.integreatly.org], kinds: [GrafanaDashboard, GrafanaDatasource, GrafanaFolder], conventions: true}
+- {groups: [jaegertracing.io], kinds: [Jaeger], conventions: true}
+- {groups: [k8s.keycloak.org], kinds: [Keycloak, KeycloakRealmImport], conventions: true}
+- {groups: [kubevirt.io], kinds: [VirtualMachineInstance], conventions: true}
+- {groups: [nmstate.io], kinds: [NodeNetworkConfigurationPolicy], conventions: true}
+- {groups: [onepassword.com], kinds: [OnePasswordItem], conventions: true}
+- {groups: [projectcontour.io], kinds: [HTTPProxy, ExtensionService], conventions: true}
+- {groups: [psmdb.percona.com, pxc.percona.com], kinds: [PerconaServerMongoDB, PerconaXtraDBCluster], conventions: true}
+- {groups: [services.cloud.sap.com], kinds: [ServiceInstance, ServiceBinding], conventions: true}
+- {groups: [serving.kserve.io], kinds: [InferenceService], conventions: true}
+- {groups: [snapshot.storage.k8s.io], kinds: [VolumeSnapshot, VolumeSnapshotContent], conventions: true}
+- {groups: [solr.apache.org], kinds: [SolrCloud], conventions: true}
+- {groups: [sparkoperator.k8s.io], kinds: [SparkApplication], conventions: true}
 
 # Configuration that gets no status by default, or one that says nothing about a release.
 - groups: [networking.istio.io, security.istio.io, telemetry.istio.io, extensions.istio.io, traefik.io, traefik.containo.us]

@@ -106,6 +106,22 @@ var builtinExamples = map[string][]example{
 		{status("observedGeneration: -1", conditions("Reconciling=True@2", "Ready=False:InstallFailed@2")), Failed, "InstallFailed"},
 		{status("observedGeneration: 2", conditions("Ready=False:DependencyNotReady@2")), Progressing, "DependencyNotReady"},
 	},
+	"gateway.solo.io/v1 VirtualService": {
+		{status("statuses: {gloo: {state: Accepted}}"), Healthy, ""},
+		{status("statuses: {gloo: {state: Accepted}, other: {state: Rejected, reason: conflict}}"), Failed, "conflict"},
+		{status("state: 3, reason: no upstream"), Progressing, "no upstream"},
+	},
+	"gateway.solo.io/v1 RouteTable": {{"", Healthy, ""}, {status("state: 2"), Failed, ""}},
+	"apps.kruise.io/v1alpha1 CloneSet": {
+		{"spec: {replicas: 3}, status: {observedGeneration: 2, readyReplicas: 3, updatedReadyReplicas: 2}", Progressing, ""},
+		{"spec: {replicas: 3, updateStrategy: {partition: 30%}}, status: {observedGeneration: 2, readyReplicas: 3, expectedUpdatedReplicas: 2, updatedReadyReplicas: 2}", Healthy, ""},
+	},
+	"operators.coreos.com/v1alpha1 Subscription": {
+		{"spec: {installPlanApproval: Manual}, status: {installedCSV: v1, state: UpgradePending}", Healthy, ""},
+		{withConditions("ResolutionFailed=True"), Failed, "ResolutionFailed"},
+	},
+	"kubevirt.io/v1 VirtualMachine":              {{"spec: {runStrategy: Halted}, " + status("printableStatus: Stopped", conditions("Ready=False")), Healthy, ""}},
+	"projectcontour.io/v1 HTTPProxy":             {{withConditions("Valid=True@2"), Healthy, ""}, {withConditions("Valid=False@2"), Failed, "Valid"}},
 	"source.toolkit.fluxcd.io/v1 HelmRepository": {{"spec: {type: oci}", Healthy, ""}},
 }
 
@@ -114,10 +130,10 @@ func TestBuiltinRules(t *testing.T) { checkExamples(t, nil, builtinExamples) }
 // This also compiles every rule, which is otherwise left until an object needs it.
 func TestEveryBuiltinRuleWaitsForAStatus(t *testing.T) {
 	for kind, rule := range builtinRules() {
-		if _, err := rule.compiled(); err != nil || rule.Ignore == (rule.Current != "") {
-			t.Errorf("the rule for %s needs a valid current, or ignore: %v", kind, err)
+		if _, err := rule.compiled(); err != nil || (rule.Ignore || rule.Conventions) == (rule.Current != "") {
+			t.Errorf("the rule for %s needs a valid current, ignore or conventions: %v", kind, err)
 		}
-		if kind.Kind == "" || rule.Ignore {
+		if kind.Kind == "" || rule.Ignore || rule.Groups[0] == "*.solo.io" { // the latter have a status only while they are in use
 			continue
 		}
 		if strings.HasPrefix(kind.Group, ".") {

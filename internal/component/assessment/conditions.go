@@ -98,11 +98,15 @@ func (set conditionSet) stateOf(c condition) State {
 		return stateOfUnmet(c)
 	case c.status == statusFalse && c.reason == "ProgressDeadlineExceeded":
 		return Failed
-	case set.isConfirmed() || class == broken || class == transitional || isOptOut(c.reason) || set.isScaledToZero(c):
+	case set.summary.status == statusTrue || class == broken || class == transitional || isOptOut(c.reason) || set.isScaledToZero(c):
+		return ""
+	case partial && set.phase != neutral && isAboutSideTask(c.conditionType):
 		return ""
 	case c.status == statusFalse && meaningOf(c.reason) == broken:
 		return Failed
-	case class == achieved && (!partial || set.phase != operating):
+	case c.status == statusFalse && strings.HasSuffix(c.conditionType, "Healthy"):
+		return Progressing
+	case class == achieved && set.phase != achieved && (!partial || set.phase != operating):
 		return stateOfUnmet(c)
 	}
 	return ""
@@ -114,7 +118,7 @@ func (set conditionSet) stateOfTrue(c condition, class meaning, partial bool) St
 		return Failed
 	case c.conditionType == "Reconciling":
 		return Progressing
-	case class == broken && !(partial && set.isReady()) && !set.isSuperseded(c):
+	case class == broken && !(partial && (set.isReady() || isAboutSideTask(c.conditionType))) && !set.isSuperseded(c):
 		return Failed
 	case set.isReady() || set.phase == achieved:
 		return ""

@@ -3,6 +3,7 @@ package assessment
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -83,7 +84,7 @@ func flagProblem(status map[string]any) Result {
 }
 
 func errorProblem(status map[string]any) Result {
-	for _, field := range []string{"error", "errorMessage", "failureMessage", "failureReason"} {
+	for _, field := range []string{"error", "errMsg", "errorMessage", "failureMessage", "failureReason"} {
 		if message := cmp.Or(stringAt(status, field), stringAt(mapAt(status, field), "message")); message != "" {
 			return failed("", "status."+field+": "+message)
 		}
@@ -91,12 +92,16 @@ func errorProblem(status map[string]any) Result {
 	return Result{}
 }
 
-// detailProblem reads phases under other names, such as clusterStatus, and one level down, such as applicationState.state.
+// phaseSuffixes end the names of fields that hold a phase, or parts that have one.
+var phaseSuffixes = []string{"Phase", "State", "Status", "Statuses", "statuses", "Health", "Result", "lastOperation"}
+
+// detailProblem reads phases under other names, such as clusterStatus, and those of parts, such as applicationState.state or
+// componentStatus.proxy.status.
 func detailProblem(status map[string]any) Result {
 	var fields []string
 	for field := range status {
-		if slices.Contains(phaseFields, field) || field == "lastOperation" || slices.ContainsFunc([]string{"Phase", "State", "Status", "Health", "Result"},
-			func(suffix string) bool { return strings.HasSuffix(field, suffix) }) {
+		hasSuffix := slices.ContainsFunc(phaseSuffixes, func(suffix string) bool { return strings.HasSuffix(field, suffix) })
+		if (hasSuffix || slices.Contains(phaseFields, field)) && !isAboutSideTask(field) {
 			fields = append(fields, field)
 		}
 	}
@@ -105,10 +110,23 @@ func detailProblem(status map[string]any) Result {
 	for _, field := range fields {
 		value, nested := stringAt(status, field), mapAt(status, field)
 		problem = worse(problem, valueProblem(meaningOf(value), field, value, status))
-		for _, name := range phaseFields {
-			if value := stringAt(nested, name); value != "" {
-				problem = worse(problem, valueProblem(meaningOf(value), field+"."+name, value, nested))
-			}
+		problem = worse(problem, partProblem(field, nested))
+		for _, name := range slices.Sorted(maps.Keys(nested)) {
+			problem = worse(problem, partProblem(field+"."+name, mapAt(nested, name)))
+		}
+		for i, entry := range listAt(status, field) {
+			part, _ := entry.(map[string]any)
+			problem = worse(problem, partProblem(fmt.Sprintf("%s[%d]", field, i), part))
+		}
+	}
+	return problem
+}
+
+func partProblem(path string, part map[string]any) Result {
+	var problem Result
+	for _, name := range phaseFields {
+		if value := stringAt(part, name); value != "" {
+			problem = worse(problem, valueProblem(meaningOf(value), path+"."+name, value, part))
 		}
 	}
 	return problem

@@ -19,7 +19,7 @@ import (
 const (
 	// costLimit bounds one evaluation of a user's expression. A unit is one step, one element of a list or a map, or bytesPerUnit of
 	// text. A search of ten conditions costs about 150.
-	costLimit    = 100_000
+	costLimit    = 20_000
 	bytesPerUnit = 64
 )
 

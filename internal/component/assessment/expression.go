@@ -1,6 +1,7 @@
 package assessment
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -79,6 +80,10 @@ func checkTypes(environment *cel.Env, source string) error {
 	if issues.Err() != nil {
 		return invalidExpression(issues.Errors()[0])
 	}
+	if kind := parsed.NativeRep().Expr().Kind(); kind == ast.ListKind || kind == ast.MapKind {
+		return errors.New("the result is a list or a map, but must be a bool")
+	}
+	meterLiterals(parsed.NativeRep()) // makes them dyn: the type of a repeated {x: x} would grow exponentially
 	var variables []cel.EnvOption
 	tolerated := map[int64]bool{}
 	ast.PostOrderVisit(parsed.NativeRep().Expr(), ast.NewExprVisitor(func(node ast.Expr) {

@@ -87,6 +87,7 @@ func TestCompileRefuses(t *testing.T) {
 		"current: the result has the type int":         doorRule("size(status.conditions)"),
 		"current: the result has the type list(dyn)":   doorRule("status.conditions.filter(c, c.ok)"),
 		"current: invalid CEL at line 1, column 14: u": doorRule("status.isTrue('Ready')"),
+		"current: the result is a list":                doorRule("[true]"),
 		"current: has 5000 characters":                 doorRule("true" + strings.Repeat(" ", 4996)),
 		"current: invalid CEL: error parsing regexp":   doorRule("status.phase.matches('(')"),
 		"failed: the result has the type string":       {Kind: "Pod", Current: "true", Failed: "'yes'"},
@@ -103,6 +104,10 @@ func TestCompileRefuses(t *testing.T) {
 	}
 }
 
+func TestNestedLiteralsCompile(t *testing.T) {
+	mustCompile(t, doorRule("size([1]"+strings.Repeat(".map(m, {m: m})", 60)+") > 0"))
+}
+
 func TestCostLimit(t *testing.T) {
 	fields := status("text: "+strings.Repeat("x", 10_000), "items: ["+strings.Repeat("1, ", 200)+"1]")
 	for _, expression := range []string{
@@ -115,7 +120,9 @@ func TestCostLimit(t *testing.T) {
 		"status.text.split('').join(status.text) == ''",
 		"'%.999999999f'.format([1.0]) == ''",
 	} {
-		checkExamples(t, mustCompile(t, doorRule(expression)), map[string][]example{unknownKind: {{fields, Progressing, "exceeds the cost limit"}}})
+		t.Run(expression[:30], func(t *testing.T) {
+			checkExamples(t, mustCompile(t, doorRule(expression)), map[string][]example{unknownKind: {{fields, Progressing, "exceeds the cost limit"}}})
+		})
 	}
 	checkExamples(t, mustCompile(t, doorRule("size(status.items.filter(i, i == 1).map(i, [i])) == 201")), map[string][]example{unknownKind: {{fields, Healthy, ""}}})
 }

@@ -130,6 +130,11 @@ func conditionMeaning(conditionType string) (class meaning, partial bool) {
 	return class, partial
 }
 
+// isAboutSideTask reports whether a condition or a field is about work that goes on next to a running service, such as LastBackupFailed.
+func isAboutSideTask(name string) bool {
+	return strings.Contains(name, "Backup") || strings.HasPrefix(name, "backup")
+}
+
 // isOptOut reports whether a reason says that a feature is not in use.
 func isOptOut(reason string) bool {
 	lower := strings.ToLower(reason)
