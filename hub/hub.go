@@ -57,6 +57,8 @@ type Options struct {
 	SettlingTime time.Duration
 	// AnswerHolds is that of ocm.Options.
 	AnswerHolds time.Duration
+	// HealthRules are those of application.Options.
+	HealthRules *[]corev1alpha1.HealthRule
 	// Keys sign what is dispatched.
 	Keys *keys.Keeper
 	// Vald is what the hub decides for all ValdOperatorReleases.
@@ -145,6 +147,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	err = application.Setup(mgr, application.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{Settle: options.SettlingTime, PaceResigning: true}), Checker: evaluator, Workers: options.Workers, KeyChanges: options.Keys.Changes(),
 		DefaultServiceAccount: options.DefaultServiceAccount, Diagnostics: dispatcher, Protection: options.Protection, Secrets: reports,
+		HealthRules: options.HealthRules,
 	})
 	if err != nil {
 		return err

@@ -80,6 +80,7 @@ func (a *changeActions) Healthy(ctx context.Context, names []string) (workflow.P
 	if err != nil {
 		return workflow.Progress{}, err
 	}
+	a.pass.recheckIn(verdict.RecheckAfter)
 	a.reconciler.explainByPods(ctx, a.pass, objects, &verdict)
 	return workflow.Progress{Done: verdict.Healthy, Message: verdict.Message, RecheckAfter: a.pass.recheckAfter()}, nil
 }

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/agent/delivery"
+	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
@@ -50,6 +51,7 @@ type Reconciler struct {
 	engine      *engine.Engine
 	operations  Operations
 	releases    *helm.Monitor
+	inspector   *health.Inspector
 	recorder    record.EventRecorder
 	clock       clock.PassiveClock
 
@@ -120,6 +122,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.identify,
 		r.beginIntent,
 		checkIgnoreFields,
+		compileHealthRules,
 		r.awaitSecrets,
 		r.loadContent,
 		r.loadSnapshot,
@@ -133,6 +136,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.judge, // 12 and 13: health and exports
 		r.judgeReleases,
 		r.judgeSecrets,
+		r.judgeCrashes,
 		r.applyAfter, // 14: post traits
 	} {
 		if halted := next(ctx, pass); halted != nil {

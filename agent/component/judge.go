@@ -40,6 +40,7 @@ func (r *Reconciler) judge(ctx context.Context, pass *pass) *halt {
 		err = pass.redactError(err)
 		return stop(condition.Healthy, condition.ReasonHealthCheckFailed, "Health cannot be evaluated: %v", err).retrying(unlessDefinition(err))
 	}
+	pass.recheckIn(verdict.RecheckAfter)
 	r.explainByPods(ctx, pass, pass.judged, &verdict)
 	redactVerdict(&verdict, pass.resolved)
 	pass.verdict = &verdict
@@ -57,8 +58,7 @@ func (r *Reconciler) liveObjects(ctx context.Context, pass *pass) ([]health.Obje
 		if state.Settled {
 			one.Live = state.Live
 		}
-		var err error
-		if one.AwaitsConsumer, err = health.AwaitsConsumer(ctx, r.spokeReader, one.Live); err != nil {
+		if err := r.inspector.Inspect(ctx, pass.rules, &one); err != nil {
 			return nil, err
 		}
 		objects = append(objects, one)

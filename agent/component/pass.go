@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/versions"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -49,11 +50,15 @@ type pass struct {
 	// rendering and delivery come from carryOut.
 	rendering *render.Rendering
 	delivery  *delivery.Delivery
+	// rules are spec.healthRules, or nil if there are none.
+	rules *assessment.Rules
 	// verdict of judge, and the objects that it is about.
 	verdict *health.Verdict
 	judged  []health.Object
 	// releases are the Helm releases for the status.
 	releases []corev1alpha1.HelmRelease
+	// releaseWorkloads are the healthy workloads of those releases.
+	releaseWorkloads []health.Workload
 	// afterError is why traits could not add what they add to a healthy Component.
 	afterError error
 

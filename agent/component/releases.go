@@ -45,6 +45,8 @@ func (r *Reconciler) judgeReleases(ctx context.Context, pass *pass) *halt {
 		}
 		return halted
 	}
+	pass.releaseWorkloads = assessment.Workloads
+	pass.verdict.Unassessed = append(pass.verdict.Unassessed, assessment.Unassessed...)
 	if pass.verdict.Healthy && len(assessment.Problems) > 0 {
 		verdict := r.explainRelease(ctx, pass, assessment.Problems[0])
 		verdict.Details = pass.verdict.Details
@@ -88,7 +90,8 @@ func (r *Reconciler) listReleases(ctx context.Context, pass *pass) {
 func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool) (*helm.Assessment, error) {
 	assessment, err := r.releases.Assess(ctx, helm.Subject{
 		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(),
-		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
+		HealthRules: pass.component.Spec.HealthRules,
+		Repair:      repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
 	})
 	if assessment == nil {
 		return nil, err

@@ -16,6 +16,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/delivery"
+	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
@@ -91,6 +92,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		cluster:     parts.Cluster,
 		clusterName: parts.ClusterName,
 		hasher:      hasher,
+		inspector:   health.NewInspector(mgr.GetAPIReader(), mgr.GetRESTMapper()),
 		chunks:      chunk.NewCache(),
 		deliverer: &delivery.Deliverer{
 			Mapper: mgr.GetRESTMapper(), SpokeReader: mgr.GetAPIReader(),

@@ -30,9 +30,10 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 		Conditions:         component.DeepCopy().Status.Conditions,
 	}
 	keepLifecycle(pass, &status)
+	status.Assessment = assessmentAfter(component, pass.judged, healthy, pass.now)
 	if waits := pass.halt != nil && pass.halt.waits; !waits {
 		status.IsHealthy = &healthy
-		if component.Spec.Revision != "" {
+		if component.Spec.Revision != "" && status.Assessment.WithheldRevision == "" {
 			status.Health = []corev1alpha1.RevisionHealth{{Revision: component.Spec.Revision, IsHealthy: healthy}}
 		}
 	}
@@ -51,6 +52,9 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 		meta.RemoveStatusCondition(&status.Conditions, condition.Workflow)
 	}
 	sum := ready(conditions, exportsError, pass.afterError)
+	if healthy {
+		sum.Message += unassessedNote(pass)
+	}
 	for _, one := range append(conditions, sum) {
 		setCondition(&status, pass, one)
 	}
@@ -205,7 +209,7 @@ func passed(pass *pass, stage string) metav1.Condition {
 	}
 	judged := metav1.Condition{Type: stage, Status: metav1.ConditionFalse, Reason: pass.verdict.Reason, Message: pass.verdict.Message}
 	if pass.verdict.Healthy {
-		judged.Status = metav1.ConditionTrue
+		judged.Status, judged.Message = metav1.ConditionTrue, judged.Message+unassessedNote(pass)
 	}
 	return judged
 }

@@ -13,5 +13,8 @@
 // The third gate asks nothing of kinds that it does not know, so that a custom resource whose status follows no convention is
 // judged by its definition alone. And it does not ask for every pod to be ready: how many must be is the definition's business.
 //
-// A definition without isHealthy is judged by kstatus: every object must be Current.
+// Without isHealthy, package assessment must find every object healthy. With it, only the user's rules apply in addition. A user's
+// rule replaces the third gate, and an exempt object passes the second too.
+//
+// Start at judge.go. inspect.go reads what an object alone does not show, and crash.go finds containers that keep crashing.
 package health

@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"strconv"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -15,16 +16,38 @@ const appsGroup = "apps"
 // observed says what is missing until the controller of live has seen its newest generation, or "".
 func observed(live *unstructured.Unstructured) string {
 	generation := live.GetGeneration()
-	seen, found, err := unstructured.NestedInt64(live.Object, "status", "observedGeneration")
+	field, _, _ := unstructured.NestedFieldNoCopy(live.Object, "status", "observedGeneration")
+	seen, found := generationOf(field)
 	switch {
-	case err != nil:
-		return "" // a field of that name that is no generation
 	case found && seen < generation:
 		return fmt.Sprintf("its controller has observed generation %d of %d", seen, generation)
 	case !found && alwaysObserved(live.GroupVersionKind()):
 		return "its controller has not observed it yet"
 	}
 	return ""
+}
+
+// readyObserved is observed for the condition Ready, which many controllers mark with a generation instead of the whole status.
+func readyObserved(live *unstructured.Unstructured) string {
+	field, _, _ := unstructured.NestedFieldNoCopy(live.Object, "status", "conditions")
+	conditions, _ := field.([]any)
+	for _, entry := range conditions {
+		fields, _ := entry.(map[string]any)
+		if seen, _ := generationOf(fields["observedGeneration"]); fields["type"] == "Ready" && seen > 0 && seen < live.GetGeneration() {
+			return fmt.Sprintf("its condition Ready refers to generation %d of %d", seen, live.GetGeneration())
+		}
+	}
+	return ""
+}
+
+// generationOf also accepts a number in a string, which Argo Rollouts writes.
+func generationOf(field any) (int64, bool) {
+	if text, ok := field.(string); ok {
+		number, err := strconv.ParseInt(text, 10, 64)
+		return number, err == nil
+	}
+	number, ok := field.(int64)
+	return number, ok
 }
 
 func alwaysObserved(kind schema.GroupVersionKind) bool {

@@ -3,11 +3,12 @@ package health
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
@@ -21,6 +22,12 @@ type Object struct {
 	Disputed string
 	// AwaitsConsumer is what the function of that name says of Live.
 	AwaitsConsumer bool
+	// Rules are the user's health rules, or nil.
+	Rules *assessment.Rules
+	// LacksStatus is set if no rule covers Live, and it has no status although its CRD declares one. StatusGrace is how much longer
+	// its controller has to write one.
+	LacksStatus bool
+	StatusGrace time.Duration
 }
 
 // Verdict is the health of a Component.
@@ -33,6 +40,10 @@ type Verdict struct {
 	Details      map[string]string
 	Exports      map[string]any
 	ExportsError error
+	// Unassessed are the objects that count as healthy only because their grace period for a status has ended.
+	Unassessed []object.Key
+	// RecheckAfter is when the verdict changes without an event, or 0.
+	RecheckAfter time.Duration
 }
 
 // Evaluator is a definition with what it was given.
@@ -49,16 +60,18 @@ func Judge(ctx context.Context, definition Evaluator, seen cue.Context, objects 
 		return *waits, nil
 	}
 	for _, judged := range objects {
-		if verdict := ofComponent(judged.Live); verdict != nil {
+		if verdict := ofComponent(judged.Live); verdict != nil && !judged.Rules.Assess(judged.Live).Exempt {
 			return *verdict, nil
 		}
 	}
-	common := Verdict{Healthy: true}
-	if !definition.HasHealth() {
-		var err error
-		if common, err = byStatus(objects); err != nil || !common.Healthy && !definition.ReadsOutputs() {
-			return common, err
-		}
+	var common Verdict
+	if definition.HasHealth() {
+		common = besideDefinition(objects)
+	} else {
+		common = assessAll(objects)
+	}
+	if !common.Healthy && !definition.ReadsOutputs() {
+		return common, nil
 	}
 	seen.Status = statusOf(objects)
 	if definition.ReadsOutputs() {
@@ -72,7 +85,9 @@ func Judge(ctx context.Context, definition Evaluator, seen cue.Context, objects 
 	if err != nil {
 		return Verdict{}, err
 	}
-	return verdictOf(judgement), nil
+	verdict := verdictOf(judgement)
+	verdict.Unassessed = common.Unassessed
+	return verdict, nil
 }
 
 // JudgeSome judges some of a Component's objects by what is common to Kubernetes' kinds: a definition speaks for all of them
@@ -81,7 +96,7 @@ func JudgeSome(objects []Object) (Verdict, error) {
 	if waits := rollingOut(objects); waits != nil {
 		return *waits, nil
 	}
-	return byStatus(objects)
+	return assessAll(objects), nil
 }
 
 // rollingOut is the verdict as long as an object cannot be judged, and nil from then on.
@@ -111,11 +126,16 @@ func pending(judged Object) string {
 	if judged.Live == nil {
 		return fmt.Sprintf("%s was applied, but does not show in the cache yet.", key)
 	}
-	if missing := observed(judged.Live); missing != "" {
-		return fmt.Sprintf("%s is not up to date: %s.", key, missing)
+	stale, rolling := observed(judged.Live), rolledOut(judged.Live)
+	if stale == "" && rolling == "" {
+		return ""
 	}
-	if missing := rolledOut(judged.Live); missing != "" {
-		return fmt.Sprintf("%s is rolling out: %s.", key, missing)
+	switch result := judged.Rules.Assess(judged.Live); {
+	case result.Exempt:
+	case stale != "":
+		return fmt.Sprintf("%s is not up to date: %s.", key, stale)
+	case !result.ByUserRule:
+		return fmt.Sprintf("%s is rolling out: %s.", key, rolling)
 	}
 	return ""
 }
@@ -134,27 +154,6 @@ func ofComponent(live *unstructured.Unstructured) *Verdict {
 		}
 	}
 	return &Verdict{Reason: condition.ReasonUnhealthy, Message: message + "; see its conditions."}
-}
-
-// byStatus judges by what is common to Kubernetes' kinds.
-func byStatus(objects []Object) (Verdict, error) {
-	for _, judged := range objects {
-		if cue.IsComponent(judged.Live) || judged.AwaitsConsumer || isHeldBySpec(judged.Live) {
-			continue // a Component is judged already, and its Ready asks for more than health
-		}
-		key := object.KeyOf(judged.Live)
-		result, err := status.Compute(judged.Live)
-		if err != nil {
-			return Verdict{}, fmt.Errorf("computing the status of %s: %w", key, err)
-		}
-		if result.Status != status.CurrentStatus {
-			return Verdict{
-				Reason:  condition.ReasonUnhealthy,
-				Message: fmt.Sprintf("%s is %s: %s.", key, result.Status, result.Message),
-			}, nil
-		}
-	}
-	return Verdict{Healthy: true}, nil
 }
 
 // statusOf finds the values that each output's statusPaths name. An output without any offers its whole status.

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/shared/podstatus"
 )
 
@@ -25,7 +26,7 @@ const maxPods = 50
 // HasPodsToExplain tells whether the pods of any object may say why it is not healthy: the status of a workload only counts them.
 func HasPodsToExplain(objects []Object) bool {
 	for _, one := range objects {
-		if podsOf(one.Live) != nil {
+		if podsOf(one.Live, one.Rules) != nil {
 			return true
 		}
 	}
@@ -36,7 +37,7 @@ func HasPodsToExplain(objects []Object) bool {
 func ExplainPods(ctx context.Context, reader client.Reader, objects []Object) (string, error) {
 	var unread error
 	for _, one := range objects {
-		selector := podsOf(one.Live)
+		selector := podsOf(one.Live, one.Rules)
 		if selector == nil {
 			continue
 		}
@@ -54,7 +55,7 @@ func ExplainPods(ctx context.Context, reader client.Reader, objects []Object) (s
 }
 
 // podsOf selects the pods of a workload that is not as it should be. It is nil for all else.
-func podsOf(live *unstructured.Unstructured) client.ListOption {
+func podsOf(live *unstructured.Unstructured, rules *assessment.Rules) client.ListOption {
 	if live == nil {
 		return nil
 	}
@@ -63,9 +64,14 @@ func podsOf(live *unstructured.Unstructured) client.ListOption {
 	default:
 		return nil
 	}
-	if result, err := status.Compute(live); err != nil || result.Status == status.CurrentStatus {
+	if rules.Assess(live).State == assessment.Healthy {
 		return nil
 	}
+	return podSelector(live)
+}
+
+// podSelector returns nil if the object has no label selector.
+func podSelector(live *unstructured.Unstructured) client.ListOption {
 	if live.GetKind() == "Pod" {
 		return client.MatchingFields{metav1.ObjectNameField: live.GetName()}
 	}

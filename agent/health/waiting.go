@@ -33,16 +33,3 @@ func AwaitsConsumer(ctx context.Context, reader client.Reader, live *unstructure
 	}
 	return class.Object["volumeBindingMode"] == string(storagev1.VolumeBindingWaitForFirstConsumer), nil
 }
-
-// isHeldBySpec tells whether the spec itself says that an object is not to run yet: somebody else, as a queue, lets it.
-func isHeldBySpec(live *unstructured.Unstructured) bool {
-	switch live.GroupVersionKind().GroupKind().String() {
-	case "Job.batch":
-		suspended, _, _ := unstructured.NestedBool(live.Object, "spec", "suspend")
-		return suspended
-	case "Pod":
-		gates, _, _ := unstructured.NestedSlice(live.Object, "spec", "schedulingGates")
-		return len(gates) > 0
-	}
-	return false
-}

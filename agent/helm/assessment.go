@@ -21,6 +21,10 @@ type Assessment struct {
 	Problems []Problem
 	// Repaired are the objects whose drift this assessment corrected.
 	Repaired []object.Key
+	// Workloads are the healthy objects that run pods.
+	Workloads []health.Workload
+	// Unassessed is that of health.Verdict.
+	Unassessed []object.Key
 	// RecheckAfter is when a delayed repair is due, or 0.
 	RecheckAfter time.Duration
 }
@@ -58,6 +62,12 @@ func (a *Assessment) add(one *monitoredRelease) {
 		first = cmp.Or(first, result.problem)
 		if result.live != nil {
 			objects = append(objects, health.Object{Live: result.live})
+		}
+		if result.workload != nil {
+			a.Workloads = append(a.Workloads, *result.workload)
+		}
+		if result.unassessed {
+			a.Unassessed = append(a.Unassessed, object.KeyOf(member.stub))
 		}
 		if member.repaired {
 			a.Repaired = append(a.Repaired, object.KeyOf(member.stub))

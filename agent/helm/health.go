@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
@@ -26,6 +27,7 @@ type releaseCheck struct {
 	monitor *Monitor
 	subject Subject
 	release *monitoredRelease
+	rules   *assessment.Rules
 	// recordsUnchanged asks the API server whether the release is still at the revision that is assessed.
 	recordsUnchanged func() (bool, error)
 }
@@ -35,6 +37,10 @@ type objectResult struct {
 	problem *health.Verdict
 	// live is kept only while the object is not healthy.
 	live *unstructured.Unstructured
+	// workload is set for a healthy object that runs pods.
+	workload *health.Workload
+	// unassessed is set if the object counts as healthy without a status.
+	unassessed bool
 	// expired is set for a finished Job with a TTL.
 	expired bool
 	// recheckAfter is when the result changes without an event, or 0.
@@ -151,15 +157,15 @@ func (c *releaseCheck) judge(ctx context.Context, member *monitoredObject, live 
 	if live == nil {
 		return unhealthy(member, 0, "is missing"), nil
 	}
-	awaitsConsumer, err := health.AwaitsConsumer(ctx, c.monitor.agent.Client, live)
-	if err != nil {
+	judged := health.Object{Output: cue.Output{Object: live}, Live: live}
+	if err := c.monitor.inspector.Inspect(ctx, c.rules, &judged); err != nil {
 		return objectResult{}, err
 	}
-	verdict, err := health.JudgeSome([]health.Object{{Output: cue.Output{Object: live}, Live: live, AwaitsConsumer: awaitsConsumer}})
+	verdict, err := health.JudgeSome([]health.Object{judged})
 	if err != nil || verdict.Healthy {
-		return objectResult{}, err
+		return objectResult{workload: health.WorkloadOf(judged), unassessed: len(verdict.Unassessed) > 0}, err
 	}
-	return objectResult{problem: &verdict, live: live}, nil
+	return objectResult{problem: &verdict, live: live, recheckAfter: verdict.RecheckAfter}, nil
 }
 
 func hasTTL(job *unstructured.Unstructured) bool {

@@ -18,12 +18,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/objectwatch"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 const (
@@ -36,11 +39,12 @@ const (
 // once per revision and after each watch event, so a result is never older than Helm's last write, and an idle release costs no
 // requests. It is safe for concurrent use, but calls for one Component must not overlap.
 type Monitor struct {
-	workers reader.Workers
-	hasher  keyedhash.Hasher
-	agent   identity.Actor
-	mapper  meta.RESTMapper
-	watcher *objectwatch.Watcher
+	workers   reader.Workers
+	hasher    keyedhash.Hasher
+	agent     identity.Actor
+	mapper    meta.RESTMapper
+	watcher   *objectwatch.Watcher
+	inspector *health.Inspector
 
 	mutex      sync.Mutex
 	queue      workqueue.TypedRateLimitingInterface[reconcile.Request]
@@ -51,6 +55,7 @@ type monitoredComponent struct {
 	// current is cleared when the records may have changed.
 	current  atomic.Bool
 	user     string
+	rules    []corev1alpha1.HealthRule
 	records  []recordInfo
 	releases []*monitoredRelease
 	watches  []*objectwatch.Subscription
@@ -62,6 +67,8 @@ type Subject struct {
 	// Actor reads and repairs the objects.
 	Actor   identity.Actor
 	Ignored ignore.Fields
+	// HealthRules are the user's rules for the objects of the releases.
+	HealthRules []corev1alpha1.HealthRule
 	// Repair allows drift correction for the releases that request it.
 	Repair bool
 }
@@ -71,7 +78,7 @@ func (h *Helm) NewMonitor(agent identity.Actor, processes reader.Processes) *Mon
 	h.monitor = &Monitor{
 		workers: reader.Workers{Processes: processes}, hasher: h.hasher,
 		agent: agent, mapper: agent.Client.RESTMapper(), watcher: objectwatch.New(agent.Config),
-		components: map[types.UID]*monitoredComponent{},
+		inspector: health.NewInspector(agent.Client, agent.Client.RESTMapper()), components: map[types.UID]*monitoredComponent{},
 	}
 	return h.monitor
 }
@@ -117,6 +124,10 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 			return nil, err
 		}
 	}
+	rules, err := state.useRules(subject.HealthRules)
+	if err != nil {
+		return nil, err
+	}
 	// Helm writes a record before it touches objects, but the events may arrive in any order.
 	unchanged := sync.OnceValues(func() (bool, error) {
 		records, err := latestRecords(ctx, m.agent.Client, subject.Component)
@@ -125,7 +136,7 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 	var group errgroup.Group
 	group.SetLimit(parallelReads)
 	for _, one := range state.releases {
-		check := &releaseCheck{monitor: m, subject: subject, release: one, recordsUnchanged: unchanged}
+		check := &releaseCheck{monitor: m, subject: subject, release: one, rules: rules, recordsUnchanged: unchanged}
 		for _, member := range one.objects {
 			group.Go(func() error {
 				member.err = check.refresh(ctx, member)
@@ -133,7 +144,7 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 			})
 		}
 	}
-	err := group.Wait()
+	err = group.Wait()
 	assessment := &Assessment{}
 	for _, one := range state.releases {
 		assessment.add(one)
@@ -142,6 +153,19 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 		}
 	}
 	return assessment, err
+}
+
+// useRules compiles the rules, and discards the results that were assessed with others.
+func (c *monitoredComponent) useRules(rules []corev1alpha1.HealthRule) (*assessment.Rules, error) {
+	if !slices.Equal(rules, c.rules) {
+		c.rules = rules
+		for _, monitored := range c.releases {
+			for _, member := range monitored.objects {
+				member.current.Store(false)
+			}
+		}
+	}
+	return assessment.Compile(rules)
 }
 
 func (m *Monitor) stateOf(component types.UID) *monitoredComponent {

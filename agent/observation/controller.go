@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/trust"
 	"wheelwright.dev/wheelwright/agent/versions"
@@ -58,12 +59,14 @@ type Reconciler struct {
 	written     resourceversion.Written
 	watches     *watches
 	releases    *releases
+	inspector   *health.Inspector
 }
 
 // Setup adds the controller to mgr. Processes read records of Helm. Keys has an event for each time that other keys are trusted.
 func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <-chan event.GenericEvent) error {
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(), spokeReader: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), checker: checker,
+		inspector: health.NewInspector(mgr.GetAPIReader(), mgr.GetRESTMapper()),
 		watches: &watches{
 			cache: mgr.GetCache(), kinds: map[schema.GroupVersionKind]bool{versions.Component: true},
 			users: map[reference]map[types.NamespacedName]bool{},

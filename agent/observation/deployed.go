@@ -190,16 +190,18 @@ func (r *Reconciler) areHealthy(ctx context.Context, observation types.Namespace
 		if live == nil {
 			return says(false, condition.ReasonUnhealthy, "%s %s is gone", object.GetKind(), key), nil
 		}
-		awaitsConsumer, err := health.AwaitsConsumer(ctx, r.spokeReader, live)
-		if err != nil {
+		inspected := health.Object{Output: cue.Output{Object: object}, Live: live}
+		if err := r.inspector.Inspect(ctx, nil, &inspected); err != nil {
 			return verdict{}, err
 		}
-		judged, err := health.JudgeSome([]health.Object{{Output: cue.Output{Object: object}, Live: live, AwaitsConsumer: awaitsConsumer}})
+		judged, err := health.JudgeSome([]health.Object{inspected})
 		if err != nil {
 			return verdict{}, err
 		}
 		if !judged.Healthy {
-			return says(false, judged.Reason, "%s", strings.TrimSuffix(judged.Message, ".")), nil
+			found := says(false, judged.Reason, "%s", strings.TrimSuffix(judged.Message, "."))
+			found.recheck = judged.RecheckAfter
+			return found, nil
 		}
 	}
 	return says(true, condition.ReasonHealthy, "its Helm release is deployed, and all %d objects are healthy", len(release.objects)), nil

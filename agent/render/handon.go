@@ -18,18 +18,21 @@ func handOn(from corev1alpha1.ComponentSpec, child *unstructured.Unstructured) e
 			return fmt.Errorf("naming the account of Component %s: %w", child.GetName(), err)
 		}
 	}
-	if err := handOnIgnoreFields(from.IgnoreFields, child); err != nil {
+	if err := handOnRules(from.IgnoreFields, "ignoreFields", child); err != nil {
 		return fmt.Errorf("setting the ignoreFields of Component %s: %w", child.GetName(), err)
+	}
+	if err := handOnRules(from.HealthRules, "healthRules", child); err != nil {
+		return fmt.Errorf("setting the healthRules of Component %s: %w", child.GetName(), err)
 	}
 	return handOnDefinitions(from.DefinitionSnapshot, child)
 }
 
-// handOnIgnoreFields makes the rules of a Component apply to the objects of its nested Components.
-func handOnIgnoreFields(rules []corev1alpha1.IgnoreRule, child *unstructured.Unstructured) error {
+// handOnRules makes the rules of a Component apply to the objects of its nested Components.
+func handOnRules[Rule corev1alpha1.IgnoreRule | corev1alpha1.HealthRule](rules []Rule, field string, child *unstructured.Unstructured) error {
 	if len(rules) == 0 {
 		return nil
 	}
-	all, _, err := unstructured.NestedSlice(child.Object, "spec", "ignoreFields")
+	all, _, err := unstructured.NestedSlice(child.Object, "spec", field)
 	if err != nil {
 		return err
 	}
@@ -40,7 +43,7 @@ func handOnIgnoreFields(rules []corev1alpha1.IgnoreRule, child *unstructured.Uns
 		}
 		all = append(all, fields)
 	}
-	return unstructured.SetNestedSlice(child.Object, all, "spec", "ignoreFields")
+	return unstructured.SetNestedSlice(child.Object, all, "spec", field)
 }
 
 func handOnDefinitions(sent *corev1alpha1.DefinitionSnapshot, child *unstructured.Unstructured) error {

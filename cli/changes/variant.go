@@ -31,6 +31,7 @@ func (h Hub) CreateVariant(ctx context.Context, space *v1alpha1.Space, publish b
 		}
 		space.Spec.Package.Repository = cmp.Or(space.Spec.Package.Repository, upstream.Spec.Package.Repository)
 		space.Spec.IgnoreFields = cmp.Or(space.Spec.IgnoreFields, upstream.Spec.IgnoreFields)
+		space.Spec.HealthRules = cmp.Or(space.Spec.HealthRules, upstream.Spec.HealthRules)
 		labels := map[string]string{}
 		if component := upstream.Labels[v1alpha1.ComponentLabel]; component != "" {
 			labels[v1alpha1.ComponentLabel] = component

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -30,6 +31,11 @@ func PreviewRefresh(ctx context.Context, out io.Writer, hubClient client.Client,
 	refreshed, err := application.Refresh(ctx, hubClient, app)
 	if err != nil {
 		return fmt.Errorf("finding the definitions of Application %s: %w", key, err)
+	}
+	for _, newer := range app.Status.NewerDefinitions {
+		if newer.Kind == corev1alpha1.HealthRulesKind {
+			fmt.Fprintf(out, "The hub's current health rules would apply to %s.\n", strings.Join(newer.Components, ", "))
+		}
 	}
 	if len(refreshed) == 0 {
 		_, err = fmt.Fprintln(out, "Every component uses the hub's definitions as they are.")

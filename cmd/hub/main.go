@@ -52,6 +52,11 @@ func run(ctx context.Context, args []string) error {
 			"How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.")
 		set.BoolVar(&own.Protection.Enabled, "deletion-protection", false, "Default of spec.deletionProtection of Applications and Spaces.")
 		set.StringVar(&limit, "removal-limit", "10%", "Number or percentage of clusters that an edit can empty without confirmation, under deletion protection.")
+		set.Func("health-rules", "Health rules for all components, as a `list` in JSON or YAML.", func(text string) error {
+			rules, err := application.ParseHealthRules(text)
+			own.HealthRules = &rules
+			return err
+		})
 		set.Var(own.Prometheus, "prometheus-server", "Prometheus server that checks may query, as `NAME=URL`. Can be repeated.")
 		set.StringVar(&own.GitDir, "git-dir", "", "Folder for copies of the git repositories of packages, which is emptied at the start. Default: a temporary one.")
 		set.StringVar(&own.FunctionRunner, "function-runner", "", "Address of a function runner, such as Porch's, for functions of packages that are not built in.")

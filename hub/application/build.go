@@ -42,6 +42,7 @@ func contents(app *corev1alpha1.Application, found map[string]definitions) (map[
 
 func contentOf(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found definitions) (*dispatch.Content, error) {
 	snapshot := found.snapshot(component)
+	component.HealthRules = slices.Concat(component.HealthRules, found.healthRules)
 	object, err := buildComponent(app, component, snapshot)
 	if err != nil {
 		return nil, fmt.Errorf("building component %q: %w", component.Name, err)
@@ -86,6 +87,7 @@ func newComponent(app *corev1alpha1.Application, component corev1alpha1.Applicat
 			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot, Content: component.Content,
 			ServiceAccountName: app.Spec.ServiceAccountName, ProgressDeadlineSeconds: component.ProgressDeadlineSeconds,
 			IgnoreFields: component.IgnoreFields, DeletionProtection: ptr.Deref(app.Spec.DeletionProtection, false), Secrets: secretNames(app),
+			HealthRules: component.HealthRules,
 		},
 	}
 	for _, dependency := range component.DependsOn {

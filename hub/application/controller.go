@@ -36,10 +36,13 @@ type Reconciler struct {
 	// defaultAccount is the ServiceAccount of Applications that name none, or "" for the agent's rights.
 	defaultAccount string
 	protection     Protection
+	healthRules    []corev1alpha1.HealthRule
 	now            func() time.Time
 }
 
-func (r *Reconciler) reader() reader { return reader{cached: r.hubClient, live: r.hubReader} }
+func (r *Reconciler) reader() reader {
+	return reader{cached: r.hubClient, live: r.hubReader, healthRules: r.healthRules}
+}
 
 // Reconcile brings one Application one step further and writes its status.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {

@@ -24,6 +24,8 @@ type definitions struct {
 	components map[string]definition.Definition
 	traits     map[string]definition.Trait
 	steps      map[string]definition.Definition
+	// healthRules are those of the hub.
+	healthRules []corev1alpha1.HealthRule
 }
 
 // maxComposed bounds the types of components that the definitions of one component may lead to.
@@ -91,7 +93,8 @@ func (l *loader) load(ctx context.Context, component corev1alpha1.ApplicationCom
 			problems = append(problems, one)
 		}
 	}
-	return problems, nil
+	missing, err := l.loadHealthRules(ctx)
+	return append(problems, problemsOf(missing)...), err
 }
 
 // loadType loads the definition of a type, and those of its steps and of the components that it makes.

@@ -67,7 +67,7 @@ func (r *Reconciler) keepRevision(ctx context.Context, app *corev1alpha1.Applica
 	}
 	raw, err := json.Marshal(corev1alpha1.ApplicationRevision{
 		Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, ServiceAccountName: account, Secrets: secretNames(app),
-		DefinitionLocks: locked.components, TraitLocks: locked.traits, StepLocks: locked.steps,
+		DefinitionLocks: locked.components, TraitLocks: locked.traits, StepLocks: locked.steps, HealthRuleLocks: locked.healthRules,
 	})
 	if err != nil {
 		return 0, fmt.Errorf("encoding the components of Application %s/%s: %w", app.Namespace, app.Name, err)

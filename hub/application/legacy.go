@@ -25,5 +25,5 @@ func (l locks) withLegacyComponents(app *corev1alpha1.Application) locks {
 		}
 		return all
 	}
-	return locks{complete(l.components), complete(l.traits), l.steps}
+	return locks{complete(l.components), complete(l.traits), l.steps, l.healthRules}
 }

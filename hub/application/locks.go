@@ -29,19 +29,22 @@ type locks struct {
 	components []corev1alpha1.DefinitionLock
 	traits     []corev1alpha1.DefinitionLock
 	steps      []corev1alpha1.DefinitionLock
+	// healthRules are the hub's health rules, which are locked like a definition.
+	healthRules []corev1alpha1.DefinitionLock
 }
 
 func (l locks) all() []corev1alpha1.DefinitionLock {
-	return slices.Concat(l.components, l.traits, l.steps)
+	return slices.Concat(l.components, l.traits, l.steps, l.healthRules)
 }
 
 // of are the locks that are for one component.
 func (l locks) of(component string) locks {
 	others := func(lock corev1alpha1.DefinitionLock) bool { return !slices.Contains(lock.Components, component) }
 	return locks{
-		components: slices.DeleteFunc(slices.Clone(l.components), others),
-		traits:     slices.DeleteFunc(slices.Clone(l.traits), others),
-		steps:      slices.DeleteFunc(slices.Clone(l.steps), others),
+		components:  slices.DeleteFunc(slices.Clone(l.components), others),
+		traits:      slices.DeleteFunc(slices.Clone(l.traits), others),
+		steps:       slices.DeleteFunc(slices.Clone(l.steps), others),
+		healthRules: slices.DeleteFunc(slices.Clone(l.healthRules), others),
 	}
 }
 
@@ -55,7 +58,7 @@ func (l locks) without(components []string) locks {
 		}
 		return kept
 	}
-	return locks{keep(l.components), keep(l.traits), keep(l.steps)}
+	return locks{keep(l.components), keep(l.traits), keep(l.steps), keep(l.healthRules)}
 }
 
 // lockDefinitions keeps the content of each definition in a ControllerRevision that the Application owns, before anything
@@ -72,6 +75,9 @@ func (r *Reconciler) lockDefinitions(ctx context.Context, app *corev1alpha1.Appl
 		}
 		for _, typ := range slices.Sorted(maps.Keys(of.steps)) {
 			made.steps = withLock(made.steps, newLock(typ, of.steps[typ], of.steps[typ].Hash()), component.Name)
+		}
+		if len(of.healthRules) > 0 {
+			made.healthRules = withLock(made.healthRules, healthRulesLock(of.healthRules), component.Name)
 		}
 	}
 	for i := range made.components {
@@ -91,6 +97,12 @@ func (r *Reconciler) lockDefinitions(ctx context.Context, app *corev1alpha1.Appl
 	for i := range made.steps {
 		lock := &made.steps[i]
 		if err := r.keep(ctx, app, lock, found[lock.Components[0]].steps[lock.Type].Snapshot()); err != nil {
+			return locks{}, err
+		}
+	}
+	for i := range made.healthRules {
+		lock := &made.healthRules[i]
+		if err := r.keep(ctx, app, lock, healthRulesSnapshot{found[lock.Components[0]].healthRules}); err != nil {
 			return locks{}, err
 		}
 	}
@@ -161,11 +173,11 @@ func (r reader) readLocked(ctx context.Context, namespace string, lock *corev1al
 }
 
 func locksOf(status corev1alpha1.ApplicationStatus) locks {
-	return locks{components: status.DefinitionLocks, traits: status.TraitLocks, steps: status.StepLocks}
+	return locks{components: status.DefinitionLocks, traits: status.TraitLocks, steps: status.StepLocks, healthRules: status.HealthRuleLocks}
 }
 
 func locksOfRevision(revision *corev1alpha1.ApplicationRevision) locks {
-	return locks{components: revision.DefinitionLocks, traits: revision.TraitLocks, steps: revision.StepLocks}
+	return locks{components: revision.DefinitionLocks, traits: revision.TraitLocks, steps: revision.StepLocks, healthRules: revision.HealthRuleLocks}
 }
 
 func findLock(locks []corev1alpha1.DefinitionLock, typ string) *corev1alpha1.DefinitionLock {

@@ -106,5 +106,5 @@ func (l locks) renamed(before, after *corev1alpha1.Application) locks {
 		}
 		return all
 	}
-	return locks{rename(l.components), rename(l.traits), rename(l.steps)}
+	return locks{rename(l.components), rename(l.traits), rename(l.steps), rename(l.healthRules)}
 }

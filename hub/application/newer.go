@@ -62,5 +62,5 @@ func (r *Reconciler) newerDefinitions(ctx context.Context, used locks) ([]corev1
 			return nil, err
 		}
 	}
-	return newer, nil
+	return append(newer, newerHealthRules(used, r.healthRules)...), nil
 }

@@ -39,6 +39,6 @@ func (l locks) current(own definitions) locks {
 			found, isOwn := own.traits[name]
 			return found.Hash(), isOwn
 		})),
-		steps: l.steps,
+		steps: l.steps, healthRules: l.healthRules,
 	}
 }

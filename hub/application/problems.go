@@ -1,6 +1,7 @@
 package application
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -53,7 +55,8 @@ func checkComponents(ctx context.Context, app *corev1alpha1.Application, found m
 			return nil, err
 		}
 		problems = append(problems, wrong...)
-		if err := ignore.Validate(component.IgnoreFields); err != nil {
+		_, invalidRule := assessment.Compile(component.HealthRules)
+		if err := cmp.Or(ignore.Validate(component.IgnoreFields), invalidRule); err != nil {
 			problems = append(problems, problem{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)})
 		}
 	}

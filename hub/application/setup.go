@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	clusterv1beta1 "open-cluster-management.io/api/cluster/v1beta1"
@@ -43,6 +44,8 @@ type Options struct {
 	DefaultServiceAccount string
 	// Protection is for Applications that do not set their own.
 	Protection Protection
+	// HealthRules apply to every component, after its own. They may be nil.
+	HealthRules *[]corev1alpha1.HealthRule
 	// Secrets may be nil. Statuses do not report on Secrets then.
 	Secrets Secrets
 	// Workers is how many Applications are reconciled at a time.
@@ -56,7 +59,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), engine: options.Engine, checker: options.Checker,
 		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now, diagnostics: options.Diagnostics,
-		defaultAccount: options.DefaultServiceAccount, protection: options.Protection, secrets: options.Secrets,
+		defaultAccount: options.DefaultServiceAccount, protection: options.Protection, secrets: options.Secrets, healthRules: ptr.Deref(options.HealthRules, nil),
 		writer: owner.NewWriter[*corev1alpha1.Application](mgr.GetClient(), ownerKind, corev1alpha1.ApplicationFinalizer, time.Now),
 	}
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.Application{}, afterIndex, retiresAfter); err != nil {

@@ -54,6 +54,7 @@ func nextStatus(app *corev1alpha1.Application, found outcome) corev1alpha1.Appli
 	}
 	next.AcceptedGeneration = app.Generation
 	next.DefinitionLocks, next.TraitLocks, next.StepLocks = found.locks.components, found.locks.traits, found.locks.steps
+	next.HealthRuleLocks = found.locks.healthRules
 	next.NewerDefinitions, next.RefreshTime = found.newer, app.Spec.RefreshTime
 	if found.tally == nil {
 		found.tally = newTally(found.progress)

@@ -1362,6 +1362,54 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              healthRuleLocks:
+                description: healthRuleLocks are the hub's health rules that are delivered
+                  with the components.
+                items:
+                  description: DefinitionLock is the content of a definition that
+                    some components use. Later changes of the definition do not affect
+                    them.
+                  properties:
+                    apiVersion:
+                      description: apiVersion is the definition's API line.
+                      type: string
+                    components:
+                      description: components of the Application that use the definition.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    hash:
+                      description: hash of the locked content. The content is in the
+                        ControllerRevision revisionName.
+                      type: string
+                    name:
+                      description: name of the ComponentDefinition that the type refers
+                        to.
+                      type: string
+                    own:
+                      description: own is true if the content is from spec.definitions
+                        of the Application.
+                      type: boolean
+                    revisionName:
+                      description: revisionName is the name of the ControllerRevision
+                        with the content, in the Application's namespace.
+                      type: string
+                    type:
+                      description: type as the components refer to it.
+                      type: string
+                    version:
+                      description: version that the definition's author assigned.
+                      type: string
+                  required:
+                  - apiVersion
+                  - hash
+                  - name
+                  - revisionName
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               leaving:
                 description: |-
                   leaving lists clusters that the placement no longer selects, at most 50. Their content is deleted unless the placement
@@ -1409,7 +1457,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     kind:
                       description: kind is ComponentDefinition, TraitDefinition or
-                        WorkflowStepDefinition.
+                        WorkflowStepDefinition, or HealthRules for the hub's health
+                        rules.
                       type: string
                     name:
                       type: string

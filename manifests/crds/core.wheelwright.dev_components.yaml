@@ -577,6 +577,12 @@ spec:
                 description: assessment records how the agent assessed the health.
                   It is internal to the agent.
                 properties:
+                  firstHealthyTime:
+                    description: |-
+                      firstHealthyTime is when this generation first became healthy. Containers that crash after it keep the Component unhealthy
+                      between their restarts.
+                    format: date-time
+                    type: string
                   version:
                     description: version of the agent's built-in assessment.
                     format: int32

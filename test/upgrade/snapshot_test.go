@@ -115,7 +115,7 @@ func watchHealth(t *testing.T) (stop func()) {
 			},
 			Handler: cache.ResourceEventHandlerFuncs{UpdateFunc: func(a, b any) {
 				before, after := a.(*unstructured.Unstructured), b.(*unstructured.Unstructured)
-				if before.GetGeneration() == after.GetGeneration() && isReady(before) && !isReady(after) {
+				if before.GetGeneration() == after.GetGeneration() && isReady(before) && !isReady(after) && after.GetNamespace() != correctedNamespace {
 					t.Errorf("%s %s on %s lost its health: %s", kind.Kind, client.ObjectKeyFromObject(after), one.Name, field(after, "status.conditions"))
 				}
 			}},

@@ -23,6 +23,7 @@ var scenarios = []scenario{
 	{"Standalone", "", standalone, []string{"standalone/"}},
 	{"SuspendedWorkflow", "", suspendedWorkflow, []string{"suspended/"}},
 	{"RolloutInMidWave", "hub/rollout", rolloutInMidWave, []string{"waves/"}},
+	{"CorrectedHealth", "hub/application/rollback.go", correctedHealth, nil},
 	{"Vald", "", vald, nil},
 	{"Packages", "hub/packages", packages, nil},
 	{"ChangeOrders", "hub/change", changeOrders, []string{"shop-"}},

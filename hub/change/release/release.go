@@ -190,6 +190,9 @@ func (b *builder) finish() (*Objects, error) {
 	if err := b.addIgnoreFields(); err != nil {
 		return nil, err
 	}
+	if err := b.addHealthRules(); err != nil {
+		return nil, err
+	}
 	for _, object := range b.made.all() {
 		object.SetNamespace(Namespace(b.space))
 		object.SetLabels(labels.Merge(object.GetLabels(), labels.Set{changev1alpha1.SpaceUIDLabel: string(b.space.UID)}))

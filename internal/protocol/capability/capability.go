@@ -41,7 +41,7 @@ const (
 	Handover = "handover"
 	// TypedSources: fromSource can have a type.
 	TypedSources = "typed-sources"
-	// HealthRules: the agent honors spec.healthRules of Components and Observations.
+	// HealthRules: the agent honors spec.healthRules of a Component.
 	HealthRules = "health-rules"
 	// CrashDetection: a Component stays unhealthy between the restarts of a crashing container. No content requires it.
 	CrashDetection = "crash-detection"

@@ -42,6 +42,9 @@ answerHolds: 10s
 # The Prometheus servers that checks may query, by name. Open their ports in networkPolicy.egress. See docs/checks.md.
 prometheusServers: {} # main: http://prometheus.monitoring:9090
 
+# Health rules for all components, after their own. A component adopts an edit when it changes, or with `wheel rollout refresh`. See
+# docs/health.md.
+healthRules: [] # - {group: example.com, kind: Database, current: "status.phase == 'Running'"}
 # How much of a node's disk copies of the git repositories of packages can use.
 gitStorage: 2Gi
 

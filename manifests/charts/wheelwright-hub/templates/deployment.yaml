@@ -77,6 +77,10 @@ spec:
             {{- range $name, $url := .Values.prometheusServers }}
             - {{ printf "--prometheus-server=%s=%s" $name $url | quote }}
             {{- end }}
+            {{- with .Values.healthRules }}
+            {{- /* The kubelet would expand $(NAME) and $$ in an argument. */}}
+            - {{ printf "--health-rules=%s" (toJson . | replace "$" "\\u0024") | quote }}
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ . | quote }}
             {{- end }}

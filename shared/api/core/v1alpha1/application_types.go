@@ -320,7 +320,7 @@ type DefinitionLock struct {
 
 // NewerDefinition is a definition on the hub that is newer than the one that components use.
 type NewerDefinition struct {
-	// kind is ComponentDefinition, TraitDefinition or WorkflowStepDefinition.
+	// kind is ComponentDefinition, TraitDefinition or WorkflowStepDefinition, or HealthRules for the hub's health rules.
 	Kind string `json:"kind"`
 	Name string `json:"name"`
 	// version that the definition's author assigned.
@@ -345,6 +345,8 @@ type ApplicationRevision struct {
 	TraitLocks      []DefinitionLock `json:"traitLocks,omitempty"`
 	// StepLocks are the hub's workflow step definitions that it was accepted with.
 	StepLocks []DefinitionLock `json:"stepLocks,omitempty"`
+	// HealthRuleLocks are the hub's health rules that it was accepted with.
+	HealthRuleLocks []DefinitionLock `json:"healthRuleLocks,omitempty"`
 }
 
 // ApplicationCounts counts pairs of a component and a cluster. An absent count is 0.
@@ -465,6 +467,11 @@ type ApplicationStatus struct {
 	// +listType=atomic
 	// +optional
 	StepLocks []DefinitionLock `json:"stepLocks,omitempty"`
+
+	// healthRuleLocks are the hub's health rules that are delivered with the components.
+	// +listType=atomic
+	// +optional
+	HealthRuleLocks []DefinitionLock `json:"healthRuleLocks,omitempty"`
 
 	// newerDefinitions lists definitions on the hub that components adopt when they change, or with spec.refreshTime.
 	// +listType=atomic

@@ -1,10 +1,14 @@
 package v1alpha1
 
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 const (
 	// HealthAnnotation with the value HealthIgnore exempts an object from the health assessment.
 	HealthAnnotation = "core.wheelwright.dev/health"
 	// HealthIgnore is the only value of HealthAnnotation.
 	HealthIgnore = "ignore"
+	// HealthRulesKind is the kind of the NewerDefinition that stands for the hub's health rules.
+	HealthRulesKind = "HealthRules"
 )
 
 // HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
@@ -47,6 +51,11 @@ type HealthRule struct {
 type HealthAssessment struct {
 	// version of the agent's built-in assessment.
 	Version int32 `json:"version"`
+
+	// firstHealthyTime is when this generation first became healthy. Containers that crash after it keep the Component unhealthy
+	// between their restarts.
+	// +optional
+	FirstHealthyTime *metav1.Time `json:"firstHealthyTime,omitempty"`
 
 	// withheldRevision is a revision that an earlier agent reported as healthy, and that this one has not found healthy yet. The
 	// agent reports no health for it, which closes gates and rolls nothing back.

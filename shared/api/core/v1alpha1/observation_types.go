@@ -67,12 +67,6 @@ type ObservationSpec struct {
 	// +optional
 	Object *ObservedObject `json:"object,omitempty"`
 
-	// healthRules assess the objects that the question Deployed covers, instead of the built-in rules.
-	// +listType=atomic
-	// +kubebuilder:validation:MaxItems=64
-	// +optional
-	HealthRules *[]HealthRule `json:"healthRules,omitempty"` // a pointer keeps ObservationSpec comparable
-
 	// component that the question Cause refers to.
 	// +optional
 	Component *ObservedComponent `json:"component,omitempty"`
