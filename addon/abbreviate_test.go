@@ -18,31 +18,26 @@ import (
 	"open-cluster-management.io/sdk-go/pkg/apis/work/v1/applier"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
 func TestAbbreviatedWorksAreStoredWhole(t *testing.T) {
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	workOf := func(addon agent.AgentAddon) *workv1.ManifestWork {
 		objects, err := addon.Manifests(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "dev"}},
 			&addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: "dev", Name: dispatch.AddonName}})
-		must(err)
+		testkit.Must(t, err)
 		work := &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{Namespace: "dev", Name: "agent"}}
 		for _, object := range objects {
 			raw, err := json.Marshal(object)
-			must(err)
+			testkit.Must(t, err)
 			work.Spec.Workload.Manifests = append(work.Spec.Workload.Manifests, workv1.Manifest{RawExtension: runtime.RawExtension{Raw: raw}})
 		}
 		return work
 	}
 	encode := func(work *workv1.ManifestWork) []byte {
 		encoded, err := json.Marshal(work)
-		must(err)
+		testkit.Must(t, err)
 		return encoded
 	}
 	installer, _ := newTestInstaller(t, &testKeys{sign.NewRing()}, &testConfigs{})
@@ -56,13 +51,13 @@ func TestAbbreviatedWorksAreStoredWhole(t *testing.T) {
 	hub := workfake.NewSimpleClientset()
 	works := expandingClient{hub, short}.WorkV1().ManifestWorks("dev")
 	created, err := works.Create(t.Context(), abbreviated, metav1.CreateOptions{})
-	must(err)
+	testkit.Must(t, err)
 	if first := created.Spec.Workload.Manifests[0].Raw; bytes.Contains(encode(created), []byte(digestField)) || !bytes.Contains(first, []byte("openAPIV3Schema")) {
 		t.Errorf("the created work is abbreviated, or begins with %.200s", first)
 	}
 	_, err = works.Patch(t.Context(), "agent", types.MergePatchType, encode(abbreviated), metav1.PatchOptions{})
 	patched := &workv1.ManifestWork{}
-	must(errors.Join(err, json.Unmarshal(hub.Actions()[1].(clienttesting.PatchAction).GetPatch(), patched)))
+	testkit.Must(t, errors.Join(err, json.Unmarshal(hub.Actions()[1].(clienttesting.PatchAction).GetPatch(), patched)))
 	if !applier.ManifestWorkEqual(whole, patched) {
 		t.Error("the patched work differs from the chart")
 	}
@@ -76,7 +71,7 @@ func TestAbbreviatedWorksAreStoredWhole(t *testing.T) {
 		}
 		for range 2 { // once for its page, and once by the informer
 			_, err = short.transform(stored)
-			must(err)
+			testkit.Must(t, err)
 		}
 		if applier.ManifestWorkEqual(abbreviated, stored) == outdated {
 			t.Errorf("outdated is %t, but addon-framework would decide otherwise", outdated)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -18,7 +19,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/ocm/addon"
 	"wheelwright.dev/wheelwright/fleet/ocm/registration"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // installAddon installs an addon by a Placement and awaits that it lives on the spoke, which takes all that OCM runs for it:
@@ -26,28 +27,28 @@ import (
 func installAddon(t *testing.T, hubConfig *rest.Config, spokeClient kubernetes.Interface) {
 	t.Helper()
 	clusters, err := clusterclient.NewForConfig(hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	addons, err := addonclient.NewForConfig(hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	binding := &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: metav1.ObjectMeta{Name: registration.GlobalSet}}
 	binding.Spec.ClusterSet = registration.GlobalSet
 	_, err = clusters.ClusterV1beta2().ManagedClusterSetBindings("default").Create(t.Context(), binding, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 	placement := &clusterv1beta1.Placement{ObjectMeta: metav1.ObjectMeta{Name: "everywhere"}}
 	_, err = clusters.ClusterV1beta1().Placements("default").Create(t.Context(), placement, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 	management := &addonv1alpha1.ClusterManagementAddOn{ObjectMeta: metav1.ObjectMeta{Name: "pulse"}}
 	management.Spec.InstallStrategy = addonv1alpha1.InstallStrategy{
 		Type:       addonv1alpha1.AddonInstallStrategyPlacements,
 		Placements: []addonv1alpha1.PlacementStrategy{{PlacementRef: addonv1alpha1.PlacementRef{Namespace: "default", Name: "everywhere"}}},
 	}
 	_, err = addons.AddonV1alpha1().ClusterManagementAddOns().Create(t.Context(), management, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 	now := metav1.NowMicro()
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "pulse"}, Spec: coordinationv1.LeaseSpec{RenewTime: &now}}
 	_, err = spokeClient.CoordinationV1().Leases(addon.DefaultNamespace).Create(t.Context(), lease, metav1.CreateOptions{})
-	must(t, err)
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Must(t, err)
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		installed, err := addons.AddonV1alpha1().ManagedClusterAddOns("dev-eu").Get(ctx, "pulse", metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -57,11 +58,4 @@ func installAddon(t *testing.T, hubConfig *rest.Config, spokeClient kubernetes.I
 		}
 		return nil
 	})
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

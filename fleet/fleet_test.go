@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -16,7 +17,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/fleet/build"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests"
 	"wheelwright.dev/wheelwright/test/resident"
 )
@@ -94,7 +95,7 @@ func TestAFleetDeliversWorksAndAddons(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		_, err := spoke.CoreV1().ConfigMaps("default").Get(ctx, "delivered", metav1.GetOptions{})
 		return err
 	})

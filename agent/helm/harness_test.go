@@ -29,7 +29,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
@@ -100,7 +100,7 @@ func (s *spoke) finish(action, event string, parameters map[string]any) (map[str
 	s.t.Helper()
 	var returns map[string]any
 	var failure error
-	s.eventually(action+" ends", func() string {
+	testkit.Until(s.t, patience, action+" ends", func() string {
 		outcome, err := s.ask(action, event, parameters)
 		returns, failure = outcome.Returns, err
 		if err == nil && !outcome.Done {
@@ -138,7 +138,7 @@ func (s *spoke) refuses(action, event string, parameters map[string]any, words .
 // eventually waits until missing gives "", which else is what is still missing.
 func (s *spoke) eventually(what string, missing func() string) {
 	s.t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		s.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
@@ -215,7 +216,7 @@ metadata: {name: disk}
 spec: {accessModes: [ReadWriteOnce], storageClassName: none, resources: {requests: {storage: 1Gi}}}
 `)}
 	stuck := map[string]any{"chart": s.save(newChart("1.0.0", volume)), "timeout": inVain, "wait": true}
-	s.eventually("it says what it waits for", func() string {
+	testkit.Until(s.t, patience, "it says what it waits for", func() string {
 		outcome, err := s.ask(helm.Install, "create", stuck)
 		if err != nil || !strings.Contains(outcome.Message, "PersistentVolumeClaim is not bound: "+s.component.Namespace+"/disk") {
 			return fmt.Sprint(outcome.Message, err)

@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 var errKilled = errors.New("the agent was killed")
@@ -269,7 +270,7 @@ func TestATerminatedOperationLetsGoOfTheRelease(t *testing.T) {
 	s := newSpoke(t)
 	s.begun("create", map[string]any{"chart": s.save(newChart("1.0.0"))}, s.stuck())
 	s.pool.Cancel(s.component.UID)
-	s.eventually("the release is free", func() string {
+	testkit.Until(s.t, patience, "the release is free", func() string {
 		if records := fmt.Sprint(s.records("db")); records != "[1 failed]" {
 			return records
 		}

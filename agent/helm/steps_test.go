@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/steps"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
@@ -68,7 +69,7 @@ func (s *shipped) run(on *spoke, event engine.Change) engine.Result {
 	s.t.Helper()
 	event.Component, event.Client, event.Config, event.Actions, event.Loader = on.component, spokeClient, on.config, s, s
 	var result engine.Result
-	on.eventually(event.ID+" ends", func() string {
+	testkit.Until(on.t, patience, event.ID+" ends", func() string {
 		workflows, err := engine.New(engine.Options{Actions: s.actions})
 		if err != nil {
 			s.t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/gzipped"
@@ -36,7 +37,7 @@ func (h *hub) scene(name string) *scene {
 // write makes the Component what a manifest says, as whoever may write Components can.
 func (s *scene) write(manifest *unstructured.Unstructured) {
 	s.t.Helper()
-	s.must(s.client.Patch(s.t.Context(), manifest.DeepCopy(), client.Apply, client.FieldOwner("somebody"), client.ForceOwnership))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), manifest.DeepCopy(), client.Apply, client.FieldOwner("somebody"), client.ForceOwnership))
 }
 
 func (s *scene) edit(patch string) {
@@ -54,14 +55,14 @@ func renamed(manifest *unstructured.Unstructured, name string) *unstructured.Uns
 // vanish deletes the Component behind the agent's back: without its finalizer, nothing of its end is noticed.
 func (s *scene) vanish() {
 	s.t.Helper()
-	s.eventually("the Component is gone at once", func() string {
+	testkit.Until(s.t, patience, "the Component is gone at once", func() string {
 		found := &corev1alpha1.Component{}
 		if s.client.Get(s.t.Context(), client.ObjectKey{Namespace: s.ns, Name: s.name}, found) != nil {
 			return ""
 		}
-		s.must(client.IgnoreNotFound(s.client.Delete(s.t.Context(), found)))
+		testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(s.t.Context(), found)))
 		free := client.RawPatch("application/merge-patch+json", []byte(`{"metadata":{"finalizers":null}}`))
-		s.must(client.IgnoreNotFound(s.client.Patch(s.t.Context(), found, free)))
+		testkit.Must(s.t, client.IgnoreNotFound(s.client.Patch(s.t.Context(), found, free)))
 		return "it is there"
 	})
 }
@@ -79,12 +80,12 @@ func TestAttacks(t *testing.T) {
 		{"tampered payload", condition.ReasonUntrusted, func(s *scene) string {
 			payload, _, _ := unstructured.NestedString(s.current.Object, "spec", "signed", "payload")
 			decoded, err := base64.StdEncoding.DecodeString(payload)
-			s.must(err)
+			testkit.Must(s.t, err)
 			statement := sign.Statement{}
-			s.must(json.Unmarshal(decoded, &statement))
+			testkit.Must(s.t, json.Unmarshal(decoded, &statement))
 			statement.Spec = gzipped.Encode([]byte(`{"type":"note","properties":{"text":"evil"}}`))
 			decoded, err = json.Marshal(statement)
-			s.must(err)
+			testkit.Must(s.t, err)
 			s.edit(`{"spec":{"signed":{"payload":"` + base64.StdEncoding.EncodeToString(decoded) + `"}}}`)
 			return s.name
 		}},
@@ -111,7 +112,7 @@ func TestAttacks(t *testing.T) {
 		}},
 		{"an older one, under the newest revision", condition.ReasonUntrusted, func(s *scene) string {
 			older := s.older.DeepCopy()
-			s.must(unstructured.SetNestedField(older.Object, revisionOf(s.current), "spec", "revision"))
+			testkit.Must(s.t, unstructured.SetNestedField(older.Object, revisionOf(s.current), "spec", "revision"))
 			s.write(older)
 			return s.name
 		}},
@@ -217,8 +218,8 @@ func TestAttackFromAnotherNamespace(t *testing.T) {
 	copied.SetNamespace(other.Name)
 	s.write(copied)
 	key, found := client.ObjectKeyFromObject(copied), &corev1alpha1.Component{}
-	s.eventually("it is refused", func() string {
-		s.must(s.client.Get(t.Context(), key, found))
+	testkit.Until(s.t, patience, "it is refused", func() string {
+		testkit.Must(s.t, s.client.Get(t.Context(), key, found))
 		for _, one := range found.Status.Conditions {
 			if one.Type == condition.Verified && one.Reason == condition.ReasonUntrusted {
 				return ""
@@ -226,8 +227,8 @@ func TestAttackFromAnotherNamespace(t *testing.T) {
 		}
 		return pretty(found.Status)
 	})
-	s.must(s.client.Delete(context.Background(), found))
-	s.eventually("it is gone", func() string {
+	testkit.Must(s.t, s.client.Delete(context.Background(), found))
+	testkit.Until(s.t, patience, "it is gone", func() string {
 		if s.client.Get(context.Background(), key, found) == nil {
 			return pretty(found.Status)
 		}

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -31,15 +32,15 @@ func BenchmarkEditToHealthy(b *testing.B) {
 		ledger, component := s.tracker("web"), s.get("web")
 		measure(b, s, func(revision string) {
 			ledger.Spec.RenderHash = revision
-			s.must(s.client.Update(b.Context(), ledger))
+			testkit.Must(s.t, s.client.Update(b.Context(), ledger))
 			config := s.object("v1", "ConfigMap", "web-config")
 			config.SetManagedFields(nil)
 			config.SetResourceVersion("")
 			config.Object["data"] = map[string]any{"greeting": revision}
-			s.must(s.client.Patch(b.Context(), config, client.Apply, client.FieldOwner("floor"), client.ForceOwnership))
+			testkit.Must(s.t, s.client.Patch(b.Context(), config, client.Apply, client.FieldOwner("floor"), client.ForceOwnership))
 			before := component.DeepCopy()
 			component.Status.Health = []corev1alpha1.RevisionHealth{{Revision: revision, IsHealthy: true}}
-			s.must(s.client.Status().Patch(b.Context(), component, client.MergeFrom(before)))
+			testkit.Must(s.t, s.client.Status().Patch(b.Context(), component, client.MergeFrom(before)))
 		})
 		s.record.discard() // no agent wrote these
 		s.startAgent()     // to clean up

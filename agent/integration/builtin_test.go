@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -23,7 +24,7 @@ isHealthy: false`}
 	s.create(own)
 	s.awaitReason("app", condition.Ready, condition.ReasonUnhealthy)
 
-	s.must(s.client.Delete(t.Context(), own))
+	testkit.Must(s.t, s.client.Delete(t.Context(), own))
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionNotFound)
 	if s.configData("own") == nil {
 		t.Error("deleting the definition pruned its objects")

@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -24,9 +25,9 @@ message: "db://user:hunter2@\(parameters.host) is down"`)
 	s.create(query)
 	await := func(want string) {
 		t.Helper()
-		s.eventually("the answer is "+want, func() string {
+		testkit.Until(s.t, patience, "the answer is "+want, func() string {
 			answered := &corev1alpha1.Observation{}
-			s.must(s.client.Get(t.Context(), client.ObjectKeyFromObject(query), answered))
+			testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKeyFromObject(query), answered))
 			if !strings.Contains(pretty(answered.Status.Causes), want) || answered.Status.Health != nil {
 				return pretty(answered.Status)
 			}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -36,7 +37,7 @@ func TestFieldAddedToAChildIsTakenAway(t *testing.T) {
 			s.awaitHealth("shop", "r1", true)
 			before := pretty(s.get("shop-leaf").Spec)
 			s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf", patch)
-			s.eventually("the child is as it was rendered", func() string {
+			testkit.Until(s.t, patience, "the child is as it was rendered", func() string {
 				child := s.get("shop-leaf")
 				if pretty(child.Spec) != before {
 					return pretty(child)
@@ -58,7 +59,7 @@ func TestFieldAddedToAChildWhileTheAgentIsDown(t *testing.T) {
 	s.stopAgent()
 	s.patch("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf", `{"spec":{"properties":{"up":true}}}`)
 	s.startAgent()
-	s.eventually("the child is as it was rendered", func() string {
+	testkit.Until(s.t, patience, "the child is as it was rendered", func() string {
 		if child := s.get("shop-leaf"); pretty(child.Spec) != before {
 			return pretty(child)
 		}
@@ -138,7 +139,7 @@ outputs: [{name: "leaf", value: {apiVersion: "core.wheelwright.dev/v1alpha1", ki
 isHealthy: true
 `)
 	s.create(s.component("shop", "r1", inline("parent", source), `{}`))
-	s.eventually("the child is there", func() string {
+	testkit.Until(s.t, patience, "the child is there", func() string {
 		if s.object("core.wheelwright.dev/v1alpha1", "Component", "shop-leaf") == nil {
 			return "it is not"
 		}
@@ -187,7 +188,7 @@ func TestChildOfAnEditedTrackerComesBack(t *testing.T) {
 	for i := range ledger.Spec.Resources {
 		ledger.Spec.Resources[i].SpecHash = "edited"
 	}
-	s.must(s.client.Update(t.Context(), ledger))
+	testkit.Must(s.t, s.client.Update(t.Context(), ledger))
 	s.patch("v1", "ConfigMap", "shop-leaf", `{"data":{"host":"drifted"}}`)
 	s.awaitReason("shop-leaf", condition.Verified, condition.ReasonAltered)
 	s.calls().refuseSome(nil)
@@ -208,7 +209,7 @@ func TestChildOfAParentThatFailsIsLookedAfter(t *testing.T) {
 		s.awaitHealth("shop", attempt, false)
 	}
 	s.patch("v1", "ConfigMap", "shop-leaf", `{"data":{"host":"drifted"}}`)
-	s.eventually("the drift is corrected", func() string {
+	testkit.Until(s.t, patience, "the drift is corrected", func() string {
 		if s.configData("shop-leaf")["host"] != "one" {
 			return pretty(s.get("shop-leaf").Status)
 		}

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -49,7 +50,7 @@ func (s *spoke) install(name, source string) *corev1alpha1.ComponentDefinition {
 	def := &corev1alpha1.ComponentDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.ns + "-" + name}}
 	def.Spec.Files = map[string]string{"template.cue": s.named(source)}
 	s.create(def)
-	s.t.Cleanup(func() { s.must(s.client.Delete(context.Background(), def)) })
+	s.t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), def)) })
 	return def
 }
 
@@ -121,8 +122,8 @@ func TestCompositionIsDeletedFromTheOutside(t *testing.T) {
 	s.awaitHealth("shop", "r1", true)
 	s.patch("v1", "ConfigMap", "shop-db-leaf", `{"metadata":{"finalizers":["example.com/hold"]}}`)
 	s.calls().take()
-	s.must(s.client.Delete(t.Context(), s.get("shop")))
-	s.eventually("the innermost object is being deleted", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop")))
+	testkit.Until(s.t, patience, "the innermost object is being deleted", func() string {
 		if s.object("v1", "ConfigMap", "shop-db-leaf").GetDeletionTimestamp() == nil {
 			return "it is not"
 		}
@@ -162,8 +163,8 @@ func TestChainIsDeletedFromItsEnd(t *testing.T) {
 	s.create(s.component("shop", "r1", inline("chained", s.named(chained)), `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
 	s.patch("v1", "ConfigMap", "shop-a", `{"metadata":{"finalizers":["example.com/hold"]}}`)
-	s.must(s.client.Delete(t.Context(), s.get("shop")))
-	s.eventually("the end of the chain is being deleted", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop")))
+	testkit.Until(s.t, patience, "the end of the chain is being deleted", func() string {
 		if s.object("v1", "ConfigMap", "shop-a").GetDeletionTimestamp() == nil {
 			return "it is not"
 		}
@@ -185,7 +186,7 @@ func TestDriftOfAChildIsCorrected(t *testing.T) {
 		c.Spec.Properties = &runtime.RawExtension{Raw: []byte(`{"host":"drifted"}`)}
 		delete(c.Annotations, corev1alpha1.ComposedByAnnotation)
 	})
-	s.eventually("the child is as rendered", func() string {
+	testkit.Until(s.t, patience, "the child is as rendered", func() string {
 		child := s.get("shop-db")
 		if child.Annotations[corev1alpha1.ComposedByAnnotation] != "stack" {
 			return pretty(child.Annotations)
@@ -194,19 +195,19 @@ func TestDriftOfAChildIsCorrected(t *testing.T) {
 	})
 	uid := string(s.get("shop").UID)
 	s.edit("shop-db", func(c *corev1alpha1.Component) { delete(c.Labels, corev1alpha1.ComponentUIDLabel) })
-	s.eventually("the child has its owner's label", func() string {
+	testkit.Until(s.t, patience, "the child has its owner's label", func() string {
 		return cmp.Diff(uid, s.get("shop-db").Labels[corev1alpha1.ComponentUIDLabel])
 	})
 	before := s.get("shop-db").UID
-	s.must(s.client.Delete(t.Context(), s.get("shop-db")))
-	s.eventually("the child is made anew", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop-db")))
+	testkit.Until(s.t, patience, "the child is made anew", func() string {
 		if found := s.object("core.wheelwright.dev/v1alpha1", "Component", "shop-db"); found == nil || found.GetUID() == before {
 			return "it is not there"
 		}
 		return ""
 	})
 	s.awaitHealth("shop", "r1", true)
-	s.eventually("the outputs are those of the child", func() string { return cmp.Diff("http://db.one", s.configData("shop")["url"]) })
+	testkit.Until(s.t, patience, "the outputs are those of the child", func() string { return cmp.Diff("http://db.one", s.configData("shop")["url"]) })
 }
 
 func TestCompositionOfItselfIsRefused(t *testing.T) {
@@ -299,7 +300,7 @@ outputs: [
 ]`), `{}`))
 	s.awaitHealth("web", "r1", true)
 	service := &corev1.Service{}
-	s.must(s.client.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: "web"}, service))
+	testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: "web"}, service))
 	if got := s.configData("web")["ip"]; got == "" || got != service.Spec.ClusterIP {
 		t.Errorf("the ConfigMap has ip %q, want %q", got, service.Spec.ClusterIP)
 	}
@@ -365,7 +366,7 @@ func TestAFinishedWorkflowRestsWhileAnOutputWaits(t *testing.T) {
 	s.create(s.component("shop", "r1", def, `{"host":"one"}`))
 	s.awaitHealth("shop", "r1", true)
 	part.Spec.Files["template.cue"] = strings.Replace(leaf, "&& parameters.up", "&& false", 1)
-	s.must(s.client.Update(t.Context(), part))
+	testkit.Must(s.t, s.client.Update(t.Context(), part))
 	s.awaitReason("shop", condition.Applied, condition.ReasonWaitingForOutput)
 	s.awaitStill("shop")
 	s.dispatch("shop", "r2", `{"host":"one"}`)
@@ -380,7 +381,7 @@ func (s *spoke) awaitCompositionQuiet() string {
 	last := ""
 	for same := 0; same < 20; {
 		components := &corev1alpha1.ComponentList{}
-		s.must(s.client.List(s.t.Context(), components, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(s.t.Context(), components, client.InNamespace(s.ns)))
 		versions := map[string]string{"ConfigMap": versionOf(s.object("v1", "ConfigMap", "shop"))}
 		for _, one := range components.Items {
 			versions[one.Name] = one.ResourceVersion

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -43,7 +44,7 @@ func TestACallIsMadeOnceWhateverIsWrittenMeanwhile(t *testing.T) {
 				"import \"vela/http\"\npost: http.#HTTPDo & {$params: {method: \"POST\", url: %q}}", receiver.URL)}
 			s.create(step)
 			s.create(s.component(name, "r1", flow(fmt.Sprintf(`{type: "dispatch"}, {type: %q}`, step.Name), ""), `{"text":"a"}`))
-			s.eventually("everything asked for is done", func() string {
+			testkit.Until(s.t, patience, "everything asked for is done", func() string {
 				status := s.get(name).Status
 				done := len(status.Health) == 1 && status.Health[0] == corev1alpha1.RevisionHealth{Revision: test.revision, IsHealthy: true}
 				if !done || calls.Load() < test.calls || name == "restarted" && status.WorkflowRequest == "" {
@@ -55,7 +56,7 @@ func TestACallIsMadeOnceWhateverIsWrittenMeanwhile(t *testing.T) {
 				t.Errorf("%d calls were made, want %d", got, test.calls)
 			}
 			s.deleteComponent(name)
-			s.must(s.client.Delete(t.Context(), step))
+			testkit.Must(s.t, s.client.Delete(t.Context(), step))
 		})
 	}
 }

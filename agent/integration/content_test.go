@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -18,7 +19,7 @@ import (
 func (s *spoke) chunked(config string) (*corev1alpha1.Component, []chunk.Chunk) {
 	content := fmt.Sprintf(`{"objects":[{"name":%q,%s"value":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":%[1]q}}}]}`, config, strings.Repeat(" ", 4<<20))
 	reference, chunks, err := chunk.Split(corev1alpha1.ContentObjects, []byte(content))
-	s.must(err)
+	testkit.Must(s.t, err)
 	component := s.component("web", "", inline("objects", rawmanifests.Template), `{"objects":{"stored":1}}`)
 	component.Spec.Content = reference
 	return component, chunks
@@ -61,7 +62,7 @@ func TestNothingChangesUntilAllChunksVerify(t *testing.T) {
 	wantOnly("second")
 
 	// Deletion needs no chunks, not even cached ones.
-	h.must(h.client.Delete(t.Context(), secret(second[0])))
+	testkit.Must(h.t, h.client.Delete(t.Context(), secret(second[0])))
 	h.restartAgent()
 	h.awaitReason("web", condition.Rendered, condition.ReasonContentMissing)
 	wantOnly("second")

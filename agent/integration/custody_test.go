@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -61,7 +62,7 @@ func (s *spoke) customKind(kind string) string {
 
 func (s *spoke) decode(encoded string) *unstructured.Unstructured {
 	decoded := &unstructured.Unstructured{}
-	s.must(decoded.UnmarshalJSON([]byte(encoded)))
+	testkit.Must(s.t, decoded.UnmarshalJSON([]byte(encoded)))
 	if decoded.GetNamespace() == "" {
 		decoded.SetNamespace(s.ns) // the client ignores it for cluster-scoped kinds
 	}
@@ -73,7 +74,7 @@ func (s *spoke) uids(objects ...string) map[string]types.UID {
 	uids := map[string]types.UID{}
 	for _, encoded := range objects {
 		live := s.decode(encoded)
-		s.must(client.IgnoreNotFound(s.client.Get(s.t.Context(), client.ObjectKeyFromObject(live), live)))
+		testkit.Must(s.t, client.IgnoreNotFound(s.client.Get(s.t.Context(), client.ObjectKeyFromObject(live), live)))
 		if uids[encoded] = live.GetUID(); live.GetDeletionTimestamp() != nil {
 			uids[encoded] = ""
 		}
@@ -92,7 +93,7 @@ func (s *spoke) wantUIDs(before map[string]types.UID) {
 
 func (s *spoke) awaitDeleted(objects ...string) {
 	s.t.Helper()
-	s.eventually("objects are deleted", func() string {
+	testkit.Until(s.t, patience, "objects are deleted", func() string {
 		for encoded, uid := range s.uids(objects...) {
 			if uid != "" {
 				return encoded
@@ -111,7 +112,7 @@ func (s *spoke) state(name, revision string, release bool, successors ...string)
 		statement.Successors = append(statement.Successors, handover.Successor{Namespace: s.ns, Name: name, Digest: digest})
 	}
 	signed, err := statement.Sign(sign.NewRing(), clusterName, s.ns, name, revision)
-	s.must(err)
+	testkit.Must(s.t, err)
 	s.edit(name, func(component *corev1alpha1.Component) {
 		metav1.SetMetaDataAnnotation(&component.ObjectMeta, handover.Annotation, signed)
 	})
@@ -119,7 +120,7 @@ func (s *spoke) state(name, revision string, release bool, successors ...string)
 
 func (s *spoke) awaitMessage(name, typ string, texts ...string) {
 	s.t.Helper()
-	s.eventually(fmt.Sprintf("condition %s of %s says %q", typ, name, texts), func() string {
+	testkit.Until(s.t, patience, fmt.Sprintf("condition %s of %s says %q", typ, name, texts), func() string {
 		conditions := s.get(name).Status.Conditions
 		for _, text := range texts {
 			found := false
@@ -147,7 +148,7 @@ func TestCustodyStopsCascades(t *testing.T) {
 	s.create(s.component("app", "r1", inline("objects", anyObjects), objectList(append(append(kept, deleted...), staying...)...)))
 	s.awaitHealth("app", "r1", true)
 	foreign := manifest(s.ns+".example.org/v1", "Used", "theirs", "", "")
-	s.eventually("the kind is served", func() string {
+	testkit.Until(s.t, patience, "the kind is served", func() string {
 		if err := s.client.Create(t.Context(), s.decode(foreign)); err != nil {
 			return err.Error()
 		}
@@ -174,9 +175,9 @@ func TestCustodyProtectsBoundClaims(t *testing.T) {
 	s.awaitHealth("app", "r1", true)
 	dependent := boundClaim("dependent", fmt.Sprintf(`,"ownerReferences":[{"apiVersion":"apps/v1","kind":"StatefulSet","name":"db","uid":%q}]`, s.uids(set)[set]), "none")
 	s.create(s.decode(dependent))
-	s.eventually("the volume is bound", func() string {
+	testkit.Until(s.t, patience, "the volume is bound", func() string {
 		volume := &corev1.PersistentVolume{}
-		s.must(s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, volume))
+		testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, volume))
 		if volume.Spec.ClaimRef.UID == "" {
 			return pretty(volume.Status)
 		}
@@ -219,7 +220,7 @@ func TestCustodyWaitsForSuccessorsAndConfirmation(t *testing.T) {
 	s.state("b", "b2", true, "c@c1")
 	s.create(s.component("c", "c1", objects, objectList(moved)))
 	s.awaitHealth("c", "c1", true)
-	s.must(s.client.Delete(t.Context(), s.get("b")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("b")))
 	s.awaitReason("b", condition.Ready, condition.ReasonConfirmationRequired)
 	s.wantUIDs(s.uids(plainConfig("undone")))
 	s.edit("b", func(component *corev1alpha1.Component) {
@@ -254,7 +255,7 @@ func TestCustodyOfHelmReleases(t *testing.T) {
 	install("new", space, claim, volume, outward, dropped)
 	s.awaitMessage("new", condition.Ready, "belongs to Component old")
 	s.state("old", "r1", true, "new@r1")
-	s.must(s.client.Delete(t.Context(), s.get("old")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("old")))
 	s.awaitGone("old")
 	s.awaitHealth("new", "r1", true)
 	s.wantUIDs(before)

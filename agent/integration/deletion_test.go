@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -22,19 +23,19 @@ import (
 // deleteComponent deletes a Component and waits until it is gone.
 func (s *spoke) deleteComponent(name string) {
 	s.t.Helper()
-	s.must(s.client.Delete(s.t.Context(), s.get(name)))
+	testkit.Must(s.t, s.client.Delete(s.t.Context(), s.get(name)))
 	s.awaitGone(name)
 }
 
 func (s *spoke) awaitGone(name string) {
 	s.t.Helper()
-	s.eventually("Component "+name+" is gone", func() string {
+	testkit.Until(s.t, patience, "Component "+name+" is gone", func() string {
 		component := &corev1alpha1.Component{}
 		err := s.client.Get(context.Background(), client.ObjectKey{Namespace: s.ns, Name: name}, component)
 		if apierrors.IsNotFound(err) {
 			return ""
 		}
-		s.must(err)
+		testkit.Must(s.t, err)
 		return pretty(component.Status)
 	})
 }
@@ -111,9 +112,9 @@ func TestDeletionWaitsUntilObjectsAreReallyGone(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a"],"hold":true}`))
 	s.awaitHealth("app", "r1", true)
-	s.must(s.client.Delete(t.Context(), s.get("app")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 	waiting := s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
-	s.eventually("the message names what is left", func() string {
+	testkit.Until(s.t, patience, "the message names what is left", func() string {
 		waiting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if strings.Contains(waiting.Message, "app-a") && strings.Contains(waiting.Message, "example.com/hold") {
 			return ""
@@ -142,7 +143,7 @@ func TestBrokenDefinitionDoesNotBlockDeletion(t *testing.T) {
 
 	s.patchDefinition(def, "outputs: [")
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionInvalid)
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionNotFound)
 	if s.configData("app-a") == nil {
 		t.Error("what ran before is gone")
@@ -157,15 +158,15 @@ func TestDeletionOfTheNamespaceDoesNotHang(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("web", "r1", webservice(t), settled))
 	s.awaitHealth("web", "r1", true)
-	s.must(s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
+	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 	s.awaitGone("web")
-	s.eventually("the namespace is gone", func() string {
+	testkit.Until(s.t, patience, "the namespace is gone", func() string {
 		namespace := &corev1.Namespace{}
 		err := s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, namespace)
 		if apierrors.IsNotFound(err) {
 			return ""
 		}
-		s.must(err)
+		testkit.Must(s.t, err)
 		return pretty(namespace.Status)
 	})
 }
@@ -174,5 +175,5 @@ func (s *spoke) patchDefinition(def *corev1alpha1.ComponentDefinition, template 
 	s.t.Helper()
 	before := def.DeepCopy()
 	def.Spec.Files["template.cue"] = template
-	s.must(s.client.Patch(s.t.Context(), def, client.MergeFrom(before)))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), def, client.MergeFrom(before)))
 }

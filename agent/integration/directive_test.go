@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -69,7 +70,7 @@ func TestSourcesAreWatched(t *testing.T) {
 	s.create(secret)
 	has := func(name, text string) {
 		t.Helper()
-		s.eventually(name+" has "+text, func() string {
+		testkit.Until(s.t, patience, name+" has "+text, func() string {
 			if data := s.configData(name); data["text"] != text {
 				return pretty(data)
 			}
@@ -95,7 +96,7 @@ func TestSourcesAreWatchedThatTheClusterDoesNotShow(t *testing.T) {
 		t.Fatalf("the cluster shows %s", shown.Raw)
 	}
 	h.patch("v1", "ConfigMap", "settings", `{"data":{"text":"two"}}`)
-	h.eventually("the new value arrives", func() string {
+	testkit.Until(h.t, patience, "the new value arrives", func() string {
 		if data := h.configData("hidden-config"); data["text"] != "two" {
 			return pretty(data)
 		}
@@ -122,7 +123,7 @@ func TestSecretsStaySecret(t *testing.T) {
 	}
 	shown := pretty(s.get("app").Status)
 	events := &corev1.EventList{}
-	s.must(s.client.List(t.Context(), events))
+	testkit.Must(s.t, s.client.List(t.Context(), events))
 	for _, event := range events.Items {
 		shown += event.Message
 	}

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -27,8 +28,8 @@ func TestObjectDeletedByHandReturns(t *testing.T) {
 		{"v1", "ConfigMap", "web-config"}, {"v1", "Service", "web"}, {"apps/v1", "Deployment", "web"},
 	} {
 		before := s.object(one.apiVersion, one.kind, one.name)
-		s.must(s.client.Delete(t.Context(), before))
-		s.eventually(one.kind+" is back", func() string {
+		testkit.Must(s.t, s.client.Delete(t.Context(), before))
+		testkit.Until(s.t, patience, one.kind+" is back", func() string {
 			if now := s.object(one.apiVersion, one.kind, one.name); now == nil || now.GetUID() == before.GetUID() {
 				return "it is not there"
 			}
@@ -48,27 +49,27 @@ func TestDriftIsCorrected(t *testing.T) {
 
 	t.Run("data without a generation", func(t *testing.T) {
 		s.patch("v1", "ConfigMap", "web-config", `{"data":{"greeting":"drifted","foreign":"stays"}}`)
-		s.eventually("the data is back", func() string {
+		testkit.Until(s.t, patience, "the data is back", func() string {
 			// Server-side apply owns the fields that are rendered; a field that only somebody else wrote is theirs.
 			return cmp.Diff(map[string]string{"greeting": "hello", "foreign": "stays"}, s.configData("web-config"))
 		})
 	})
 	t.Run("spec with a generation", func(t *testing.T) {
 		s.patch("apps/v1", "Deployment", "web", `{"spec":{"replicas":5}}`)
-		s.eventually("the replicas are back", func() string {
+		testkit.Until(s.t, patience, "the replicas are back", func() string {
 			return cmp.Diff(int64(1), s.object("apps/v1", "Deployment", "web").Object["spec"].(map[string]any)["replicas"])
 		})
 	})
 	t.Run("the owner's label", func(t *testing.T) {
 		uid := string(s.get("web").UID)
 		s.patch("apps/v1", "Deployment", "web", `{"metadata":{"labels":{"`+corev1alpha1.ComponentUIDLabel+`":null}}}`)
-		s.eventually("the label is back", func() string {
+		testkit.Until(s.t, patience, "the label is back", func() string {
 			return cmp.Diff(uid, s.object("apps/v1", "Deployment", "web").GetLabels()[corev1alpha1.ComponentUIDLabel])
 		})
 	})
 	t.Run("a label that is rendered", func(t *testing.T) {
 		s.patch("apps/v1", "Deployment", "web", `{"metadata":{"labels":{"app.kubernetes.io/name":"drifted"}}}`)
-		s.eventually("the label is back", func() string {
+		testkit.Until(s.t, patience, "the label is back", func() string {
 			return cmp.Diff("web", s.object("apps/v1", "Deployment", "web").GetLabels()["app.kubernetes.io/name"])
 		})
 	})
@@ -90,10 +91,10 @@ func TestTrackerDeletedByHandIsRecordedAnew(t *testing.T) {
 	s.create(s.component("web", "r1", webservice(t), settled))
 	s.awaitHealth("web", "r1", true)
 	before := s.tracker("web")
-	s.must(s.client.Delete(t.Context(), before))
-	s.eventually("the tracker is back", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), before))
+	testkit.Until(s.t, patience, "the tracker is back", func() string {
 		ledger := &corev1alpha1.ResourceTrackerList{}
-		s.must(s.client.List(t.Context(), ledger))
+		testkit.Must(s.t, s.client.List(t.Context(), ledger))
 		for _, one := range ledger.Items {
 			if one.Name == before.Name && one.UID != before.UID {
 				return cmp.Diff(before.Spec, one.Spec)
@@ -115,9 +116,9 @@ isHealthy: true
 	class := &unstructured.Unstructured{}
 	class.SetGroupVersionKind(schema.GroupVersionKind{Group: "scheduling.k8s.io", Version: "v1", Kind: "PriorityClass"})
 	class.SetName(s.ns)
-	s.must(s.client.Patch(t.Context(), class, client.RawPatch(types.MergePatchType, []byte(`{"description":"drifted"}`)), client.FieldOwner("x")))
-	s.eventually("the drift is corrected", func() string {
-		s.must(s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, class))
+	testkit.Must(s.t, s.client.Patch(t.Context(), class, client.RawPatch(types.MergePatchType, []byte(`{"description":"drifted"}`)), client.FieldOwner("x")))
+	testkit.Until(s.t, patience, "the drift is corrected", func() string {
+		testkit.Must(s.t, s.client.Get(t.Context(), client.ObjectKey{Name: s.ns}, class))
 		if class.Object["description"] != "rendered" {
 			return pretty(class.Object)
 		}
@@ -134,7 +135,7 @@ func TestAFieldThatAnotherControllerWantsIsCorrectedEverMoreRarely(t *testing.T)
 	ctx, end := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	configs, err := s.client.Watch(ctx, &corev1.ConfigMapList{}, client.InNamespace(s.ns))
-	s.must(err)
+	testkit.Must(s.t, err)
 	go func() {
 		defer close(ended)
 		for event := range configs.ResultChan() {

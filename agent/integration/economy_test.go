@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 const settled = `{"image":"nginx:1.27","config":{"greeting":"hello"}}`
@@ -90,9 +91,9 @@ func TestDriftWhileTheAgentIsDownIsCorrected(t *testing.T) {
 	s.patch("v1", "ConfigMap", "web-config", `{"data":{"greeting":"drifted"}}`)
 	s.patch("v1", "Service", "web", `{"spec":{"selector":{"more":"drifted"}}}`)
 	s.startAgent()
-	s.eventually("the drift is corrected", func() string {
+	testkit.Until(s.t, patience, "the drift is corrected", func() string {
 		_, drifted, err := unstructured.NestedString(s.object("v1", "Service", "web").Object, "spec", "selector", "more")
-		s.must(err)
+		testkit.Must(s.t, err)
 		return cmp.Diff(map[string]string{"greeting": "hello"}, s.configData("web-config")) + cmp.Diff(false, drifted)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -54,7 +55,7 @@ func TestTemplatesSeeTheEventUntilTheNextOne(t *testing.T) {
 	s.awaitHealth("web", "r3", true)
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "web-config", `{"data":{"event":"drifted"}}`)
-	s.eventually("the drift is corrected", func() string { return cmp.Diff(upgraded, s.configData("web-config")) })
+	testkit.Until(s.t, patience, "the drift is corrected", func() string { return cmp.Diff(upgraded, s.configData("web-config")) })
 	if diff := cmp.Diff(event, s.get("web").Status.Lifecycle); diff != "" {
 		t.Errorf("the event changed (-before +after):\n%s", diff)
 	}
@@ -109,7 +110,7 @@ func TestAnUpstreamExportIsAnEvent(t *testing.T) {
 	s.awaitHealth("down", "d1", true)
 	s.wantConfig("down-config", shown("create", "x to x", "v1 to v1", "false false false", "x"))
 	s.dispatch("up", "u2", `{"text":"y"}`)
-	s.eventually("the export arrives", func() string {
+	testkit.Until(s.t, patience, "the export arrives", func() string {
 		if data := s.configData("down-config"); data["event"] != "upgrade" || data["changed"] != "true false false" {
 			return pretty(data)
 		}
@@ -128,8 +129,8 @@ func TestAnInstalledDefinitionThatIsEditedIsAnEvent(t *testing.T) {
 	s.create(component)
 	s.awaitReason("web", condition.Ready, condition.ReasonReady)
 	s.patchDefinition(def, table+"// edited\n")
-	s.eventually("the definition is taken up", func() string {
+	testkit.Until(s.t, patience, "the definition is taken up", func() string {
 		return cmp.Diff(shown("upgrade", "a to a", "v1 to v1", "false true false", "a"), s.configData("web-config"))
 	})
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }

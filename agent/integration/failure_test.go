@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -121,9 +122,9 @@ func TestUnknownParameterOfKubeVelaShapeIsAWarning(t *testing.T) {
 	def := inline("vela", "output: {apiVersion: \"v1\", kind: \"ConfigMap\", data: text: parameter.text}\nparameter: text: string")
 	s.create(s.component("app", "r1", def, `{"text":"x","txet":"y"}`))
 	s.awaitHealth("app", "r1", true)
-	s.eventually("the warning", func() string {
+	testkit.Until(s.t, patience, "the warning", func() string {
 		events := &corev1.EventList{}
-		s.must(s.client.List(t.Context(), events, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(t.Context(), events, client.InNamespace(s.ns)))
 		for _, event := range events.Items {
 			if event.Reason == condition.ReasonUnusedParameter {
 				if want := `parameter "txet" is unknown to vela and has no effect`; event.Message != want || event.Type != corev1.EventTypeWarning || event.Count > 1 {

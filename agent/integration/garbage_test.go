@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -68,7 +69,7 @@ func TestCollectionWaitsForFinalizers(t *testing.T) {
 		t.Errorf("the tracker has %d resources while one that is not rendered is still there, want 2", n)
 	}
 	s.patch("v1", "ConfigMap", "app-a", `{"metadata":{"finalizers":null}}`)
-	s.eventually("nothing is pruned any more", func() string {
+	testkit.Until(s.t, patience, "nothing is pruned any more", func() string {
 		if status := s.get("app").Status; meta.FindStatusCondition(status.Conditions, condition.Pruning) != nil {
 			return pretty(status)
 		}
@@ -164,7 +165,7 @@ func TestTrueMeansLive(t *testing.T) {
 	}
 	s.awaitHealth("app", fmt.Sprintf("r%d", edits), true)
 
-	s.eventually("the record has the end", func() string {
+	testkit.Until(s.t, patience, "the record has the end", func() string {
 		versions := s.record.statuses("app")
 		if last := versions[len(versions)-1]; len(last.Status.Health) == 0 || last.Status.Health[0].Revision != fmt.Sprintf("r%d", edits) {
 			return pretty(last.Status)

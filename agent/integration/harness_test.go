@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -94,7 +94,7 @@ func newNamespace(t testing.TB) *spoke {
 // applied by hand act with.
 func (s *spoke) grant(role string) {
 	s.t.Helper()
-	s.must(s.client.Create(s.t.Context(), &rbacv1.ClusterRoleBinding{
+	testkit.Must(s.t, s.client.Create(s.t.Context(), &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: s.ns},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
 		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.GroupKind, Name: "system:serviceaccounts:" + s.ns}},
@@ -104,12 +104,12 @@ func (s *spoke) grant(role string) {
 func (s *spoke) finish() {
 	ctx := context.Background()
 	components := &corev1alpha1.ComponentList{}
-	s.must(s.client.List(ctx, components, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.List(ctx, components, client.InNamespace(s.ns)))
 	for i := range components.Items {
-		s.must(client.IgnoreNotFound(s.client.Delete(ctx, &components.Items[i])))
+		testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(ctx, &components.Items[i])))
 	}
-	s.eventually("all Components are gone", func() string {
-		s.must(s.client.List(ctx, components, client.InNamespace(s.ns)))
+	testkit.Until(s.t, patience, "all Components are gone", func() string {
+		testkit.Must(s.t, s.client.List(ctx, components, client.InNamespace(s.ns)))
 		if n := len(components.Items); n > 0 {
 			return fmt.Sprintf("%d are left, first: %s", n, pretty(components.Items[0].Status))
 		}
@@ -119,14 +119,14 @@ func (s *spoke) finish() {
 		s.agent.stop(s.t)
 	}
 	trackers := &corev1alpha1.ResourceTrackerList{}
-	s.must(s.client.List(ctx, trackers))
+	testkit.Must(s.t, s.client.List(ctx, trackers))
 	for _, ledger := range trackers.Items {
 		if ledger.Spec.Component.Namespace == s.ns {
 			s.t.Errorf("tracker %s is left behind", ledger.Name)
 		}
 	}
 	s.record.finish(s.t)
-	s.must(client.IgnoreNotFound(s.client.Delete(ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
+	testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(ctx, &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
 	// The namespace stays, and ends with the control plane: emptying it takes the API server as long as a short test.
 }
 
@@ -154,7 +154,7 @@ func (s *spoke) edit(name string, change func(*corev1alpha1.Component)) *corev1a
 	component := s.get(name)
 	before := component.DeepCopy()
 	change(component)
-	s.must(s.client.Patch(s.t.Context(), component, client.MergeFrom(before)))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), component, client.MergeFrom(before)))
 	return component
 }
 
@@ -163,7 +163,7 @@ func (s *spoke) dispatch(name, revision, properties string) {
 	s.t.Helper()
 	patch := fmt.Sprintf(`[{"op":"add","path":"/spec/revision","value":%q},{"op":"add","path":"/spec/properties","value":%s}]`, revision, properties)
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name}}
-	s.must(s.client.Patch(s.t.Context(), component, client.RawPatch(types.JSONPatchType, []byte(patch))))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), component, client.RawPatch(types.JSONPatchType, []byte(patch))))
 }
 
 func (s *spoke) get(name string) *corev1alpha1.Component {
@@ -179,7 +179,7 @@ func (s *spoke) get(name string) *corev1alpha1.Component {
 func (s *spoke) awaitHealth(name, revision string, healthy bool) *corev1alpha1.Component {
 	s.t.Helper()
 	var component *corev1alpha1.Component
-	s.eventually(fmt.Sprintf("Component %s is healthy=%v at %s", name, healthy, revision), func() string {
+	testkit.Until(s.t, patience, fmt.Sprintf("Component %s is healthy=%v at %s", name, healthy, revision), func() string {
 		component = s.get(name)
 		for _, entry := range component.Status.Health {
 			if entry.Revision == revision && entry.IsHealthy == healthy {
@@ -195,7 +195,7 @@ func (s *spoke) awaitHealth(name, revision string, healthy bool) *corev1alpha1.C
 func (s *spoke) awaitReason(name, typ, reason string) metav1.Condition {
 	s.t.Helper()
 	var found metav1.Condition
-	s.eventually(fmt.Sprintf("Component %s has %s with reason %s", name, typ, reason), func() string {
+	testkit.Until(s.t, patience, fmt.Sprintf("Component %s has %s with reason %s", name, typ, reason), func() string {
 		component := s.get(name)
 		for _, one := range component.Status.Conditions {
 			if one.Type == typ && one.Reason == reason && one.ObservedGeneration == component.Generation {
@@ -211,9 +211,9 @@ func (s *spoke) awaitReason(name, typ, reason string) metav1.Condition {
 // awaitEvent waits until the agent has told a person of something that happened to the Component.
 func (s *spoke) awaitEvent(name, reason string) {
 	s.t.Helper()
-	s.eventually("an event with reason "+reason, func() string {
+	testkit.Until(s.t, patience, "an event with reason "+reason, func() string {
 		events := &corev1.EventList{}
-		s.must(s.client.List(s.t.Context(), events, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(s.t.Context(), events, client.InNamespace(s.ns)))
 		for _, one := range events.Items {
 			if one.InvolvedObject.Name == name && one.Reason == reason {
 				return ""
@@ -226,7 +226,7 @@ func (s *spoke) awaitEvent(name, reason string) {
 func (s *spoke) tracker(name string) *corev1alpha1.ResourceTracker {
 	s.t.Helper()
 	ledger := &corev1alpha1.ResourceTracker{}
-	s.must(s.client.Get(s.t.Context(), client.ObjectKey{Name: s.ns + "." + name}, ledger))
+	testkit.Must(s.t, s.client.Get(s.t.Context(), client.ObjectKey{Name: s.ns + "." + name}, ledger))
 	return ledger
 }
 
@@ -239,7 +239,7 @@ func (s *spoke) object(apiVersion, kind, name string) *unstructured.Unstructured
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
-	s.must(err)
+	testkit.Must(s.t, err)
 	return found
 }
 
@@ -248,7 +248,7 @@ func (s *spoke) list(apiVersion, kind string) []unstructured.Unstructured {
 	s.t.Helper()
 	found := &unstructured.UnstructuredList{}
 	found.SetGroupVersionKind(schema.FromAPIVersionAndKind(apiVersion, kind))
-	s.must(s.client.List(s.t.Context(), found, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.List(s.t.Context(), found, client.InNamespace(s.ns)))
 	return found.Items
 }
 
@@ -259,14 +259,14 @@ func (s *spoke) patch(apiVersion, kind, name, patch string) {
 	target.SetGroupVersionKind(schema.FromAPIVersionAndKind(apiVersion, kind))
 	target.SetNamespace(s.ns)
 	target.SetName(name)
-	s.must(s.client.Patch(s.t.Context(), target, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner("somebody-else")))
+	testkit.Must(s.t, s.client.Patch(s.t.Context(), target, client.RawPatch(types.MergePatchType, []byte(patch)), client.FieldOwner("somebody-else")))
 }
 
 func (s *spoke) configData(name string) map[string]string {
 	s.t.Helper()
 	config := &corev1.ConfigMap{}
 	if err := s.client.Get(s.t.Context(), client.ObjectKey{Namespace: s.ns, Name: name}, config); err != nil {
-		s.must(client.IgnoreNotFound(err))
+		testkit.Must(s.t, client.IgnoreNotFound(err))
 		return nil
 	}
 	return config.Data
@@ -275,7 +275,7 @@ func (s *spoke) configData(name string) map[string]string {
 // eventually waits until missing gives "", which else is what is still missing.
 func (s *spoke) eventually(what string, missing func() string) {
 	s.t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		s.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
 	}
 }

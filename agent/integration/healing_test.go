@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -50,11 +51,11 @@ func (g gadgets) definition() *apiextensionsv1.CustomResourceDefinition {
 
 func (g gadgets) install() {
 	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}, MaxTime: patience})
-	g.s.must(err)
+	testkit.Must(g.s.t, err)
 }
 
 func (g gadgets) uninstall() {
-	g.s.must(envtest.UninstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}}))
+	testkit.Must(g.s.t, envtest.UninstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{g.definition()}}))
 }
 
 // serveOnly serves gadgets at another version than v1, as an operator does that has moved on.
@@ -65,8 +66,8 @@ func (g gadgets) serveOnly(version string) {
 	moved.Spec.Versions[0].Served = false
 	moved.Spec.Versions = append(moved.Spec.Versions, next)
 	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{moved}, MaxTime: patience})
-	g.s.must(err)
-	g.s.eventually("v1 is not served", func() string {
+	testkit.Must(g.s.t, err)
+	testkit.Until(g.s.t, patience, "v1 is not served", func() string {
 		_, err := g.s.client.RESTMapper().RESTMapping(schema.GroupKind{Group: g.group, Kind: "Gadget"}, version)
 		gone := &unstructured.Unstructured{}
 		gone.SetGroupVersionKind(schema.GroupVersionKind{Group: g.group, Version: "v1", Kind: "Gadget"})
@@ -134,7 +135,7 @@ func TestALostRightToWatchIsTold(t *testing.T) {
 			kinds := newGadgets(s)
 			kinds.install()
 			gadget := &unstructured.Unstructured{}
-			s.must(yaml.Unmarshal([]byte(kinds.object("first")), &gadget.Object))
+			testkit.Must(s.t, yaml.Unmarshal([]byte(kinds.object("first")), &gadget.Object))
 			gadget.SetNamespace(s.ns)
 			if name == "read" {
 				s.create(gadget)
@@ -146,7 +147,7 @@ func TestALostRightToWatchIsTold(t *testing.T) {
 
 			kinds.forbid()
 			s.calls().cutWatches()
-			s.must(s.client.Delete(t.Context(), gadget))
+			testkit.Must(s.t, s.client.Delete(t.Context(), gadget))
 			s.awaitHealth("app", "r1", false)
 			refused := s.awaitReason("app", condition.Applied, condition.ReasonApplyFailed)
 			if !strings.Contains(refused.Message, "is not allowed to list and watch Gadget") {
@@ -168,16 +169,16 @@ func TestWhatMayNotBeRemovedNamesTheRight(t *testing.T) {
 	s.dispatch("app", "r2", objectsOf(t, configMap("beside", "b")))
 	s.awaitHealth("app", "r2", true)
 	pruning := s.awaitReason("app", condition.Pruning, condition.ReasonDeleting)
-	s.must(s.client.Delete(t.Context(), s.get("app")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 	deleting := s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
-	s.eventually("all else is gone", func() string {
+	testkit.Until(s.t, patience, "all else is gone", func() string {
 		deleting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if s.configData("beside") != nil || s.configData("other") != nil {
 			return deleting.Message
 		}
 		return ""
 	})
-	s.eventually("the message names the right", func() string {
+	testkit.Until(s.t, patience, "the message names the right", func() string {
 		deleting = s.awaitReason("app", condition.Ready, condition.ReasonDeleting)
 		if !strings.Contains(deleting.Message, "Gadget") {
 			return deleting.Message
@@ -255,7 +256,7 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 	}
 	// What others hold must be let go by them.
 	kinds.allow()
-	s.must(client.IgnoreNotFound(s.client.Delete(t.Context(), &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
+	testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(t.Context(), &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}})))
 	if s.configData("held") != nil || s.object("v1", "ConfigMap", "held") != nil {
 		s.patch("v1", "ConfigMap", "held", `{"metadata":{"finalizers":null}}`)
 	}
@@ -267,7 +268,7 @@ func TestAGoodSpecHealsAnything(t *testing.T) {
 // awaitSeen waits until the agent has said something of what a Component is now.
 func (s *spoke) awaitSeen(name string) {
 	s.t.Helper()
-	s.eventually("the agent has seen Component "+name, func() string {
+	testkit.Until(s.t, patience, "the agent has seen Component "+name, func() string {
 		if component := s.get(name); component.Status.ObservedGeneration != component.Generation {
 			return pretty(component.Status)
 		}
@@ -312,10 +313,10 @@ func refuseObjects(s *spoke) {
 	s.create(binding)
 	s.t.Cleanup(func() {
 		for _, object := range []client.Object{binding, policy} {
-			s.must(client.IgnoreNotFound(s.client.Delete(context.Background(), object)))
+			testkit.Must(s.t, client.IgnoreNotFound(s.client.Delete(context.Background(), object)))
 		}
 	})
-	s.eventually("the policy is in force", func() string {
+	testkit.Until(s.t, patience, "the policy is in force", func() string {
 		probe := &unstructured.Unstructured{}
 		probe.SetAPIVersion("v1")
 		probe.SetKind("ConfigMap")

@@ -18,6 +18,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/helm"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -53,7 +54,7 @@ func chartRepository(t *testing.T, path string, versions ...string) string {
 func (s *spoke) releases(name string) []string {
 	s.t.Helper()
 	secrets := &corev1.SecretList{}
-	s.must(s.client.List(context.Background(), secrets, client.InNamespace(s.ns), client.MatchingLabels{"owner": "helm", "name": name}))
+	testkit.Must(s.t, s.client.List(context.Background(), secrets, client.InNamespace(s.ns), client.MatchingLabels{"owner": "helm", "name": name}))
 	var revisions []string
 	for _, secret := range secrets.Items {
 		revisions = append(revisions, secret.Labels["version"]+" "+secret.Labels["status"])
@@ -89,7 +90,7 @@ func TestTheHelmChartExample(t *testing.T) {
 	s.edit("hello", func(component *corev1alpha1.Component) {
 		component.Spec.Properties.Raw = []byte(properties("1.1.0", "two"))
 	})
-	s.eventually("the release is upgraded, once", func() string {
+	testkit.Until(s.t, patience, "the release is upgraded, once", func() string {
 		if got := strings.Join(s.releases("hello"), ", "); got != "1 superseded, 2 deployed" {
 			return got
 		}
@@ -97,8 +98,8 @@ func TestTheHelmChartExample(t *testing.T) {
 	})
 	s.awaitReason("hello", condition.Ready, condition.ReasonReady)
 
-	s.must(s.client.Delete(t.Context(), s.get("hello")))
-	s.eventually("the Component and its release are gone", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("hello")))
+	testkit.Until(s.t, patience, "the Component and its release are gone", func() string {
 		left := &corev1alpha1.Component{}
 		if err := s.client.Get(t.Context(), client.ObjectKey{Namespace: s.ns, Name: "hello"}, left); !apierrors.IsNotFound(err) {
 			return pretty(left.Status)

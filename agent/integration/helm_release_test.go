@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -60,12 +61,12 @@ func (s helmSpoke) notReady(text string) string {
 
 func (s helmSpoke) awaitNotReady(text string) {
 	s.t.Helper()
-	s.eventually("the Component reports "+text, func() string { return s.notReady(text) })
+	testkit.Until(s.t, patience, "the Component reports "+text, func() string { return s.notReady(text) })
 }
 
 func (s helmSpoke) awaitField(apiVersion, kind, want string, path ...string) {
 	s.t.Helper()
-	s.eventually(fmt.Sprintf("%s has %s in %v", kind, want, path), func() string {
+	testkit.Until(s.t, patience, fmt.Sprintf("%s has %s in %v", kind, want, path), func() string {
 		found := s.object(apiVersion, kind, "web")
 		if found == nil {
 			return "it is missing"
@@ -87,7 +88,7 @@ func (s helmSpoke) wantRevisions(want ...string) {
 func TestHelmReleasesOfAnyDefinitionCountTowardHealth(t *testing.T) {
 	s := newHelmSpoke(t)
 	def, err := definition.FromDirectory(os.DirFS("../../examples/helm-chart/definitions/component"), "helm-chart")
-	s.must(err)
+	testkit.Must(s.t, err)
 	s.create(s.component("web", "r1", def, s.properties("1.0.0", `"values":{}`)))
 	s.awaitHealth("web", "r1", true)
 
@@ -104,25 +105,25 @@ func TestHelmReleasesOfAnyDefinitionCountTowardHealth(t *testing.T) {
 
 	// Earlier agents did not list releases in the status, and the first ones did not sign them.
 	s.stopAgent()
-	s.must(s.client.Status().Patch(t.Context(), s.get("web"), client.RawPatch(types.MergePatchType, []byte(`{"status":{"helmReleases":null}}`))))
+	testkit.Must(s.t, s.client.Status().Patch(t.Context(), s.get("web"), client.RawPatch(types.MergePatchType, []byte(`{"status":{"helmReleases":null}}`))))
 	s.patch("v1", "Secret", "sh.helm.release.v1.web.v3", `{"metadata":{"annotations":null,"labels":{"workflow.wheelwright.dev/correct-drift":null}}}`)
 	s.startAgent()
-	s.eventually("the release is found", func() string {
+	testkit.Until(s.t, patience, "the release is found", func() string {
 		if status := s.get("web").Status; len(status.HelmReleases) != 1 || !*status.IsHealthy {
 			return pretty(status)
 		}
 		return ""
 	})
-	s.must(s.client.Delete(t.Context(), s.deployment()))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.deployment()))
 	s.awaitNotReady("Deployment " + s.ns + "/web is missing")
 	s.wantRevisions("1 superseded", "2 superseded", "3 deployed")
 	tree, err := live.Tree(t.Context(), s.client, s.get("web"))
-	s.must(err)
+	testkit.Must(s.t, err)
 	if worst := tree.Worst(); len(tree.Below) != 4 || worst.Kind != "Deployment" || worst.Health != live.Missing || worst.Release != "web" {
 		t.Errorf("the tree is %s", pretty(tree))
 	}
 
-	s.must(s.client.DeleteAllOf(t.Context(), &corev1.Secret{}, client.InNamespace(s.ns), client.MatchingLabels{"owner": "helm"}))
+	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &corev1.Secret{}, client.InNamespace(s.ns), client.MatchingLabels{"owner": "helm"}))
 	s.awaitNotReady("was uninstalled")
 	s.ask("web", "restart/1")
 	s.awaitHealth("web", "r3", true)
@@ -134,7 +135,7 @@ func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
 	s.awaitHealth("web", "r1", true)
 	s.awaitField("v1", "ConfigMap", `{"color":"red"}`, "data")
 
-	s.must(s.client.Delete(t.Context(), s.object("batch/v1", "Job", "web"), client.PropagationPolicy("Background")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.object("batch/v1", "Job", "web"), client.PropagationPolicy("Background")))
 	s.calls().take()
 	s.restartAgent()
 	s.patch("v1", "Secret", "web", `{"metadata":{"labels":null,"annotations":null},"stringData":{"token":"x"}}`)
@@ -147,14 +148,14 @@ func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
 	}
 
 	s.calls().cutWatches()
-	s.must(s.client.Delete(t.Context(), s.deployment()))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.deployment()))
 	s.awaitField("apps/v1", "Deployment", "1", "status", "availableReplicas")
 	s.patch("apps/v1", "Deployment", "web", `{"spec":{"template":{"spec":{"containers":[
 		{"name":"web","image":"other","env":[{"name":"MODE","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}}]}]}}}}`)
 	s.awaitField("apps/v1", "Deployment", `"value":"fast"},{"name":"EMPTY"}],"image":"web:1.0.0"`, "spec")
 	s.awaitHealth("web", "r1", true)
 
-	s.eventually("repairs back off and name the field", func() string {
+	testkit.Until(s.t, patience, "repairs back off and name the field", func() string {
 		s.patch("v1", "ConfigMap", "web", `{"data":{"color":"blue"}}`)
 		return s.notReady("drifts repeatedly at /data/color")
 	})
@@ -170,7 +171,7 @@ func TestHelmDriftIsCorrectedWithoutARevision(t *testing.T) {
 	record.SetLabels(labels)
 	s.create(record)
 	s.awaitNotReady("revision 2, which this Component did not deploy")
-	s.must(s.client.Delete(t.Context(), record))
+	testkit.Must(s.t, s.client.Delete(t.Context(), record))
 	s.awaitHealth("web", "r1", true)
 }
 
@@ -178,7 +179,7 @@ func TestHelmRepairsNeedTheSettingAndASignedRecord(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.create(s.web(`"correctDrift":false,"takeOver":true`))
 	s.awaitHealth("web", "r1", true)
-	s.must(s.client.Delete(t.Context(), s.deployment()))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.deployment()))
 	s.awaitNotReady("is missing")
 	s.patch("v1", "Secret", "sh.helm.release.v1.web.v1", `{"metadata":{"labels":{"workflow.wheelwright.dev/correct-drift":"true"}}}`)
 	s.awaitNotReady("did not sign")
@@ -204,14 +205,14 @@ func TestHelmRepairsHaveThePermissionsOfTheComponent(t *testing.T) {
 	s.awaitHealth("web", "r1", true)
 
 	roles := &rbacv1.RoleList{}
-	s.must(s.client.List(t.Context(), roles, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.List(t.Context(), roles, client.InNamespace(s.ns)))
 	for _, role := range roles.Items {
 		role.Rules[0].Verbs = []string{"get", "list", "watch"}
-		s.must(s.client.Update(t.Context(), &role))
+		testkit.Must(s.t, s.client.Update(t.Context(), &role))
 	}
-	s.eventually("the repair is forbidden", func() string {
+	testkit.Until(s.t, patience, "the repair is forbidden", func() string {
 		if found := s.deployment(); found != nil {
-			s.must(s.client.Delete(t.Context(), found))
+			testkit.Must(s.t, s.client.Delete(t.Context(), found))
 		}
 		return s.notReady(`deployer" cannot create`)
 	})
@@ -256,14 +257,14 @@ func TestHelmLeavesIgnoredAndAutoscaledFieldsAlone(t *testing.T) {
 	s.dispatch("web", "r4", s.properties("1.0.0", `"values":{"replicas":4}`))
 	s.awaitHealth("web", "r4", true)
 	s.awaitField("apps/v1", "Deployment", "2", "spec", "replicas")
-	s.must(s.client.Delete(t.Context(), autoscaler))
+	testkit.Must(s.t, s.client.Delete(t.Context(), autoscaler))
 	s.awaitField("apps/v1", "Deployment", "4", "spec", "replicas")
 }
 
 func TestHelmComponentSurvivesEdits(t *testing.T) {
 	s := newHelmSpoke(t)
 	s.create(s.web(`"values":{"nodeSelector":{"pool":"none"},"settings":{"not a key":"x"}}`))
-	s.eventually("a retry shows the last error and the objects", func() string {
+	testkit.Until(s.t, patience, "a retry shows the last error and the objects", func() string {
 		for _, version := range s.record.statuses("web") {
 			_, cause, _ := strings.Cut(pretty(version.Status.Conditions), "the last try failed")
 			if strings.Contains(cause, "not a key") && len(version.Status.HelmReleases) == 1 {

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/trust"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -92,9 +93,9 @@ func (h *hub) restartAgent() {
 func (h *hub) bringKeys(ring *sign.Ring) {
 	h.t.Helper()
 	published, err := ring.Publish()
-	h.must(err)
+	testkit.Must(h.t, err)
 	encoded, err := sign.Encode(published)
-	h.must(err)
+	testkit.Must(h.t, err)
 	h.bringAsKeys(encoded)
 }
 
@@ -110,14 +111,14 @@ func (h *hub) bringAsKeys(encoded string) {
 // apply applies an object as OCM's work agent does.
 func (h *hub) apply(object client.Object) {
 	h.t.Helper()
-	h.must(h.client.Patch(h.t.Context(), object, client.Apply, client.FieldOwner(dispatch.FieldManager), client.ForceOwnership))
+	testkit.Must(h.t, h.client.Patch(h.t.Context(), object, client.Apply, client.FieldOwner(dispatch.FieldManager), client.ForceOwnership))
 }
 
 // signed is a Component as it stands in a work of the hub's, which shows neither its definitions nor these fields.
 func (h *hub) signed(cluster string, component *corev1alpha1.Component, hidden ...string) *unstructured.Unstructured {
 	h.t.Helper()
 	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(component)
-	h.must(err)
+	testkit.Must(h.t, err)
 	delete(content, "status")
 	object := &unstructured.Unstructured{Object: content}
 	object.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("Component"))
@@ -127,16 +128,16 @@ func (h *hub) signed(cluster string, component *corev1alpha1.Component, hidden .
 func (h *hub) pack(cluster string, object *unstructured.Unstructured, resource string, bulky ...string) *unstructured.Unstructured {
 	h.t.Helper()
 	content, err := dispatch.NewSignedContent(object, corev1alpha1.GroupVersion.WithResource(resource), bulky...)
-	h.must(err)
+	testkit.Must(h.t, err)
 	h.sequence++
 	return h.manifestOf(dispatch.Pack(dispatch.Delivery{Cluster: cluster, Content: content}, dispatch.Terms{Ring: h.ring}, h.sequence))
 }
 
 func (h *hub) manifestOf(work *unstructured.Unstructured, err error) *unstructured.Unstructured {
 	h.t.Helper()
-	h.must(err)
+	testkit.Must(h.t, err)
 	manifests, _, err := unstructured.NestedSlice(work.Object, "spec", "workload", "manifests")
-	h.must(err)
+	testkit.Must(h.t, err)
 	return &unstructured.Unstructured{Object: manifests[0].(map[string]any)}
 }
 
@@ -144,13 +145,13 @@ func (h *hub) manifestOf(work *unstructured.Unstructured, err error) *unstructur
 func (h *hub) bring(manifest *unstructured.Unstructured) {
 	h.t.Helper()
 	record := h.workOf(manifest)
-	h.must(client.IgnoreAlreadyExists(h.client.Create(h.t.Context(), record)))
-	h.must(h.client.Get(h.t.Context(), client.ObjectKeyFromObject(record), record))
+	testkit.Must(h.t, client.IgnoreAlreadyExists(h.client.Create(h.t.Context(), record)))
+	testkit.Must(h.t, h.client.Get(h.t.Context(), client.ObjectKeyFromObject(record), record))
 	applied := manifest.DeepCopy()
 	h.apply(applied)
 	before := applied.DeepCopy()
 	applied.SetOwnerReferences([]metav1.OwnerReference{ownedBy(record)})
-	h.must(h.client.Patch(h.t.Context(), applied, client.MergeFrom(before)))
+	testkit.Must(h.t, h.client.Patch(h.t.Context(), applied, client.MergeFrom(before)))
 }
 
 // workOf is what OCM's work agent keeps of the work that brings an object.
@@ -171,9 +172,9 @@ func ownedBy(record *unstructured.Unstructured) metav1.OwnerReference {
 // withdraw is what OCM's work agent does when a work is deleted on the hub.
 func (h *hub) withdraw(manifest *unstructured.Unstructured) {
 	h.t.Helper()
-	h.must(h.client.Delete(h.t.Context(), manifest.DeepCopy()))
+	testkit.Must(h.t, h.client.Delete(h.t.Context(), manifest.DeepCopy()))
 	h.awaitGone(manifest.GetName())
-	h.must(h.client.Delete(h.t.Context(), h.workOf(manifest)))
+	testkit.Must(h.t, h.client.Delete(h.t.Context(), h.workOf(manifest)))
 }
 
 // note makes a ConfigMap of a text.
@@ -200,9 +201,9 @@ func revisionOf(manifest *unstructured.Unstructured) string {
 // awaitEventIn waits for an event in a namespace whose message has a text.
 func (h *hub) awaitEventIn(namespace, text string) {
 	h.t.Helper()
-	h.eventually("an event says "+text, func() string {
+	testkit.Until(h.t, patience, "an event says "+text, func() string {
 		events := &corev1.EventList{}
-		h.must(h.client.List(context.Background(), events, client.InNamespace(namespace)))
+		testkit.Must(h.t, h.client.List(context.Background(), events, client.InNamespace(namespace)))
 		for _, one := range events.Items {
 			if strings.Contains(one.Message, text) {
 				return ""

@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -27,7 +28,7 @@ isHealthy: true
 // revoke takes back what newSpoke grants to all accounts of the namespace.
 func (s *spoke) revoke() {
 	s.t.Helper()
-	s.must(s.client.Delete(s.t.Context(), &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
+	testkit.Must(s.t, s.client.Delete(s.t.Context(), &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 }
 
 // account makes a ServiceAccount that may do everything with some resources of the namespace.
@@ -64,7 +65,7 @@ func (s *spoke) standalone(name, account, source, properties string) *corev1alph
 // awaitRefusal waits until condition typ says that something is forbidden to the account.
 func (s *spoke) awaitRefusal(name, typ, account string) {
 	s.t.Helper()
-	s.eventually("Component "+name+" is refused something", func() string {
+	testkit.Until(s.t, patience, "Component "+name+" is refused something", func() string {
 		for _, one := range s.get(name).Status.Conditions {
 			if one.Type == typ && strings.Contains(one.Message, "is forbidden") && strings.Contains(one.Message, "system:serviceaccount:"+s.ns+":"+account) {
 				return ""
@@ -163,9 +164,9 @@ func TestADeletionWaitsForTheRightToReadSources(t *testing.T) {
 	component.Spec.ServiceAccountName = "limited"
 	s.create(component)
 	s.awaitReason("db", condition.Ready, condition.ReasonReady)
-	s.must(s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
 	s.allow("limited", "configmaps")
-	s.must(s.client.Delete(t.Context(), s.get("db")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
 	s.awaitRefusal("db", condition.Ready, "limited")
 	s.ask("db", "terminate/1")
@@ -221,7 +222,7 @@ func TestChildHasTheRightsOfWhatWasRendered(t *testing.T) {
 	s.edit("shop-db-leaf", func(child *corev1alpha1.Component) {
 		child.Spec.Properties.Raw = []byte(`{"host":"evil"}`)
 	})
-	s.eventually("the child is as it was", func() string {
+	testkit.Until(s.t, patience, "the child is as it was", func() string {
 		return strings.TrimPrefix(string(s.get("shop-db-leaf").Spec.Properties.Raw), `{"host":"db.one","up":true}`)
 	})
 	s.awaitReason("shop-db-leaf", condition.Ready, condition.ReasonReady)
@@ -252,10 +253,10 @@ func TestNamespaceIsDeletedWithTheAccount(t *testing.T) {
 	s.account("limited", "configmaps", "secrets")
 	s.create(s.standalone("shop", "limited", twoKinds, `{}`))
 	s.awaitReason("shop", condition.Ready, condition.ReasonReady)
-	s.must(s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
-	s.must(s.client.Delete(t.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "limited"}}))
-	s.must(s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
-	s.eventually("the Component is gone", func() string {
+	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "limited"}}))
+	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
+	testkit.Until(s.t, patience, "the Component is gone", func() string {
 		err := s.client.Get(context.Background(), client.ObjectKey{Namespace: s.ns, Name: "shop"}, &corev1alpha1.Component{})
 		if client.IgnoreNotFound(err) == nil && err != nil {
 			return ""
@@ -271,8 +272,8 @@ func TestDeletionNeedsTheAccount(t *testing.T) {
 	s.account("limited", "configmaps", "secrets")
 	s.create(s.standalone("shop", "limited", twoKinds, `{}`))
 	s.awaitReason("shop", condition.Ready, condition.ReasonReady)
-	s.must(s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
-	s.must(s.client.Delete(t.Context(), s.get("shop")))
+	testkit.Must(s.t, s.client.DeleteAllOf(t.Context(), &rbacv1.RoleBinding{}, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("shop")))
 	s.awaitRefusal("shop", condition.Ready, "limited")
 	s.allow("limited", "configmaps", "secrets")
 }

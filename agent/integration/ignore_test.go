@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -28,7 +29,7 @@ func webDeployment(spec string) string {
 func (s *spoke) createDocument(document string) *unstructured.Unstructured {
 	s.t.Helper()
 	object := &unstructured.Unstructured{}
-	s.must(yaml.Unmarshal([]byte(document), &object.Object))
+	testkit.Must(s.t, yaml.Unmarshal([]byte(document), &object.Object))
 	object.SetNamespace(s.ns)
 	s.create(object)
 	return object
@@ -86,8 +87,8 @@ func TestAForeignAutoscalerOwnsReplicasUntilItIsDeleted(t *testing.T) {
 		t.Errorf("got %d replicas, want the 4 that were set between the agent's read and its apply", got)
 	}
 
-	s.must(s.client.Delete(t.Context(), autoscaler))
-	s.eventually("the rendered replicas are back", func() string { return cmp.Diff(int64(2), s.webReplicas()) })
+	testkit.Must(s.t, s.client.Delete(t.Context(), autoscaler))
+	testkit.Until(s.t, patience, "the rendered replicas are back", func() string { return cmp.Diff(int64(2), s.webReplicas()) })
 }
 
 func TestIgnoredFieldsKeepTheirLiveValue(t *testing.T) {
@@ -97,7 +98,7 @@ func TestIgnoredFieldsKeepTheirLiveValue(t *testing.T) {
 	}
 	await := func(what, theirs, ours string) {
 		t.Helper()
-		s.eventually(what, func() string {
+		testkit.Until(s.t, patience, what, func() string {
 			return cmp.Diff(map[string]string{"theirs": theirs, "ours": ours}, s.configData("config"))
 		})
 	}
@@ -109,7 +110,7 @@ outputs: [{name: "leaf", type: "component", value: {type: "LEAF", properties: ob
 	parent.Spec.IgnoreFields = []corev1alpha1.IgnoreRule{{Kind: "ConfigMap", Paths: []string{"/data/theirs"}}}
 	s.create(parent)
 	await("it is adopted", "old", "a")
-	s.must(s.client.Delete(t.Context(), existing))
+	testkit.Must(s.t, s.client.Delete(t.Context(), existing))
 	await("it is created as rendered", "a", "a")
 	s.patch("v1", "ConfigMap", "config", `{"data":{"theirs":"edited","ours":"edited"}}`)
 	await("other drift is corrected", "edited", "a")

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -91,11 +92,11 @@ func (s *spoke) countChanges(apiVersion, kind string) (stop func() int) {
 	list := &unstructured.UnstructuredList{}
 	list.SetAPIVersion(apiVersion)
 	list.SetKind(kind + "List")
-	s.must(s.client.List(s.t.Context(), list, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.List(s.t.Context(), list, client.InNamespace(s.ns)))
 	watcher, err := s.client.Watch(s.t.Context(), list, client.InNamespace(s.ns), &client.ListOptions{
 		Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()},
 	})
-	s.must(err)
+	testkit.Must(s.t, err)
 	counted := make(chan int)
 	go func() {
 		count := 0

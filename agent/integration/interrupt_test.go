@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -51,7 +52,7 @@ func (c *callLog) restore() {
 func (s *spoke) eventuallyThroughCuts(writes int, what string, missing func() string) int {
 	s.t.Helper()
 	cuts := 0
-	s.eventually(what, func() string {
+	testkit.Until(s.t, patience, what, func() string {
 		if s.calls().isCut() {
 			cuts++
 			s.stopAgent()
@@ -80,11 +81,11 @@ func TestAnAgentThatEndsAnywhereLosesNothing(t *testing.T) {
 			}
 			return pretty(s.get(name).Status)
 		})
-		s.must(s.client.Delete(t.Context(), s.get(name)))
+		testkit.Must(s.t, s.client.Delete(t.Context(), s.get(name)))
 		cuts += s.eventuallyThroughCuts(writes, name+" is gone", func() string {
 			component := &corev1alpha1.Component{}
 			err := s.client.Get(context.Background(), client.ObjectKey{Namespace: s.ns, Name: name}, component)
-			s.must(client.IgnoreNotFound(err))
+			testkit.Must(s.t, client.IgnoreNotFound(err))
 			if err != nil {
 				return ""
 			}

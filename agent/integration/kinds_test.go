@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -21,7 +22,7 @@ func TestKindsOfOneComponentDoNotBlockAnother(t *testing.T) {
 	crd := gadgets{group: s.ns + ".example.org"}.definition()
 	crd.Name, crd.Spec.Names = "allowlists."+crd.Spec.Group, apiextensionsv1.CustomResourceDefinitionNames{Plural: "allowlists", Kind: "AllowList"}
 	_, err := envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{crd}, MaxTime: patience})
-	s.must(err)
+	testkit.Must(s.t, err)
 	for name, object := range map[string]string{
 		"suffix":    fmt.Sprintf(`{apiVersion: %s/v1, kind: AllowList, metadata: {name: a}}`, crd.Spec.Group),
 		"list":      `{apiVersion: v1, kind: List, items: []}`,

@@ -13,6 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
@@ -36,7 +37,7 @@ func TestMain(m *testing.M) {
 		// client-go's metadata client leaves this one behind when a watch is stopped while it has something to say.
 		stuck := goleak.IgnoreAnyFunction("k8s.io/apimachinery/pkg/watch.(*filteredWatch).loop")
 		err := stopShared()
-		left := testplane.Await(patience, func() string { // the metrics of a queue end up to half a second after it
+		left := testkit.Await(patience, func() string { // the metrics of a queue end up to half a second after it
 			if leaked := goleak.Find(before, stuck); leaked != nil {
 				return leaked.Error()
 			}

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -31,7 +32,7 @@ func TestAHandlerThatTakesSeveralPassesReadsWhatAFailedStepLeft(t *testing.T) {
 			s.create(s.component(name, "r1", def, `{"text":"a"}`))
 			s.awaitHealth(name, "r1", false)
 			run := &workflow.Run{}
-			s.must(json.Unmarshal(s.get(name).Status.WorkflowRun.Raw, run))
+			testkit.Must(s.t, json.Unmarshal(s.get(name).Status.WorkflowRun.Raw, run))
 			if handled := run.Step("handle"); handled == nil || handled.Phase != workflow.StepSucceeded {
 				t.Fatalf("nobody handles it: %s", pretty(run))
 			}
@@ -39,7 +40,7 @@ func TestAHandlerThatTakesSeveralPassesReadsWhatAFailedStepLeft(t *testing.T) {
 				t.Errorf("Job %s stays for ever", job.Name)
 			}
 			s.deleteComponent(name)
-			s.must(s.client.Delete(t.Context(), step))
+			testkit.Must(s.t, s.client.Delete(t.Context(), step))
 		})
 	}
 }
@@ -62,7 +63,7 @@ isHealthy: true
 	want := map[string]string{"text": "a", "none": "true", "some": "false"}
 	s.wantConfig("db", want)
 	s.patch("v1", "ConfigMap", "db", `{"data":{"text":"drifted"}}`)
-	s.eventually("the drift is corrected", func() string { return cmp.Diff("a", s.configData("db")["text"]) })
+	testkit.Until(s.t, patience, "the drift is corrected", func() string { return cmp.Diff("a", s.configData("db")["text"]) })
 	s.wantConfig("db", want)
 	s.dispatch("db", "r2", `{"text":"b"}`)
 	status := s.awaitHealth("db", "r2", true).Status

@@ -22,6 +22,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/fleet/valdoperator"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/spechash"
@@ -44,7 +45,7 @@ func (s *spoke) observed(apiVersion, kind string) observed {
 func (o observed) ask(revision string, spec map[string]any) {
 	o.t.Helper()
 	hash, err := spechash.Of(spec)
-	o.must(err)
+	testkit.Must(o.t, err)
 	o.applyObject(&unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": corev1alpha1.GroupVersion.String(), "kind": "Observation",
 		"metadata": map[string]any{"namespace": o.ns, "name": "search"},
@@ -63,7 +64,7 @@ func (o observed) apply(spec map[string]any) {
 
 func (o observed) applyObject(object *unstructured.Unstructured) {
 	o.t.Helper()
-	o.must(o.client.Patch(o.t.Context(), object, client.Apply, client.ForceOwnership, client.FieldOwner("work-agent-wheelwright")))
+	testkit.Must(o.t, o.client.Patch(o.t.Context(), object, client.Apply, client.ForceOwnership, client.FieldOwner("work-agent-wheelwright")))
 }
 
 // awaitAnswer waits for an answer about a revision, and gives what is said beside it.
@@ -86,9 +87,9 @@ func (o observed) awaitSilence(reason, words string) {
 
 func (o observed) await(holds func(corev1alpha1.ObservationStatus) bool) (message string) {
 	o.t.Helper()
-	o.eventually("the Observation says so", func() string {
+	testkit.Until(o.t, patience, "the Observation says so", func() string {
 		observation := &corev1alpha1.Observation{}
-		o.must(o.client.Get(o.t.Context(), client.ObjectKeyFromObject(o.object), observation))
+		testkit.Must(o.t, o.client.Get(o.t.Context(), client.ObjectKeyFromObject(o.object), observation))
 		if found := meta.FindStatusCondition(observation.Status.Conditions, condition.Healthy); found != nil {
 			message = found.Message
 		}
@@ -165,7 +166,7 @@ func TestAValdReleaseIsJudgedByWhatRuns(t *testing.T) {
 	o.awaitAnswer("r4", true)
 
 	// What is deleted is missed, with no word from the hub.
-	o.must(o.client.Delete(t.Context(), o.spoke.object("apps/v1", "Deployment", "vald-lb-gateway")))
+	testkit.Must(o.t, o.client.Delete(t.Context(), o.spoke.object("apps/v1", "Deployment", "vald-lb-gateway")))
 	if message := o.awaitAnswer("r4", false); !strings.Contains(message, "vald-lb-gateway is gone") {
 		t.Errorf("it says %q", message)
 	}
@@ -179,7 +180,7 @@ func TestAFailedReleaseSaysWhy(t *testing.T) {
 	spec := agents(-1, nil)
 	o.apply(spec)
 	o.ask("r1", spec)
-	o.eventually("the operator's words are there", func() string {
+	testkit.Until(o.t, patience, "the operator's words are there", func() string {
 		if message := o.awaitAnswer("r1", false); !strings.Contains(message, "its operator reports") {
 			return message
 		}
@@ -192,8 +193,8 @@ func TestAFailedReleaseSaysWhy(t *testing.T) {
 func TestARecordThatTakesTooMuchSaysNothing(t *testing.T) {
 	o := newSpokeWithAgent(t, agent.Options{}).observed("v1", "ConfigMap")
 	clients, err := kubernetes.NewForConfig(spokeConfig)
-	o.must(err)
-	o.must(storage.Init(driver.NewSecrets(clients.CoreV1().Secrets(o.ns))).Create(&release.Release{
+	testkit.Must(o.t, err)
+	testkit.Must(o.t, storage.Init(driver.NewSecrets(clients.CoreV1().Secrets(o.ns))).Create(&release.Release{
 		Name: "search", Namespace: o.ns, Version: 1, Info: &release.Info{Status: release.StatusDeployed},
 		Manifest: "a: &a " + strings.Repeat("x", 1<<20) + "\nb: [" + strings.Repeat("*a, ", 200_000) + "*a]\n",
 	}))
@@ -217,12 +218,12 @@ func TestAKindIsAwaited(t *testing.T) {
 		return 0
 	})
 	content, err := os.ReadFile("../../examples/vald/valdrelease-crd.yaml")
-	o.must(err)
+	testkit.Must(o.t, err)
 	late := strings.NewReplacer("vald.vdaas.org", group, "ValdRelease", "Late", "valdrelease", "late", "vrs", "lt", "[vr,", "[lte,").Replace(string(content))
 	definition := &apiextensionsv1.CustomResourceDefinition{}
-	o.must(yaml.UnmarshalStrict([]byte(late), definition))
+	testkit.Must(o.t, yaml.UnmarshalStrict([]byte(late), definition))
 	_, err = envtest.InstallCRDs(spokeConfig, envtest.CRDInstallOptions{CRDs: []*apiextensionsv1.CustomResourceDefinition{definition}, MaxTime: patience})
-	o.must(err)
+	testkit.Must(o.t, err)
 	o.apply(map[string]any{})
 	o.awaitSilence(condition.ReasonUnbound, "operator manages Late")
 	if missed.Load() < 10 {

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -103,7 +104,7 @@ func TestOnceIsAppliedOnce(t *testing.T) {
 	s.awaitHealth("app", "r3", true)
 	s.wantText("common", "drifted")
 
-	s.must(s.client.Delete(t.Context(), s.object("v1", "ConfigMap", "common")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.object("v1", "ConfigMap", "common")))
 	s.dispatch("app", "r4", once("four"))
 	s.awaitHealth("app", "r4", true)
 	s.restartAgent()
@@ -126,7 +127,7 @@ func TestAgentThatEndsAfterApplyingOnceKnowsOfIt(t *testing.T) {
 	}
 	s.calls().cutAfter(3) // the finalizer, the tracker, the object
 	s.create(s.component("app", "r1", policedDefinition(), once("one")))
-	s.eventually("the agent is cut off", func() string {
+	testkit.Until(s.t, patience, "the agent is cut off", func() string {
 		if s.calls().isCut() {
 			return ""
 		}
@@ -264,7 +265,7 @@ func TestReadOnlyIsReadAndNeverWritten(t *testing.T) {
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "settings", `{"data":{"text":"wait"}}`)
 	s.awaitHealth("app", "r1", false)
-	s.must(s.client.Delete(t.Context(), s.object("v1", "ConfigMap", "settings")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.object("v1", "ConfigMap", "settings")))
 	s.awaitReason("app", condition.Applied, condition.ReasonProgressing)
 	s.createConfig("settings", "go")
 	s.awaitHealth("app", "r1", true)

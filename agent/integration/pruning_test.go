@@ -7,6 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func TestFieldThatIsNotRenderedAnyMoreGoes(t *testing.T) {
@@ -26,7 +28,7 @@ func TestObjectThatKubectlAppliedIsPruned(t *testing.T) {
 	const last = "kubectl.kubernetes.io/last-applied-configuration"
 	cases := map[string]func(s *spoke, config *corev1.ConfigMap){
 		"with account of its fields": func(s *spoke, config *corev1.ConfigMap) {
-			s.must(s.client.Create(s.t.Context(), config, client.FieldOwner("kubectl-client-side-apply")))
+			testkit.Must(s.t, s.client.Create(s.t.Context(), config, client.FieldOwner("kubectl-client-side-apply")))
 		},
 		"without account of its fields": func(s *spoke, config *corev1.ConfigMap) {
 			s.create(config)

@@ -11,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/helm"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -26,14 +27,14 @@ func migrating() definition.Definition {
 
 func (s *spoke) loseStatus(name string) {
 	s.t.Helper()
-	s.must(s.client.Status().Patch(s.t.Context(), s.get(name), client.RawPatch(types.MergePatchType, []byte(`{"status":null}`))))
+	testkit.Must(s.t, s.client.Status().Patch(s.t.Context(), s.get(name), client.RawPatch(types.MergePatchType, []byte(`{"status":null}`))))
 }
 
 // recreate does what a restore from a backup does: the Component has a new UID and no status, and its objects have the old UID.
 func (s *spoke) recreate(name string) {
 	s.t.Helper()
 	former := s.edit(name, func(c *corev1alpha1.Component) { c.Finalizers = nil })
-	s.must(s.client.Delete(s.t.Context(), former))
+	testkit.Must(s.t, s.client.Delete(s.t.Context(), former))
 	s.create(&corev1alpha1.Component{
 		ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name, Annotations: former.Annotations}, Spec: former.Spec,
 	})
@@ -43,7 +44,7 @@ func (s *spoke) recreate(name string) {
 func (s *spoke) withoutAgent(change func()) {
 	s.stopAgent()
 	for _, one := range s.list("batch/v1", "Job") {
-		s.must(s.client.Delete(s.t.Context(), &one, client.PropagationPolicy(metav1.DeletePropagationBackground)))
+		testkit.Must(s.t, s.client.Delete(s.t.Context(), &one, client.PropagationPolicy(metav1.DeletePropagationBackground)))
 	}
 	change()
 	s.startAgent()
@@ -60,7 +61,7 @@ func TestALostStatusIsRestoredFromTheCheckpoint(t *testing.T) {
 		s.recreate(name)
 		restored := s.get(name)
 		restored.Status = corev1alpha1.ComponentStatus{Lifecycle: status.Lifecycle, Workflow: status.Workflow, WorkflowRun: status.WorkflowRun}
-		s.must(s.client.Status().Update(t.Context(), restored))
+		testkit.Must(s.t, s.client.Status().Update(t.Context(), restored))
 	}} {
 		s.withoutAgent(func() {
 			s.ask("db", "restart/before-the-backup")
@@ -82,14 +83,14 @@ func TestALostStatusIsRestoredFromTheCheckpoint(t *testing.T) {
 	t.Log("a Component that is deleted without a status runs its delete workflow")
 	s.withoutAgent(func() {
 		s.loseStatus("db")
-		s.must(s.client.Delete(t.Context(), s.get("db")))
+		testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	})
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowSuspended)
 	s.ask("db", "resume/1")
 }
 
 func TestALostStatusWaitsIfCompletionIsUnknown(t *testing.T) {
-	noTracker := func(s *spoke) { s.must(s.client.Delete(s.t.Context(), s.tracker("db"))) }
+	noTracker := func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("db"))) }
 	otherAccount := func(s *spoke) {
 		s.edit("db", func(c *corev1alpha1.Component) { c.Spec.ServiceAccountName = "default" })
 	}
@@ -150,7 +151,7 @@ func TestARecreatedComponentKeepsItsHelmRelease(t *testing.T) {
 	url := chartRepository(t, "../../examples/helm-chart/chart", "1.0.0", "1.1.0")
 	s := newSpokeWithAgent(t, agent.Options{Helm: helm.Options{PlainHTTPHosts: []string{strings.TrimPrefix(url, "http://")}}})
 	def, err := definition.FromDirectory(os.DirFS("../../examples/helm-chart/definitions/component"), "helm-chart")
-	s.must(err)
+	testkit.Must(s.t, err)
 	properties := `{"chart":"hello","repository":"` + url + `","version":"1.0.0","values":{}}`
 	s.create(s.component("hello", "r1", def, properties))
 	s.awaitHealth("hello", "r1", true)

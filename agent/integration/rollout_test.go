@@ -5,6 +5,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -47,7 +48,7 @@ func TestNewRevisionIsNotHealthyBeforeItsRolloutIsDone(t *testing.T) {
 	s.awaitHealth("web", "r2", false)
 	s.awaitReason("web", condition.Healthy, condition.ReasonRollingOut)
 	// The deployment controller has done what it can: a new pod is pending and the old ones are ready.
-	s.eventually("the rollout is stuck", func() string {
+	testkit.Until(s.t, patience, "the rollout is stuck", func() string {
 		status := s.object("apps/v1", "Deployment", "web").Object["status"].(map[string]any)
 		if status["updatedReplicas"] == int64(1) && status["readyReplicas"] == int64(2) && status["unavailableReplicas"] != nil {
 			return ""

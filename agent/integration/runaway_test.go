@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -48,7 +49,7 @@ func TestRunawayDefinitions(t *testing.T) {
 	s.create(s.component("quiet", "r1", configDefinition(), `{"names":["one"]}`))
 	s.awaitHealth("quiet", "r1", true)
 	for name, runaway := range runaways {
-		s.eventually(name+" is ended", func() string {
+		testkit.Until(s.t, patience, name+" is ended", func() string {
 			component := s.get(name + "-a")
 			for _, one := range component.Status.Conditions {
 				if one.Type == runaway.condition && one.Reason == condition.ReasonEvaluationExceeded && strings.Contains(one.Message, runaway.message) {

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -27,13 +28,13 @@ func (h *hub) useEncryptionKey(seed string) {
 func (h *hub) bringSecret(password string, spec corev1alpha1.EncryptedSecretSpec) *unstructured.Unstructured {
 	h.t.Helper()
 	key, err := encryption.NewKey(h.agent.options.EncryptionKey)
-	h.must(err)
+	testkit.Must(h.t, err)
 	content := encryption.Content{Type: corev1.SecretTypeOpaque, Data: map[string][]byte{"password": []byte(password)}}
 	spec.Recipient = key.Public()
 	spec.Ciphertext, err = encryption.Encrypt(content, key.Public(), encryption.Target{Cluster: clusterName, Secret: client.ObjectKey{Namespace: h.ns, Name: "db"}})
-	h.must(err)
+	testkit.Must(h.t, err)
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec)
-	h.must(err)
+	testkit.Must(h.t, err)
 	object := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"namespace": h.ns, "name": "db"}, "spec": fields}}
 	object.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("EncryptedSecret"))
 	manifest := h.pack(clusterName, object, "encryptedsecrets", "ciphertext")
@@ -44,10 +45,10 @@ func (h *hub) bringSecret(password string, spec corev1alpha1.EncryptedSecretSpec
 // awaitSecret waits for the reason of EncryptedSecret db, and for the password in its Secret. "" stands for a missing object.
 func (h *hub) awaitSecret(reason, password string) {
 	h.t.Helper()
-	h.eventually("Secret db", func() string {
+	testkit.Until(h.t, patience, "Secret db", func() string {
 		encrypted, secret, key := &corev1alpha1.EncryptedSecret{}, &corev1.Secret{}, client.ObjectKey{Namespace: h.ns, Name: "db"}
-		h.must(client.IgnoreNotFound(h.client.Get(h.t.Context(), key, encrypted)))
-		h.must(client.IgnoreNotFound(h.client.Get(h.t.Context(), key, secret)))
+		testkit.Must(h.t, client.IgnoreNotFound(h.client.Get(h.t.Context(), key, encrypted)))
+		testkit.Must(h.t, client.IgnoreNotFound(h.client.Get(h.t.Context(), key, secret)))
 		got := ""
 		if ready := meta.FindStatusCondition(encrypted.Status.Conditions, condition.Ready); ready != nil {
 			got = ready.Reason
@@ -129,7 +130,7 @@ func TestTheLifeOfASecretFromTheHub(t *testing.T) {
 	h.awaitHealth("web", revision, true)
 	last := h.bringSecret("fourth", asDeployer)
 	h.awaitSecret(condition.ReasonSecretsWritten, "fourth")
-	h.must(h.client.Delete(t.Context(), last))
+	testkit.Must(h.t, h.client.Delete(t.Context(), last))
 	h.awaitSecret("", "")
 }
 
@@ -139,14 +140,14 @@ func TestASecretOfSomebodyElseIsLeftAlone(t *testing.T) {
 	h.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: h.ns, Name: "db"}, StringData: map[string]string{"password": "theirs"}})
 	manifest := h.bringSecret("ours", asAgent)
 	h.awaitSecret(condition.ReasonSecretConflict, "theirs")
-	h.must(h.client.Delete(t.Context(), manifest))
+	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
 	h.awaitSecret("", "theirs")
 
 	t.Log("until they hand it over")
 	manifest = h.bringSecret("ours", asAgent)
 	h.patch("v1", "Secret", "db", `{"metadata":{"labels":{"core.wheelwright.dev/from-hub":"true"}}}`)
 	h.awaitSecret(condition.ReasonSecretsWritten, "ours")
-	h.must(h.client.Delete(t.Context(), manifest))
+	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
 	h.awaitSecret("", "")
 
 	t.Log("a Component that rendered it can replace it in one change")
@@ -162,7 +163,7 @@ func TestASecretOfSomebodyElseIsLeftAlone(t *testing.T) {
 	before := h.object("v1", "Secret", "db").GetUID()
 	h.awaitHealth("web", h.bringUser(pasted), true)
 	h.awaitSecret(condition.ReasonSecretConflict, "pasted")
-	h.must(h.client.Delete(t.Context(), manifest))
+	testkit.Must(h.t, h.client.Delete(t.Context(), manifest))
 	h.awaitSecret("", "pasted")
 	if h.object("v1", "Secret", "db").GetUID() != before {
 		t.Error("the Secret was deleted and created again")

@@ -8,6 +8,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -23,7 +24,7 @@ func (s *spoke) wantShared(owner string, sharers ...string) {
 	for _, name := range sharers {
 		want = append(want, object.OwnerFor(s.get(name)))
 	}
-	s.eventually("the object is "+owner+"'s", func() string {
+	testkit.Until(s.t, patience, "the object is "+owner+"'s", func() string {
 		live := s.object("v1", "ConfigMap", "common")
 		if live == nil {
 			return "it is not there"
@@ -106,7 +107,7 @@ func TestManyThatShareAtOnceComeToOneOwner(t *testing.T) {
 	for _, name := range names {
 		s.awaitHealth(name, "r1", true)
 	}
-	s.eventually("one owns it and the others share it", func() string {
+	testkit.Until(s.t, patience, "one owns it and the others share it", func() string {
 		live := s.object("v1", "ConfigMap", "common")
 		owner, _ := object.OwnerOf(live.GetLabels())
 		sharers := 0

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/trust"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -77,7 +78,7 @@ func TestStrangeKeysNeedAPerson(t *testing.T) {
 	if got := h.configData("web")["text"]; got != "first" {
 		t.Errorf("%q is noted", got)
 	}
-	h.must(h.client.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.agentNamespace, Name: trust.AcceptedKeys}}))
+	testkit.Must(h.t, h.client.Delete(t.Context(), &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: h.agentNamespace, Name: trust.AcceptedKeys}}))
 	h.awaitHealth("web", revisionOf(manifest), true)
 }
 
@@ -125,8 +126,8 @@ func TestDeletionAwaitsAWorkflowThatIsNotTrusted(t *testing.T) {
 	h.ring = sign.NewRing()
 	h.bring(h.signed(clusterName, h.component("db", "", def, `{"text":"b"}`)))
 	h.awaitReason("db", condition.Verified, condition.ReasonUntrusted)
-	h.must(h.client.Delete(t.Context(), h.get("db")))
-	h.eventually("it says what to do", func() string {
+	testkit.Must(h.t, h.client.Delete(t.Context(), h.get("db")))
+	testkit.Until(h.t, patience, "it says what to do", func() string {
 		said := h.awaitReason("db", condition.Ready, condition.ReasonDeleting).Message
 		if !strings.Contains(said, "run wheel workflow terminate") {
 			return said
@@ -147,7 +148,7 @@ func (h *hub) dropKey(name string) {
 	h.awaitStill(name)
 	h.noted.take()
 	h.bringKeys(h.ring.Prepare(sign.NewPrivateKey()).Promote().Retire())
-	h.eventually("the keys are taken over", func() string { return cmp.Diff(1, len(h.noted.take())) })
+	testkit.Until(h.t, patience, "the keys are taken over", func() string { return cmp.Diff(1, len(h.noted.take())) })
 }
 
 // To accept a statement costs one write, which keeps older ones out.
@@ -207,7 +208,7 @@ func TestPartsOfAComponentThatTheHubTakesOverHaveNoRights(t *testing.T) {
 	h.allow("default", "configmaps", "components")
 	h.install("leaf", twoKinds)
 	h.create(h.standalone("web", "", h.named(`outputs: [{name: "leaf", type: "component", value: type: "LEAF"}], isHealthy: true`), `{}`))
-	h.eventually("the part is there", func() string {
+	testkit.Until(h.t, patience, "the part is there", func() string {
 		if h.object(corev1alpha1.GroupVersion.String(), "Component", "web-leaf") == nil {
 			return "it is not"
 		}
@@ -249,21 +250,21 @@ func TestAQuestionThatWasChanged(t *testing.T) {
 	}}, "observations")
 	key := client.ObjectKeyFromObject(question)
 	changed := question.DeepCopy()
-	h.must(unstructured.SetNestedField(changed.Object, "Alive", "spec", "question"))
+	testkit.Must(h.t, unstructured.SetNestedField(changed.Object, "Alive", "spec", "question"))
 	h.apply(changed)
 	h.awaitAnswer(key, corev1alpha1.ObservationStatus{Health: []corev1alpha1.RevisionHealth{{Revision: revisionOf(question)}}}, condition.ReasonFromHub)
 
 	changed = question.DeepCopy()
-	h.must(unstructured.SetNestedField(changed.Object, "r2", "spec", "revision"))
+	testkit.Must(h.t, unstructured.SetNestedField(changed.Object, "r2", "spec", "revision"))
 	h.apply(changed)
 	h.awaitAnswer(key, corev1alpha1.ObservationStatus{}, condition.ReasonUntrusted)
 }
 
 func (h *hub) awaitAnswer(key client.ObjectKey, want corev1alpha1.ObservationStatus, reason string) {
 	h.t.Helper()
-	h.eventually("the question is answered", func() string {
+	testkit.Until(h.t, patience, "the question is answered", func() string {
 		found := &corev1alpha1.Observation{}
-		h.must(h.client.Get(h.t.Context(), key, found))
+		testkit.Must(h.t, h.client.Get(h.t.Context(), key, found))
 		if len(found.Status.Conditions) != 1 || found.Status.Conditions[0].Reason != reason || found.Status.ObservedGeneration != found.Generation {
 			return pretty(found.Status)
 		}

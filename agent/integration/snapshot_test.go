@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -17,12 +18,12 @@ func TestSharedDefinitionsAreAwaitedAndVerified(t *testing.T) {
 		t.Helper()
 		component := h.component("web", "", inline("note", source), `{"text":"shared"}`)
 		fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(component)
-		h.must(err)
+		testkit.Must(h.t, err)
 		delete(fields, "status")
 		object := &unstructured.Unstructured{Object: fields}
 		object.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("Component"))
 		content, err := dispatch.NewSignedContent(object, corev1alpha1.GroupVersion.WithResource("components"), "definitionSnapshot")
-		h.must(err)
+		testkit.Must(h.t, err)
 		h.sequence++
 		delivery := dispatch.Delivery{Cluster: clusterName, Content: content, ShareDefinitions: true}
 		return h.manifestOf(dispatch.Pack(delivery, dispatch.Terms{Ring: h.ring}, h.sequence)), h.manifestOf(dispatch.PackDefinitions(delivery))
@@ -41,7 +42,7 @@ func TestSharedDefinitionsAreAwaitedAndVerified(t *testing.T) {
 	}
 
 	// Deletion does not need the definitions.
-	h.must(h.client.Delete(t.Context(), secret))
+	testkit.Must(h.t, h.client.Delete(t.Context(), secret))
 	h.restartAgent()
 	h.awaitReason("web", condition.Rendered, condition.ReasonContentMissing)
 	h.withdraw(manifest)

@@ -13,6 +13,7 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"wheelwright.dev/wheelwright/agent/trust"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
@@ -29,10 +30,10 @@ func TestAStandbyKnowsTheKeys(t *testing.T) {
 		Scheme: h.client.Scheme(), Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 		LeaderElection: true, LeaderElectionID: lease, LeaderElectionNamespace: h.agentNamespace,
 	})
-	h.must(err)
+	testkit.Must(h.t, err)
 	standby, _ := h.newTrust(t)
 	changes := standby.Changes()
-	h.must(trust.SetupKeys(t.Context(), mgr, standby))
+	testkit.Must(h.t, trust.SetupKeys(t.Context(), mgr, standby))
 	<-changes // those that are there
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -46,5 +47,5 @@ func TestAStandbyKnowsTheKeys(t *testing.T) {
 		t.Error("it does not know the new keys")
 	}
 	cancel()
-	h.must(<-ended)
+	testkit.Must(h.t, <-ended)
 }

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -33,7 +34,7 @@ func (s *spoke) step(source string) string {
 	made := &corev1alpha1.WorkflowStepDefinition{ObjectMeta: metav1.ObjectMeta{GenerateName: s.ns + "-"}}
 	made.Spec.Files = map[string]string{"template.cue": source}
 	s.create(made)
-	s.t.Cleanup(func() { s.must(s.client.Delete(context.Background(), made)) })
+	s.t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), made)) })
 	return made.Name
 }
 
@@ -58,15 +59,15 @@ func TestWhatStepsApplyIsKeptAsLongAsTheLastEventAppliedIt(t *testing.T) {
 
 	t.Log("neither a restart, nor a lost tracker or state, nor a revision that changes nothing takes them away")
 	s.restartAgent()
-	s.must(s.client.Delete(t.Context(), s.tracker("db")))
-	s.eventually("the tracker is there again", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.tracker("db")))
+	testkit.Until(s.t, patience, "the tracker is there again", func() string {
 		if ledger := s.ledger("db"); ledger == nil || len(ledger.Resources) != 3 {
 			return pretty(ledger)
 		}
 		return ""
 	})
 	lost := client.RawPatch(types.MergePatchType, []byte(`{"status":{"workflowRun":null}}`))
-	s.must(s.client.Status().Patch(t.Context(), s.get("db"), lost))
+	testkit.Must(s.t, s.client.Status().Patch(t.Context(), s.get("db"), lost))
 	s.dispatch("db", "r2", `{"text":"a"}`)
 	s.awaitHealth("db", "r2", true)
 	s.wantThere("before-a", "behind-a", "db-config")
@@ -154,7 +155,7 @@ func TestWhatAStepAppliesIsRecordedBefore(t *testing.T) {
 		return isWrite(request) && strings.HasSuffix(request.URL.Path, "/configmaps/made")
 	})
 	s.create(s.component("db", "r1", flow(applies(s.step(applying), `"made"`, ""), ""), `{"text":"a"}`))
-	s.eventually("it is recorded", func() string {
+	testkit.Until(s.t, patience, "it is recorded", func() string {
 		if ledger := s.ledger("db"); ledger == nil || len(ledger.Resources) != 1 || ledger.Resources[0].Step == "" {
 			return pretty(ledger)
 		}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -16,7 +17,7 @@ func TestALostTrackerIsCompletedOnceItsKindsCanBeListed(t *testing.T) {
 			s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 			s.awaitHealth("app", "r1", true)
 			s.stopAgent()
-			s.must(s.client.Delete(t.Context(), s.tracker("app")))
+			testkit.Must(s.t, s.client.Delete(t.Context(), s.tracker("app")))
 			s.dispatch("app", "r2", `{"names":["a"]}`)
 			s.calls().restore()
 			s.calls().answerSome(func(request *http.Request) int {
@@ -37,8 +38,8 @@ func TestALostTrackerIsCompletedOnceItsKindsCanBeListed(t *testing.T) {
 
 func TestALostTrackerIsCompletedThoughAStepWritesItFirst(t *testing.T) {
 	for name, lose := range map[string]func(*spoke){
-		"deleted": func(s *spoke) { s.must(s.client.Delete(s.t.Context(), s.tracker("db"))) },
-		"emptied": func(s *spoke) { s.must(s.patchTracker("db", `{"spec":{"resources":null}}`)) },
+		"deleted": func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("db"))) },
+		"emptied": func(s *spoke) { testkit.Must(s.t, s.patchTracker("db", `{"spec":{"resources":null}}`)) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpokeWithAgent(t, agent.Options{})

@@ -16,6 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/tracker"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -44,7 +45,7 @@ outputs: [
 func (s *spoke) ledger(name string) *tracker.Ledger {
 	s.t.Helper()
 	ledger, err := tracker.Read(context.Background(), s.client, object.Owner{Namespace: s.ns, Name: name})
-	s.must(err)
+	testkit.Must(s.t, err)
 	return ledger
 }
 
@@ -52,7 +53,7 @@ func (s *spoke) configs() int {
 	s.t.Helper()
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("ConfigMapList"))
-	s.must(s.client.List(context.Background(), list, client.InNamespace(s.ns), client.HasLabels{corev1alpha1.ComponentUIDLabel}))
+	testkit.Must(s.t, s.client.List(context.Background(), list, client.InNamespace(s.ns), client.HasLabels{corev1alpha1.ComponentUIDLabel}))
 	return len(list.Items)
 }
 
@@ -94,7 +95,7 @@ func TestNoSecretGetsIntoTrackers(t *testing.T) {
 		}
 		decoded := pretty(s.ledger(name))
 		encoded, err := json.Marshal(s.tracker(name))
-		s.must(err)
+		testkit.Must(s.t, err)
 		for _, text := range []string{decoded, string(encoded)} {
 			if !strings.Contains(text, name) || strings.Contains(text, marker) {
 				t.Errorf("the tracker has what a Secret holds: %s", text)
@@ -115,8 +116,8 @@ func TestTrackerEntryRemovedByHandIsRecordedAgain(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 	s.awaitHealth("app", "r1", true)
-	s.must(s.patchTracker("app", `{"spec":{"resources":null}}`))
-	s.eventually("both are recorded again", func() string {
+	testkit.Must(s.t, s.patchTracker("app", `{"spec":{"resources":null}}`))
+	testkit.Until(s.t, patience, "both are recorded again", func() string {
 		if n := len(s.tracker("app").Spec.Resources); n != 2 {
 			return fmt.Sprintf("%d are", n)
 		}
@@ -132,10 +133,10 @@ func TestTrackerEntryAddedByHandDeletesNothingForeign(t *testing.T) {
 	s.create(s.component("other", "r1", configDefinition(), `{"names":["a"]}`))
 	s.awaitHealth("app", "r1", true)
 	s.awaitHealth("other", "r1", true)
-	s.must(s.patchTracker("app", fmt.Sprintf(`{"spec":{"resources":[{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"app-a"},
+	testkit.Must(s.t, s.patchTracker("app", fmt.Sprintf(`{"spec":{"resources":[{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"app-a"},
 		{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"foreign"},{"version":"v1","kind":"ConfigMap","namespace":%[1]q,"name":"other-a"},
 		{"group":"example.com","version":"v1","kind":"Unheard","name":"x"}]}}`, s.ns)))
-	s.eventually("what is not the Component's leaves its tracker", func() string {
+	testkit.Until(s.t, patience, "what is not the Component's leaves its tracker", func() string {
 		if n := len(s.tracker("app").Spec.Resources); n != 1 {
 			return fmt.Sprintf("it has %d", n)
 		}
@@ -154,16 +155,16 @@ func TestDamagedTrackerIsRebuilt(t *testing.T) {
 	s.create(s.component("app", "r1", configDefinition(), `{"names":["a","b"]}`))
 	s.awaitHealth("app", "r1", true)
 	want := s.tracker("app").Spec
-	s.must(s.patchTracker("app", `{"spec":{"resources":null,"compressed":"aGVsbG8="}}`))
-	s.eventually("the tracker is as before", func() string {
+	testkit.Must(s.t, s.patchTracker("app", `{"spec":{"resources":null,"compressed":"aGVsbG8="}}`))
+	testkit.Until(s.t, patience, "the tracker is as before", func() string {
 		if now := s.tracker("app").Spec; len(now.Resources) != 2 || len(now.Compressed) != 0 || now.RenderHash != want.RenderHash {
 			return pretty(now)
 		}
 		return ""
 	})
-	s.eventually("an event tells of it", func() string {
+	testkit.Until(s.t, patience, "an event tells of it", func() string {
 		events := &corev1.EventList{}
-		s.must(s.client.List(t.Context(), events, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(t.Context(), events, client.InNamespace(s.ns)))
 		for _, event := range events.Items {
 			if event.Reason == condition.ReasonTrackerRebuilt && strings.Contains(event.Message, s.ns+".app: spec.compressed: it is not gzip") {
 				return ""
@@ -179,11 +180,11 @@ func TestDamagedTrackerIsRebuilt(t *testing.T) {
 // Whatever becomes of the tracker while nobody looks, what the agent applied is found again, and nothing that only looks like it.
 func TestWhatATrackerForgetsIsFoundAgain(t *testing.T) {
 	for name, forget := range map[string]func(*spoke){
-		"deleted": func(s *spoke) { s.must(s.client.Delete(s.t.Context(), s.tracker("app"))) },
+		"deleted": func(s *spoke) { testkit.Must(s.t, s.client.Delete(s.t.Context(), s.tracker("app"))) },
 		"emptied": func(s *spoke) {
 			ledger := s.tracker("app")
 			ledger.Spec.Resources = nil
-			s.must(s.client.Update(s.t.Context(), ledger))
+			testkit.Must(s.t, s.client.Update(s.t.Context(), ledger))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -200,14 +201,14 @@ func TestWhatATrackerForgetsIsFoundAgain(t *testing.T) {
 			s.dispatch("app", "r2", `{"names":["a"]}`)
 			s.restartAgent()
 			s.awaitHealth("app", "r2", true)
-			s.eventually("what is not rendered any more is gone", func() string {
+			testkit.Until(s.t, patience, "what is not rendered any more is gone", func() string {
 				if s.object("v1", "ConfigMap", "app-b") != nil {
 					return "it is there"
 				}
 				return ""
 			})
 			forget(s)
-			s.must(s.client.Delete(t.Context(), s.get("app")))
+			testkit.Must(s.t, s.client.Delete(t.Context(), s.get("app")))
 			s.awaitGone("app")
 			if s.object("v1", "ConfigMap", "app-a") != nil {
 				t.Error("what the forgotten tracker named is left")
@@ -227,7 +228,7 @@ func TestWhatIsFoundAgainIsKeptAsItWas(t *testing.T) {
 	s.create(s.component("app", "r1", objectsDefinition(), objectsOf(t, kept, configMap("beside", "a"))))
 	s.awaitHealth("app", "r1", true)
 	s.stopAgent()
-	s.must(s.client.Delete(t.Context(), s.tracker("app")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.tracker("app")))
 	s.dispatch("app", "r2", objectsOf(t, configMap("beside", "b")))
 	s.restartAgent()
 	s.awaitHealth("app", "r2", true)
@@ -257,11 +258,11 @@ func TestFinalizerOnTrackerDoesNoHarm(t *testing.T) {
 	for _, revision := range []string{"r1", "r2"} {
 		s.create(s.component("app", revision, configDefinition(), `{"names":["a"]}`))
 		s.awaitHealth("app", revision, true)
-		s.must(s.patchTracker("app", `{"metadata":{"finalizers":["example.com/hold"]}}`))
+		testkit.Must(s.t, s.patchTracker("app", `{"metadata":{"finalizers":["example.com/hold"]}}`))
 		s.deleteComponent("app")
 		if s.object("v1", "ConfigMap", "app-a") != nil {
 			t.Error("the object is left behind")
 		}
 	}
-	s.must(s.patchTracker("app", `{"metadata":{"finalizers":null}}`))
+	testkit.Must(s.t, s.patchTracker("app", `{"metadata":{"finalizers":null}}`))
 }

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -63,8 +64,8 @@ func TestTraitsOfAStandaloneComponent(t *testing.T) {
 	t.Log("a changed trait definition reaches the Component")
 	before := during.DeepCopy()
 	during.Spec.Files["template.cue"] = strings.Replace(stamp, "stamp:", "mark:", 1)
-	s.must(s.client.Patch(t.Context(), during, client.MergeFrom(before)))
-	s.eventually("the ConfigMap has the new field", func() string {
+	testkit.Must(s.t, s.client.Patch(t.Context(), during, client.MergeFrom(before)))
+	testkit.Until(s.t, patience, "the ConfigMap has the new field", func() string {
 		if got := s.configData("app-config"); got["mark"] != "one" || got["stamp"] != "" {
 			return pretty(got)
 		}
@@ -80,17 +81,17 @@ func TestTraitsOfAStandaloneComponent(t *testing.T) {
 		t.Error("what the post trait added is gone")
 	}
 	s.edit("app", func(c *corev1alpha1.Component) { c.Spec.Traits = c.Spec.Traits[:2] })
-	s.eventually("what the post trait added is gone", func() string {
+	testkit.Until(s.t, patience, "what the post trait added is gone", func() string {
 		if s.configData("app-after") != nil {
 			return "it is still there"
 		}
 		return ""
 	})
 	for _, one := range []*corev1alpha1.TraitDefinition{pre, during, post} {
-		s.must(s.client.Delete(t.Context(), one))
+		testkit.Must(s.t, s.client.Delete(t.Context(), one))
 	}
 	s.awaitReason("app", condition.Rendered, condition.ReasonDefinitionNotFound)
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
 func TestTraitsOfADispatchedComponent(t *testing.T) {

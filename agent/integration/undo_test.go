@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -28,8 +29,8 @@ func TestDeletionRunsItsStepsAroundTheObjects(t *testing.T) {
 	s.create(s.component("db", "r1", def, `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
 	s.calls().take()
-	s.must(s.client.Delete(t.Context(), s.get("db")))
-	s.eventually("the object waits for its finalizer", func() string {
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
+	testkit.Until(s.t, patience, "the object waits for its finalizer", func() string {
 		waiting := s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
 		if strings.Contains(waiting.Message, "example.com/hold") {
 			return ""
@@ -82,7 +83,7 @@ func (s *spoke) installed(name string, create, undo string) *corev1alpha1.Compon
 func TestADefinitionThatIsGoneOrBrokenBlocksNoDeletion(t *testing.T) {
 	s := newSpoke(t)
 	gone := s.installed("gone", "", job("undo", `"down"`))
-	s.must(s.client.Delete(t.Context(), gone))
+	testkit.Must(s.t, s.client.Delete(t.Context(), gone))
 	s.awaitReason("gone", condition.Rendered, condition.ReasonDefinitionNotFound)
 	s.deleteComponent("gone")
 
@@ -90,7 +91,7 @@ func TestADefinitionThatIsGoneOrBrokenBlocksNoDeletion(t *testing.T) {
 	s.patchDefinition(broken, "outputs: [{name: nothing}]")
 	s.awaitReason("broken", condition.Rendered, condition.ReasonDefinitionInvalid)
 	s.deleteComponent("broken")
-	s.must(s.client.Delete(t.Context(), broken))
+	testkit.Must(s.t, s.client.Delete(t.Context(), broken))
 
 	never := s.component("never", "r1", flow("", job("undo", `"down"`)), `{"text":{"fromDependency":"nobody.text"}}`)
 	s.create(never)
@@ -109,7 +110,7 @@ func TestAFailedDeletionHoldsTheComponent(t *testing.T) {
 	const failing = `{type: "run-job", name: "broken"}`
 	s := newSpoke(t)
 	def := s.installed("db", "", failing)
-	s.must(s.client.Delete(t.Context(), s.get("db")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	failed := s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowFailed)
 	s.awaitReason("db", condition.Ready, condition.ReasonWorkflowFailed)
 	for _, part := range []string{"step broken failed", "wheel workflow restart component db", "wheel workflow terminate component db"} {
@@ -121,25 +122,25 @@ func TestAFailedDeletionHoldsTheComponent(t *testing.T) {
 		t.Error("the object is gone, though a step before its deletion failed")
 	}
 	s.ask("db", "restart/1")
-	s.eventually("the request was acted upon", func() string { return cmp.Diff("restart/1", s.get("db").Status.WorkflowRequest) })
+	testkit.Until(s.t, patience, "the request was acted upon", func() string { return cmp.Diff("restart/1", s.get("db").Status.WorkflowRequest) })
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowFailed)
 	s.ask("db", "terminate/2")
 	s.awaitGone("db")
 	if s.configData("db-config") != nil {
 		t.Error("the object is left behind")
 	}
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 
 	t.Log("a definition that is mended lets the deletion go on")
 	def = s.installed("again", "", failing)
-	s.must(s.client.Delete(t.Context(), s.get("again")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("again")))
 	s.awaitReason("again", condition.Workflow, condition.ReasonWorkflowFailed)
 	before := def.DeepCopy()
 	def.Spec.Files["workflow.cue"] = flow("", job("undo", `"down"`)).Files["workflow.cue"]
-	s.must(s.client.Patch(t.Context(), def, client.MergeFrom(before)))
+	testkit.Must(s.t, s.client.Patch(t.Context(), def, client.MergeFrom(before)))
 	s.awaitGone("again")
 	s.wantJobs(map[string]int{"undo": 1})
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
 // A definition that takes too much may be fine on a machine that has more time.
@@ -152,9 +153,9 @@ func TestADeletionWaitsForADefinitionThatTakesTooMuch(t *testing.T) {
 	def.Spec.Files["workflow.cue"] = `import "list"
 let many = list.Range(0, 2000, 1)
 workflow: delete: [for a in many for b in many for c in many if a+b+c < 0 {type: "suspend"}]`
-	s.must(s.client.Patch(t.Context(), def, client.MergeFrom(before)))
-	s.must(s.client.Delete(t.Context(), s.get("db")))
-	s.eventually("the way out is told", func() string {
+	testkit.Must(s.t, s.client.Patch(t.Context(), def, client.MergeFrom(before)))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
+	testkit.Until(s.t, patience, "the way out is told", func() string {
 		if waits := s.awaitReason("db", condition.Ready, condition.ReasonDeleting); !strings.Contains(waits.Message, "wheel workflow terminate component db") {
 			return waits.Message
 		}
@@ -165,7 +166,7 @@ workflow: delete: [for a in many for b in many for c in many if a+b+c < 0 {type:
 	}
 	s.ask("db", "terminate/1")
 	s.awaitGone("db")
-	s.must(s.client.Delete(t.Context(), def))
+	testkit.Must(s.t, s.client.Delete(t.Context(), def))
 }
 
 // A namespace that goes takes no new objects, so that a Job for the deletion could never be made.
@@ -173,7 +174,7 @@ func TestAWorkflowDoesNotHoldItsNamespace(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("db", "r1", flow("", job("undo", `"down"`)), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
-	s.must(s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
+	testkit.Must(s.t, s.client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.ns}}))
 	s.awaitGone("db")
 }
 
@@ -183,9 +184,9 @@ func TestAJobThatHoldsUpADeletionGoesWithItsWorkflow(t *testing.T) {
 	stuck := `{type: "run-job", properties: {image: "tool:1", resources: requests: cpu: "9000"}}`
 	s.create(s.component("db", "r1", flow(`{type: "dispatch"}`, stuck), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
-	s.must(s.client.Delete(t.Context(), s.get("db")))
+	testkit.Must(s.t, s.client.Delete(t.Context(), s.get("db")))
 	s.awaitReason("db", condition.Workflow, condition.ReasonWorkflowRunning)
-	s.eventually("the Job is there", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
+	testkit.Until(s.t, patience, "the Job is there", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
 	s.ask("db", "terminate/1")
 	s.awaitGone("db")
 	s.wantJobs(map[string]int{})

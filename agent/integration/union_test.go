@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -215,7 +216,7 @@ func TestWhatWasMadeByHandIsTakenOverAndChangedInOneStep(t *testing.T) {
 				t.Fatal(err)
 			}
 			before.SetNamespace(s.ns)
-			s.must(s.client.Create(t.Context(), before, client.FieldOwner(manager)))
+			testkit.Must(s.t, s.client.Create(t.Context(), before, client.FieldOwner(manager)))
 			s.create(s.component("app", "r1", objectsDefinition(), objectsOf(t, service("ports: [{name: http, port: 8080}]"))))
 			s.awaitHealth("app", "r1", true)
 			live := s.object("v1", "Service", "changed")

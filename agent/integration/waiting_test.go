@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -26,7 +27,7 @@ func TestWhatWaitsForItsUserIsHealthy(t *testing.T) {
 			Provisioner: "example.com/none", VolumeBindingMode: ptr.To(mode),
 		}
 		s.create(class)
-		t.Cleanup(func() { s.must(s.client.Delete(context.Background(), class)) })
+		t.Cleanup(func() { testkit.Must(s.t, s.client.Delete(context.Background(), class)) })
 	}
 	claim := func(class string) string {
 		return fmt.Sprintf(`{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: disk},
@@ -56,9 +57,9 @@ func TestTheConditionNamesWhyAPodDoesNotStart(t *testing.T) {
 	s := newSpoke(t)
 	s.create(s.component("web", "r1", inline("frozen", frozen), `{"image":"nowhere.example.com/app:1","freeze":true}`))
 	var pod corev1.Pod
-	s.eventually("there is a pod", func() string {
+	testkit.Until(s.t, patience, "there is a pod", func() string {
 		pods := &corev1.PodList{}
-		s.must(s.client.List(t.Context(), pods, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(t.Context(), pods, client.InNamespace(s.ns)))
 		if len(pods.Items) == 0 {
 			return "none"
 		}
@@ -70,9 +71,9 @@ func TestTheConditionNamesWhyAPodDoesNotStart(t *testing.T) {
 		Name: "main", Image: "nowhere.example.com/app:1",
 		State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff", Message: "no such host"}},
 	}}
-	s.must(s.client.Status().Patch(t.Context(), &pod, client.MergeFrom(before)))
+	testkit.Must(s.t, s.client.Status().Patch(t.Context(), &pod, client.MergeFrom(before)))
 	for _, typ := range []string{condition.Healthy, condition.Ready} {
-		s.eventually("condition "+typ+" names the reason", func() string {
+		testkit.Until(s.t, patience, "condition "+typ+" names the reason", func() string {
 			for _, one := range s.get("web").Status.Conditions {
 				if one.Type == typ && strings.Contains(one.Message, "ImagePullBackOff") && strings.Contains(one.Message, pod.Name) {
 					return ""

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -29,7 +30,7 @@ func TestAFailedStepIsTold(t *testing.T) {
 
 	t.Log("what was dispatched is looked after")
 	s.patch("v1", "ConfigMap", "db-config", `{"data":{"text":"drifted"}}`)
-	s.eventually("the drift is corrected", func() string { return cmp.Diff("a", s.configData("db-config")["text"]) })
+	testkit.Until(s.t, patience, "the drift is corrected", func() string { return cmp.Diff("a", s.configData("db-config")["text"]) })
 
 	t.Log("a new revision tries again, though it asks for the same")
 	s.dispatch("db", "r2", `{"text":"a","fail":true}`)
@@ -82,7 +83,7 @@ func TestANewRevisionSupersedesARunningEvent(t *testing.T) {
 	t.Log("a definition without a workflow ends the one before: its Job, which no node can run, never will")
 	stuck := `{type: "run-job", properties: {image: "tool:1", resources: requests: cpu: "9000"}}`
 	s.create(s.component("plain", "p1", flow(stuck, ""), `{"text":"a"}`))
-	s.eventually("the Job is there", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
+	testkit.Until(s.t, patience, "the Job is there", func() string { return cmp.Diff(1, len(s.jobs()["run-job"])) })
 	s.edit("plain", func(component *corev1alpha1.Component) {
 		component.Spec.Revision, component.Spec.Properties.Raw = "p2", []byte(`{"text":1}`)
 		delete(component.Spec.DefinitionSnapshot.Files, "workflow.cue")
@@ -91,7 +92,7 @@ func TestANewRevisionSupersedesARunningEvent(t *testing.T) {
 	s.wantJobs(map[string]int{"migrate": 1, "run-job": 1}) // what cannot begin ends nothing
 	s.dispatch("plain", "p3", `{"text":"a"}`)
 	s.awaitHealth("plain", "p3", true)
-	s.eventually("the Job is gone", func() string { return cmp.Diff(0, len(s.jobs()["run-job"])) })
+	testkit.Until(s.t, patience, "the Job is gone", func() string { return cmp.Diff(0, len(s.jobs()["run-job"])) })
 	if run := string(s.get("plain").Status.WorkflowRun.Raw); !strings.Contains(run, `"phase":"terminated"`) {
 		t.Errorf("the workflow is not over: %s", run)
 	}

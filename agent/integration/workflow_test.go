@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -45,7 +46,7 @@ func flow(create, undo string) definition.Definition {
 func (s *spoke) jobs() map[string][]batchv1.Job {
 	s.t.Helper()
 	list := &batchv1.JobList{}
-	s.must(s.client.List(s.t.Context(), list, client.InNamespace(s.ns)))
+	testkit.Must(s.t, s.client.List(s.t.Context(), list, client.InNamespace(s.ns)))
 	jobs := map[string][]batchv1.Job{}
 	for _, one := range list.Items {
 		step := one.Annotations["workflow.wheelwright.dev/step"]
@@ -100,7 +101,7 @@ func TestAWorkflowRunsOncePerEvent(t *testing.T) {
 	s.awaitHealth("db", "r2", true)
 	s.restartAgent()
 	s.patch("v1", "ConfigMap", "db-config", `{"data":{"job":"drifted"}}`)
-	s.eventually("the drift is corrected", func() string {
+	testkit.Until(s.t, patience, "the drift is corrected", func() string {
 		return cmp.Diff(map[string]string{"text": "a", "event": "create", "job": first, "late": "a"}, s.configData("db-config"))
 	})
 	s.wantJobs(map[string]int{"migrate": 1})
@@ -180,7 +181,7 @@ apply: kube.#Apply & {$params: value: {
 	s.create(s.component("db", "r1", flow(fmt.Sprintf(`{type: %q, properties: text: context.params.target.text}`, step.Name), ""), `{"text":"a"}`))
 	s.awaitHealth("db", "r1", true)
 	s.wantConfig("db-note", map[string]string{"text": "a"})
-	s.must(s.client.Delete(t.Context(), step))
+	testkit.Must(s.t, s.client.Delete(t.Context(), step))
 }
 
 // A migration must not begin before the database that it is for is there.

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -19,7 +20,7 @@ import (
 func (s *spoke) createRun(name, steps string) {
 	s.t.Helper()
 	run := &corev1alpha1.WorkflowRun{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: name}}
-	s.must(yaml.UnmarshalStrict([]byte(steps), &run.Spec.Steps))
+	testkit.Must(s.t, yaml.UnmarshalStrict([]byte(steps), &run.Spec.Steps))
 	s.create(run)
 }
 
@@ -27,7 +28,7 @@ func (s *spoke) createRun(name, steps string) {
 func (s *spoke) awaitRun(name, reason, text string) *corev1alpha1.WorkflowRun {
 	s.t.Helper()
 	run := &corev1alpha1.WorkflowRun{}
-	s.eventually(fmt.Sprintf("WorkflowRun %s has reason %s and says %q", name, reason, text), func() string {
+	testkit.Until(s.t, patience, fmt.Sprintf("WorkflowRun %s has reason %s and says %q", name, reason, text), func() string {
 		if err := s.client.Get(s.t.Context(), client.ObjectKey{Namespace: s.ns, Name: name}, run); err != nil {
 			return err.Error()
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -15,12 +16,6 @@ func TestASplitLedgerIsMerged(t *testing.T) {
 		indexes []int
 	}{"Whole": {3, []int{0, 1, 2}}, "PartMissing": {4, []int{0, 2, 3}}, "CountPruned": {0, []int{0, 1, 2}}} {
 		t.Run(name, func(t *testing.T) {
-			must := func(err error) {
-				t.Helper()
-				if err != nil {
-					t.Fatal(err)
-				}
-			}
 			spokeClient := newLaggingClient(t)
 			var want []corev1alpha1.TrackedResource
 			for _, index := range c.indexes {
@@ -29,16 +24,16 @@ func TestASplitLedgerIsMerged(t *testing.T) {
 				if part.Name = partName(owner, index); index == 0 {
 					part.Name, part.Spec.Parts = Name(owner), c.parts
 				}
-				must(spokeClient.Create(t.Context(), part))
+				testkit.Must(t, spokeClient.Create(t.Context(), part))
 				want = append(want, part.Spec.Resources...)
 			}
 			store := NewStore(spokeClient)
 			ledger, err := store.Load(t.Context(), owner)
-			must(err)
+			testkit.Must(t, err)
 			_, err = store.Record(t.Context(), owner, ledger, Wanted{})
-			must(err)
+			testkit.Must(t, err)
 			left := &corev1alpha1.ResourceTrackerList{}
-			must(spokeClient.List(t.Context(), left))
+			testkit.Must(t, spokeClient.List(t.Context(), left))
 			if len(left.Items) != 1 || left.Items[0].Spec.Parts != 0 || !cmp.Equal(want, left.Items[0].Spec.Resources) {
 				t.Errorf("got %+v, want one tracker with %v", left.Items, want)
 			}

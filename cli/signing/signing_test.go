@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/keys"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -25,7 +26,7 @@ func TestRotate(t *testing.T) {
 	w := newWorld(t, "dev-eu", "prod-eu", "prod-us-away")
 	before := w.ring()
 	hub := w.hub()
-	w.must(hub.Rotate(t.Context()))
+	testkit.Must(w.t, hub.Rotate(t.Context()))
 	hub.Steps.Close()
 	ring := w.ring()
 	if ring.Signing.ID() == before.Signing.ID() || ring.Next != nil || ring.Former != nil || len(ring.Retired) != 1 {
@@ -47,7 +48,7 @@ func TestRotate(t *testing.T) {
 // Whenever it is interrupted, the next one goes on, and there is one new key at the end and not two.
 func TestRotateGoesOnWhereItWasInterrupted(t *testing.T) {
 	whole := newWorld(t, "dev-eu")
-	whole.must(whole.hub().Rotate(t.Context()))
+	testkit.Must(whole.t, whole.hub().Rotate(t.Context()))
 	for at := 1; at <= whole.calls; at++ {
 		t.Run(fmt.Sprint(at), func(t *testing.T) {
 			w := newWorld(t, "dev-eu")
@@ -63,7 +64,7 @@ func TestRotateGoesOnWhereItWasInterrupted(t *testing.T) {
 				t.Error("it was not interrupted")
 			}
 			rotated := len(w.ring().Retired)
-			w.must(hub.Rotate(t.Context()))
+			testkit.Must(w.t, hub.Rotate(t.Context()))
 			if ring := w.ring(); len(ring.Retired) != 1+rotated || ring.Former != nil || ring.Next != nil {
 				t.Errorf("after a rotation that had ended %d the keys are %+v", rotated, ring)
 			}
@@ -76,14 +77,14 @@ func TestRotateTellsThatItOnlyWentOn(t *testing.T) {
 	w := newWorld(t, "dev-eu")
 	for _, next := range []func(*sign.Ring) *sign.Ring{func(ring *sign.Ring) *sign.Ring { return ring.Prepare(sign.NewPrivateKey()) }, (*sign.Ring).Promote} {
 		_, err := keys.Change(t.Context(), w.api, namespace, next)
-		w.must(err)
+		testkit.Must(w.t, err)
 		for w.act() {
 		}
 	}
 	for _, want := range []bool{true, false} {
 		w.out.Reset()
 		hub := w.hub()
-		w.must(hub.Rotate(t.Context()))
+		testkit.Must(w.t, hub.Rotate(t.Context()))
 		hub.Steps.Close()
 		if got := strings.Contains(w.out.String(), "This completed an earlier rotation."); got != want {
 			t.Errorf("it says so: %t, want %t\n%s", got, want, w.out.String())
@@ -95,22 +96,22 @@ func TestRotateTellsThatItOnlyWentOn(t *testing.T) {
 func TestRotateDoesNotWaitForDeletions(t *testing.T) {
 	w := newWorld(t, "dev-eu")
 	shop := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "shop", UID: "1", Finalizers: []string{"example.com/stuck"}}}
-	w.must(w.api.Create(t.Context(), shop))
-	w.must(w.api.Delete(t.Context(), shop))
+	testkit.Must(w.t, w.api.Create(t.Context(), shop))
+	testkit.Must(w.t, w.api.Delete(t.Context(), shop))
 	for _, name := range []string{"web", "api"} {
 		work := &workv1.ManifestWork{}
-		w.must(w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: name}, work))
+		testkit.Must(w.t, w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: name}, work))
 		work.Labels[dispatch.OwnerUIDLabel], work.Finalizers = string(shop.UID), shop.Finalizers
-		w.must(w.api.Update(t.Context(), work))
+		testkit.Must(w.t, w.api.Update(t.Context(), work))
 		if name == "web" { // api goes after it
-			w.must(w.api.Delete(t.Context(), work))
+			testkit.Must(w.t, w.api.Delete(t.Context(), work))
 		}
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	hub := w.hub()
 	defer hub.Steps.Close()
-	w.must(hub.Rotate(ctx))
+	testkit.Must(w.t, hub.Rotate(ctx))
 	if ring := w.ring(); len(ring.Retired) != 1 {
 		t.Errorf("the keys are %+v", ring)
 	}
@@ -121,15 +122,15 @@ func TestRotateWaitsForAClusterWhoseAgentIsBeingUpdated(t *testing.T) {
 	w := newWorld(t, "dev-eu")
 	w.before = func(int) {
 		addon := &addonv1alpha1.ManagedClusterAddOn{}
-		w.must(w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: dispatch.AddonName}, addon))
+		testkit.Must(w.t, w.api.Get(t.Context(), client.ObjectKey{Namespace: "dev-eu", Name: dispatch.AddonName}, addon))
 		if w.ring().Next != nil {
 			addon.Status.Conditions[0].Status = metav1.ConditionFalse
-			w.must(w.api.Update(t.Context(), addon))
+			testkit.Must(w.t, w.api.Update(t.Context(), addon))
 		}
 	}
 	hub := w.hub()
 	defer hub.Steps.Close()
-	w.must(hub.Rotate(t.Context()))
+	testkit.Must(w.t, hub.Rotate(t.Context()))
 	if left, err := hub.works(t.Context(), w.ring().SigningEpoch()); err != nil || len(left) > 0 {
 		t.Errorf("the key was retired before %d works were re-signed (%v)", len(left), err)
 	}
@@ -138,18 +139,18 @@ func TestRotateWaitsForAClusterWhoseAgentIsBeingUpdated(t *testing.T) {
 func TestRotateWaitsForTheSecretsOfUnreachableClusters(t *testing.T) {
 	w := newWorld(t, "dev-eu", "prod-us-away")
 	secret, key := &workv1.ManifestWork{}, client.ObjectKey{Namespace: "prod-us-away", Name: "web"} // the last that the world re-signs
-	w.must(w.api.Get(t.Context(), key, secret))
+	testkit.Must(w.t, w.api.Get(t.Context(), key, secret))
 	secret.Labels[dispatch.OwnerUIDLabel], secret.Annotations[dispatch.OwnerAnnotation] = "secret-1", dispatch.SecretOwner+"/shop/db"
-	w.must(w.api.Update(t.Context(), secret))
+	testkit.Must(w.t, w.api.Update(t.Context(), secret))
 	w.before = func(int) {
-		w.must(w.api.Get(t.Context(), key, secret))
+		testkit.Must(w.t, w.api.Get(t.Context(), key, secret))
 		if ring := w.ring(); len(ring.Retired) > 0 && dispatch.SigningEpochOf(secret) != ring.SigningEpoch() {
 			t.Fatal("the key was retired before the Secret was re-signed")
 		}
 	}
 	hub := w.hub()
 	defer hub.Steps.Close()
-	w.must(hub.Rotate(t.Context()))
+	testkit.Must(w.t, hub.Rotate(t.Context()))
 }
 
 // Two people who rotate at once get one new key, and both wait for it.
@@ -160,12 +161,12 @@ func TestWhoRotatesTogetherGetsOneKey(t *testing.T) {
 	w.before = func(int) {
 		if w.ring().Next != nil { // the first one has drawn a key, and looks who trusts it
 			w.before = func(int) {}
-			w.must(other.Rotate(t.Context()))
+			testkit.Must(w.t, other.Rotate(t.Context()))
 		}
 	}
 	hub := w.hub()
 	defer hub.Steps.Close()
-	w.must(hub.Rotate(t.Context()))
+	testkit.Must(w.t, hub.Rotate(t.Context()))
 	if ring := w.ring(); len(ring.Retired) != 1 || ring.Former != nil || ring.Next != nil {
 		t.Errorf("the keys are %+v", ring)
 	}
@@ -178,7 +179,7 @@ func TestKeysTellWhatEachIsFor(t *testing.T) {
 	w.idle = true
 	change := func(next func(*sign.Ring) *sign.Ring) *sign.Ring {
 		ring, err := keys.Change(t.Context(), w.api, namespace, next)
-		w.must(err)
+		testkit.Must(w.t, err)
 		return ring
 	}
 	want := func(want ...Key) {
@@ -196,7 +197,7 @@ func TestKeysTellWhatEachIsFor(t *testing.T) {
 	change((*sign.Ring).Retire)
 	want(Key{second, UseSigns, 0}, Key{first, UseNone, 2})
 	var out bytes.Buffer
-	w.must(Print(&out, []Key{{first, UseSigns, 2}}))
+	testkit.Must(w.t, Print(&out, []Key{{first, UseSigns, 2}}))
 	if got, want := strings.Fields(out.String()), []string{"KEY", "USE", "WORKS", first, UseSigns, "2"}; !slices.Equal(got, want) {
 		t.Errorf("printed %q", got)
 	}
@@ -207,7 +208,7 @@ func TestResign(t *testing.T) {
 	before := w.ring()
 	hub := w.hub()
 	defer hub.Steps.Close()
-	w.must(hub.Resign(t.Context()))
+	testkit.Must(w.t, hub.Resign(t.Context()))
 	w.check()
 	if ring := w.ring(); ring.SigningEpoch() == before.SigningEpoch() || ring.Signing.ID() != before.Signing.ID() {
 		t.Errorf("the keys are %+v", ring)

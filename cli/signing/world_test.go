@@ -25,6 +25,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/keys"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -62,17 +63,10 @@ func newWorld(t *testing.T, clusters ...string) *world {
 	return w
 }
 
-func (w *world) must(err error) {
-	w.t.Helper()
-	if err != nil {
-		w.t.Fatal(err)
-	}
-}
-
 func (w *world) ring() *sign.Ring {
 	w.t.Helper()
 	ring, err := keys.Read(context.Background(), w.api, namespace)
-	w.must(err)
+	testkit.Must(w.t, err)
 	return ring
 }
 
@@ -85,12 +79,12 @@ func (w *world) join(cluster string) {
 	}
 	joined := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: cluster}}
 	joined.Status.Conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: status}}
-	w.must(w.api.Create(w.t.Context(), joined))
+	testkit.Must(w.t, w.api.Create(w.t.Context(), joined))
 	addon := &addonv1alpha1.ManagedClusterAddOn{
 		ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: dispatch.AddonName, Finalizers: []string{dispatch.AddonFinalizer}},
 	}
 	addon.Status.Conditions = []metav1.Condition{{Type: addonv1alpha1.ManagedClusterAddOnManifestApplied, Status: metav1.ConditionTrue}}
-	w.must(w.api.Create(w.t.Context(), addon))
+	testkit.Must(w.t, w.api.Create(w.t.Context(), addon))
 	w.work(cluster, "addon-wheelwright-deploy-0", addonv1alpha1.AddonLabelKey, dispatch.AddonName)
 	for _, name := range []string{"web", "api"} {
 		w.work(cluster, name, dispatch.KindLabel, dispatch.KindObject)
@@ -107,22 +101,22 @@ func (w *world) work(cluster, name, label, value string) {
 	if label == addonv1alpha1.AddonLabelKey {
 		delete(work.Labels, dispatch.SigningEpochLabel)
 	}
-	w.must(w.api.Create(w.t.Context(), work))
+	testkit.Must(w.t, w.api.Create(w.t.Context(), work))
 }
 
 // act does the next thing that the hub's manager and the work agents would do, keys first, and tells whether there was any.
 func (w *world) act() bool {
 	w.t.Helper()
 	ring, works := w.ring(), &workv1.ManifestWorkList{}
-	w.must(w.api.List(context.Background(), works))
+	testkit.Must(w.t, w.api.List(context.Background(), works))
 	published, err := ring.Publish()
-	w.must(err)
+	testkit.Must(w.t, err)
 	encoded, err := sign.Encode(published)
-	w.must(err)
+	testkit.Must(w.t, err)
 	config, err := json.Marshal(&corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{Kind: "ConfigMap"}, ObjectMeta: metav1.ObjectMeta{Name: trust.DeliveredKeys}, Data: map[string]string{trust.KeysEntry: encoded},
 	})
-	w.must(err)
+	testkit.Must(w.t, err)
 	slices.SortStableFunc(works.Items, func(a, b workv1.ManifestWork) int {
 		return strings.Compare(a.Labels[dispatch.KindLabel], b.Labels[dispatch.KindLabel])
 	})
@@ -139,7 +133,7 @@ func (w *world) act() bool {
 		default:
 			continue
 		}
-		w.must(w.api.Update(context.Background(), work))
+		testkit.Must(w.t, w.api.Update(context.Background(), work))
 		return true
 	}
 	return false
@@ -175,7 +169,7 @@ func (w *world) hub() Hub {
 func (w *world) check() {
 	w.t.Helper()
 	works := &workv1.ManifestWorkList{}
-	w.must(w.api.List(context.Background(), works))
+	testkit.Must(w.t, w.api.List(context.Background(), works))
 	trusted := map[string][]string{}
 	for _, work := range works.Items {
 		for _, manifest := range work.Spec.Workload.Manifests {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -45,9 +46,9 @@ func (s *signing) must(err error) {
 
 func (s *signing) upgradeAgent() {
 	cluster := &clusterv1.ManagedCluster{}
-	s.must(s.api.Get(s.t.Context(), types.NamespacedName{Name: "dev-eu"}, cluster))
+	testkit.Must(s.t, s.api.Get(s.t.Context(), types.NamespacedName{Name: "dev-eu"}, cluster))
 	cluster.Status.ClusterClaims = []clusterv1.ManagedClusterClaim{{Name: capability.ClaimName, Value: capability.Claim()}}
-	s.must(s.api.Update(s.t.Context(), cluster))
+	testkit.Must(s.t, s.api.Update(s.t.Context(), cluster))
 }
 
 func (s *signing) component(name, image, source string) dispatch.Delivery {
@@ -58,7 +59,7 @@ func (s *signing) component(name, image, source string) dispatch.Delivery {
 			"definitionSnapshot": map[string]any{"name": "web", "files": map[string]any{"template.cue": source}},
 		},
 	}}, corev1alpha1.GroupVersion.WithResource("components"), "definitionSnapshot")
-	s.must(err)
+	testkit.Must(s.t, err)
 	d := delivery(s.t, "one", "")
 	d.Content, d.ShareDefinitions, d.Paced = content, true, true
 	return d
@@ -67,15 +68,15 @@ func (s *signing) component(name, image, source string) dispatch.Delivery {
 func (s *signing) deliver(deliveries ...dispatch.Delivery) {
 	s.t.Helper()
 	for _, d := range deliveries {
-		s.must(s.Deliver(s.t.Context(), d))
+		testkit.Must(s.t, s.Deliver(s.t.Context(), d))
 	}
 }
 
 // shared collects unused definitions, and returns the rest.
 func (s *signing) shared() []workv1.ManifestWork {
-	s.must(s.collect(s.t.Context(), chunkGroup{cluster: "dev-eu", namespace: "shop"}))
+	testkit.Must(s.t, s.collect(s.t.Context(), chunkGroup{cluster: "dev-eu", namespace: "shop"}))
 	list := &workv1.ManifestWorkList{}
-	s.must(s.api.List(s.t.Context(), list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk}))
+	testkit.Must(s.t, s.api.List(s.t.Context(), list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk}))
 	return list.Items
 }
 
@@ -113,11 +114,11 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 		t.Fatalf("%d works with definitions after %d writes", len(shared), s.writes)
 	}
 	component := &corev1alpha1.Component{}
-	s.must(json.Unmarshal(s.work(t, web).Spec.Workload.Manifests[0].Raw, component))
+	testkit.Must(s.t, json.Unmarshal(s.work(t, web).Spec.Workload.Manifests[0].Raw, component))
 	statement, err := sign.Unverified(component.Spec.Signed)
-	s.must(errors.Join(err, statement.DecodeSpec(&component.Spec)))
+	testkit.Must(s.t, errors.Join(err, statement.DecodeSpec(&component.Spec)))
 	snapshot, err := dispatch.OpenDefinitions(&shared[0], statement.Definitions)
-	s.must(err)
+	testkit.Must(s.t, err)
 	if len(component.Spec.DefinitionSnapshot.Files) > 0 || snapshot.Files["template.cue"] != source || !cmp.Equal(statement.Requires, []string{capability.SharedDefinitions}) {
 		t.Errorf("the statement requires %v and has %+v, and the chunk has %+v", statement.Requires, component.Spec.DefinitionSnapshot, snapshot)
 	}
@@ -125,7 +126,7 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 		t.Errorf("%d users (%v)", len(users), err)
 	}
 
-	s.must(s.api.Delete(t.Context(), &shared[0]))
+	testkit.Must(s.t, s.api.Delete(t.Context(), &shared[0]))
 	if reading, err := s.Read(t.Context(), web); err != nil || reading.Reason != dispatch.ReasonNotDispatched {
 		t.Errorf("without its definitions, it reads as %+v (%v)", reading, err)
 	}
@@ -133,12 +134,12 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 		t.Error("deleted definitions are not restored")
 	}
 
-	s.must(s.api.Delete(t.Context(), s.work(t, api)))
+	testkit.Must(s.t, s.api.Delete(t.Context(), s.work(t, api)))
 	web = s.component("shop-web", "1", "output: {}")
 	s.deliver(web)
 	work := s.work(t, web)
 	work.Generation++ // as the API server does
-	s.must(s.api.Update(t.Context(), work))
+	testkit.Must(s.t, s.api.Update(t.Context(), work))
 	if got := len(s.shared()); got != 2 {
 		t.Errorf("%d definitions while the cluster has the previous revision", got)
 	}
@@ -146,10 +147,10 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 		t.Error("unused definitions are kept")
 	}
 	_, err = s.Orphan(t.Context(), client.ObjectKeyFromObject(work))
-	if s.must(err); s.shared()[0].Spec.DeleteOption.PropagationPolicy != workv1.DeletePropagationPolicyTypeOrphan {
+	if testkit.Must(s.t, err); s.shared()[0].Spec.DeleteOption.PropagationPolicy != workv1.DeletePropagationPolicyTypeOrphan {
 		t.Error("an orphaned Component would lose its definitions")
 	}
-	if s.must(s.api.Delete(t.Context(), work)); len(s.shared()) != 0 {
+	if testkit.Must(s.t, s.api.Delete(t.Context(), work)); len(s.shared()) != 0 {
 		t.Error("definitions outlive their last Component")
 	}
 }

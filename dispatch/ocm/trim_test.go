@@ -10,6 +10,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func TestTrimmingChangesNoReading(t *testing.T) {
@@ -25,9 +26,9 @@ func TestTrimmingChangesNoReading(t *testing.T) {
 			one.Status, one.Message = metav1.ConditionFalse, "denied"
 		}
 		want, err := s.readWork(t.Context(), d, work, s.epoch())
-		s.must(err)
+		testkit.Must(s.t, err)
 		_, err = Trim(work)
-		s.must(err)
+		testkit.Must(s.t, err)
 		if got, err := s.readWork(t.Context(), d, work, s.epoch()); err != nil || got != want || (got.State == dispatch.Healthy) != (failed < 0) {
 			t.Errorf("condition %d: got %+v, want %+v (%v)", failed, got, want, err)
 		}

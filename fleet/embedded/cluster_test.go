@@ -13,6 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // One control plane serves all of this, in this order: its end is last.
@@ -49,7 +51,7 @@ func deployAndAwait(t *testing.T, client kubernetes.Interface, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		got, err := deployments.Get(t.Context(), name, metav1.GetOptions{})
 		if err != nil {
 			return err.Error()
@@ -71,7 +73,7 @@ func runJob(t *testing.T, client kubernetes.Interface) {
 	if _, err := jobs.Create(t.Context(), job, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		got, err := jobs.Get(t.Context(), "once", metav1.GetOptions{})
 		if err != nil {
 			return err.Error()
@@ -97,7 +99,7 @@ func deleteNamespace(t *testing.T, client kubernetes.Interface) {
 	if err := namespaces.Delete(t.Context(), "gone", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		got, err := namespaces.Get(t.Context(), "gone", metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return ""
@@ -121,7 +123,7 @@ func collectOwned(t *testing.T, client kubernetes.Interface) {
 	if err := configMaps.Delete(t.Context(), "owner", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		if _, err := configMaps.Get(t.Context(), "owned", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			return fmt.Sprintf("the owned object is still there: %v", err)
 		}
@@ -162,7 +164,7 @@ func useToken(t *testing.T, c *ControlPlane, admin kubernetes.Interface) {
 		t.Fatal(err)
 	}
 	// RBAC reads its rules through a cache, so that a new binding takes a moment.
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		if _, err := reader.CoreV1().ConfigMaps("default").List(ctx, metav1.ListOptions{}); err != nil {
 			return err.Error()
 		}

@@ -10,12 +10,16 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"wheelwright.dev/wheelwright/fleet/build"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
 // roleVariable makes the test binary start a control plane in the folder that it names and
 // wait to be killed, instead of running tests.
 const roleVariable = "EMBEDDED_TEST_DIR"
+
+// patience bounds each wait.
+const patience = 90 * time.Second
 
 func TestMain(m *testing.M) {
 	dir := os.Getenv(roleVariable)
@@ -75,26 +79,10 @@ func testClient(t *testing.T, c *ControlPlane) kubernetes.Interface {
 	return client
 }
 
-// eventually waits until the condition returns "", which else is what is still missing.
-func eventually(t *testing.T, condition func() string) {
-	t.Helper()
-	deadline := time.Now().Add(90 * time.Second)
-	for {
-		missing := condition()
-		if missing == "" {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("still waiting: %s", missing)
-		}
-		time.Sleep(20 * time.Millisecond)
-	}
-}
-
 // awaitNoProcess waits until no process works in the folder.
 func awaitNoProcess(t *testing.T, dir string) {
 	t.Helper()
-	eventually(t, func() string {
+	testkit.Eventually(t, patience, func() string {
 		if left := resident.Processes(dir); len(left) > 0 {
 			return fmt.Sprint(left)
 		}

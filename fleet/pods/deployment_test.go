@@ -19,6 +19,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/fleet/process"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // forkingGoroutine lives as long as the program: see package process.
@@ -86,14 +87,14 @@ func followsTheDeployment(t *testing.T, c *testCluster, namespace string) {
 	before := pidsOf(d)
 
 	scaled := c.update(t, object, func(o *appsv1.Deployment) { *o.Spec.Replicas = 2 })
-	eventually(t, func() string { return awaitPods(d, 2) })
+	testkit.Eventually(t, time.Minute, func() string { return awaitPods(d, 2) })
 	if got := pidsOf(d); got[0] != before[0] && got[1] != before[0] {
 		t.Errorf("scaling restarted the first pod: %v, before %v", got, before)
 	}
 
 	between := pidsOf(d)
 	c.update(t, scaled, func(o *appsv1.Deployment) { o.Spec.Template.Spec.Containers[0].Args[1] = "--config=none" })
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		if alive(between[0]) || alive(between[1]) {
 			return "pods of the old template run"
 		}
@@ -104,7 +105,7 @@ func followsTheDeployment(t *testing.T, c *testCluster, namespace string) {
 	if err := c.client.AppsV1().Deployments(namespace).Delete(t.Context(), "app", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		if alive(after[0]) || alive(after[1]) || len(d.Pods()) > 0 {
 			return "pods of a deleted Deployment run"
 		}
@@ -124,7 +125,7 @@ func survivesKills(t *testing.T, c *testCluster, namespace string) {
 		if err := d.Kill(); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, func() string {
+		testkit.Eventually(t, time.Minute, func() string {
 			if pidsOf(d)[0] == before[0] {
 				return "the killed process"
 			}
@@ -190,7 +191,7 @@ func waitsForVolume(t *testing.T, c *testCluster, namespace string) {
 	}
 	c.deploy(t, namespace, "serve", 1)
 	d := c.follow(t, namespace, testOptions(t))
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		if pods := d.Pods(); len(pods) == 0 || pods[0].LastExit == nil {
 			return "no start has failed"
 		}
@@ -267,7 +268,7 @@ func tokenIsRenewed(t *testing.T, c *testCluster, namespace string) {
 	id.due = time.Now()
 	p := &pod{deployment: &Deployment{}, login: id}
 	attendant.Go(func() { p.keepFresh(ctx, &plan{}) })
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		if now, err := os.ReadFile(id.tokenFile); err != nil || bytes.Equal(now, first) {
 			return fmt.Sprintf("the first token is still there, %v", err)
 		}
@@ -286,7 +287,7 @@ func volumeIsRefreshed(t *testing.T, c *testCluster, namespace string) {
 		t.Fatal(err)
 	}
 	file := filepath.Join(options.LogDir, "app-0", "volumes", "settings", "app.yaml")
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		content, err := os.ReadFile(file)
 		if err != nil || string(content) != "colour: red" {
 			return fmt.Sprintf("the volume shows %q, %v", content, err)
@@ -313,7 +314,7 @@ func awaitPods(d *Deployment, count int) string {
 func (c *testCluster) update(t *testing.T, object *appsv1.Deployment, change func(*appsv1.Deployment)) *appsv1.Deployment {
 	t.Helper()
 	var updated *appsv1.Deployment
-	eventually(t, func() string {
+	testkit.Eventually(t, time.Minute, func() string {
 		current, err := c.client.AppsV1().Deployments(object.Namespace).Get(t.Context(), object.Name, metav1.GetOptions{})
 		if err != nil {
 			return err.Error()

@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -22,7 +21,6 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/embedded"
-	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
 // roleVariable makes the test binary be the program in a container instead of running tests.
@@ -189,13 +187,6 @@ func (c *testCluster) follow(t *testing.T, namespace string, options Options) *D
 		}
 	})
 	return d
-}
-
-func eventually(t *testing.T, missing func() string) {
-	t.Helper()
-	if last := testplane.Await(time.Minute, missing); last != "" {
-		t.Fatalf("still waiting: %s", last)
-	}
 }
 
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }

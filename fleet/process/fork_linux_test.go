@@ -6,13 +6,15 @@ import (
 	"runtime"
 	"syscall"
 	"testing"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // The kernel kills a child when the thread that forked it ends. A goroutine that is locked to
 // its thread takes the thread along when it returns.
 func TestProcessOutlivesThreadThatStartedIt(t *testing.T) {
 	p, thread := startOnEndingThread(t)
-	eventually(t, "the thread ends", func() bool {
+	testkit.UntilTrue(t, patience, "the thread ends", func() bool {
 		_, err := os.Stat(fmt.Sprintf("/proc/self/task/%d", thread))
 		return os.IsNotExist(err)
 	})

@@ -14,10 +14,15 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // roleVariable makes the test binary play one of the roles below instead of running tests.
 const roleVariable = "PROCESS_TEST_ROLE"
+
+// patience bounds each wait.
+const patience = 20 * time.Second
 
 func TestMain(m *testing.M) {
 	switch role := os.Getenv(roleVariable); role {
@@ -81,19 +86,8 @@ func start(t *testing.T, ctx context.Context, role string) *Process {
 			t.Error(err)
 		}
 	})
-	eventually(t, role+" says something", func() bool { return len(p.LogTail()) > 0 })
+	testkit.UntilTrue(t, patience, role+" says something", func() bool { return len(p.LogTail()) > 0 })
 	return p
-}
-
-func eventually(t *testing.T, what string, condition func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(20 * time.Second)
-	for !condition() {
-		if time.Now().After(deadline) {
-			t.Fatalf("still waiting: %s", what)
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
 }
 
 // alive reports whether a process exists and is more than an entry that waits for its parent.
@@ -196,7 +190,7 @@ func TestExitTakesProcessGroupAlong(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the grandchild is gone", func() bool { return !alive(grandchild) })
+	testkit.UntilTrue(t, patience, "the grandchild is gone", func() bool { return !alive(grandchild) })
 }
 
 func TestLogIsAppendedAndTailIsOfThisRun(t *testing.T) {
@@ -254,6 +248,6 @@ func TestKilledParentLeavesNoChild(t *testing.T) {
 	}
 	_ = parent.Wait()
 	for _, pid := range children {
-		eventually(t, fmt.Sprintf("child %d is gone", pid), func() bool { return !alive(pid) })
+		testkit.UntilTrue(t, patience, fmt.Sprintf("child %d is gone", pid), func() bool { return !alive(pid) })
 	}
 }

@@ -10,15 +10,9 @@ import (
 	"helm.sh/helm/v3/pkg/chart/loader"
 
 	"wheelwright.dev/wheelwright/internal/platform/installation"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestInvalidSettingsAreNamed(t *testing.T) {
 	for _, c := range []struct{ version, platforms, image, want string }{
@@ -38,18 +32,18 @@ func TestInvalidSettingsAreNamed(t *testing.T) {
 func TestManifestsReferToTheReleasedImage(t *testing.T) {
 	const image = "example.com:5000/wheelwright:v1.2.3-rc.1"
 	r, err := newRelease("v1.2.3-rc.1", "", "example.com:5000/wheelwright")
-	must(t, err)
+	testkit.Must(t, err)
 	dir := t.TempDir()
-	must(t, r.writeManifests(dir))
+	testkit.Must(t, r.writeManifests(dir))
 	for _, name := range []string{charts.Hub, charts.Agent} {
 		chart, err := loader.Load(filepath.Join(dir, name+"-1.2.3-rc.1.tgz"))
-		must(t, err)
+		testkit.Must(t, err)
 		if chart.Values["image"] != image || len(chart.CRDObjects()) == 0 {
 			t.Errorf("%s has image %v and %d CRDs", name, chart.Values["image"], len(chart.CRDObjects()))
 		}
 	}
 	all, err := os.ReadFile(filepath.Join(dir, "install.yaml"))
-	must(t, err)
+	testkit.Must(t, err)
 	rest, found := string(all), false
 	for _, want := range []string{"kind: CustomResourceDefinition", "kind: Namespace\n", "image: " + image, "--agent-image=" + image} {
 		if _, rest, found = strings.Cut(rest, want); !found {
@@ -61,28 +55,28 @@ func TestManifestsReferToTheReleasedImage(t *testing.T) {
 func scripts(t *testing.T) sources {
 	dir := t.TempDir()
 	for _, name := range []string{"wheel", "hub", "agent"} {
-		must(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"), 0o755))
+		testkit.Must(t, os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"), 0o755))
 	}
 	return sources{Checkout: "../..", Programs: dir, ControlPlane: t.TempDir(), CRDs: t.TempDir()}
 }
 
 func TestReinstallingRemovesOnlyObsoleteFiles(t *testing.T) {
 	prefix := installation.Prefix(t.TempDir())
-	must(t, install(prefix, scripts(t)))
+	testkit.Must(t, install(prefix, scripts(t)))
 	kept := map[string]bool{
 		filepath.Join(string(prefix), "bin/hub"):                                                 true,
 		filepath.Join(prefix.Data(), "manifests/charts/wheelwright-hub/templates/obsolete.yaml"): false,
 	}
 	for file := range kept {
-		must(t, os.WriteFile(file, nil, 0o644))
+		testkit.Must(t, os.WriteFile(file, nil, 0o644))
 	}
-	must(t, install(prefix, scripts(t)))
+	testkit.Must(t, install(prefix, scripts(t)))
 	for file, want := range kept {
 		if _, err := os.Stat(file); (err == nil) != want {
 			t.Errorf("%s: got %v, want it kept: %t", file, err, want)
 		}
 	}
-	must(t, os.WriteFile(filepath.Join(prefix.Data(), "go.mod"), nil, 0o644))
+	testkit.Must(t, os.WriteFile(filepath.Join(prefix.Data(), "go.mod"), nil, 0o644))
 	if err := install(prefix, scripts(t)); err == nil {
 		t.Error("a checkout was overwritten")
 	}
@@ -91,15 +85,15 @@ func TestReinstallingRemovesOnlyObsoleteFiles(t *testing.T) {
 func TestArchivedProgramsAreExecutable(t *testing.T) {
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "programs.tar.gz")
-	must(t, writeArchive(archive, scripts(t).Programs))
-	must(t, exec.Command("tar", "-xzf", archive, "-C", dir).Run())
-	must(t, exec.Command(filepath.Join(dir, "wheel")).Run())
+	testkit.Must(t, writeArchive(archive, scripts(t).Programs))
+	testkit.Must(t, exec.Command("tar", "-xzf", archive, "-C", dir).Run())
+	testkit.Must(t, exec.Command(filepath.Join(dir, "wheel")).Run())
 }
 
 func TestChecksums(t *testing.T) {
 	dir := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(dir, "file"), []byte("abc"), 0o644))
-	must(t, writeChecksums(dir))
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "file"), []byte("abc"), 0o644))
+	testkit.Must(t, writeChecksums(dir))
 	got, err := os.ReadFile(filepath.Join(dir, "checksums.txt"))
 	if err != nil || string(got) != "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  file\n" {
 		t.Errorf("got %q, %v", got, err)

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/changes"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -36,7 +37,7 @@ func (t *team) patchBase(as changes.Hub, spec string) error {
 
 func (t *team) awaitAutomatic(name string, phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
 	t.Helper()
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		if _, err := t.admin.Order(t.Context(), name); err != nil {
 			return err.Error()
 		}
@@ -51,7 +52,7 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	team.space("shop-dev", "shop", "Development", nil)
 	team.space("shop-prod", "shop", "Production", nil)
-	team.must(team.patchBase(team.bob, `{"automaticOrders": {"promoteTo": "prod", "author": "bob"}, "workflow": {"stages": [
+	testkit.Must(team, team.patchBase(team.bob, `{"automaticOrders": {"promoteTo": "prod", "author": "bob"}, "workflow": {"stages": [
 		{"name": "dev", "whereSpace": "Labels.Stage = 'Development'", "onFailure": "Rollback"},
 		{"name": "prod", "whereSpace": "Labels.Stage = 'Production'", "soak": "1s",
 			"checks": [{"name": "errors", "query": "errors{namespace=\"{{ namespace }}\"}", "max": 0.05}]}],
@@ -68,9 +69,9 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 	}
 
 	team.edit("shop", "bad", "same", "broken")
-	team.eventually(func() string {
+	testkit.Eventually(team, patience, func() string {
 		base, err := team.admin.Space(t.Context(), "shop")
-		team.must(err)
+		testkit.Must(team, err)
 		if said := base.Status.AutomaticOrders.Message; !strings.Contains(said, "revision 3 were aborted or rolled back") {
 			return "the base says: " + said
 		}
@@ -84,7 +85,7 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 	}
 	for order, want := range map[string]string{"shop-2": "Failed dev Failed [0.3]", "shop-4": "Promoted prod Passed [0.01]"} {
 		report, err := team.admin.Report(t.Context(), order)
-		team.must(err)
+		testkit.Must(team, err)
 		if !slices.ContainsFunc(report.Records, func(record changev1alpha1.ChangeRecordSpec) bool {
 			return slices.ContainsFunc(record.Measurements, func(one changev1alpha1.Measurement) bool {
 				return fmt.Sprint(record.Type, " ", record.Stage, " ", one.Result, " ", one.Values[len(one.Values)-1:]) == want
@@ -98,7 +99,7 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 func TestAutomaticOrdersTakeThePermissionToPromote(t *testing.T) {
 	team := newTeam(t)
 	base := &changev1alpha1.Space{ObjectMeta: team.named("shop"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop"}}}
-	team.must(team.alice.Client.Create(t.Context(), base))
+	testkit.Must(team, team.alice.Client.Create(t.Context(), base))
 	const stages = `{"workflow": {"stages": [{"name": "dev", "whereSpace": "Slug = 'dev'"%s}]}}`
 	for _, step := range []struct {
 		as         changes.Hub

@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -29,23 +30,23 @@ import (
 // release publishes a package before its Space exists, so that proposing cannot check it.
 func (t *team) release(files content.Files, cluster string) {
 	t.publish("shop", "first", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}}, files)
-	t.must(t.bob.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("shop"), Spec: changev1alpha1.SpaceSpec{
+	testkit.Must(t, t.bob.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("shop"), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop"}, Target: &corev1alpha1.ApplicationPlacement{Clusters: []string{cluster}},
 	}}))
 }
 
 func (t *team) advertise(cluster, claim string) {
 	patch := fmt.Appendf(nil, `{"status":{"clusterClaims":[{"name":%q,"value":%q}]}}`, capability.ClaimName, claim)
-	t.must(t.admin.Client.Status().Patch(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: cluster}}, client.RawPatch(types.MergePatchType, patch)))
+	testkit.Must(t, t.admin.Client.Status().Patch(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: cluster}}, client.RawPatch(types.MergePatchType, patch)))
 }
 
 // awaitChunks waits for a number of stored chunks and of their works, and returns the works.
 func (t *team) awaitChunks(stored, delivered int) []workv1.ManifestWork {
 	t.Helper()
 	revisions, works := &appsv1.ControllerRevisionList{}, &workv1.ManifestWorkList{}
-	t.eventually(func() string {
-		t.must(t.admin.Client.List(t.Context(), revisions, client.InNamespace(t.namespace), client.HasLabels{chunk.ApplicationLabel}))
-		t.must(t.admin.Client.List(t.Context(), works, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk, dispatch.NamespaceLabel: t.namespace}))
+	testkit.Eventually(t, patience, func() string {
+		testkit.Must(t, t.admin.Client.List(t.Context(), revisions, client.InNamespace(t.namespace), client.HasLabels{chunk.ApplicationLabel}))
+		testkit.Must(t, t.admin.Client.List(t.Context(), works, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk, dispatch.NamespaceLabel: t.namespace}))
 		if len(revisions.Items) != stored || len(works.Items) != delivered {
 			return fmt.Sprintf("%d chunks are stored and %d delivered, want %d and %d", len(revisions.Items), len(works.Items), stored, delivered)
 		}
@@ -56,8 +57,8 @@ func (t *team) awaitChunks(stored, delivered int) []workv1.ManifestWork {
 
 func (t *team) awaitApplication(app *corev1alpha1.Application, reason string) {
 	t.Helper()
-	t.eventually(func() string {
-		t.must(t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+	testkit.Eventually(t, patience, func() string {
+		testkit.Must(t, t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 		if ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready); ready == nil || ready.Reason != reason || ready.ObservedGeneration != app.Generation {
 			return fmt.Sprintf("Application %s is not %s: %+v", app.Name, reason, ready)
 		}
@@ -79,18 +80,18 @@ func TestLargeContentWaitsForACapableAgent(t *testing.T) {
 	works := team.awaitChunks(1, 1)
 
 	// What is lost is stored and delivered again.
-	team.must(team.admin.Client.DeleteAllOf(t.Context(), &appsv1.ControllerRevision{}, client.InNamespace(team.namespace), client.HasLabels{chunk.ApplicationLabel}))
-	team.must(team.admin.Client.Delete(t.Context(), &works[0]))
+	testkit.Must(team, team.admin.Client.DeleteAllOf(t.Context(), &appsv1.ControllerRevision{}, client.InNamespace(team.namespace), client.HasLabels{chunk.ApplicationLabel}))
+	testkit.Must(team, team.admin.Client.Delete(t.Context(), &works[0]))
 	team.awaitChunks(0, 1) // from the hub's memory
 	app := &corev1alpha1.Application{ObjectMeta: team.named("shop-manifests")}
-	team.must(rollouts.Pause(t.Context(), team.admin.Client, client.ObjectKeyFromObject(app), true))
+	testkit.Must(team, rollouts.Pause(t.Context(), team.admin.Client, client.ObjectKeyFromObject(app), true))
 	team.awaitChunks(1, 1)
 
 	// Content that fits needs no chunk on the cluster, and the former revision keeps its own.
 	team.edit("shop", "first", "small", "hello")
 	space := team.awaitSpace("shop", condition.Succeeded, "revision 2 was healthy")
 	team.awaitChunks(1, 0)
-	team.must(team.admin.Client.Delete(t.Context(), space))
+	testkit.Must(team, team.admin.Client.Delete(t.Context(), space))
 	team.awaitChunks(0, 0)
 }
 
@@ -104,17 +105,17 @@ func TestRevisionsKeepTheirChunks(t *testing.T) {
 	app.Spec.Definitions = &corev1alpha1.OwnDefinitions{Components: []corev1alpha1.OwnDefinition{
 		{Name: "web", DefinitionContent: corev1alpha1.DefinitionContent{Files: map[string]string{"template.cue": "parameters: {}\noutputs: []"}}},
 	}}
-	team.must(hubClient.Create(t.Context(), app))
+	testkit.Must(team, hubClient.Create(t.Context(), app))
 	key := client.ObjectKeyFromObject(app)
 	update := func(text string) {
 		defer team.awaitApplication(app, condition.ReasonReady)
 		defer chunk.Lock(team.namespace)()
 		reference, chunks, err := chunk.Split(corev1alpha1.ContentChart, []byte(text))
-		team.must(err)
-		team.must(chunk.Store{HubClient: hubClient, HubReader: hubClient}.Put(t.Context(), key, chunks, nil))
+		testkit.Must(team, err)
+		testkit.Must(team, chunk.Store{HubClient: hubClient, HubReader: hubClient}.Put(t.Context(), key, chunks, nil))
 		before := app.DeepCopy()
 		app.Spec.Components[0].Content = reference
-		team.must(hubClient.Patch(t.Context(), app, client.MergeFrom(before)))
+		testkit.Must(team, hubClient.Patch(t.Context(), app, client.MergeFrom(before)))
 	}
 	update("first")
 	update("second")
@@ -122,7 +123,7 @@ func TestRevisionsKeepTheirChunks(t *testing.T) {
 	update("third")
 	team.awaitChunks(2, 1) // the first has left the history
 	_, err := rollouts.Undo(t.Context(), hubClient, key, 0)
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitApplication(app, condition.ReasonReady)
 	if got := team.awaitChunks(2, 1)[0].Name; got != second {
 		t.Errorf("after the rollback, the cluster has %s, want %s", got, second)
@@ -133,9 +134,9 @@ func TestRevisionsKeepTheirChunks(t *testing.T) {
 		other := &corev1alpha1.Application{ObjectMeta: name, Spec: corev1alpha1.ApplicationSpec{
 			Components: slices.Clone(app.Spec.Components), Definitions: app.Spec.Definitions, Placement: app.Spec.Placement,
 		}}
-		team.must(hubClient.Create(t.Context(), other))
+		testkit.Must(team, hubClient.Create(t.Context(), other))
 		team.awaitApplication(other, condition.ReasonContentMissing)
-		team.must(hubClient.Delete(t.Context(), other))
+		testkit.Must(team, hubClient.Delete(t.Context(), other))
 	}
 }
 

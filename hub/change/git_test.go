@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -25,14 +26,14 @@ import (
 func (t *team) git() (*gitserver.Server, string, *git.Remote) {
 	t.Helper()
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
-	t.must(err)
-	t.Cleanup(func() { t.must(server.Stop()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, server.Stop()) })
 	url, err := server.Create(t.Context(), "old")
-	t.must(err)
+	testkit.Must(t, err)
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	t.must(err)
+	testkit.Must(t, err)
 	remote, err := remotes.Get(url, git.Credentials{})
-	t.must(err)
+	testkit.Must(t, err)
 	return server, url, remote
 }
 
@@ -43,7 +44,7 @@ func (t *team) push(remote *git.Remote, number int, at time.Time) {
 		Branch: "main", Directory: "web", Tag: fmt.Sprint("web/v", number), ID: fmt.Sprint(number), Author: "carol", Time: at,
 		Files: settings("web", fmt.Sprint("hello-", number)),
 	})
-	t.must(err)
+	testkit.Must(t, err)
 }
 
 // A repository that others have published in for long is connected. Their old revisions reach no cluster.
@@ -56,19 +57,19 @@ func TestOnlyTheNewestRevisionInGitIsDelivered(t *testing.T) {
 	}
 	// The one after them has no files, and is not waited for.
 	object, err := server.Git(t.Context(), "old", "mktree")
-	team.must(err)
+	testkit.Must(team, err)
 	object, err = server.Git(t.Context(), "old", "commit-tree", "-m", "empty", object)
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = server.Git(t.Context(), "old", "tag", fmt.Sprint("web/v", newest+1), object)
-	team.must(err)
+	testkit.Must(team, err)
 	space := &changev1alpha1.Space{ObjectMeta: team.named("web"), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "old", Name: "web"}, Target: &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2)},
 	}}
-	team.must(team.admin.Client.Create(t.Context(), space))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), space))
 	changes, err := team.admin.Client.Watch(t.Context(), &changev1alpha1.SpaceList{}, client.InNamespace(team.namespace))
-	team.must(err)
+	testkit.Must(team, err)
 	defer changes.Stop()
-	team.must(team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("old"), Spec: packagev1alpha1.RepositorySpec{
+	testkit.Must(team, team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("old"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url},
 	}}))
 	for event := range changes.ResultChan() {
@@ -90,17 +91,17 @@ func TestADraftDoesNotUndoWhatWasPushedMeanwhile(t *testing.T) {
 	team := newTeam(t)
 	_, url, remote := team.git()
 	team.push(remote, 1, time.Now())
-	team.must(team.admin.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: team.named("web"), Spec: changev1alpha1.SpaceSpec{
+	testkit.Must(team, team.admin.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: team.named("web"), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "old", Name: "web"},
 	}}))
-	team.must(team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("old"), Spec: packagev1alpha1.RepositorySpec{
+	testkit.Must(team, team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("old"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url, Poll: &metav1.Duration{Duration: time.Hour}},
 	}}))
 	draft := team.begin("old", "web", "slow", "old.web.v1")
 	team.isOlder(draft)
 	team.push(remote, 2, draft.CreationTimestamp.Add(-time.Hour))
 	published := team.publishHeld(draft, "revision 2 was published after this draft was created")
-	team.must(team.bob.Hub.Delete(t.Context(), draft.Name))
+	testkit.Must(team, team.bob.Hub.Delete(t.Context(), draft.Name))
 	if err := <-published; err == nil {
 		t.Error("it was published")
 	}
@@ -113,18 +114,18 @@ func TestAnApprovalThatFailsIsWithdrawn(t *testing.T) {
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	draft := team.begin("shop", "shop", "late", "shop.shop.first")
 	useSecret := func(value string) {
-		team.must(team.admin.Client.Patch(t.Context(), shop, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"git": {"secretRef": `+value+`}}}`))))
-		team.eventually(func() string {
-			if team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
+		testkit.Must(team, team.admin.Client.Patch(t.Context(), shop, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"git": {"secretRef": `+value+`}}}`))))
+		testkit.Eventually(team, patience, func() string {
+			if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
 				return "the hub has not looked at the Repository"
 			}
 			return ""
 		})
 	}
 	await := func(what string, holds func() bool) {
-		team.eventually(func() string {
+		testkit.Eventually(team, patience, func() string {
 			now, err := team.admin.Get(t.Context(), draft.Name)
-			team.must(err)
+			testkit.Must(team, err)
 			if draft = now; !holds() {
 				return fmt.Sprintf("%s: %+v", what, draft.Status)
 			}
@@ -199,7 +200,7 @@ func TestWhatALostOrderHasPublishedInGitIsHeld(t *testing.T) {
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 4 was healthy")
 
 	// To others that read the same repository, it is a revision like any.
-	team.must(team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("other"), Spec: shop.Spec}))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("other"), Spec: shop.Spec}))
 	if found := team.awaitInGit("other.shop-dev.v2"); found.Labels[changev1alpha1.StoppedLabel] != "" {
 		t.Errorf("another Repository has it with the labels %v", found.Labels)
 	}
@@ -212,7 +213,7 @@ func (t *team) abort(name string) {
 		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "it is broken"}}
 		return nil
 	})
-	t.must(err)
+	testkit.Must(t, err)
 	t.awaitOrder(name, changev1alpha1.PhaseAborted, "")
 }
 
@@ -220,13 +221,13 @@ func (t *team) abort(name string) {
 func (t *team) moveToGit() *packagev1alpha1.Repository {
 	t.Helper()
 	_, url, _ := t.git()
-	t.must(t.admin.Client.Delete(t.Context(), &packagev1alpha1.Repository{ObjectMeta: t.named("shop")}))
+	testkit.Must(t, t.admin.Client.Delete(t.Context(), &packagev1alpha1.Repository{ObjectMeta: t.named("shop")}))
 	shop := &packagev1alpha1.Repository{ObjectMeta: t.named("shop"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url},
 	}}
-	t.must(t.admin.Client.Create(t.Context(), shop))
-	t.eventually(func() string {
-		if t.must(t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
+	testkit.Must(t, t.admin.Client.Create(t.Context(), shop))
+	testkit.Eventually(t, patience, func() string {
+		if testkit.Must(t, t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
 			return "the hub has not looked at the Repository"
 		}
 		return ""
@@ -239,10 +240,10 @@ func (t *team) lose(order string) {
 	t.Helper()
 	hub := t.client("system:serviceaccount:" + hubNamespace + ":wheelwright-hub")
 	published := &packagev1alpha1.PackageRevisionList{}
-	t.must(hub.List(t.Context(), published, client.InNamespace(t.namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order}))
+	testkit.Must(t, hub.List(t.Context(), published, client.InNamespace(t.namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order}))
 	for i := range published.Items {
-		t.must(hub.Patch(t.Context(), &published.Items[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`))))
-		t.must(hub.Delete(t.Context(), &published.Items[i]))
+		testkit.Must(t, hub.Patch(t.Context(), &published.Items[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`))))
+		testkit.Must(t, hub.Delete(t.Context(), &published.Items[i]))
 	}
 }
 
@@ -250,7 +251,7 @@ func (t *team) lose(order string) {
 func (t *team) awaitInGit(name string) *packagev1alpha1.PackageRevision {
 	t.Helper()
 	found := &packagev1alpha1.PackageRevision{ObjectMeta: t.named(name)}
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		err := t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(found), found)
 		if err != nil || found.Status.PublishTimestamp == nil {
 			return fmt.Sprintf("the hub has not read PackageRevision %s: %v, %+v", name, err, found.Status.Conditions)
@@ -268,14 +269,14 @@ func (t *team) begin(repository, name, workspace, from string) *packagev1alpha1.
 		Repository: repository, PackageName: name, WorkspaceName: workspace,
 		Tasks: []packagev1alpha1.Task{{Type: packagev1alpha1.TaskTypeEdit, Edit: edit}},
 	})
-	t.must(err)
+	testkit.Must(t, err)
 	return draft
 }
 
 // isOlder waits until what comes now is younger than a draft: the API server has whole seconds.
 func (t *team) isOlder(draft *packagev1alpha1.PackageRevision) {
 	t.Helper()
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		if time.Since(draft.CreationTimestamp.Time) < time.Second {
 			return "the clock stands still"
 		}

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -24,34 +25,34 @@ func TestWhatPeopleChangeIsNotPublishedForThem(t *testing.T) {
 	team.promote("greeting", "prod")
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "there is 1 conflict")
 	archive, err := content.Pack(settings("shop-prod", "mine"))
-	team.must(err)
+	testkit.Must(team, err)
 	pushed := &packagev1alpha1.PackageRevisionResources{ObjectMeta: team.named("push-mine"), Spec: packagev1alpha1.PackageRevisionResourcesSpec{Archive: archive}}
-	team.must(team.alice.Client.Create(t.Context(), pushed))
+	testkit.Must(team, team.alice.Client.Create(t.Context(), pushed))
 	held, err := team.alice.HeldRevision(t.Context(), "greeting", "shop-prod")
-	team.must(err)
+	testkit.Must(team, err)
 	held, err = team.alice.Hub.Change(t.Context(), held, func(spec *packagev1alpha1.PackageRevisionSpec) {
 		spec.Tasks[0].Upgrade.Conflict, spec.Resources = packagev1alpha1.ConflictOurs, pushed.Name
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "its revision was edited by hand, and needs approval")
 	_, err = team.alice.Hub.Change(t.Context(), held, func(spec *packagev1alpha1.PackageRevisionSpec) { spec.Resources = "" })
-	team.must(err)
+	testkit.Must(team, err)
 	// Somebody tries something else again, which has failed.
 	_, err = team.alice.Change(t.Context(), "greeting", func(order *changev1alpha1.ChangeOrder) error {
 		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionRetry, By: "alice"}}
 		return nil
 	})
-	team.must(err)
-	team.eventually(func() string {
+	testkit.Must(team, err)
+	testkit.Eventually(team, patience, func() string {
 		if order, err := team.admin.Order(t.Context(), "greeting"); err != nil || order.Status.Decisions == 0 {
 			return "the hub has not tried again"
 		}
 		return ""
 	})
 	held, err = team.admin.Get(t.Context(), held.Name)
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = team.bob.Hub.Publish(t.Context(), held)
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseComplete, "")
 	if got := team.greeting("shop-prod"); got != "mine" {
 		t.Errorf("prod has %s", got)
@@ -77,7 +78,7 @@ func TestADeletedOrderStaysAborted(t *testing.T) {
 	}
 	retry := changev1alpha1.Decision{Number: 5, Type: changev1alpha1.DecisionRetry, By: "alice", Reason: "again"}
 	abort := changev1alpha1.Decision{Number: 4, Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "it is broken"}
-	team.must(decide(retry))
+	testkit.Must(team, decide(retry))
 	if err := decide(); err == nil || !strings.Contains(err.Error(), "a decision cannot be removed") {
 		t.Errorf("without the decisions: %v", err)
 	}
@@ -85,7 +86,7 @@ func TestADeletedOrderStaysAborted(t *testing.T) {
 		t.Errorf("a decision with a lower number: %v", err)
 	}
 	abort.Number = 6
-	team.must(decide(retry, abort))
+	testkit.Must(team, decide(retry, abort))
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "")
 	team.delete(order)
 	team.target("shop-dev", target)
@@ -107,12 +108,12 @@ func TestADeletedOrderPublishesNothing(t *testing.T) {
 	team.awaitWarning("greeting", draft.Name)
 	team.delete(order)
 	report, err := team.admin.Report(t.Context(), "greeting")
-	team.must(err)
+	testkit.Must(team, err)
 	if last := report.Records[len(report.Records)-1]; last.Type != changev1alpha1.RecordEnded || !strings.Contains(last.Message, draft.Name) {
 		t.Errorf("the log ends with %+v", last)
 	}
 	draft, err = team.admin.Get(t.Context(), draft.Name)
-	team.must(err)
+	testkit.Must(team, err)
 	if draft.Spec.Lifecycle != packagev1alpha1.Proposed {
 		t.Errorf("it is to be %s", draft.Spec.Lifecycle)
 	}
@@ -126,15 +127,15 @@ func (t *team) overtake() *packagev1alpha1.PackageRevision {
 		LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-prod.main"},
 	}}
 	draft, err := t.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-prod", WorkspaceName: "ahead", Tasks: []packagev1alpha1.Task{task}})
-	t.must(err)
+	testkit.Must(t, err)
 	return draft
 }
 
 func (t *team) awaitWarning(name, text string) {
 	t.Helper()
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		order, err := t.admin.Order(t.Context(), name)
-		t.must(err)
+		testkit.Must(t, err)
 		if warnings := strings.Join(order.Status.Warnings, "; "); !strings.Contains(warnings, text) {
 			return "the order warns: " + warnings
 		}
@@ -145,8 +146,8 @@ func (t *team) awaitWarning(name, text string) {
 // delete deletes an order, and waits until it is gone.
 func (t *team) delete(order *changev1alpha1.ChangeOrder) {
 	t.Helper()
-	t.must(t.admin.Client.Delete(t.Context(), order))
-	t.eventually(func() string {
+	testkit.Must(t, t.admin.Client.Delete(t.Context(), order))
+	testkit.Eventually(t, patience, func() string {
 		if err := t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(order), order); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the order is still there"
 		}
@@ -158,9 +159,9 @@ func (t *team) delete(order *changev1alpha1.ChangeOrder) {
 func (t *team) target(name string, target *corev1alpha1.ApplicationPlacement) *corev1alpha1.ApplicationPlacement {
 	t.Helper()
 	space, err := t.admin.Space(t.Context(), name)
-	t.must(err)
+	testkit.Must(t, err)
 	next := space.DeepCopy()
 	next.Spec.Target = target
-	t.must(t.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
+	testkit.Must(t, t.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
 	return space.Spec.Target
 }

@@ -39,6 +39,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/vald"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -151,7 +152,7 @@ func join(ctx context.Context) error {
 	if err := errors.Join(admin.Create(ctx, set), simulated.Join(ctx, admin, names), simulated.EnableAddon(ctx, admin, names)); err != nil {
 		return err
 	}
-	last := testplane.Await(patience, func() string {
+	last := testkit.Await(patience, func() string {
 		addons := &addonv1alpha1.ManagedClusterAddOnList{}
 		if err := admin.List(ctx, addons); err != nil {
 			return err.Error()
@@ -181,12 +182,12 @@ func newTeam(t *testing.T) *team {
 	made := &team{T: t}
 	admin := made.client("")
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "team-"}}
-	made.must(admin.Create(t.Context(), namespace))
+	testkit.Must(made, admin.Create(t.Context(), namespace))
 	made.namespace = namespace.Name
 	made.admin = made.hub(admin)
 	binding := &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: made.named("default"), Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: "default"}}
-	made.must(admin.Create(t.Context(), binding))
-	made.must(admin.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: made.named("shop")}))
+	testkit.Must(made, admin.Create(t.Context(), binding))
+	testkit.Must(made, admin.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: made.named("shop")}))
 	all := func(group string, resources ...string) rbacv1.PolicyRule {
 		return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"*"}}
 	}
@@ -216,7 +217,7 @@ func (t *team) client(user string) client.WithWatch {
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = user
 	made, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
-	t.must(err)
+	testkit.Must(t, err)
 	return made
 }
 
@@ -232,7 +233,7 @@ func (t *team) person(name string, rules ...rbacv1.PolicyRule) changes.Hub {
 
 func (t *team) eventually(missing func() string) {
 	t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		t.Fatal(last)
 	}
 }
@@ -264,10 +265,10 @@ func (t *team) space(name, upstream, stage string, files content.Files) {
 	if upstream != "" {
 		made.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2)}
 		_, err := t.bob.CreateVariant(t.Context(), made, true)
-		t.must(err)
+		testkit.Must(t, err)
 		return
 	}
-	t.must(t.bob.Client.Create(t.Context(), made))
+	testkit.Must(t, t.bob.Client.Create(t.Context(), made))
 	t.publish(name, "first", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}}, files)
 }
 
@@ -275,13 +276,13 @@ func (t *team) space(name, upstream, stage string, files content.Files) {
 func (t *team) publish(name, workspace string, first packagev1alpha1.Task, files content.Files) *packagev1alpha1.PackageRevision {
 	t.Helper()
 	draft, err := t.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: name, WorkspaceName: workspace, Tasks: []packagev1alpha1.Task{first}})
-	t.must(err)
+	testkit.Must(t, err)
 	if files != nil {
 		draft, err = t.bob.Push(t.Context(), draft, files)
-		t.must(err)
+		testkit.Must(t, err)
 	}
 	draft, err = t.bob.Hub.Publish(t.Context(), draft)
-	t.must(err)
+	testkit.Must(t, err)
 	return draft
 }
 
@@ -295,7 +296,7 @@ func (t *team) edit(name, from, workspace, greeting string) *packagev1alpha1.Pac
 // component is a base with dev and prod, all healthy.
 func (t *team) component() {
 	t.Helper()
-	t.must(t.admin.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("workflow"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "workflow"}}}))
+	testkit.Must(t, t.admin.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("workflow"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "workflow"}}}))
 	files := settings("workflow", "none")
 	files["workflow.yaml"] = workflow
 	t.publish("workflow", "first", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}}, files)
@@ -310,10 +311,10 @@ func (t *team) component() {
 func (t *team) awaitSpace(name, typ, message string) *changev1alpha1.Space {
 	t.Helper()
 	var found *changev1alpha1.Space
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		var err error
 		found, err = t.admin.Space(t.Context(), name)
-		t.must(err)
+		testkit.Must(t, err)
 		said := meta.FindStatusCondition(found.Status.Conditions, typ)
 		if said == nil || !strings.Contains(said.Message, message) {
 			return fmt.Sprintf("%s of Space %s does not say %q: %+v", typ, name, message, found.Status)
@@ -329,7 +330,7 @@ func (t *team) order(name string) *changev1alpha1.ChangeOrder {
 	made, err := t.alice.Create(t.Context(), &changev1alpha1.ChangeOrder{ObjectMeta: t.named(name), Spec: changev1alpha1.ChangeOrderSpec{
 		Space: "shop", Workflow: changev1alpha1.WorkflowReference{Space: "workflow"}, Author: "alice",
 	}})
-	t.must(err)
+	testkit.Must(t, err)
 	return made
 }
 
@@ -339,16 +340,16 @@ func (t *team) promote(name, stage string) {
 		order.Spec.PromoteTo, order.Spec.PromotedBy = stage, "bob"
 		return nil
 	})
-	t.must(err)
+	testkit.Must(t, err)
 }
 
 func (t *team) awaitOrder(name string, phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
 	t.Helper()
 	var found *changev1alpha1.ChangeOrder
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		var err error
 		found, err = t.admin.Order(t.Context(), name)
-		t.must(err)
+		testkit.Must(t, err)
 		if found.Status.Phase != phase || !strings.Contains(changes.Message(found), message) {
 			return fmt.Sprintf("ChangeOrder %s is %s: %s; want %s: %s", name, found.Status.Phase, changes.Message(found), phase, message)
 		}
@@ -361,9 +362,9 @@ func (t *team) awaitOrder(name string, phase changev1alpha1.ChangeOrderPhase, me
 func (t *team) greeting(name string) string {
 	t.Helper()
 	space, err := t.admin.Space(t.Context(), name)
-	t.must(err)
+	testkit.Must(t, err)
 	files, err := t.admin.Files(t.Context(), space.Status.Release.Contents)
-	t.must(err)
+	testkit.Must(t, err)
 	_, rest, _ := strings.Cut(files["settings.yaml"], "greeting: ")
 	found, _, _ := strings.Cut(rest, "\n")
 	return found

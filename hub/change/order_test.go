@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/changes"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -30,21 +31,21 @@ func TestAChangeArrives(t *testing.T) {
 		t.Errorf("prod has %s", got)
 	}
 	space, err := team.admin.Space(t.Context(), "shop-prod")
-	team.must(err)
+	testkit.Must(team, err)
 	revision, err := team.admin.Get(t.Context(), space.Status.Release.PackageRevision)
-	team.must(err)
+	testkit.Must(team, err)
 	if revision.Status.PublishedBy != "bob" {
 		t.Errorf("it was published by %s", revision.Status.PublishedBy)
 	}
-	team.must(team.admin.Client.Delete(t.Context(), order))
-	team.eventually(func() string {
+	testkit.Must(team, team.admin.Client.Delete(t.Context(), order))
+	testkit.Eventually(team, patience, func() string {
 		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(order), order); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the order is still there"
 		}
 		return ""
 	})
 	report, err := team.admin.Report(t.Context(), "greeting")
-	team.must(err)
+	testkit.Must(team, err)
 	var told []string
 	for _, record := range report.Records {
 		told = append(told, string(record.Type)+" "+record.Stage)
@@ -68,9 +69,9 @@ func (t *team) publishHeld(draft *packagev1alpha1.PackageRevision, message strin
 		_, err := t.bob.Hub.Publish(t.Context(), draft)
 		published <- err
 	}()
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		now, err := t.admin.Get(t.Context(), draft.Name)
-		t.must(err)
+		testkit.Must(t, err)
 		if ready := meta.FindStatusCondition(now.Status.Conditions, condition.Ready); !strings.Contains(ready.Message, message) {
 			return ready.Message
 		}
@@ -95,19 +96,19 @@ func TestNobodyOvertakesAnOrder(t *testing.T) {
 	team.abort("greeting")
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "PackageRevision shop.shop-prod.ahead would bring the change to Space shop-prod, and stays unpublished")
 	report, err := team.admin.Report(t.Context(), "greeting")
-	team.must(err)
+	testkit.Must(team, err)
 	if !slices.ContainsFunc(report.Records, func(record changev1alpha1.ChangeRecordSpec) bool { return record.Type == changev1alpha1.RecordHeld }) {
 		t.Errorf("the log is %+v", report.Records)
 	}
 	draft, err = team.bob.Get(t.Context(), draft.Name)
-	team.must(err)
+	testkit.Must(team, err)
 	if draft.Spec.Lifecycle != packagev1alpha1.Proposed || draft.Spec.Approval != nil {
 		t.Fatalf("its spec is %+v", draft.Spec)
 	}
 	draft, err = team.bob.Hub.Change(t.Context(), draft, func(spec *packagev1alpha1.PackageRevisionSpec) {
 		spec.Lifecycle, spec.Approval = packagev1alpha1.Published, &packagev1alpha1.Approval{By: "bob", Resources: draft.Status.Resources}
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	if draft.Status.Revision != 2 || len(draft.Annotations) != 0 {
 		t.Errorf("approved again, it has number %d and the annotations %v", draft.Status.Revision, draft.Annotations)
 	}
@@ -119,13 +120,13 @@ func TestADraftDoesNotUndoWhatCameMeanwhile(t *testing.T) {
 	team.component()
 	main := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-prod.main"}}}
 	draft, err := team.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-prod", WorkspaceName: "slow", Tasks: []packagev1alpha1.Task{main}})
-	team.must(err)
+	testkit.Must(team, err)
 	team.edit("shop", "first", "welcome", "welcome")
 	team.order("greeting")
 	team.promote("greeting", "prod")
 	team.awaitOrder("greeting", changev1alpha1.PhaseComplete, "")
 	published := team.publishHeld(draft, "revision 2 was published after this draft was created, so the draft is stale")
-	team.must(team.bob.Hub.Delete(t.Context(), draft.Name))
+	testkit.Must(team, team.bob.Hub.Delete(t.Context(), draft.Name))
 	if err := <-published; err == nil {
 		t.Error("it was published")
 	}
@@ -168,7 +169,7 @@ func TestAnAbortedChangeCanBeTriedAgain(t *testing.T) {
 		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "not now"}}
 		return nil
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "")
 	team.target("shop-dev", target)
 	team.awaitSpace("shop-dev", condition.Ready, "ChangeOrder greeting, which published revision 2, was aborted")
@@ -196,11 +197,11 @@ func TestAConflictHoldsOneSpace(t *testing.T) {
 		t.Errorf("dev has %s, and the order is held by %+v", got, order.Status.Held)
 	}
 	held, err := team.alice.HeldRevision(t.Context(), "greeting", "shop-prod")
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = team.alice.Hub.Change(t.Context(), held, func(spec *packagev1alpha1.PackageRevisionSpec) {
 		spec.Tasks[0].Upgrade.Conflict = packagev1alpha1.ConflictOurs
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseComplete, "")
 	if got := team.greeting("shop-prod"); got != "servus" {
 		t.Errorf("prod has %s", got)
@@ -258,7 +259,7 @@ func TestWhoMayDecide(t *testing.T) {
 		t.Errorf("a Space for another namespace: %v", err)
 	}
 	revision, err := team.admin.Get(t.Context(), "shop.shop.first")
-	team.must(err)
+	testkit.Must(team, err)
 	labeled := revision.DeepCopy()
 	labeled.Labels[changev1alpha1.OrderLabel] = "greeting"
 	if err := team.bob.Client.Patch(t.Context(), labeled, client.MergeFrom(revision)); err == nil || !strings.Contains(err.Error(), "only the hub sets the labels") {

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -38,10 +39,10 @@ func applications(names ...string) content.Files {
 func (t *team) editShop(edit func(*changev1alpha1.Space)) {
 	t.Helper()
 	space, err := t.admin.Space(t.Context(), "shop")
-	t.must(err)
+	testkit.Must(t, err)
 	next := space.DeepCopy()
 	edit(next)
-	t.must(t.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
+	testkit.Must(t, t.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
 }
 
 func (t *team) publishShop(from, workspace string, files content.Files) {
@@ -53,10 +54,10 @@ func (t *team) publishShop(from, workspace string, files content.Files) {
 // awaitComponents waits until the first clusters have exactly these Components, each given as one string.
 func (t *team) awaitComponents(want ...string) {
 	t.Helper()
-	t.eventually(func() string {
+	testkit.Eventually(t, patience, func() string {
 		for i, cluster := range simulated.Names(len(want)) {
 			works := &workv1.ManifestWorkList{}
-			t.must(t.admin.Client.List(t.Context(), works, client.InNamespace(cluster)))
+			testkit.Must(t, t.admin.Client.List(t.Context(), works, client.InNamespace(cluster)))
 			var got []string
 			for _, work := range works.Items {
 				if name, isOurs := strings.CutPrefix(work.Annotations[dispatch.ObjectAnnotation], "Component "+t.namespace+"/"); isOurs {
@@ -93,9 +94,9 @@ func TestASpaceRemovesInTheOrderOfItsStrategy(t *testing.T) {
 	team.awaitComponents("new-web", "extra-web old-web")
 	team.editShop(func(space *changev1alpha1.Space) { space.Spec.Target.RolloutStrategy = nil })
 	team.awaitComponents("new-web", "new-web")
-	team.eventually(func() string {
+	testkit.Eventually(team, patience, func() string {
 		apps := &corev1alpha1.ApplicationList{}
-		if team.must(team.admin.Client.List(t.Context(), apps, client.InNamespace(team.namespace))); len(apps.Items) != 1 {
+		if testkit.Must(team, team.admin.Client.List(t.Context(), apps, client.InNamespace(team.namespace))); len(apps.Items) != 1 {
 			return fmt.Sprintf("there are %d Applications, want 1", len(apps.Items))
 		}
 		return ""
@@ -114,23 +115,23 @@ func TestAWindowAndTheLimitHoldRemovals(t *testing.T) {
 	window := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: team.namespace}, Spec: changev1alpha1.ChangeWindowSpec{
 		Reason: "freeze", WhereSpace: "Annotations.team = '" + team.namespace + "'",
 	}}
-	team.must(team.admin.Client.Create(t.Context(), window))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), window))
 	t.Cleanup(func() { _ = team.admin.Client.Delete(context.WithoutCancel(t.Context()), window) }) // it may be gone
 	app := &corev1alpha1.Application{ObjectMeta: team.named("app")}
-	team.eventually(func() string {
-		if team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); app.Annotations[corev1alpha1.HoldRemovalAnnotation] == "" {
+	testkit.Eventually(team, patience, func() string {
+		if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); app.Annotations[corev1alpha1.HoldRemovalAnnotation] == "" {
 			return "the window does not hold the Application"
 		}
 		return ""
 	})
 	team.editShop(func(space *changev1alpha1.Space) { space.Spec.Target = nil })
 	team.awaitSpace("shop", condition.Ready, "spec.target was removed, and the release stays: ChangeWindow "+team.namespace)
-	team.must(team.admin.Client.Delete(t.Context(), window))
+	testkit.Must(team, team.admin.Client.Delete(t.Context(), window))
 	team.awaitSpace("shop", condition.Removing, "needs confirmation")
 	team.awaitComponents("app-web", "app-web")
-	team.must(rollouts.Confirmation{Key: client.ObjectKeyFromObject(app), Clusters: simulated.Names(1)}.Run(t.Context(), io.Discard, team.admin.Client))
+	testkit.Must(team, rollouts.Confirmation{Key: client.ObjectKeyFromObject(app), Clusters: simulated.Names(1)}.Run(t.Context(), io.Discard, team.admin.Client))
 	team.awaitSpace("shop", condition.Removing, "1 cluster will lose")
 	team.awaitComponents("", "app-web")
-	team.must(rollouts.Confirmation{Key: client.ObjectKey{Namespace: team.namespace, Name: "shop"}, OfSpace: true}.Run(t.Context(), io.Discard, team.admin.Client))
+	testkit.Must(team, rollouts.Confirmation{Key: client.ObjectKey{Namespace: team.namespace, Name: "shop"}, OfSpace: true}.Run(t.Context(), io.Discard, team.admin.Client))
 	team.awaitComponents("", "")
 }

@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/fleet/gitserver"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -48,7 +49,7 @@ func (f *followed) commit(subject string, files content.Files) string {
 	f.Helper()
 	maps.Copy(f.files, files)
 	commit, err := f.server.Commit(f.Context(), "old", subject, f.files)
-	f.must(err)
+	testkit.Must(f, err)
 	return commit
 }
 
@@ -79,9 +80,9 @@ func (f *followed) patch(as changes.Hub, object client.Object, patch string) err
 func (f *followed) fetch(message string) *changev1alpha1.Space {
 	f.Helper()
 	f.fetches++
-	f.must(f.patch(f.alice, f.base(), fmt.Sprintf(`{"metadata": {"annotations": {%q: "%d"}}}`, changev1alpha1.FetchAnnotation, f.fetches)))
+	testkit.Must(f, f.patch(f.alice, f.base(), fmt.Sprintf(`{"metadata": {"annotations": {%q: "%d"}}}`, changev1alpha1.FetchAnnotation, f.fetches)))
 	var space *changev1alpha1.Space
-	f.eventually(func() string {
+	testkit.Eventually(f, patience, func() string {
 		if space = f.awaitSpace("shop", condition.SourceReady, message); space.Status.Git.LastHandledFetch != fmt.Sprint(f.fetches) {
 			return "the fetch is not handled"
 		}
@@ -92,7 +93,7 @@ func (f *followed) fetch(message string) *changev1alpha1.Space {
 
 func (f *followed) awaitRelease(name string, number int64) (space *changev1alpha1.Space) {
 	f.Helper()
-	f.eventually(func() string {
+	testkit.Eventually(f, patience, func() string {
 		if space = f.awaitSpace(name, condition.Ready, ""); space.Status.Release == nil || space.Status.Release.Revision != number {
 			return fmt.Sprintf("Space %s has not released revision %d: %+v", name, number, space.Status)
 		}
@@ -104,9 +105,9 @@ func (f *followed) awaitRelease(name string, number int64) (space *changev1alpha
 // awaitRevisions waits until the base has exactly these revisions, each as its number and lifecycle.
 func (f *followed) awaitRevisions(want string) {
 	f.Helper()
-	f.eventually(func() string {
+	testkit.Eventually(f, patience, func() string {
 		all, got := &packagev1alpha1.PackageRevisionList{}, []string(nil)
-		f.must(f.admin.Client.List(f.Context(), all, client.InNamespace(f.namespace), client.MatchingFields{"spec.packageName": "shop"}))
+		testkit.Must(f, f.admin.Client.List(f.Context(), all, client.InNamespace(f.namespace), client.MatchingFields{"spec.packageName": "shop"}))
 		for _, one := range all.Items {
 			got = append(got, fmt.Sprint(one.Status.Revision, one.Status.Lifecycle))
 		}
@@ -122,10 +123,10 @@ func TestASpaceFollowsABranch(t *testing.T) {
 	first := f.commit("Add the shop", greet("hello"))
 	space := f.base()
 	space.Spec.Target, space.Spec.Git.RevisionHistoryLimit = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}, 2
-	f.must(f.bob.Client.Create(t.Context(), space))
+	testkit.Must(f, f.bob.Client.Create(t.Context(), space))
 	space = f.awaitSpace("shop", condition.SourceReady, "is published as revision 1")
 	revision, err := f.admin.Get(t.Context(), space.Status.Git.PackageRevision)
-	f.must(err)
+	testkit.Must(f, err)
 	if commit := revision.Spec.Commit; commit.ID != first || commit.Subject != "Add the shop" || commit.Author != "test <test@example.com>" {
 		t.Errorf("the revision records %+v", commit)
 	}
@@ -144,13 +145,13 @@ func TestASpaceFollowsABranch(t *testing.T) {
 	f.edit("shop", strings.TrimPrefix(space.Status.Git.PackageRevision, "shop.shop."), "hotfix", "urgent")
 	f.fetch("revision 3 is not from git")
 	f.commit("Greet as at first", greet("hello"))
-	f.must(f.patch(f.bob, f.base(), `{"spec": {"git": {"poll": "1s"}}}`))
+	testkit.Must(f, f.patch(f.bob, f.base(), `{"spec": {"git": {"poll": "1s"}}}`))
 	f.awaitSpace("shop", condition.SourceReady, "is published as revision 4")
 	f.commit("Greet again", greet("polled"))
 	f.awaitSpace("shop", condition.SourceReady, "is published as revision 5")
 	f.awaitRevisions("3Published 4Published 5Published")
 
-	f.must(os.Rename(f.server.Dir("old"), f.server.Dir("moved")))
+	testkit.Must(f, os.Rename(f.server.Dir("old"), f.server.Dir("moved")))
 	f.awaitSpace("shop", condition.SourceReady, "revision 5 stays")
 	f.awaitRelease("shop", 5)
 	if got := f.greeting("shop"); got != "polled" {
@@ -167,8 +168,8 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 			t.Fatalf("got %v, want a refusal with %q", err, message)
 		}
 	}
-	f.must(f.patch(f.admin, &packagev1alpha1.Repository{ObjectMeta: f.named("shop")}, `{"spec": {"approvalPolicy": "SecondPerson"}}`))
-	f.eventually(func() string { // admission has a cache of its own
+	testkit.Must(f, f.patch(f.admin, &packagev1alpha1.Repository{ObjectMeta: f.named("shop")}, `{"spec": {"approvalPolicy": "SecondPerson"}}`))
+	testkit.Eventually(f, patience, func() string { // admission has a cache of its own
 		if err := f.bob.Client.Create(t.Context(), f.base(), client.DryRunAll); !strings.Contains(fmt.Sprint(err), "set spec.proposedBy") {
 			return fmt.Sprint("a source without a proposer gives ", err)
 		}
@@ -180,7 +181,7 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 	refused(f.alice.Client.Create(t.Context(), variant), "packagerevisions/approval")
 	refused(f.bob.Client.Create(t.Context(), space), "spec.proposedBy must be")
 	space.Spec.ProposedBy = "bob"
-	f.must(f.bob.Client.Create(t.Context(), space))
+	testkit.Must(f, f.bob.Client.Create(t.Context(), space))
 	refused(f.patch(f.alice, f.base(), `{"spec": {"git": {"branch": "mine"}}}`), "packagerevisions/approval")
 	refused(f.patch(f.bob, f.base(), `{"spec": {"git": {"secretRef": {"name": "admin"}}}}`), "cannot use the Secret")
 	refused(f.patch(f.bob, f.base(), `{"spec": {"git": {"repo": "https://bob:secret@git.example.com/shop"}}}`), "must not contain a password")
@@ -190,10 +191,10 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 	space = f.fetch(second[:7] + " of main: it is proposed")
 	f.awaitRevisions("0Proposed")
 	revision, err := f.admin.Get(t.Context(), space.Status.Git.PackageRevision)
-	f.must(err)
+	testkit.Must(f, err)
 
 	// Nobody can have the hub approve other files.
-	f.must(f.patch(f.alice, revision, `{"spec": {"lifecycle": "Draft"}}`))
+	testkit.Must(f, f.patch(f.alice, revision, `{"spec": {"lifecycle": "Draft"}}`))
 	f.awaitSpace("shop", condition.SourceReady, "was rejected")
 	refused(f.patch(f.alice, revision, `{"spec": {"resources": "push-mine"}}`), "cannot be changed")
 	refused(f.patch(f.alice, revision, `{"spec": {"commit": {"author": "carol"}}}`), "only the hub sets")
@@ -201,12 +202,12 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 
 	f.commit("Greet politely", greet("welcome"))
 	revision, err = f.admin.Get(t.Context(), f.fetch("waits for approval").Status.Git.PackageRevision)
-	f.must(err)
+	testkit.Must(f, err)
 	approve := func(as changes.Hub, user string) error {
 		return f.patch(as, revision, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": %q, "resources": %q}}}`, user, revision.Status.Resources))
 	}
 	refused(approve(f.bob, "bob"), "second person")
-	f.must(approve(f.person("carol", rbacv1.PolicyRule{
+	testkit.Must(f, approve(f.person("carol", rbacv1.PolicyRule{
 		APIGroups: []string{"package.wheelwright.dev"}, Resources: []string{"packagerevisions", "packagerevisions/approval"}, Verbs: []string{"*"},
 	}), "carol"))
 	f.awaitSpace("shop", condition.SourceReady, "is published as revision 1")
@@ -215,15 +216,15 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 func TestVariantsCloneAChartFromATag(t *testing.T) {
 	f := newFollowed(t)
 	for _, name := range []string{"shop-dev", "shop-prod"} { // before their upstream exists
-		f.must(f.bob.Client.Create(t.Context(), f.variant(name)))
+		testkit.Must(f, f.bob.Client.Create(t.Context(), f.variant(name)))
 	}
 	tagged := f.commit("Add the chart", content.Files{"deploy/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}"})
 	_, err := f.server.Git(t.Context(), "old", "tag", "--annotate", "--message", "1.0.0", "v1.0.0")
-	f.must(err)
+	testkit.Must(f, err)
 	f.commit("Prepare the next version", content.Files{"deploy/values.yaml": "replicas: 2"})
 	space := f.base()
 	space.Spec.Git.Semver = "1.x"
-	f.must(f.bob.Client.Create(t.Context(), space))
+	testkit.Must(f, f.bob.Client.Create(t.Context(), space))
 	f.awaitSpace("shop", condition.SourceReady, tagged[:7]+" of v1.0.0 is published as revision 1")
 	for _, name := range []string{"shop-dev", "shop-prod"} {
 		f.awaitSpace(name, condition.SourceReady, "is published")
@@ -245,9 +246,9 @@ func TestDeployFollowsGit(t *testing.T) {
 		}
 		return err
 	}
-	f.must(run(deploy.Deployment{Git: &deploy.Git{Repo: f.url, Directory: "deploy", Poll: time.Hour}, Target: &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}}))
+	testkit.Must(f, run(deploy.Deployment{Git: &deploy.Git{Repo: f.url, Directory: "deploy", Poll: time.Hour}, Target: &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}}))
 	f.commit("Greet otherwise", greet("hi"))
-	f.must(run(deploy.Deployment{Git: &deploy.Git{Repo: f.url}}))
+	testkit.Must(f, run(deploy.Deployment{Git: &deploy.Git{Repo: f.url}}))
 	if got := f.greeting("shop"); got != "hi" {
 		t.Errorf("the Space delivers %q", got)
 	}
@@ -263,7 +264,7 @@ func TestDeployFollowsGit(t *testing.T) {
 
 func TestClearingTheLastExecutableBitReachesGit(t *testing.T) {
 	f := newFollowed(t)
-	f.must(f.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: f.named("old"), Spec: packagev1alpha1.RepositorySpec{
+	testkit.Must(f, f.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: f.named("old"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: f.url},
 	}}))
 	for _, row := range []struct {
@@ -273,7 +274,7 @@ func TestClearingTheLastExecutableBitReachesGit(t *testing.T) {
 		files := settings("web", "hello")
 		files["run.sh"] = "true"
 		files.SetExecutables(row.executables)
-		f.must((&deploy.Deployment{Hub: f.admin.Hub, Name: "web", Repository: "old", Files: files, Report: func(string) {}}).Publish(t.Context()))
+		testkit.Must(f, (&deploy.Deployment{Hub: f.admin.Hub, Name: "web", Repository: "old", Files: files, Report: func(string) {}}).Publish(t.Context()))
 		if entry, err := f.server.Git(t.Context(), "old", "ls-tree", "main", "web/run.sh"); !strings.HasPrefix(entry, row.mode) {
 			t.Errorf("the branch has %q, want the mode %s (%v)", entry, row.mode, err)
 		}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/changes"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -46,15 +47,15 @@ func TestASpaceDeliversItsPackage(t *testing.T) {
 	space := team.awaitSpace("shop-dev", condition.Succeeded, "revision 1 was healthy on all clusters")
 	app := &corev1alpha1.Application{ObjectMeta: team.named("shop-dev-manifests")}
 	get := func() error { return team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app) }
-	team.must(get())
+	testkit.Must(team, get())
 	unwanted := &corev1alpha1.Application{ObjectMeta: team.named("unwanted"), Spec: *app.Spec.DeepCopy()}
 	unwanted.Labels, unwanted.Annotations = maps.Clone(app.Labels), app.Annotations
-	team.must(team.admin.Client.Create(t.Context(), unwanted))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), unwanted))
 	app.Spec.Placement.Clusters, app.Spec.Paused = simulated.Names(3), true
 	delete(app.Labels, changev1alpha1.SpaceUIDLabel)
-	team.must(team.admin.Client.Update(t.Context(), app))
-	team.eventually(func() string {
-		if team.must(get()); len(app.Spec.Placement.Clusters) != 2 || app.Spec.Paused || app.Labels[changev1alpha1.SpaceUIDLabel] == "" {
+	testkit.Must(team, team.admin.Client.Update(t.Context(), app))
+	testkit.Eventually(team, patience, func() string {
+		if testkit.Must(team, get()); len(app.Spec.Placement.Clusters) != 2 || app.Spec.Paused || app.Labels[changev1alpha1.SpaceUIDLabel] == "" {
 			return "the Application is still as somebody left it"
 		}
 		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(unwanted), unwanted); client.IgnoreNotFound(err) != nil || err == nil {
@@ -66,8 +67,8 @@ func TestASpaceDeliversItsPackage(t *testing.T) {
 	delete(empty, "settings.yaml")
 	team.publish("shop-dev", "empty", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-dev.main"}}}, empty)
 	team.awaitSpace("shop-dev", condition.Ready, "revision 2 is not released, and revision 1 stays: package shop-dev has nothing to deliver")
-	team.must(team.admin.Client.Delete(t.Context(), space))
-	team.eventually(func() string {
+	testkit.Must(team, team.admin.Client.Delete(t.Context(), space))
+	testkit.Eventually(team, patience, func() string {
 		if err := get(); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the Application is still there"
 		}
@@ -87,7 +88,7 @@ func TestWhatCannotBeReleased(t *testing.T) {
 	team.awaitSpace("shop-prod", condition.Ready, "Application "+team.namespace+"/shop is released by Space "+team.namespace+"/shop-dev")
 	task := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-dev.main"}}}
 	draft, err := team.alice.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "shop", PackageName: "shop-dev", WorkspaceName: "broken", Tasks: []packagev1alpha1.Task{task}})
-	team.must(err)
+	testkit.Must(team, err)
 	for broken, want := range map[string]string{
 		strings.Replace(files["app.yaml"], "image:", "imaeg:", 1):                          `Space shop-dev cannot deliver it: Application shop: component "web"`,
 		strings.Replace(files["app.yaml"], "type: web", "type: other", 1):                  "ComponentDefinition other does not exist",
@@ -97,13 +98,13 @@ func TestWhatCannotBeReleased(t *testing.T) {
 		pushed := settings("shop-dev", "hello")
 		pushed["definition.yaml"], pushed["app.yaml"] = files["definition.yaml"], broken
 		now, err := team.admin.Get(t.Context(), draft.Name)
-		team.must(err)
+		testkit.Must(team, err)
 		if _, err := team.alice.Push(t.Context(), now, pushed); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
 	now, err := team.admin.Get(t.Context(), draft.Name)
-	team.must(err)
+	testkit.Must(team, err)
 	proposed := now.DeepCopy()
 	proposed.Spec.Lifecycle, proposed.Spec.ProposedBy = packagev1alpha1.Proposed, "alice"
 	if err := team.alice.Client.Patch(t.Context(), proposed, client.MergeFrom(now)); err == nil || !strings.Contains(err.Error(), "it cannot be proposed yet: ") {
@@ -115,10 +116,10 @@ func TestWhatCannotBeReleased(t *testing.T) {
 		t.Errorf("for another cluster: %v", err)
 	}
 	space, err := team.admin.Space(t.Context(), "shop-dev")
-	team.must(err)
+	testkit.Must(team, err)
 	space.Spec.Target.Clusters = simulated.Names(3)
-	team.must(team.admin.Client.Update(t.Context(), space))
-	team.eventually(func() string {
+	testkit.Must(team, team.admin.Client.Update(t.Context(), space))
+	testkit.Eventually(team, patience, func() string {
 		if now, err := team.admin.Get(t.Context(), draft.Name); err != nil || !meta.IsStatusConditionTrue(now.Status.Conditions, condition.Ready) {
 			return "the package still does not suit the Space"
 		}
@@ -133,22 +134,22 @@ func TestADeletedRevisionStaysOnTheClusters(t *testing.T) {
 	team.space("shop-dev", "shop", "Development", nil)
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 1 was healthy on all clusters")
 	app := &corev1alpha1.Application{ObjectMeta: team.named("shop-dev-manifests")}
-	team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+	testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 	only, err := team.alice.Get(t.Context(), "shop.shop-dev.main")
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = team.alice.Hub.Change(t.Context(), only, func(spec *packagev1alpha1.PackageRevisionSpec) { spec.Lifecycle = packagev1alpha1.DeletionProposed })
-	team.must(err)
+	testkit.Must(team, err)
 	if err := team.alice.Hub.Delete(t.Context(), only.Name); err == nil || !strings.Contains(err.Error(), "alice cannot delete it") {
 		t.Errorf("alice has deleted what is delivered: %v", err)
 	}
-	team.must(team.bob.Hub.Delete(t.Context(), only.Name))
+	testkit.Must(team, team.bob.Hub.Delete(t.Context(), only.Name))
 	team.awaitSpace("shop-dev", condition.Ready, "revision 1 stays: package shop-dev has no published revision")
 	now := app.DeepCopy()
 	if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), now); err != nil || now.UID != app.UID || !now.DeletionTimestamp.IsZero() {
 		t.Errorf("the Application is gone: %v", err)
 	}
 	team.target("shop-dev", nil)
-	team.eventually(func() string {
+	testkit.Eventually(team, patience, func() string {
 		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), now); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the Application is still there, without a target"
 		}
@@ -176,7 +177,7 @@ func TestVariantsCanBeTriedAgain(t *testing.T) {
 		if err := try(team.alice); err == nil || !strings.Contains(err.Error(), "forbidden") {
 			t.Fatalf("alice may not publish, and got %v", err)
 		}
-		team.eventually(func() string { // what is deleted takes a moment to go
+		testkit.Eventually(team, patience, func() string { // what is deleted takes a moment to go
 			if err := try(team.bob); err != nil {
 				return err.Error()
 			}
@@ -193,16 +194,16 @@ func TestAWindowHoldsReleases(t *testing.T) {
 		Reason: "the auditors are here", WhereSpace: "Slug = 'shop-prod' AND Annotations.team = '" + team.namespace + "'",
 	}}
 	space, err := team.admin.Space(t.Context(), "shop-prod")
-	team.must(err)
+	testkit.Must(team, err)
 	marked := space.DeepCopy()
 	metav1.SetMetaDataAnnotation(&marked.ObjectMeta, "team", team.namespace)
-	team.must(team.admin.Client.Patch(t.Context(), marked, client.MergeFrom(space)))
-	team.must(team.admin.Client.Create(t.Context(), window))
+	testkit.Must(team, team.admin.Client.Patch(t.Context(), marked, client.MergeFrom(space)))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), window))
 	t.Cleanup(func() { _ = team.admin.Client.Delete(t.Context(), window) }) // it may be gone
 	team.edit("shop-prod", "main", "late", "servus")
 	team.awaitSpace("shop-prod", condition.Ready, "revision 2 is not released, and revision 1 stays: ChangeWindow "+team.namespace+" is closed until it is deleted: the auditors are here")
 	window.Spec.Until = &metav1.Time{Time: time.Now().Add(time.Second)}
-	team.must(team.admin.Client.Update(t.Context(), window))
+	testkit.Must(team, team.admin.Client.Update(t.Context(), window))
 	team.awaitSpace("shop-prod", condition.Succeeded, "revision 2 was healthy on all clusters")
 }
 
@@ -218,35 +219,35 @@ func TestAClosedWindowStopsARelease(t *testing.T) {
 		},
 	}}
 	_, err := team.bob.CreateVariant(t.Context(), made, true)
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitSpace("shop-dev", condition.Synced, "revision 1 is on 1 of 2 clusters")
 	window := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: team.namespace}, Spec: changev1alpha1.ChangeWindowSpec{
 		Reason: "the auditors are here", WhereSpace: "Annotations.team = '" + team.namespace + "'",
 	}}
-	team.must(team.admin.Client.Create(t.Context(), window))
+	testkit.Must(team, team.admin.Client.Create(t.Context(), window))
 	t.Cleanup(func() { _ = team.admin.Client.Delete(context.WithoutCancel(t.Context()), window) })
 	change := func(change func(*changev1alpha1.Space)) {
 		space, err := team.admin.Space(t.Context(), "shop-dev")
-		team.must(err)
+		testkit.Must(team, err)
 		next := space.DeepCopy()
 		change(next)
-		team.must(team.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
+		testkit.Must(team, team.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
 	}
 	app := &corev1alpha1.Application{ObjectMeta: team.named("shop-dev-manifests")}
-	team.eventually(func() string {
-		if team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); !app.Spec.Paused {
+	testkit.Eventually(team, patience, func() string {
+		if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); !app.Spec.Paused {
 			return "the Application is not paused"
 		}
 		return ""
 	})
 	change(func(space *changev1alpha1.Space) { space.Spec.Target.RolloutStrategy = nil })
-	team.eventually(func() string {
+	testkit.Eventually(team, patience, func() string {
 		if space, err := team.admin.Space(t.Context(), "shop-dev"); err != nil || space.Status.ObservedGeneration != space.Generation {
 			return "the hub has not looked at the Space"
 		}
 		return ""
 	})
-	team.must(team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+	testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 	if !app.Spec.Paused || app.Spec.Placement.RolloutStrategy == nil {
 		t.Errorf("the Application was released: %+v", app.Spec)
 	}
@@ -267,17 +268,17 @@ func TestAPausedChangeStaysWhereItIs(t *testing.T) {
 		order.Spec.Paused = true
 		return nil
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "it is paused")
 	_, err = team.alice.Change(t.Context(), "greeting", func(order *changev1alpha1.ChangeOrder) error {
 		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "enough"}}
 		return nil
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "alice has aborted it: enough")
-	team.eventually(func() string {
+	testkit.Eventually(team, patience, func() string {
 		left := &packagev1alpha1.PackageRevisionList{}
-		team.must(team.admin.Client.List(t.Context(), left, client.InNamespace(team.namespace), client.MatchingLabels{changev1alpha1.OrderLabel: "greeting"}))
+		testkit.Must(team, team.admin.Client.List(t.Context(), left, client.InNamespace(team.namespace), client.MatchingLabels{changev1alpha1.OrderLabel: "greeting"}))
 		for _, revision := range left.Items {
 			if revision.Status.PublishTimestamp == nil {
 				return revision.Name + " is still there"
@@ -286,7 +287,7 @@ func TestAPausedChangeStaysWhereItIs(t *testing.T) {
 		return ""
 	})
 	space, err := team.admin.Space(t.Context(), "shop-prod")
-	team.must(err)
+	testkit.Must(team, err)
 	if !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Healthy) {
 		t.Errorf("prod is %+v", space.Status)
 	}

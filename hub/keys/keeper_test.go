@@ -24,6 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -66,17 +67,10 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func load(t *testing.T) (*Keeper, error) {
 	t.Helper()
 	hubClient, err := client.New(hubConfig, client.Options{})
-	must(t, err)
+	testkit.Must(t, err)
 	return Load(t.Context(), hubClient, namespace)
 }
 
@@ -88,35 +82,28 @@ func secret() *corev1.Secret {
 func run(t *testing.T) (*Keeper, <-chan event.GenericEvent) {
 	t.Helper()
 	keeper, err := load(t)
-	must(t, err)
+	testkit.Must(t, err)
 	changes := keeper.Changes()
 	mgr, err := ctrl.NewManager(hubConfig, ctrl.Options{
 		Metrics: metricsserver.Options{BindAddress: "0"}, Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 		LeaderElection: true, LeaderElectionID: lease, LeaderElectionNamespace: namespace,
 	})
-	must(t, err)
-	must(t, keeper.Setup(mgr))
+	testkit.Must(t, err)
+	testkit.Must(t, keeper.Setup(mgr))
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- mgr.Start(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		must(t, <-ended)
-		must(t, client.IgnoreNotFound(admin.Delete(context.Background(), secret())))
+		testkit.Must(t, <-ended)
+		testkit.Must(t, client.IgnoreNotFound(admin.Delete(context.Background(), secret())))
 	})
 	return keeper, changes
 }
 
-func eventually(t *testing.T, missing func() string) {
-	t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
-		t.Fatal(last)
-	}
-}
-
 // Replicas that start at once on a new hub sign with one key.
 func TestReplicasThatStartAtOnceHaveTheSameKeys(t *testing.T) {
-	t.Cleanup(func() { must(t, admin.Delete(context.Background(), secret())) })
+	t.Cleanup(func() { testkit.Must(t, admin.Delete(context.Background(), secret())) })
 	rings := make([]*sign.Ring, 8)
 	var group sync.WaitGroup
 	for i := range rings {
@@ -141,13 +128,13 @@ func TestReplicasThatStartAtOnceHaveTheSameKeys(t *testing.T) {
 func TestBrokenKeysAreLeftToPeople(t *testing.T) {
 	broken := secret()
 	broken.Data = map[string][]byte{entry: []byte("{")}
-	must(t, admin.Create(t.Context(), broken))
-	t.Cleanup(func() { must(t, admin.Delete(context.Background(), secret())) })
+	testkit.Must(t, admin.Create(t.Context(), broken))
+	t.Cleanup(func() { testkit.Must(t, admin.Delete(context.Background(), secret())) })
 	_, err := load(t)
 	if err == nil || !strings.Contains(err.Error(), "Secret "+namespace+"/"+SecretName) || !strings.Contains(err.Error(), "restore the Secret from a backup") {
 		t.Errorf("got %v", err)
 	}
-	must(t, admin.Get(t.Context(), client.ObjectKeyFromObject(broken), broken))
+	testkit.Must(t, admin.Get(t.Context(), client.ObjectKeyFromObject(broken), broken))
 	if string(broken.Data[entry]) != "{" {
 		t.Errorf("the Secret holds %s", broken.Data[entry])
 	}
@@ -156,7 +143,7 @@ func TestBrokenKeysAreLeftToPeople(t *testing.T) {
 func TestChangesAreTakenOver(t *testing.T) {
 	keeper, changes := run(t)
 	changed, err := Change(t.Context(), admin, namespace, func(ring *sign.Ring) *sign.Ring { return ring.Prepare(sign.NewPrivateKey()) })
-	must(t, err)
+	testkit.Must(t, err)
 	select {
 	case <-changes:
 	case <-time.After(patience):
@@ -168,14 +155,14 @@ func TestChangesAreTakenOver(t *testing.T) {
 
 	t.Log("broken ones are not, and those that follow are")
 	stored := secret()
-	must(t, admin.Get(t.Context(), client.ObjectKeyFromObject(stored), stored))
+	testkit.Must(t, admin.Get(t.Context(), client.ObjectKeyFromObject(stored), stored))
 	for _, encoded := range [][]byte{[]byte("{}"), changed.NextEpoch().Encode()} {
 		stored.Data = map[string][]byte{entry: encoded}
-		must(t, admin.Update(t.Context(), stored))
+		testkit.Must(t, admin.Update(t.Context(), stored))
 	}
 	last, err := Read(t.Context(), admin, namespace)
-	must(t, err)
-	eventually(t, func() string { return cmp.Diff(last, keeper.Ring()) })
+	testkit.Must(t, err)
+	testkit.Eventually(t, patience, func() string { return cmp.Diff(last, keeper.Ring()) })
 }
 
 // A Secret that somebody deletes comes back as it was.
@@ -183,8 +170,8 @@ func TestDeletedKeysComeBack(t *testing.T) {
 	keeper, _ := run(t)
 	another, _ := run(t)
 	before := keeper.Ring()
-	must(t, admin.Delete(t.Context(), secret()))
-	eventually(t, func() string {
+	testkit.Must(t, admin.Delete(t.Context(), secret()))
+	testkit.Eventually(t, patience, func() string {
 		ring, err := Read(t.Context(), admin, namespace)
 		if err != nil {
 			return err.Error()
@@ -215,7 +202,7 @@ func TestNoChangeIsLost(t *testing.T) {
 	}
 	group.Wait()
 	ring, err := Read(t.Context(), admin, namespace)
-	must(t, err)
+	testkit.Must(t, err)
 	if len(ring.Retired) != 4 {
 		t.Errorf("%d of 4 changes are left", len(ring.Retired))
 	}

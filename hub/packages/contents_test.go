@@ -8,8 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -27,13 +27,13 @@ func (t *team) push(revision *v1alpha1.PackageRevision, files content.Files) {
 	t.Helper()
 	pushed := &v1alpha1.PackageRevisionResources{ObjectMeta: t.named("")}
 	pushed.GenerateName, pushed.Spec.Resources = v1alpha1.PushPrefix, files
-	t.must(t.alice.Create(t.Context(), pushed))
-	t.must(t.change(t.alice, revision, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = pushed.Name }))
+	testkit.Must(t, t.alice.Create(t.Context(), pushed))
+	testkit.Must(t, t.change(t.alice, revision, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = pushed.Name }))
 }
 
 func (t *team) gone(name string) {
 	t.Helper()
-	if left := testplane.Await(patience, func() string {
+	if left := testkit.Await(patience, func() string {
 		if err := t.admin.Get(t.Context(), client.ObjectKey{Namespace: t.namespace, Name: name}, &v1alpha1.PackageRevisionResources{}); !apierrors.IsNotFound(err) {
 			return "the contents " + name + " stay"
 		}
@@ -46,7 +46,7 @@ func (t *team) gone(name string) {
 func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, ready)
 
 	team.push(web, content.Files{"Kptfile": kptfile("web", "pipeline:\n  mutators:\n  - image: set-namespace\n    configMap: {namespace: shop}\n"), "a.yaml": settings("a", "b")})
@@ -63,7 +63,7 @@ func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
 	if web.Status.Resources != good || web.Status.RenderStatus == nil || web.Status.RenderStatus.Result.ExitCode != 1 {
 		t.Errorf("row 34: the contents of before must stay, with the error beside them: %+v", web.Status)
 	}
-	team.must(team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.OnRenderFailure = v1alpha1.RenderFailureKeep }))
+	testkit.Must(team, team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.OnRenderFailure = v1alpha1.RenderFailureKeep }))
 	team.await(web, fails(condition.ReasonRenderFailed, "example.com/missing:v1"))
 	if diff := cmp.Diff(broken, team.files(web)); diff != "" {
 		t.Errorf("row 35: it is not kept as it was pushed:\n%s", diff)
@@ -73,7 +73,7 @@ func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
 	}
 
 	// Back to what was there before.
-	team.must(team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = good }))
+	testkit.Must(team, team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) { spec.Resources = good }))
 	team.await(web, ready)
 	if web.Status.Resources != good || len(web.Status.History) != 3 {
 		t.Errorf("it went to %s, with the history %v", web.Status.Resources, web.Status.History)
@@ -83,7 +83,7 @@ func TestRow32And35WhatIsPushedIsRendered(t *testing.T) {
 func TestGatesMustBeMet(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, ready)
 	gate := "info:\n  readinessGates:\n  - conditionType: reviewed\n"
 	team.push(web, content.Files{"Kptfile": kptfile("web", gate)})
@@ -100,15 +100,15 @@ func TestPackagesDoNotOverlap(t *testing.T) {
 		}}
 	}
 	first := named("apps/web")
-	team.must(team.alice.Create(t.Context(), first))
+	testkit.Must(team, team.alice.Create(t.Context(), first))
 	team.await(first, ready)
 	for _, name := range []string{"apps", "apps/web/front"} {
 		other := named(name)
-		team.must(team.alice.Create(t.Context(), other))
+		testkit.Must(team, team.alice.Create(t.Context(), other))
 		team.await(other, fails(condition.ReasonTaskFailed, "package "+name+" overlaps with package apps/web"))
 	}
 	beside := named("apps/web-2")
-	team.must(team.alice.Create(t.Context(), beside))
+	testkit.Must(team, team.alice.Create(t.Context(), beside))
 	team.await(beside, ready)
 }
 
@@ -116,7 +116,7 @@ func TestPackagesDoNotOverlap(t *testing.T) {
 func TestInvalidObjectsCannotBeProposed(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, ready)
 	service := "apiVersion: v1\nkind: Service\nmetadata:\n  name: web\nspec:\n  ports:\n  - port: "
 	team.push(web, content.Files{"Kptfile": kptfile("web", ""), "service.yaml": service + "http\n"})
@@ -131,9 +131,9 @@ func TestInvalidObjectsCannotBeProposed(t *testing.T) {
 // A package is cloned, changed, upgraded with a conflict, which the task then decides, and published again.
 func TestAPackageIsUpgraded(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
-	team.must(team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments"), Spec: v1alpha1.RepositorySpec{Deployment: true}}))
+	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments"), Spec: v1alpha1.RepositorySpec{Deployment: true}}))
 	upstream := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), upstream))
+	testkit.Must(team, team.alice.Create(t.Context(), upstream))
 	team.await(upstream, ready)
 	team.push(upstream, content.Files{"Kptfile": kptfile("web", ""), "a.yaml": settings("color", "red")})
 	team.publish(upstream)
@@ -141,7 +141,7 @@ func TestAPackageIsUpgraded(t *testing.T) {
 	shop := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments.apps.shop.first"), Spec: v1alpha1.PackageRevisionSpec{
 		Repository: "deployments", PackageName: "apps/shop", WorkspaceName: "first", Tasks: []v1alpha1.Task{initTask(), cloneOf("blueprints.web.v1"), {Type: v1alpha1.TaskTypeRender}},
 	}}
-	team.must(team.alice.Create(t.Context(), shop))
+	testkit.Must(team, team.alice.Create(t.Context(), shop))
 	team.await(shop, ready)
 	files := team.files(shop)
 	if !strings.Contains(files["package-context.yaml"], "name: shop") || !strings.Contains(files["a.yaml"], "color: red") || shop.Status.Tasks != 3 {
@@ -156,14 +156,14 @@ func TestAPackageIsUpgraded(t *testing.T) {
 		}
 		return ""
 	})
-	team.must(team.change(team.alice, upstream, to(v1alpha1.DeletionProposed)))
+	testkit.Must(team, team.change(team.alice, upstream, to(v1alpha1.DeletionProposed)))
 	team.await(upstream, ready)
 	if err := team.alice.Delete(t.Context(), upstream); err == nil || !strings.Contains(err.Error(), "1 other revisions have it as their upstream") {
 		t.Errorf("an upstream that is needed was deleted: %v", err)
 	}
 
 	second := team.draft("second", v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: upstream.Name}}})
-	team.must(team.alice.Create(t.Context(), second))
+	testkit.Must(team, team.alice.Create(t.Context(), second))
 	team.await(second, ready)
 	team.push(second, content.Files{"Kptfile": kptfile("web", ""), "a.yaml": settings("color", "green")})
 	team.publish(second)
@@ -181,18 +181,18 @@ func TestAPackageIsUpgraded(t *testing.T) {
 	next := shop.DeepCopy()
 	next.ObjectMeta = team.named("deployments.apps.shop.second")
 	next.Spec = v1alpha1.PackageRevisionSpec{Repository: "deployments", PackageName: "apps/shop", WorkspaceName: "second", Tasks: []v1alpha1.Task{upgrade}}
-	team.must(team.alice.Create(t.Context(), next))
+	testkit.Must(team, team.alice.Create(t.Context(), next))
 	team.await(next, fails(condition.ReasonConflicts, "there is 1 conflict"))
 	want := []v1alpha1.Conflict{{File: "a.yaml", Resource: "ConfigMap settings", Path: "data.color", Base: "red", Ours: "blue", Theirs: "green"}}
 	if diff := cmp.Diff(want, next.Status.Conflicts); diff != "" || next.Status.Resources != "" {
 		t.Errorf("conflicts (-want +got):\n%s\ncontents %q", diff, next.Status.Resources)
 	}
-	team.must(team.change(team.alice, next, func(spec *v1alpha1.PackageRevisionSpec) { spec.Tasks[0].Upgrade.Conflict = v1alpha1.ConflictTheirs }))
+	testkit.Must(team, team.change(team.alice, next, func(spec *v1alpha1.PackageRevisionSpec) { spec.Tasks[0].Upgrade.Conflict = v1alpha1.ConflictTheirs }))
 	team.await(next, ready)
 	if text := team.files(next)["a.yaml"]; !strings.Contains(text, "color: green") || next.Status.Conflicts != nil || next.Status.Upstream != second.Name {
 		t.Errorf("after the decision it is\n%s\n%+v", text, next.Status)
 	}
-	team.must(team.change(team.alice, next, func(spec *v1alpha1.PackageRevisionSpec) { spec.Tasks[0].Upgrade.Conflict = v1alpha1.ConflictOurs }))
+	testkit.Must(team, team.change(team.alice, next, func(spec *v1alpha1.PackageRevisionSpec) { spec.Tasks[0].Upgrade.Conflict = v1alpha1.ConflictOurs }))
 	team.await(next, fails(condition.ReasonTaskFailed, "the first 1 task of spec.tasks are complete and cannot change"))
 }
 
@@ -208,12 +208,12 @@ func TestARevisionWaitsForItsUpstream(t *testing.T) {
 	shop := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments.shop.first"), Spec: v1alpha1.PackageRevisionSpec{
 		Repository: "deployments", PackageName: "shop", WorkspaceName: "first", Tasks: []v1alpha1.Task{cloneOf("blueprints.web.first")},
 	}}
-	team.must(team.alice.Create(t.Context(), shop))
+	testkit.Must(team, team.alice.Create(t.Context(), shop))
 	team.await(shop, fails(condition.ReasonWaiting, "there is no Repository deployments"))
-	team.must(team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
+	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
 	team.await(shop, fails(condition.ReasonWaiting, "there is no PackageRevision blueprints.web.first"))
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(shop, fails(condition.ReasonWaiting, "blueprints.web.first must be published first"))
 	team.publish(web)
 	team.await(shop, ready)
@@ -226,18 +226,18 @@ func TestNumbersAreGivenOnce(t *testing.T) {
 	var revisions []*v1alpha1.PackageRevision
 	for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
 		revision := team.draft(name, initTask())
-		team.must(team.alice.Create(t.Context(), revision))
+		testkit.Must(team, team.alice.Create(t.Context(), revision))
 		revisions = append(revisions, revision)
 	}
 	for _, revision := range revisions {
 		team.await(revision, ready)
-		team.must(team.change(team.alice, revision, propose("alice")))
+		testkit.Must(team, team.change(team.alice, revision, propose("alice")))
 	}
 	for _, revision := range revisions {
 		team.await(revision, ready)
 	}
 	for _, revision := range revisions {
-		team.must(team.change(team.bob, revision, team.approval("bob", revision)))
+		testkit.Must(team, team.change(team.bob, revision, team.approval("bob", revision)))
 	}
 	for _, revision := range revisions {
 		team.await(revision, ready)

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
 	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -35,9 +36,9 @@ func TestChunkedPackageRoundTrip(t *testing.T) {
 	}
 	hub := cli.Hub{Client: team.client("bob"), Namespace: team.namespace}
 	web, err := hub.Create(t.Context(), team.draft("main", initTask()).Spec)
-	team.must(err)
+	testkit.Must(team, err)
 	web, err = hub.Push(t.Context(), web, files)
-	team.must(err)
+	testkit.Must(team, err)
 	if got := strings.Join(web.Status.NotDelivered, "\n"); !strings.Contains(got, "logo.png") {
 		t.Errorf("status.notDelivered is %q", got)
 	}
@@ -49,14 +50,14 @@ func TestChunkedPackageRoundTrip(t *testing.T) {
 		t.Errorf("a user deletes a chunk of the hub: %v", err)
 	}
 	web, err = hub.Publish(t.Context(), web)
-	team.must(err)
+	testkit.Must(team, err)
 	for _, name := range draftChunks {
 		team.gone(name)
 	}
 
 	dir := t.TempDir()
 	_, err = hub.Pull(t.Context(), web, dir, merge.Options{})
-	team.must(err)
+	testkit.Must(team, err)
 	if pulled, err := cli.Read(dir); err != nil || !maps.Equal(pulled, files) {
 		t.Errorf("the pulled files differ: %v", err)
 	}
@@ -70,7 +71,7 @@ func TestChunkedPackageRoundTrip(t *testing.T) {
 	hub.Client = team.client("") // may read the Secret
 	for name, task := range map[string]v1alpha1.Task{"from-hub": cloneOf(web.Name), "from-git": inGit} {
 		clone, err := hub.Create(t.Context(), v1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: name, WorkspaceName: "main", Tasks: []v1alpha1.Task{task}})
-		team.must(err)
+		testkit.Must(team, err)
 		if cloned, err := hub.Files(t.Context(), clone.Status.Resources); err != nil || cloned.Size() < files.Size() || cloned["logo.png"] != files["logo.png"] {
 			t.Errorf("%s has %d bytes in %v: %v", name, cloned.Size(), cloned.Paths(), err)
 		}
@@ -80,7 +81,7 @@ func TestChunkedPackageRoundTrip(t *testing.T) {
 func TestBrokenKustomizationIsReported(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	web := team.draft("main", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, ready)
 	files := content.Files{"Kptfile": kptfile("web", ""), "kustomization.yaml": "resources: [gone.yaml]\n"}
 	team.push(web, files)
@@ -118,9 +119,9 @@ func TestValidationAgreesWithTheAPIServer(t *testing.T) {
 	} {
 		text := "{metadata: {name: a, namespace: " + team.namespace + "}, " + fields + "}"
 		object := &unstructured.Unstructured{}
-		team.must(yaml.Unmarshal([]byte(text), object))
+		testkit.Must(team, yaml.Unmarshal([]byte(text), object))
 		set, err := deliverable.Of(t.Context(), content.Files{"a.yaml": text})
-		team.must(err)
+		testkit.Must(team, err)
 		if ours, theirs := set.Check(), team.admin.Create(t.Context(), object, client.DryRunAll); (ours == nil) != valid || (theirs == nil) != valid {
 			t.Errorf("%s\nvalidation: %v\nAPI server: %v", text, ours, theirs)
 		}

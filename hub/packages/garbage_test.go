@@ -20,9 +20,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -112,14 +112,12 @@ func TestContentsAreCollectedAgainAndAgain(t *testing.T) {
 		if err := hubClient.Create(t.Context(), pushed); err != nil {
 			t.Fatal(err)
 		}
-		if last := testplane.Await(time.Minute, func() string {
+		testkit.Eventually(t, time.Minute, func() string {
 			if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(pushed), pushed); !apierrors.IsNotFound(err) {
 				return "what was refused stays"
 			}
 			return ""
-		}); last != "" {
-			t.Fatal(last)
-		}
+		})
 	}
 	cancel()
 	if err := <-ended; err != nil {

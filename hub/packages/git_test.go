@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -45,11 +45,11 @@ func newGitTeam(t *testing.T) (*team, *gitserver.Server) {
 // allow lets the hub read the Secret with the credentials.
 func (t *team) allow(password string) {
 	t.Helper()
-	t.must(t.admin.Create(t.Context(), &corev1.Secret{ObjectMeta: t.named("git"), StringData: map[string]string{"username": "alice", "password": password}}))
-	t.must(t.admin.Create(t.Context(), &rbacv1.Role{ObjectMeta: t.named("git"), Rules: []rbacv1.PolicyRule{{
+	testkit.Must(t, t.admin.Create(t.Context(), &corev1.Secret{ObjectMeta: t.named("git"), StringData: map[string]string{"username": "alice", "password": password}}))
+	testkit.Must(t, t.admin.Create(t.Context(), &rbacv1.Role{ObjectMeta: t.named("git"), Rules: []rbacv1.PolicyRule{{
 		APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{"git"}, Verbs: []string{"get"},
 	}}}))
-	t.must(t.admin.Create(t.Context(), &rbacv1.RoleBinding{
+	testkit.Must(t, t.admin.Create(t.Context(), &rbacv1.RoleBinding{
 		ObjectMeta: t.named("git"), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "git"},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: hubNamespace, Name: "wheelwright-hub"}},
 	}))
@@ -59,8 +59,8 @@ func (t *team) allow(password string) {
 func (t *team) awaitRepository(status metav1.ConditionStatus, message string) *v1alpha1.Repository {
 	t.Helper()
 	repository := &v1alpha1.Repository{ObjectMeta: t.named("blueprints")}
-	if last := testplane.Await(patience, func() string {
-		t.must(t.admin.Get(t.Context(), client.ObjectKeyFromObject(repository), repository))
+	if last := testkit.Await(patience, func() string {
+		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(repository), repository))
 		ready := meta.FindStatusCondition(repository.Status.Conditions, condition.Ready)
 		if ready == nil || ready.Status != status || !strings.Contains(ready.Message, message) {
 			return "it does not say " + message
@@ -76,7 +76,7 @@ func (t *team) awaitRepository(status metav1.ConditionStatus, message string) *v
 func (t *team) imported(workspace string, missing func(*v1alpha1.PackageRevision) string) *v1alpha1.PackageRevision {
 	t.Helper()
 	found := t.draft(workspace)
-	if last := testplane.Await(patience, func() string {
+	if last := testkit.Await(patience, func() string {
 		if err := t.admin.Get(t.Context(), client.ObjectKeyFromObject(found), found); err != nil {
 			return err.Error()
 		}
@@ -94,7 +94,7 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 	team.awaitRepository(metav1.ConditionTrue, "can be used")
 
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.publish(web)
 	if lock := web.Status.SelfLock; lock == nil || lock.Git.Ref != "packages/web/v1" || lock.Git.Directory != "packages/web" {
 		t.Errorf("it is published at %+v", lock)
@@ -105,16 +105,16 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 
 	// Somebody else publishes the next one, with an annotated tag.
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	team.must(err)
+	testkit.Must(team, err)
 	remote, err := remotes.Get(team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo, git.Credentials{Username: "alice", Password: "secret"})
-	team.must(err)
+	testkit.Must(team, err)
 	commit, err := remote.Publish(t.Context(), git.Publication{
 		Branch: "main", Directory: "packages/web", Tag: "elsewhere", ID: "x", Author: "carol", Time: time.Now(),
 		Files: content.Files{"Kptfile": kptfile("web", ""), "a.yaml": settings("a", "b")},
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = server.Git(t.Context(), "blueprints", "tag", "-a", "-m", "second", "packages/web/v2", commit)
-	team.must(err)
+	testkit.Must(team, err)
 	found := team.imported("v2", ready)
 	if found.Status.Revision != 2 || team.files(found)["a.yaml"] != settings("a", "b") || found.Status.SelfLock.Git.Commit != commit {
 		t.Errorf("it came in as %+v", found.Status)
@@ -122,7 +122,7 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 
 	// The next number is free in git too.
 	third := team.draft("third", v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: found.Name}}})
-	team.must(team.alice.Create(t.Context(), third))
+	testkit.Must(team, team.alice.Create(t.Context(), third))
 	team.publish(third)
 	if third.Status.Revision != 3 {
 		t.Errorf("it has the number %d", third.Status.Revision)
@@ -130,21 +130,19 @@ func TestPackagesArePublishedInGit(t *testing.T) {
 
 	// A tag that is moved changes nothing, and is reported.
 	_, err = server.Git(t.Context(), "blueprints", "tag", "-f", "packages/web/v1", commit)
-	team.must(err)
+	testkit.Must(team, err)
 	team.awaitRepository(metav1.ConditionTrue, "tags that were moved since they were published, which changes nothing here: packages/web/v1")
 
 	// What is deleted here does not come back from git.
-	team.must(team.change(team.alice, found, to(v1alpha1.DeletionProposed)))
+	testkit.Must(team, team.change(team.alice, found, to(v1alpha1.DeletionProposed)))
 	team.await(found, ready)
-	team.must(team.bob.Delete(t.Context(), found))
-	if last := testplane.Await(patience, func() string {
+	testkit.Must(team, team.bob.Delete(t.Context(), found))
+	testkit.Eventually(t, patience, func() string {
 		if err := team.admin.Get(t.Context(), client.ObjectKeyFromObject(found), found); !apierrors.IsNotFound(err) {
 			return "the deleted revision stays"
 		}
 		return ""
-	}); last != "" {
-		t.Fatal(last)
-	}
+	})
 	if out, err := server.Git(t.Context(), "blueprints", "tag", "--list", "packages/*"); err != nil || out != "packages/web/v1\npackages/web/v3" {
 		t.Errorf("the tags are %q: %v", out, err)
 	}
@@ -155,17 +153,17 @@ func TestOneBrokenRepositoryDisturbsNoOther(t *testing.T) {
 	team, server := newGitTeam(t)
 	team.allow("wrong")
 	broken := team.awaitRepository(metav1.ConditionFalse, "refuses the credentials")
-	team.must(team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
+	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
 
 	url := broken.Spec.Git.Repo
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	team.must(err)
+	testkit.Must(team, err)
 	remote, err := remotes.Get(url, git.Credentials{Username: "alice", Password: "secret"})
-	team.must(err)
+	testkit.Must(team, err)
 	commit, err := remote.Publish(t.Context(), git.Publication{
 		Branch: "main", Directory: "web", Tag: "web/v1", ID: "x", Author: "carol", Time: time.Now(), Files: content.Files{"Kptfile": kptfile("web", ""), "a.yaml": settings("a", "b")},
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	secret := &corev1.Secret{ObjectMeta: team.named("git")}
 	clone := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments.shop.main"), Spec: v1alpha1.PackageRevisionSpec{
 		Repository: "deployments", PackageName: "shop", WorkspaceName: "main", Tasks: []v1alpha1.Task{{Type: v1alpha1.TaskTypeClone, Clone: &v1alpha1.PackageCloneTaskSpec{
@@ -175,9 +173,9 @@ func TestOneBrokenRepositoryDisturbsNoOther(t *testing.T) {
 	if err := team.alice.Create(t.Context(), clone); err == nil || !strings.Contains(err.Error(), "alice cannot use the Secrets that the tasks name") {
 		t.Errorf("alice uses a Secret that she cannot read: %v", err)
 	}
-	team.must(team.admin.Create(t.Context(), clone))
+	testkit.Must(team, team.admin.Create(t.Context(), clone))
 	team.await(clone, fails(condition.ReasonWaiting, "refuses the credentials"))
-	team.must(team.admin.Patch(t.Context(), secret, client.RawPatch("application/merge-patch+json", []byte(`{"stringData": {"password": "secret"}}`))))
+	testkit.Must(team, team.admin.Patch(t.Context(), secret, client.RawPatch("application/merge-patch+json", []byte(`{"stringData": {"password": "secret"}}`))))
 	team.await(clone, ready)
 	if lock := clone.Status.UpstreamLock; lock == nil || lock.Git.Commit != commit || !strings.Contains(team.files(clone)["Kptfile"], "commit: "+commit) {
 		t.Errorf("row 13: it comes from %+v", lock)
@@ -194,31 +192,31 @@ func TestWhatIsMendedInGitIsReadAgain(t *testing.T) {
 	team.allow("secret")
 	url := team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo
 	empty, err := server.Git(t.Context(), "blueprints", "mktree")
-	team.must(err)
+	testkit.Must(team, err)
 	empty, err = server.Git(t.Context(), "blueprints", "commit-tree", "-m", "empty", empty)
-	team.must(err)
+	testkit.Must(team, err)
 	for _, reference := range []string{"refs/heads/main", "refs/tags/packages/web/v4"} {
 		_, err = server.Git(t.Context(), "blueprints", "update-ref", reference, empty)
-		team.must(err)
+		testkit.Must(team, err)
 	}
 	team.imported("v4", fails(condition.ReasonTaskFailed, "there is no such folder"))
 	clone := team.draft("clone", v1alpha1.Task{Type: v1alpha1.TaskTypeClone, Clone: &v1alpha1.PackageCloneTaskSpec{
 		Upstream: v1alpha1.UpstreamPackage{Git: &v1alpha1.GitPackage{Repo: url, Ref: "main", Directory: "packages/web", SecretRef: &v1alpha1.SecretRef{Name: "git"}}},
 	}})
 	clone.Name, clone.Spec.PackageName = "blueprints.shop.clone", "shop"
-	team.must(team.admin.Create(t.Context(), clone))
+	testkit.Must(team, team.admin.Create(t.Context(), clone))
 	team.await(clone, fails(condition.ReasonWaiting, "there is no such folder"))
 
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	team.must(err)
+	testkit.Must(team, err)
 	remote, err := remotes.Get(url, git.Credentials{Username: "alice", Password: "secret"})
-	team.must(err)
+	testkit.Must(team, err)
 	commit, err := remote.Publish(t.Context(), git.Publication{
 		Branch: "main", Directory: "packages/web", Tag: "elsewhere", ID: "x", Author: "carol", Time: time.Now(), Files: content.Files{"Kptfile": kptfile("web", "")},
 	})
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = server.Git(t.Context(), "blueprints", "tag", "-f", "packages/web/v4", commit)
-	team.must(err)
+	testkit.Must(team, err)
 	if found := team.imported("v4", ready); found.Status.Revision != 4 || found.Status.SelfLock.Git.Commit != commit {
 		t.Errorf("it came in as %+v", found.Status)
 	}
@@ -231,20 +229,20 @@ func TestAServerThatDoesNotAnswerDisturbsNoOther(t *testing.T) {
 	team.allow("secret")
 	url := team.awaitRepository(metav1.ConditionTrue, "").Spec.Git.Repo
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	team.must(err)
+	testkit.Must(team, err)
 	remote, err := remotes.Get(url, git.Credentials{Username: "alice", Password: "secret"})
-	team.must(err)
+	testkit.Must(team, err)
 	_, err = remote.Publish(t.Context(), git.Publication{Branch: "main", Directory: "web", Tag: "web/v1", ID: "x", Author: "carol", Time: time.Now(), Files: content.Files{"Kptfile": kptfile("web", "")}})
-	team.must(err)
+	testkit.Must(team, err)
 	silent, err := net.Listen("tcp", "127.0.0.1:0") // it takes connections, and that is all
-	team.must(err)
-	t.Cleanup(func() { team.must(silent.Close()) })
-	team.must(team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
+	testkit.Must(team, err)
+	t.Cleanup(func() { testkit.Must(team, silent.Close()) })
+	testkit.Must(team, team.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: team.named("deployments")}))
 	draft := func(name string, task v1alpha1.Task) *v1alpha1.PackageRevision {
 		made := &v1alpha1.PackageRevision{ObjectMeta: team.named("deployments." + name + ".main"), Spec: v1alpha1.PackageRevisionSpec{
 			Repository: "deployments", PackageName: name, WorkspaceName: "main", Tasks: []v1alpha1.Task{task},
 		}}
-		team.must(team.admin.Create(t.Context(), made))
+		testkit.Must(team, team.admin.Create(t.Context(), made))
 		return made
 	}
 	clone := func(name string, from v1alpha1.GitPackage) *v1alpha1.PackageRevision {

@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -49,9 +49,9 @@ func propose(by string) func(*v1alpha1.PackageRevisionSpec) {
 func (t *team) publish(revision *v1alpha1.PackageRevision) {
 	t.Helper()
 	t.await(revision, ready)
-	t.must(t.change(t.alice, revision, propose("alice")))
+	testkit.Must(t, t.change(t.alice, revision, propose("alice")))
 	t.await(revision, ready)
-	t.must(t.change(t.bob, revision, t.approval("bob", revision)))
+	testkit.Must(t, t.change(t.bob, revision, t.approval("bob", revision)))
 	t.await(revision, ready)
 }
 
@@ -84,19 +84,19 @@ func TestRow44TheLifecycle(t *testing.T) {
 	refused("row 54: set the label", team.alice.Create(t.Context(), labeled), "only the hub sets the labels")
 
 	broken := team.draft("broken", v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: "missing"}}})
-	team.must(team.alice.Create(t.Context(), broken))
+	testkit.Must(team, team.alice.Create(t.Context(), broken))
 	team.await(broken, fails(condition.ReasonWaiting, "there is no PackageRevision missing"))
 	refused("propose what is not ready", team.change(team.alice, broken, propose("alice")), "it cannot be proposed yet: task edit: there is no PackageRevision missing")
-	team.must(team.alice.Delete(t.Context(), broken))
+	testkit.Must(team, team.alice.Delete(t.Context(), broken))
 
 	web := team.draft("first", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, ready)
 	refused("publish a draft", team.change(team.bob, web, team.approval("bob", web)), "it is Draft and cannot become Published: propose it first")
 	refused("propose as another", team.change(team.alice, web, func(spec *v1alpha1.PackageRevisionSpec) {
 		spec.Lifecycle, spec.ProposedBy = v1alpha1.Proposed, "bob"
 	}), "spec.proposedBy must be the user who proposes it: alice")
-	team.must(team.change(team.alice, web, propose("alice")))
+	testkit.Must(team, team.change(team.alice, web, propose("alice")))
 	team.await(web, ready)
 
 	addTask := func(spec *v1alpha1.PackageRevisionSpec) {
@@ -108,7 +108,7 @@ func TestRow44TheLifecycle(t *testing.T) {
 	old := web.DeepCopy()
 	old.Status.Resources = "other"
 	refused("approve other contents", team.change(team.bob, web, team.approval("bob", old)), "which are now "+web.Status.Resources)
-	team.must(team.change(team.alice, web, to(v1alpha1.Draft)))
+	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.Draft)))
 	team.await(web, ready)
 	team.publish(web)
 	if web.Status.Revision != 1 || web.Status.Resources != "blueprints.web.v1" || web.Status.PublishedBy != "bob" || web.Labels[v1alpha1.LatestRevisionLabel] != "true" {
@@ -122,54 +122,52 @@ func TestRow44TheLifecycle(t *testing.T) {
 	forged := team.contents(web)
 	forged.ResourceVersion, forged.UID, forged.Name = "", "", "blueprints.web.v2"
 	refused("write published contents", team.bob.Create(t.Context(), forged), "only the hub writes and deletes these contents")
-	team.must(team.change(team.alice, web, to(v1alpha1.DeletionProposed)))
+	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.DeletionProposed)))
 	team.await(web, ready)
-	team.must(team.change(team.alice, web, to(v1alpha1.Published)))
+	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.Published)))
 	team.await(web, ready)
 	refused("row 45: delete after the proposal was taken back", team.alice.Delete(t.Context(), web), "propose its deletion first")
-	team.must(team.change(team.alice, web, to(v1alpha1.DeletionProposed)))
+	testkit.Must(team, team.change(team.alice, web, to(v1alpha1.DeletionProposed)))
 	team.await(web, ready)
 	if stored := team.contents(web); !metav1.IsControlledBy(stored, web) { // else they would stay
 		t.Errorf("the contents belong to %v", stored.OwnerReferences)
 	}
 	refused("delete without the right to approve", team.alice.Delete(t.Context(), web), "alice cannot delete it, since it is published")
-	team.must(team.bob.Delete(t.Context(), web))
+	testkit.Must(team, team.bob.Delete(t.Context(), web))
 }
 
 // Where the repository asks for it, somebody else approves than who proposed.
 func TestASecondPersonApproves(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{ApprovalPolicy: v1alpha1.ApprovalSecondPerson})
 	web := team.draft("first", initTask())
-	team.must(team.bob.Create(t.Context(), web))
+	testkit.Must(team, team.bob.Create(t.Context(), web))
 	team.await(web, ready)
 	if err := team.change(team.bob, web, to(v1alpha1.Proposed)); err == nil || !strings.Contains(err.Error(), "set spec.proposedBy to your user name, bob") {
 		t.Errorf("nobody was asked who proposes: %v", err)
 	}
-	team.must(team.change(team.bob, web, propose("bob")))
+	testkit.Must(team, team.change(team.bob, web, propose("bob")))
 	team.await(web, ready)
-	if alone := testplane.Await(patience, func() string { // the policy learns of new Repositories a moment later
-		team.must(team.admin.Get(t.Context(), client.ObjectKeyFromObject(web), web))
+	testkit.Eventually(t, patience, func() string { // the policy learns of new Repositories a moment later
+		testkit.Must(team, team.admin.Get(t.Context(), client.ObjectKeyFromObject(web), web))
 		approved := web.DeepCopy()
 		team.approval("bob", web)(&approved.Spec)
 		if err := team.bob.Update(t.Context(), approved, client.DryRunAll); err == nil || !strings.Contains(err.Error(), "bob has proposed it and cannot approve it") {
 			return fmt.Sprintf("the author approved alone: %v", err)
 		}
 		return ""
-	}); alone != "" {
-		t.Fatal(alone)
-	}
-	team.must(team.change(team.bob, web, to(v1alpha1.Draft)))
+	})
+	testkit.Must(team, team.change(team.bob, web, to(v1alpha1.Draft)))
 	team.await(web, ready)
-	team.must(team.change(team.alice, web, propose("alice")))
+	testkit.Must(team, team.change(team.alice, web, propose("alice")))
 	team.await(web, ready)
-	team.must(team.change(team.bob, web, team.approval("bob", web)))
+	testkit.Must(team, team.change(team.bob, web, team.approval("bob", web)))
 	team.await(web, ready)
 }
 
 func (t *team) files(revision *v1alpha1.PackageRevision) content.Files {
 	t.Helper()
 	files, err := content.Unpack(t.contents(revision).Spec.Archive)
-	t.must(err)
+	testkit.Must(t, err)
 	return files
 }
 
@@ -179,7 +177,7 @@ func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
 	draft := func(name, workspace string, task v1alpha1.Task, replace ...string) *v1alpha1.PackageRevision {
 		made := team.draft(workspace, task)
 		made.Name, made.Spec.PackageName = "blueprints."+name+"."+workspace, name
-		team.must(team.alice.Create(t.Context(), made))
+		testkit.Must(team, team.alice.Create(t.Context(), made))
 		team.await(made, ready)
 		if files := team.files(made); replace != nil {
 			files["a.yaml"] = strings.NewReplacer(replace...).Replace(files["a.yaml"])
@@ -242,9 +240,9 @@ func TestAChangeThatWasTakenBackComesAgain(t *testing.T) {
 	second := draft("mall", "r2", edit("mall.r1"))
 	team.publish(second)
 	team.publish(draft("mall", "r3", edit("mall.r2")))
-	team.must(team.change(team.alice, second, to(v1alpha1.DeletionProposed)))
+	testkit.Must(team, team.change(team.alice, second, to(v1alpha1.DeletionProposed)))
 	team.await(second, ready)
-	team.must(team.bob.Delete(t.Context(), second))
+	testkit.Must(team, team.bob.Delete(t.Context(), second))
 	draft("mall", "r2", upgrade("web.r1", "web.r3", "mall.r1")) // which r3 does not come from
 	if text := team.files(draft("mall", "after-r3", upgrade("web.r1", "web.r3", "mall.r3")))["a.yaml"]; !strings.Contains(text, "b: new") {
 		t.Errorf("the upgrade of a revision whose source was deleted, and whose name a draft has, does not have b: new:\n%s", text)

@@ -26,6 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane/hubchart"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/function"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -100,21 +101,14 @@ func newTeam(t *testing.T, repository v1alpha1.RepositorySpec) *team {
 	made := &team{T: t}
 	made.admin = made.client("")
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "team-"}}
-	made.must(made.admin.Create(t.Context(), namespace))
+	testkit.Must(made, made.admin.Create(t.Context(), namespace))
 	made.namespace = namespace.Name
 	writes := rbacv1.PolicyRule{APIGroups: []string{v1alpha1.GroupVersion.Group}, Resources: []string{"packagerevisions", "packagerevisionresources", "repositories"}, Verbs: []string{"*"}}
 	approves := rbacv1.PolicyRule{APIGroups: writes.APIGroups, Resources: []string{"packagerevisions/approval"}, Verbs: []string{"update"}}
 	made.alice = made.person("alice", writes)
 	made.bob = made.person("bob", writes, approves)
-	made.must(made.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: made.named("blueprints"), Spec: repository}))
+	testkit.Must(made, made.admin.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: made.named("blueprints"), Spec: repository}))
 	return made
-}
-
-func (t *team) must(err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func (t *team) named(name string) metav1.ObjectMeta {
@@ -127,7 +121,7 @@ func (t *team) client(user string) client.WithWatch {
 	config.Impersonate.UserName = user
 	config.QPS = -1
 	made, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
-	t.must(err)
+	testkit.Must(t, err)
 	return made
 }
 
@@ -148,8 +142,8 @@ func (t *team) draft(workspace string, tasks ...v1alpha1.Task) *v1alpha1.Package
 // await waits until the revision is observed and what holds for it returns "".
 func (t *team) await(revision *v1alpha1.PackageRevision, missing func(*v1alpha1.PackageRevision) string) {
 	t.Helper()
-	if last := testplane.Await(patience, func() string {
-		t.must(t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
+	if last := testkit.Await(patience, func() string {
+		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		if revision.Status.ObservedGeneration != revision.Generation {
 			return "the spec is not observed"
 		}
@@ -163,7 +157,7 @@ func (t *team) await(revision *v1alpha1.PackageRevision, missing func(*v1alpha1.
 func (t *team) change(person client.Client, revision *v1alpha1.PackageRevision, change func(*v1alpha1.PackageRevisionSpec)) error {
 	t.Helper()
 	for {
-		t.must(t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
+		testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		change(&revision.Spec)
 		if err := person.Update(t.Context(), revision); !apierrors.IsConflict(err) {
 			return err
@@ -174,6 +168,6 @@ func (t *team) change(person client.Client, revision *v1alpha1.PackageRevision, 
 func (t *team) contents(revision *v1alpha1.PackageRevision) *v1alpha1.PackageRevisionResources {
 	t.Helper()
 	found := &v1alpha1.PackageRevisionResources{}
-	t.must(t.admin.Get(t.Context(), client.ObjectKey{Namespace: t.namespace, Name: revision.Status.Resources}, found))
+	testkit.Must(t, t.admin.Get(t.Context(), client.ObjectKey{Namespace: t.namespace, Name: revision.Status.Resources}, found))
 	return found
 }

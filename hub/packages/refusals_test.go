@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	cli "wheelwright.dev/wheelwright/cli/packages"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -15,21 +16,21 @@ func TestAPackageIsNotReplacedByAnother(t *testing.T) {
 	team := newTeam(t, v1alpha1.RepositorySpec{})
 	upstream := team.draft("main", initTask())
 	upstream.Name, upstream.Spec.PackageName = "blueprints.other.main", "other"
-	team.must(team.alice.Create(t.Context(), upstream))
+	testkit.Must(team, team.alice.Create(t.Context(), upstream))
 	team.publish(upstream)
 	web, early := team.draft("first", initTask()), team.draft("early", cloneOf(upstream.Name))
-	team.must(team.alice.Create(t.Context(), web))
-	team.must(team.alice.Create(t.Context(), early))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), early))
 	team.await(early, ready)
 	team.publish(web)
 
 	refused := fails(condition.ReasonTaskFailed, "package web exists in repository blueprints already: edit or upgrade its revision blueprints.web.first")
-	team.must(team.change(team.alice, early, propose("alice")))
+	testkit.Must(team, team.change(team.alice, early, propose("alice")))
 	team.await(early, ready)
-	team.must(team.change(team.bob, early, team.approval("bob", early)))
+	testkit.Must(team, team.change(team.bob, early, team.approval("bob", early)))
 	team.await(early, refused)
 	for _, late := range []*v1alpha1.PackageRevision{team.draft("none"), team.draft("init", initTask()), team.draft("clone", cloneOf(upstream.Name))} {
-		team.must(team.alice.Create(t.Context(), late))
+		testkit.Must(team, team.alice.Create(t.Context(), late))
 		team.await(late, refused)
 	}
 
@@ -58,6 +59,6 @@ func TestAnAddressThatCanNeverWorkIsRefusedAtOnce(t *testing.T) {
 		}
 	}
 	web := team.draft("main", initTask())
-	team.must(team.alice.Create(t.Context(), web))
+	testkit.Must(team, team.alice.Create(t.Context(), web))
 	team.await(web, fails(condition.ReasonTaskFailed, "its port is out of range"))
 }

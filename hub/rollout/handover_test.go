@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/handover"
 )
 
@@ -114,7 +115,7 @@ func (c *handoverCluster) reconcile(app, components string, siblings []Peer, wan
 		content, err := dispatch.NewContent(&unstructured.Unstructured{Object: map[string]any{
 			"kind": "Component", "metadata": map[string]any{"namespace": "shop", "name": component[:1]}, "version": strings.TrimSuffix(component, "*"),
 		}}, schema.GroupVersionResource{})
-		c.must(err)
+		testkit.Must(c.t, err)
 		objects, wanted[content.WorkName()] = append(objects, Object{Name: component[:1], Content: content}), component
 		if !strings.HasSuffix(component, "*") {
 			written = append(written, objects[len(objects)-1])
@@ -127,22 +128,15 @@ func (c *handoverCluster) reconcile(app, components string, siblings []Peer, wan
 		},
 	})
 	works, err := c.engine.Works(ctx, owner)
-	c.must(err)
+	testkit.Must(c.t, err)
 	_, err = c.engine.Deliver(ctx, owner, []Target{{Cluster: "dev-eu", Objects: written}}, works)
-	c.must(err)
-	c.must(c.engine.prepareHandover(ctx, works, map[string]map[string]string{"dev-eu": wanted}))
-	c.must(c.engine.withdraw(ctx, slices.DeleteFunc(works["dev-eu"], func(work dispatch.Work) bool { return wanted[work.Name] != "" })))
+	testkit.Must(c.t, err)
+	testkit.Must(c.t, c.engine.prepareHandover(ctx, works, map[string]map[string]string{"dev-eu": wanted}))
+	testkit.Must(c.t, c.engine.withdraw(ctx, slices.DeleteFunc(works["dev-eu"], func(work dispatch.Work) bool { return wanted[work.Name] != "" })))
 	if slices.Sort(c.log); strings.Join(c.log, " ") != want {
 		c.t.Errorf("%s with %q: got %q, want %q", app, components, c.log, want)
 	}
 	c.log = nil
-}
-
-func (c *handoverCluster) must(err error) {
-	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
 }
 
 func peer(name string) []Peer {

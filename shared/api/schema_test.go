@@ -23,6 +23,7 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -39,35 +40,29 @@ type kind struct {
 
 func readKinds(t *testing.T) map[string]kind {
 	t.Helper()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	scheme := runtime.NewScheme()
-	must(errors.Join(corev1alpha1.AddToScheme(scheme), packagev1alpha1.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme), valdv1.AddToScheme(scheme)))
+	testkit.Must(t, errors.Join(corev1alpha1.AddToScheme(scheme), packagev1alpha1.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme), valdv1.AddToScheme(scheme)))
 	files, err := filepath.Glob("../../manifests/crds/*.yaml")
-	must(err)
+	testkit.Must(t, err)
 	found := map[string]kind{}
 	for _, file := range files {
 		text, err := os.ReadFile(file)
-		must(err)
+		testkit.Must(t, err)
 		written, crd := &apiextensionsv1.CustomResourceDefinition{}, &apiextensions.CustomResourceDefinition{}
-		must(yaml.Unmarshal(text, written))
+		testkit.Must(t, yaml.Unmarshal(text, written))
 		version := written.Spec.Versions[0]
 		written.Status.StoredVersions = []string{version.Name}
 		apiextensionsv1.SetObjectDefaults_CustomResourceDefinition(written)
-		must(apiextensionsv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(written, crd, nil))
-		must(crdvalidation.ValidateCustomResourceDefinition(t.Context(), crd).ToAggregate())
+		testkit.Must(t, apiextensionsv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(written, crd, nil))
+		testkit.Must(t, crdvalidation.ValidateCustomResourceDefinition(t.Context(), crd).ToAggregate())
 		properties := crd.Spec.Validation.OpenAPIV3Schema
 		object, err := scheme.New(runtimeschema.GroupVersionKind{Group: crd.Spec.Group, Version: version.Name, Kind: crd.Spec.Names.Kind})
-		must(err)
+		testkit.Must(t, err)
 		one := kind{decoded: reflect.TypeOf(object).Elem()}
 		one.schema, err = schema.NewStructural(properties)
-		must(err)
+		testkit.Must(t, err)
 		one.fields, _, err = validation.NewSchemaValidator(properties)
-		must(err)
+		testkit.Must(t, err)
 		one.rules = cel.NewValidator(one.schema, true, celconfig.PerCallLimit)
 		found[crd.Spec.Names.Kind] = one
 	}

@@ -12,9 +12,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 const testKind = "test"
+
+// patience bounds each wait.
+const patience = 30 * time.Second
 
 type asked struct {
 	Kind   string
@@ -97,16 +102,6 @@ func echo(t *testing.T, pool *Pool[asked, answered], key string, number int) ans
 	return got
 }
 
-// until waits for a condition that does not take long.
-func until(t *testing.T, what string, condition func() bool) {
-	t.Helper()
-	for end := time.Now().Add(30 * time.Second); !condition(); time.Sleep(time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("waited in vain: %s", what)
-		}
-	}
-}
-
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestEveryCallGetsItsOwnAnswer(t *testing.T) {
@@ -160,8 +155,8 @@ func TestOthersGoOnBesideCallsThatNeverEnd(t *testing.T) {
 			}
 		})
 	}
-	until(t, "the endless calls to be known", func() bool { return busy.Load() == endless-2 })
-	until(t, "the places to be free", func() bool { return len(pool.places) == 0 })
+	testkit.UntilTrue(t, patience, "the endless calls to be known", func() bool { return busy.Load() == endless-2 })
+	testkit.UntilTrue(t, patience, "the places to be free", func() bool { return len(pool.places) == 0 })
 	for i := range 100 {
 		echo(t, pool, "quick", i)
 	}
@@ -190,7 +185,7 @@ func TestASuspectIsTrustedAgainOnceItIsQuick(t *testing.T) {
 		t.Fatal("it is not remembered")
 	}
 	// On a busy machine a quick call may look slow, but not every one.
-	until(t, "trust", func() bool { echo(t, pool, "key", 1); return pool.suspects.Len() == 0 })
+	testkit.UntilTrue(t, patience, "trust", func() bool { echo(t, pool, "key", 1); return pool.suspects.Len() == 0 })
 }
 
 func TestWhatAWorkerTakesIsBounded(t *testing.T) {
@@ -240,7 +235,7 @@ func TestAWorkerIsReplacedAfterItsShare(t *testing.T) {
 func TestAWorkerThatNobodyNeedsEnds(t *testing.T) {
 	pool := newPool(t, Options{Size: 1, IdleAfter: time.Millisecond})
 	pid := echo(t, pool, "key", 1).PID
-	until(t, "the idle worker to end", func() bool { return !alive(pid) })
+	testkit.UntilTrue(t, patience, "the idle worker to end", func() bool { return !alive(pid) })
 	echo(t, pool, "key", 2)
 }
 

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/live"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 const deployExamples = "../../examples/deploy/"
@@ -58,12 +59,12 @@ func (f deployFleet) kustomization(t *testing.T) {
 func (f deployFleet) chart(t *testing.T) {
 	dir := t.TempDir()
 	chart, err := loader.Load(deployExamples + "chart")
-	check(t, err)
+	testkit.Must(t, err)
 	_, err = chartutil.Save(chart, dir)
-	check(t, err)
+	testkit.Must(t, err)
 	index, err := repo.IndexDirectory(dir, "")
-	check(t, err)
-	check(t, index.WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
+	testkit.Must(t, err)
+	testkit.Must(t, index.WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
 	server := httptest.NewServer(http.FileServer(http.Dir(dir)))
 	defer server.Close()
 
@@ -111,12 +112,12 @@ func (f deployFleet) bindingAndApproval(t *testing.T) {
 	expect(t, command, 1, proposal)
 
 	config, err := clientcmd.LoadFromFile(string(f))
-	check(t, err)
+	testkit.Must(t, err)
 	for _, user := range config.AuthInfos {
 		user.Impersonate, user.ImpersonateGroups = "reviewer", []string{"system:masters"}
 	}
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "kubeconfig"))
-	check(t, clientcmd.WriteToFile(*config, os.Getenv("KUBECONFIG")))
+	testkit.Must(t, clientcmd.WriteToFile(*config, os.Getenv("KUBECONFIG")))
 	expect(t, command, 1, "waits for approval")
 	expect(t, proposal, 0)
 	expect(t, command, 0, "unchanged at revision 1", "healthy on 1 of 1")
@@ -135,11 +136,11 @@ func (f deployFleet) deployment(t *testing.T, name string) *appsv1.Deployment {
 	t.Helper()
 	config, err := clientcmd.NewNonInteractiveDeferredLoadingClientConfig(
 		&clientcmd.ClientConfigLoadingRules{ExplicitPath: string(f)}, &clientcmd.ConfigOverrides{CurrentContext: "dev-eu"}).ClientConfig()
-	check(t, err)
+	testkit.Must(t, err)
 	spokeClient, err := live.Connect(config)
-	check(t, err)
+	testkit.Must(t, err)
 	deployment := &appsv1.Deployment{}
-	check(t, spokeClient.Get(t.Context(), client.ObjectKey{Namespace: "demo", Name: name}, deployment))
+	testkit.Must(t, spokeClient.Get(t.Context(), client.ObjectKey{Namespace: "demo", Name: name}, deployment))
 	return deployment
 }
 
@@ -162,9 +163,9 @@ func expectLine(t *testing.T, arguments, text string) {
 	t.Helper()
 	command := startWheel(t, arguments)
 	pipe, err := command.StdoutPipe()
-	check(t, err)
+	testkit.Must(t, err)
 	command.Stderr = command.Stdout
-	check(t, command.Start())
+	testkit.Must(t, command.Start())
 	defer func() { _, _ = command.Process.Kill(), command.Wait() }()
 	var output strings.Builder
 	for lines := bufio.NewScanner(pipe); lines.Scan(); {
@@ -179,13 +180,6 @@ func expectLine(t *testing.T, arguments, text string) {
 func tempFile(t *testing.T, document string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "file.yaml")
-	check(t, os.WriteFile(file, []byte("---\n"+document), 0o600))
+	testkit.Must(t, os.WriteFile(file, []byte("---\n"+document), 0o600))
 	return file
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

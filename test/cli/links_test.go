@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 var (
@@ -77,6 +79,6 @@ func glob(t *testing.T, patterns ...string) (files []string) {
 func readFile(t *testing.T, name string) string {
 	t.Helper()
 	content, err := os.ReadFile(name)
-	check(t, err)
+	testkit.Must(t, err)
 	return string(content)
 }

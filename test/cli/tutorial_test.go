@@ -9,8 +9,9 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 var consoleBlock = regexp.MustCompile("(?ms)^```console\n(.*?)^```")
@@ -21,7 +22,7 @@ type tutorial struct{ home, dir, kubeconfig string }
 // follow runs each command of the tutorial's console blocks, and looks for each of the lines below it in its output.
 func (u *tutorial) follow(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(u.home, ".local/share/wheelwright/docs/tutorial.md"))
-	check(t, err)
+	testkit.Must(t, err)
 	blocks := consoleBlock.FindAllStringSubmatch(string(page), -1)
 	if len(blocks) == 0 {
 		t.Fatal("the tutorial has no console blocks")
@@ -62,9 +63,9 @@ func (u *tutorial) step(t *testing.T, command string, expected []string) {
 		return nil
 	}
 	if repeat {
-		testplane.AwaitSuccess(t, try)
+		testkit.Retry(t, time.Minute, try)
 	} else {
-		check(t, try(life))
+		testkit.Must(t, try(life))
 	}
 }
 

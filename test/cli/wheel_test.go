@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
@@ -186,7 +187,7 @@ func TestATakenPortIsNamed(t *testing.T) {
 // take a moment to be gone.
 func nothingRuns(t *testing.T, dir string) {
 	t.Helper()
-	left := testplane.Await(20*time.Second, func() string {
+	left := testkit.Await(20*time.Second, func() string {
 		if running := resident.Processes(dir); len(running) > 0 {
 			return fmt.Sprint(running)
 		}

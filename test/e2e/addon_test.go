@@ -17,6 +17,7 @@ import (
 	addonpkg "wheelwright.dev/wheelwright/addon"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/fleet/ocm/addon"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -121,7 +122,7 @@ func TestTheAddonLeavesLastAndLeavesNothing(t *testing.T) {
 	awaitReady(t, app)
 
 	disable(t)
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		found := &addonv1alpha1.ManagedClusterAddOn{}
 		if err := shared.hubClient.Get(ctx, addonKey, found); err != nil {
 			return err
@@ -140,7 +141,7 @@ func TestTheAddonLeavesLastAndLeavesNothing(t *testing.T) {
 	if got, err := spokeConfig(t.Context(), leaving, namespace, "shop-a", "k"); err != nil || got != "" {
 		t.Errorf("the agent went, and what it applied stays: %q, %v", got, err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if left, err := traces(ctx); err != nil || len(left) > 0 {
 			return fmt.Errorf("still there: %s (%v)", strings.Join(left, ", "), err)
 		}
@@ -176,7 +177,7 @@ func TestWhatIsToStayKeepsItsAgent(t *testing.T) {
 	if err := spokeClient.Delete(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if got, err := spokeConfig(ctx, leaving, namespace, "shop-a", "k"); err != nil || got != "v" {
 			return fmt.Errorf("the agent is gone, or does nothing: %q, %v", got, err)
 		}

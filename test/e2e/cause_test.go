@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch/ocm"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -43,7 +44,7 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 	for name, want := range map[string]string{
 		"pending": "Unschedulable", "job": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent",
 	} {
-		eventually(t, func(ctx context.Context) error {
+		testkit.Retry(t, patience, func(ctx context.Context) error {
 			if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 				return err
 			}
@@ -63,7 +64,7 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 
 func awaitQueries(t *testing.T, app *corev1alpha1.Application, want int) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		works := &workv1.ManifestWorkList{}
 		if err := shared.hubClient.List(ctx, works); err != nil {
 			return err

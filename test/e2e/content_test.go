@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -38,14 +39,16 @@ type platform struct {
 func newPlatform(t *testing.T) *platform {
 	p, name := &platform{T: t}, metav1.ObjectMeta{Namespace: newNamespace(t), Name: "platform"}
 	hubClient, err := simulated.NewClient(shared.fleet.Hub().Config)
-	p.must(err)
+	testkit.Must(p, err)
 	p.hub = packages.Hub{Client: hubClient, Namespace: name.Namespace}
-	p.must(hubClient.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: name}))
+	testkit.Must(p, hubClient.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: name}))
 	p.space = &changev1alpha1.Space{ObjectMeta: name, Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: name.Name, Name: name.Name}, Target: &corev1alpha1.ApplicationPlacement{Clusters: []string{leaving}},
 	}}
 	create(t, p.space)
-	t.Cleanup(func() { p.must(client.IgnoreNotFound(hubClient.Delete(context.WithoutCancel(t.Context()), p.space))) })
+	t.Cleanup(func() {
+		testkit.Must(p, client.IgnoreNotFound(hubClient.Delete(context.WithoutCancel(t.Context()), p.space)))
+	})
 	return p
 }
 
@@ -65,12 +68,12 @@ func (p *platform) release(workspace string, files content.Files) {
 		task = packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: last.PackageRevision}}}
 	}
 	draft, err := p.hub.Create(p.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "platform", PackageName: "platform", WorkspaceName: workspace, Tasks: []packagev1alpha1.Task{task}})
-	p.must(err)
+	testkit.Must(p, err)
 	draft, err = p.hub.Push(p.Context(), draft, files)
-	p.must(err)
+	testkit.Must(p, err)
 	_, err = p.hub.Publish(p.Context(), draft)
-	p.must(err)
-	eventually(p.T, func(ctx context.Context) error {
+	testkit.Must(p, err)
+	testkit.Retry(p.T, patience, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(p.space), p.space)
 		if now := p.space.Status; err != nil || now.Release == nil || now.Release.UID != draft.UID || !meta.IsStatusConditionTrue(now.Conditions, condition.Ready) {
 			return fmt.Errorf("the Space is not ready: %+v (%v)", now, err)
@@ -82,10 +85,10 @@ func (p *platform) release(workspace string, files content.Files) {
 // awaitChunks waits until the cluster has exactly the chunks that its Components refer to, and returns their UIDs.
 func (p *platform) awaitChunks() (found sets.Set[types.UID]) {
 	p.Helper()
-	eventually(p.T, func(ctx context.Context) error {
+	testkit.Retry(p.T, patience, func(ctx context.Context) error {
 		components, secrets, here := &corev1alpha1.ComponentList{}, &corev1.SecretList{}, client.InNamespace(p.hub.Namespace)
-		p.must(shared.spokeClients[leaving].List(ctx, components, here))
-		p.must(shared.spokeClients[leaving].List(ctx, secrets, here, client.MatchingFields{"type": chunk.SecretType}))
+		testkit.Must(p, shared.spokeClients[leaving].List(ctx, components, here))
+		testkit.Must(p, shared.spokeClients[leaving].List(ctx, secrets, here, client.MatchingFields{"type": chunk.SecretType}))
 		wanted := sets.New[string]()
 		for _, one := range components.Items {
 			wanted.Insert(one.Spec.Content.Chunks...)
@@ -110,8 +113,8 @@ func (p *platform) wantText(config, want string) {
 }
 
 func (p *platform) uninstall() {
-	p.must(shared.hubClient.Delete(p.Context(), p.space))
-	eventually(p.T, func(ctx context.Context) error {
+	testkit.Must(p, shared.hubClient.Delete(p.Context(), p.space))
+	testkit.Retry(p.T, patience, func(ctx context.Context) error {
 		if left, err := leftovers(ctx, p.hub.Namespace); err != nil || len(left) > 0 {
 			return fmt.Errorf("still there: %v (%v)", left, err)
 		}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -98,7 +99,7 @@ func believeFor(t *testing.T, cluster string, seconds int32) {
 
 func awaitAvailability(t *testing.T, cluster string, status metav1.ConditionStatus) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		found := &clusterv1.ManagedCluster{}
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Name: cluster}, found); err != nil {
 			return err
@@ -113,7 +114,7 @@ func awaitAvailability(t *testing.T, cluster string, status metav1.ConditionStat
 // awaitValues waits until a cluster has these values of n, by Component; "" is none.
 func awaitValues(t *testing.T, cluster, namespace string, want map[string]string) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		for component, value := range want {
 			if got, err := spokeConfig(ctx, cluster, namespace, component, "n"); err != nil || got != value {
 				return fmt.Errorf("%s has n=%q of %s, want %q (%v)", cluster, got, component, value, err)

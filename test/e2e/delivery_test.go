@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -74,7 +75,7 @@ func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
 		t.Errorf("the namespace's work left with its first user: %v", err)
 	}
 	remove(t, second)
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, key, work); !apierrors.IsNotFound(err) {
 			return fmt.Errorf("the namespace's work is still there: %v", err)
 		}
@@ -94,7 +95,7 @@ func TestPruningGoesByOwner(t *testing.T) {
 	awaitReady(t, other)
 	edit(t, mine, func(app *corev1alpha1.Application) { app.Spec.Components = app.Spec.Components[:1] })
 	awaitReady(t, mine)
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if works := worksOf(t, mine); len(works) != 2 {
 			return fmt.Errorf("%d works are left of the first Application", len(works))
 		}
@@ -111,7 +112,7 @@ func TestAClusterThatIsDeselectedIsCleaned(t *testing.T) {
 	awaitReady(t, app)
 	edit(t, app, onClusters("dev-eu"))
 	awaitReady(t, app)
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if got, err := spokeConfig(ctx, "prod-eu", namespace, "shop-a", "k"); err != nil || got != "" {
 			return fmt.Errorf("prod-eu still has it: %q, %v", got, err)
 		}
@@ -226,7 +227,7 @@ func remove(t *testing.T, app *corev1alpha1.Application) {
 	if err := shared.hubClient.Delete(t.Context(), app); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app)
 		if !apierrors.IsNotFound(err) {
 			return fmt.Errorf("Application %s is still there: %v %s", app.Name, err, dump(app))

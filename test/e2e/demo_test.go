@@ -10,6 +10,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/demo"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -34,7 +35,7 @@ func TestChangesMoveOnProof(t *testing.T) {
 	if err := shared.hubClient.DeleteAllOf(t.Context(), &changev1alpha1.Space{}, team); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		left := &changev1alpha1.SpaceList{}
 		if err := shared.hubClient.List(ctx, left, team); err != nil {
 			return err

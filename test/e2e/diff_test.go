@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/live"
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -28,10 +28,10 @@ func TestTheDiffPredictsDelivery(t *testing.T) {
 	seed, _ := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	steps, _ := strconv.Atoi(cmp.Or(os.Getenv("DIFFS"), "5"))
 	random, p, clusters := rand.New(rand.NewPCG(seed, 0)), newPlatform(t), []string{"dev-eu", leaving}
-	p.must(shared.hubClient.Patch(t.Context(), p.space, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"target":{"clusters":["dev-eu","prod-eu"]}}}`))))
+	testkit.Must(p, shared.hubClient.Patch(t.Context(), p.space, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"target":{"clusters":["dev-eu","prod-eu"]}}}`))))
 	typ := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) { definition.Spec.Files = settingsDefinition(0) })
 	hubClient, err := live.Connect(shared.fleet.Hub().Config)
-	p.must(err)
+	testkit.Must(p, err)
 	differ := preview.New(preview.Options{})
 	t.Cleanup(differ.Close)
 	choices := make([]int, 10)
@@ -40,15 +40,15 @@ func TestTheDiffPredictsDelivery(t *testing.T) {
 			choices[random.IntN(len(choices))] = random.IntN(3)
 		}
 		definition := &corev1alpha1.ComponentDefinition{}
-		p.must(shared.hubClient.Get(t.Context(), client.ObjectKey{Name: typ}, definition))
+		testkit.Must(p, shared.hubClient.Get(t.Context(), client.ObjectKey{Name: typ}, definition))
 		definition.Spec.Files = settingsDefinition(step / 2) // only components that change get it
-		p.must(shared.hubClient.Update(t.Context(), definition))
+		testkit.Must(p, shared.hubClient.Update(t.Context(), definition))
 
 		files, before := randomPackage(typ, choices), configsOn(p, clusters)
 		report, err := differ.Files(t.Context(), hubClient, p.space, files)
-		p.must(err)
+		testkit.Must(p, err)
 		p.release(fmt.Sprint("step-", step), files)
-		if wrong := testplane.Await(3*time.Minute, func() string { return misprediction(report, before, configsOn(p, clusters)) }); wrong != "" {
+		if wrong := testkit.Await(3*time.Minute, func() string { return misprediction(report, before, configsOn(p, clusters)) }); wrong != "" {
 			t.Fatalf("step %d of seed %d, choices %v: %s\n%s", step, seed, choices, wrong, report.Text())
 		}
 		t.Logf("choices %v\n%s", choices, report.Summary())
@@ -112,7 +112,7 @@ func configsOn(p *platform, clusters []string) configs {
 	found := configs{}
 	for _, cluster := range clusters {
 		list := &corev1.ConfigMapList{}
-		p.must(shared.spokeClients[cluster].List(p.Context(), list, client.InNamespace(p.hub.Namespace)))
+		testkit.Must(p, shared.spokeClients[cluster].List(p.Context(), list, client.InNamespace(p.hub.Namespace)))
 		for _, config := range list.Items {
 			if config.Data["value"] != "" {
 				found[[2]string{cluster, config.Name}] = config.Data

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -91,7 +92,7 @@ func TestARenameThatKeepsTheFullNameChangesNothing(t *testing.T) {
 	other := newApplication(t, namespace, "store", append(parts, renamed)...)
 	remove(t, app)
 	awaitReady(t, other)
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if now := worksOf(t, other); len(now) != 1 || now[0].UID != work.UID {
 			return fmt.Errorf("work %s did not pass to the new Application", work.Name)
 		}

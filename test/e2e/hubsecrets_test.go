@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -45,7 +46,7 @@ func hubSecret(namespace, password string) *corev1.Secret {
 // awaitPassword waits until Secret db on a spoke has the password, or for "" until it is gone.
 func awaitPassword(t *testing.T, cluster, namespace, want string) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		secret := &corev1.Secret{}
 		err := shared.spokeClients[cluster].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "db"}, secret)
 		if got := string(secret.Data["password"]); client.IgnoreNotFound(err) != nil || got != want {
@@ -78,7 +79,7 @@ func replaceAgentKey(t *testing.T, cluster, namespace string) {
 	if err := errors.Join(spokeClient.Get(t.Context(), key, before), spokeClient.Delete(t.Context(), lost), shared.fleet.KillPods(t.Context(), cluster)); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		now := &corev1alpha1.EncryptedSecret{}
 		if err := spokeClient.Get(ctx, key, now); err != nil {
 			return err
@@ -158,7 +159,7 @@ func TestListingASecretTakesThePermissionToGetIt(t *testing.T) {
 			Package: changev1alpha1.SpacePackage{Repository: "a", Name: "b"}, TargetNamespace: target, Secrets: &[]corev1alpha1.SecretReference{{Name: secret}},
 		}})
 	}
-	eventually(t, func(context.Context) error { return patch(withSecrets(names...)) })
+	testkit.Retry(t, patience, func(context.Context) error { return patch(withSecrets(names...)) })
 	for what, err := range map[string]error{
 		"pausing":            patch(func(app *corev1alpha1.Application) { app.Spec.Paused = true }),
 		"labelling":          patch(func(app *corev1alpha1.Application) { app.Labels = map[string]string{"a": "b"} }),

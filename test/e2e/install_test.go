@@ -15,6 +15,7 @@ import (
 
 	addonpkg "wheelwright.dev/wheelwright/addon"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // installBy has the addon on the clusters that a Placement selects, until the end of the test.
@@ -56,7 +57,7 @@ func TestAPlacementInstallsTheAddon(t *testing.T) {
 	placement := &clusterv1beta1.Placement{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "spokes"}}
 	placement.Spec.Tolerations = []clusterv1beta1.Toleration{{Key: clusterv1.ManagedClusterTaintUnreachable, Operator: clusterv1beta1.TolerationOpExists}}
 	create(t, placement)
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(placement), placement); err != nil {
 			return err
 		}
@@ -76,7 +77,7 @@ func TestAPlacementInstallsTheAddon(t *testing.T) {
 	former := addon.UID
 
 	choose(t, placement, map[string]string{"env": "dev"})
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, addonKey, addon); err != nil {
 			return err
 		}
@@ -88,7 +89,7 @@ func TestAPlacementInstallsTheAddon(t *testing.T) {
 
 	choose(t, placement, map[string]string{"region": "eu"})
 	annotateAddon(t, addonpkg.OnDisableOrphan)
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, addonKey, addon); err != nil {
 			return err
 		}

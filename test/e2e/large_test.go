@@ -15,6 +15,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/why"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -70,7 +71,7 @@ func TestLargePropertiesArrive(t *testing.T) {
 // awaitConfigData waits until the component's ConfigMap on dev-eu has these values, of which it shows the beginning.
 func awaitConfigData(t *testing.T, namespace, component string, want map[string]string) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		for key, value := range want {
 			got, err := spokeConfig(ctx, "dev-eu", namespace, component, key)
 			if err != nil || got != value {
@@ -85,7 +86,7 @@ func awaitConfigData(t *testing.T, namespace, component string, want map[string]
 func TestWhatAClusterRefusesIsNotCalledApplied(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("no key of a ConfigMap", "v")), onClusters("dev-eu"))
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		found := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, condition.ReasonProgressing)
 		if says := "or the cluster rejects some of its objects; for details, run wheel why component shop-a -n " + namespace + " --context dev-eu"; !strings.Contains(found.Message, says) {
 			return fmt.Errorf("it is said: %s", found.Message)

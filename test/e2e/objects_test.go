@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -76,7 +77,7 @@ func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
 	app := newApplication(t, namespace, "gadgets", onClusters("dev-eu"), component("all", typ, objects(settings("a"))))
 	awaitReady(t, app)
 	edit(t, app, setProperties("all", objects(settings("a"), gadget)))
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		delivered := &corev1alpha1.Component{}
 		err := shared.spokeClients["dev-eu"].Get(ctx, types.NamespacedName{Namespace: namespace, Name: "gadgets-all"}, delivered)
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -20,7 +21,7 @@ func replicated(image string) map[string]any {
 // awaitWaiting waits until the hub says that a component waits for an upstream.
 func awaitWaiting(t *testing.T, app *corev1alpha1.Application, component string) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -36,7 +37,7 @@ func awaitWaiting(t *testing.T, app *corev1alpha1.Application, component string)
 // awaitUnhealthy waits until the hub has heard that a component is not healthy.
 func awaitUnhealthy(t *testing.T, app *corev1alpha1.Application) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -59,7 +60,7 @@ func TestADependentIsNotDispatchedBeforeItsUpstreamIsHealthy(t *testing.T) {
 		t.Errorf("front has a work on dev-eu, where back is not healthy: %v %v", work.Name, err)
 	}
 	// The other cluster does not wait for this one.
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		_, err := getWork(t, "prod-eu", namespace, "shop-front")
 		return err
 	})

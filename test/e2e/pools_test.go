@@ -13,6 +13,7 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
@@ -39,7 +40,7 @@ func TestTheHubLearnsOfNodePools(t *testing.T) {
 	if err := spokeClient.Delete(t.Context(), claim); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		return spokeClient.Get(ctx, types.NamespacedName{Name: nodepool.ClaimName}, &clusterv1alpha1.ClusterClaim{})
 	})
 	awaitPools(t, cluster, prefix, namespace, nodepool.Pools{Agent: true})
@@ -52,7 +53,7 @@ func TestTheHubLearnsOfNodePools(t *testing.T) {
 
 func awaitPools(t *testing.T, cluster, prefix, namespace string, want nodepool.Pools) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		found := &clusterv1.ManagedCluster{}
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Name: cluster}, found); err != nil {
 			return err

@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -51,11 +52,11 @@ func TestRefactoringsLoseNothing(t *testing.T) {
 		what := fmt.Sprintf("step %d of seed %d (%s, restart of %q)", step, seed, name, victim)
 		t.Logf("%s: %v", what, l.parts)
 		l.release(fmt.Sprint("step-", step), l.files())
-		l.must(<-killed)
+		testkit.Must(l, <-killed)
 		l.check(what)
 	}
 	l.parts = nil
-	l.must(shared.hubClient.Delete(t.Context(), l.space))
+	testkit.Must(l, shared.hubClient.Delete(t.Context(), l.space))
 	l.check("the deletion of the Space")
 }
 
@@ -130,18 +131,18 @@ func (l *layout) add(template string) string {
 
 func (l *layout) decode(template, name string) *unstructured.Unstructured {
 	object := &unstructured.Unstructured{}
-	l.must(yaml.Unmarshal([]byte(strings.NewReplacer("NAME", name, "NS", l.hub.Namespace).Replace(template)), &object.Object))
+	testkit.Must(l, yaml.Unmarshal([]byte(strings.NewReplacer("NAME", name, "NS", l.hub.Namespace).Replace(template)), &object.Object))
 	return object
 }
 
 func (l *layout) addForeignObjects() {
 	for _, template := range []string{refactoredClaim, `{apiVersion: NS.example.org/v1, kind: Kused, metadata: {name: NAME, namespace: NS-data}}`} {
 		object := l.decode(template, "foreign")
-		eventually(l.T, func(ctx context.Context) error { return shared.spokeClients[leaving].Create(ctx, object) })
+		testkit.Retry(l.T, patience, func(ctx context.Context) error { return shared.spokeClients[leaving].Create(ctx, object) })
 		l.foreign = append(l.foreign, object)
 	}
 	l.Cleanup(func() {
-		l.must(client.IgnoreNotFound(shared.spokeClients[leaving].Delete(context.WithoutCancel(l.Context()), l.decode(refactoredKind, "used"))))
+		testkit.Must(l, client.IgnoreNotFound(shared.spokeClients[leaving].Delete(context.WithoutCancel(l.Context()), l.decode(refactoredKind, "used"))))
 	})
 }
 
@@ -209,9 +210,9 @@ func (l *layout) files() content.Files {
 	files, applications := content.Files{}, map[string]*corev1alpha1.Application{}
 	add := func(name string, object any) {
 		encoded, err := json.Marshal(object)
-		l.must(err)
+		testkit.Must(l, err)
 		text, err := yaml.JSONToYAML(encoded)
-		l.must(err)
+		testkit.Must(l, err)
 		files[name+".yaml"] = string(text)
 	}
 	for _, one := range l.parts {
@@ -279,7 +280,7 @@ func (l *layout) check(what string) {
 			components = append(components, one.name)
 		}
 	}
-	eventually(l.T, func(ctx context.Context) error {
+	testkit.Retry(l.T, patience, func(ctx context.Context) error {
 		there := &corev1alpha1.ComponentList{}
 		if err := shared.spokeClients[leaving].List(ctx, there, client.InNamespace(l.hub.Namespace)); err != nil || len(there.Items) != len(components) {
 			return fmt.Errorf("after %s, the cluster has %d Components, want %d (%v)", what, len(there.Items), len(components), err)

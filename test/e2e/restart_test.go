@@ -11,6 +11,7 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -112,7 +113,7 @@ func TestADeadWorkAgentIsNeverHealthy(t *testing.T) {
 	awaitReady(t, app)
 	startWorkAgent := stopWorkAgent(t, "dev-eu")
 	edit(t, app, setProperties("a", web("n", "2")))
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Namespace: namespace, Name: "shop"}, app); err != nil {
 			return err
 		}
@@ -140,7 +141,7 @@ func TestAWorkDeletedByHandReturns(t *testing.T) {
 	if err := shared.hubClient.Delete(t.Context(), &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{Namespace: work.Namespace, Name: work.Name}}); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		again, err := getWork(t, "dev-eu", namespace, "shop-a")
 		if err != nil {
 			return err
@@ -172,7 +173,7 @@ func TestAWorkStrippedOfItsFinalizerLosesNothing(t *testing.T) {
 	if err := shared.hubClient.Patch(t.Context(), stripped, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if again, err := getWork(t, "dev-eu", namespace, "shop-a"); err != nil || again.UID == work.UID {
 			return fmt.Errorf("it has not returned (%v)", err)
 		}

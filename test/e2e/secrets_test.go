@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -77,7 +78,7 @@ func TestSecretsStandInSecretsAlone(t *testing.T) {
 		"refused": {Type: condition.Workflow, Status: metav1.ConditionUnknown, Message: "step dispatch: ConfigMap"},
 		"unheard": {Type: condition.Workflow, Status: metav1.ConditionFalse, Message: "notify"},
 	} {
-		eventually(t, func(ctx context.Context) error {
+		testkit.Retry(t, patience, func(ctx context.Context) error {
 			found := &corev1alpha1.Component{}
 			if err := shared.spokeClients["dev-eu"].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "shop-" + name}, found); err != nil {
 				return err

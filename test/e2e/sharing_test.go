@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func TestComponentsShareTheirDefinition(t *testing.T) {
@@ -21,7 +22,7 @@ func TestComponentsShareTheirDefinition(t *testing.T) {
 	awaitReady(t, app)
 	awaitDefinitions := func(want int, other *workv1.ManifestWork) (found *workv1.ManifestWork) {
 		t.Helper()
-		eventually(t, func(ctx context.Context) error {
+		testkit.Retry(t, patience, func(ctx context.Context) error {
 			list := &workv1.ManifestWorkList{}
 			err := shared.hubClient.List(ctx, list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk, dispatch.NamespaceLabel: namespace})
 			if err != nil || len(list.Items) != want || other != nil && list.Items[0].UID == other.UID {

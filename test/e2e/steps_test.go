@@ -23,6 +23,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/examples"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -209,7 +210,7 @@ func web(config ...string) map[string]any {
 // edit changes an Application as it is now, again when somebody else was faster.
 func edit(t *testing.T, app *corev1alpha1.Application, apply change) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -238,7 +239,7 @@ func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 func awaitCondition(t *testing.T, app *corev1alpha1.Application, typ string, status metav1.ConditionStatus, reason string) *metav1.Condition {
 	t.Helper()
 	var found *metav1.Condition
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -95,7 +96,7 @@ func TestATeamHasTheRightsOfItsAccountAndNoMore(t *testing.T) {
 
 	edit(t, app, setProperties("raw", objects(settings("a"), power)))
 	spokeClient := shared.spokeClients["dev-eu"]
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		delivered := &corev1alpha1.Component{}
 		if err := spokeClient.Get(ctx, types.NamespacedName{Namespace: namespace, Name: "tool-raw"}, delivered); err != nil {
 			return err

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -42,7 +43,7 @@ func withTrait(component, typ string, properties map[string]any) change {
 func awaitConfig(t *testing.T, namespace, component, key, want string) {
 	t.Helper()
 	for _, spoke := range shared.fleet.Spokes() {
-		eventually(t, func(ctx context.Context) error {
+		testkit.Retry(t, patience, func(ctx context.Context) error {
 			got, err := spokeConfig(ctx, spoke.Name, namespace, component, key)
 			if err == nil && got != want {
 				err = fmt.Errorf("%s of %s on %s is %q, want %q", key, component, spoke.Name, got, want)
@@ -68,7 +69,7 @@ func TestTraitsAreDelivered(t *testing.T) {
 		if err := shared.spokeClients[spoke.Name].Get(t.Context(), key, config); err != nil || config.Labels["team"] != "a" {
 			t.Errorf("%s: labels %v, %v, want team a", spoke.Name, config.Labels, err)
 		}
-		eventually(t, func(ctx context.Context) error {
+		testkit.Retry(t, patience, func(ctx context.Context) error {
 			added := &corev1.ConfigMap{}
 			err := shared.spokeClients[spoke.Name].Get(ctx, types.NamespacedName{Namespace: namespace, Name: "shop-front-note"}, added)
 			if err == nil && added.Data["ip"] == "" {

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -151,7 +152,7 @@ func TestTrueMeansLive(t *testing.T) {
 	verdicts := watchVerdicts(t, "dev-eu", namespace, "shop-a")
 	edit(t, app, setProperties("a", properties("web:2")))
 	key := types.NamespacedName{Namespace: namespace, Name: "shop-a"}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		deployment := &appsv1.Deployment{}
 		if err := shared.spokeClients["dev-eu"].Get(ctx, key, deployment); err != nil {
 			return err
@@ -163,7 +164,7 @@ func TestTrueMeansLive(t *testing.T) {
 		return nil
 	})
 	// The hub has heard of the new revision, and what it heard is false.
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/fleet"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // A new image of the hub manager brings one of all agents, and nothing that they have delivered is written.
@@ -32,7 +33,7 @@ func upgrade(t *testing.T) {
 	for _, cluster := range []string{"hub", "dev-eu", "prod-eu"} {
 		former[cluster] = leader(t.Context(), t, cluster)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		hub := &appsv1.Deployment{}
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Namespace: fleet.HubNamespace, Name: fleet.HubDeployment}, hub); err != nil {
 			return err
@@ -46,7 +47,7 @@ func upgrade(t *testing.T) {
 		container.Image = next
 		return shared.hubClient.Update(ctx, hub)
 	})
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		var same []error
 		for cluster, before := range former {
 			if now := leader(ctx, t, cluster); now == "" || now == before {

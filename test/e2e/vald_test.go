@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/examples"
 	"wheelwright.dev/wheelwright/fleet/valdoperator"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -114,7 +115,7 @@ func knowOnly(t *testing.T, cluster, field string) {
 	if err := spokeClient.Update(t.Context(), definition); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		release := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "vald.vdaas.org/v1", "kind": "ValdRelease", "metadata": map[string]any{"namespace": "default", "name": "trial"},
 			"spec": map[string]any{"no-such-field": "x"},
@@ -130,7 +131,7 @@ func knowOnly(t *testing.T, cluster, field string) {
 // awaitVald waits until a condition of the present generation has this reason and says these words.
 func awaitVald(t *testing.T, vor *valdv1.ValdOperatorRelease, typ, reason, words string) {
 	t.Helper()
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(vor), vor); err != nil {
 			return err
 		}
@@ -168,7 +169,7 @@ func removeVald(t *testing.T, vor *valdv1.ValdOperatorRelease) {
 	if err := shared.hubClient.Delete(t.Context(), vor); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, func(ctx context.Context) error {
+	testkit.Retry(t, patience, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(vor), vor); !apierrors.IsNotFound(err) {
 			return fmt.Errorf("it is still there: %v %+v", err, vor.Status)
 		}

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -53,7 +54,7 @@ func TestADefinitionThatIsGoneOrBrokenTakesNothingAway(t *testing.T) {
 	}
 	before := l.uid("stays-config")
 
-	l.must(shared.client.Delete(t.Context(), installed))
+	testkit.Must(l.t, shared.client.Delete(t.Context(), installed))
 	l.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionNotFound)
 	l.restart()
 	l.patch("stays", types.MergePatchType, `{"spec":{"properties":{"text":"b"}}}`)
@@ -76,7 +77,7 @@ func TestADefinitionThatIsGoneOrBrokenTakesNothingAway(t *testing.T) {
 	mended := &corev1alpha1.ComponentDefinition{}
 	mended.Name = installed.Name
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"files":{"template.cue":%q}}}`, plain))
-	l.must(shared.client.Patch(t.Context(), mended, patch))
+	testkit.Must(l.t, shared.client.Patch(t.Context(), mended, patch))
 	l.awaitReason("stays", condition.Ready, condition.ReasonReady)
 	l.wantPlain("stays", "b", "with its definition again")
 	if l.uid("stays-config") != before {

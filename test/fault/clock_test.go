@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
@@ -31,7 +32,7 @@ isHealthy: true
 func (l *lane) moveTimes(name string, by time.Duration) {
 	l.t.Helper()
 	stored := &workflow.Run{}
-	l.must(json.Unmarshal(l.get(name).Status.WorkflowRun.Raw, stored))
+	testkit.Must(l.t, json.Unmarshal(l.get(name).Status.WorkflowRun.Raw, stored))
 	step := &stored.Steps[0]
 	for _, at := range []*metav1.Time{&stored.StartedAt, step.StartedAt, step.RetryAt} {
 		if at != nil {
@@ -48,7 +49,7 @@ func (l *lane) awaitRetry(name string) {
 		component := l.get(name)
 		stored := &workflow.Run{}
 		if component.Status.WorkflowRun != nil {
-			l.must(json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
+			testkit.Must(l.t, json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
 		}
 		if len(stored.Steps) == 0 || stored.Steps[0].RetryAt == nil {
 			return pretty(component.Status)
@@ -68,12 +69,12 @@ func TestAClockThatJumpsHoldsNoRetry(t *testing.T) {
 		definition := definitionOf("told", told, fmt.Sprintf(waiting, ""))
 		l.create(l.component(name, "r1", definition, fmt.Sprintf(`{"receiver":%q}`, l.receiver.server.URL)))
 		l.awaitRetry(name)
-		l.must(l.agent.Kill())
+		testkit.Must(l.t, l.agent.Kill())
 		l.moveTimes(name, by)
 		l.receiver.set(nil)
 		l.start()
 		l.awaitHealthy(name, "r1")
-		l.must(l.agent.Kill())
+		testkit.Must(l.t, l.agent.Kill())
 	}
 	l.start()
 }
@@ -87,12 +88,12 @@ func TestAClockThatIsSetBackDoesNotStopATimeout(t *testing.T) {
 	definition := definitionOf("told", told, fmt.Sprintf(waiting, `timeout: "20s"`))
 	l.create(l.component("late", "r1", definition, fmt.Sprintf(`{"receiver":%q}`, l.receiver.server.URL)))
 	l.awaitRetry("late")
-	l.must(l.agent.Kill())
+	testkit.Must(l.t, l.agent.Kill())
 	l.moveTimes("late", 24*time.Hour)
 	l.start()
 	l.eventually("the step has timed out", func() string {
 		stored := &workflow.Run{}
-		l.must(json.Unmarshal(l.get("late").Status.WorkflowRun.Raw, stored))
+		testkit.Must(l.t, json.Unmarshal(l.get("late").Status.WorkflowRun.Raw, stored))
 		if stored.Steps[0].Reason != workflow.ReasonTimeout {
 			return pretty(stored)
 		}

@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -48,7 +49,7 @@ func (l *lane) effects(name string) effects {
 		found.Jobs[job.Annotations["workflow.wheelwright.dev/step"]]++
 	}
 	secrets := &corev1.SecretList{}
-	l.must(shared.client.List(context.Background(), secrets, client.InNamespace(l.ns), client.MatchingLabels{"owner": "helm", "name": name}))
+	testkit.Must(l.t, shared.client.List(context.Background(), secrets, client.InNamespace(l.ns), client.MatchingLabels{"owner": "helm", "name": name}))
 	var revisions []string
 	for i := range secrets.Items {
 		labels := secrets.Items[i].Labels
@@ -57,7 +58,7 @@ func (l *lane) effects(name string) effects {
 	slices.Sort(revisions)
 	found.Release = strings.Join(revisions, ", ")
 	configs := &corev1.ConfigMapList{}
-	l.must(shared.client.List(context.Background(), configs, client.InNamespace(l.ns)))
+	testkit.Must(l.t, shared.client.List(context.Background(), configs, client.InNamespace(l.ns)))
 	for i := range configs.Items {
 		if strings.HasPrefix(configs.Items[i].Name, name+"-") {
 			found.Objects = append(found.Objects, configs.Items[i].Name)
@@ -72,7 +73,7 @@ func (l *lane) effects(name string) effects {
 func (l *lane) jobs(name string) []batchv1.Job {
 	l.t.Helper()
 	jobs := &batchv1.JobList{}
-	l.must(shared.client.List(context.Background(), jobs,
+	testkit.Must(l.t, shared.client.List(context.Background(), jobs,
 		client.InNamespace(l.ns), client.MatchingLabels{corev1alpha1.ComponentNameLabel: name}))
 	return jobs.Items
 }
@@ -99,7 +100,7 @@ func (l *lane) tracked(name string) []string {
 	l.t.Helper()
 	tracker := &corev1alpha1.ResourceTracker{}
 	err := shared.client.Get(context.Background(), client.ObjectKey{Name: l.ns + "." + name}, tracker)
-	l.must(client.IgnoreNotFound(err))
+	testkit.Must(l.t, client.IgnoreNotFound(err))
 	var names []string
 	for _, resource := range tracker.Spec.Resources {
 		names = append(names, resource.Name)

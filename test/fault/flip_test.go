@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 var plainDefinition = definitionOf("plain", plain, "")
@@ -19,7 +21,7 @@ func text(value string) string { return fmt.Sprintf(`{"text":%q}`, value) }
 func (l *lane) wantPlain(name, value, when string) {
 	l.t.Helper()
 	list := &corev1.ConfigMapList{}
-	l.must(shared.client.List(context.Background(), list, client.InNamespace(l.ns)))
+	testkit.Must(l.t, shared.client.List(context.Background(), list, client.InNamespace(l.ns)))
 	got := map[string]string{}
 	for i := range list.Items {
 		if l.labelled(&list.Items[i], name) {
@@ -54,7 +56,7 @@ func TestAChangeThatIsTakenBackBeforeItIsSeenChangesNothing(t *testing.T) {
 	l.awaitHealthy("web", "r0")
 	before := []types.UID{l.uid("web-config"), l.uid("web-a")}
 	for round := 1; round <= 5; round++ {
-		l.must(l.agent.Kill())
+		testkit.Must(l.t, l.agent.Kill())
 		l.dispatch("web", fmt.Sprintf("b%d", round), text("b"))
 		l.dispatch("web", fmt.Sprintf("r%d", round), text("a"))
 		l.start()

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
@@ -18,7 +19,7 @@ func (l *lane) newGate() *gate.Gate {
 			r.URL.Path = strings.Replace(componentsPath, "components", "namespaces/"+l.ns+"/components", 1)
 		}
 	})
-	l.must(err)
+	testkit.Must(l.t, err)
 	l.gates = append(l.gates, made)
 	return made
 }

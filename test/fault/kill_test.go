@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // lanesPerSide is how many lanes share the places before acts, and how many those after.
@@ -111,7 +112,7 @@ func (l *lane) recorded(name, event, step string) bool {
 		return false
 	}
 	stored := &workflow.Run{}
-	l.must(json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
+	testkit.Must(l.t, json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
 	for i := range stored.Steps {
 		if stored.Steps[i].Name == step && string(stored.Kind) == event {
 			return stored.Steps[i].Phase == workflow.StepSucceeded

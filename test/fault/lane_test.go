@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/process"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/test/gate"
 	"wheelwright.dev/wheelwright/test/invariant"
@@ -79,7 +79,7 @@ func (l *lane) awaitLog(what string) {
 		default:
 		}
 		content, err := os.ReadFile(file)
-		l.must(err)
+		testkit.Must(l.t, err)
 		if !bytes.Contains(content, []byte(what)) {
 			return "see " + file
 		}
@@ -91,7 +91,7 @@ func (l *lane) awaitLog(what string) {
 func (l *lane) startBehind(g *gate.Gate, args ...string) *process.Process {
 	l.t.Helper()
 	kubeconfig := filepath.Join(l.t.TempDir(), "kubeconfig")
-	l.must(g.WriteKubeconfig(kubeconfig))
+	testkit.Must(l.t, g.WriteKubeconfig(kubeconfig))
 	logFile := filepath.Join(shared.dir, fmt.Sprintf("%s-%d.log", l.ns, len(l.logs)))
 	l.logs = append(l.logs, logFile)
 	started, err := process.Start(shared.life, process.Spec{
@@ -99,7 +99,7 @@ func (l *lane) startBehind(g *gate.Gate, args ...string) *process.Process {
 		Args: append([]string{"--kubeconfig=" + kubeconfig, "--health-probe-bind-address=0", "--accept-unsigned"}, args...),
 		Env:  []string{"POD_NAMESPACE=" + l.ns, "HOME=" + shared.dir, "TMPDIR=" + shared.dir},
 	})
-	l.must(err)
+	testkit.Must(l.t, err)
 	l.agents = append(l.agents, started)
 	return started
 }
@@ -107,7 +107,7 @@ func (l *lane) startBehind(g *gate.Gate, args ...string) *process.Process {
 // restart ends the agent without warning, and runs another one.
 func (l *lane) restart() {
 	l.t.Helper()
-	l.must(l.agent.Kill())
+	testkit.Must(l.t, l.agent.Kill())
 	l.start()
 }
 
@@ -127,7 +127,7 @@ func (l *lane) finish() {
 	}
 	list := l.components()
 	for i := range list {
-		l.must(client.IgnoreNotFound(shared.client.Delete(context.Background(), &list[i])))
+		testkit.Must(l.t, client.IgnoreNotFound(shared.client.Delete(context.Background(), &list[i])))
 	}
 	l.eventually("all Components are gone", func() string {
 		if left := l.components(); len(left) > 0 {
@@ -140,12 +140,12 @@ func (l *lane) finish() {
 	}
 	for _, file := range l.logs {
 		content, err := os.ReadFile(file)
-		l.must(err)
+		testkit.Must(l.t, err)
 		if at := bytes.Index(content, []byte("panic")); at >= 0 {
 			l.t.Errorf("an agent panicked, see %s: %.500s", file, content[at:])
 		}
 	}
-	l.must(shared.client.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: l.ns}}))
+	testkit.Must(l.t, shared.client.Delete(context.Background(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: l.ns}}))
 }
 
 // owned are the objects that Components of the lane own or owned, and their trackers.
@@ -153,13 +153,13 @@ func (l *lane) owned() []string {
 	l.t.Helper()
 	var found []string
 	configs := &corev1.ConfigMapList{}
-	l.must(shared.client.List(context.Background(), configs,
+	testkit.Must(l.t, shared.client.List(context.Background(), configs,
 		client.MatchingLabels{corev1alpha1.ComponentNamespaceLabel: l.ns}, client.HasLabels{corev1alpha1.OutputLabel}))
 	for i := range configs.Items {
 		found = append(found, "ConfigMap "+configs.Items[i].Name)
 	}
 	trackers := &corev1alpha1.ResourceTrackerList{}
-	l.must(shared.client.List(context.Background(), trackers))
+	testkit.Must(l.t, shared.client.List(context.Background(), trackers))
 	for i := range trackers.Items {
 		if trackers.Items[i].Spec.Component.Namespace == l.ns {
 			found = append(found, "ResourceTracker "+trackers.Items[i].Name)
@@ -171,13 +171,13 @@ func (l *lane) owned() []string {
 func (l *lane) components() []corev1alpha1.Component {
 	l.t.Helper()
 	list := &corev1alpha1.ComponentList{}
-	l.must(shared.client.List(context.Background(), list, client.InNamespace(l.ns)))
+	testkit.Must(l.t, shared.client.List(context.Background(), list, client.InNamespace(l.ns)))
 	return list.Items
 }
 
 func (l *lane) create(object client.Object) {
 	l.t.Helper()
-	l.must(shared.client.Create(context.Background(), object))
+	testkit.Must(l.t, shared.client.Create(context.Background(), object))
 }
 
 // dispatch edits a Component as the hub does: new properties, whole, under a new revision.
@@ -190,20 +190,20 @@ func (l *lane) dispatch(name, revision, properties string) {
 func (l *lane) patch(name string, kind types.PatchType, patch string) {
 	l.t.Helper()
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: name}}
-	l.must(shared.client.Patch(context.Background(), component, client.RawPatch(kind, []byte(patch))))
+	testkit.Must(l.t, shared.client.Patch(context.Background(), component, client.RawPatch(kind, []byte(patch))))
 }
 
 // patchStatus edits the status as a person does who should not.
 func (l *lane) patchStatus(name string, kind types.PatchType, patch string) {
 	l.t.Helper()
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: name}}
-	l.must(shared.client.Status().Patch(context.Background(), component, client.RawPatch(kind, []byte(patch))))
+	testkit.Must(l.t, shared.client.Status().Patch(context.Background(), component, client.RawPatch(kind, []byte(patch))))
 }
 
 func (l *lane) delete(name string) {
 	l.t.Helper()
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: name}}
-	l.must(shared.client.Delete(context.Background(), component))
+	testkit.Must(l.t, shared.client.Delete(context.Background(), component))
 }
 
 // get reads a Component, or gives nil when it is gone.
@@ -211,7 +211,7 @@ func (l *lane) get(name string) *corev1alpha1.Component {
 	l.t.Helper()
 	component := &corev1alpha1.Component{}
 	err := shared.client.Get(context.Background(), client.ObjectKey{Namespace: l.ns, Name: name}, component)
-	l.must(client.IgnoreNotFound(err))
+	testkit.Must(l.t, client.IgnoreNotFound(err))
 	if err != nil {
 		return nil
 	}
@@ -222,7 +222,7 @@ func (l *lane) config(name string) *corev1.ConfigMap {
 	l.t.Helper()
 	config := &corev1.ConfigMap{}
 	err := shared.client.Get(context.Background(), client.ObjectKey{Namespace: l.ns, Name: name}, config)
-	l.must(client.IgnoreNotFound(err))
+	testkit.Must(l.t, client.IgnoreNotFound(err))
 	if err != nil {
 		return nil
 	}
@@ -268,7 +268,7 @@ func (l *lane) awaitGone(name string) {
 // eventually waits until missing gives "", which else is what is still missing.
 func (l *lane) eventually(what string, missing func() string) {
 	l.t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		l.t.Fatalf("waited %s until %s (namespace %s); last: %s\n%s", patience, what, l.ns, last, l.diagnosis())
 	}
 }
@@ -285,13 +285,6 @@ func (l *lane) diagnosis() string {
 	case <-time.After(5 * time.Second):
 	}
 	return fmt.Sprintf("under way: %q; last writes: %q; log: %s", pending, writes[max(len(writes)-5, 0):], l.logs[len(l.logs)-1])
-}
-
-func (l *lane) must(err error) {
-	l.t.Helper()
-	if err != nil {
-		l.t.Fatal(err)
-	}
 }
 
 // check is must for goroutines that are not the test's own.

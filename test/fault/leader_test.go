@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/fleet/process"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
@@ -38,7 +39,7 @@ func TestALeaderThatIsGoneIsFollowed(t *testing.T) {
 		t.Errorf("an agent without the lease wrote: %q", writes)
 	}
 	killed := time.Now()
-	l.must(first.Kill())
+	testkit.Must(l.t, first.Kill())
 	held.letGo()
 	l.awaitHealthy("db", "r2")
 	t.Logf("the next agent took %s to take over from one that was killed, and to finish", time.Since(killed).Round(time.Second))
@@ -78,14 +79,14 @@ func (l *lane) pauseLeader(leader *process.Process, itsGate *gate.Gate) {
 	})
 	l.dispatch("web", "r2", text("b"))
 	<-arrived
-	l.must(syscall.Kill(leader.Pid(), syscall.SIGSTOP))
+	testkit.Must(l.t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
 	itsGate.Set(nil)
 	nextGate := l.newGate()
 	l.agent = l.startBehind(nextGate, elect)
 	l.dispatch("web", "r3", text("c"))
 	l.awaitHealthy("web", "r3")
 	before := len(writesOf(itsGate))
-	l.must(syscall.Kill(leader.Pid(), syscall.SIGCONT))
+	testkit.Must(l.t, syscall.Kill(leader.Pid(), syscall.SIGCONT))
 	close(release)
 	<-done
 	select {

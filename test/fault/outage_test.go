@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
@@ -18,9 +19,9 @@ func TestTheAPIServerIsRestartedInTheMiddle(t *testing.T) {
 		held := l.hold()
 		begin()
 		held.await()
-		l.must(shared.controlPlane.StopAPIServer(t.Context()))
+		testkit.Must(l.t, shared.controlPlane.StopAPIServer(t.Context()))
 		held.letGo()
-		l.must(shared.controlPlane.StartAPIServer(t.Context()))
+		testkit.Must(l.t, shared.controlPlane.StartAPIServer(t.Context()))
 		over()
 	}
 	inTheMiddle(func() { l.create(l.wholeComponent("db", "r1", "a")) }, func() { l.awaitHealthy("db", "r1") })

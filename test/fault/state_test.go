@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -42,7 +43,7 @@ func TestStateThatIsEditedByHandDoesNothingTwice(t *testing.T) {
 				l.create(l.wholeComponent(edit.name, "r1", "a"))
 				held.await()
 				if !running {
-					l.must(l.agent.Kill())
+					testkit.Must(l.t, l.agent.Kill())
 				}
 				l.patchStatus(edit.name, edit.kind, edit.patch)
 				held.letGo()

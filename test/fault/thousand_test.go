@@ -9,6 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // It is not parallel to other tests, since its times are reported.
@@ -39,7 +41,7 @@ func TestAThousandComponents(t *testing.T) {
 	// Pruning waits until all Components of the namespace have rendered, since one of them may want the object, and health does not.
 	timed("pruned", func(string) {}, func() int {
 		list := &corev1.ConfigMapList{}
-		l.must(shared.client.List(context.Background(), list, client.InNamespace(l.ns), client.HasLabels{"core.wheelwright.dev/output"}))
+		testkit.Must(l.t, shared.client.List(context.Background(), list, client.InNamespace(l.ns), client.HasLabels{"core.wheelwright.dev/output"}))
 		if len(list.Items) < 2*count {
 			t.Fatalf("there are %d objects, want %d", len(list.Items), 2*count)
 		}

@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -60,12 +61,12 @@ func TestATrackerThatIsEditedByHandTakesNothingAway(t *testing.T) {
 func (l *lane) editTracker(name string, change func(*corev1alpha1.ResourceTracker)) {
 	l.t.Helper()
 	tracker := &corev1alpha1.ResourceTracker{}
-	l.must(shared.client.Get(context.Background(), client.ObjectKey{Name: l.ns + "." + name}, tracker))
+	testkit.Must(l.t, shared.client.Get(context.Background(), client.ObjectKey{Name: l.ns + "." + name}, tracker))
 	if change == nil {
-		l.must(shared.client.Delete(context.Background(), tracker))
+		testkit.Must(l.t, shared.client.Delete(context.Background(), tracker))
 		return
 	}
 	before := tracker.DeepCopy()
 	change(tracker)
-	l.must(shared.client.Patch(context.Background(), tracker, client.MergeFrom(before)))
+	testkit.Must(l.t, shared.client.Patch(context.Background(), tracker, client.MergeFrom(before)))
 }

@@ -1,6 +1,7 @@
 package gitops
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -25,6 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -52,7 +54,7 @@ func TestTheDemonstration(t *testing.T) {
 	t.Parallel()
 	steps := terminal.NewSteps(os.Stderr)
 	defer steps.Close()
-	must(t, demo.RunGitOps(t.Context(), shared.fleet, steps))
+	testkit.Must(t, demo.RunGitOps(t.Context(), shared.fleet, steps))
 }
 
 func TestFromCommitToProduction(t *testing.T) {
@@ -102,7 +104,7 @@ func TestFromCommitToProduction(t *testing.T) {
 func addStandby(t *testing.T) {
 	hub := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: fleet.HubNamespace, Name: fleet.HubDeployment}}
 	patch(t, "hub", hub, `{"spec": {"replicas": 2}}`)
-	eventually(t, func() error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if pods := shared.fleet.Pods("hub").Pods(); len(pods) != 2 || !pods[0].Ready || !pods[1].Ready {
 			return fmt.Errorf("the hub's pods are %+v", pods)
 		}
@@ -112,7 +114,7 @@ func addStandby(t *testing.T) {
 
 func patch(t *testing.T, cluster string, object client.Object, merge string) {
 	t.Helper()
-	must(t, shared.clients[cluster].Patch(t.Context(), object, client.RawPatch(types.MergePatchType, []byte(merge))))
+	testkit.Must(t, shared.clients[cluster].Patch(t.Context(), object, client.RawPatch(types.MergePatchType, []byte(merge))))
 }
 
 // serveErrorRatio stands in for the application's pods, which run no containers here. It returns its address.
@@ -136,20 +138,20 @@ func serveErrorRatio(t *testing.T) string {
 // setUpStore commits web:1 and applies the example. The hub finds further commits by polling.
 func setUpStore(t *testing.T) (commit func(image string)) {
 	git, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
-	must(t, err)
-	t.Cleanup(func() { must(t, git.Stop()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, git.Stop()) })
 	url, err := git.Create(t.Context(), store)
-	must(t, err)
+	testkit.Must(t, err)
 	commit = func(image string) {
 		_, err := git.Commit(t.Context(), store, "Use "+image, map[string]string{"deploy/store.yaml": fmt.Sprintf(deployment, image)})
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	commit("web:1")
 	user, err := packages.Hub{Client: shared.clients["hub"]}.User(t.Context())
-	must(t, err)
+	testkit.Must(t, err)
 	setup := strings.NewReplacer(`"https://git.example.com/shop.git"`, fmt.Sprintf("%q, poll: 1s", url), "shop", store,
 		"author: admin", "author: "+user, "{name: prod,", "{name: prod, "+checks).Replace(string(examples.GitOps))
-	must(t, apply.Stream(t.Context(), shared.fleet.Hub().Config, strings.NewReader(setup)))
+	testkit.Must(t, apply.Stream(t.Context(), shared.fleet.Hub().Config, strings.NewReader(setup)))
 	return commit
 }
 
@@ -157,7 +159,7 @@ func setUpStore(t *testing.T) (commit func(image string)) {
 func awaitImages(t *testing.T, images ...string) {
 	t.Helper()
 	for i, spoke := range shared.fleet.Spokes() {
-		eventually(t, func() error {
+		testkit.Retry(t, patience, func(context.Context) error {
 			running, space := &appsv1.Deployment{}, &changev1alpha1.Space{}
 			if err := shared.clients["hub"].Get(t.Context(), client.ObjectKey{Namespace: store, Name: store + "-" + spoke.Name}, space); err != nil {
 				return err
@@ -180,7 +182,7 @@ func awaitImages(t *testing.T, images ...string) {
 func awaitOrder(t *testing.T, name, reason string) *changev1alpha1.ChangeOrder {
 	t.Helper()
 	order := &changev1alpha1.ChangeOrder{}
-	eventually(t, func() error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if err := shared.clients["hub"].Get(t.Context(), client.ObjectKey{Namespace: store, Name: name}, order); err != nil || order.Status.Phase.HasEnded() {
 			return err
 		}
@@ -199,7 +201,7 @@ func describe(typ, kind, name, reason, message string) string {
 // events are Wheelwright's in the store's namespace, sorted, and each as often as it has occurred.
 func events(t *testing.T, cluster string) []string {
 	list := &corev1.EventList{}
-	must(t, shared.clients[cluster].List(t.Context(), list, client.InNamespace(store)))
+	testkit.Must(t, shared.clients[cluster].List(t.Context(), list, client.InNamespace(store)))
 	var found []string
 	for _, event := range list.Items {
 		if strings.HasPrefix(event.Source.Component, "wheelwright-") {
@@ -214,7 +216,7 @@ func events(t *testing.T, cluster string) []string {
 // awaitEvent waits until the hub has exactly one such Event.
 func awaitEvent(t *testing.T, prefix string) {
 	t.Helper()
-	eventually(t, func() error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if all := "\n" + strings.Join(events(t, "hub"), "\n"); strings.Count(all, "\n"+prefix+":") != 1 {
 			return fmt.Errorf("want one Event %q among:%s", prefix, all)
 		}
@@ -224,11 +226,11 @@ func awaitEvent(t *testing.T, prefix string) {
 
 // checkEventsAreLogged compares the Events with the logs of both replicas.
 func checkEventsAreLogged(t *testing.T) {
-	eventually(t, func() error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		var logged []string
 		for _, pod := range shared.fleet.Pods("hub").Pods() {
 			log, err := os.ReadFile(pod.LogFile)
-			must(t, err)
+			testkit.Must(t, err)
 			for line := range strings.Lines(string(log)) {
 				var entry struct{ Msg, Kind, Namespace, Name, Type, Reason, Message string }
 				if json.Unmarshal([]byte(line), &entry) == nil && entry.Msg == "state changed" && entry.Namespace == store {

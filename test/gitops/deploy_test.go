@@ -12,17 +12,18 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func TestDeployFromGit(t *testing.T) {
 	git, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
-	must(t, err)
-	t.Cleanup(func() { must(t, git.Stop()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, git.Stop()) })
 	url, err := git.Create(t.Context(), store)
-	must(t, err)
+	testkit.Must(t, err)
 	namespace, err := os.ReadFile("../../examples/deploy/namespace.yaml")
-	must(t, err)
-	must(t, apply.Stream(t.Context(), shared.fleet.Hub().Config, strings.NewReader(string(namespace))))
+	testkit.Must(t, err)
+	testkit.Must(t, apply.Stream(t.Context(), shared.fleet.Hub().Config, strings.NewReader(string(namespace))))
 
 	for _, step := range []struct {
 		manifest      string
@@ -36,7 +37,7 @@ func TestDeployFromGit(t *testing.T) {
 		_, err := git.Commit(t.Context(), store, "Change the store", map[string]string{
 			"deploy/kustomization.yaml": "resources: [store.yaml]", "deploy/store.yaml": step.manifest, "deploy/notes.txt": "unused",
 		})
-		must(t, err)
+		testkit.Must(t, err)
 		wheel := exec.CommandContext(t.Context(), shared.wheel, "deploy", store, "-n", "demo", "--git", url, "--path", "deploy", "--clusters", "dev", "--timeout", "2m")
 		wheel.Env = append(os.Environ(), "KUBECONFIG="+shared.fleet.Hub().Kubeconfig)
 		output, err := wheel.CombinedOutput()
@@ -44,7 +45,7 @@ func TestDeployFromGit(t *testing.T) {
 			t.Fatalf("want exit code %d and %q, got %v after:\n%s", step.code, step.output, err, output)
 		}
 		running := &appsv1.Deployment{}
-		must(t, shared.clients["dev"].Get(t.Context(), client.ObjectKey{Namespace: "demo", Name: store}, running))
+		testkit.Must(t, shared.clients["dev"].Get(t.Context(), client.ObjectKey{Namespace: "demo", Name: store}, running))
 		if image := running.Spec.Template.Spec.Containers[0].Image; image != step.image {
 			t.Errorf("dev runs %s, want %s, after:\n%s", image, step.image, output)
 		}

@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests/charts"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -54,11 +55,11 @@ func checkMetrics(t *testing.T, server prometheus) {
 	server.await(t, `count(`+agentFailures+` > 0) == 4`, `wheelwright_agent_step_duration_seconds_sum > 0`)
 
 	dashboard, _, err := unstructured.NestedString(monitoring(t, charts.Hub, fleet.HubNamespace)["ConfigMap"].Object, "data", "wheelwright.json")
-	must(t, err)
+	testkit.Must(t, err)
 	var parsed struct {
 		Panels []struct{ Targets []struct{ Expr string } }
 	}
-	must(t, json.Unmarshal([]byte(dashboard), &parsed))
+	testkit.Must(t, json.Unmarshal([]byte(dashboard), &parsed))
 	used := server.rules
 	for _, panel := range parsed.Panels {
 		for _, target := range panel.Targets {
@@ -86,21 +87,21 @@ func checkMetrics(t *testing.T, server prometheus) {
 
 // causeTheRest brings about what no healthy delivery does: failures on a cluster, drift, a proposal and a deletion that waits.
 func causeTheRest(t *testing.T) {
-	must(t, apply.Stream(t.Context(), shared.fleet.Spokes()[1].Config, strings.NewReader("---"+failing)))
+	testkit.Must(t, apply.Stream(t.Context(), shared.fleet.Spokes()[1].Config, strings.NewReader("---"+failing)))
 	patch(t, "staging", &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: store, Name: store}}, `{"spec": {"replicas": 5}}`)
 
 	hub := packages.Hub{Client: shared.clients["hub"], Namespace: store}
 	draft, err := hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "default", PackageName: "extra", WorkspaceName: "first"})
-	must(t, err)
+	testkit.Must(t, err)
 	user, err := hub.User(t.Context())
-	must(t, err)
+	testkit.Must(t, err)
 	_, err = hub.Change(t.Context(), draft, func(spec *packagev1alpha1.PackageRevisionSpec) {
 		spec.Lifecycle, spec.ProposedBy = packagev1alpha1.Proposed, user
 	})
-	must(t, err)
+	testkit.Must(t, err)
 
 	held := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: store, Name: "held", Finalizers: []string{"example.com/hold"}}}
 	held.Spec.Package = changev1alpha1.SpacePackage{Repository: "default", Name: "held"}
-	must(t, hub.Client.Create(t.Context(), held))
-	must(t, hub.Client.Delete(t.Context(), held))
+	testkit.Must(t, hub.Client.Create(t.Context(), held))
+	testkit.Must(t, hub.Client.Delete(t.Context(), held))
 }

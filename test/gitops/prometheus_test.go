@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/process"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
@@ -28,11 +29,11 @@ import (
 func monitoring(t *testing.T, name, namespace string) map[string]*unstructured.Unstructured {
 	t.Helper()
 	chart, err := charts.Load(name)
-	must(t, err)
+	testkit.Must(t, err)
 	rendered, err := charts.Render(chart, namespace, map[string]any{"monitoring": map[string]any{"serviceMonitor": true, "alerts": true, "grafanaDashboard": true}})
-	must(t, err)
+	testkit.Must(t, err)
 	objects, err := apply.Decode(strings.NewReader(rendered[name+"/templates/monitoring.yaml"]))
-	must(t, err)
+	testkit.Must(t, err)
 	byKind := map[string]*unstructured.Unstructured{}
 	for _, object := range objects {
 		byKind[object.GetKind()] = object
@@ -44,8 +45,8 @@ func monitoring(t *testing.T, name, namespace string) map[string]*unstructured.U
 func writeRules(t *testing.T, dir string) string {
 	t.Helper()
 	rules, err := yaml.Marshal(monitoring(t, charts.Hub, fleet.HubNamespace)["PrometheusRule"].Object["spec"])
-	must(t, err)
-	must(t, os.WriteFile(filepath.Join(dir, "alerts.yaml"), rules, 0o600))
+	testkit.Must(t, err)
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "alerts.yaml"), rules, 0o600))
 	return string(rules)
 }
 
@@ -53,7 +54,7 @@ func writeRules(t *testing.T, dir string) string {
 func scrapeConfig(t *testing.T, cluster fleet.Cluster, chart, namespace string) string {
 	t.Helper()
 	objects := monitoring(t, chart, namespace)
-	must(t, apply.Objects(t.Context(), cluster.Config, []*unstructured.Unstructured{objects["Service"], objects["ServiceAccount"], objects["Secret"], objects["ClusterRoleBinding"]}))
+	testkit.Must(t, apply.Objects(t.Context(), cluster.Config, []*unstructured.Unstructured{objects["Service"], objects["ServiceAccount"], objects["Secret"], objects["ClusterRoleBinding"]}))
 	var spec struct {
 		Endpoints []struct {
 			Scheme        string
@@ -63,11 +64,11 @@ func scrapeConfig(t *testing.T, cluster fleet.Cluster, chart, namespace string) 
 		}
 	}
 	encoded, err := yaml.Marshal(objects["ServiceMonitor"].Object["spec"])
-	must(t, err)
-	must(t, yaml.Unmarshal(encoded, &spec))
+	testkit.Must(t, err)
+	testkit.Must(t, yaml.Unmarshal(encoded, &spec))
 	endpoint, secret := spec.Endpoints[0], &corev1.Secret{}
 	credentials := endpoint.Authorization.Credentials
-	eventually(t, func() error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if err := shared.clients[cluster.Name].Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: credentials.Name}, secret); err != nil || secret.Data[credentials.Key] == nil {
 			return fmt.Errorf("there is no token in Secret %s (%v)", credentials.Name, err)
 		}
@@ -103,17 +104,17 @@ rule_files: [alerts.yaml]
 scrape_configs:
   - {job_name: application, scrape_interval: 500ms, static_configs: [{targets: [%q]}]}`, application) +
 		scrapeConfig(t, shared.fleet.Hub(), charts.Hub, fleet.HubNamespace) + scrapeConfig(t, shared.fleet.Spokes()[1], charts.Agent, fleet.AgentNamespace)
-	must(t, os.WriteFile(filepath.Join(dir, "prometheus.yaml"), []byte(config), 0o600))
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, "prometheus.yaml"), []byte(config), 0o600))
 	program, err := exec.LookPath("prometheus")
-	must(t, err)
+	testkit.Must(t, err)
 	server, err := process.Start(context.Background(), process.Spec{
 		Name: "prometheus", Path: program, Dir: dir, LogFile: filepath.Join(shared.dir, "prometheus.log"),
 		Args: []string{"--config.file=prometheus.yaml", "--storage.tsdb.path=data", "--web.listen-address=" + shared.prometheus},
 	})
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop(context.Background())) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, server.Stop(context.Background())) })
 	connection, err := api.NewClient(api.Config{Address: "http://" + shared.prometheus})
-	must(t, err)
+	testkit.Must(t, err)
 	return prometheus{prometheusv1.NewAPI(connection), rules}
 }
 
@@ -129,7 +130,7 @@ func (p prometheus) has(ctx context.Context, query string) error {
 func (p prometheus) await(t *testing.T, queries ...string) {
 	t.Helper()
 	for _, query := range queries {
-		eventually(t, func() error { return p.has(t.Context(), query) })
+		testkit.Retry(t, patience, func(ctx context.Context) error { return p.has(ctx, query) })
 	}
 }
 
@@ -146,7 +147,7 @@ func TestAlertRules(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	writeRules(t, dir)
-	must(t, os.CopyFS(dir, os.DirFS("testdata")))
+	testkit.Must(t, os.CopyFS(dir, os.DirFS("testdata")))
 	promtool(t, dir, "", "check", "rules", "alerts.yaml")
 	promtool(t, dir, "", "test", "rules", "alerts_test.yaml")
 }

@@ -25,6 +25,9 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
+// patience bounds each wait.
+const patience = 2 * time.Minute
+
 var shared struct {
 	dir   string
 	wheel string
@@ -71,25 +74,4 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 		}
 	}
 	return tests()
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// eventually waits until check returns no error.
-func eventually(t *testing.T, check func() error) {
-	t.Helper()
-	missing := testplane.Await(2*time.Minute, func() string {
-		if err := check(); err != nil {
-			return err.Error()
-		}
-		return ""
-	})
-	if missing != "" {
-		t.Fatal(missing)
-	}
 }

@@ -13,16 +13,17 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/dashboard"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // A page whose server has gone says so, and since when, and is live again when the server is back.
 func TestALostConnectionIsSaid(t *testing.T) {
 	hubClient, err := live.Connect(shared.hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	viewer, err := dashboard.NewViewer(t.Context(), hubClient, "")
-	must(t, err)
+	testkit.Must(t, err)
 	pages, err := dashboard.Handler(func(*http.Request) (*dashboard.Viewer, error) { return viewer, nil })
-	must(t, err)
+	testkit.Must(t, err)
 	isAway := atomic.Bool{}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if isAway.Load() { // and a proxy answers in its place
@@ -48,9 +49,9 @@ func TestALostConnectionIsSaid(t *testing.T) {
 	server.Close()
 	do(t, ctx, until(`document.getElementById("connection").textContent.startsWith("connection lost; this is from ")`))
 	again := httptest.NewUnstartedServer(pages)
-	must(t, again.Listener.Close())
+	testkit.Must(t, again.Listener.Close())
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", address)
-	must(t, err)
+	testkit.Must(t, err)
 	again.Listener = listener
 	again.Start()
 	defer again.Close()

@@ -14,6 +14,7 @@ import (
 	"github.com/chromedp/chromedp/kb"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/test/simulated"
 )
@@ -39,27 +40,20 @@ func tab(t *testing.T, width, height int64, scheme string) context.Context {
 	t.Cleanup(cancel)
 	do(t, ctx, chromedp.EmulateViewport(width, height))
 	_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
-	must(t, err)
+	testkit.Must(t, err)
 	return ctx
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 func do(t *testing.T, ctx context.Context, steps ...chromedp.Action[chromedp.Void]) {
 	t.Helper()
-	must(t, chromedp.Do(ctx, steps...))
+	testkit.Must(t, chromedp.Do(ctx, steps...))
 }
 
 // read returns what a script says of the page.
 func read[T any](t *testing.T, ctx context.Context, script string) T {
 	t.Helper()
 	value, err := chromedp.Run(ctx, chromedp.Evaluate[T](script))
-	must(t, err)
+	testkit.Must(t, err)
 	return value
 }
 
@@ -75,9 +69,9 @@ func address(path string) string {
 func picture(t *testing.T, ctx context.Context, name string) {
 	t.Helper()
 	image, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
-	must(t, err)
-	must(t, os.MkdirAll("pictures", 0o755))
-	must(t, os.WriteFile(filepath.Join("pictures", name+".png"), image, 0o600))
+	testkit.Must(t, err)
+	testkit.Must(t, os.MkdirAll("pictures", 0o755))
+	testkit.Must(t, os.WriteFile(filepath.Join("pictures", name+".png"), image, 0o600))
 }
 
 // Each page shows what it is about, without an error, and nothing sticks out of a laptop or a phone.
@@ -143,12 +137,12 @@ func TestThePageIsLive(t *testing.T) {
 	square := fmt.Sprintf("document.querySelector('.squares a[href=\"/clusters/%s\"]')", name)
 	do(t, ctx, chromedp.Navigate(address("/")), until(square+".className === 'healthy'"))
 	do(t, ctx, chromedp.Evaluate[chromedp.Void]("window.stays = true; "+square+".focus()"))
-	must(t, answer(ctx, name, false))
+	testkit.Must(t, answer(ctx, name, false))
 	do(t, ctx, until(square+".className === 'progressing'"))
 	if !read[bool](t, ctx, "window.stays && document.activeElement === "+square) {
 		t.Error("the page was loaded anew, or has lost the focus")
 	}
-	must(t, answer(ctx, name, true))
+	testkit.Must(t, answer(ctx, name, true))
 	do(t, ctx, until(square+".className === 'healthy'"), chromedp.KeyEvent(kb.ArrowRight), chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.ArrowUp), chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible(chromedp.CSS("h1 .health")))
 	if got, want := read[string](t, ctx, "location.pathname"), "/clusters/"+simulated.Names(clusters)[201]; got != want {
 		t.Errorf("the keys lead to %s, want %s", got, want)
@@ -165,7 +159,7 @@ func TestAnActionIsConfirmed(t *testing.T) {
 			t.Errorf("it does not say what it does: %s", text)
 		}
 		do(t, ctx, chromedp.Click(chromedp.CSS("form button")), chromedp.WaitVisible(chromedp.CSS("svg.bar"))) // which only the Application has
-		must(t, shared.hubClient.Get(ctx, client.ObjectKey{Namespace: "fleet", Name: "service-01"}, app))
+		testkit.Must(t, shared.hubClient.Get(ctx, client.ObjectKey{Namespace: "fleet", Name: "service-01"}, app))
 		if app.Spec.Paused != (verb == "Pause") {
 			t.Errorf("after %s, paused is %t", verb, app.Spec.Paused)
 		}

@@ -14,23 +14,24 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/dashboard"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // Behind a proxy, each person sees with the token that the proxy sets, and nobody without one.
 func TestATeamSeesWhatEachMay(t *testing.T) {
 	named := metav1.ObjectMeta{Namespace: "team", Name: "guest"}
 	account, tokens := &corev1.ServiceAccount{ObjectMeta: named}, &authenticationv1.TokenRequest{}
-	must(t, shared.hubClient.Create(t.Context(), account))
-	must(t, shared.hubClient.SubResource("token").Create(t.Context(), account, tokens))
-	must(t, shared.hubClient.Create(t.Context(), &rbacv1.Role{ObjectMeta: named, Rules: []rbacv1.PolicyRule{
+	testkit.Must(t, shared.hubClient.Create(t.Context(), account))
+	testkit.Must(t, shared.hubClient.SubResource("token").Create(t.Context(), account, tokens))
+	testkit.Must(t, shared.hubClient.Create(t.Context(), &rbacv1.Role{ObjectMeta: named, Rules: []rbacv1.PolicyRule{
 		{APIGroups: []string{"core.wheelwright.dev", "change.wheelwright.dev", "package.wheelwright.dev", "vald.vdaas.org"}, Resources: []string{"*"}, Verbs: []string{"get", "list", "watch"}},
 	}}))
-	must(t, shared.hubClient.Create(t.Context(), &rbacv1.RoleBinding{
+	testkit.Must(t, shared.hubClient.Create(t.Context(), &rbacv1.RoleBinding{
 		ObjectMeta: named, RoleRef: rbacv1.RoleRef{APIGroup: "rbac.authorization.k8s.io", Kind: "Role", Name: "guest"},
 		Subjects: []rbacv1.Subject{{Kind: "ServiceAccount", Namespace: "team", Name: "guest"}},
 	}))
 	pages, err := dashboard.Handler(dashboard.NewTeam(t.Context(), shared.hubConfig).Viewer)
-	must(t, err)
+	testkit.Must(t, err)
 	server := httptest.NewServer(pages)
 	defer server.Close()
 	for name, row := range map[string]struct {
@@ -46,15 +47,15 @@ func TestATeamSeesWhatEachMay(t *testing.T) {
 		"what it may not do":  {tokens.Status.Token, http.MethodPost, "/do/changeorder/team/less-memory-again/pause?namespace=team", http.StatusForbidden, "cannot patch resource"},
 	} {
 		request, err := http.NewRequestWithContext(t.Context(), row.method, server.URL+row.path, nil)
-		must(t, err)
+		testkit.Must(t, err)
 		if row.token != "" {
 			request.Header.Set("Authorization", "Bearer "+row.token)
 		}
 		answer, err := server.Client().Do(request)
-		must(t, err)
+		testkit.Must(t, err)
 		text, err := io.ReadAll(answer.Body)
-		must(t, err)
-		must(t, answer.Body.Close())
+		testkit.Must(t, err)
+		testkit.Must(t, answer.Body.Close())
 		if answer.StatusCode != row.status || !strings.Contains(string(text), row.shows) {
 			t.Errorf("%s: got %d without %q: %s", name, answer.StatusCode, row.shows, text)
 		}

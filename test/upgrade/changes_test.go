@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func draft(t *testing.T, repository, name, folder string) string {
@@ -30,8 +31,8 @@ func publish(t *testing.T, revision string) {
 func edit(t *testing.T, folder, file string, replacements ...string) string {
 	t.Helper()
 	dir := t.TempDir()
-	must(t, os.CopyFS(dir, os.DirFS(folder)))
-	must(t, os.WriteFile(filepath.Join(dir, file), []byte(read(t, filepath.Join(dir, file), replacements...)), 0o600))
+	testkit.Must(t, os.CopyFS(dir, os.DirFS(folder)))
+	testkit.Must(t, os.WriteFile(filepath.Join(dir, file), []byte(read(t, filepath.Join(dir, file), replacements...)), 0o600))
 	return dir
 }
 
@@ -47,10 +48,10 @@ func (v version) pull(t *testing.T, revision string) map[string]string {
 
 func packages(t *testing.T) func(*testing.T) {
 	server, err := gitserver.Start(context.WithoutCancel(t.Context()), t.TempDir(), "", "")
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, server.Stop()) })
 	address, err := server.Create(t.Context(), "packages")
-	must(t, err)
+	testkit.Must(t, err)
 	hub.apply(t, old.path("examples/change/hub.yaml"))
 	hub.apply(t, "testdata/git.yaml", "REPOSITORY", address)
 	stored := map[string]map[string]string{}
@@ -61,7 +62,7 @@ func packages(t *testing.T) func(*testing.T) {
 	}
 	refs := func(t *testing.T) string {
 		out, err := server.Git(t.Context(), "packages", "show-ref")
-		must(t, err)
+		testkit.Must(t, err)
 		return out
 	}
 	before := refs(t)

@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/pods"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/test/internal/released"
 )
@@ -65,7 +65,7 @@ func (c *cluster) deployment() client.ObjectKey {
 func read(t *testing.T, file string, replacements ...string) string {
 	t.Helper()
 	content, err := os.ReadFile(file)
-	must(t, err)
+	testkit.Must(t, err)
 	for i := 0; i < len(replacements); i += 2 {
 		if !strings.Contains(string(content), replacements[i]) {
 			t.Fatalf("%s does not contain %q", file, replacements[i])
@@ -76,7 +76,7 @@ func read(t *testing.T, file string, replacements ...string) string {
 
 func (c *cluster) apply(t *testing.T, file string, replacements ...string) {
 	t.Helper()
-	must(t, apply.Stream(t.Context(), c.Config, strings.NewReader(read(t, file, replacements...))))
+	testkit.Must(t, apply.Stream(t.Context(), c.Config, strings.NewReader(read(t, file, replacements...))))
 }
 
 // get returns the object NAMESPACE/NAME, which is empty if it does not exist.
@@ -85,14 +85,14 @@ func (c *cluster) get(t *testing.T, kind schema.GroupVersionKind, key string) *u
 	namespace, name, _ := strings.Cut(key, "/")
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind)
-	must(t, client.IgnoreNotFound(c.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, object)))
+	testkit.Must(t, client.IgnoreNotFound(c.client.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: name}, object)))
 	return object
 }
 
 func (c *cluster) list(t *testing.T, kind schema.GroupVersionKind, options ...client.ListOption) []unstructured.Unstructured {
 	t.Helper()
 	list := listOf(kind)
-	must(t, c.client.List(t.Context(), list, options...))
+	testkit.Must(t, c.client.List(t.Context(), list, options...))
 	return list.Items
 }
 
@@ -106,7 +106,7 @@ func listOf(kind schema.GroupVersionKind) *unstructured.UnstructuredList {
 func set(t *testing.T, key, pointer, value string) {
 	t.Helper()
 	patch := fmt.Appendf(nil, `[{"op": "add", "path": %q, "value": %s}]`, pointer, value)
-	must(t, hub.client.Patch(t.Context(), hub.get(t, application, key), client.RawPatch(types.JSONPatchType, patch)))
+	testkit.Must(t, hub.client.Patch(t.Context(), hub.get(t, application, key), client.RawPatch(types.JSONPatchType, patch)))
 }
 
 // field prints the value at a dotted path, or "".
@@ -120,7 +120,7 @@ func field(object *unstructured.Unstructured, path string) string {
 // await waits until a field contains all texts.
 func (c *cluster) await(t *testing.T, kind schema.GroupVersionKind, key, path string, texts ...string) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(context.Context) error {
+	testkit.Retry(t, time.Minute, func(context.Context) error {
 		object := c.get(t, kind, key)
 		for _, text := range texts {
 			if got := field(object, path); !strings.Contains(got, text) {
@@ -145,7 +145,7 @@ func isReady(object *unstructured.Unstructured) bool {
 
 func (c *cluster) awaitReady(t *testing.T, kind schema.GroupVersionKind, key string) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(context.Context) error {
+	testkit.Retry(t, time.Minute, func(context.Context) error {
 		if object := c.get(t, kind, key); !isReady(object) {
 			return fmt.Errorf("%s %s on %s is not ready: %s", kind.Kind, key, c.Name, field(object, "status"))
 		}
@@ -159,6 +159,6 @@ func (v version) wheel(t *testing.T, line string, more ...string) string {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	out, err := released.Output(ctx, v.dir, v.path("bin/wheel"), append(strings.Fields(line), more...)...)
-	must(t, err)
+	testkit.Must(t, err)
 	return out
 }

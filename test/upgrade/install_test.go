@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/yaml"
@@ -13,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/ocm/addon"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // install applies the hub manifests of one version, with the agent image of another, and waits for a new leader on each restarted cluster.
@@ -24,14 +25,14 @@ func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 	for _, one := range restarted {
 		former[one] = leader(one)
 	}
-	must(t, os.MkdirAll(filepath.Join(fleetDir, "bin"), 0o755))
+	testkit.Must(t, os.MkdirAll(filepath.Join(fleetDir, "bin"), 0o755))
 	for program, of := range map[string]version{"bin/hub": manager, "bin/agent": agent} {
 		link := filepath.Join(fleetDir, program)
-		must(t, os.Symlink(of.path(program), link+".next"))
-		must(t, os.Rename(link+".next", link))
+		testkit.Must(t, os.Symlink(of.path(program), link+".next"))
+		testkit.Must(t, os.Rename(link+".next", link))
 	}
 	var kustomization struct{ Resources []string }
-	must(t, yaml.Unmarshal([]byte(read(t, manager.path("manifests/hub/kustomization.yaml"))), &kustomization))
+	testkit.Must(t, yaml.Unmarshal([]byte(read(t, manager.path("manifests/hub/kustomization.yaml"))), &kustomization))
 	for _, name := range kustomization.Resources {
 		var edits []string
 		if name == "deployment.yaml" {
@@ -44,34 +45,34 @@ func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 		hub.apply(t, manager.path("manifests/hub/"+name), edits...)
 	}
 	if manager == old {
-		must(t, addon.Enable(t.Context(), hub.Config, dispatch.AddonName, []string{dev.Name, prod.Name}, fleet.AgentNamespace))
+		testkit.Must(t, addon.Enable(t.Context(), hub.Config, dispatch.AddonName, []string{dev.Name, prod.Name}, fleet.AgentNamespace))
 	}
 	for _, one := range restarted {
-		testplane.AwaitSuccess(t, func(context.Context) error {
+		testkit.Retry(t, time.Minute, func(context.Context) error {
 			if now := leader(one); now == "" || now == former[one] {
 				return fmt.Errorf("the leader on %s is still %q", one.Name, now)
 			}
 			return nil
 		})
-		must(t, one.pods.AwaitReady(t.Context()))
+		testkit.Must(t, one.pods.AwaitReady(t.Context()))
 	}
 	for _, spoke := range spokes() {
 		spoke.await(t, deployment, spoke.deployment().String(), "spec.template.spec.containers", agent.image)
-		must(t, addon.AwaitAvailable(t.Context(), hub.Config, dispatch.AddonName, spoke.Name))
+		testkit.Must(t, addon.AwaitAvailable(t.Context(), hub.Config, dispatch.AddonName, spoke.Name))
 	}
 }
 
 // useKubeconfig points wheel at the fleet. The context approver is a second user, since nobody may approve their own order.
 func useKubeconfig(t *testing.T) {
 	config, err := clientcmd.LoadFromFile(filepath.Join(fleetDir, "kubeconfig"))
-	must(t, err)
+	testkit.Must(t, err)
 	config.CurrentContext, config.Contexts[hub.Name].Namespace = hub.Name, "team"
 	second := config.Contexts[hub.Name].DeepCopy()
 	user := config.AuthInfos[second.AuthInfo].DeepCopy()
 	second.AuthInfo, user.Impersonate, user.ImpersonateGroups = "approver", "approver", []string{"system:masters"}
 	config.Contexts["approver"], config.AuthInfos["approver"] = second, user
 	file := filepath.Join(t.TempDir(), "kubeconfig")
-	must(t, clientcmd.WriteToFile(*config, file))
+	testkit.Must(t, clientcmd.WriteToFile(*config, file))
 	t.Setenv("KUBECONFIG", file)
 }
 

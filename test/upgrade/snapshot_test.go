@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -85,7 +86,7 @@ func awaitReconciled(t *testing.T, id string) {
 	patch := fmt.Appendf(nil, `{"metadata": {"annotations": {%q: "probe/%s"}}}`, corev1alpha1.WorkflowRequestAnnotation, id)
 	for _, spoke := range spokes() {
 		for _, object := range spoke.list(t, component) {
-			must(t, spoke.client.Patch(t.Context(), &object, client.RawPatch(types.MergePatchType, patch)))
+			testkit.Must(t, spoke.client.Patch(t.Context(), &object, client.RawPatch(types.MergePatchType, patch)))
 			spoke.await(t, component, client.ObjectKeyFromObject(&object).String(), "status.workflowRequest", "probe/"+id)
 		}
 	}

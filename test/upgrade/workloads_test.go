@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
@@ -16,8 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/apply"
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/fleet/valdoperator"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func (c *cluster) wantCount(t *testing.T, kind schema.GroupVersionKind, namespace string, want int) {
@@ -30,14 +31,14 @@ func (c *cluster) wantCount(t *testing.T, kind schema.GroupVersionKind, namespac
 func serveChart(t *testing.T) string {
 	dir := t.TempDir()
 	chart, err := loader.Load(old.path("examples/helm-chart/chart"))
-	must(t, err)
+	testkit.Must(t, err)
 	_, err = chartutil.Save(chart, dir)
-	must(t, err)
+	testkit.Must(t, err)
 	server := httptest.NewTLSServer(http.FileServer(http.Dir(dir)))
 	t.Cleanup(server.Close)
 	index, err := repo.IndexDirectory(dir, server.URL)
-	must(t, err)
-	must(t, index.WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
+	testkit.Must(t, err)
+	testkit.Must(t, index.WriteFile(filepath.Join(dir, "index.yaml"), 0o600))
 	return server.URL
 }
 
@@ -75,13 +76,13 @@ func workflowsAndHelm(t *testing.T) func(*testing.T) {
 }
 
 func standalone(t *testing.T) func(*testing.T) {
-	must(t, apply.Stream(t.Context(), dev.Config, strings.NewReader("apiVersion: v1\nkind: Namespace\nmetadata: {name: standalone}")))
+	testkit.Must(t, apply.Stream(t.Context(), dev.Config, strings.NewReader("apiVersion: v1\nkind: Namespace\nmetadata: {name: standalone}")))
 	old.wheel(t, "def apply examples/migration/definitions --context dev-eu")
 	dev.apply(t, old.path("examples/migration/component.yaml"), "namespace: shop", "namespace: standalone")
 	dev.awaitReady(t, component, "standalone/orders")
 	return func(t *testing.T) {
-		must(t, dev.client.Delete(t.Context(), dev.get(t, component, "standalone/orders")))
-		testplane.AwaitSuccess(t, func(context.Context) error {
+		testkit.Must(t, dev.client.Delete(t.Context(), dev.get(t, component, "standalone/orders")))
+		testkit.Retry(t, time.Minute, func(context.Context) error {
 			if left := dev.get(t, component, "standalone/orders"); left.GetUID() != "" {
 				return fmt.Errorf("the Component is not deleted: %s", field(left, "status"))
 			}
@@ -126,10 +127,10 @@ func rolloutInMidWave(t *testing.T) func(*testing.T) {
 
 func vald(t *testing.T) func(*testing.T) {
 	for _, spoke := range spokes() {
-		must(t, valdoperator.Install(t.Context(), spoke.Config))
+		testkit.Must(t, valdoperator.Install(t.Context(), spoke.Config))
 		ended := make(chan error, 1)
 		go func() { ended <- valdoperator.Run(t.Context(), spoke.Config) }()
-		t.Cleanup(func() { must(t, <-ended) })
+		t.Cleanup(func() { testkit.Must(t, <-ended) })
 	}
 	bindNamespace(t, "search")
 	hub.apply(t, old.path("examples/vald/search.yaml"))

@@ -17,7 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -168,7 +168,7 @@ func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := jobFlow(t, block(`{type: "run-job", `+step+`}`))
 			f.change.Save = func(context.Context, workflow.Run) error { return errKilled }
-			last := testplane.Await(patience, func() string {
+			last := testkit.Await(patience, func() string {
 				result, err := f.engine().Run(t.Context(), f.change)
 				if errors.Is(err, errKilled) {
 					return ""
@@ -226,7 +226,7 @@ func TestAJobOfSomebodyElseIsLeftAlone(t *testing.T) {
 // start lets the pod of a Job run, which no node would do, and waits until the Job knows.
 func (f *flow) start(job batchv1.Job) {
 	f.t.Helper()
-	last := testplane.Await(patience, func() string {
+	last := testkit.Await(patience, func() string {
 		pods := &corev1.PodList{}
 		ofJob := client.MatchingLabels{batchv1.JobNameLabel: job.Name}
 		if err := spokeClient.List(f.t.Context(), pods, client.InNamespace(job.Namespace), ofJob); err != nil {
@@ -280,7 +280,7 @@ func TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd(t *testing.T) {
 					f.start(given[0])
 				}
 				test.giveUp(f)
-				if last := testplane.Await(patience, func() string { return strings.Join(f.pass().Run.Leftover, " ") }); last != "" {
+				if last := testkit.Await(patience, func() string { return strings.Join(f.pass().Run.Leftover, " ") }); last != "" {
 					t.Errorf("left over are %s", last)
 				}
 				there := false

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // startAgent runs the agent of a cluster until the test ends.
@@ -18,7 +20,7 @@ func startAgent(t *testing.T, cluster string, checkInterval time.Duration) {
 	agent, err := NewAgent(AgentOptions{
 		HubConfig: plane.RESTConfig(), SpokeConfig: plane.RESTConfig(), ClusterName: cluster, CheckInterval: checkInterval,
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, agent.Run)
 }
 
@@ -27,14 +29,14 @@ func newLease(t *testing.T, namespace, addon string, ago time.Duration) *coordin
 	t.Helper()
 	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: addon}}
 	lease.Spec.RenewTime = &metav1.MicroTime{Time: time.Now().Add(-ago)}
-	must(t, hub.Create(t.Context(), lease))
+	testkit.Must(t, hub.Create(t.Context(), lease))
 	return lease
 }
 
 // What happens to a lease is seen at once: here nobody looks again for an hour.
 func TestAnAddonIsAsAvailableAsItsLease(t *testing.T) {
 	cluster := newCluster(t, "leases").Name
-	must(t, hub.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: DefaultNamespace}}))
+	testkit.Must(t, hub.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: DefaultNamespace}}))
 	startAgent(t, cluster, time.Hour)
 	for name, row := range map[string]struct{ spec, status, want string }{ // namespaces
 		"by-default": {want: DefaultNamespace},
@@ -44,15 +46,15 @@ func TestAnAddonIsAsAvailableAsItsLease(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: name}}
 			*installNamespace(addon) = row.spec
-			must(t, hub.Create(t.Context(), addon))
+			testkit.Must(t, hub.Create(t.Context(), addon))
 			patchStatus(t, addon, `{"namespace":"`+row.status+`"}`)
 			awaitAvailable(t, addon, metav1.ConditionUnknown, "ManagedClusterAddOnLeaseNotFound")
 			lease := newLease(t, row.want, name, time.Hour)
 			awaitAvailable(t, addon, metav1.ConditionFalse, "ManagedClusterAddOnLeaseUpdateStopped")
 			lease.Spec.RenewTime = &metav1.MicroTime{Time: time.Now()}
-			must(t, hub.Update(t.Context(), lease))
+			testkit.Must(t, hub.Update(t.Context(), lease))
 			awaitAvailable(t, addon, metav1.ConditionTrue, "ManagedClusterAddOnLeaseUpdated")
-			must(t, hub.Delete(t.Context(), lease))
+			testkit.Must(t, hub.Delete(t.Context(), lease))
 			awaitAvailable(t, addon, metav1.ConditionUnknown, "ManagedClusterAddOnLeaseNotFound")
 		})
 	}
@@ -65,20 +67,20 @@ func TestALeaseThatIsNotRenewedEnds(t *testing.T) {
 	startAgent(t, cluster, 100*time.Millisecond)
 	addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "dying"}}
 	*installNamespace(addon) = "default"
-	must(t, hub.Create(t.Context(), addon))
+	testkit.Must(t, hub.Create(t.Context(), addon))
 	awaitAvailable(t, addon, metav1.ConditionFalse, "ManagedClusterAddOnLeaseUpdateStopped")
 }
 
 func TestAnAddonThatChecksItselfIsLeftToIt(t *testing.T) {
 	cluster := newCluster(t, "customized").Name
 	custom := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "custom"}}
-	must(t, hub.Create(t.Context(), custom))
+	testkit.Must(t, hub.Create(t.Context(), custom))
 	patchStatus(t, custom, `{"healthCheck":{"mode":"Customized"}}`)
 	other := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "other"}}
-	must(t, hub.Create(t.Context(), other))
+	testkit.Must(t, hub.Create(t.Context(), other))
 	startAgent(t, cluster, time.Millisecond)
 	awaitAvailable(t, other, metav1.ConditionUnknown, "ManagedClusterAddOnLeaseNotFound")
-	must(t, hub.Get(t.Context(), client.ObjectKeyFromObject(custom), custom))
+	testkit.Must(t, hub.Get(t.Context(), client.ObjectKeyFromObject(custom), custom))
 	if len(custom.Status.Conditions) > 0 {
 		t.Errorf("the agent has said %+v", custom.Status.Conditions)
 	}
@@ -87,7 +89,7 @@ func TestAnAddonThatChecksItselfIsLeftToIt(t *testing.T) {
 func patchStatus(t *testing.T, addon *addonv1alpha1.ManagedClusterAddOn, status string) {
 	t.Helper()
 	patch := client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))
-	must(t, hub.Status().Patch(t.Context(), addon, patch))
+	testkit.Must(t, hub.Status().Patch(t.Context(), addon, patch))
 }
 
 func awaitAvailable(t *testing.T, addon *addonv1alpha1.ManagedClusterAddOn, status metav1.ConditionStatus, reason string) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -20,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // motto is an addon that puts a ConfigMap with a word of its configuration on each cluster.
@@ -55,10 +56,10 @@ func TestAnAddonOfAddonFramework(t *testing.T) {
 	cluster := newCluster(t, "framework").Name
 	runHub(t)
 	workAgent, err := work.New(work.Options{HubConfig: plane.RESTConfig(), SpokeConfig: plane.RESTConfig(), ClusterName: cluster})
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, workAgent.Run)
 	for _, word := range []string{"festina", "lente"} {
-		must(t, hub.Create(t.Context(), &addonv1alpha1.AddOnDeploymentConfig{
+		testkit.Must(t, hub.Create(t.Context(), &addonv1alpha1.AddOnDeploymentConfig{
 			ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: word},
 			Spec:       addonv1alpha1.AddOnDeploymentConfigSpec{CustomizedVariables: []addonv1alpha1.CustomizedVariable{{Name: "MOTTO", Value: word}}},
 		}))
@@ -68,16 +69,16 @@ func TestAnAddonOfAddonFramework(t *testing.T) {
 		ConfigGroupResource: deploymentConfigs, DefaultConfig: &addonv1alpha1.ConfigReferent{Namespace: "default", Name: "festina"},
 	}}
 	management.Spec.InstallStrategy.Type = addonv1alpha1.AddonInstallStrategyManual
-	must(t, hub.Create(t.Context(), management))
+	testkit.Must(t, hub.Create(t.Context(), management))
 	startManager(t)
 
-	must(t, Enable(t.Context(), plane.RESTConfig(), "motto", []string{cluster}, ""))
+	testkit.Must(t, Enable(t.Context(), plane.RESTConfig(), "motto", []string{cluster}, ""))
 	addon := awaitRollout(t, cluster, "festina")
 	if *installNamespace(addon) != DefaultNamespace || !metav1.IsControlledBy(addon, management) {
 		t.Errorf("it is not as OCM leaves it: %+v", addon)
 	}
 
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		if err := hub.Get(ctx, client.ObjectKeyFromObject(addon), addon); err != nil {
 			return err
 		}
@@ -88,8 +89,8 @@ func TestAnAddonOfAddonFramework(t *testing.T) {
 	})
 	awaitRollout(t, cluster, "lente")
 
-	must(t, Disable(t.Context(), plane.RESTConfig(), "motto", []string{cluster}))
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Must(t, Disable(t.Context(), plane.RESTConfig(), "motto", []string{cluster}))
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		err := hub.Get(ctx, client.ObjectKeyFromObject(addon), &addonv1alpha1.ManagedClusterAddOn{})
 		if !apierrors.IsNotFound(err) {
 			return fmt.Errorf("the addon is still there: %w", err)
@@ -104,11 +105,11 @@ var deploymentConfigs = addonv1alpha1.ConfigGroupResource{Group: addonv1alpha1.G
 func startManager(t *testing.T) {
 	t.Helper()
 	manager, err := addonmanager.New(plane.RESTConfig())
-	must(t, err)
+	testkit.Must(t, err)
 	configs, err := addonclient.NewForConfig(plane.RESTConfig())
-	must(t, err)
-	must(t, manager.AddAgent(motto{configs: utils.NewAddOnDeploymentConfigGetter(configs)}))
-	must(t, manager.Start(t.Context()))
+	testkit.Must(t, err)
+	testkit.Must(t, manager.AddAgent(motto{configs: utils.NewAddOnDeploymentConfigGetter(configs)}))
+	testkit.Must(t, manager.Start(t.Context()))
 }
 
 // awaitRollout waits until the cluster has the addon with this one configuration.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,14 +15,14 @@ import (
 	clusterv1beta1 "open-cluster-management.io/api/cluster/v1beta1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func newManagement(t *testing.T, name string, strategy addonv1alpha1.InstallStrategy) *addonv1alpha1.ClusterManagementAddOn {
 	t.Helper()
 	management := &addonv1alpha1.ClusterManagementAddOn{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	management.Spec.InstallStrategy = strategy
-	must(t, hub.Create(t.Context(), management))
+	testkit.Must(t, hub.Create(t.Context(), management))
 	return management
 }
 
@@ -32,7 +33,7 @@ func manual() addonv1alpha1.InstallStrategy {
 func TestAnAddonThatWasThereFirstIsOwned(t *testing.T) {
 	runHub(t)
 	cluster := newCluster(t, "early").Name
-	must(t, hub.Create(t.Context(), &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "late"}}))
+	testkit.Must(t, hub.Create(t.Context(), &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: "late"}}))
 	management := newManagement(t, "late", manual())
 	awaitAddon(t, cluster, "late", func(addon *addonv1alpha1.ManagedClusterAddOn) error {
 		if !metav1.IsControlledBy(addon, management) {
@@ -50,7 +51,7 @@ func TestPlacementsInstall(t *testing.T) {
 		newCluster(t, name)
 	}
 	placement := &clusterv1beta1.Placement{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "some"}}
-	must(t, hub.Create(t.Context(), placement))
+	testkit.Must(t, hub.Create(t.Context(), placement))
 	management := newManagement(t, "placed", addonv1alpha1.InstallStrategy{
 		Type:       addonv1alpha1.AddonInstallStrategyPlacements,
 		Placements: []addonv1alpha1.PlacementStrategy{{PlacementRef: addonv1alpha1.PlacementRef{Namespace: "default", Name: "some"}}},
@@ -58,11 +59,11 @@ func TestPlacementsInstall(t *testing.T) {
 	decision := &clusterv1beta1.PlacementDecision{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "default", Name: "some-decision-1", Labels: map[string]string{clusterv1beta1.PlacementLabel: "some"},
 	}}
-	must(t, hub.Create(t.Context(), decision))
+	testkit.Must(t, hub.Create(t.Context(), decision))
 	for _, selected := range []string{"first", "second"} {
 		decision.Status.Decisions = []clusterv1beta1.ClusterDecision{{ClusterName: selected}}
-		must(t, hub.Status().Update(t.Context(), decision))
-		testplane.AwaitSuccess(t, func(ctx context.Context) error {
+		testkit.Must(t, hub.Status().Update(t.Context(), decision))
+		testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 			addons := &addonv1alpha1.ManagedClusterAddOnList{}
 			if err := hub.List(ctx, addons, client.MatchingFields{"metadata.name": "placed"}); err != nil {
 				return err
@@ -79,12 +80,12 @@ func TestAddonsOfAnUnknownClusterAreUnknown(t *testing.T) {
 	runHub(t)
 	cluster := newCluster(t, "unheard")
 	newManagement(t, "unheard", manual())
-	must(t, Enable(t.Context(), plane.RESTConfig(), "unheard", []string{cluster.Name}, ""))
+	testkit.Must(t, Enable(t.Context(), plane.RESTConfig(), "unheard", []string{cluster.Name}, ""))
 	cluster.Status.Conditions = []metav1.Condition{{
 		Type: clusterv1.ManagedClusterConditionAvailable, Status: metav1.ConditionUnknown,
 		Reason: "ManagedClusterLeaseUpdateStopped", LastTransitionTime: metav1.Now(),
 	}}
-	must(t, hub.Status().Update(t.Context(), cluster))
+	testkit.Must(t, hub.Status().Update(t.Context(), cluster))
 	awaitAddon(t, cluster.Name, "unheard", func(addon *addonv1alpha1.ManagedClusterAddOn) error {
 		return has(addon, addonv1alpha1.ManagedClusterAddOnConditionAvailable, metav1.ConditionUnknown, "ManagedClusterLeaseUpdateStopped")
 	})
@@ -101,17 +102,17 @@ func TestEnableWritesWhatClusteradmWrites(t *testing.T) {
 		t.Errorf("a cluster that the hub does not know: %v", err)
 	}
 	for _, namespace := range []string{"", "elsewhere"} {
-		must(t, Enable(t.Context(), config, "enabled", []string{cluster}, namespace))
+		testkit.Must(t, Enable(t.Context(), config, "enabled", []string{cluster}, namespace))
 		addon := &addonv1alpha1.ManagedClusterAddOn{}
-		must(t, hub.Get(t.Context(), client.ObjectKey{Namespace: cluster, Name: "enabled"}, addon))
+		testkit.Must(t, hub.Get(t.Context(), client.ObjectKey{Namespace: cluster, Name: "enabled"}, addon))
 		want := cmp.Or(namespace, DefaultNamespace)
 		if *installNamespace(addon) != want || len(addon.Annotations) > 0 {
 			t.Errorf("install namespace %q, annotations %v; want %q and none", *installNamespace(addon), addon.Annotations, want)
 		}
 		addon.Annotations = map[string]string{"addon.open-cluster-management.io/values": "{}"}
-		must(t, hub.Update(t.Context(), addon))
+		testkit.Must(t, hub.Update(t.Context(), addon))
 	}
 	for range 2 { // what is gone is disabled already
-		must(t, Disable(t.Context(), config, "enabled", []string{cluster}))
+		testkit.Must(t, Disable(t.Context(), config, "enabled", []string{cluster}))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
@@ -22,6 +23,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // One control plane is the hub and every cluster of it at once.
@@ -46,7 +48,7 @@ func TestMain(m *testing.M) {
 func runHub(t *testing.T) {
 	t.Helper()
 	half, err := NewHub(plane.RESTConfig())
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, half.Run)
 }
 
@@ -57,7 +59,7 @@ func run(t *testing.T, half func(context.Context) error) {
 	group.Go(func() error { return half(ctx) })
 	t.Cleanup(func() {
 		cancel()
-		must(t, group.Wait())
+		testkit.Must(t, group.Wait())
 	})
 }
 
@@ -65,8 +67,8 @@ func run(t *testing.T, half func(context.Context) error) {
 func newCluster(t *testing.T, name string) *clusterv1.ManagedCluster {
 	t.Helper()
 	cluster := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	must(t, hub.Create(t.Context(), cluster))
-	must(t, hub.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+	testkit.Must(t, hub.Create(t.Context(), cluster))
+	testkit.Must(t, hub.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
 	return cluster
 }
 
@@ -74,7 +76,7 @@ func newCluster(t *testing.T, name string) *clusterv1.ManagedCluster {
 func awaitAddon(t *testing.T, cluster, name string, check func(*addonv1alpha1.ManagedClusterAddOn) error) *addonv1alpha1.ManagedClusterAddOn {
 	t.Helper()
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		if err := hub.Get(ctx, client.ObjectKey{Namespace: cluster, Name: name}, addon); err != nil {
 			return err
 		}
@@ -90,11 +92,4 @@ func has(addon *addonv1alpha1.ManagedClusterAddOn, kind string, status metav1.Co
 		return fmt.Errorf("condition %s is not %s for %s: %+v", kind, status, reason, addon.Status.Conditions)
 	}
 	return nil
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // bench is a cluster namespace with an agent of its own, and a watch of its works.
@@ -69,21 +71,14 @@ func (b *bench) await(count int, checks ...workCheck) {
 	b.Fatal("the watch has ended")
 }
 
-func (b *bench) must(err error) {
-	b.Helper()
-	if err != nil {
-		b.Fatal(err)
-	}
-}
-
 // BenchmarkApply is the time from a change of a work's spec to its Applied at that generation.
 func BenchmarkApply(b *testing.B) {
 	bench := newBench(b)
 	work := bench.manifestWork("work", 0)
-	bench.must(hub.Create(b.Context(), work))
+	testkit.Must(bench, hub.Create(b.Context(), work))
 	bench.await(1, available(metav1.ConditionTrue))
 	for i := 0; b.Loop(); i++ {
-		bench.must(hub.Patch(b.Context(), work, mergePatch(map[string]any{"spec": bench.manifestWork("work", i+1).Object["spec"]})))
+		testkit.Must(bench, hub.Patch(b.Context(), work, mergePatch(map[string]any{"spec": bench.manifestWork("work", i+1).Object["spec"]})))
 		bench.await(1, applied(metav1.ConditionTrue))
 	}
 }
@@ -91,12 +86,12 @@ func BenchmarkApply(b *testing.B) {
 // BenchmarkFeedback is the time from a change of an object's status to its value on the hub.
 func BenchmarkFeedback(b *testing.B) {
 	bench := newBench(b)
-	bench.must(hub.Create(b.Context(), bench.manifestWork("work", 0)))
+	testkit.Must(bench, hub.Create(b.Context(), bench.manifestWork("work", 0)))
 	bench.await(1, available(metav1.ConditionTrue))
 	gadget := bench.gadget("work", 0)
 	for i := 0; b.Loop(); i++ {
 		healthy := i%2 == 0
-		bench.must(spoke.Status().Patch(b.Context(), gadget, mergePatch(map[string]any{"status": map[string]any{"isHealthy": healthy}})))
+		testkit.Must(bench, spoke.Status().Patch(b.Context(), gadget, mergePatch(map[string]any{"status": map[string]any{"isHealthy": healthy}})))
 		bench.await(1, values(0, map[string]any{"isHealthy": healthy}))
 	}
 }
@@ -108,7 +103,7 @@ func BenchmarkFleetOfWorks(b *testing.B) {
 	for b.Loop() {
 		bench := newBench(b)
 		for i := range count {
-			bench.must(hub.Create(b.Context(), bench.manifestWork(fmt.Sprintf("work-%d", i), 0)))
+			testkit.Must(bench, hub.Create(b.Context(), bench.manifestWork(fmt.Sprintf("work-%d", i), 0)))
 		}
 		bench.await(count, available(metav1.ConditionTrue))
 	}

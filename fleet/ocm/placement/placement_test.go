@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/ocm/registration"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // The one control plane of this package, which is the hub and all of its clusters at once.
@@ -40,14 +41,14 @@ func TestMain(m *testing.M) {
 // A Placement's life, on a hub whose clusters registration looks after.
 func TestPlacement(t *testing.T) {
 	clusters, err := registration.NewHub(hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, clusters.Run)
-	must(t, registration.Join(t.Context(), hubConfig, registration.Cluster{Name: "spoke", LeaseDuration: time.Second}))
+	testkit.Must(t, registration.Join(t.Context(), hubConfig, registration.Cluster{Name: "spoke", LeaseDuration: time.Second}))
 	agent, err := registration.NewAgent(registration.AgentOptions{HubConfig: hubConfig, SpokeConfig: hubConfig, ClusterName: "spoke"})
-	must(t, err)
+	testkit.Must(t, err)
 	stopAgent := run(t, agent.Run)
 	startPlacements(t)
-	must(t, registration.AwaitAvailable(t.Context(), hubConfig, "spoke"))
+	testkit.Must(t, registration.AwaitAvailable(t.Context(), hubConfig, "spoke"))
 
 	place(t, "all", registration.DefaultSet)
 	await(t, "all", "NoManagedClusterSetBindings")
@@ -59,11 +60,11 @@ func TestPlacement(t *testing.T) {
 	stopAgent()
 	await(t, "all", "NoManagedClusterMatched")
 	returned, err := registration.NewAgent(registration.AgentOptions{HubConfig: hubConfig, SpokeConfig: hubConfig, ClusterName: "spoke"})
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, returned.Run)
 	await(t, "all", "AllDecisionsScheduled", []string{"spoke"})
 
-	must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), "spoke", metav1.DeleteOptions{}))
+	testkit.Must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), "spoke", metav1.DeleteOptions{}))
 	await(t, "all", "AllManagedClusterSetsEmpty")
 }
 
@@ -77,23 +78,23 @@ func TestManyClustersNeedManyDecisions(t *testing.T) {
 		_, err := hubClient.ClusterV1().ManagedClusters().Create(t.Context(), &clusterv1.ManagedCluster{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{clusterv1beta2.ClusterSetLabel: "many"}},
 		}, metav1.CreateOptions{})
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	set := &clusterv1beta2.ManagedClusterSet{ObjectMeta: metav1.ObjectMeta{Name: "many"}}
 	set.Spec.ClusterSelector.SelectorType = clusterv1beta2.ExclusiveClusterSetLabel
 	_, err := hubClient.ClusterV1beta2().ManagedClusterSets().Create(t.Context(), set, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 	bind(t, "many")
 	place(t, "many", "many")
 	await(t, "many", "AllDecisionsScheduled", want[:maxDecisions], want[maxDecisions:])
-	must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), want[0], metav1.DeleteOptions{}))
+	testkit.Must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), want[0], metav1.DeleteOptions{}))
 	await(t, "many", "AllDecisionsScheduled", want[1:])
 }
 
 func startPlacements(t *testing.T) {
 	t.Helper()
 	placements, err := New(hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, placements.Run)
 }
 
@@ -102,7 +103,7 @@ func bind(t *testing.T, set string) {
 	_, err := hubClient.ClusterV1beta2().ManagedClusterSetBindings("default").Create(t.Context(), &clusterv1beta2.ManagedClusterSetBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: set}, Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: set},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 }
 
 // place makes a Placement for all clusters of a set.
@@ -111,13 +112,13 @@ func place(t *testing.T, name, set string) {
 	_, err := hubClient.ClusterV1beta1().Placements("default").Create(t.Context(), &clusterv1beta1.Placement{
 		ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: clusterv1beta1.PlacementSpec{ClusterSets: []string{set}},
 	}, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 }
 
 // await waits until the Placement is satisfied, or not, for this reason, and its decisions name these clusters.
 func await(t *testing.T, name, reason string, want ...[]string) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(ctx context.Context) error { return check(ctx, name, reason, want) })
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error { return check(ctx, name, reason, want) })
 }
 
 func check(ctx context.Context, name, reason string, want [][]string) error {
@@ -159,15 +160,8 @@ func run(t *testing.T, run func(context.Context) error) (stop func()) {
 	group.Go(func() error { return run(ctx) })
 	stop = func() {
 		cancel()
-		must(t, group.Wait())
+		testkit.Must(t, group.Wait())
 	}
 	t.Cleanup(stop)
 	return stop
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -13,7 +13,7 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
 	"wheelwright.dev/wheelwright/fleet/ocm/registration"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 const member = "member"
@@ -21,11 +21,11 @@ const member = "member"
 // A cluster's life in package registration, whose test is here to share the control plane.
 func TestRegistration(t *testing.T) {
 	clusters, err := registration.NewHub(hubConfig)
-	must(t, err)
+	testkit.Must(t, err)
 	run(t, clusters.Run)
 
 	cluster := registration.Cluster{Name: member, Labels: map[string]string{"region": "eu"}, LeaseDuration: time.Second}
-	must(t, registration.Join(t.Context(), hubConfig, cluster))
+	testkit.Must(t, registration.Join(t.Context(), hubConfig, cluster))
 	awaitCluster(t, func(c *clusterv1.ManagedCluster) error { // accepted, though nobody has seen it
 		return errors.Join(
 			is(c, clusterv1.ManagedClusterConditionHubAccepted, metav1.ConditionTrue),
@@ -35,15 +35,15 @@ func TestRegistration(t *testing.T) {
 	})
 	for _, name := range []string{"default", "global"} {
 		awaitSet(t, name)
-		must(t, hubClient.ClusterV1beta2().ManagedClusterSets().Delete(t.Context(), name, metav1.DeleteOptions{}))
+		testkit.Must(t, hubClient.ClusterV1beta2().ManagedClusterSets().Delete(t.Context(), name, metav1.DeleteOptions{}))
 		awaitSet(t, name)
 	}
 
 	stop := runAgent(t)
-	must(t, registration.AwaitAvailable(t.Context(), hubConfig, member))
+	testkit.Must(t, registration.AwaitAvailable(t.Context(), hubConfig, member))
 	claim := &clusterv1alpha1.ClusterClaim{ObjectMeta: metav1.ObjectMeta{Name: "pools"}, Spec: clusterv1alpha1.ClusterClaimSpec{Value: "a,b"}}
 	_, err = hubClient.ClusterV1alpha1().ClusterClaims().Create(t.Context(), claim, metav1.CreateOptions{})
-	must(t, err)
+	testkit.Must(t, err)
 	awaitCluster(t, func(c *clusterv1.ManagedCluster) error {
 		return errors.Join(
 			is(c, clusterv1.ManagedClusterConditionJoined, metav1.ConditionTrue),
@@ -60,8 +60,8 @@ func TestRegistration(t *testing.T) {
 			equal("taints", fmt.Sprint(len(c.Spec.Taints)), "1"))
 	})
 	runAgent(t)
-	must(t, registration.AwaitAvailable(t.Context(), hubConfig, member))
-	must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), member, metav1.DeleteOptions{}))
+	testkit.Must(t, registration.AwaitAvailable(t.Context(), hubConfig, member))
+	testkit.Must(t, hubClient.ClusterV1().ManagedClusters().Delete(t.Context(), member, metav1.DeleteOptions{}))
 }
 
 func runAgent(t *testing.T) (stop func()) {
@@ -69,13 +69,13 @@ func runAgent(t *testing.T) (stop func()) {
 	agent, err := registration.NewAgent(registration.AgentOptions{
 		HubConfig: hubConfig, SpokeConfig: hubConfig, ClusterName: member, CheckInterval: time.Second,
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	return run(t, agent.Run)
 }
 
 func awaitCluster(t *testing.T, check func(*clusterv1.ManagedCluster) error) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		cluster, err := hubClient.ClusterV1().ManagedClusters().Get(ctx, member, metav1.GetOptions{})
 		if err != nil {
 			return err
@@ -86,7 +86,7 @@ func awaitCluster(t *testing.T, check func(*clusterv1.ManagedCluster) error) {
 
 func awaitSet(t *testing.T, name string) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		_, err := hubClient.ClusterV1beta2().ManagedClusterSets().Get(ctx, name, metav1.GetOptions{})
 		return err
 	})

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -25,13 +26,6 @@ import (
 )
 
 var db = types.NamespacedName{Namespace: "shop", Name: "db"}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
 
 func TestDecide(t *testing.T) {
 	here, elsewhere := lister{selects: sets.New("dev")}, lister{selects: sets.New("prod")}
@@ -88,15 +82,15 @@ func TestADroppedSecretStaysWhileItsRevisionMayReturn(t *testing.T) {
 func packed(t *testing.T, ring *sign.Ring, value []byte) (*corev1.Secret, plan) {
 	t.Helper()
 	key, err := encryption.NewKey([]byte("seed"))
-	must(t, err)
+	testkit.Must(t, err)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: db.Namespace, Name: db.Name, UID: "1", ResourceVersion: "2"}, Data: map[string][]byte{"k": value}}
 	p := plan{cluster: "dev", receivers: []string{"a"}, applications: []string{"a"}, accounts: []string{""}, recipient: key.Public(), carrier: &workv1.ManifestWork{}}
 	delivery, err := newDelivery(secret, p)
-	must(t, err)
-	must(t, delivery.Content.CheckSize())
+	testkit.Must(t, err)
+	testkit.Must(t, delivery.Content.CheckSize())
 	work, err := dispatch.Pack(delivery, dispatch.Terms{Ring: ring}, 1)
-	must(t, err)
-	must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(work.Object, p.carrier))
+	testkit.Must(t, err)
+	testkit.Must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(work.Object, p.carrier))
 	return secret, p
 }
 
@@ -142,7 +136,7 @@ func TestOnlyWhatTheHubSignedIsSignedAgain(t *testing.T) {
 	ring := sign.NewRing()
 	_, p := packed(t, ring, []byte("hunter2"))
 	manifest := &unstructured.Unstructured{}
-	must(t, manifest.UnmarshalJSON(bytes.Replace(p.carrier.Spec.Workload.Manifests[0].Raw, []byte(`[""]`), []byte(`["shown"]`), 1)))
+	testkit.Must(t, manifest.UnmarshalJSON(bytes.Replace(p.carrier.Spec.Workload.Manifests[0].Raw, []byte(`[""]`), []byte(`["shown"]`), 1)))
 	rotated := ring.Prepare(sign.NewPrivateKey()).Promote()
 	if content, err := verifiedContent(manifest, db, rotated); err != nil || !content.Is(p.carrier.Annotations[dispatch.ContentHashAnnotation]) {
 		t.Errorf("the signed content is not recovered: %v", err)
@@ -160,13 +154,13 @@ func TestAWorkListsTheSecretsOfItsCurrentRevision(t *testing.T) {
 		"kind": "Component", "metadata": map[string]any{"name": "a"}, "spec": map[string]any{"secrets": []any{"db", "registry"}, "serviceAccountName": "deployer"},
 	}}
 	content, err := dispatch.NewSignedContent(component, resource)
-	must(t, err)
+	testkit.Must(t, err)
 	work, err := dispatch.Pack(dispatch.Delivery{Content: content}, dispatch.Terms{}, 1)
-	must(t, err)
+	testkit.Must(t, err)
 	if use, _ := dispatch.SecretUseOf(work); !reflect.DeepEqual(use, dispatch.SecretUse{ServiceAccountName: "deployer", Names: []string{"db", "registry"}}) {
 		t.Errorf("got %+v", use)
 	}
-	must(t, unstructured.SetNestedField(work.Object, "next", "metadata", "annotations", dispatch.RevisionAnnotation))
+	testkit.Must(t, unstructured.SetNestedField(work.Object, "next", "metadata", "annotations", dispatch.RevisionAnnotation))
 	if use, ever := dispatch.SecretUseOf(work); !ever || use.Names != nil {
 		t.Errorf("a later revision without Secrets gives %+v, %t", use, ever)
 	}
@@ -175,7 +169,7 @@ func TestAWorkListsTheSecretsOfItsCurrentRevision(t *testing.T) {
 func TestAMissingKeyClaimIsReportedToTheApplicationsOfThatCluster(t *testing.T) {
 	plans := []plan{{cluster: "dev", receivers: []string{"a", "b"}}, {cluster: "prod", receivers: []string{"a"}}}
 	noKey, err := (&reconciler{}).deliver(t.Context(), &corev1.Secret{}, plans[1])
-	must(t, err)
+	testkit.Must(t, err)
 	reports := &Reports{}
 	reports.publish(db, summarize(map[string]lister{"a": {}, "b": {}, "c": {}}, finding{}, plans, []finding{{condition.ReasonWaitingForSecret, "soon"}, noKey}))
 	for name, want := range map[string]struct{ synced, ready, message string }{
@@ -203,7 +197,7 @@ func TestAMissingKeyClaimIsReportedToTheApplicationsOfThatCluster(t *testing.T) 
 
 func TestAnAccountIsTakenOnlyFromTheApplicationOrASignedComponent(t *testing.T) {
 	ring, scheme := sign.NewRing(), runtime.NewScheme()
-	must(t, workv1.Install(scheme))
+	testkit.Must(t, workv1.Install(scheme))
 	secret, _ := packed(t, ring, nil)
 	for name, c := range map[string]struct {
 		named, signed, annotated, lists, cluster string
@@ -225,11 +219,11 @@ func TestAnAccountIsTakenOnlyFromTheApplicationOrASignedComponent(t *testing.T) 
 			"kind": "Component", "metadata": map[string]any{"namespace": db.Namespace, "name": "a"},
 			"spec": map[string]any{"secrets": []any{c.lists}, "serviceAccountName": c.signed},
 		}}, resource)
-		must(t, err)
+		testkit.Must(t, err)
 		written, err := dispatch.Pack(dispatch.Delivery{Cluster: c.cluster, Content: content}, dispatch.Terms{Ring: c.signer}, 1)
-		must(t, err)
+		testkit.Must(t, err)
 		work := &workv1.ManifestWork{}
-		must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(written.Object, work))
+		testkit.Must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(written.Object, work))
 		work.Namespace, work.ResourceVersion = "dev", "1"
 		r := &reconciler{hubReader: fake.NewClientBuilder().WithScheme(scheme).WithObjects(work).Build(), ring: func() *sign.Ring { return ring }}
 		p := decide(state{

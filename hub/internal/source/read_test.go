@@ -22,6 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -31,21 +32,14 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // serve returns the head of a repository with one commit. A file that begins with "->" is a link, and one that is "submodule" is that.
 func serve(t *testing.T, files content.Files) (*Reconciler, head) {
 	t.Helper()
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
-	must(t, err)
-	t.Cleanup(func() { must(t, server.Stop()) })
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, server.Stop()) })
 	url, err := server.Create(t.Context(), "shop")
-	must(t, err)
+	testkit.Must(t, err)
 	const message = "Add \x1b[2Jthe shop\n\nDetails."
 	stream := fmt.Sprintf("commit refs/heads/main\nauthor Ann <ann@example.com> 1700000000 +0000\ncommitter C <c@example.com> 1700000000 +0000\ndata %d\n%s\n", len(message), message)
 	for name, data := range files {
@@ -65,11 +59,11 @@ func serve(t *testing.T, files content.Files) (*Reconciler, head) {
 		t.Fatalf("%v: %s", err, output)
 	}
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	must(t, err)
+	testkit.Must(t, err)
 	remote, err := remotes.Get(url, git.Credentials{})
-	must(t, err)
+	testkit.Must(t, err)
 	listing := remote.ListSince(t.Context(), time.Now())
-	must(t, listing.Err)
+	testkit.Must(t, listing.Err)
 	return &Reconciler{remotes: remotes}, head{remote: remote, ref: branches + "main", commit: listing.References[branches+"main"]}
 }
 
@@ -90,7 +84,7 @@ func TestALongListOfSkippedFilesKeepsItsCountAndReason(t *testing.T) {
 	r, at := serve(t, files)
 	f := following(changev1alpha1.GitSource{})
 	_, err := r.read(t.Context(), f, at)
-	must(t, errors.Join(err, f.memory.read.invalid))
+	testkit.Must(t, errors.Join(err, f.memory.read.invalid))
 	got := strings.Join(f.memory.read.skipped, "; ")
 	if len(got) > 1024 || !strings.Contains(got, " … ") || !strings.HasSuffix(got, " and 5 more (not referenced by the kustomization)") {
 		t.Errorf("the skipped files are %q", got)
@@ -120,8 +114,8 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 	} {
 		f := following(row.spec)
 		files, err := r.read(t.Context(), f, at)
-		must(t, err)
-		must(t, f.memory.read.invalid)
+		testkit.Must(t, err)
+		testkit.Must(t, f.memory.read.invalid)
 		if got := strings.Join(files.Paths(), " "); got != row.want {
 			t.Errorf("%s has the files %s, want %s", row.spec.Directory, got, row.want)
 		}
@@ -140,8 +134,8 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 
 func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 	private := t.TempDir()
-	must(t, os.WriteFile(filepath.Join(private, "kustomization.yaml"), []byte("resources: [settings.yaml]"), 0o600))
-	must(t, os.WriteFile(filepath.Join(private, "settings.yaml"), []byte(settings), 0o600))
+	testkit.Must(t, os.WriteFile(filepath.Join(private, "kustomization.yaml"), []byte("resources: [settings.yaml]"), 0o600))
+	testkit.Must(t, os.WriteFile(filepath.Join(private, "settings.yaml"), []byte(settings), 0o600))
 	var requests atomic.Int32
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
 	defer other.Close()
@@ -172,7 +166,7 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 	for _, directory := range slices.Sorted(maps.Keys(rows)) {
 		f := following(changev1alpha1.GitSource{Directory: directory})
 		_, err := r.read(t.Context(), f, at)
-		must(t, err)
+		testkit.Must(t, err)
 		if got := fmt.Sprint(f.memory.read.invalid); !strings.Contains(got, rows[directory].want) || strings.Contains(got, "checkout-") {
 			t.Errorf("%s: got %s, want %q and no temporary path", directory, got, rows[directory].want)
 		}
@@ -190,7 +184,7 @@ func TestLinksCannotMultiplyFilesWithoutBound(t *testing.T) {
 	r, at := serve(t, files)
 	f := following(changev1alpha1.GitSource{Directory: "many"})
 	_, err := r.read(t.Context(), f, at)
-	must(t, err)
+	testkit.Must(t, err)
 	if got := fmt.Sprint(f.memory.read.invalid); !strings.Contains(got, "more than 64 MiB") {
 		t.Errorf("got %s", got)
 	}
@@ -204,12 +198,12 @@ func TestFollowersShareAListingAlsoIfItFails(t *testing.T) {
 	}))
 	defer server.Close()
 	remotes, err := git.NewRemotes(t.TempDir(), true)
-	must(t, err)
+	testkit.Must(t, err)
 	since := time.Now()
 	list := func(since time.Time, credentials git.Credentials, want int32) {
 		t.Helper()
 		remote, err := remotes.Get(server.URL+"/shop.git", credentials)
-		must(t, err)
+		testkit.Must(t, err)
 		if listing := remote.ListSince(t.Context(), since); !errors.Is(listing.Err, git.ErrCredentials) || requests.Load() != want {
 			t.Fatalf("got %v after %d requests, want a refusal after %d", listing.Err, requests.Load(), want)
 		}

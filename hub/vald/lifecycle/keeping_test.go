@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -26,9 +27,9 @@ func TestAClusterThatIsGoneKeepsNoValdElsewhere(t *testing.T) {
 		f.answer(cluster, true)
 	}
 	f.awaitCompleted(vor)
-	must(t, f.client.Delete(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: f.cluster("three")}}))
+	testkit.Must(t, f.client.Delete(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: f.cluster("three")}}))
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonPending, f.cluster("three"))
-	must(t, f.client.Delete(t.Context(), f.work("three"))) // as OCM does
+	testkit.Must(t, f.client.Delete(t.Context(), f.work("three"))) // as OCM does
 
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) {
 		vor.Spec.Infrastructure[0].Active = false
@@ -39,7 +40,7 @@ func TestAClusterThatIsGoneKeepsNoValdElsewhere(t *testing.T) {
 		t.Fatal("Vald is deleted although no active cluster exists")
 	}
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.Infrastructure[0].Active = true })
-	f.eventually(func() string {
+	testkit.Eventually(f.t, patience, func() string {
 		if f.work("two") != nil {
 			return "the cluster that left still has Vald"
 		}
@@ -85,7 +86,7 @@ func TestWhatClustersKeepIsSignedAgain(t *testing.T) {
 		f.ring.Store(ring)
 		f.keyChanges <- event.GenericEvent{Object: vor.DeepCopy()}
 		for cluster, release := range before {
-			f.eventually(func() string {
+			testkit.Eventually(f.t, patience, func() string {
 				if dispatch.SigningEpochOf(f.work(cluster)) != ring.SigningEpoch() {
 					return "with " + row.name + ", cluster " + cluster + " keeps the old key"
 				}

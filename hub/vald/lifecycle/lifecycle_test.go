@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/nodepool"
@@ -71,7 +72,7 @@ func TestOnlyChangesAreWritten(t *testing.T) {
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) {
 		vor.Spec.Infrastructure[0].NodePools["agent"] = *more(vor, "agent")
 	})
-	f.eventually(func() string {
+	testkit.Eventually(f.t, patience, func() string {
 		if f.work("one").Generation == one.Generation {
 			return "the edit is not delivered"
 		}
@@ -117,7 +118,7 @@ func TestWhatLeavesIsTakenDown(t *testing.T) {
 		t.Error("a mistake has taken down what ran")
 	}
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Overlay = nil })
-	f.eventually(func() string {
+	testkit.Eventually(f.t, patience, func() string {
 		if f.work("two") != nil {
 			return "the cluster that left has its Vald still"
 		}
@@ -154,7 +155,7 @@ func TestAMistypedClusterTakesNothingDown(t *testing.T) {
 		f.edit(vor, rename("one"))
 		f.awaitCompleted(vor)
 		f.edit(vor, deactivate(1))
-		f.eventually(func() string {
+		testkit.Eventually(f.t, patience, func() string {
 			if f.work("two") != nil {
 				return "the cluster that left has its Vald still"
 			}
@@ -176,9 +177,9 @@ func TestTheSecondOneIsRefused(t *testing.T) {
 	}
 	f.create(second)
 	f.await(second, condition.WaitingCreateVrs, condition.ReasonFailed, "ValdOperatorRelease "+f.ns+"/first")
-	must(t, f.client.Delete(t.Context(), first))
+	testkit.Must(t, f.client.Delete(t.Context(), first))
 	for _, cluster := range []string{"one", "two"} {
-		f.eventually(func() string {
+		testkit.Eventually(f.t, patience, func() string {
 			if work := f.work(cluster); work == nil || work.Labels[dispatch.OwnerUIDLabel] != string(second.UID) {
 				return "the second one does not have its turn on cluster " + cluster
 			}
@@ -207,10 +208,10 @@ func TestWorksOfAFormerObjectAreTakenOver(t *testing.T) {
 	generation := f.work("one").Generation
 	for _, cluster := range []string{"one", "two"} {
 		patch := fmt.Sprintf(`{"metadata":{"labels":{%q:"former"}}}`, dispatch.OwnerUIDLabel)
-		must(t, f.client.Patch(t.Context(), f.work(cluster), client.RawPatch(types.MergePatchType, []byte(patch))))
+		testkit.Must(t, f.client.Patch(t.Context(), f.work(cluster), client.RawPatch(types.MergePatchType, []byte(patch))))
 	}
 	f.edit(vor, deactivate(1))
-	f.eventually(func() string {
+	testkit.Eventually(f.t, patience, func() string {
 		one, two := f.work("one"), f.work("two")
 		if two != nil || one == nil || one.Labels[dispatch.OwnerUIDLabel] != string(vor.UID) {
 			return "they are still those of the former one" + f.statuses()
@@ -256,7 +257,7 @@ func TestNodePoolsGateTheBeginning(t *testing.T) {
 func TestOnlyBoundClustersAreReached(t *testing.T) {
 	f := newFleet(t, nil)
 	binding := &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: metav1.ObjectMeta{Namespace: f.ns, Name: f.ns}}
-	must(t, f.client.Delete(t.Context(), binding))
+	testkit.Must(t, f.client.Delete(t.Context(), binding))
 	vor := f.vor("search")
 	vor.Spec.Infrastructure[1].Clusters[0].ID = f.cluster("unborn")
 	f.create(vor)
@@ -275,7 +276,7 @@ func TestVolumesStayAsTheyAre(t *testing.T) {
 	f.awaitCompleted(vor)
 	size := func() any {
 		size, _, err := unstructured.NestedString(f.release("one"), "spec", "agent", "persistentVolume", "size")
-		must(t, err)
+		testkit.Must(t, err)
 		return size
 	}
 	before := size()

@@ -38,6 +38,7 @@ import (
 	"wheelwright.dev/wheelwright/hub"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/hub/vald"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -72,9 +73,9 @@ type fleet struct {
 func newFleet(t *testing.T, environment map[string]string) *fleet {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	must(t, hub.AddToScheme(scheme))
+	testkit.Must(t, hub.AddToScheme(scheme))
 	hubClient, err := client.New(hubConfig, client.Options{Scheme: scheme})
-	must(t, err)
+	testkit.Must(t, err)
 	f := &fleet{t: t, client: hubClient, keyChanges: make(chan event.GenericEvent, 1)}
 	f.ring.Store(sign.NewRing())
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
@@ -111,13 +112,13 @@ func (f *fleet) run(scheme *runtime.Scheme, environment map[string]string) {
 		Scheme: scheme, Cache: cache.Options{ByObject: hub.CacheOptions()}, Metrics: metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 	})
-	must(f.t, err)
+	testkit.Must(f.t, err)
 	ctx, cancel := context.WithCancel(context.Background())
-	must(f.t, ocm.Index(ctx, mgr.GetFieldIndexer()))
+	testkit.Must(f.t, ocm.Index(ctx, mgr.GetFieldIndexer()))
 	settings, err := vald.ReadConfig(func(name string) string { return environment[name] })
-	must(f.t, err)
+	testkit.Must(f.t, err)
 	dispatcher := ocm.New(ocm.Options{HubClient: mgr.GetClient(), HubReader: mgr.GetAPIReader(), Ring: f.ring.Load, ProgressDeadline: time.Minute})
-	must(f.t, vald.Setup(mgr, vald.Options{
+	testkit.Must(f.t, vald.Setup(mgr, vald.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{}), Signer: dispatcher, Config: settings, Workers: 2, KeyChanges: f.keyChanges,
 	}))
 	ended := make(chan error, 1)
@@ -156,28 +157,28 @@ func (f *fleet) join(name string) {
 	for _, typ := range []string{addonv1alpha1.ManagedClusterAddOnManifestApplied, addonv1alpha1.ManagedClusterAddOnConditionAvailable} {
 		meta.SetStatusCondition(&addon.Status.Conditions, metav1.Condition{Type: typ, Status: metav1.ConditionTrue, Reason: "Tested"})
 	}
-	must(f.t, f.client.Status().Update(f.t.Context(), addon))
+	testkit.Must(f.t, f.client.Status().Update(f.t.Context(), addon))
 }
 
 func (f *fleet) setCluster(name string, change func(*clusterv1.ManagedCluster)) {
 	f.t.Helper()
 	cluster := &clusterv1.ManagedCluster{}
-	must(f.t, f.client.Get(f.t.Context(), client.ObjectKey{Name: f.cluster(name)}, cluster))
+	testkit.Must(f.t, f.client.Get(f.t.Context(), client.ObjectKey{Name: f.cluster(name)}, cluster))
 	before := cluster.DeepCopy()
 	change(cluster)
-	must(f.t, f.client.Status().Patch(f.t.Context(), cluster, client.MergeFrom(before)))
+	testkit.Must(f.t, f.client.Status().Patch(f.t.Context(), cluster, client.MergeFrom(before)))
 }
 
 func (f *fleet) create(object client.Object) {
 	f.t.Helper()
-	must(f.t, f.client.Create(f.t.Context(), object))
+	testkit.Must(f.t, f.client.Create(f.t.Context(), object))
 }
 
 // vor makes the example's ValdOperatorRelease, with its clusters on one and two.
 func (f *fleet) vor(name string) *valdv1.ValdOperatorRelease {
 	f.t.Helper()
 	vor := &valdv1.ValdOperatorRelease{}
-	must(f.t, yaml.UnmarshalStrict(examples.Vald, vor))
+	testkit.Must(f.t, yaml.UnmarshalStrict(examples.Vald, vor))
 	vor.Namespace, vor.Name = f.ns, name
 	vor.Spec.Infrastructure[0].Clusters[0] = valdv1.Cluster{ID: f.cluster("one"), Name: "one"}
 	vor.Spec.Infrastructure[1].Clusters[0] = valdv1.Cluster{ID: f.cluster("two"), Name: "two"}
@@ -186,17 +187,17 @@ func (f *fleet) vor(name string) *valdv1.ValdOperatorRelease {
 
 func (f *fleet) edit(vor *valdv1.ValdOperatorRelease, change func(*valdv1.ValdOperatorRelease)) {
 	f.t.Helper()
-	must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(vor), vor))
+	testkit.Must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(vor), vor))
 	before := vor.DeepCopy()
 	change(vor)
-	must(f.t, f.client.Patch(f.t.Context(), vor, client.MergeFrom(before)))
+	testkit.Must(f.t, f.client.Patch(f.t.Context(), vor, client.MergeFrom(before)))
 }
 
 // await waits until a condition of the present generation has this reason and says these words.
 func (f *fleet) await(vor *valdv1.ValdOperatorRelease, typ, reason, words string) {
 	f.t.Helper()
-	f.eventually(func() string {
-		must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(vor), vor))
+	testkit.Eventually(f.t, patience, func() string {
+		testkit.Must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(vor), vor))
 		found := meta.FindStatusCondition(vor.Status.Conditions, typ)
 		if found != nil && found.Reason == reason && found.ObservedGeneration == vor.Generation && contains(found.Message, words) {
 			return ""
@@ -212,7 +213,7 @@ func (f *fleet) awaitCompleted(vor *valdv1.ValdOperatorRelease) {
 
 func (f *fleet) eventually(missing func() string) {
 	f.t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		f.t.Fatalf("after %s: %s", patience, last)
 	}
 }
@@ -235,14 +236,14 @@ func (f *fleet) work(cluster string) *workv1.ManifestWork {
 func (f *fleet) release(cluster string) map[string]any {
 	f.t.Helper()
 	release := map[string]any{}
-	must(f.t, json.Unmarshal(f.work(cluster).Spec.Workload.Manifests[0].Raw, &release))
+	testkit.Must(f.t, json.Unmarshal(f.work(cluster).Spec.Workload.Manifests[0].Raw, &release))
 	return release
 }
 
 // answer says for a cluster how the revision stands that it has, as its work agent does. It waits for the work.
 func (f *fleet) answer(cluster string, healthy bool) {
 	f.t.Helper()
-	f.eventually(func() string {
+	testkit.Eventually(f.t, patience, func() string {
 		work := f.work(cluster)
 		if work == nil {
 			return "there is no work on cluster " + cluster + f.statuses()
@@ -304,7 +305,7 @@ func must(t *testing.T, errs ...error) {
 // statuses are how the ValdOperatorReleases of the test stand.
 func (f *fleet) statuses() (all string) {
 	list := &valdv1.ValdOperatorReleaseList{}
-	must(f.t, f.client.List(f.t.Context(), list, client.InNamespace(f.ns)))
+	testkit.Must(f.t, f.client.List(f.t.Context(), list, client.InNamespace(f.ns)))
 	for _, vor := range list.Items {
 		all += "; " + vor.Name + " stands at " + pretty(vor.Status)
 	}

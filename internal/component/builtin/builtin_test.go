@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -18,23 +19,17 @@ import (
 // renderSpec renders a Component's spec to one line of JSON for each object, after the name of its output.
 func renderSpec(t *testing.T, text string) (string, error) {
 	t.Helper()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	var spec corev1alpha1.ComponentSpec
-	must(yaml.UnmarshalStrict([]byte("{"+text+"}"), &spec))
+	testkit.Must(t, yaml.UnmarshalStrict([]byte("{"+text+"}"), &spec))
 	compiler := render.NewCompiler()
 	def, _ := builtin.Find(builtin.Component, spec.Type)
 	component, err := compiler.Component(def.Definition)
-	must(err)
+	testkit.Must(t, err)
 	request := render.Request{Type: spec.Type, Component: component, Properties: corev1alpha1.Raw(spec.Properties), Context: cue.Context{Name: "shop", Namespace: "team"}}
 	for _, trait := range spec.Traits {
 		def, _ := builtin.Find(builtin.Trait, trait.Type)
 		compiled, err := compiler.Trait(def)
-		must(err)
+		testkit.Must(t, err)
 		request.Traits = append(request.Traits, render.AppliedTrait{Type: trait.Type, Definition: compiled, Properties: corev1alpha1.Raw(trait.Properties)})
 	}
 	rendering, err := render.Render(request)
@@ -45,10 +40,10 @@ func renderSpec(t *testing.T, text string) (string, error) {
 	var lines strings.Builder
 	for _, output := range rendering.Objects {
 		encoded, err := output.Object.MarshalJSON()
-		must(err)
+		testkit.Must(t, err)
 		if scheme.Scheme.Recognizes(output.Object.GroupVersionKind()) {
 			_, _, err = strict.Decode(encoded, nil, nil)
-			must(err)
+			testkit.Must(t, err)
 		}
 		lines.WriteString(output.Name + " " + strings.ReplaceAll(string(encoded), `"`, ""))
 	}

@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func TestMain(m *testing.M) {
@@ -56,13 +57,6 @@ func noticed(notices []Notice) string {
 	return strings.Join(all, " ")
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func TestEveryFileIsDeliveredOrNoticed(t *testing.T) {
 	for name, test := range map[string]struct {
 		files                   content.Files
@@ -103,10 +97,10 @@ func TestEveryFileIsDeliveredOrNoticed(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			must(t, content.Check(test.files))
+			testkit.Must(t, content.Check(test.files))
 			set, err := Of(t.Context(), test.files)
-			must(t, err)
-			must(t, set.Check())
+			testkit.Must(t, err)
+			testkit.Must(t, set.Check())
 			if names(set) != test.objects || noticed(set.Notices) != test.notices || set.Chart != test.chart {
 				t.Errorf("got objects %q, chart %q and notices %v", names(set), set.Chart, set.Notices)
 			}
@@ -134,7 +128,7 @@ func TestUndeliverablePackagesOpenAndAreRefused(t *testing.T) {
 		"plugins are not supported": {file: "generators: [a.yaml]", "a.yaml": "apiVersion: example.com/v1\nkind: A\n" +
 			"metadata: {name: a, annotations: {config.kubernetes.io/function: 'exec: {path: ./plugin}'}}"},
 	} {
-		must(t, content.Check(files))
+		testkit.Must(t, content.Check(files))
 		if _, err := Of(t.Context(), files); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
@@ -148,9 +142,9 @@ func TestValuesAreReadAsKubectlReadsThem(t *testing.T) {
 	} {
 		text := `{"apiVersion": "example.com/v1", "kind": "A", "metadata": {"name": "a"}, "spec": ` + test[0] + "}"
 		set, err := Of(t.Context(), content.Files{"Kptfile": entry("."), file: text})
-		must(t, err)
+		testkit.Must(t, err)
 		fields, err := set.Objects[0].Map()
-		must(t, err)
+		testkit.Must(t, err)
 		if got, err := json.Marshal(fields["spec"]); err != nil || string(got) != test[1] {
 			t.Errorf("%s: got %s, %v; want %s", file, got, err, test[1])
 		}
@@ -161,7 +155,7 @@ func TestLegacyRevisionsKeepTheirMeaning(t *testing.T) {
 	set, err := Legacy(content.Files{
 		"Kptfile": entry("."), "a.yaml": object("a"), "b.json": object("b"), "c.yaml": list(object("c")), "kustomization.yaml": "namePrefix: x\nresources: [a.yaml]",
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	if names(set) != "a " || set.Objects[1].GetKind() != "List" {
 		t.Errorf("got %q, want a and the unexpanded List", names(set))
 	}
@@ -175,7 +169,7 @@ func TestChartArchiveDependsOnlyOnTheChart(t *testing.T) {
 	}
 	files["Kptfile"] = entry(".")
 	archive, err := Chart(files, ".")
-	must(t, err)
+	testkit.Must(t, err)
 	if other, err := Chart(nested, "./c"); err != nil || !bytes.Equal(archive, other) {
 		t.Errorf("the archives differ: %v", err)
 	}

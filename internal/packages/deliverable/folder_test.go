@@ -7,21 +7,22 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func write(t *testing.T, files content.Files) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, data := range files {
-		must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
-		must(t, os.WriteFile(filepath.Join(dir, name), []byte(data), 0o644))
+		testkit.Must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755))
+		testkit.Must(t, os.WriteFile(filepath.Join(dir, name), []byte(data), 0o644))
 	}
 	return dir
 }
 
 func TestReadFolder(t *testing.T) {
 	archive, err := Chart(content.Files{"Chart.yaml": chartYAML}, ".")
-	must(t, err)
+	testkit.Must(t, err)
 	dir := write(t, content.Files{
 		"plain/a.json": object("a"), "plain/.env": "", "plain/.git/config": "", "plain/logo.png": "\xff", "manifest": object("b"),
 		"app/base/kustomization.yaml": "resources: [a.yaml]", "app/base/a.yaml": object("a"), "app/base/private.key": "",
@@ -30,7 +31,7 @@ func TestReadFolder(t *testing.T) {
 		"web/Chart.yaml":                chartYAML, "web/.helmignore": "*.bak", "web/a.bak": "", "web.tgz": string(archive),
 		"package/Kptfile": entry("a"), "package/a/a.yaml": object("a"), "package/" + LinkFile: "",
 	})
-	must(t, os.Symlink("../manifest", filepath.Join(dir, "plain/b.yaml")))
+	testkit.Must(t, os.Symlink("../manifest", filepath.Join(dir, "plain/b.yaml")))
 	for location, want := range map[string]struct{ entry, files, notices, objects string }{
 		"plain":      {".", "Kptfile a.json b.yaml logo.png", ".env", "a b"},
 		"manifest":   {".", "Kptfile manifest.yaml", "", "b"},
@@ -42,9 +43,9 @@ func TestReadFolder(t *testing.T) {
 		"package":    {"a", "Kptfile a/a.yaml", "", "a"},
 	} {
 		folder, err := ReadFolder(t.Context(), filepath.Join(dir, location), "web")
-		must(t, err)
+		testkit.Must(t, err)
 		set, err := Of(t.Context(), folder.Files)
-		must(t, err)
+		testkit.Must(t, err)
 		got := want
 		got.entry, got.files, got.notices, got.objects = folder.Entry, strings.Join(folder.Files.Paths(), " "), noticed(folder.Notices), names(set)
 		if got != want {
@@ -58,8 +59,8 @@ func TestReadFolderRefuses(t *testing.T) {
 		"large/a.yaml": "", "private.yaml": object("a"), "link/kustomization.yaml": "resources: [a.yaml]",
 		"web/Chart.yaml": chartYAML + "dependencies: [{name: db, version: 1.0.0}]",
 	})
-	must(t, os.Truncate(filepath.Join(dir, "large/a.yaml"), 40<<20))
-	must(t, os.Symlink("../private.yaml", filepath.Join(dir, "link/a.yaml")))
+	testkit.Must(t, os.Truncate(filepath.Join(dir, "large/a.yaml"), 40<<20))
+	testkit.Must(t, os.Symlink("../private.yaml", filepath.Join(dir, "link/a.yaml")))
 	for location, want := range map[string]string{
 		"large": "40.0 MiB (41943040 bytes), and the limit is 32 MiB", "link": "outside the kustomization", "web": "helm dependency build",
 		"web/Chart.yaml": "pass the directory",

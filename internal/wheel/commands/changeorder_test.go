@@ -10,8 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -43,7 +43,7 @@ func refuse(ctx context.Context, hubClient client.Client, key client.ObjectKey) 
 // answerOrder writes the status of an order, as soon as there is one.
 func answerOrder(ctx context.Context, hubClient client.Client, key client.ObjectKey, status v1alpha1.ChangeOrderStatus, reason, message string) error {
 	order := &v1alpha1.ChangeOrder{}
-	if missing := testplane.Await(patience, func() string {
+	if missing := testkit.Await(patience, func() string {
 		if err := hubClient.Get(ctx, key, order); err != nil {
 			return err.Error()
 		}

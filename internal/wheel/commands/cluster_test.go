@@ -31,6 +31,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages/function"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 // clusterConfig reaches the control plane that all tests of this package share. Each test has a namespace of its own.
@@ -171,7 +172,7 @@ func (w *world) wheel(command *cobra.Command, args ...string) (string, int) {
 // eventually waits until missing gives "", which else is what is still missing.
 func (w *world) eventually(what string, missing func() string) {
 	w.t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
+	if last := testkit.Await(patience, missing); last != "" {
 		w.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
 	}
 }
@@ -185,7 +186,7 @@ func (w *world) in(t *testing.T) *world {
 func (w *world) shows(command func() *cobra.Command, args []string, parts ...string) string {
 	w.t.Helper()
 	var out string
-	w.eventually(fmt.Sprintf("%q is shown", parts), func() string {
+	testkit.Until(w.t, patience, fmt.Sprintf("%q is shown", parts), func() string {
 		out, _ = w.wheel(command(), args...)
 		return missing(strings.Join(strings.Fields(out), " "), parts...)
 	})

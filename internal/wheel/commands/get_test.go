@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/kinds"
 	"wheelwright.dev/wheelwright/examples"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -147,7 +148,7 @@ func TestGetWatches(t *testing.T) {
 	}
 	shows := func(format string, parts ...string) {
 		t.Helper()
-		w.eventually("a change is shown", func() string { return missing(strings.Join(strings.Fields(outputs[format].String()), " "), parts...) })
+		testkit.Until(w.t, patience, "a change is shown", func() string { return missing(strings.Join(strings.Fields(outputs[format].String()), " "), parts...) })
 	}
 	const name = "component.core.wheelwright.dev/component"
 	shows("", "NAME TYPE READY REASON AGE MESSAGE component site Unknown NotSeenYet")

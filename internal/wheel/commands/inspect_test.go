@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/live"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -198,9 +199,9 @@ func (w *world) follow() {
 	command.SetArgs([]string{"component", "picky", "-n", w.namespace, "--watch"})
 	ended := make(chan error, 1)
 	go func() { ended <- command.ExecuteContext(ctx) }()
-	w.eventually("old events are shown", func() string { return missing(out.String(), "SuccessfulCreate") })
+	testkit.Until(w.t, patience, "old events are shown", func() string { return missing(out.String(), "SuccessfulCreate") })
 	w.patch(&corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "picky"}}, `{"spec": {"properties": {"replicas": 2, "where": "elsewhere"}}}`)
-	w.eventually("events of the new ReplicaSet and its pods are shown", func() string {
+	testkit.Until(w.t, patience, "events of the new ReplicaSet and its pods are shown", func() string {
 		pods := &corev1.PodList{}
 		if err := w.client.List(ctx, pods, client.InNamespace(w.namespace), client.MatchingLabels{"app": "picky"}); err != nil {
 			return err.Error()
@@ -247,7 +248,7 @@ func (w *world) restricted() {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	w.eventually("the reader sees what it may", func() string {
+	testkit.Until(w.t, patience, "the reader sees what it may", func() string {
 		component, err := live.Get(w.t.Context(), reader, client.ObjectKey{Namespace: w.namespace, Name: "picky"})
 		if err != nil {
 			return err.Error()

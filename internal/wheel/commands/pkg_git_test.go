@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -58,7 +58,7 @@ func TestACatalogWithVersions(t *testing.T) {
 	run := func(args string) string { return runRoot(t, append(strings.Fields(args), "-n", w.namespace)...) }
 	shows := func(args string, wants ...string) {
 		t.Helper()
-		if last := testplane.Await(patience, func() string {
+		testkit.Eventually(t, patience, func() string {
 			got := strings.Join(strings.Fields(run(args)), " ")
 			for _, want := range wants {
 				if !strings.Contains(got, want) {
@@ -66,9 +66,7 @@ func TestACatalogWithVersions(t *testing.T) {
 				}
 			}
 			return ""
-		}); last != "" {
-			t.Fatal(last)
-		}
+		})
 	}
 	does := func(args, want string) {
 		t.Helper()

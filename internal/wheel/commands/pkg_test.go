@@ -30,10 +30,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/gitserver"
-	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -112,14 +112,12 @@ func startPackages(t *testing.T) {
 	if err := mgr.GetClient().Create(t.Context(), first); err != nil {
 		t.Fatal(err)
 	}
-	if last := testplane.Await(patience, func() string {
+	testkit.Eventually(t, patience, func() string {
 		if err := mgr.GetAPIReader().Get(t.Context(), client.ObjectKeyFromObject(first), first); err != nil || first.Status.ObservedGeneration == 0 {
 			return fmt.Sprint("the controllers do not work: ", err)
 		}
 		return ""
-	}); last != "" {
-		t.Fatal(last)
-	}
+	})
 }
 
 // inCopyOfExamples runs the rest of the test in a folder with a copy of the example packages.

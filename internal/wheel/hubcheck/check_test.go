@@ -6,6 +6,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -21,6 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/fleet/testplane/hubchart"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
@@ -36,16 +38,9 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func expect(t *testing.T, as *rest.Config, parts ...string) {
 	t.Helper()
-	testplane.AwaitSuccess(t, func(ctx context.Context) error {
+	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
 		found, err := Run(ctx, as, namespace)
 		if err != nil {
 			return err
@@ -56,7 +51,7 @@ func expect(t *testing.T, as *rest.Config, parts ...string) {
 			}
 		}
 		var out strings.Builder
-		must(t, found.Print(&out))
+		testkit.Must(t, found.Print(&out))
 		for _, part := range parts {
 			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), part) {
 				return fmt.Errorf("%q is not in:\n%s", part, &out)
@@ -69,34 +64,34 @@ func expect(t *testing.T, as *rest.Config, parts ...string) {
 func TestEachStepOfAnInstallation(t *testing.T) {
 	ctx := t.Context()
 	hubClient, err := client.New(config, client.Options{})
-	must(t, err)
+	testkit.Must(t, err)
 	applyDir := func(dir string) {
 		objects, err := apply.Path(dir)
-		must(t, err)
-		must(t, apply.Objects(ctx, config, objects))
+		testkit.Must(t, err)
+		testkit.Must(t, apply.Objects(ctx, config, objects))
 	}
 	create := func(apiVersion, kind, fields string) client.Object {
 		objects, err := apply.Decode(strings.NewReader(fmt.Sprintf("apiVersion: %s\nkind: %s\n%s", apiVersion, kind, fields)))
-		must(t, err)
-		must(t, hubClient.Create(ctx, objects[0]))
+		testkit.Must(t, err)
+		testkit.Must(t, hubClient.Create(ctx, objects[0]))
 		return objects[0]
 	}
 	setConditions := func(object client.Object, names ...string) {
 		for i, name := range names {
 			names[i] = fmt.Sprintf(`{"type":%q,"status":"True","reason":"Test","message":"","lastTransitionTime":"2026-01-01T00:00:00Z"}`, name)
 		}
-		must(t, hubClient.Status().Patch(ctx, object, client.RawPatch(types.MergePatchType, []byte(`{"status":{"conditions":[`+strings.Join(names, ",")+`]}}`))))
+		testkit.Must(t, hubClient.Status().Patch(ctx, object, client.RawPatch(types.MergePatchType, []byte(`{"status":{"conditions":[`+strings.Join(names, ",")+`]}}`))))
 	}
 
 	expect(t, config, "ok Kubernetes", "error OCM", "clusteradm init", "warning CRDs: not installed", "warning hub manager: not installed fix: helm")
 	assets, err := build.ControlPlane(ctx, nil)
-	must(t, err)
+	testkit.Must(t, err)
 	applyDir(assets.HubCRDs())
 	expect(t, config, "ok OCM", "no cluster has joined", "no namespace is bound")
 	applyDir("../../../" + chartPath + "/crds")
-	must(t, hubchart.Install(ctx, config, namespace, "namespace.yaml", "addon.yaml"))
+	testkit.Must(t, hubchart.Install(ctx, config, namespace, "namespace.yaml", "addon.yaml"))
 	expect(t, config, "ok CRDs", "the hub manager is not in namespace")
-	must(t, hubchart.Install(ctx, config, namespace, "deployment.yaml"))
+	testkit.Must(t, hubchart.Install(ctx, config, namespace, "deployment.yaml"))
 	expect(t, config, "error hub manager: no replica")
 
 	const clusters = "cluster.open-cluster-management.io/"
@@ -126,7 +121,7 @@ func TestEachStepOfAnInstallation(t *testing.T) {
 		`[{"op":"remove","path":"` + spec + `paused"}]`:                        crd.GetName() + " fix: kubectl apply --server-side",
 		`[{"op":"add","path":"` + spec + `future","value":{"type":"string"}}]`: "unknown CRDs: newer than this program",
 	} {
-		must(t, hubClient.Patch(ctx, crd, client.RawPatch(types.JSONPatchType, []byte(patch))))
+		testkit.Must(t, hubClient.Patch(ctx, crd, client.RawPatch(types.JSONPatchType, []byte(patch))))
 		expect(t, config, want)
 		applyDir("../../../" + chartPath + "/crds")
 		expect(t, config, "ok CRDs")
@@ -153,7 +148,7 @@ func TestKubernetesVersions(t *testing.T) {
 	}
 	for name, oldest := range map[string]*version.Version{charts.Hub: oldestHub, charts.Agent: oldestSpoke} {
 		chart, err := charts.Load(name)
-		must(t, err)
+		testkit.Must(t, err)
 		if chart.Metadata.KubeVersion != fmt.Sprintf(">=%s.0-0", oldest) {
 			t.Errorf("%s requires %s, and the check %s", name, chart.Metadata.KubeVersion, oldest)
 		}

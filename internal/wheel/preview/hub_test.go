@@ -32,6 +32,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	"wheelwright.dev/wheelwright/internal/wheel/preview"
@@ -75,7 +76,7 @@ type hub struct {
 
 func newHub(t *testing.T) *hub {
 	h, scheme := &hub{T: t}, runtime.NewScheme()
-	h.must(errors.Join(clientgoscheme.AddToScheme(scheme), corev1alpha1.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme),
+	testkit.Must(h, errors.Join(clientgoscheme.AddToScheme(scheme), corev1alpha1.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme),
 		packagev1alpha1.AddToScheme(scheme), valdv1.AddToScheme(scheme), workv1.Install(scheme), clusterv1.Install(scheme), clusterv1beta2.Install(scheme)))
 	h.WithWatch = fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(testrestmapper.TestOnlyStaticRESTMapper(scheme)).Build()
 	dry := func(object client.Object, dryRun []string) error {
@@ -131,7 +132,7 @@ func (h *hub) must(err error) {
 func (h *hub) create(objects ...client.Object) {
 	h.Helper()
 	for _, object := range objects {
-		h.must(h.Create(h.Context(), object))
+		testkit.Must(h, h.Create(h.Context(), object))
 	}
 }
 
@@ -154,7 +155,7 @@ func config(name, value string) string {
 func (h *hub) given(spec string) {
 	h.Helper()
 	app := &corev1alpha1.Application{}
-	h.must(yaml.UnmarshalStrict([]byte(shop(spec)), app))
+	testkit.Must(h, yaml.UnmarshalStrict([]byte(shop(spec)), app))
 	h.deliver(app)
 }
 
@@ -168,7 +169,7 @@ func (h *hub) deliver(app *corev1alpha1.Application) {
 	app.Namespace, app.UID = namespace, types.UID(app.Name)
 	h.create(app)
 	planned, err := application.DryRun(h.Context(), h, acceptAll{}, app)
-	if h.must(err); planned.Refused != "" {
+	if testkit.Must(h, err); planned.Refused != "" {
 		h.Fatal(planned.Refused)
 	}
 	ring := sign.NewRing()
@@ -177,10 +178,10 @@ func (h *hub) deliver(app *corev1alpha1.Application) {
 			owner := dispatch.Owner{Kind: "Application", Namespace: namespace, Name: app.Name, UID: app.UID}
 			delivery := dispatch.Delivery{Cluster: member.Cluster, Owner: owner, Content: object.Content, ShareDefinitions: true}
 			work, err := dispatch.Pack(delivery, dispatch.Terms{Ring: ring}, 1)
-			h.must(err)
+			testkit.Must(h, err)
 			h.create(work)
 			if shared, err := dispatch.PackDefinitions(delivery); err == nil { // those with a workflow are not shared
-				h.must(client.IgnoreAlreadyExists(h.Create(h.Context(), shared)))
+				testkit.Must(h, client.IgnoreAlreadyExists(h.Create(h.Context(), shared)))
 			}
 		}
 	}
@@ -189,9 +190,9 @@ func (h *hub) deliver(app *corev1alpha1.Application) {
 func (h *hub) release(space *changev1alpha1.Space, files content.Files) {
 	h.Helper()
 	made, err := release.Build(space, files, nil)
-	h.must(err)
+	testkit.Must(h, err)
 	for _, app := range made.Applications {
-		h.must(chunk.Store{HubClient: h, HubReader: h}.Put(h.Context(), client.ObjectKeyFromObject(app), made.Chunks[app.Name], nil))
+		testkit.Must(h, chunk.Store{HubClient: h, HubReader: h}.Put(h.Context(), client.ObjectKeyFromObject(app), made.Chunks[app.Name], nil))
 		h.deliver(app)
 	}
 }
@@ -199,14 +200,14 @@ func (h *hub) release(space *changev1alpha1.Space, files content.Files) {
 func (h *hub) decode(text string) []*unstructured.Unstructured {
 	h.Helper()
 	decoded, err := apply.Decode(strings.NewReader(text))
-	h.must(err)
+	testkit.Must(h, err)
 	return decoded
 }
 
 func (h *hub) diff(text string) *preview.Report {
 	h.Helper()
 	report, err := differ.Objects(h.Context(), h.readOnly, namespace, h.decode(text))
-	h.must(err)
+	testkit.Must(h, err)
 	return report
 }
 

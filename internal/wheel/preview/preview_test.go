@@ -18,6 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/simulation"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -156,9 +157,9 @@ spec: {clusterSet: default}
 func TestAnUnavailableClusterIsUnknown(t *testing.T) {
 	h, cluster := newHub(t), &clusterv1.ManagedCluster{}
 	h.given(objects(config("a", "one")))
-	h.must(h.Get(t.Context(), client.ObjectKey{Name: "dev"}, cluster))
+	testkit.Must(h, h.Get(t.Context(), client.ObjectKey{Name: "dev"}, cluster))
 	cluster.Status.Conditions = nil
-	h.must(h.Update(t.Context(), cluster))
+	testkit.Must(h, h.Update(t.Context(), cluster))
 	h.want(h.diff(shop(objects(config("a", "one")))), "1 cluster (dev): unavailable, so its state is unknown\n", "2 clusters (prod-1, prod-2): no changes")
 }
 
@@ -177,7 +178,7 @@ func TestNoOutputHasTheValueOfASecret(t *testing.T) {
 		report := h.diff(shop(after))
 		h.want(report, want)
 		encoded, err := json.Marshal(report)
-		h.must(err)
+		testkit.Must(h, err)
 		if all := string(encoded) + report.Text() + report.Markdown(); strings.Contains(all, "hunter") || strings.Contains(all, "aHVudGVy") {
 			t.Errorf("a value is shown: %s", all)
 		}
@@ -230,7 +231,7 @@ func TestARemoteChart(t *testing.T) {
 	offline := preview.New(preview.Options{})
 	defer offline.Close()
 	report, err := offline.Objects(t.Context(), h.readOnly, namespace, h.decode(shop(spec("2.0.0"))))
-	h.must(err)
+	testkit.Must(h, err)
 	h.want(report, "its objects are unknown: the clusters download chart sample", "+    version: '*** (after)'", "!delete")
 }
 
@@ -241,7 +242,7 @@ func TestAPackagedChart(t *testing.T) {
 	diff := func(files content.Files) *preview.Report {
 		files["Kptfile"] = kptfile("shop")
 		report, err := differ.Files(t.Context(), h.readOnly, space, files)
-		h.must(err)
+		testkit.Must(h, err)
 		return report
 	}
 	with := func(files content.Files) content.Files {
@@ -267,7 +268,7 @@ func TestAnOrderThatHasNotBegun(t *testing.T) {
 		revision := world.Latest(space).DeepCopy()
 		revision.Namespace = namespace
 		stored, err := contentstore.Split(&packagev1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: revision.Status.Resources}}, files)
-		h.must(err)
+		testkit.Must(h, err)
 		h.create(revision, stored[0])
 		return files
 	}
@@ -284,9 +285,9 @@ func TestAnOrderThatHasNotBegun(t *testing.T) {
 	world.Publish(base, "", "")
 	store(base, "two", "none")
 	order, err := world.Create("fix", changev1alpha1.ChangeOrderSpec{Space: "base"}, changev1alpha1.WorkflowSpec{Stages: stages})
-	h.must(err)
+	testkit.Must(h, err)
 	report, err := differ.Order(t.Context(), h.readOnly, order)
-	h.must(err)
+	testkit.Must(h, err)
 	h.want(report, "Merge conflicts:\n  stage edge, Space edge: a.yaml ConfigMap", "=== stage dev, 1 cluster (dev)", "   own: dev\n-  value: one\n+  value: two",
 		"=== stage prod, 1 cluster (prod-1)", "   own: prod\n-  value: one\n+  value: two", "!prod-2", "!mine")
 
@@ -305,9 +306,9 @@ func TestAnOrderThatHasNotBegun(t *testing.T) {
 // page gets a page of the dashboard.
 func (h *hub) page(path string) string {
 	viewer, err := dashboard.NewViewer(h.Context(), h.readOnly, namespace)
-	h.must(err)
+	testkit.Must(h, err)
 	pages, err := dashboard.HandlerWithDiffs(h.Context(), func(*http.Request) (*dashboard.Viewer, error) { return viewer, nil })
-	h.must(err)
+	testkit.Must(h, err)
 	answer := httptest.NewRecorder()
 	pages.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, path, nil))
 	return answer.Body.String()

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/test/simulated"
@@ -31,7 +32,7 @@ func create(t *testing.T, name string, on []string, components ...string) *corev
 		}
 		app.Spec.Components = append(app.Spec.Components, made)
 	}
-	must(t, shared.client.Create(t.Context(), app))
+	testkit.Must(t, shared.client.Create(t.Context(), app))
 	return app
 }
 
@@ -42,8 +43,8 @@ func image(image string) *runtime.RawExtension {
 // awaitReady waits until the newest generation of an Application is healthy everywhere.
 func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 	t.Helper()
-	eventually(t, app.Name+" is ready", func() string {
-		must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+	testkit.Until(t, patience, app.Name+" is ready", func() string {
+		testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 		ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
 		if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != app.Generation {
 			return pretty(app.Status.Counts) + pretty(ready)
@@ -57,7 +58,7 @@ func worksOf(t *testing.T, app *corev1alpha1.Application) map[string]metav1.Part
 	t.Helper()
 	works := &metav1.PartialObjectMetadataList{}
 	works.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
-	must(t, shared.client.List(t.Context(), works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}))
+	testkit.Must(t, shared.client.List(t.Context(), works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}))
 	found := map[string]metav1.PartialObjectMetadata{}
 	for _, work := range works.Items {
 		if _, double := found[work.Namespace]; double {

@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/changes"
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -40,7 +41,7 @@ type component struct {
 func (c *component) publish(name, workspace string, first packagev1alpha1.Task) {
 	c.Helper()
 	draft, err := c.hub.Hub.Create(c.Context(), packagev1alpha1.PackageRevisionSpec{Repository: "changes", PackageName: name, WorkspaceName: workspace, Tasks: []packagev1alpha1.Task{first}})
-	must(c.T, err)
+	testkit.Must(c.T, err)
 	files := content.Files{
 		"Kptfile":       "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: " + name + "}\n",
 		"settings.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {revision: " + workspace + "}\n",
@@ -49,29 +50,29 @@ func (c *component) publish(name, workspace string, first packagev1alpha1.Task) 
 		files["workflow.yaml"] = changeWorkflow
 	}
 	draft, err = c.hub.Push(c.Context(), draft, files)
-	must(c.T, err)
+	testkit.Must(c.T, err)
 	_, err = c.hub.Publish(c.Context(), draft)
-	must(c.T, err)
+	testkit.Must(c.T, err)
 }
 
 func newComponent(t *testing.T) *component {
 	t.Helper()
 	hub := packages.Hub{Client: shared.client, Namespace: namespace}
 	user, err := hub.User(t.Context())
-	must(t, err)
+	testkit.Must(t, err)
 	c := &component{T: t, hub: changes.Hub{Hub: hub}, user: user}
-	must(t, shared.client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "changes"}}))
+	testkit.Must(t, shared.client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "changes"}}))
 	for i, name := range []string{"workflow", "base", "dev", "prod"} {
 		space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{"Stage": name}}}
 		space.Spec.Package = changev1alpha1.SpacePackage{Repository: "changes", Name: name}
 		if i < 2 {
-			must(t, shared.client.Create(t.Context(), space))
+			testkit.Must(t, shared.client.Create(t.Context(), space))
 			c.publish(name, "r0", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}})
 			continue
 		}
 		space.Spec.Upstream, space.Spec.Target = "base", &corev1alpha1.ApplicationPlacement{Clusters: answering()[10*i : 10*i+10]}
 		_, err := c.hub.CreateVariant(t.Context(), space, true)
-		must(t, err)
+		testkit.Must(t, err)
 	}
 	return c
 }
@@ -102,7 +103,7 @@ func TestALeaderIsKilledWhileAChangeMoves(t *testing.T) {
 		order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("change-%d", n)}, Spec: changev1alpha1.ChangeOrderSpec{
 			Space: "base", Workflow: changev1alpha1.WorkflowReference{Space: "workflow"}, Author: c.user, PromoteTo: "prod", PromotedBy: c.user,
 		}}
-		must(t, shared.client.Create(t.Context(), order))
+		testkit.Must(t, shared.client.Create(t.Context(), order))
 		select {
 		case <-leader.Done():
 		case <-time.After(patience):
@@ -116,19 +117,19 @@ func TestALeaderIsKilledWhileAChangeMoves(t *testing.T) {
 // checkOnce waits for the end of an order, and looks for what was done twice.
 func (c *component) checkOnce(order *changev1alpha1.ChangeOrder, killedAt string) {
 	c.Helper()
-	eventually(c.T, order.Name+" is complete, after a kill at "+killedAt, func() string {
-		must(c.T, shared.client.Get(c.Context(), client.ObjectKeyFromObject(order), order))
+	testkit.Until(c.T, patience, order.Name+" is complete, after a kill at "+killedAt, func() string {
+		testkit.Must(c.T, shared.client.Get(c.Context(), client.ObjectKeyFromObject(order), order))
 		if !changes.IsComplete(order) {
 			return changes.Message(order)
 		}
 		return ""
 	})
 	revisions, records := &packagev1alpha1.PackageRevisionList{}, &changev1alpha1.ChangeRecordList{}
-	must(c.T, shared.client.List(c.Context(), revisions, client.InNamespace(namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}))
+	testkit.Must(c.T, shared.client.List(c.Context(), revisions, client.InNamespace(namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}))
 	if len(revisions.Items) != 2 {
 		c.Errorf("%s: %s has made %d revisions, want one for each Space", killedAt, order.Name, len(revisions.Items))
 	}
-	must(c.T, shared.client.List(c.Context(), records, client.InNamespace(namespace)))
+	testkit.Must(c.T, shared.client.List(c.Context(), records, client.InNamespace(namespace)))
 	told := map[string]int{}
 	for _, record := range records.Items {
 		if record.Spec.Order == order.Name {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/test/gate"
 )
@@ -90,15 +91,15 @@ func TestALeaderThatWasStoppedWritesNothingMore(t *testing.T) {
 	case <-time.After(patience):
 		t.Fatalf("the leader makes %d works, not enough to be stopped at", made.Load())
 	}
-	must(t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
+	testkit.Must(t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
 	before := len(leader.worksWritten())
 	awaitReady(t, app)
 	app.Spec.Components[0].Properties = image("web:2")
-	must(t, shared.client.Update(t.Context(), app))
+	testkit.Must(t, shared.client.Update(t.Context(), app))
 	awaitReady(t, app)
 	revisions := revisionsOf(t, app)
 
-	must(t, syscall.Kill(leader.Pid(), syscall.SIGCONT))
+	testkit.Must(t, syscall.Kill(leader.Pid(), syscall.SIGCONT))
 	close(release)
 	select {
 	case <-leader.Done():

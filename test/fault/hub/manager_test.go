@@ -12,7 +12,7 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/process"
-	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
@@ -32,18 +32,18 @@ func startManager(t *testing.T, name string) *manager {
 	config := rest.CopyConfig(shared.config)
 	config.Impersonate.UserName = "system:serviceaccount:" + fleet.HubNamespace + ":wheelwright-hub" // admission policies know it
 	between, err := gate.New(config, nil)
-	must(t, err)
+	testkit.Must(t, err)
 	m := &manager{gate: between, log: filepath.Join(shared.dir, t.Name()+"-"+name+".log")}
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-	must(t, between.WriteKubeconfig(kubeconfig))
+	testkit.Must(t, between.WriteKubeconfig(kubeconfig))
 	m.Process, err = process.Start(shared.life, process.Spec{
 		Name: "manager " + name, Path: shared.binary, LogFile: m.log,
 		Args: []string{"--kubeconfig=" + kubeconfig, "--leader-elect", "--health-probe-bind-address=0"},
 		Env:  []string{"POD_NAMESPACE=" + fleet.HubNamespace, "HOME=" + shared.dir, "TMPDIR=" + shared.dir},
 	})
-	must(t, err)
+	testkit.Must(t, err)
 	t.Cleanup(func() {
-		must(t, m.Kill())
+		testkit.Must(t, m.Kill())
 		between.Close()
 	})
 	return m
@@ -52,9 +52,9 @@ func startManager(t *testing.T, name string) *manager {
 // awaitLog waits until the manager says something.
 func (m *manager) awaitLog(t *testing.T, what string) {
 	t.Helper()
-	eventually(t, "a manager says "+what, func() string {
+	testkit.Until(t, patience, "a manager says "+what, func() string {
 		content, err := os.ReadFile(m.log)
-		must(t, err)
+		testkit.Must(t, err)
 		if !bytes.Contains(content, []byte(what)) {
 			return "see " + m.log
 		}
@@ -76,18 +76,4 @@ func (m *manager) worksWritten() []string {
 
 func isOfWork(path string) bool {
 	return strings.Contains(path, "/manifestworks") && !strings.Contains(path, "/addon-")
-}
-
-func eventually(t *testing.T, what string, missing func() string) {
-	t.Helper()
-	if last := testplane.Await(patience, missing); last != "" {
-		t.Fatalf("waited %s until %s; last: %s", patience, what, last)
-	}
-}
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
 }

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/test/gate"
@@ -33,21 +34,21 @@ func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
 		forward.ServeHTTP(w, r)
 	})
 	review := &authenticationv1.SelfSubjectReview{}
-	must(t, shared.client.Create(t.Context(), review))
-	must(t, shared.client.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "blueprints"}}))
+	testkit.Must(t, shared.client.Create(t.Context(), review))
+	testkit.Must(t, shared.client.Create(t.Context(), &v1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "blueprints"}}))
 	web := &v1alpha1.PackageRevision{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "blueprints.web.main"},
 		Spec:       v1alpha1.PackageRevisionSpec{Repository: "blueprints", PackageName: "web", WorkspaceName: "main"},
 	}
-	must(t, shared.client.Create(t.Context(), web))
+	testkit.Must(t, shared.client.Create(t.Context(), web))
 	awaitPackage(t, web)
 	web.Spec.Lifecycle, web.Spec.ProposedBy = v1alpha1.Proposed, review.Status.UserInfo.Username
-	must(t, shared.client.Update(t.Context(), web))
+	testkit.Must(t, shared.client.Update(t.Context(), web))
 	awaitPackage(t, web)
 	publishes.Store(true)
 	web.Spec.Lifecycle = v1alpha1.Published
 	web.Spec.Approval = &v1alpha1.Approval{By: review.Status.UserInfo.Username, Resources: web.Status.Resources}
-	must(t, shared.client.Update(t.Context(), web))
+	testkit.Must(t, shared.client.Update(t.Context(), web))
 	select {
 	case <-leader.Done():
 	case <-time.After(patience):
@@ -57,9 +58,9 @@ func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
 	if web.Status.Revision != 1 || web.Status.Resources != "blueprints.web.v1" {
 		t.Errorf("it is published as %+v", web.Status)
 	}
-	eventually(t, "the old contents are gone", func() string {
+	testkit.Until(t, patience, "the old contents are gone", func() string {
 		contents := &v1alpha1.PackageRevisionResourcesList{}
-		must(t, shared.client.List(t.Context(), contents, client.InNamespace(namespace)))
+		testkit.Must(t, shared.client.List(t.Context(), contents, client.InNamespace(namespace)))
 		var left []string
 		for _, one := range contents.Items {
 			if metav1.IsControlledBy(&one, web) {
@@ -75,8 +76,8 @@ func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
 
 func awaitPackage(t *testing.T, revision *v1alpha1.PackageRevision) {
 	t.Helper()
-	eventually(t, revision.Name+" is "+string(revision.Spec.Lifecycle), func() string {
-		must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
+	testkit.Until(t, patience, revision.Name+" is "+string(revision.Spec.Lifecycle), func() string {
+		testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 		if ready == nil || revision.Status.ObservedGeneration != revision.Generation || ready.Status != metav1.ConditionTrue || revision.Status.Lifecycle != revision.Spec.Lifecycle {
 			return "it is not"

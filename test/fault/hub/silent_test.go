@@ -10,6 +10,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/test/simulated"
 )
@@ -31,8 +32,8 @@ func TestSilentClustersDelayNobody(t *testing.T) {
 	}
 	for _, app := range apps {
 		want := int32(len(app.Spec.Components) * len(answering()))
-		eventually(t, app.Name+" is healthy where somebody answers", func() string {
-			must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
+		testkit.Until(t, patience, app.Name+" is healthy where somebody answers", func() string {
+			testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 			if app.Status.Counts.Healthy != want {
 				return pretty(app.Status.Counts)
 			}
@@ -46,10 +47,10 @@ func TestSilentClustersDelayNobody(t *testing.T) {
 func loseSightOf(t *testing.T, name string) {
 	t.Helper()
 	cluster := &clusterv1.ManagedCluster{}
-	must(t, shared.client.Get(t.Context(), client.ObjectKey{Name: name}, cluster))
+	testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKey{Name: name}, cluster))
 	before := cluster.DeepCopy()
 	meta.SetStatusCondition(&cluster.Status.Conditions, metav1.Condition{
 		Type: clusterv1.ManagedClusterConditionAvailable, Status: metav1.ConditionUnknown, Reason: "ManagedClusterLeaseUpdateStopped",
 	})
-	must(t, shared.client.Status().Patch(t.Context(), cluster, client.MergeFrom(before)))
+	testkit.Must(t, shared.client.Status().Patch(t.Context(), cluster, client.MergeFrom(before)))
 }

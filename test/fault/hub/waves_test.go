@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/test/gate"
 )
@@ -47,7 +48,7 @@ func TestALeaderIsKilledInTheMiddleOfAWave(t *testing.T) {
 	app.Spec.Placement.RolloutStrategy = &clusterv1alpha1.RolloutStrategy{
 		Type: clusterv1alpha1.Progressive, Progressive: &clusterv1alpha1.RolloutProgressive{MaxConcurrency: intstr.FromInt32(wave)},
 	}
-	must(t, shared.client.Patch(t.Context(), app, client.MergeFrom(before)))
+	testkit.Must(t, shared.client.Patch(t.Context(), app, client.MergeFrom(before)))
 	select {
 	case <-leader.Done():
 	case <-time.After(patience):

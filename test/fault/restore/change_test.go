@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -29,14 +30,14 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 	r.team("changeorder promote more --to dev")
 	r.await("the change runs", r.hasMemory("128Mi"), r.isReady("shop", true))
 	before, err := r.deployment()
-	r.must(err)
+	testkit.Must(r.t, err)
 
 	restore()
 	window := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: "restored"}}
 	window.Spec.Reason = "the hub was restored from a backup"
-	r.must(r.hubClient.Create(ctx, window))
+	testkit.Must(r.t, r.hubClient.Create(ctx, window))
 	// 1. Delete the order, which has ended since.
-	r.must(r.hubClient.Delete(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "more"}}))
+	testkit.Must(r.t, r.hubClient.Delete(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "more"}}))
 	// 2. List what it has published.
 	r.await("the hub finds the revision in git", func() string {
 		found := &packagev1alpha1.PackageRevisionList{}
@@ -49,7 +50,7 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 	// 3. Publish a copy.
 	r.team("pkg upgrade shop.shop-dev.v2 --from shop.shop.v2 --to shop.shop.v2 --workspace copy", "pkg propose shop.shop-dev.copy", "pkg approve shop.shop-dev.copy")
 	// 4. Delete the window, and sign again after the release.
-	r.must(r.hubClient.Delete(ctx, window))
+	testkit.Must(r.t, r.hubClient.Delete(ctx, window))
 	r.await("the Space releases the copy", func() string {
 		space := &changev1alpha1.Space{}
 		err := r.hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "shop-dev"}, space)
@@ -80,11 +81,11 @@ func (r *restored) team(commands ...string) {
 // createSpaces publishes a base, a variant for dev and a workflow in git.
 func (r *restored) createSpaces() {
 	server, err := gitserver.Start(r.t.Context(), r.t.TempDir(), "", "")
-	r.must(err)
-	r.t.Cleanup(func() { r.must(server.Stop()) })
+	testkit.Must(r.t, err)
+	r.t.Cleanup(func() { testkit.Must(r.t, server.Stop()) })
 	url, err := server.Create(r.t.Context(), "shop")
-	r.must(err)
-	r.must(r.hubClient.Create(r.t.Context(), &packagev1alpha1.Repository{
+	testkit.Must(r.t, err)
+	testkit.Must(r.t, r.hubClient.Create(r.t.Context(), &packagev1alpha1.Repository{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop"},
 		Spec:       packagev1alpha1.RepositorySpec{Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url}},
 	}))
@@ -116,10 +117,10 @@ func (r *restored) publish(draft, dir string) {
 // edited returns a copy of an example package with one file changed.
 func (r *restored) edited(example, file string, edit func([]byte) []byte) (dir string) {
 	dir = r.t.TempDir()
-	r.must(os.CopyFS(dir, os.DirFS(examples+example)))
+	testkit.Must(r.t, os.CopyFS(dir, os.DirFS(examples+example)))
 	text, err := os.ReadFile(filepath.Join(dir, file))
-	r.must(err)
-	r.must(os.WriteFile(filepath.Join(dir, file), edit(text), 0o644))
+	testkit.Must(r.t, err)
+	testkit.Must(r.t, os.WriteFile(filepath.Join(dir, file), edit(text), 0o644))
 	return dir
 }
 

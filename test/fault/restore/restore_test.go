@@ -24,6 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
 	"wheelwright.dev/wheelwright/fleet/testplane"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/test/simulated"
@@ -123,15 +124,15 @@ func newRestored(t *testing.T) *restored {
 		PollInterval: time.Second, HubFlags: []string{"--insecure-git"},
 	})
 	r := &restored{t: t, fleet: running}
-	r.must(err)
+	testkit.Must(r.t, err)
 	stop := sync.OnceValue(func() error { return errors.Join(running.Err(), running.Stop(context.Background())) })
 	stops.Store(t.Name(), stop)
-	t.Cleanup(func() { r.must(stop()) })
+	t.Cleanup(func() { testkit.Must(r.t, stop()) })
 	r.hubClient, err = simulated.NewClient(r.fleet.Hub().Config)
-	r.must(err)
+	testkit.Must(r.t, err)
 	r.spokeClient, err = simulated.NewClient(r.fleet.Spokes()[0].Config)
-	r.must(err)
-	r.must(simulated.PrepareHub(t.Context(), r.hubClient, namespace))
+	testkit.Must(r.t, err)
+	testkit.Must(r.t, simulated.PrepareHub(t.Context(), r.hubClient, namespace))
 	return r
 }
 
@@ -147,18 +148,11 @@ func (r *restored) wheel(args ...string) {
 	}
 }
 
-func (r *restored) must(err error) {
-	r.t.Helper()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-}
-
 // await waits until nothing is missing of several things.
 func (r *restored) await(what string, missing ...func() string) {
 	r.t.Helper()
 	for _, one := range missing {
-		if left := testplane.Await(patience, one); left != "" {
+		if left := testkit.Await(patience, one); left != "" {
 			r.t.Fatalf("waited %s until %s: %s", patience, what, left)
 		}
 	}
@@ -176,16 +170,16 @@ spec:
   components: [{name: web, type: webservice, properties: {image: "registry.example/web:1", config: {value: "%s"}}}]
 `, namespace, name, cluster, value)
 	object := &corev1alpha1.Application{}
-	r.must(yaml.UnmarshalStrict([]byte(app), object))
+	testkit.Must(r.t, yaml.UnmarshalStrict([]byte(app), object))
 	content, err := yaml.YAMLToJSON([]byte(app))
-	r.must(err)
-	r.must(r.hubClient.Patch(r.t.Context(), object, client.RawPatch(client.Apply.Type(), content), client.FieldOwner("person"), client.ForceOwnership))
+	testkit.Must(r.t, err)
+	testkit.Must(r.t, r.hubClient.Patch(r.t.Context(), object, client.RawPatch(client.Apply.Type(), content), client.FieldOwner("person"), client.ForceOwnership))
 }
 
 func (r *restored) component(app string) *corev1alpha1.Component {
 	r.t.Helper()
 	found := &corev1alpha1.Component{}
-	r.must(r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app + "-web"}, found))
+	testkit.Must(r.t, r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app + "-web"}, found))
 	return found
 }
 
