@@ -23,6 +23,7 @@ func TestControlPlane(t *testing.T) {
 	client := testClient(t, c)
 	t.Run("Deployment becomes available", func(t *testing.T) { deployAndAwait(t, client, "web") })
 	t.Run("Job completes", func(t *testing.T) { runJob(t, client) })
+	t.Run("LoadBalancer gets an address", func(t *testing.T) { assignAddresses(t, client) })
 	t.Run("namespace is deleted with what is in it", func(t *testing.T) { deleteNamespace(t, client) })
 	t.Run("owned object is collected", func(t *testing.T) { collectOwned(t, client) })
 	t.Run("token has the rights of its account only", func(t *testing.T) { useToken(t, c, client) })

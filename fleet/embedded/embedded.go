@@ -1,7 +1,7 @@
 // Package embedded runs whole Kubernetes control planes as processes on loopback: etcd,
 // kube-apiserver, kube-controller-manager and kube-scheduler as Kubernetes ships them, with
 // TLS, RBAC and ServiceAccount tokens, and kwok in the place of the nodes. Deployments become
-// available and Jobs complete there, though no container is ever run.
+// available, Jobs complete and LoadBalancers get an address there, though no container is ever run.
 //
 // The data of a control plane is thrown away with it.
 package embedded

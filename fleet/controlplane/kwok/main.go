@@ -1,6 +1,6 @@
 // Command kwok plays the nodes of a control plane, as kwok's own program does, but brings its stages along. Stages are the rules by which kwok
 // moves nodes and pods from one state to the next, and kwok refuses to start without any; those of the "fast" set make a node Ready, a pod
-// Running and a Job's pod Succeeded at once.
+// Running and a Job's pod Succeeded at once. It also assigns addresses to Services of type LoadBalancer.
 package main
 
 import (
@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 	nodefast "sigs.k8s.io/kwok/kustomize/stage/node/fast"
 	nodeheartbeat "sigs.k8s.io/kwok/kustomize/stage/node/heartbeat"
@@ -44,6 +45,9 @@ func run() error {
 	}
 	command := kwok.NewCommand(ctx)
 	command.PersistentFlags().AddFlagSet(flags)
+	command.PreRunE = func(*cobra.Command, []string) error {
+		return startLoadBalancers(ctx, command.Flag("kubeconfig").Value.String())
+	}
 	return command.ExecuteContext(ctx)
 }
 
