@@ -5,12 +5,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
+
+// problem is what is wrong with a spec.
+type problem = variants.Problem
 
 // accepted is what the clusters of an Application are to have.
 type accepted struct {
@@ -20,16 +26,16 @@ type accepted struct {
 	// components and contents are what every cluster gets, unless variants is set. Only their names matter then.
 	components []corev1alpha1.ApplicationComponent
 	contents   map[string]*dispatch.Content
-	variants   *variantBuilder
+	variants   *variants.Builder
 }
 
-func (a *accepted) build(builder *variantBuilder) (err error) {
-	app := builder.uniform()
+func (a *accepted) build(builder *variants.Builder) (err error) {
+	app := builder.Uniform()
 	if app == nil {
-		app, a.variants = builder.app, builder
+		app, a.variants = builder.App, builder
 	}
 	a.components = app.Spec.Components
-	a.contents, err = contents(app, builder.found)
+	a.contents, err = variants.Contents(app, builder.Found)
 	return err
 }
 
@@ -42,13 +48,13 @@ func (r *Reconciler) accept(
 	if known.build.isOf(app) {
 		return known.build.accepted, nil, nil
 	}
-	resolved, problems := withParameters(app)
-	of, misnamed := newVariants(resolved)
+	resolved, problems := variants.WithParameters(app)
+	of, misnamed := variants.NewResolver(resolved)
 	held, unknown, err := r.reader().heldLocks(ctx, resolved)
 	if err != nil {
 		return accepted{}, nil, err
 	}
-	found, missing, err := r.reader().loadDefinitions(ctx, withAllTraits(resolved), held)
+	found, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(resolved), held)
 	if err != nil {
 		return accepted{}, nil, err
 	}
@@ -57,7 +63,7 @@ func (r *Reconciler) accept(
 		return accepted{}, nil, err
 	}
 	problems = slices.Concat(problems, misnamed, unknown, missing, unstored)
-	builder := newVariantBuilder(of, found, r.checker, r.now)
+	builder := variants.NewBuilder(of, found, r.checker, r.now)
 	if app.Status.AcceptedGeneration != app.Generation {
 		wrong, err := checkSpec(ctx, resolved, builder, len(problems) == 0, fleet, chosen)
 		if err != nil {
@@ -94,7 +100,7 @@ func (r reader) heldLocks(ctx context.Context, app *corev1alpha1.Application) (l
 	case !app.Spec.RefreshTime.Equal(app.Status.RefreshTime), app.Status.Rollout == nil:
 		return locks{}, nil, nil
 	}
-	last, err := r.revision(ctx, app, app.Status.Rollout.Revision)
+	last, err := revisions.Get(ctx, r.get, app, app.Status.Rollout.Revision)
 	if err != nil || last == nil {
 		return locks{}, nil, err
 	}
@@ -103,7 +109,7 @@ func (r reader) heldLocks(ctx context.Context, app *corev1alpha1.Application) (l
 }
 
 func (r reader) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) (locks, []problem, error) {
-	content, err := r.revision(ctx, app, *app.Spec.DefinitionRevision)
+	content, err := revisions.Get(ctx, r.get, app, *app.Spec.DefinitionRevision)
 	if err != nil {
 		return locks{}, nil, err
 	}
@@ -118,8 +124,9 @@ func (r reader) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) 
 	for i := range kept {
 		numbers[i] = fmt.Sprint(kept[i].Revision)
 	}
-	return locks{}, []problem{{condition.ReasonDefinitionNotFound, fmt.Sprintf("spec.definitionRevision is %d, but the stored revisions are %s",
-		*app.Spec.DefinitionRevision, rollout.Quoted(numbers))}}, nil
+	return locks{}, []problem{{Reason: condition.ReasonDefinitionNotFound, Message: fmt.Sprintf("spec.definitionRevision is %d, but the stored revisions are %s",
+			*app.Spec.DefinitionRevision, rollout.Quoted(numbers))}},
+		nil
 }
 
 // changedComponents are those that are new, or whose type, properties, content or traits are others than before.
@@ -130,21 +137,21 @@ func changedComponents(before, after *corev1alpha1.Application) []string {
 	}
 	was := map[string]string{}
 	for _, component := range before.Spec.Components {
-		was[componentName(before, component.Name)] = encode(withShortNames(before, component))
+		was[variants.ComponentName(before, component.Name)] = encode(variants.WithShortNames(before, component))
 	}
 	var changed []string
 	for _, component := range after.Spec.Components {
-		if was[componentName(after, component.Name)] != encode(withShortNames(after, component)) {
+		if was[variants.ComponentName(after, component.Name)] != encode(variants.WithShortNames(after, component)) {
 			changed = append(changed, component.Name)
 		}
 	}
 	return changed
 }
 
-func checkSpec(ctx context.Context, app *corev1alpha1.Application, builder *variantBuilder, loaded bool, fleet rollout.Fleet, chosen rollout.Selection) ([]problem, error) {
-	more := append(checkDependencies(app), checkNames(app)...)
+func checkSpec(ctx context.Context, app *corev1alpha1.Application, builder *variants.Builder, loaded bool, fleet rollout.Fleet, chosen rollout.Selection) ([]problem, error) {
+	more := append(variants.CheckDependencies(app), variants.CheckNames(app)...)
 	if loaded {
-		wrong, err := builder.check(ctx, clustersOf(fleet, chosen.Clusters))
+		wrong, err := builder.Check(ctx, clustersOf(fleet, chosen.Clusters))
 		if err != nil {
 			return nil, err
 		}
@@ -154,4 +161,12 @@ func checkSpec(ctx context.Context, app *corev1alpha1.Application, builder *vari
 		more = append(more, problem(*misplaced))
 	}
 	return more, nil
+}
+
+// nextRetry is when a variant of a selected cluster is to be validated again, or zero.
+func (a *accepted) nextRetry() time.Time {
+	if a.variants == nil {
+		return time.Time{}
+	}
+	return a.variants.NextRetry()
 }

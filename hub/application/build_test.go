@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 	"wheelwright.dev/wheelwright/shared/sign"
@@ -37,11 +38,11 @@ func textProperties(t *testing.T, text string) *runtime.RawExtension {
 // built is what an Application's only component comes to.
 func built(t *testing.T, app *corev1alpha1.Application) *dispatch.Content {
 	t.Helper()
-	found := definitions{
-		components: map[string]definition.Definition{"web": definition.FromObject(componentDefinition("web", webSource))},
-		traits:     map[string]definition.Trait{"label": definition.FromTraitObject(traitDefinition("label", "", labelSource))},
+	found := variants.Definitions{
+		Components: map[string]definition.Definition{"web": definition.FromObject(componentDefinition("web", webSource))},
+		Traits:     map[string]definition.Trait{"label": definition.FromTraitObject(traitDefinition("label", "", labelSource))},
 	}
-	all, err := contents(app, map[string]definitions{"front": found})
+	all, err := variants.Contents(app, map[string]variants.Definitions{"front": found})
 	if err != nil {
 		t.Fatal(err)
 	}

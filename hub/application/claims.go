@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
 )
@@ -25,10 +26,10 @@ const claimsIndex = "readsClaimsOrAnnotations"
 func mayReadClaims(object client.Object) []string {
 	app := object.(*corev1alpha1.Application)
 	reads := app.Status.Rollback != nil // the spec does not show what is delivered
-	mentions := len(app.Spec.Overrides) > 0 || directive.MentionsCluster(rawProperties(app.Spec.Parameters))
+	mentions := len(app.Spec.Overrides) > 0 || directive.MentionsCluster(variants.RawProperties(app.Spec.Parameters))
 	for i := range app.Spec.Components {
-		_ = eachProperties(&app.Spec.Components[i], func(properties **runtime.RawExtension) error {
-			mentions = mentions || directive.MentionsCluster(rawProperties(*properties))
+		_ = variants.EachProperties(&app.Spec.Components[i], func(properties **runtime.RawExtension) error {
+			mentions = mentions || directive.MentionsCluster(variants.RawProperties(*properties))
 			return nil
 		})
 	}

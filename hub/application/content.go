@@ -2,7 +2,6 @@ package application
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -12,12 +11,11 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
-	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
-	"wheelwright.dev/wheelwright/shared/definition"
 )
 
 // missingRecheck is how soon missing chunks are looked for again. They are too large to be watched.
@@ -30,38 +28,20 @@ func (r *Reconciler) chunks() chunk.Store {
 // FitsInline reports whether each component fits into the limits of properties and of a ManifestWork. The Application must have all of
 // its definitions itself.
 func FitsInline(app *corev1alpha1.Application) (bool, error) {
-	found := map[string]definitions{}
+	found := map[string]variants.Definitions{}
 	for _, component := range app.Spec.Components {
-		if len(rawProperties(component.Properties)) > cue.MaxPropertiesBytes {
+		if len(variants.RawProperties(component.Properties)) > cue.MaxPropertiesBytes {
 			return false, nil
 		}
 		found[component.Name] = own(app)
 	}
-	built, err := contents(app, found)
-	return err == nil && len(checkSizes(app, built)) == 0, err
-}
-
-// inlineProperties checks how a component uses stored content, and returns the properties that its definition gets.
-func inlineProperties(component corev1alpha1.ApplicationComponent, def definition.Definition) ([]byte, error) {
-	properties := rawProperties(component.Properties)
-	isStored, hasObjects := false, component.Content != nil && component.Content.Format == corev1alpha1.ContentObjects
-	if def.Files["template.cue"] == rawmanifests.Template {
-		properties, isStored = rawmanifests.Inline(properties)
-	}
-	switch {
-	case isStored && !hasObjects:
-		return nil, errors.New("its objects are stored in chunks, but the field content is missing: update the hub's CRDs, and the client that wrote the Application")
-	case hasObjects && (!isStored || len(component.Traits) > 0):
-		return nil, errors.New("stored objects are applied unchanged, so the type, properties and traits cannot be edited: change the package instead")
-	case component.Content != nil:
-		return properties, chunk.CheckSize(component.Content.Size)
-	}
-	return properties, nil
+	built, err := variants.Contents(app, found)
+	return err == nil && len(variants.CheckSizes(app, built)) == 0, err
 }
 
 // checkStored refuses references to chunks that are not stored for this Application.
 func (r *Reconciler) checkStored(ctx context.Context, app *corev1alpha1.Application) ([]problem, error) {
-	digests := digestsOf(app.Spec.Components...)
+	digests := variants.DigestsOf(app.Spec.Components...)
 	if len(digests) == 0 {
 		return nil, nil
 	}
@@ -69,9 +49,11 @@ func (r *Reconciler) checkStored(ctx context.Context, app *corev1alpha1.Applicat
 	if err != nil || len(missing) == 0 {
 		return nil, err
 	}
-	return []problem{{condition.ReasonContentMissing, fmt.Sprintf(
-		"%d of %s, such as %s, are not stored for this Application: content cannot be copied from another one, so release its package with a Space",
-		len(missing), condition.Count(len(digests), "chunk"), chunk.ID(missing[0]))}}, nil
+	return []problem{{Reason: condition.ReasonContentMissing, Message: fmt.Sprintf(
+			"%d of %s, such as %s, are not stored for this Application: content cannot be copied from another one, so release its package with a Space",
+			len(missing), condition.Count(len(digests), "chunk"), chunk.ID(missing[0]))}},
+
+		nil
 }
 
 // collectChunks deletes the chunks that neither the live spec nor a stored revision refers to.
@@ -85,26 +67,16 @@ func (r *Reconciler) collectChunks(ctx context.Context, key client.ObjectKey) er
 		if err != nil {
 			return nil, err
 		}
-		digests := digestsOf(app.Spec.Components...)
+		digests := variants.DigestsOf(app.Spec.Components...)
 		for i := range kept {
 			revision, err := ReadRevision(&kept[i])
 			if err != nil {
 				return nil, err
 			}
-			digests = append(digests, digestsOf(revision.Components...)...)
+			digests = append(digests, variants.DigestsOf(revision.Components...)...)
 		}
 		return digests, nil
 	})
-}
-
-func digestsOf(components ...corev1alpha1.ApplicationComponent) []string {
-	var digests []string
-	for _, component := range components {
-		if component.Content != nil {
-			digests = append(digests, component.Content.Chunks...)
-		}
-	}
-	return digests
 }
 
 // parentOf returns the work that the work of a chunk belongs to, and any other work as it is.

@@ -11,7 +11,9 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
@@ -110,7 +112,7 @@ func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Applicatio
 	// 2. What they are to have. A new spec is accepted as a whole or not at all.
 	wanted, problems, err := r.accept(ctx, app, named, fleet, chosen)
 	if app.Status.AcceptedGeneration != app.Generation && apierror.IsRefusal(err) { // such as a quota on its revisions
-		return &outcome{rejected: &problem{condition.ReasonDispatchFailed, err.Error()}}, err
+		return &outcome{rejected: &problem{Reason: condition.ReasonDispatchFailed, Message: err.Error()}}, err
 	}
 	given, back := wanted, rollback{}
 	if err == nil && len(problems) == 0 {
@@ -121,7 +123,7 @@ func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Applicatio
 	}
 	if len(problems) > 0 {
 		r.engine.RestartSettling(app.UID)
-		all := summarize(problems)
+		all := variants.Summarize(problems)
 		refused := &outcome{rejected: &all}
 		if all.Reason == condition.ReasonContentMissing {
 			refused.deadline = r.now().Add(missingRecheck)
@@ -219,4 +221,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Applicat
 func significant(before, next corev1alpha1.ApplicationStatus) bool {
 	return before.ObservedGeneration != next.ObservedGeneration || before.AcceptedGeneration != next.AcceptedGeneration ||
 		owner.Differ(before.Conditions, next.Conditions)
+}
+
+func ownerOf(app *corev1alpha1.Application) dispatch.Owner {
+	return dispatch.Owner{Kind: ownerKind, Namespace: app.Namespace, Name: app.Name, UID: app.UID}
 }

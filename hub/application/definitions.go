@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -19,22 +21,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// definitions are what one component and its traits render with, by the type that they name.
-type definitions struct {
-	components map[string]definition.Definition
-	traits     map[string]definition.Trait
-	steps      map[string]definition.Definition
-	// healthRules are those of the hub.
-	healthRules []corev1alpha1.HealthRule
-}
-
 // maxComposed bounds the types of components that the definitions of one component may lead to.
 const maxComposed = 64
 
 // loadDefinitions returns, for each component, the definitions that held locks for it, and the hub's own where there is no lock. With them
 // come those of the components that they make. What cannot be loaded is a problem of the spec, not an error.
-func (r reader) loadDefinitions(ctx context.Context, app *corev1alpha1.Application, held locks) (map[string]definitions, []problem, error) {
-	found, known := map[string]definitions{}, map[string]definitions{}
+func (r reader) loadDefinitions(ctx context.Context, app *corev1alpha1.Application, held locks) (map[string]variants.Definitions, []problem, error) {
+	found, known := map[string]variants.Definitions{}, map[string]variants.Definitions{}
 	var problems []problem
 	for _, component := range app.Spec.Components {
 		of := loader{reader: r, namespace: app.Namespace, own: own(app), locks: held.of(component.Name)}
@@ -59,9 +52,9 @@ func (r reader) loadDefinitions(ctx context.Context, app *corev1alpha1.Applicati
 type loader struct {
 	reader
 	namespace string
-	own       definitions
+	own       variants.Definitions
 	locks     locks
-	found     definitions
+	found     variants.Definitions
 }
 
 // key is the same for components that render with the same definitions.
@@ -78,7 +71,7 @@ func (l *loader) key(component corev1alpha1.ApplicationComponent) string {
 }
 
 func (l *loader) load(ctx context.Context, component corev1alpha1.ApplicationComponent) ([]problem, error) {
-	l.found = definitions{components: map[string]definition.Definition{}, traits: map[string]definition.Trait{}, steps: map[string]definition.Definition{}}
+	l.found = variants.Definitions{Components: map[string]definition.Definition{}, Traits: map[string]definition.Trait{}, Steps: map[string]definition.Definition{}}
 	problems, err := l.loadType(ctx, component.Type)
 	if err != nil {
 		return nil, err
@@ -99,18 +92,19 @@ func (l *loader) load(ctx context.Context, component corev1alpha1.ApplicationCom
 
 // loadType loads the definition of a type, and those of its steps and of the components that it makes.
 func (l *loader) loadType(ctx context.Context, typ string) ([]problem, error) {
-	if _, done := l.found.components[typ]; done {
+	if _, done := l.found.Components[typ]; done {
 		return nil, nil
 	}
-	if len(l.found.components) >= maxComposed {
-		return []problem{{condition.ReasonTooLarge, fmt.Sprintf(
-			"its definitions include components of more than %d types: reduce the number of types", maxComposed)}}, nil
+	if len(l.found.Components) >= maxComposed {
+		return []problem{{Reason: condition.ReasonTooLarge, Message: fmt.Sprintf(
+				"its definitions include components of more than %d types: reduce the number of types", maxComposed)}},
+			nil
 	}
 	loaded, wrong, err := l.loadComponent(ctx, typ)
 	if err != nil || wrong != nil {
 		return problemsOf(wrong), err
 	}
-	l.found.components[typ] = loaded
+	l.found.Components[typ] = loaded
 	ofSteps, err := l.loadSteps(ctx, typ)
 	if err != nil {
 		return nil, err
@@ -120,14 +114,14 @@ func (l *loader) loadType(ctx context.Context, typ string) ([]problem, error) {
 }
 
 func (l *loader) loadTraitType(ctx context.Context, typ string) ([]problem, error) {
-	if _, done := l.found.traits[typ]; done {
+	if _, done := l.found.Traits[typ]; done {
 		return nil, nil
 	}
 	loaded, wrong, err := l.loadTrait(ctx, typ)
 	if err != nil || wrong != nil {
 		return problemsOf(wrong), err
 	}
-	l.found.traits[typ] = loaded
+	l.found.Traits[typ] = loaded
 	return l.loadComposed(ctx, loaded.Definition)
 }
 
@@ -164,12 +158,12 @@ func problemsOf(wrong *problem) []problem {
 func (l *loader) loadComponent(ctx context.Context, typ string) (definition.Definition, *problem, error) {
 	if lock := findLock(l.locks.components, typ); lock != nil {
 		snapshot := &corev1alpha1.DefinitionSnapshot{}
-		wrong, err := l.readLocked(ctx, l.namespace, lock, snapshot)
+		wrong, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
 		return definition.FromSnapshot(snapshot), wrong, err
 	}
 	object := &corev1alpha1.ComponentDefinition{}
 	reference, err := definition.ParseReference(typ)
-	if own, found := l.own.components[reference.ObjectName()]; found && err == nil {
+	if own, found := l.own.Components[reference.ObjectName()]; found && err == nil {
 		return own, checkLine("ComponentDefinition", reference, own), nil
 	}
 	reference, wrong, err := l.readLive(ctx, "ComponentDefinition", typ, object)
@@ -183,12 +177,12 @@ func (l *loader) loadComponent(ctx context.Context, typ string) (definition.Defi
 func (l *loader) loadTrait(ctx context.Context, typ string) (definition.Trait, *problem, error) {
 	if lock := findLock(l.locks.traits, typ); lock != nil {
 		snapshot := corev1alpha1.TraitSnapshot{}
-		wrong, err := l.readLocked(ctx, l.namespace, lock, &snapshot)
+		wrong, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, &snapshot)
 		return definition.FromTraitSnapshot(snapshot), wrong, err
 	}
 	object := &corev1alpha1.TraitDefinition{}
 	reference, err := definition.ParseReference(typ)
-	if own, found := l.own.traits[reference.ObjectName()]; found && err == nil {
+	if own, found := l.own.Traits[reference.ObjectName()]; found && err == nil {
 		return own, checkLine("TraitDefinition", reference, own.Definition), nil
 	}
 	reference, wrong, err := l.readLive(ctx, "TraitDefinition", typ, object)
@@ -203,7 +197,7 @@ func (l *loader) loadTrait(ctx context.Context, typ string) (definition.Trait, *
 func (r reader) readLive(ctx context.Context, kind, typ string, object client.Object) (definition.Reference, *problem, error) {
 	reference, err := definition.ParseReference(typ)
 	if err != nil {
-		return reference, &problem{condition.ReasonDefinitionNotFound, err.Error()}, nil
+		return reference, &problem{Reason: condition.ReasonDefinitionNotFound, Message: err.Error()}, nil
 	}
 	err = r.get(ctx, types.NamespacedName{Name: reference.ObjectName()}, object)
 	if apierrors.IsNotFound(err) {
@@ -223,8 +217,9 @@ func checkLine(kind string, reference definition.Reference, loaded definition.De
 	if reference.Line == "" || loaded.APIVersion == reference.Line {
 		return nil
 	}
-	return &problem{condition.ReasonDefinitionNotFound, fmt.Sprintf(
+	return &problem{Reason: condition.ReasonDefinitionNotFound, Message: fmt.Sprintf(
 		"%s %s is of API line %s, not %s", kind, loaded.Name, loaded.APIVersion, reference.Line)}
+
 }
 
 // unknownDefinition names what there is instead, so that a typo explains itself.
@@ -244,7 +239,9 @@ func (r reader) unknownDefinition(ctx context.Context, kind string, reference de
 	if err != nil {
 		return nil, fmt.Errorf("listing %ss: %w", kind, err)
 	}
-	return &problem{condition.ReasonDefinitionNotFound, fmt.Sprintf(
-		"%s %s does not exist on the hub; existing ones are %s; built-in types are %s",
-		kind, reference.ObjectName(), rollout.Quoted(names), strings.Join(builtIn, ", "))}, nil
+	return &problem{Reason: condition.ReasonDefinitionNotFound, Message: fmt.Sprintf(
+			"%s %s does not exist on the hub; existing ones are %s; built-in types are %s",
+			kind, reference.ObjectName(), rollout.Quoted(names), strings.Join(builtIn, ", "))},
+
+		nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -106,7 +107,7 @@ func (r *Reconciler) unexplained(ctx context.Context, app *corev1alpha1.Applicat
 }
 
 func queryOf(app *corev1alpha1.Application, reading corev1alpha1.ComponentReading) ocm.CauseQuery {
-	return ocm.CauseQuery{Cluster: reading.Cluster, Component: componentName(app, reading.Component), Revision: reading.Revision}
+	return ocm.CauseQuery{Cluster: reading.Cluster, Component: variants.ComponentName(app, reading.Component), Revision: reading.Revision}
 }
 
 // dueTimes starts the delay of new candidates, and forgets those that have recovered.

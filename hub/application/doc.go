@@ -5,10 +5,10 @@
 // Which file to open:
 //
 //   - the reconcile, step by step: controller.go; what wakes it: setup.go
-//   - is the spec valid, and what does it become: accept.go; check.go and open.go ask what a spoke would refuse, problems.go words it
+//   - accepting a spec: accept.go; hub/internal/variants validates it and builds the content of works
 //   - definitions: definitions.go finds them, locks.go keeps them until the spec changes, own.go has those of an Application itself, newer.go and refresh.go are about newer ones
-//   - the content of works: build.go; remembered.go keeps it between reconciles, history.go keeps that of former revisions
+//   - former revisions: history.go rebuilds them, and hub/internal/revisions stores them; remembered.go has the caches between reconciles
 //   - removal: removal.go has the protection and the status, retirement.go takes an Application off all of its clusters
 //   - status: status.go, and progress.go for the rollout
-//   - a change on a single cluster, without a look at all others: look.go
+//   - a change on a single cluster, without reading all others: incremental.go
 package application

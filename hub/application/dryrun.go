@@ -6,6 +6,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -39,26 +40,26 @@ func DryRun(ctx context.Context, scratch client.Client, checker Checker, app *co
 		return nil, err
 	}
 	if len(problems) > 0 {
-		return &Planned{Refused: summarize(problems).Message}, nil
+		return &Planned{Refused: variants.Summarize(problems).Message}, nil
 	}
 	planned := &Planned{Fleet: fleet, Members: chosen.Members()}
 	if chosen.Problem != nil {
 		planned.NoClusters = chosen.Problem.Message
 	}
-	built, uniform := map[string]*variant{}, &variant{objects: r.newPlan(app, wanted).Objects}
+	built, uniform := map[string]*variants.Variant{}, &variants.Variant{Objects: r.newPlan(app, wanted).Objects}
 	for i := range planned.Members {
 		member, gets := &planned.Members[i], uniform
 		if wanted.variants != nil {
-			in := wanted.variants.inputsOf(fleet.Clusters[member.Cluster])
-			key := in.key()
+			in := wanted.variants.InputsOf(fleet.Clusters[member.Cluster])
+			key := in.Key()
 			if built[key] == nil {
-				if built[key], err = wanted.variants.variant(ctx, in); err != nil {
+				if built[key], err = wanted.variants.Variant(ctx, in); err != nil {
 					return nil, err
 				}
 			}
 			gets = built[key]
 		}
-		member.Objects, member.Blocked = gets.objects, (*rollout.Problem)(gets.blocked)
+		member.Objects, member.Blocked = gets.Objects, (*rollout.Problem)(gets.Blocked)
 	}
 	return planned, nil
 }

@@ -9,30 +9,32 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // formerVariants is a stored revision whose clusters differ. Its variants are rebuilt when a cluster keeps one.
 type formerVariants struct {
-	*variantBuilder
+	*variants.Builder
 	rebuild func(*corev1alpha1.Application) (rebuilt, error)
 	// kept are the rebuilt variants, by the key of their inputs.
 	kept map[string]rebuilt
 }
 
 // of returns nothing for inputs that cannot be resolved.
-func (f *formerVariants) of(one entry) (rebuilt, error) {
-	if known, found := f.kept[one.key]; found {
+func (f *formerVariants) of(one revisions.Entry) (rebuilt, error) {
+	if known, found := f.kept[one.Key]; found {
 		return known, nil
 	}
-	app, wrong := f.resolve(one.inputs)
+	app, wrong := f.Resolve(one.Inputs)
 	if wrong != nil {
 		return rebuilt{}, nil
 	}
 	made, err := f.rebuild(app)
 	if err == nil {
-		f.kept[one.key] = made
+		f.kept[one.Key] = made
 	}
 	return made, err
 }
@@ -51,12 +53,12 @@ func (r *Reconciler) formerOn(
 	}
 	for _, work := range works {
 		from := rebuilt{contents: shared.Contents, protected: shared.Protected}
-		if one, revision, known := stored.of(work); known && varying[revision] != nil {
+		if one, revision, known := stored.Of(work); known && varying[revision] != nil {
 			if from, err = varying[revision].of(one); err != nil {
 				return rollout.Former{}, err
 			}
 			if strconv.FormatInt(revision, 10) == shared.Stable {
-				found.Objects, found.Variant = from.objects, one.variant()
+				found.Objects, found.Variant = from.objects, one.Variant()
 			}
 		}
 		key := [2]string{work.Name, work.Annotations[dispatch.ContentHashAnnotation]}
@@ -81,14 +83,14 @@ func (r *Reconciler) forJoining(
 	if err := r.hubClient.Get(ctx, client.ObjectKey{Name: name}, cluster); err != nil {
 		return nil, "", client.IgnoreNotFound(fmt.Errorf("reading ManagedCluster %s: %w", name, err))
 	}
-	in := of.inputsOf(cluster)
-	if checked, err := of.variant(ctx, in); err != nil || checked.blocked != nil {
+	in := of.InputsOf(cluster)
+	if checked, err := of.Variant(ctx, in); err != nil || checked.Blocked != nil {
 		return nil, "", err
 	}
-	entries, err := r.record(ctx, app, revision, map[string]inputs{name: in})
+	entries, err := r.record(ctx, app, revision, map[string]variants.Inputs{name: in})
 	if err != nil {
 		return nil, "", err
 	}
 	made, err := of.of(entries[name])
-	return made.objects, entries[name].variant(), err
+	return made.objects, entries[name].Variant(), err
 }

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
 	"wheelwright.dev/wheelwright/internal/component/assessment"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -47,11 +48,11 @@ func (l *loader) loadHealthRules(ctx context.Context) (*problem, error) {
 	switch {
 	case len(l.locks.healthRules) > 0:
 		var snapshot healthRulesSnapshot
-		missing, err := l.readLocked(ctx, l.namespace, &l.locks.healthRules[0], &snapshot)
-		l.found.healthRules = snapshot.Rules
+		missing, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, &l.locks.healthRules[0], &snapshot)
+		l.found.HealthRules = snapshot.Rules
 		return missing, err
 	case len(l.locks.components) == 0:
-		l.found.healthRules = l.healthRules
+		l.found.HealthRules = l.healthRules
 	}
 	return nil, nil
 }

@@ -1,133 +1,56 @@
 package application
 
 import (
-	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
+// Labels of the ControllerRevisions of an Application.
 const (
-	// RevisionLabel marks the ControllerRevisions that hold an ApplicationRevision.
-	RevisionLabel = "core.wheelwright.dev/application-revision"
-	// contentAnnotation has the hash of what such a one holds, by which the next one is told from it.
-	contentAnnotation = "core.wheelwright.dev/content-hash"
-	// defaultHistoryLimit is for Applications from before there was a limit.
-	defaultHistoryLimit = 10
+	// ApplicationUIDLabel marks all of them: those that hold its former revisions, and those that hold the definitions which they have locked.
+	ApplicationUIDLabel = revisions.UIDLabel
+	// RevisionLabel marks those that hold an ApplicationRevision.
+	RevisionLabel = revisions.NumberLabel
 )
+
+// defaultHistoryLimit is for Applications from before there was a limit.
+const defaultHistoryLimit = 10
 
 // History lists the revisions of an Application that are kept, the oldest first.
 func History(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Application) ([]appsv1.ControllerRevision, error) {
-	list := &appsv1.ControllerRevisionList{}
-	err := hubReader.List(ctx, list, client.InNamespace(app.Namespace),
-		client.MatchingLabels{ApplicationUIDLabel: string(app.UID)}, client.HasLabels{RevisionLabel})
-	if err != nil {
-		return nil, fmt.Errorf("listing the revisions of Application %s/%s: %w", app.Namespace, app.Name, err)
-	}
-	slices.SortFunc(list.Items, func(a, b appsv1.ControllerRevision) int { return cmp.Compare(a.Revision, b.Revision) })
-	return list.Items, nil
+	return revisions.List(ctx, hubReader, app)
 }
 
 // ReadRevision decodes what a revision holds.
 func ReadRevision(of *appsv1.ControllerRevision) (*corev1alpha1.ApplicationRevision, error) {
-	content := &corev1alpha1.ApplicationRevision{}
-	if err := json.Unmarshal(of.Data.Raw, content); err != nil {
-		return nil, fmt.Errorf("decoding ControllerRevision %s/%s: %w", of.Namespace, of.Name, err)
-	}
-	return content, nil
+	return revisions.Decode(of)
 }
 
 // keepRevision keeps what is accepted, and returns its number. What differs from the revision before in its placement alone is the same
 // one. The account is the one that the spec names, since the hub's default may be another one soon.
 func (r *Reconciler) keepRevision(ctx context.Context, app *corev1alpha1.Application, account string, locked locks) (int64, error) {
-	last := int64(0)
-	if app.Status.Rollout != nil {
-		last = app.Status.Rollout.Revision
-		if app.Status.AcceptedGeneration == app.Generation {
-			return last, nil
-		}
-	}
-	raw, err := json.Marshal(corev1alpha1.ApplicationRevision{
-		Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, ServiceAccountName: account, Secrets: secretNames(app),
+	return r.store().Keep(ctx, app, &corev1alpha1.ApplicationRevision{
+		Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, ServiceAccountName: account, Secrets: variants.SecretNames(app),
 		DefinitionLocks: locked.components, TraitLocks: locked.traits, StepLocks: locked.steps, HealthRuleLocks: locked.healthRules,
 	})
-	if err != nil {
-		return 0, fmt.Errorf("encoding the components of Application %s/%s: %w", app.Namespace, app.Name, err)
-	}
-	hash := fmt.Sprintf("%x", sha256.Sum256(raw))
-	kept, err := History(ctx, r.hubClient, app)
-	if err != nil {
-		return 0, err
-	}
-	for _, revision := range kept {
-		if revision.Revision >= last && revision.Annotations[contentAnnotation] == hash {
-			return revision.Revision, nil
-		}
-		last = max(last, revision.Revision)
-	}
-	return last + 1, r.createRevision(ctx, app, last+1, raw, hash)
 }
 
-// revisionName is another one for an Application that is made anew under the same name, since it may meet the revisions of the former one.
-func revisionName(app *corev1alpha1.Application, number int64) string {
-	life := sha256.Sum256([]byte(app.UID))
-	return fmt.Sprintf("%s-%x-%d", app.Name, life[:5], number)
-}
-
-func (r *Reconciler) createRevision(ctx context.Context, app *corev1alpha1.Application, number int64, raw []byte, hash string) error {
-	revision := &appsv1.ControllerRevision{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: app.Namespace, Name: revisionName(app, number),
-			Labels:          map[string]string{ApplicationUIDLabel: string(app.UID), RevisionLabel: fmt.Sprint(number)},
-			Annotations:     map[string]string{contentAnnotation: hash},
-			OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(app, corev1alpha1.GroupVersion.WithKind("Application"))},
-		},
-		Data: runtime.RawExtension{Raw: raw}, Revision: number,
-	}
-	err := r.hubClient.Create(ctx, revision)
-	if apierrors.IsAlreadyExists(err) {
-		// The cache may not have heard of our own creation yet.
-		err = r.hubReader.Get(ctx, client.ObjectKeyFromObject(revision), revision)
-		if err == nil && revision.Annotations[contentAnnotation] != hash {
-			err = apierrors.NewConflict(appsv1.Resource("controllerrevisions"), revision.Name, fmt.Errorf("it holds another revision"))
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("keeping revision %d of Application %s/%s: %w", number, app.Namespace, app.Name, err)
-	}
-	return nil
-}
-
-// revision reads what an Application was at one of its revisions, or gives nil where that is not kept.
-func (r reader) revision(ctx context.Context, app *corev1alpha1.Application, number int64) (*corev1alpha1.ApplicationRevision, error) {
-	revision := &appsv1.ControllerRevision{}
-	key := types.NamespacedName{Namespace: app.Namespace, Name: revisionName(app, number)}
-	err := r.get(ctx, key, revision)
-	if apierrors.IsNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("reading revision %d of Application %s/%s: %w", number, app.Namespace, app.Name, err)
-	}
-	return ReadRevision(revision)
+func (r *Reconciler) store() revisions.Store {
+	return revisions.Store{HubClient: r.hubClient, HubReader: r.hubReader}
 }
 
 // withRevision is an Application with the components and Secrets of one of its revisions.
@@ -138,7 +61,7 @@ func withRevision(app *corev1alpha1.Application, content *corev1alpha1.Applicati
 	for _, name := range content.Secrets {
 		former.Spec.Secrets = append(former.Spec.Secrets, corev1alpha1.SecretReference{Name: name})
 	}
-	former, _ = withParameters(former) // it was accepted
+	former, _ = variants.WithParameters(former) // it was accepted
 	return former
 }
 
@@ -150,11 +73,11 @@ func hasComponentsOf(app *corev1alpha1.Application, content *corev1alpha1.Applic
 }
 
 // builderOf loads a stored revision with its definitions.
-func (r *Reconciler) builderOf(ctx context.Context, app *corev1alpha1.Application, content *corev1alpha1.ApplicationRevision) (*variantBuilder, []problem, error) {
+func (r *Reconciler) builderOf(ctx context.Context, app *corev1alpha1.Application, content *corev1alpha1.ApplicationRevision) (*variants.Builder, []problem, error) {
 	former := withRevision(app, content)
-	of, misnamed := newVariants(former)
-	found, missing, err := r.reader().loadDefinitions(ctx, withAllTraits(former), locksOfRevision(content))
-	return newVariantBuilder(of, found, r.checker, r.now), append(misnamed, missing...), err
+	of, misnamed := variants.NewResolver(former)
+	found, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(former), locksOfRevision(content))
+	return variants.NewBuilder(of, found, r.checker, r.now), append(misnamed, missing...), err
 }
 
 // rebuilt is a former revision.
@@ -187,14 +110,14 @@ func (r *Reconciler) former(ctx context.Context, app *corev1alpha1.Application) 
 		return found, err
 	}
 	present, defaults := acting.Spec.ServiceAccountName, works.ValuesOf(defaultAccountAnnotation)
-	wasProtected := works.ValuesOf(protectedAnnotation).Has("true")
-	if isProtected(app) {
+	wasProtected := works.ValuesOf(variants.ProtectedAnnotation).Has("true")
+	if variants.IsProtected(app) {
 		found.Protected = rollout.Contents{}
 	}
 	known, all := r.memory.Of(app.UID), make(map[string]rebuilt, len(kept))
 	varying, written := map[int64]*formerVariants{}, works.Revisions()
 	for i := range kept {
-		key := strings.Join(append([]string{kept[i].Name, app.Spec.ServiceAccountName, present, fmt.Sprint(isProtected(app), wasProtected)}, sets.List(defaults)...), "/")
+		key := strings.Join(append([]string{kept[i].Name, app.Spec.ServiceAccountName, present, fmt.Sprint(variants.IsProtected(app), wasProtected)}, sets.List(defaults)...), "/")
 		built, there := known.formers[key]
 		if !there {
 			if built, err = r.rebuild(ctx, app, &kept[i], present, defaults, wasProtected); err != nil {
@@ -237,9 +160,9 @@ func (r *Reconciler) rebuild(
 		return rebuilt{}, err
 	}
 	rebuild := func(former *corev1alpha1.Application) (rebuilt, error) {
-		return r.rebuildVariant(app, former, builder.found, content.ServiceAccountName, present, defaults, wasProtected)
+		return r.rebuildVariant(app, former, builder.Found, content.ServiceAccountName, present, defaults, wasProtected)
 	}
-	if same := builder.uniform(); same != nil {
+	if same := builder.Uniform(); same != nil {
 		return rebuild(same)
 	}
 	return rebuilt{variants: &formerVariants{builder, rebuild, map[string]rebuilt{}}}, nil
@@ -247,12 +170,12 @@ func (r *Reconciler) rebuild(
 
 // rebuildVariant is rebuild for former, the Application as some clusters got it. named is the account that its revision names.
 func (r *Reconciler) rebuildVariant(
-	app, former *corev1alpha1.Application, found map[string]definitions, named, present string, defaults sets.Set[string], wasProtected bool,
+	app, former *corev1alpha1.Application, found map[string]variants.Definitions, named, present string, defaults sets.Set[string], wasProtected bool,
 ) (rebuilt, error) {
 	own, accounts := app.Spec.ServiceAccountName, defaults.Union(sets.New("", r.defaultAccount, named))
 	plain, err := withEachAccount(former, found, accounts, false)
 	var protected map[string][]rollout.Object
-	if err == nil && (wasProtected || isProtected(app)) {
+	if err == nil && (wasProtected || variants.IsProtected(app)) {
 		protected, err = withEachAccount(former, found, accounts, true)
 	}
 	if err != nil {
@@ -270,7 +193,7 @@ func (r *Reconciler) rebuildVariant(
 	made, as := rebuilt{contents: rollout.Contents{}}, plain
 	replace(made.contents, plain, plain)
 	replace(made.contents, protected, protected)
-	if isProtected(app) {
+	if variants.IsProtected(app) {
 		made.protected, as = maps.Clone(made.contents), protected
 		replace(made.protected, plain, protected)
 	}
@@ -283,17 +206,17 @@ func (r *Reconciler) rebuildVariant(
 
 // withEachAccount builds the objects of an Application by account.
 func withEachAccount(
-	app *corev1alpha1.Application, found map[string]definitions, accounts sets.Set[string], protected bool,
+	app *corev1alpha1.Application, found map[string]variants.Definitions, accounts sets.Set[string], protected bool,
 ) (map[string][]rollout.Object, error) {
 	as := make(map[string][]rollout.Object, len(accounts))
 	for account := range accounts {
-		app := withComponents(app, app.Spec.Components)
+		app := variants.WithComponents(app, app.Spec.Components)
 		app.Spec.ServiceAccountName, app.Spec.DeletionProtection = account, &protected
-		built, err := contents(app, found)
+		built, err := variants.Contents(app, found)
 		if err != nil {
 			return nil, err
 		}
-		as[account], _ = rollout.Order(objects(app, built))
+		as[account], _ = rollout.Order(variants.Objects(app, built))
 	}
 	return as, nil
 }
@@ -340,7 +263,7 @@ func (r *Reconciler) dropFormer(ctx context.Context, app *corev1alpha1.Applicati
 		if err != nil {
 			return err
 		}
-		used.Insert(kept[i].Name, valuesOf(kept[i].Labels[RevisionLabel]))
+		used.Insert(revisions.Names(&kept[i])...)
 		for _, lock := range locksOfRevision(content).all() {
 			used.Insert(lock.RevisionName)
 		}
@@ -348,23 +271,10 @@ func (r *Reconciler) dropFormer(ctx context.Context, app *corev1alpha1.Applicati
 	return r.drop(ctx, app, used)
 }
 
-// valuesOf stands for all records of a revision's cluster values, among the names of ControllerRevisions.
-func valuesOf(revision string) string { return "values of " + revision }
-
-// drop deletes the ControllerRevisions of an Application that are not used. One that the cache has not heard of is dropped next time.
+// drop deletes the ControllerRevisions of an Application that are not used, and the chunks that only these referred to.
 func (r *Reconciler) drop(ctx context.Context, app *corev1alpha1.Application, used sets.Set[string]) error {
-	list := &appsv1.ControllerRevisionList{}
-	err := r.hubClient.List(ctx, list, client.InNamespace(app.Namespace), client.MatchingLabels{ApplicationUIDLabel: string(app.UID)})
-	if err != nil {
-		return fmt.Errorf("listing the ControllerRevisions of Application %s/%s: %w", app.Namespace, app.Name, err)
-	}
-	for i := range list.Items {
-		if used.Has(list.Items[i].Name) || used.Has(valuesOf(list.Items[i].Labels[valuesLabel])) {
-			continue
-		}
-		if err := r.hubClient.Delete(ctx, &list.Items[i]); client.IgnoreNotFound(err) != nil {
-			return fmt.Errorf("deleting ControllerRevision %s: %w", list.Items[i].Name, err)
-		}
+	if err := r.store().Prune(ctx, app, used); err != nil {
+		return err
 	}
 	return r.collectChunks(ctx, client.ObjectKeyFromObject(app))
 }

@@ -2,16 +2,14 @@ package application
 
 import (
 	"context"
-	"maps"
-	"runtime"
 	"slices"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -30,66 +28,44 @@ func clustersOf(fleet rollout.Fleet, names []string) []*clusterv1.ManagedCluster
 
 // assign gives each member of a plan the objects of its variant. Their inputs are stored first.
 func (r *Reconciler) assign(ctx context.Context, app *corev1alpha1.Application, wanted accepted, plan *rollout.Plan, works rollout.Works) error {
-	names, read := make([]string, len(plan.Members)), make(map[string]inputs, len(plan.Members))
+	names, read := make([]string, len(plan.Members)), make(map[string]variants.Inputs, len(plan.Members))
 	for i, member := range plan.Members {
 		names[i] = member.Cluster
 	}
 	for _, cluster := range clustersOf(plan.Fleet, names) {
-		read[cluster.Name] = wanted.variants.inputsOf(cluster)
+		read[cluster.Name] = wanted.variants.InputsOf(cluster)
 	}
 	entries, err := r.record(ctx, app, wanted.revision, read)
 	if err != nil {
 		return err
 	}
-	if err := wanted.variants.buildAll(ctx, entries); err != nil {
+	distinct := map[string]variants.Inputs{}
+	for _, recorded := range entries {
+		distinct[recorded.Key] = recorded.Inputs
+	}
+	if err := wanted.variants.BuildAll(ctx, distinct); err != nil {
 		return err
 	}
 	for i := range plan.Members {
 		member := &plan.Members[i]
 		of := entries[member.Cluster]
-		built := wanted.variants.built[of.key]
-		member.Objects, member.Variant, member.Blocked = built.objects, of.variant(), (*rollout.Problem)(built.blocked)
-		if held := app.Annotations[corev1alpha1.HoldRemovalAnnotation]; held != "" && built.blocked == nil && isRelabeling(of, member.Objects, works[member.Cluster]) {
+		built := wanted.variants.Built[of.Key]
+		member.Objects, member.Variant, member.Blocked = built.Objects, of.Variant(), (*rollout.Problem)(built.Blocked)
+		if held := app.Annotations[corev1alpha1.HoldRemovalAnnotation]; held != "" && built.Blocked == nil && isRelabeling(of, member.Objects, works[member.Cluster]) {
 			member.Blocked = &rollout.Problem{Reason: condition.ReasonPaused, Message: "the cluster's new values are held back: " + held}
 		}
 	}
 	return nil
 }
 
-// buildAll builds the variants that entries need, and forgets the others.
-func (b *variantBuilder) buildAll(ctx context.Context, entries map[string]entry) error {
-	built, missing := make(map[string]*variant, len(b.built)), map[string]inputs{}
-	for _, one := range entries {
-		if known := b.built[one.key]; known != nil && !b.isDue(known.retry) {
-			built[one.key] = known
-		} else {
-			missing[one.key] = one.inputs
-		}
-	}
-	var mutex sync.Mutex
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for _, key := range slices.Sorted(maps.Keys(missing)) {
-		group.Go(func() error {
-			made, err := b.variant(ctx, missing[key])
-			mutex.Lock()
-			defer mutex.Unlock()
-			built[key] = made
-			return err
-		})
-	}
-	b.built = built // after an error, the next attempt continues
-	return group.Wait()
-}
-
 // isRelabeling reports whether a cluster is about to be changed because its inputs changed, and has not begun.
-func isRelabeling(of entry, wanted []rollout.Object, works []dispatch.Work) bool {
+func isRelabeling(of revisions.Entry, wanted []rollout.Object, works []dispatch.Work) bool {
 	hasBegun := slices.ContainsFunc(works, func(work dispatch.Work) bool {
 		_, variant := rollout.WrittenFor(work)
-		return variant == of.variant()
+		return variant == of.Variant()
 	})
 	differs := len(works) != len(wanted) || slices.ContainsFunc(works, func(work dispatch.Work) bool { return !isWanted(work, wanted) })
-	return of.changed && len(works) > 0 && !hasBegun && differs
+	return of.Changed && len(works) > 0 && !hasBegun && differs
 }
 
 // isWanted reports whether a work has the content of one of the objects.

@@ -9,13 +9,14 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // newPlan is what an accepted Application wants, and how it is to reach its clusters.
 func (r *Reconciler) newPlan(app *corev1alpha1.Application, wanted accepted) rollout.Plan {
-	ordered, _ := rollout.Order(objects(withComponents(app, wanted.components), wanted.contents))
+	ordered, _ := rollout.Order(variants.Objects(variants.WithComponents(app, wanted.components), wanted.contents))
 	plan := rollout.Plan{
 		Owner: ownerOf(app), Revision: strconv.FormatInt(wanted.revision, 10), Objects: ordered, Paused: app.Spec.Paused,
 		Former: func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) },
@@ -39,7 +40,7 @@ func (r *Reconciler) place(ctx context.Context, app *corev1alpha1.Application, n
 			plan.Members[i].Objects = byDefault(plan.Members[i].Objects, account)
 		}
 	}
-	err := r.announceWanted(ctx, withComponents(app, wanted.components), plan.Objects, plan.Members)
+	err := r.announceWanted(ctx, variants.WithComponents(app, wanted.components), plan.Objects, plan.Members)
 	if wanted.variants != nil {
 		plan.Objects = nil // no cluster gets these
 	}
@@ -79,26 +80,10 @@ func (r *Reconciler) newRemoval(app *corev1alpha1.Application, fleet rollout.Fle
 	}
 }
 
-// objects are the components, without content where nothing is built.
-func objects(app *corev1alpha1.Application, built map[string]*dispatch.Content) []rollout.Object {
-	made := make([]rollout.Object, 0, len(app.Spec.Components))
-	for _, component := range app.Spec.Components {
-		object := rollout.Object{Name: component.Name, Content: built[component.Name]}
-		if isProtected(app) {
-			object.Annotations = map[string]string{protectedAnnotation: "true"}
-		}
-		for _, dependency := range component.DependsOn {
-			object.DependsOn = append(object.DependsOn, dependency.Name)
-		}
-		made = append(made, object)
-	}
-	return made
-}
-
 // dependencies are the works that each component's work depends on by the spec, by their names.
 func dependencies(app *corev1alpha1.Application) map[string][]string {
 	work := func(component string) string {
-		return dispatch.WorkName("Component", app.Namespace, componentName(app, component))
+		return dispatch.WorkName("Component", app.Namespace, variants.ComponentName(app, component))
 	}
 	found := map[string][]string{}
 	for _, component := range app.Spec.Components {

@@ -7,6 +7,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -20,8 +21,8 @@ type Refreshed struct {
 // Application's ControllerRevisions.
 func Refresh(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Application) ([]Refreshed, error) {
 	hub := reader{cached: hubReader, live: hubReader}
-	app, problems := withParameters(app)
-	app = withAllTraits(app)
+	app, problems := variants.WithParameters(app)
+	app = variants.WithAllTraits(app)
 	now, wrong, err := hub.loadDefinitions(ctx, app, locksOf(app.Status))
 	if err != nil {
 		return nil, err
@@ -32,13 +33,13 @@ func Refresh(ctx context.Context, hubReader client.Reader, app *corev1alpha1.App
 		return nil, err
 	}
 	if problems = append(problems, wrong...); len(problems) > 0 {
-		return nil, errors.New(summarize(problems).Message)
+		return nil, errors.New(variants.Summarize(problems).Message)
 	}
 	var changed []Refreshed
 	for _, component := range app.Spec.Components {
-		before, after := now[component.Name].snapshot(component), then[component.Name].snapshot(component)
+		before, after := now[component.Name].Snapshot(component), then[component.Name].Snapshot(component)
 		if !reflect.DeepEqual(before, after) {
-			changed = append(changed, Refreshed{component.Name, newComponent(app, component, before), newComponent(app, component, after)})
+			changed = append(changed, Refreshed{component.Name, variants.NewComponent(app, component, before), variants.NewComponent(app, component, after)})
 		}
 	}
 	return changed, nil

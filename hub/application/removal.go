@@ -21,10 +21,6 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// protectedAnnotation marks a work that was written with deletion protection at some time. Without such works, former revisions need not be
-// built twice.
-const protectedAnnotation = "core.wheelwright.dev/deletion-protection"
-
 // Protection is the hub's default for deletion protection.
 type Protection struct {
 	// Enabled is the default of spec.deletionProtection.
@@ -57,10 +53,6 @@ func (p Protection) Limit(protection *bool, own *intstr.IntOrString) *intstr.Int
 		return &p.RemovalLimit
 	}
 	return own
-}
-
-func isProtected(app *corev1alpha1.Application) bool {
-	return ptr.Deref(app.Spec.DeletionProtection, false)
 }
 
 func holdChanged() predicate.Predicate {

@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -37,7 +39,7 @@ func (r *Reconciler) toDeliver(ctx context.Context, app *corev1alpha1.Applicatio
 	if err != nil || refused == "" {
 		return earlier, rollback{active: active}, nil, err
 	}
-	return accepted{}, rollback{}, []problem{{condition.ReasonRolledBack, fmt.Sprintf("revision %d failed, and %s: change the spec", wanted.revision, refused)}}, nil
+	return accepted{}, rollback{}, []problem{{Reason: condition.ReasonRolledBack, Message: fmt.Sprintf("revision %d failed, and %s: change the spec", wanted.revision, refused)}}, nil
 }
 
 // fallback builds a stored revision with the present account and deletion protection, or says why it cannot.
@@ -46,7 +48,7 @@ func (r *Reconciler) fallback(ctx context.Context, app *corev1alpha1.Application
 	if known.fallback.isOf(app) && known.fallback.revision == number {
 		return known.fallback.accepted, "", nil
 	}
-	content, err := r.reader().revision(ctx, app, number)
+	content, err := revisions.Get(ctx, r.reader().get, app, number)
 	if err != nil || content == nil {
 		return accepted{}, fmt.Sprintf("revision %d is not stored any more", number), err
 	}
@@ -55,7 +57,7 @@ func (r *Reconciler) fallback(ctx context.Context, app *corev1alpha1.Application
 		return accepted{}, "", err
 	}
 	if len(problems) > 0 {
-		return accepted{}, fmt.Sprintf("revision %d cannot be built (%s)", number, summarize(problems).Message), nil
+		return accepted{}, fmt.Sprintf("revision %d cannot be built (%s)", number, variants.Summarize(problems).Message), nil
 	}
 	made := accepted{revision: number}
 	if err := made.build(builder); err != nil {
@@ -99,7 +101,7 @@ func (r *Reconciler) refuseRollback(ctx context.Context, app *corev1alpha1.Appli
 		return "no revision has been healthy everywhere", nil
 	}
 	if pinned := app.Spec.DefinitionRevision; pinned != nil {
-		content, err := r.reader().revision(ctx, app, *pinned)
+		content, err := revisions.Get(ctx, r.reader().get, app, *pinned)
 		if err != nil {
 			return "", err
 		}
@@ -107,7 +109,7 @@ func (r *Reconciler) refuseRollback(ctx context.Context, app *corev1alpha1.Appli
 			return fmt.Sprintf("it is itself a rollback to revision %d", *pinned), nil
 		}
 	}
-	content, err := r.reader().revision(ctx, app, stable)
+	content, err := revisions.Get(ctx, r.reader().get, app, stable)
 	if err != nil {
 		return "", err
 	}
@@ -127,7 +129,7 @@ func hurry(plan *rollout.Plan, works rollout.Works, to int64) {
 		}
 		there := works[member.Cluster]
 		member.Urgent = len(there) > 0 && len(there) < len(wanted) && member.Variant == "" || slices.ContainsFunc(there, func(work dispatch.Work) bool {
-			return revisionOf(work) > to && !isWanted(work, wanted)
+			return revisions.RevisionOf(work) > to && !isWanted(work, wanted)
 		})
 	}
 }

@@ -22,7 +22,7 @@ func TestKstatusFollowsAnApplication(t *testing.T) {
 		found outcome
 		want  kstatus.Status
 	}{
-		{outcome{rejected: &problem{condition.ReasonInvalidProperties, "no"}}, kstatus.FailedStatus},
+		{outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, kstatus.FailedStatus},
 		{delivered(dispatch.Unhealthy, condition.ReasonProgressing), kstatus.InProgressStatus},
 		{delivered(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded), kstatus.FailedStatus},
 		{delivered(dispatch.Unknown, dispatch.ReasonClusterUnavailable), kstatus.InProgressStatus},

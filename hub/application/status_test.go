@@ -42,7 +42,7 @@ func TestReadySumsUpTheWorstFirst(t *testing.T) {
 		"ClusterDown": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, dispatch.ReasonClusterUnavailable))}}}, metav1.ConditionUnknown, dispatch.ReasonClusterUnavailable},
 		"WriteFailed": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, condition.ReasonDispatchFailed))}}}, metav1.ConditionFalse, condition.ReasonDispatchFailed},
 		"NoClusters":  {outcome{misplaced: misplaced}, metav1.ConditionFalse, condition.ReasonNoClusters},
-		"Rejected":    {outcome{rejected: &problem{condition.ReasonInvalidProperties, "no"}}, metav1.ConditionFalse, condition.ReasonInvalidProperties},
+		"Rejected":    {outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, metav1.ConditionFalse, condition.ReasonInvalidProperties},
 		"ClusterGoneOfTwo": {outcome{misplaced: &rollout.Problem{Reason: condition.ReasonUnknownCluster, Message: "gone"}, clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", healthy)}}},
 			metav1.ConditionFalse, condition.ReasonUnknownCluster},
 	}
@@ -65,7 +65,7 @@ func TestRejectionKeepsWhatWasAccepted(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 5}}
 	app.Status.AcceptedGeneration = 4
 	app.Status.DefinitionLocks = []corev1alpha1.DefinitionLock{{Type: "webservice"}}
-	next := nextStatus(app, outcome{rejected: &problem{condition.ReasonDependencyCycle, "a → a"}})
+	next := nextStatus(app, outcome{rejected: &problem{Reason: condition.ReasonDependencyCycle, Message: "a → a"}})
 	if next.AcceptedGeneration != 4 || len(next.DefinitionLocks) != 1 || next.ObservedGeneration != 5 {
 		t.Errorf("got %+v", next)
 	}
@@ -118,7 +118,7 @@ func TestOnlyCountsArePutOff(t *testing.T) {
 // whole status.
 func TestLongMessagesAreCut(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 3}}
-	next := nextStatus(app, outcome{rejected: &problem{condition.ReasonInvalidProperties, strings.Repeat("ä", 40_000)}})
+	next := nextStatus(app, outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: strings.Repeat("ä", 40_000)}})
 	for _, one := range next.Conditions {
 		if len(one.Message) > condition.MaxMessage+len("…") {
 			t.Errorf("the message of %s has %d bytes", one.Type, len(one.Message))

@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
 	"wheelwright.dev/wheelwright/internal/component/steptype"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -20,14 +21,14 @@ const maxSteps = 64
 // the clusters. So is a step without a lock if the type has one: neither a new definition nor an upgrade of the hub may change a work.
 func (l *loader) loadSteps(ctx context.Context, componentType string) ([]problem, error) {
 	var problems []problem
-	of, locked := l.found.components[componentType], findLock(l.locks.components, componentType) != nil
+	of, locked := l.found.Components[componentType], findLock(l.locks.components, componentType) != nil
 	for _, typ := range steptype.Used(of) {
 		var wrong *problem
 		var err error
 		if lock := findLock(l.locks.steps, typ); lock != nil {
 			snapshot := &corev1alpha1.DefinitionSnapshot{}
-			wrong, err = l.readLocked(ctx, l.namespace, lock, snapshot)
-			l.found.steps[typ] = definition.FromSnapshot(snapshot)
+			wrong, err = revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
+			l.found.Steps[typ] = definition.FromSnapshot(snapshot)
 		} else if !locked {
 			wrong, err = l.loadLiveStep(ctx, typ)
 		}
@@ -35,11 +36,11 @@ func (l *loader) loadSteps(ctx context.Context, componentType string) ([]problem
 			return nil, err
 		}
 		if wrong != nil {
-			problems = append(problems, problem{wrong.Reason, fmt.Sprintf("definition %s has a step of type %s: %s", of.Name, typ, wrong.Message)})
+			problems = append(problems, problem{Reason: wrong.Reason, Message: fmt.Sprintf("definition %s has a step of type %s: %s", of.Name, typ, wrong.Message)})
 		}
 	}
-	if len(l.found.steps) > maxSteps {
-		problems = append(problems, problem{condition.ReasonTooLarge, fmt.Sprintf(
+	if len(l.found.Steps) > maxSteps {
+		problems = append(problems, problem{Reason: condition.ReasonTooLarge, Message: fmt.Sprintf(
 			"its workflows use more than %d WorkflowStepDefinitions of the hub: reduce their number", maxSteps)})
 	}
 	return problems, nil
@@ -53,6 +54,6 @@ func (l *loader) loadLiveStep(ctx context.Context, typ string) (*problem, error)
 	} else if err != nil {
 		return nil, fmt.Errorf("reading WorkflowStepDefinition %s: %w", reference.ObjectName(), err)
 	}
-	l.found.steps[typ] = definition.FromStepObject(object)
-	return checkLine("WorkflowStepDefinition", reference, l.found.steps[typ]), nil
+	l.found.Steps[typ] = definition.FromStepObject(object)
+	return checkLine("WorkflowStepDefinition", reference, l.found.Steps[typ]), nil
 }

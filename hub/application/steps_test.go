@@ -49,7 +49,7 @@ func (s *shop) deliveredSteps() string {
 	if err != nil || len(problems) > 0 {
 		s.t.Fatal(problems, err)
 	}
-	snapshot := found["front"].snapshot(app.Spec.Components[0])
+	snapshot := found["front"].Snapshot(app.Spec.Components[0])
 	// An old agent would ignore a delivered step, and run the one of its cluster. Without steps, it must keep working.
 	if required := capability.RequiredBy(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot}); slices.Contains(required, capability.Steps) != (len(snapshot.Steps) > 0) {
 		s.t.Errorf("%d steps require %v", len(snapshot.Steps), required)

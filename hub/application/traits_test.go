@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -106,13 +107,13 @@ func TestTraitsAreChecked(t *testing.T) {
 				t.Fatal(err)
 			}
 			if len(problems) == 0 {
-				if problems, err = checkComponents(t.Context(), tc.app, found, hub.checker); err != nil {
+				if problems, err = variants.CheckComponents(t.Context(), tc.app, found, hub.checker); err != nil {
 					t.Fatal(err)
 				}
 			}
 			got := ""
 			if len(problems) > 0 {
-				got = summarize(problems).Message
+				got = variants.Summarize(problems).Message
 			}
 			if tc.want == "" && got != "" || !strings.Contains(got, tc.want) {
 				t.Errorf("got %q, want %q in it", got, tc.want)
@@ -136,7 +137,7 @@ outputs: []`
 		if err != nil || len(problems) > 0 {
 			t.Fatal(problems, err)
 		}
-		problems, err = checkComponents(t.Context(), app, found, evaluator)
+		problems, err = variants.CheckComponents(t.Context(), app, found, evaluator)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -166,13 +167,13 @@ func TestDirectivesAreNotChecked(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			problems, err := checkComponents(t.Context(), app, found, hub.checker)
+			problems, err := variants.CheckComponents(t.Context(), app, found, hub.checker)
 			if err != nil {
 				t.Fatal(err)
 			}
 			got := ""
 			if len(problems) > 0 {
-				got = summarize(problems).Message
+				got = variants.Summarize(problems).Message
 			}
 			if tc.want == "" && got != "" || !strings.Contains(got, tc.want) {
 				t.Errorf("got %q, want %q in it", got, tc.want)
@@ -186,7 +187,7 @@ func TestParametersAreResolved(t *testing.T) {
 	app := applicationWith("web", trait("label", `{"team":{"fromParameter":"team"}}`))
 	app.Spec.Parameters = &runtime.RawExtension{Raw: []byte(`{"team":"a","image":"b"}`)}
 	app.Spec.Components[0].Properties.Raw = []byte(`{"image":{"fromParameter":"image"},"other":{"fromSource":"x.y"}}`)
-	resolved, problems := withParameters(app)
+	resolved, problems := variants.WithParameters(app)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
@@ -195,7 +196,7 @@ func TestParametersAreResolved(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 	app.Spec.Parameters = nil
-	_, problems = withParameters(app)
+	_, problems = variants.WithParameters(app)
 	if len(problems) != 2 || !strings.Contains(problems[0].Message, `component "front": property "image" takes its value fromParameter: image: there is no parameter "image"`) {
 		t.Errorf("got %v", problems)
 	}
@@ -215,14 +216,14 @@ outputs: [{name: "inner", type: "component", value: {type: "inner", traits: [{ty
 	if err != nil || len(problems) > 0 {
 		t.Fatal(problems, err)
 	}
-	if problems, err := checkComponents(t.Context(), app, found, hub.checker); err != nil || len(problems) > 0 {
+	if problems, err := variants.CheckComponents(t.Context(), app, found, hub.checker); err != nil || len(problems) > 0 {
 		t.Fatal(problems, err)
 	}
 	locked, err := hub.lockDefinitions(t.Context(), app, found)
 	if err != nil || len(locked.components) != 3 || len(locked.traits) != 1 || findLock(locked.components, "stack") == nil {
 		t.Errorf("got locks %+v, %v", locked, err)
 	}
-	snapshot := found[app.Spec.Components[0].Name].snapshot(app.Spec.Components[0])
+	snapshot := found[app.Spec.Components[0].Name].Snapshot(app.Spec.Components[0])
 	var types []string
 	for _, one := range snapshot.Components {
 		types = append(types, one.Type)
@@ -236,7 +237,7 @@ outputs: [{name: "inner", type: "component", value: {type: "inner", traits: [{ty
 	} {
 		found, problems, err := hub.reader().loadDefinitions(t.Context(), applicationWith(typ), locks{})
 		if err == nil && len(problems) == 0 {
-			problems, err = checkComponents(t.Context(), applicationWith(typ), found, hub.checker)
+			problems, err = variants.CheckComponents(t.Context(), applicationWith(typ), found, hub.checker)
 		}
 		if err != nil || len(problems) != 1 || !strings.Contains(problems[0].Message, want) {
 			t.Errorf("%s: got %v, %v, want %s", typ, problems, err, want)
@@ -252,7 +253,7 @@ func TestComponentWithoutTraitsIsUnchanged(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	built, err := buildComponent(app, app.Spec.Components[0], found[app.Spec.Components[0].Name].snapshot(app.Spec.Components[0]))
+	built, err := variants.BuildComponent(app, app.Spec.Components[0], found[app.Spec.Components[0].Name].Snapshot(app.Spec.Components[0]))
 	if err != nil {
 		t.Fatal(err)
 	}

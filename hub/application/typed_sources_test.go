@@ -8,6 +8,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 )
 
@@ -27,7 +28,7 @@ func TestTypedSourcesAreWithheldFromOldAgents(t *testing.T) {
 		app := applicationWith("web", trait("label", row.ofTrait))
 		app.Spec.Components[0].Properties.Raw = []byte(row.properties)
 		found, _, err := hub.reader().loadDefinitions(t.Context(), app, locks{})
-		content, failed := contentOf(app, app.Spec.Components[0], found["front"])
+		content, failed := variants.ContentOf(app, app.Spec.Components[0], found["front"])
 		if err := errors.Join(err, failed); err != nil {
 			t.Fatal(err)
 		}

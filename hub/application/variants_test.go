@@ -3,7 +3,6 @@ package application
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +18,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/revisions"
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -87,7 +88,7 @@ func (s *shop) runs(cluster, image string) {
 	app := applicationWith("web")
 	setImage(image)(app)
 	found, _, err := s.reader().loadDefinitions(s.t.Context(), app, locks{})
-	want, failed := contentOf(app, app.Spec.Components[0], found["front"])
+	want, failed := variants.ContentOf(app, app.Spec.Components[0], found["front"])
 	if err := errors.Join(err, failed); err != nil {
 		s.t.Fatal(err)
 	}
@@ -99,7 +100,7 @@ func (s *shop) runs(cluster, image string) {
 func (s *shop) records() int {
 	s.t.Helper()
 	list := &appsv1.ControllerRevisionList{}
-	if err := s.hubClient.List(s.t.Context(), list, client.HasLabels{valuesLabel}); err != nil {
+	if err := s.hubClient.List(s.t.Context(), list, client.HasLabels{revisions.ValuesLabel}); err != nil {
 		s.t.Fatal(err)
 	}
 	return len(list.Items)
@@ -338,23 +339,9 @@ func TestClaimsAndAnnotationsAreReadAndWatched(t *testing.T) {
 	if got, err := ForCluster(app, after); err != nil || string(got.Spec.Components[0].Properties.Raw) != `{"a":"1","c":"2"}` {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	after.Annotations["x/a"] = strings.Repeat("x", maxValuesBytes)
+	after.Annotations["x/a"] = strings.Repeat("x", variants.MaxValuesBytes)
 	if _, err := ForCluster(app, after); !errors.As(err, &blocked) || blocked.Reason != condition.ReasonTooLarge {
 		t.Errorf("with a huge annotation: %v", err)
-	}
-}
-
-func TestManyValuesAreSplitIntoRecords(t *testing.T) {
-	wanted := map[string]inputs{}
-	for i := range 40 {
-		wanted[fmt.Sprint("c", i)] = inputs{Values: map[string]string{"annotations.a": fmt.Sprint(i, strings.Repeat("x", 30<<10))}}
-	}
-	stored := &ledger{records: map[int64]*storedRecord{}, latest: map[clusterAt]entry{}}
-	for _, record := range stored.missing(1, wanted) {
-		stored.add(stored.last+1, record, time.Time{})
-	}
-	if left := stored.missing(1, wanted); stored.last != 3 || len(left) > 0 {
-		t.Errorf("%d records, and %d are missing", stored.last, len(left))
 	}
 }
 
@@ -380,10 +367,10 @@ func TestAValidationThatTimedOutIsRetriedWithABackOff(t *testing.T) {
 	if last := s.memory.Of(app.UID).last; checker.timeouts != 1 || last.expires.IsZero() || last.found.deadline.IsZero() {
 		t.Fatalf("%d timeouts are left, and the retry is at %v", checker.timeouts, last.expires)
 	}
-	s.now = s.now.Add(firstRetry)
+	s.now = s.now.Add(variants.FirstRetry)
 	s.expect("the second timeout", "")
-	s.now = s.now.Add(firstRetry)
+	s.now = s.now.Add(variants.FirstRetry)
 	s.expect("within the longer delay", "")
-	s.now = s.now.Add(firstRetry)
+	s.now = s.now.Add(variants.FirstRetry)
 	s.expect("after it", "+b/store-front")
 }

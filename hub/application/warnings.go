@@ -8,16 +8,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // specWarnings describes what the definitions ask for and do not get, or is empty.
-func specWarnings(found map[string]definitions) string {
+func specWarnings(found map[string]variants.Definitions) string {
 	warnings := sets.New[string]()
 	for _, of := range found {
-		for typ, trait := range of.traits {
+		for typ, trait := range of.Traits {
 			for _, warning := range dispatchertrait.Warnings(trait.Definition) {
 				warnings.Insert(fmt.Sprintf("trait %s: %s %s", typ, warning.Path, warning.Message))
 			}

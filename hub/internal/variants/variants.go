@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"encoding/json"
@@ -20,12 +20,12 @@ import (
 const (
 	// maxShapes bounds the combinations of overrides that are cached for one revision.
 	maxShapes = 8192
-	// maxValuesBytes bounds what one cluster contributes to a revision. The values are stored, and an annotation can have 256 KiB.
-	maxValuesBytes = 64 << 10
+	// MaxValuesBytes bounds what one cluster contributes to a revision. The values are stored, and an annotation can have 256 KiB.
+	MaxValuesBytes = 64 << 10
 )
 
-// inputs are everything about a cluster that its components depend on.
-type inputs struct {
+// Inputs are everything about a cluster that its components depend on.
+type Inputs struct {
 	// Overrides are the indexes of those that apply.
 	Overrides []int `json:"overrides,omitempty"`
 	// Values are those that fromCluster directives read and the cluster has, by key.
@@ -34,15 +34,15 @@ type inputs struct {
 	TooLarge bool `json:"tooLarge,omitempty"`
 }
 
-// key is equal for equal inputs.
-func (in inputs) key() string {
+// Key is equal for equal inputs.
+func (in Inputs) Key() string {
 	encoded, _ := json.Marshal(in) // strings and numbers cannot fail
 	return string(encoded)
 }
 
 // variants computes the components of each cluster from an Application whose parameters are resolved. It is safe for concurrent use.
 type variants struct {
-	app       *corev1alpha1.Application
+	App       *corev1alpha1.Application
 	overrides *override.Set
 	shapes    *lru.Cache
 }
@@ -54,29 +54,30 @@ type shape struct {
 	err  error
 }
 
-func newVariants(app *corev1alpha1.Application) (*variants, []problem) {
+// NewResolver returns nil and the problems if the overrides are invalid.
+func NewResolver(app *corev1alpha1.Application) (*variants, []Problem) {
 	overrides, err := override.New(app.Spec.Components, app.Spec.Overrides)
 	if err != nil {
-		return nil, []problem{{condition.ReasonInvalidProperties, strings.ReplaceAll(err.Error(), "\n", "; ")}}
+		return nil, []Problem{{condition.ReasonInvalidProperties, strings.ReplaceAll(err.Error(), "\n", "; ")}}
 	}
-	return &variants{app: app, overrides: overrides, shapes: lru.New(maxShapes)}, nil
+	return &variants{App: app, overrides: overrides, shapes: lru.New(maxShapes)}, nil
 }
 
-// withComponents returns a shallow copy of an Application with other components, and no overrides.
-func withComponents(app *corev1alpha1.Application, components []corev1alpha1.ApplicationComponent) *corev1alpha1.Application {
+// WithComponents returns a shallow copy of an Application with other components, and no overrides.
+func WithComponents(app *corev1alpha1.Application, components []corev1alpha1.ApplicationComponent) *corev1alpha1.Application {
 	changed := *app
 	changed.Spec.Components, changed.Spec.Overrides = components, nil
 	return &changed
 }
 
-// withAllTraits returns an Application whose components name every definition that some cluster can need.
-func withAllTraits(app *corev1alpha1.Application) *corev1alpha1.Application {
-	return withComponents(app, override.WithAllTraits(app.Spec.Components, app.Spec.Overrides))
+// WithAllTraits returns an Application whose components name every definition that some cluster can need.
+func WithAllTraits(app *corev1alpha1.Application) *corev1alpha1.Application {
+	return WithComponents(app, override.WithAllTraits(app.Spec.Components, app.Spec.Overrides))
 }
 
-// uniform returns the Application that every cluster gets, or nil if clusters can differ.
-func (v *variants) uniform() *corev1alpha1.Application {
-	app := v.app
+// Uniform returns the Application that every cluster gets, or nil if clusters can differ.
+func (v *variants) Uniform() *corev1alpha1.Application {
+	app := v.App
 	if all := v.overrides.Unconditional(); len(all) < len(app.Spec.Overrides) {
 		return nil
 	} else if len(all) > 0 {
@@ -89,8 +90,8 @@ func (v *variants) uniform() *corev1alpha1.Application {
 }
 
 func readsCluster(component corev1alpha1.ApplicationComponent) bool {
-	return directive.HasCluster(rawProperties(component.Properties)) || slices.ContainsFunc(component.Traits, func(trait corev1alpha1.ComponentTrait) bool {
-		return directive.HasCluster(rawProperties(trait.Properties))
+	return directive.HasCluster(RawProperties(component.Properties)) || slices.ContainsFunc(component.Traits, func(trait corev1alpha1.ComponentTrait) bool {
+		return directive.HasCluster(RawProperties(trait.Properties))
 	})
 }
 
@@ -112,10 +113,10 @@ func (v *variants) applyOverrides(overrides []int) (app *corev1alpha1.Applicatio
 	if err != nil {
 		return nil, nil, err
 	}
-	app = withComponents(v.app, components)
+	app = WithComponents(v.App, components)
 	for i := range components {
-		err := eachProperties(&components[i], func(properties **runtime.RawExtension) error {
-			read, err := directive.ClusterKeys(rawProperties(*properties))
+		err := EachProperties(&components[i], func(properties **runtime.RawExtension) error {
+			read, err := directive.ClusterKeys(RawProperties(*properties))
 			keys = append(keys, read...)
 			return err
 		})
@@ -127,12 +128,12 @@ func (v *variants) applyOverrides(overrides []int) (app *corev1alpha1.Applicatio
 		}
 		for _, name := range takenFrom(components[i]) {
 			isNamed := func(one corev1alpha1.ApplicationComponent) bool { return one.Name == name }
-			if !slices.ContainsFunc(components, isNamed) && slices.ContainsFunc(v.app.Spec.Components, isNamed) {
+			if !slices.ContainsFunc(components, isNamed) && slices.ContainsFunc(v.App.Spec.Components, isNamed) {
 				return nil, nil, fmt.Errorf("component %q reads exports of %q, which is disabled: override these properties too", components[i].Name, name)
 			}
 		}
 	}
-	if wrong := checkNames(app); len(overrides) > 0 && len(wrong) > 0 {
+	if wrong := CheckNames(app); len(overrides) > 0 && len(wrong) > 0 {
 		return nil, nil, errors.New(wrong[0].Message)
 	}
 	slices.Sort(keys)
@@ -142,16 +143,16 @@ func (v *variants) applyOverrides(overrides []int) (app *corev1alpha1.Applicatio
 func (v *variants) changesChart(component corev1alpha1.ApplicationComponent) bool {
 	chartOf := func(of corev1alpha1.ApplicationComponent) string {
 		var properties struct{ Chart json.RawMessage }
-		_ = json.Unmarshal(rawProperties(of.Properties), &properties) // what is wrong with them is reported elsewhere
+		_ = json.Unmarshal(RawProperties(of.Properties), &properties) // what is wrong with them is reported elsewhere
 		return string(properties.Chart)
 	}
-	return component.Content != nil && slices.ContainsFunc(v.app.Spec.Components, func(base corev1alpha1.ApplicationComponent) bool {
+	return component.Content != nil && slices.ContainsFunc(v.App.Spec.Components, func(base corev1alpha1.ApplicationComponent) bool {
 		return base.Name == component.Name && chartOf(base) != chartOf(component)
 	})
 }
 
-// eachProperties visits the properties of a component and of its traits, and adds their place to the first error.
-func eachProperties(component *corev1alpha1.ApplicationComponent, visit func(**runtime.RawExtension) error) error {
+// EachProperties visits the properties of a component and of its traits, and adds their place to the first error.
+func EachProperties(component *corev1alpha1.ApplicationComponent, visit func(**runtime.RawExtension) error) error {
 	if err := visit(&component.Properties); err != nil {
 		return fmt.Errorf("component %q: %w", component.Name, err)
 	}
@@ -163,14 +164,15 @@ func eachProperties(component *corev1alpha1.ApplicationComponent, visit func(**r
 	return nil
 }
 
-func (v *variants) inputsOf(cluster *clusterv1.ManagedCluster) inputs {
-	in, size := inputs{Overrides: v.overrides.Matching(cluster.Name, cluster.Labels), Values: map[string]string{}}, 0
+// InputsOf reads the inputs of a cluster.
+func (v *variants) InputsOf(cluster *clusterv1.ManagedCluster) Inputs {
+	in, size := Inputs{Overrides: v.overrides.Matching(cluster.Name, cluster.Labels), Values: map[string]string{}}, 0
 	for _, key := range v.shapeOf(in.Overrides).keys {
 		if value, found := valueOf(cluster, key); found {
 			in.Values[key], size = value, size+len(key)+len(value)
 		}
 	}
-	if size > maxValuesBytes {
+	if size > MaxValuesBytes {
 		in.Values, in.TooLarge = nil, true
 	}
 	return in
@@ -193,21 +195,21 @@ func valueOf(cluster *clusterv1.ManagedCluster, key string) (value string, found
 	return cluster.Name, key == directive.ClusterName
 }
 
-// resolve returns the Application as a cluster with these inputs gets it, or why it cannot.
-func (v *variants) resolve(in inputs) (*corev1alpha1.Application, *problem) {
+// Resolve returns the Application as a cluster with these inputs gets it, or why it cannot.
+func (v *variants) Resolve(in Inputs) (*corev1alpha1.Application, *Problem) {
 	shaped := v.shapeOf(in.Overrides)
 	switch {
 	case shaped.err != nil:
-		return nil, &problem{condition.ReasonInvalidProperties, shaped.err.Error()}
+		return nil, &Problem{condition.ReasonInvalidProperties, shaped.err.Error()}
 	case in.TooLarge:
-		return nil, &problem{condition.ReasonTooLarge, fmt.Sprintf("the cluster's values for %s have more than %d bytes: shorten them",
-			strings.Join(shaped.keys, ", "), maxValuesBytes)}
+		return nil, &Problem{condition.ReasonTooLarge, fmt.Sprintf("the cluster's values for %s have more than %d bytes: shorten them",
+			strings.Join(shaped.keys, ", "), MaxValuesBytes)}
 	}
 	components := slices.Clone(shaped.app.Spec.Components)
 	for i := range components {
 		components[i].Traits = slices.Clone(components[i].Traits)
-		err := eachProperties(&components[i], func(properties **runtime.RawExtension) error {
-			if !directive.HasCluster(rawProperties(*properties)) {
+		err := EachProperties(&components[i], func(properties **runtime.RawExtension) error {
+			if !directive.HasCluster(RawProperties(*properties)) {
 				return nil
 			}
 			raw, err := directive.ResolveCluster((*properties).Raw, in.Values)
@@ -215,11 +217,11 @@ func (v *variants) resolve(in inputs) (*corev1alpha1.Application, *problem) {
 			return err
 		})
 		if missing := (*directive.UnresolvedError)(nil); errors.As(err, &missing) && missing.Waits() {
-			return nil, &problem{condition.ReasonClusterValueMissing, err.Error() + ": add it to the ManagedCluster, or set a default"}
+			return nil, &Problem{condition.ReasonClusterValueMissing, err.Error() + ": add it to the ManagedCluster, or set a default"}
 		}
 		if err != nil {
-			return nil, &problem{condition.ReasonInvalidProperties, err.Error()}
+			return nil, &Problem{condition.ReasonInvalidProperties, err.Error()}
 		}
 	}
-	return withComponents(shaped.app, components), nil
+	return WithComponents(shaped.app, components), nil
 }

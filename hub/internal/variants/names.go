@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"cmp"
@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// componentName is the name of the Component on the spoke for a component of an Application.
-func componentName(app *corev1alpha1.Application, component string) string {
+// ComponentName is the name of the Component on the spoke for a component of an Application.
+func ComponentName(app *corev1alpha1.Application, component string) string {
 	fullName := ""
 	if at := slices.IndexFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return one.Name == component }); at >= 0 {
 		fullName = app.Spec.Components[at].FullName
@@ -25,11 +25,11 @@ func componentName(app *corev1alpha1.Application, component string) string {
 // shortName is what the spoke calls a component, as in context.componentName. It follows from the Component's name, so that a rename
 // which keeps fullName changes nothing that is delivered.
 func shortName(app *corev1alpha1.Application, component string) string {
-	return strings.TrimPrefix(componentName(app, component), app.Name+"-")
+	return strings.TrimPrefix(ComponentName(app, component), app.Name+"-")
 }
 
-// withShortNames returns a component whose fromDependency directives use short names.
-func withShortNames(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) corev1alpha1.ApplicationComponent {
+// WithShortNames returns a component whose fromDependency directives use short names.
+func WithShortNames(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) corev1alpha1.ApplicationComponent {
 	renamed := map[string]string{}
 	for _, other := range app.Spec.Components {
 		if other.FullName != "" && shortName(app, other.Name) != other.Name {
@@ -51,9 +51,9 @@ func withShortNames(app *corev1alpha1.Application, component corev1alpha1.Applic
 
 // takenFrom returns the components whose exports a component reads.
 func takenFrom(component corev1alpha1.ApplicationComponent) []string {
-	names := directive.Dependencies(rawProperties(component.Properties))
+	names := directive.Dependencies(RawProperties(component.Properties))
 	for _, trait := range component.Traits {
-		names = append(names, directive.Dependencies(rawProperties(trait.Properties))...)
+		names = append(names, directive.Dependencies(RawProperties(trait.Properties))...)
 	}
 	return names
 }
@@ -64,47 +64,26 @@ func readsUnprefixed(app *corev1alpha1.Application, component corev1alpha1.Appli
 	if !slices.ContainsFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return one.FullName != "" }) {
 		return nil
 	}
-	return slices.DeleteFunc(takenFrom(component), func(name string) bool { return shortName(app, name) != componentName(app, name) })
+	return slices.DeleteFunc(takenFrom(component), func(name string) bool { return shortName(app, name) != ComponentName(app, name) })
 }
 
-// checkNames refuses components that the spoke could not tell apart, or could not find.
-func checkNames(app *corev1alpha1.Application) []problem {
-	var problems []problem
+// CheckNames refuses components that the spoke could not tell apart, or could not find.
+func CheckNames(app *corev1alpha1.Application) []Problem {
+	var problems []Problem
 	taken := map[string]string{}
 	for _, component := range app.Spec.Components {
 		short := shortName(app, component.Name)
 		if other, isTaken := taken[short]; isTaken {
-			problems = append(problems, problem{condition.ReasonInvalidProperties, fmt.Sprintf(
+			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf(
 				"components %q and %q would both be called %q on the clusters: change the fullName of one", other, component.Name, short)})
 		}
 		taken[short] = component.Name
 		for _, name := range readsUnprefixed(app, component) {
 			if !slices.Contains(component.DependsOn, corev1alpha1.Dependency{Name: name}) {
-				problems = append(problems, problem{condition.ReasonUnknownDependency, fmt.Sprintf(
+				problems = append(problems, Problem{condition.ReasonUnknownDependency, fmt.Sprintf(
 					"component %q reads exports of %q, whose fullName does not start with %q: add it to dependsOn", component.Name, name, app.Name+"-")})
 			}
 		}
 	}
 	return problems
-}
-
-// renamed returns the locks with the new names of the components that kept their Component.
-func (l locks) renamed(before, after *corev1alpha1.Application) locks {
-	names := map[string]string{}
-	for _, component := range after.Spec.Components {
-		names[componentName(after, component.Name)] = component.Name
-	}
-	rename := func(all []corev1alpha1.DefinitionLock) []corev1alpha1.DefinitionLock {
-		all = slices.Clone(all)
-		for i, lock := range all {
-			all[i].Components = nil
-			for _, name := range lock.Components {
-				if name = names[componentName(before, name)]; name != "" {
-					all[i].Components = append(all[i].Components, name)
-				}
-			}
-		}
-		return all
-	}
-	return locks{rename(l.components), rename(l.traits), rename(l.steps), rename(l.healthRules)}
 }

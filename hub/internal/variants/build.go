@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"fmt"
@@ -20,18 +20,18 @@ const (
 	componentLabel   = corev1alpha1.ApplicationComponentLabel
 )
 
-var componentResource = corev1alpha1.GroupVersion.WithResource("components")
+var ComponentResource = corev1alpha1.GroupVersion.WithResource("components")
 
 // maxShown bounds the properties of a component, and those of its traits, that people can read in the Component on its cluster, in bytes.
 // What is larger travels once, in what is signed, where it is compressed.
 const maxShown = 64 << 10
 
-// contents builds what each component is on every cluster: a Component with the definition that it renders with. The same
+// Contents builds what each component is on every cluster: a Component with the definition that it renders with. The same
 // content goes to all clusters, so it is built and hashed once.
-func contents(app *corev1alpha1.Application, found map[string]definitions) (map[string]*dispatch.Content, error) {
+func Contents(app *corev1alpha1.Application, found map[string]Definitions) (map[string]*dispatch.Content, error) {
 	built := make(map[string]*dispatch.Content, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
-		content, err := contentOf(app, component, found[component.Name])
+		content, err := ContentOf(app, component, found[component.Name])
 		if err != nil {
 			return nil, err
 		}
@@ -40,33 +40,34 @@ func contents(app *corev1alpha1.Application, found map[string]definitions) (map[
 	return built, nil
 }
 
-func contentOf(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found definitions) (*dispatch.Content, error) {
-	snapshot := found.snapshot(component)
-	component.HealthRules = slices.Concat(component.HealthRules, found.healthRules)
-	object, err := buildComponent(app, component, snapshot)
+// ContentOf builds the content of one component.
+func ContentOf(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found Definitions) (*dispatch.Content, error) {
+	snapshot := found.Snapshot(component)
+	component.HealthRules = slices.Concat(component.HealthRules, found.HealthRules)
+	object, err := BuildComponent(app, component, snapshot)
 	if err != nil {
 		return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 	}
-	content, err := dispatch.NewSignedContent(object, componentResource, bulkyFields(component)...)
+	content, err := dispatch.NewSignedContent(object, ComponentResource, bulkyFields(component)...)
 	if err != nil {
 		return nil, fmt.Errorf("building component %q: %w", component.Name, err)
 	}
-	content = content.WithChunks(digestsOf(component))
+	content = content.WithChunks(DigestsOf(component))
 	if len(readsUnprefixed(app, component)) > 0 {
 		content = content.Requiring(capability.FullNames)
 	}
-	return content.Requiring(capability.RequiredBy(&newComponent(app, component, snapshot).Spec)...), nil
+	return content.Requiring(capability.RequiredBy(&NewComponent(app, component, snapshot).Spec)...), nil
 }
 
 // bulkyFields are the fields of a Component's spec that are not shown beside what is signed.
 func bulkyFields(component corev1alpha1.ApplicationComponent) []string {
 	fields := []string{"definitionSnapshot"}
-	if len(rawProperties(component.Properties)) > maxShown {
+	if len(RawProperties(component.Properties)) > maxShown {
 		fields = append(fields, "properties")
 	}
 	ofTraits := 0
 	for _, trait := range component.Traits {
-		ofTraits += len(rawProperties(trait.Properties))
+		ofTraits += len(RawProperties(trait.Properties))
 	}
 	if ofTraits > maxShown {
 		fields = append(fields, "traits")
@@ -74,30 +75,30 @@ func bulkyFields(component corev1alpha1.ApplicationComponent) []string {
 	return fields
 }
 
-// newComponent is a component as its clusters get it.
-func newComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) *corev1alpha1.Component {
-	component = withShortNames(app, component)
+// NewComponent is a component as its clusters get it.
+func NewComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) *corev1alpha1.Component {
+	component = WithShortNames(app, component)
 	made := &corev1alpha1.Component{
 		TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component"},
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: app.Namespace, Name: componentName(app, component.Name),
+			Namespace: app.Namespace, Name: ComponentName(app, component.Name),
 			Labels: map[string]string{applicationLabel: app.Name, componentLabel: shortName(app, component.Name)},
 		},
 		Spec: corev1alpha1.ComponentSpec{
 			Type: component.Type, Properties: component.Properties, Traits: component.Traits, DefinitionSnapshot: snapshot, Content: component.Content,
 			ServiceAccountName: app.Spec.ServiceAccountName, ProgressDeadlineSeconds: component.ProgressDeadlineSeconds,
-			IgnoreFields: component.IgnoreFields, DeletionProtection: ptr.Deref(app.Spec.DeletionProtection, false), Secrets: secretNames(app),
+			IgnoreFields: component.IgnoreFields, DeletionProtection: ptr.Deref(app.Spec.DeletionProtection, false), Secrets: SecretNames(app),
 			HealthRules: component.HealthRules,
 		},
 	}
 	for _, dependency := range component.DependsOn {
-		made.Spec.DependsOn = append(made.Spec.DependsOn, corev1alpha1.Dependency{Name: componentName(app, dependency.Name)})
+		made.Spec.DependsOn = append(made.Spec.DependsOn, corev1alpha1.Dependency{Name: ComponentName(app, dependency.Name)})
 	}
 	return made
 }
 
-// secretNames is the form in which spec.secrets is part of a revision and of each Component. The values are part of neither.
-func secretNames(app *corev1alpha1.Application) []string {
+// SecretNames is the form in which spec.secrets is part of a revision and of each Component. The values are part of neither.
+func SecretNames(app *corev1alpha1.Application) []string {
 	var names []string
 	for _, secret := range app.Spec.Secrets {
 		names = append(names, secret.Name)
@@ -106,8 +107,8 @@ func secretNames(app *corev1alpha1.Application) []string {
 	return names
 }
 
-func buildComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) (*unstructured.Unstructured, error) {
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(newComponent(app, component, snapshot))
+func BuildComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) (*unstructured.Unstructured, error) {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(NewComponent(app, component, snapshot))
 	if err != nil {
 		return nil, err
 	}
@@ -117,6 +118,13 @@ func buildComponent(app *corev1alpha1.Application, component corev1alpha1.Applic
 	return &unstructured.Unstructured{Object: content}, nil
 }
 
-func ownerOf(app *corev1alpha1.Application) dispatch.Owner {
-	return dispatch.Owner{Kind: ownerKind, Namespace: app.Namespace, Name: app.Name, UID: app.UID}
+// DigestsOf returns the chunks that components refer to.
+func DigestsOf(components ...corev1alpha1.ApplicationComponent) []string {
+	var digests []string
+	for _, component := range components {
+		if component.Content != nil {
+			digests = append(digests, component.Content.Chunks...)
+		}
+	}
+	return digests
 }

@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"bytes"
@@ -12,21 +12,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// withParameters is the Application with its parameters in the place of the fromParameter directives in its properties. One
+// WithParameters is the Application with its parameters in the place of the fromParameter directives in its properties. One
 // that uses none is given back as it is. Other directives stay: their values are known on the spoke.
-func withParameters(app *corev1alpha1.Application) (*corev1alpha1.Application, []problem) {
+func WithParameters(app *corev1alpha1.Application) (*corev1alpha1.Application, []Problem) {
 	parameters := map[string]any{}
-	if raw := rawProperties(app.Spec.Parameters); raw != nil {
+	if raw := RawProperties(app.Spec.Parameters); raw != nil {
 		if err := exact.Decode(raw, &parameters); err != nil {
-			return app, []problem{{condition.ReasonInvalidProperties, fmt.Sprintf("spec.parameters must be a map: %v", err)}}
+			return app, []Problem{{condition.ReasonInvalidProperties, fmt.Sprintf("spec.parameters must be a map: %v", err)}}
 		}
 	}
 	resolved := app.DeepCopy()
-	var problems []problem
+	var problems []Problem
 	resolve := func(where string, properties **runtime.RawExtension) {
-		raw, err := directive.ResolveParameters(rawProperties(*properties), parameters)
+		raw, err := directive.ResolveParameters(RawProperties(*properties), parameters)
 		if err != nil {
-			problems = append(problems, problem{condition.ReasonInvalidProperties, fmt.Sprintf("%s: %v", where, err)})
+			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf("%s: %v", where, err)})
 			return
 		}
 		if *properties != nil && !bytes.Equal(raw, (*properties).Raw) {

@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"context"
@@ -7,10 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/lru"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
@@ -26,56 +29,48 @@ import (
 const maxPieces = 1024
 
 // A validation that exceeded a limit is repeated after a delay that doubles: the hub may only have been overloaded.
-const firstRetry, longestRetry = 30 * time.Second, 30 * time.Minute
+const FirstRetry, longestRetry = 30 * time.Second, 30 * time.Minute
 
-// variantBuilder validates and builds the variants of one revision. Variants share the components in which they do not differ.
-type variantBuilder struct {
+// Builder validates and builds the variants of one revision. Variants share the components in which they do not differ.
+type Builder struct {
 	*variants
-	found   map[string]definitions
+	Found   map[string]Definitions
 	checker Checker
 	now     func() time.Time
 	pieces  *lru.Cache
-	// built are the variants of the selected clusters, by the key of their inputs.
-	built map[string]*variant
+	// Built are the variants of the selected clusters, by the key of their inputs.
+	Built map[string]*Variant
 }
 
 // piece is one distinct component: its content, or what is wrong with it.
 type piece struct {
 	content *dispatch.Content
-	wrong   *problem
+	wrong   *Problem
 	// retry is when it is validated again, after delay. It is zero if the result is final.
 	retry time.Time
 	delay time.Duration
 }
 
-// variant is what clusters with the same inputs get. If it is blocked, its objects have only names.
-type variant struct {
-	objects []rollout.Object
-	blocked *problem
+// Variant is what clusters with the same inputs get. If it is blocked, its objects have only names.
+type Variant struct {
+	Objects []rollout.Object
+	Blocked *Problem
 	// retry is that of the piece that blocks it.
 	retry time.Time
 }
 
-func newVariantBuilder(of *variants, found map[string]definitions, checker Checker, now func() time.Time) *variantBuilder {
-	return &variantBuilder{variants: of, found: found, checker: checker, now: now, pieces: lru.New(maxPieces)}
+// NewBuilder returns a builder for an Application whose definitions are loaded.
+func NewBuilder(of *variants, found map[string]Definitions, checker Checker, now func() time.Time) *Builder {
+	return &Builder{variants: of, Found: found, checker: checker, now: now, pieces: lru.New(maxPieces)}
 }
 
-func (b *variantBuilder) isDue(retry time.Time) bool {
+func (b *Builder) isDue(retry time.Time) bool {
 	return !retry.IsZero() && !b.now().Before(retry)
 }
 
-// nextRetry is when a variant of a selected cluster is to be validated again, or zero.
-func (a *accepted) nextRetry() (next time.Time) {
-	if a.variants != nil {
-		for _, one := range a.variants.built {
-			next = rollout.Earlier(next, one.retry)
-		}
-	}
-	return next
-}
-
-func (b *variantBuilder) variant(ctx context.Context, in inputs) (*variant, error) {
-	app, wrong := b.resolve(in)
+// Variant validates and builds what the clusters with these inputs get.
+func (b *Builder) Variant(ctx context.Context, in Inputs) (*Variant, error) {
+	app, wrong := b.Resolve(in)
 	if wrong != nil {
 		return b.blocked(in, wrong), nil
 	}
@@ -92,19 +87,19 @@ func (b *variantBuilder) variant(ctx context.Context, in inputs) (*variant, erro
 		}
 		built[component.Name] = made.content
 	}
-	ordered, _ := rollout.Order(objects(app, built))
-	return &variant{objects: ordered}, nil
+	ordered, _ := rollout.Order(Objects(app, built))
+	return &Variant{Objects: ordered}, nil
 }
 
-func (b *variantBuilder) blocked(in inputs, wrong *problem) *variant {
+func (b *Builder) blocked(in Inputs, wrong *Problem) *Variant {
 	app := b.shapeOf(in.Overrides).app
 	if app == nil {
-		app = b.app
+		app = b.App
 	}
-	return &variant{objects: objects(app, nil), blocked: wrong}
+	return &Variant{Objects: Objects(app, nil), Blocked: wrong}
 }
 
-func (b *variantBuilder) piece(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) (piece, error) {
+func (b *Builder) piece(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) (piece, error) {
 	key := digestOf(component)
 	known, found := b.pieces.Get(key)
 	last, _ := known.(piece)
@@ -117,15 +112,15 @@ func (b *variantBuilder) piece(ctx context.Context, app *corev1alpha1.Applicatio
 	}
 	made := piece{wrong: wrong}
 	if wrong != nil && wrong.Reason == condition.ReasonEvaluationExceeded {
-		made.delay = min(max(2*last.delay, firstRetry), longestRetry)
+		made.delay = min(max(2*last.delay, FirstRetry), longestRetry)
 		made.retry = b.now().Add(made.delay)
 	}
 	if wrong == nil {
-		if made.content, err = contentOf(app, component, b.found[component.Name]); err != nil {
+		if made.content, err = ContentOf(app, component, b.Found[component.Name]); err != nil {
 			return piece{}, err
 		}
 		if err := made.content.CheckSize(); err != nil {
-			made.wrong = &problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)}
+			made.wrong = &Problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)}
 		}
 	}
 	b.pieces.Add(key, made)
@@ -137,38 +132,38 @@ func digestOf(component corev1alpha1.ApplicationComponent) [sha256.Size]byte {
 	return sha256.Sum256(encoded)
 }
 
-func (b *variantBuilder) validate(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, checker Checker) (*problem, error) {
-	broken := map[string]problem{}
-	wrong, err := sortProblems(component, checkComponent(ctx, app, component, b.found[component.Name], checker), broken)
+func (b *Builder) validate(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, checker Checker) (*Problem, error) {
+	broken := map[string]Problem{}
+	wrong, err := sortProblems(component, checkComponent(ctx, app, component, b.Found[component.Name], checker), broken)
 	for _, name := range slices.Sorted(maps.Keys(broken)) {
 		wrong = append(wrong, broken[name])
 	}
 	if err != nil || len(wrong) == 0 {
 		return nil, err
 	}
-	all := summarize(wrong)
+	all := Summarize(wrong)
 	return &all, nil
 }
 
-// check validates a new spec: what all clusters have in common, each combination of overrides that one of the clusters has, and the
+// Check validates a new spec: what all clusters have in common, each combination of overrides that one of the clusters has, and the
 // overrides that none has. The values of a cluster are checked later, because they must not stop other clusters.
-func (b *variantBuilder) check(ctx context.Context, clusters []*clusterv1.ManagedCluster) ([]problem, error) {
+func (b *Builder) Check(ctx context.Context, clusters []*clusterv1.ManagedCluster) ([]Problem, error) {
 	always := b.overrides.Unconditional()
 	common, checker := b.shapeOf(always), b.checker
 	if common.err != nil {
-		return []problem{{condition.ReasonInvalidProperties, common.err.Error()}}, nil
+		return []Problem{{condition.ReasonInvalidProperties, common.err.Error()}}, nil
 	}
-	if len(always) < len(b.app.Spec.Overrides) {
+	if len(always) < len(b.App.Spec.Overrides) {
 		checker = partial{checker}
 	}
-	problems, err := checkComponents(ctx, common.app, b.found, checker)
-	if err != nil || len(problems) > 0 || len(always) == len(b.app.Spec.Overrides) {
+	problems, err := CheckComponents(ctx, common.app, b.Found, checker)
+	if err != nil || len(problems) > 0 || len(always) == len(b.App.Spec.Overrides) {
 		return problems, err
 	}
 	report := func(where string, overrides []int, complete bool) error {
 		wrong, err := b.checkShape(ctx, b.shapeOf(overrides), common, complete)
-		if wrong != nil && !slices.ContainsFunc(problems, func(one problem) bool { return strings.HasSuffix(one.Message, wrong.Message) }) {
-			problems = append(problems, problem{wrong.Reason, where + ": " + wrong.Message})
+		if wrong != nil && !slices.ContainsFunc(problems, func(one Problem) bool { return strings.HasSuffix(one.Message, wrong.Message) }) {
+			problems = append(problems, Problem{wrong.Reason, where + ": " + wrong.Message})
 		}
 		return err
 	}
@@ -183,7 +178,7 @@ func (b *variantBuilder) check(ctx context.Context, clusters []*clusterv1.Manage
 			}
 		}
 	}
-	for i := range b.app.Spec.Overrides {
+	for i := range b.App.Spec.Overrides {
 		if used.Has(i) {
 			continue
 		}
@@ -195,7 +190,7 @@ func (b *variantBuilder) check(ctx context.Context, clusters []*clusterv1.Manage
 }
 
 // applicable returns overrides with which one more can be tried. Its patch may need what an earlier one adds.
-func (b *variantBuilder) applicable(always []int, one int) []int {
+func (b *Builder) applicable(always []int, one int) []int {
 	for earlier := one; earlier >= 0; earlier-- {
 		if overrides := sets.List(sets.New(always...).Insert(earlier, one)); b.shapeOf(overrides).err == nil {
 			return overrides
@@ -205,9 +200,9 @@ func (b *variantBuilder) applicable(always []int, one int) []int {
 }
 
 // checkShape returns the first problem of a shape. Unless it is complete, other overrides may still add required properties.
-func (b *variantBuilder) checkShape(ctx context.Context, shaped, common shape, complete bool) (*problem, error) {
+func (b *Builder) checkShape(ctx context.Context, shaped, common shape, complete bool) (*Problem, error) {
 	if shaped.err != nil {
-		return &problem{condition.ReasonInvalidProperties, shaped.err.Error()}, nil
+		return &Problem{condition.ReasonInvalidProperties, shaped.err.Error()}, nil
 	}
 	for _, component := range shaped.app.Spec.Components {
 		isChecked := func(one corev1alpha1.ApplicationComponent) bool {
@@ -240,4 +235,38 @@ func (p partial) Check(ctx context.Context, work evaluate.Work) error {
 		return &evaluate.PropertiesError{Err: left}
 	}
 	return nil
+}
+
+// BuildAll builds the variants for inputs, by their keys, and forgets the others.
+func (b *Builder) BuildAll(ctx context.Context, wanted map[string]Inputs) error {
+	built, missing := make(map[string]*Variant, len(b.Built)), map[string]Inputs{}
+	for key, in := range wanted {
+		if known := b.Built[key]; known != nil && !b.isDue(known.retry) {
+			built[key] = known
+		} else {
+			missing[key] = in
+		}
+	}
+	var mutex sync.Mutex
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for _, key := range slices.Sorted(maps.Keys(missing)) {
+		group.Go(func() error {
+			made, err := b.Variant(ctx, missing[key])
+			mutex.Lock()
+			defer mutex.Unlock()
+			built[key] = made
+			return err
+		})
+	}
+	b.Built = built // after an error, the next attempt continues
+	return group.Wait()
+}
+
+// NextRetry is when one of the built variants is to be validated again, or zero.
+func (b *Builder) NextRetry() (next time.Time) {
+	for _, built := range b.Built {
+		next = rollout.Earlier(next, built.retry)
+	}
+	return next
 }

@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"cmp"
@@ -19,36 +19,36 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// problem is what is wrong with a spec.
-type problem rollout.Problem
+// Problem is what is wrong with a spec.
+type Problem rollout.Problem
 
-// checkDependencies finds circles and unknown names. The schema refuses unknown names too, but not in objects from before
+// CheckDependencies finds circles and unknown names. The schema refuses unknown names too, but not in objects from before
 // it did.
-func checkDependencies(app *corev1alpha1.Application) []problem {
+func CheckDependencies(app *corev1alpha1.Application) []Problem {
 	known := map[string]bool{}
 	for _, component := range app.Spec.Components {
 		known[component.Name] = true
 	}
-	var problems []problem
+	var problems []Problem
 	for _, component := range app.Spec.Components {
 		for _, dependency := range component.DependsOn {
 			if !known[dependency.Name] {
-				problems = append(problems, problem{condition.ReasonUnknownDependency, fmt.Sprintf(
+				problems = append(problems, Problem{condition.ReasonUnknownDependency, fmt.Sprintf(
 					"component %q depends on %q, which is not a component of this Application", component.Name, dependency.Name)})
 			}
 		}
 	}
-	if _, cycle := rollout.Order(objects(app, nil)); cycle != nil {
-		problems = append(problems, problem{condition.ReasonDependencyCycle, "dependsOn has a cycle: " + strings.Join(cycle, " → ")})
+	if _, cycle := rollout.Order(Objects(app, nil)); cycle != nil {
+		problems = append(problems, Problem{condition.ReasonDependencyCycle, "dependsOn has a cycle: " + strings.Join(cycle, " → ")})
 	}
 	return problems
 }
 
-// checkComponents finds what the spokes would refuse: definitions that do not compile, properties that do not fit them and
+// CheckComponents finds what the spokes would refuse: definitions that do not compile, properties that do not fit them and
 // objects that do not fit into a work.
-func checkComponents(ctx context.Context, app *corev1alpha1.Application, found map[string]definitions, checker Checker) ([]problem, error) {
-	broken := map[string]problem{}
-	var problems []problem
+func CheckComponents(ctx context.Context, app *corev1alpha1.Application, found map[string]Definitions, checker Checker) ([]Problem, error) {
+	broken := map[string]Problem{}
+	var problems []Problem
 	for _, component := range app.Spec.Components {
 		wrong, err := sortProblems(component, checkComponent(ctx, app, component, found[component.Name], checker), broken)
 		if err != nil {
@@ -57,32 +57,32 @@ func checkComponents(ctx context.Context, app *corev1alpha1.Application, found m
 		problems = append(problems, wrong...)
 		_, invalidRule := assessment.Compile(component.HealthRules)
 		if err := cmp.Or(ignore.Validate(component.IgnoreFields), invalidRule); err != nil {
-			problems = append(problems, problem{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)})
+			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)})
 		}
 	}
 	if err := checkComposed(ctx, app, found, checker, broken); err != nil {
 		return nil, err
 	}
 	if len(broken) > 0 {
-		return slices.SortedFunc(maps.Values(broken), func(a, b problem) int { return strings.Compare(a.Message, b.Message) }), nil
+		return slices.SortedFunc(maps.Values(broken), func(a, b Problem) int { return strings.Compare(a.Message, b.Message) }), nil
 	}
-	built, err := contents(app, found)
+	built, err := Contents(app, found)
 	if err != nil {
 		return nil, err
 	}
-	return append(problems, checkSizes(app, built)...), nil
+	return append(problems, CheckSizes(app, built)...), nil
 }
 
 // checkComposed finds what is wrong with the definitions of components that other definitions make. What those will be given
 // is not known here.
 func checkComposed(
-	ctx context.Context, app *corev1alpha1.Application, found map[string]definitions, checker Checker, broken map[string]problem,
+	ctx context.Context, app *corev1alpha1.Application, found map[string]Definitions, checker Checker, broken map[string]Problem,
 ) error {
 	checked := map[string]bool{}
 	for _, component := range app.Spec.Components {
 		of := found[component.Name]
-		for _, typ := range slices.Sorted(maps.Keys(of.components)) {
-			content := typ + " " + of.components[typ].Hash()
+		for _, typ := range slices.Sorted(maps.Keys(of.Components)) {
+			content := typ + " " + of.Components[typ].Hash()
 			if typ == component.Type || checked[content] {
 				continue
 			}
@@ -98,7 +98,7 @@ func checkComposed(
 
 // sortProblems tells what is wrong with definitions, which is kept once however many components use them, from what is wrong
 // with one component. What cannot be found out now is an error.
-func sortProblems(component corev1alpha1.ApplicationComponent, found error, broken map[string]problem) ([]problem, error) {
+func sortProblems(component corev1alpha1.ApplicationComponent, found error, broken map[string]Problem) ([]Problem, error) {
 	ofDefinition, limit := (*evaluate.DefinitionError)(nil), (*evaluate.LimitError)(nil)
 	switch {
 	case found == nil:
@@ -107,28 +107,29 @@ func sortProblems(component corev1alpha1.ApplicationComponent, found error, brok
 		errors.Is(found, context.DeadlineExceeded) && !errors.As(found, &limit):
 		return nil, fmt.Errorf("checking component %q: %w", component.Name, found)
 	case errors.As(found, &limit):
-		return []problem{{condition.ReasonEvaluationExceeded, fmt.Sprintf("component %q: %s", component.Name, limit)}}, nil
+		return []Problem{{condition.ReasonEvaluationExceeded, fmt.Sprintf("component %q: %s", component.Name, limit)}}, nil
 	case !errors.As(found, &ofDefinition):
-		return []problem{{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, found)}}, nil
+		return []Problem{{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, found)}}, nil
 	}
 	for _, one := range evaluate.DefinitionErrors(found) {
-		broken[one.Kind+"/"+one.Name] = problem{condition.ReasonDefinitionInvalid, one.Error()}
+		broken[one.Kind+"/"+one.Name] = Problem{condition.ReasonDefinitionInvalid, one.Error()}
 	}
 	return nil, nil
 }
 
-func checkSizes(app *corev1alpha1.Application, built map[string]*dispatch.Content) []problem {
-	var problems []problem
+// CheckSizes finds the components that do not fit into a work.
+func CheckSizes(app *corev1alpha1.Application, built map[string]*dispatch.Content) []Problem {
+	var problems []Problem
 	for _, component := range app.Spec.Components {
 		if err := built[component.Name].CheckSize(); err != nil {
-			problems = append(problems, problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)})
+			problems = append(problems, Problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)})
 		}
 	}
 	return problems
 }
 
-// summarize is one problem that names all of them, under the reason of the first.
-func summarize(problems []problem) problem {
+// Summarize is one problem that names all of them, under the reason of the first.
+func Summarize(problems []Problem) Problem {
 	const most = 20
 	messages := make([]string, 0, len(problems))
 	for _, p := range problems[:min(len(problems), most)] {
@@ -137,5 +138,5 @@ func summarize(problems []problem) problem {
 	if len(problems) > most {
 		messages = append(messages, fmt.Sprintf("and %d more problems", len(problems)-most))
 	}
-	return problem{Reason: problems[0].Reason, Message: strings.Join(messages, "; ")}
+	return Problem{Reason: problems[0].Reason, Message: strings.Join(messages, "; ")}
 }

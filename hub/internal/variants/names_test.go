@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"testing"
@@ -27,10 +27,10 @@ func TestFullNamesAreFoundByDependents(t *testing.T) {
 			{Name: "database", FullName: one.fullName},
 			{Name: "web", DependsOn: one.dependsOn, Properties: &runtime.RawExtension{Raw: []byte(properties)}},
 		}
-		if problems := checkNames(app); len(problems) > 0 != one.isRefused {
+		if problems := CheckNames(app); len(problems) > 0 != one.isRefused {
 			t.Errorf("fullName %s: the problems are %v", one.fullName, problems)
 		}
-		web := newComponent(app, app.Spec.Components[1], nil)
+		web := NewComponent(app, app.Spec.Components[1], nil)
 		names := directive.Dependencies(web.Spec.Properties.Raw)
 		if !one.isRefused && (len(names) != 1 || directive.ComponentOf(web, names[0]) != one.fullName) {
 			t.Errorf("fullName %s: the agent would look for %q", one.fullName, names)

@@ -1,4 +1,4 @@
-package application
+package variants
 
 import (
 	"maps"
@@ -10,37 +10,46 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// snapshot is all that a component renders with: its definition, one for each type of its traits, and those of the components
+// Definitions are what one component and its traits render with, by the type that they name.
+type Definitions struct {
+	Components map[string]definition.Definition
+	Traits     map[string]definition.Trait
+	Steps      map[string]definition.Definition
+	// HealthRules are those of the hub.
+	HealthRules []corev1alpha1.HealthRule
+}
+
+// Snapshot is all that a component renders with: its definition, one for each type of its traits, and those of the components
 // that these make, however far within. With them come the hub's definitions of their workflow steps.
-func (d definitions) snapshot(component corev1alpha1.ApplicationComponent) *corev1alpha1.DefinitionSnapshot {
-	snapshot := d.components[component.Type].Snapshot()
-	needed := &closure{definitions: d, components: map[string]bool{}, traits: map[string]bool{}, steps: map[string]bool{}}
-	needed.follow(d.components[component.Type])
+func (d Definitions) Snapshot(component corev1alpha1.ApplicationComponent) *corev1alpha1.DefinitionSnapshot {
+	snapshot := d.Components[component.Type].Snapshot()
+	needed := &closure{Definitions: d, components: map[string]bool{}, traits: map[string]bool{}, steps: map[string]bool{}}
+	needed.follow(d.Components[component.Type])
 	for _, trait := range component.Traits {
 		needed.addTrait(trait.Type)
 	}
 	for _, typ := range needed.order(component) {
-		snapshot.Traits = append(snapshot.Traits, d.traits[typ].Snapshot(typ))
+		snapshot.Traits = append(snapshot.Traits, d.Traits[typ].Snapshot(typ))
 	}
 	for _, typ := range slices.Sorted(maps.Keys(needed.components)) {
-		snapshot.Components = append(snapshot.Components, d.components[typ].ComponentSnapshot(typ))
+		snapshot.Components = append(snapshot.Components, d.Components[typ].ComponentSnapshot(typ))
 	}
 	for _, typ := range slices.Sorted(maps.Keys(needed.steps)) {
-		snapshot.Steps = append(snapshot.Steps, corev1alpha1.StepSnapshot{Type: typ, Name: d.steps[typ].Name, DefinitionContent: d.steps[typ].Content()})
+		snapshot.Steps = append(snapshot.Steps, corev1alpha1.StepSnapshot{Type: typ, Name: d.Steps[typ].Name, DefinitionContent: d.Steps[typ].Content()})
 	}
 	return snapshot
 }
 
 // closure is what definitions need of each other.
 type closure struct {
-	definitions
+	Definitions
 	components, traits, steps map[string]bool
 }
 
 func (c *closure) follow(def definition.Definition) {
-	if len(c.definitions.steps) > 0 { // spares the parsing
+	if len(c.Definitions.Steps) > 0 { // spares the parsing
 		for _, typ := range steptype.Used(def) {
-			if _, onHub := c.definitions.steps[typ]; onHub {
+			if _, onHub := c.Definitions.Steps[typ]; onHub {
 				c.steps[typ] = true
 			}
 		}
@@ -49,7 +58,7 @@ func (c *closure) follow(def definition.Definition) {
 	for _, typ := range components {
 		if !c.components[typ] {
 			c.components[typ] = true
-			c.follow(c.definitions.components[typ])
+			c.follow(c.Definitions.Components[typ])
 		}
 	}
 	for _, typ := range traits {
@@ -60,7 +69,7 @@ func (c *closure) follow(def definition.Definition) {
 func (c *closure) addTrait(typ string) {
 	if !c.traits[typ] {
 		c.traits[typ] = true
-		c.follow(c.definitions.traits[typ].Definition)
+		c.follow(c.Definitions.Traits[typ].Definition)
 	}
 }
 
