@@ -149,7 +149,7 @@ func (r *reconciler) read(ctx context.Context, key types.NamespacedName, listed 
 		return nil, finding{}, nil
 	}
 	secret := &corev1.Secret{}
-	err := r.watches.ensure(key) // first, so that no change is missed
+	err := r.watches.ensure(ctx, key) // first, so that no change is missed
 	if err == nil {
 		err = r.hubReader.Get(ctx, key, secret)
 	}

@@ -26,6 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/owner"
+	"wheelwright.dev/wheelwright/internal/platform/objectwatch"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -47,19 +48,15 @@ const batchDelay = 50 * time.Millisecond
 
 // Setup adds the controller to the hub's manager.
 func Setup(ctx context.Context, mgr ctrl.Manager, dispatcher *ocm.Dispatcher, keeper *keys.Keeper, workers int) (*Reports, error) {
-	watcher, err := client.NewWithWatch(mgr.GetConfig(), client.Options{HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper()})
-	if err != nil {
-		return nil, fmt.Errorf("making the client that watches Secrets: %w", err)
-	}
 	r := &reconciler{
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), dispatcher: dispatcher, ring: keeper.Ring,
-		hubAccount: keeper.Namespace() + ":wheelwright-hub", watches: &watches{hubClient: watcher}, reports: &Reports{},
+		hubAccount: keeper.Namespace() + ":wheelwright-hub", watches: &watches{watcher: objectwatch.New(mgr.GetConfig())}, reports: &Reports{},
 	}
 	if err := index(ctx, mgr.GetFieldIndexer()); err != nil {
 		return nil, err
 	}
 	all, changed := enqueue(r.listed), builder.WithPredicates(predicate.GenerationChangedPredicate{})
-	err = ctrl.NewControllerManagedBy(mgr).
+	err := ctrl.NewControllerManagedBy(mgr).
 		Named("secret").
 		WatchesRawSource(r.watches).
 		Watches(&corev1alpha1.Application{}, enqueue(func(_ context.Context, app client.Object) []string { return secretsOf(app) }), changed).

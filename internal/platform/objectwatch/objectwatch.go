@@ -8,6 +8,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
@@ -19,7 +20,7 @@ import (
 
 // Watcher shares one watch per resource among its subscribers. It is safe for concurrent use.
 type Watcher struct {
-	agent  *rest.Config
+	config *rest.Config
 	ctx    context.Context
 	cancel context.CancelFunc
 
@@ -30,6 +31,8 @@ type Watcher struct {
 type scope struct {
 	resource        schema.GroupVersionResource
 	user, namespace string
+	// name restricts the watch to one object.
+	name string
 }
 
 // stream is one watch. Its err is final when started is closed.
@@ -43,34 +46,42 @@ type stream struct {
 
 // Subscription is the interest in one object.
 type Subscription struct {
-	watcher *Watcher
-	stream  *stream
-	name    types.NamespacedName
-	notify  func()
+	watcher        *Watcher
+	stream         *stream
+	name           types.NamespacedName
+	changed, ended func()
 }
 
-// New returns a Watcher that prefers the agent's permissions, because one watch then serves all namespaces.
-func New(agent *rest.Config) *Watcher {
+// New returns a Watcher that prefers the permissions of config, because one watch then serves all namespaces.
+func New(config *rest.Config) *Watcher {
 	ctx, cancel := context.WithCancel(context.Background())
-	return &Watcher{agent: agent, ctx: ctx, cancel: cancel, streams: map[scope]*stream{}}
+	return &Watcher{config: config, ctx: ctx, cancel: cancel, streams: map[scope]*stream{}}
 }
 
 // Close stops all watches.
 func (w *Watcher) Close() { w.cancel() }
 
 // Subscribe calls notify for each change of an object after it returns, and once when the watch ends. notify must not block or call
-// the Watcher. If the agent may not watch the resource, fallback is used in the object's namespace.
+// the Watcher. If the Watcher may not list and watch the resource, fallback is used in the object's namespace.
 func (w *Watcher) Subscribe(
 	ctx context.Context, fallback *rest.Config, resource schema.GroupVersionResource, name types.NamespacedName, notify func(),
 ) (*Subscription, error) {
-	subscription, err := w.subscribe(ctx, w.agent, scope{resource: resource}, name, notify)
+	subscription, err := w.subscribe(ctx, w.config, scope{resource: resource}, name, notify, notify)
 	if apierrors.IsForbidden(err) {
-		return w.subscribe(ctx, fallback, scope{resource, fallback.Impersonate.UserName, name.Namespace}, name, notify)
+		return w.subscribe(ctx, fallback, scope{resource: resource, user: fallback.Impersonate.UserName, namespace: name.Namespace}, name, notify, notify)
 	}
 	return subscription, err
 }
 
-func (w *Watcher) subscribe(ctx context.Context, config *rest.Config, in scope, name types.NamespacedName, notify func()) (*Subscription, error) {
+// SubscribeByName is Subscribe with a watch of this object alone, which needs no permission but to watch it. An object that exists
+// counts as a first change. The watch does not reconnect, so each subscription checks the permission.
+func (w *Watcher) SubscribeByName(
+	ctx context.Context, resource schema.GroupVersionResource, name types.NamespacedName, changed, ended func(),
+) (*Subscription, error) {
+	return w.subscribe(ctx, w.config, scope{resource: resource, namespace: name.Namespace, name: name.Name}, name, changed, ended)
+}
+
+func (w *Watcher) subscribe(ctx context.Context, config *rest.Config, in scope, name types.NamespacedName, changed, ended func()) (*Subscription, error) {
 	w.mutex.Lock()
 	s := w.streams[in]
 	if s == nil {
@@ -79,7 +90,7 @@ func (w *Watcher) subscribe(ctx context.Context, config *rest.Config, in scope, 
 		w.streams[in] = s
 		go w.run(streamCtx, config, s)
 	}
-	subscription := &Subscription{watcher: w, stream: s, name: name, notify: notify}
+	subscription := &Subscription{watcher: w, stream: s, name: name, changed: changed, ended: ended}
 	if s.subscribers[name] == nil {
 		s.subscribers[name] = map[*Subscription]bool{}
 	}
@@ -143,31 +154,33 @@ func (w *Watcher) run(ctx context.Context, config *rest.Config, s *stream) {
 	for event := range events.ResultChan() {
 		if changed, ok := event.Object.(*metav1.PartialObjectMetadata); ok {
 			w.mutex.Lock()
-			s.notifyLocked(types.NamespacedName{Namespace: changed.Namespace, Name: changed.Name})
+			for subscription := range s.subscribers[types.NamespacedName{Namespace: changed.Namespace, Name: changed.Name}] {
+				subscription.changed()
+			}
 			w.mutex.Unlock()
 		}
 	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	w.stopLocked(s)
-	for name := range s.subscribers {
-		s.notifyLocked(name)
+	for _, subscriptions := range s.subscribers {
+		for subscription := range subscriptions {
+			subscription.ended()
+		}
 	}
 }
 
-func (s *stream) notifyLocked(name types.NamespacedName) {
-	for subscription := range s.subscribers[name] {
-		subscription.notify()
-	}
-}
-
-// open starts a watch at the current resource version. It reconnects until events are lost or the permission is revoked.
+// open starts a watch. That of a whole resource starts at the current resource version, and reconnects until events are lost or the
+// permission is revoked.
 func open(ctx context.Context, config *rest.Config, in scope) (watch.Interface, error) {
 	client, err := metadata.NewForConfig(config)
 	if err != nil {
 		return nil, err
 	}
 	objects := client.Resource(in.resource).Namespace(in.namespace)
+	if in.name != "" {
+		return objects.Watch(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(metav1.ObjectNameField, in.name).String()})
+	}
 	list, err := objects.List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {
 		return nil, err
