@@ -7,10 +7,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/version"
 
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
@@ -169,6 +171,18 @@ type Cluster struct {
 	Minor      int    `json:"minor"`
 	GitVersion string `json:"gitVersion"`
 	Platform   string `json:"platform"`
+}
+
+// DefaultVersion is the Kubernetes version that previews assume if they do not know a cluster's. It is that of this module's libraries.
+const DefaultVersion = "v1.33.0"
+
+// ClusterAt describes a cluster of which only a version such as v1.33.0 is known.
+func ClusterAt(gitVersion, platform string) Cluster {
+	cluster := Cluster{GitVersion: gitVersion, Platform: platform}
+	if parsed, err := version.ParseGeneric(gitVersion); err == nil {
+		cluster.Major, cluster.Minor = fmt.Sprint(parsed.Major()), int(parsed.Minor())
+	}
+	return cluster
 }
 
 func rank(output cue.Output) int {

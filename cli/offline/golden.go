@@ -76,7 +76,7 @@ type outcome struct {
 
 // run renders a case, as Render does with files.
 func (b *Workbench) run(ctx context.Context, definitions library, read *goldenCase) outcome {
-	work, err := newWork(definitions, read.component(), read.Context)
+	work, err := newWork(definitions, read.component(), "", read.Context)
 	if err != nil {
 		return outcome{err: err}
 	}

@@ -25,6 +25,8 @@ type Options struct {
 	Context string
 	// Namespace is for a Component that has none; empty for "default".
 	Namespace string
+	// KubernetesVersion is that of context.clusterVersion, such as v1.33.0; empty for the default. Context can override it.
+	KubernetesVersion string
 }
 
 // Result is what a component renders to.
@@ -60,7 +62,7 @@ func (b *Workbench) RenderComponent(ctx context.Context, component *corev1alpha1
 		return nil, err
 	}
 	defer done()
-	work, err := newWork(ownFirst{cmp.Or(own, &corev1alpha1.OwnDefinitions{}), definitions}, component, values)
+	work, err := newWork(ownFirst{cmp.Or(own, &corev1alpha1.OwnDefinitions{}), definitions}, component, options.KubernetesVersion, values)
 	if err != nil {
 		return nil, err
 	}
@@ -145,11 +147,12 @@ type definitionSource interface {
 	trait(typ string) (definition.Trait, error)
 }
 
-func newWork(definitions definitionSource, component *corev1alpha1.Component, values map[string]any) (evaluate.Work, error) {
+func newWork(definitions definitionSource, component *corev1alpha1.Component, version string, values map[string]any) (evaluate.Work, error) {
 	def, err := definitions.component(component.Spec.Type)
 	if err != nil {
 		return evaluate.Work{}, err
 	}
+	cluster := agentrender.ClusterAt(cmp.Or(version, agentrender.DefaultVersion), "linux/amd64")
 	work := evaluate.Work{
 		Type: component.Spec.Type, Definition: def, Properties: corev1alpha1.Raw(component.Spec.Properties),
 		Context: agentrender.Context(component, cluster).With(values),
@@ -167,9 +170,6 @@ func newWork(definitions definitionSource, component *corev1alpha1.Component, va
 	work.Context = work.Context.With(createEvent(work)).With(work.Context.Values)
 	return work, nil
 }
-
-// cluster stands in for the one that a Component is on. It is as old as the libraries of this program.
-var cluster = agentrender.Cluster{Major: "1", Minor: 33, GitVersion: "v1.33.0", Platform: "linux/amd64"}
 
 // createEvent is the context of the event in which a Component is made for the first time.
 func createEvent(work evaluate.Work) map[string]any {

@@ -74,7 +74,7 @@ func stepsOf(component *corev1alpha1.Component) string {
 
 // objectsOf is the YAML of what a Component renders.
 func (b *Workbench) objectsOf(ctx context.Context, component *corev1alpha1.Component, values map[string]any) (string, error) {
-	work, err := newWork(snapshot{component.Spec.DefinitionSnapshot}, component, values)
+	work, err := newWork(snapshot{component.Spec.DefinitionSnapshot}, component, "", values)
 	if err != nil {
 		return "", err
 	}

@@ -3,15 +3,14 @@ package reader
 import (
 	"bytes"
 	"encoding/json"
+	"io"
 	"runtime"
 	"strings"
 
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
 	"helm.sh/helm/v3/pkg/releaseutil"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 )
@@ -36,9 +35,8 @@ func (c Chart) Load() (*chart.Chart, error) {
 
 // try takes what Helm takes to install the chart, and to upgrade to it.
 func (q question) try() answer {
-	values := map[string]any{}
-	loaded, err := q.Chart.Load()
-	if err != nil || utiljson.Unmarshal(q.Values, &values) != nil || chartutil.ProcessDependenciesWithMerge(loaded, values) != nil {
+	loaded, values, err := q.load()
+	if err != nil {
 		return answer{}
 	}
 	if q.Validate {
@@ -55,12 +53,8 @@ func (q question) try() answer {
 			break
 		}
 		options := chartutil.ReleaseOptions{Name: q.Release, Namespace: q.Namespace, Revision: 1, IsInstall: !upgrades, IsUpgrade: upgrades}
-		whole, err := chartutil.ToRenderValuesWithSchemaValidation(loaded, values, options, chartutil.DefaultCapabilities, skipValidation)
-		if err != nil {
-			return answer{}
-		}
 		// What templates require of looked up objects is not there, and must not end the trial.
-		rendered, err := engine.Engine{LintMode: true}.Render(loaded, whole)
+		rendered, err := rendering{release: options, lenient: true}.render(loaded, values)
 		if err != nil {
 			continue
 		}
@@ -75,12 +69,20 @@ func (q question) try() answer {
 // objectsToApply are the objects of a manifest as Helm's client reads them, up to the first one that is invalid. It does not trim documents,
 // so that it can find other ones than Helm itself does.
 func objectsToApply(manifest string) [][]byte {
+	objects, _ := decodeManifest(manifest)
+	return objects
+}
+
+// decodeManifest is objectsToApply, and also returns why an object is invalid.
+func decodeManifest(manifest string) ([][]byte, error) {
 	var objects [][]byte
 	stream := utilyaml.NewYAMLOrJSONDecoder(strings.NewReader(manifest), 4096)
 	for {
 		var object json.RawMessage
-		if err := stream.Decode(&object); err != nil {
-			return objects
+		if err := stream.Decode(&object); err == io.EOF {
+			return objects, nil
+		} else if err != nil {
+			return objects, err
 		}
 		objects = append(objects, object)
 	}

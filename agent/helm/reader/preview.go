@@ -2,7 +2,6 @@ package reader
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -13,13 +12,11 @@ import (
 
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
 	"helm.sh/helm/v3/pkg/releaseutil"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes/scheme"
 )
@@ -31,16 +28,20 @@ type Assumptions struct {
 	// Alternative changes all else that only the cluster knows: the optional APIs that the chart asks for are served, and the time
 	// and the revision differ. What differs between two previews, with and without it, cannot be predicted.
 	Alternative bool
+	// Strict assumes that lookup finds nothing, as helm template does. Preview.Lookups and Preview.Lenient are then never set.
+	Strict bool
 }
 
 // Preview is a chart that was rendered without a cluster.
 type Preview struct {
-	Version   string
-	Documents []Document
+	Name, Version string
+	Documents     []Document
 	// Lookups are the templates that called lookup, which found nothing.
 	Lookups []string
 	// Lenient is set if the chart renders only with required and fail turned off, because they may depend on lookup.
 	Lenient bool
+	// InvalidCRDs is why a file of a crds directory cannot be read, or "". It does not matter to a release that skips CRDs.
+	InvalidCRDs string
 }
 
 // Document is one object of a chart.
@@ -54,22 +55,25 @@ type Document struct {
 
 // Preview renders a chart as an install or an upgrade would. Schemas that refer to other documents are not validated.
 func (w Workers) Preview(ctx context.Context, key string, chart Chart, trial Trial, assumed Assumptions) (Preview, error) {
-	values, err := json.Marshal(trial.Values)
+	asked, err := trial.question(chart, &assumed)
 	if err != nil {
-		return Preview{}, fmt.Errorf("encoding the values of a chart: %w", err)
+		return Preview{}, err
 	}
-	got, err := w.ask(ctx, key, "the chart", question{
-		Chart: chart, Release: trial.Release, Namespace: trial.Namespace, Values: values, Validate: trial.Validate, Assumed: &assumed,
-	})
+	got, err := w.ask(ctx, key, "the chart", asked)
 	return got.Preview, err
 }
 
-func (q question) preview() (Preview, error) {
-	values := map[string]any{}
-	loaded, err := q.Chart.Load()
-	if err = errors.Join(err, utiljson.Unmarshal(q.Values, &values)); err == nil {
-		err = chartutil.ProcessDependenciesWithMerge(loaded, values)
+// Preview is Workers.Preview in this process, without limits on time and memory. Use it only for the caller's own charts.
+func (c Chart) Preview(trial Trial, assumed Assumptions) (Preview, error) {
+	asked, err := trial.question(c, &assumed)
+	if err != nil {
+		return Preview{}, err
 	}
+	return asked.preview()
+}
+
+func (q question) preview() (Preview, error) {
+	loaded, values, err := q.load()
 	if err != nil {
 		return Preview{}, err
 	}
@@ -78,37 +82,41 @@ func (q question) preview() (Preview, error) {
 			return Preview{}, fmt.Errorf("%w: %s", ErrSchema, result.Invalid)
 		}
 	}
-	made := Preview{Version: loaded.Metadata.Version}
+	made := Preview{Name: loaded.Name(), Version: loaded.Metadata.Version}
 	rendered, err := q.render(loaded, values, &made)
 	if err != nil {
-		return Preview{}, err
+		return made, err
 	}
 	maps.DeleteFunc(rendered, func(name, _ string) bool { return isNotes(name) })
 	hooks, manifests, err := releaseutil.SortManifests(rendered, nil, releaseutil.InstallOrder)
 	for _, crd := range loaded.CRDObjects() {
-		made.add(string(crd.File.Data), "", nil)
+		if err := made.add(string(crd.File.Data), "", nil); err != nil {
+			made.InvalidCRDs = fmt.Sprintf("reading %s: %v", crd.Filename, err)
+		}
 	}
 	for _, manifest := range manifests {
-		made.add(manifest.Content, manifest.Name, nil)
+		err = errors.Join(err, made.add(manifest.Content, manifest.Name, nil))
 	}
 	for _, hook := range hooks {
 		var events []string
 		for _, event := range hook.Events {
 			events = append(events, event.String())
 		}
-		made.add(hook.Manifest, hook.Path, events)
+		err = errors.Join(err, made.add(hook.Manifest, hook.Path, events))
 	}
 	return made, err
 }
 
 func isNotes(template string) bool { return strings.HasSuffix(template, "NOTES.txt") }
 
-func (p *Preview) add(manifest, template string, hooks []string) {
-	for _, object := range objectsToApply(manifest) {
+func (p *Preview) add(manifest, template string, hooks []string) error {
+	objects, err := decodeManifest(manifest)
+	for _, object := range objects {
 		if len(object) > 0 && string(object) != "null" && string(object) != "{}" {
 			p.Documents = append(p.Documents, Document{object, template, hooks})
 		}
 	}
+	return err
 }
 
 func (q question) render(loaded *chart.Chart, values map[string]any, made *Preview) (map[string]string, error) {
@@ -132,18 +140,17 @@ func (q question) render(loaded *chart.Chart, values map[string]any, made *Previ
 			capabilities.APIVersions = append(capabilities.APIVersions, optionalAPIs(file.Data)...)
 			file.Data = atAnotherTime(file.Data)
 		}
-		if !strings.HasPrefix(path.Base(name), "_") {
+		if !q.Assumed.Strict && !strings.HasPrefix(path.Base(name), "_") {
 			file.Data = fmt.Appendf(nil, `{{$_ := lookup %q %q "" "-"}}%s{{$_ := lookup %q "" "" "-"}}`, enter, name, file.Data, leave)
 		}
 	})
-	whole, err := chartutil.ToRenderValuesWithSchemaValidation(loaded, values, options, capabilities, skipValidation)
-	if err != nil {
-		return nil, err
+	if q.Assumed.Strict {
+		return rendering{release: options, capabilities: capabilities}.render(loaded, values)
 	}
 	cluster := &emptyCluster{lookups: map[string]bool{}}
-	rendered, err := engine.RenderWithClientProvider(loaded, whole, cluster)
+	rendered, err := rendering{release: options, capabilities: capabilities, cluster: cluster}.render(loaded, values)
 	if made.Lenient = err != nil && len(cluster.lookups) > 0; made.Lenient {
-		rendered, err = engine.Engine{LintMode: true}.Render(loaded, whole)
+		rendered, err = rendering{release: options, capabilities: capabilities, lenient: true}.render(loaded, values)
 	}
 	made.Lookups = slices.DeleteFunc(slices.Sorted(maps.Keys(cluster.lookups)), isNotes)
 	return rendered, err

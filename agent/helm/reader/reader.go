@@ -54,8 +54,9 @@ func (w Workers) Find(ctx context.Context, key string, index []byte, chart, vers
 	return got.Version, err
 }
 
-// Try makes sure that a chart can be read and rendered. What else is wrong with it is left for Helm to say. Objects that templates look up
-// are not there.
+// Try is Check without validation.
+//
+// Deprecated: Use Check.
 func (w Workers) Try(ctx context.Context, key string, chart Chart, release, namespace string, values map[string]any) error {
 	return w.Check(ctx, key, chart, Trial{Release: release, Namespace: namespace, Values: values})
 }
@@ -71,15 +72,23 @@ type Trial struct {
 	FetchSchema func(ctx context.Context, url string) ([]byte, error)
 }
 
-// Check is like Try, and can also validate values. The error wraps ErrSchema if they are rejected.
-func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial) error {
-	values, err := json.Marshal(trial.Values)
+func (t Trial) question(chart Chart, assumed *Assumptions) (question, error) {
+	values, err := json.Marshal(t.Values)
 	if err != nil {
-		return fmt.Errorf("encoding the values of a chart: %w", err)
+		return question{}, fmt.Errorf("encoding the values of a chart: %w", err)
 	}
-	asked := question{
-		Chart: chart, Release: trial.Release, Namespace: trial.Namespace, Values: values,
-		InstallOnly: trial.InstallOnly, Validate: trial.Validate, Schemas: map[string][]byte{},
+	return question{
+		Chart: chart, Release: t.Release, Namespace: t.Namespace, Values: values,
+		InstallOnly: t.InstallOnly, Validate: t.Validate, Schemas: map[string][]byte{}, Assumed: assumed,
+	}, nil
+}
+
+// Check makes sure that a chart can be read and rendered, and can also validate values. What else is wrong with it is left for Helm to
+// say. Objects that templates look up are not there. The error wraps ErrSchema if they are rejected.
+func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial) error {
+	asked, err := trial.question(chart, nil)
+	if err != nil {
+		return err
 	}
 	for size := 0; size <= MaxSchemaSize && len(asked.Schemas) <= maxSchemas; {
 		got, err := w.ask(ctx, key, "the chart", asked)

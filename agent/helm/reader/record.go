@@ -13,7 +13,6 @@ import (
 	"sort"
 
 	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
 	"helm.sh/helm/v3/pkg/release"
 	"helm.sh/helm/v3/pkg/releaseutil"
 	"sigs.k8s.io/yaml"
@@ -112,19 +111,11 @@ func carries(stored *release.Release, spec map[string]any) (bool, error) {
 	if stored.Chart == nil {
 		return false, nil
 	}
-	before, err := render(stored, stored.Config)
+	upgrade := rendering{release: chartutil.ReleaseOptions{Name: stored.Name, Namespace: stored.Namespace, Revision: stored.Version, IsUpgrade: true}}
+	before, err := upgrade.render(stored.Chart, stored.Config)
 	if err != nil {
 		return false, nil // what cannot be rendered is not what runs
 	}
-	after, err := render(stored, spec)
+	after, err := upgrade.render(stored.Chart, spec)
 	return err == nil && maps.Equal(before, after), nil
-}
-
-func render(stored *release.Release, values map[string]any) (map[string]string, error) {
-	options := chartutil.ReleaseOptions{Name: stored.Name, Namespace: stored.Namespace, Revision: stored.Version, IsUpgrade: true}
-	whole, err := chartutil.ToRenderValuesWithSchemaValidation(stored.Chart, values, options, chartutil.DefaultCapabilities, skipValidation)
-	if err != nil {
-		return nil, err
-	}
-	return engine.Render(stored.Chart, whole)
 }

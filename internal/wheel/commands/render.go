@@ -63,7 +63,7 @@ func renderCommand() *cobra.Command {
 	command.Flags().StringVar(&release.Name, "release-name", "", "name of the Helm release, if the path is a chart")
 	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions: component/<name>/*.cue, trait/<name>/*.cue, or files in KubeVela's form")
 	command.Flags().StringVar(&options.Context, "values", "", "file with values that override the definition's context: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values")
-	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the values of fromCluster and context.cluster")
+	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the Kubernetes version and the values of fromCluster and context.cluster")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
 	command.Flags().Lookup("status").NoOptDefVal = fromContext
 	command.Flags().StringVarP(&output, "output", "o", "yaml", "yaml or json")

@@ -10,8 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+	"k8s.io/apimachinery/pkg/util/version"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
+	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/hub/application"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -36,7 +38,17 @@ func ReadCluster(ctx context.Context, file string) (*clusterv1.ManagedCluster, e
 	if cluster.Kind != "ManagedCluster" || cluster.Name == "" {
 		return nil, fmt.Errorf("%s must have one ManagedCluster with a name, as kubectl get managedcluster NAME -o yaml prints it", file)
 	}
+	if reported := cluster.Status.Version.Kubernetes; reported != "" {
+		if _, err := version.ParseGeneric(reported); err != nil {
+			return nil, fmt.Errorf("%s: status.version.kubernetes must be a version such as %s: %w", file, agentrender.DefaultVersion, err)
+		}
+	}
 	return cluster, nil
+}
+
+// kubernetesVersion is the version to render for.
+func (r *Renderer) kubernetesVersion() string {
+	return cmp.Or(cmp.Or(r.Cluster, anyCluster).Status.Version.Kubernetes, agentrender.DefaultVersion)
 }
 
 // forCluster applies the overrides and cluster values of an Application, as the hub does.

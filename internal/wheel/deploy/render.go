@@ -9,14 +9,13 @@ import (
 	"fmt"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/action"
-	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/resource"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/packages/content"
@@ -68,7 +67,7 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.
 		return errors.New("--values needs a Component, an Application or a chart without a Kptfile, and there is none")
 	}
 	if set.Chart != "" && len(found.applications) == 0 {
-		return r.renderChart(ctx, folder.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
+		return r.renderChart(folder.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
 	}
 	return nil
 }
@@ -144,7 +143,9 @@ func (r *Renderer) renderApplication(ctx context.Context, app *corev1alpha1.Appl
 
 func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.Component, own *corev1alpha1.OwnDefinitions, files content.Files) error {
 	component.Status.Lifecycle = &corev1alpha1.LifecycleChange{Cluster: cmp.Or(r.Cluster, anyCluster).Name}
-	result, err := r.Bench.RenderComponent(ctx, component, own, r.Options)
+	options := r.Options
+	options.KubernetesVersion = r.kubernetesVersion()
+	result, err := r.Bench.RenderComponent(ctx, component, own, options)
 	if err != nil {
 		return err
 	}
@@ -158,7 +159,7 @@ func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.
 }
 
 // RenderRelease emits the objects of the chart, if the result is that of the built-in type helm.
-func (r *Renderer) RenderRelease(ctx context.Context, result *offline.Result, files content.Files) error {
+func (r *Renderer) RenderRelease(_ context.Context, result *offline.Result, files content.Files) error {
 	work := result.Work()
 	if helm, _ := builtin.Find(builtin.Component, "helm"); work.Definition.Hash() != helm.Hash() {
 		return nil
@@ -171,33 +172,41 @@ func (r *Renderer) RenderRelease(ctx context.Context, result *offline.Result, fi
 		r.Warn(fmt.Sprintf("%s: the objects of chart %s are not shown, because the clusters download it", work.Context.Name, properties.Chart))
 		return nil
 	}
-	return r.renderChart(ctx, files, work.Context.Namespace, properties)
+	return r.renderChart(files, work.Context.Namespace, properties)
 }
 
-// renderChart does what helm template --include-crds --no-hooks does.
-func (r *Renderer) renderChart(ctx context.Context, files content.Files, namespace string, properties helmProperties) error {
+// renderChart emits the CRDs and objects of a local chart, as wheel diff renders them for an install.
+func (r *Renderer) renderChart(files content.Files, namespace string, properties helmProperties) error {
 	archive, err := deliverable.Chart(files, properties.Chart)
 	if err != nil {
 		return fmt.Errorf("%w, and render the folder that contains it", err)
 	}
-	chart, err := loader.LoadArchive(bytes.NewReader(archive))
+	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
+		return fmt.Errorf("release name %q: %w", properties.ReleaseName, err)
+	}
+	chart, err := reader.Chart{Archive: archive}.Preview(
+		reader.Trial{Release: properties.ReleaseName, Namespace: namespace, Values: properties.Values},
+		reader.Assumptions{KubeVersion: r.kubernetesVersion(), Strict: true})
+	if err == nil && chart.InvalidCRDs != "" && !properties.SkipCRDs {
+		err = errors.New(chart.InvalidCRDs)
+	}
 	if err != nil {
-		return fmt.Errorf("reading chart %s: %w", properties.Chart, err)
+		return fmt.Errorf("rendering chart %s: %w", cmp.Or(chart.Name, properties.Chart), err)
 	}
-	install := action.NewInstall(&action.Configuration{Log: func(string, ...any) {}})
-	install.ReleaseName, install.Namespace, install.IncludeCRDs = properties.ReleaseName, namespace, !properties.SkipCRDs
-	install.DryRun, install.ClientOnly, install.SkipSchemaValidation = true, true, true // a schema can refer to the network
-	install.KubeVersion = &chartutil.KubeVersion{Version: "v1.33.0", Major: "1", Minor: "33"}
-	release, err := install.RunWithContext(ctx, chart, properties.Values)
-	if err != nil {
-		return fmt.Errorf("rendering chart %s: %w", chart.Name(), err)
+	manifest, hooks := &bytes.Buffer{}, 0
+	for _, document := range chart.Documents {
+		if document.Hooks != nil {
+			hooks++
+		} else if document.Template != "" || !properties.SkipCRDs {
+			manifest.Write(document.JSON)
+		}
 	}
-	if len(release.Hooks) > 0 {
-		r.Warn(fmt.Sprintf("chart %s: its hooks and tests (%d) are not shown", chart.Name(), len(release.Hooks)))
+	if hooks > 0 {
+		r.Warn(fmt.Sprintf("chart %s: its hooks and tests (%d) are not shown", chart.Name, hooks))
 	}
-	objects, err := resource.NewLocalBuilder().Unstructured().Stream(strings.NewReader(release.Manifest), "chart "+chart.Name()).Flatten().Do().Infos()
+	objects, err := resource.NewLocalBuilder().Unstructured().Stream(manifest, "chart "+chart.Name).Flatten().Do().Infos()
 	for _, info := range objects {
-		r.Emit("chart: "+chart.Name(), info.Object.(*unstructured.Unstructured))
+		r.Emit("chart: "+chart.Name, info.Object.(*unstructured.Unstructured))
 	}
 	return err
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/keyedhash"
@@ -55,10 +54,7 @@ func (i *instance) key() string {
 type place struct{ name, version string }
 
 func (p place) context(component *corev1alpha1.Component, assumed assumption) cue.Context {
-	cluster := agentrender.Cluster{GitVersion: p.version, Platform: []string{"linux/amd64", "linux/arm64"}[assumed.variant]}
-	if parsed, err := version.ParseGeneric(p.version); err == nil {
-		cluster.Major, cluster.Minor = fmt.Sprint(parsed.Major()), int(parsed.Minor())
-	}
+	cluster := agentrender.ClusterAt(p.version, []string{"linux/amd64", "linux/arm64"}[assumed.variant])
 	return agentrender.Context(component, cluster).With(map[string]any{"cluster": p.name})
 }
 

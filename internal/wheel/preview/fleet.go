@@ -14,14 +14,12 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
-
-// defaultVersion is assumed for a cluster that has not reported its Kubernetes version yet.
-const defaultVersion = "v1.33.0"
 
 // edit replaces an Application. Current is nil for a new one, and next for one that is removed.
 type edit struct{ current, next *corev1alpha1.Application }
@@ -59,7 +57,7 @@ func (r *run) diffEdits(ctx context.Context, edits []edit, origin Group) error {
 	}
 	tasks := map[string]*task{}
 	for name, one := range concerned {
-		next := &task{pairsOf(one.before, one.after), place{version: cmp.Or(one.Status.Version.Kubernetes, defaultVersion)}, origin}
+		next := &task{pairsOf(one.before, one.after), place{version: cmp.Or(one.Status.Version.Kubernetes, agentrender.DefaultVersion)}, origin}
 		next.group.Leaving, next.group.Unavailable, next.group.Waiting = !one.stays, !rollout.IsAvailable(one.ManagedCluster), sorted(one.waiting)
 		var ids strings.Builder
 		for _, p := range next.pairs {
