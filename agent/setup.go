@@ -29,7 +29,6 @@ import (
 	"wheelwright.dev/wheelwright/agent/background"
 	"wheelwright.dev/wheelwright/agent/component"
 	"wheelwright.dev/wheelwright/agent/helm"
-	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/custody"
 	"wheelwright.dev/wheelwright/agent/internal/secrets"
@@ -102,16 +101,8 @@ func CacheOptions() cache.Options {
 	return cache.Options{DefaultTransform: trim}
 }
 
-// ServeIfWorker evaluates for another process, where this one was started to do so, and ends it then. Otherwise it returns at
-// once.
-func ServeIfWorker() {
-	evaluate.ServeIfWorkerWith(func(question []byte) []byte {
-		if answer, known := reader.Answer(question); known {
-			return answer
-		}
-		return engine.Answer(question)
-	})
-}
+// ServeIfWorker is evaluate.ServeIfWorker.
+func ServeIfWorker() { evaluate.ServeIfWorker() }
 
 // Setup adds the agent's controllers to mgr, whose scheme must have the kinds of NewScheme. The program must call
 // ServeIfWorker first thing in main.

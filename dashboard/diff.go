@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/dashboard/view"
 	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/evaluate"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
@@ -33,8 +34,8 @@ func HandlerWithDiffs(ctx context.Context, viewer func(*http.Request) (*Viewer, 
 	return newHandler(viewer, &diffs{life: ctx, differ: differ, kept: lru.New(maxDiffs), turns: make(chan struct{}, parallelDiffs)})
 }
 
-// ServeIfWorker renders for another process, if this one was started to do so, and then exits. Otherwise it returns at once.
-func ServeIfWorker() { preview.ServeIfWorker() }
+// ServeIfWorker is evaluate.ServeIfWorker.
+func ServeIfWorker() { evaluate.ServeIfWorker() }
 
 // diffs computes the diffs of orders in the background, each with the permissions of its viewer. It downloads no charts.
 type diffs struct {

@@ -90,12 +90,8 @@ func AddToScheme(scheme *runtime.Scheme) error {
 	)
 }
 
-// ServeIfWorker does the work of another process, where this one was started to do so, and ends it then. Otherwise it returns at once.
-func ServeIfWorker() {
-	evaluate.ServeIfWorker()
-	function.ServeIfWorker()
-	source.ServeIfWorker()
-}
+// ServeIfWorker is evaluate.ServeIfWorker.
+func ServeIfWorker() { evaluate.ServeIfWorker() }
 
 // CacheOptions is what the manager's cache must be limited to: the works and ControllerRevisions of Wheelwright.
 func CacheOptions() map[client.Object]cache.ByObject {

@@ -12,7 +12,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
 	"wheelwright.dev/wheelwright/shared/evaluate"
@@ -26,10 +25,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	evaluate.ServeIfWorkerWith(func(question []byte) []byte {
-		answer, _ := reader.Answer(question)
-		return answer
-	})
+	evaluate.ServeIfWorker()
 	processes = evaluate.New(evaluate.Options{})
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())

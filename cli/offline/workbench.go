@@ -3,6 +3,7 @@ package offline
 import (
 	"sync/atomic"
 
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
@@ -28,9 +29,7 @@ func (b *Workbench) Close() {
 	b.readers.Close()
 }
 
-// ServeIfWorker evaluates for another process, where this one was started to do so, and ends it then. Otherwise it returns at
-// once.
-func ServeIfWorker() {
-	evaluate.ServeIfWorker()
-	worker.Serve(kindReader, (&answerer{}).answer)
-}
+func init() { workers.Register(kindReader, (&answerer{}).answer) }
+
+// ServeIfWorker is evaluate.ServeIfWorker.
+func ServeIfWorker() { evaluate.ServeIfWorker() }

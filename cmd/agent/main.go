@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/internal/platform/program"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
 // gcPercent lets garbage be half of what is in use: the agent holds its cluster's objects for as long as it lives, and makes little
@@ -21,7 +22,7 @@ import (
 const gcPercent = 50
 
 func main() {
-	agent.ServeIfWorker()
+	workers.Serve()
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
 	}

@@ -18,11 +18,12 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/function/evaluator"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
 func main() {
-	function.ServeIfWorker()
+	workers.Serve()
 	address := flag.String("address", ":9445", "Address to listen on.")
 	programs := flag.String("functions", "", "Folder with programs that have the names of images, without registry and tag.")
 	flag.Parse()

@@ -13,7 +13,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
-	"wheelwright.dev/wheelwright/dashboard"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 	"wheelwright.dev/wheelwright/hub"
@@ -22,11 +21,11 @@ import (
 	"wheelwright.dev/wheelwright/hub/vald"
 	"wheelwright.dev/wheelwright/internal/platform/program"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
 func main() {
-	dashboard.ServeIfWorker() // first: it answers all that the workers of the hub are asked, and more
-	hub.ServeIfWorker()
+	workers.Serve()
 	run, args := run, os.Args[1:]
 	if len(args) > 0 && args[0] == "dashboard" {
 		run, args = runDashboard, args[1:]

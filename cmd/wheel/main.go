@@ -4,13 +4,11 @@ package main
 import (
 	"os"
 
-	"wheelwright.dev/wheelwright/cli/offline"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/internal/wheel/commands"
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
 )
 
 func main() {
-	preview.ServeIfWorker()
-	offline.ServeIfWorker()
+	workers.Serve()
 	os.Exit(commands.Run())
 }

@@ -3,6 +3,7 @@ package evaluate
 import (
 	"errors"
 
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/render"
 )
@@ -24,7 +25,7 @@ const (
 // answerer answers questions in a worker process.
 type answerer struct {
 	compiler *render.Compiler
-	// other answers questions of another package.
+	// other answers questions of another package. If it is nil, the registered handlers do.
 	other func([]byte) []byte
 }
 
@@ -44,6 +45,10 @@ func (a *answerer) answer(asked question) answer {
 }
 
 func (a *answerer) evaluate(asked question) (answer, error) {
+	if asked.Operation == askOther && a.other == nil {
+		handled, err := workers.Handle(asked.Other)
+		return answer{Other: handled}, err
+	}
 	if asked.Operation == askOther {
 		return answer{Other: a.other(asked.Other)}, nil
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"
 	"wheelwright.dev/wheelwright/shared/render"
@@ -28,11 +29,14 @@ func New(options Options) *Evaluator {
 	return &Evaluator{pool: worker.NewPool[question, answer](options)}
 }
 
-// ServeIfWorker evaluates for another process, where this one was started to do so, and ends it then. Otherwise it returns at
-// once.
-func ServeIfWorker() { ServeIfWorkerWith(nil) }
+func init() { workers.Register(kind, newAnswerer(nil).answer) }
 
-// ServeIfWorkerWith is ServeIfWorker for a program that has more to evaluate: other answers what Ask asks.
+// ServeIfWorker works for another process and then exits, if this one was started to do so. Otherwise it returns at once. It serves
+// all of this module's packages that the program links.
+func ServeIfWorker() { workers.Serve() }
+
+// ServeIfWorkerWith serves the Evaluator alone, for a program that has more to evaluate: other answers all that Ask asks. It must be
+// called before ServeIfWorker.
 func ServeIfWorkerWith(other func(question []byte) []byte) {
 	worker.Serve(kind, newAnswerer(other).answer)
 }

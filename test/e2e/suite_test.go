@@ -28,7 +28,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet/testplane"
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
@@ -45,7 +45,7 @@ type suite struct {
 var shared suite
 
 func TestMain(m *testing.M) {
-	preview.ServeIfWorker()
+	workers.Serve()
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
 	os.Exit(testplane.Main(m, "e2e", run))

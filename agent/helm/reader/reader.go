@@ -9,6 +9,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
 // Processes are worker processes that answer by Answer. What takes too much is an *evaluate.LimitError. Key says who asks.
@@ -149,6 +151,13 @@ func (w Workers) ask(ctx context.Context, key, name string, asked question) (ans
 		return answer{}, errors.New(got.Failure)
 	}
 	return got, nil
+}
+
+func init() {
+	workers.RegisterHandler(prefix, func(question []byte) []byte {
+		answered, _ := Answer(question)
+		return answered
+	})
 }
 
 // Answer answers a question of Workers in a worker process, and gives false for those of others.

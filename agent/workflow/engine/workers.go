@@ -8,6 +8,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
@@ -82,6 +83,8 @@ func (w Workers) ask(ctx context.Context, key, name string, asked question) (rep
 	}
 	return got, nil
 }
+
+func init() { workers.RegisterHandler("{", Answer) } // its questions are JSON objects
 
 // Answer answers a question of Workers in a worker process.
 func Answer(encoded []byte) []byte {

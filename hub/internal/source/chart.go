@@ -13,6 +13,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
@@ -36,9 +37,8 @@ type chartResponse struct {
 	Error  string
 }
 
-// ServeIfWorker loads charts for another process and then exits, if this one was started to do so. Otherwise it returns at once.
-func ServeIfWorker() {
-	worker.Serve(workerKind, func(request chartRequest) chartResponse {
+func init() {
+	workers.Register(workerKind, func(request chartRequest) chartResponse {
 		folder, err := loadChart(request)
 		if err != nil {
 			return chartResponse{Error: err.Error()}

@@ -20,15 +20,14 @@ import (
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
 func TestMain(m *testing.M) {
-	function.ServeIfWorker()
-	ServeIfWorker()
+	workers.Serve()
 	os.Exit(m.Run())
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
@@ -55,9 +56,14 @@ func (w *Workers) Start(ctx context.Context) error {
 func (w *Workers) Close() { w.pool.Close() }
 
 // ServeIfWorker runs functions or kustomize for another process, where this one was started to do so, and ends it then. Otherwise it returns at once.
+// Unlike the other functions of this name, it leaves the evaluator to a later call, such as evaluate.ServeIfWorkerWith.
 func ServeIfWorker() {
-	kustomize.ServeIfWorker()
-	worker.Serve(workerKind, func(asked question) finished {
+	workers.ServeKind(kustomize.WorkerKind)
+	workers.ServeKind(workerKind)
+}
+
+func init() {
+	workers.Register(workerKind, func(asked question) finished {
 		list, err := decodeNodes(asked.List)
 		if err != nil {
 			return finished{Error: err.Error()}

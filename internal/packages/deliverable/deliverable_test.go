@@ -13,12 +13,12 @@ import (
 	"helm.sh/helm/v3/pkg/chart/loader"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
 func TestMain(m *testing.M) {
-	kustomize.ServeIfWorker()
+	workers.Serve()
 	os.Exit(m.Run())
 }
 

@@ -15,15 +15,17 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/platform/bytecache"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-const workerKind = "kustomize"
+// WorkerKind is the kind of the processes that builds run in.
+const WorkerKind = "kustomize"
 
 var (
 	// Each worker runs one build and exits: kustomize keeps a kustomization's OpenAPI schema in global variables.
-	workers = worker.NewPool[request, response](worker.Options{
-		Kind: workerKind, Size: 2, MaxCalls: 1, Memory: 1 << 30, Deadline: 2 * time.Minute, SlowAfter: 10 * time.Second,
+	pool = worker.NewPool[request, response](worker.Options{
+		Kind: WorkerKind, Size: 2, MaxCalls: 1, Memory: 1 << 30, Deadline: 2 * time.Minute, SlowAfter: 10 * time.Second,
 	})
 	// builds saves building a package again for validation and for each Space.
 	builds = bytecache.New[string, Output](2 * content.MaxSize)
@@ -53,7 +55,7 @@ type response struct {
 	Error string
 }
 
-// Build builds the kustomization in a directory of a package. The program must call ServeIfWorker first thing in main.
+// Build builds the kustomization in a directory of a package. The program must call workers.Serve first thing in main.
 func Build(ctx context.Context, files content.Files, dir string) (Output, error) {
 	key := files.Hash() + dir
 	if output, ok := builds.Get(key); ok {
@@ -80,7 +82,7 @@ func Inputs(ctx context.Context, within, dir string) (root string, files map[str
 }
 
 func call(ctx context.Context, key string, asked request) (response, error) {
-	answer, err := workers.Call(ctx, key, asked)
+	answer, err := pool.Call(ctx, key, asked)
 	switch {
 	case errors.As(err, new(*worker.Exceeded)):
 		err = fmt.Errorf("kustomize %w", err)
@@ -90,9 +92,8 @@ func call(ctx context.Context, key string, asked request) (response, error) {
 	return answer, err
 }
 
-// ServeIfWorker runs a build and exits, if this process was started as a worker. Otherwise it returns at once.
-func ServeIfWorker() {
-	worker.Serve(workerKind, func(asked request) response {
+func init() {
+	workers.Register(WorkerKind, func(asked request) response {
 		// kustomize has no option against downloads. It uses the default transport, and git, which a worker has no PATH to find.
 		http.DefaultTransport = offline{}
 		files := newFileSystem(asked)

@@ -27,20 +27,17 @@ import (
 
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/cli/live"
-	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/fleet/testplane"
-	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
 // clusterConfig reaches the control plane that all tests of this package share. Each test has a namespace of its own.
 var clusterConfig *rest.Config
 
 func TestMain(m *testing.M) {
-	agent.ServeIfWorker() // first: it answers all that the workers of wheel are asked, and more
-	offline.ServeIfWorker()
-	function.ServeIfWorker()
+	workers.Serve()
 	ctrl.SetLogger(logr.Discard())
 	os.Exit(testplane.Run(m, embedded.Options{Name: "spoke"}, func(plane *embedded.ControlPlane) error {
 		clusterConfig = plane.RESTConfig()

@@ -15,25 +15,11 @@ import (
 	"k8s.io/utils/lru"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/agent/helm/reader"
-	"wheelwright.dev/wheelwright/agent/workflow/engine"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/vet"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
-
-// ServeIfWorker evaluates for another process, if this one was started to do so, and then exits. It answers all that
-// evaluate.ServeIfWorker does, and must be called before it.
-func ServeIfWorker() {
-	evaluate.ServeIfWorkerWith(func(question []byte) []byte {
-		if answer, known := reader.Answer(question); known {
-			return answer
-		}
-		return engine.Answer(question)
-	})
-	function.ServeIfWorker()
-}
 
 // Chart refers to a chart in a repository or a registry.
 type Chart struct{ Name, Repository, Version string }
@@ -53,7 +39,7 @@ type Differ struct {
 	functions *function.Workers
 }
 
-// New returns a Differ. The program must call ServeIfWorker first thing in main.
+// New returns a Differ. The program must call workers.Serve first thing in main.
 func New(options Options) *Differ {
 	if options.Workers.Deadline == 0 {
 		options.Workers.Deadline = 2 * time.Minute

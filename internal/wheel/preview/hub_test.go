@@ -33,6 +33,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/deliverable"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
+	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	"wheelwright.dev/wheelwright/internal/wheel/preview"
@@ -51,7 +52,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	preview.ServeIfWorker()
+	workers.Serve()
 	differ = preview.New(preview.Options{Fetch: func(_ context.Context, chart preview.Chart) ([]byte, error) {
 		if files := remote[chart.Version]; files != nil {
 			return deliverable.Chart(files, "./chart")

@@ -1,0 +1,53 @@
+package workers
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"wheelwright.dev/wheelwright/shared/worker"
+)
+
+func TestMain(m *testing.M) {
+	Register("upper", strings.ToUpper)
+	Register("shared", func(question string) string {
+		answer, err := Handle([]byte(question))
+		if err != nil {
+			return err.Error()
+		}
+		return string(answer)
+	})
+	RegisterHandler("a ", func([]byte) []byte { return []byte("first") })
+	RegisterHandler("b ", func([]byte) []byte { return []byte("second") })
+	Serve()
+	os.Exit(m.Run())
+}
+
+func TestOneCallServesAllThatIsRegistered(t *testing.T) {
+	for _, test := range []struct{ kind, question, want string }{
+		{"upper", "a b", "A B"}, {"shared", "a b", "first"}, {"shared", "b a", "second"}, {"shared", "c", "has no handler"},
+	} {
+		pool := worker.NewPool[string, string](worker.Options{Kind: test.kind})
+		if got, err := pool.Call(t.Context(), "test", test.question); err != nil || !strings.Contains(got, test.want) {
+			t.Errorf("%+v: got %q, %v", test, got, err)
+		}
+		pool.Close()
+	}
+}
+
+func TestAmbiguousRegistrationsAreRefused(t *testing.T) {
+	for name, register := range map[string]func(){
+		"the same kind":    func() { Register("upper", strings.ToLower) },
+		"a longer prefix":  func() { RegisterHandler("a b", nil) },
+		"a shorter prefix": func() { RegisterHandler("a", nil) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			defer func() {
+				if recover() == nil {
+					t.Error("it was accepted")
+				}
+			}()
+			register()
+		})
+	}
+}
