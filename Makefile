@@ -1,7 +1,9 @@
 # Two commands to know: `make demo` shows Wheelwright at work, `make test` proves it. Both need only Go, git and make.
 
 GO ?= go
-TOOL = $(GO) tool -modfile=hack/tools/go.mod
+# GOGC is not exported, because the demo and the benchmarks must run with the default.
+COMPILE = GOGC=$(or $(GOGC),400) $(GO)
+TOOL = $(COMPILE) tool -modfile=hack/tools/go.mod
 FLEET ?= embedded
 FUZZTIME ?= 30s
 # RUN is a regular expression that chooses tests of a suite.
@@ -12,15 +14,15 @@ RACE ?=
 COUNT ?=
 PREFIX ?= $(HOME)/.local
 
-# The same as in fleet/build. Without support for plugins and without debug information, the largest programs link in half of the time.
-# -trimpath lets all checkouts share the build cache.
-export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpath
+# One set of flags, so that each package is compiled once. internal/platform/goflags has the same values, and their reasons.
+export GOFLAGS += -tags=kustomize_disable_go_plugin_support -ldflags=-w -trimpath -gcflags=all=-dwarf=false
+export CGO_ENABLED = 0
 
 # Programs and suites of tests run as make's own children, so that a signal ends them with all that they have started: 'go run' and
 # 'go test' would end alone. A suite is given by its folder, the time that it may take, its environment, and the tests if not all. Collecting
 # garbage less often saves processor time, in the API servers most.
-program = $(GO) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
-suite = $(GO) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
+program = $(COMPILE) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
+suite = $(COMPILE) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
 
 .PHONY: demo demo-change demo-packages demo-vald install dist test test-quick test-all test-race ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-interrupt e2e-gitops e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short test-upgrade compat lint generate generate-sources verify build programs clean
 
@@ -61,7 +63,7 @@ test-quick: ## the packages whose tests need no API server
 
 unit: ## the tests of all packages, including those against real API servers
 	@GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh
-	$(GO) test -C hack/tools/image $(COUNT:%=-count=%) .
+	$(COMPILE) test -C hack/tools/image $(COUNT:%=-count=%) .
 
 soak-short:
 	$(call program,test/soak) -renders 20000
@@ -131,7 +133,7 @@ bench-short: build ## a few rounds of each measurement, to see that it works
 linted = $$($(GO) list ./... | grep -v /fleet/controlplane/)
 
 lint: verify compat ## go vet, staticcheck, generated files up to date, compatibility with the latest release
-	$(GO) vet $(linted)
+	$(COMPILE) vet $(linted)
 	$(TOOL) staticcheck $(linted)
 
 compat: ## CRDs, chart values, commands and Go API are compatible with the latest release, or with FROM=commit
@@ -139,19 +141,19 @@ compat: ## CRDs, chart values, commands and Go API are compatible with the lates
 
 generate: generate-sources ## deep copies and CRDs from the API types, YAML from the CUE of examples, kustomizations from the charts, docs/reference
 	@$(MAKE) --no-print-directory build
-	$(GO) run ./hack/reference
+	$(COMPILE) run ./hack/reference
 
 generate-sources:
 	$(TOOL) controller-gen object:headerFile=hack/boilerplate.go.txt paths=./shared/api/...
 	$(TOOL) controller-gen crd paths=./shared/api/... output:crd:dir=manifests/crds
-	$(GO) run ./hack/definition examples/quickstart/definitions/component/webservice > examples/quickstart/definition.yaml
-	$(GO) run ./hack/definition examples/helm-chart/definitions/component/helm-chart > examples/helm-chart/definition.yaml
+	$(COMPILE) run ./hack/definition examples/quickstart/definitions/component/webservice > examples/quickstart/definition.yaml
+	$(COMPILE) run ./hack/definition examples/helm-chart/definitions/component/helm-chart > examples/helm-chart/definition.yaml
 	for crd in manifests/charts/*/crds/*.yaml; do cp manifests/crds/$${crd##*/} $$crd || exit 1; done
-	$(GO) run ./hack/kustomization
+	$(COMPILE) run ./hack/kustomization
 
 verify: build ## fails when generated files are out of date; changes none of them
 	@hack/verify-generated.sh
-	$(GO) run ./hack/reference -check
+	$(COMPILE) run ./hack/reference -check
 
 clean: ## what this checkout built; the programs of the control plane stay in the user's cache
 	rm -rf bin dist bench/results

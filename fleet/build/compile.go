@@ -4,7 +4,12 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"runtime"
+	"slices"
 	"strings"
+	"time"
+
+	"wheelwright.dev/wheelwright/internal/platform/goflags"
 )
 
 // quietPackages is how many packages are compiled without an announcement: these take seconds.
@@ -15,10 +20,9 @@ type target struct {
 	name     string   // what is built: "the control plane"
 	dir      string   // folder of the module
 	packages []string // "./cmd/hub"
-	flags    []string // of go build, without -v and -o
+	flags    []string // of go build, in addition to goflags.Args
 	env      []string // of go build
 	output   string   // file or folder
-	duration string   // how long it takes with nothing cached: "about 6 minutes"
 	retry    string   // the command that builds it again
 }
 
@@ -43,18 +47,20 @@ func (t target) run(ctx context.Context, show *progress) error {
 	if err != nil {
 		return err
 	}
+	cores, started := runtime.GOMAXPROCS(0), time.Now()
+	expected := estimate(total, len(t.packages), cores)
 	if total > quietPackages {
-		show.say("Building %s: %s the first time on 2 cores, then cached.", t.name, t.duration)
+		show.say("Building %s: %d packages, %s on this machine. Later builds use the cache.", t.name, total, about(expected))
 	}
 	tool := goTool{dir: t.dir, env: t.env, onCompile: func(done int) {
 		if done < total {
-			show.set("compiled %d of %d packages", done, total)
+			show.set("compiled %d of %d packages (%s left)", done, total, about(remaining(expected, time.Since(started), done, total)))
 		} else {
 			show.set("compiled %d packages, linking", done)
 		}
 	}}
-	args := append([]string{"build", "-v", "-o", t.output}, t.flags...)
-	_, err = tool.run(ctx, append(args, t.packages...)...)
+	args := t.args("build", "-v", "-o", t.output)
+	_, err = tool.run(ctx, args...)
 	return err
 }
 
@@ -63,7 +69,11 @@ func (t target) countStale(ctx context.Context, show *progress) (int, error) {
 	tool := goTool{dir: t.dir, env: t.env, onDownload: func(modules int) {
 		show.set("downloaded %d Go modules", modules)
 	}}
-	args := append([]string{"list", "-deps", "-f", "{{if .Stale}}{{.ImportPath}}{{end}}"}, t.flags...)
-	list, err := tool.run(ctx, append(args, t.packages...)...)
+	list, err := tool.run(ctx, t.args("list", "-deps", "-f", "{{if .Stale}}{{.ImportPath}}{{end}}")...)
 	return len(strings.Fields(list)), err
+}
+
+// args completes a go command with the flags and the packages. Of two equal flags, the last one applies.
+func (t target) args(command ...string) []string {
+	return slices.Concat(command, goflags.Args(), t.flags, t.packages)
 }

@@ -2,6 +2,7 @@ package build
 
 import (
 	"context"
+	"debug/buildinfo"
 	"errors"
 	"fmt"
 	"os"
@@ -32,7 +33,7 @@ func writeModule(t *testing.T, files map[string]string) string {
 func testTarget(dir string) target {
 	return target{
 		name: "the test program", dir: dir, packages: []string{"."}, output: filepath.Join(dir, "out"),
-		duration: "about 6 minutes", retry: "make it",
+		retry: "make it",
 	}
 }
 
@@ -66,7 +67,7 @@ func TestLargeBuildIsAnnounced(t *testing.T) {
 	if err := compile(t.Context(), &out, testTarget(writeModule(t, files))); err != nil {
 		t.Fatal(err)
 	}
-	if want := "Building the test program: about 6 minutes the first time on 2 cores, then cached.\n"; !strings.HasPrefix(out.String(), want) {
+	if want := "Building the test program: 26 packages, less than a minute on this machine. Later builds use the cache.\n"; !strings.HasPrefix(out.String(), want) {
 		t.Errorf("the build said:\n%s\nwant first: %s", out.String(), want)
 	}
 }
@@ -141,5 +142,23 @@ example.com/d/v2
 	}
 	if want := "  # example.com/c\n  c/c.go:1:2: undefined: x"; strings.Join(problems, "\n") != want {
 		t.Errorf("problems are:\n%s", strings.Join(problems, "\n"))
+	}
+}
+
+func TestBuildsUseTheProjectsFlags(t *testing.T) {
+	t.Setenv("GOFLAGS", "-tags=other")
+	t.Setenv("CGO_ENABLED", "1")
+	program := testTarget(writeModule(t, map[string]string{"main.go": "package main\n\nfunc main() {}\n"}))
+	if err := compile(t.Context(), &strings.Builder{}, program); err != nil {
+		t.Fatal(err)
+	}
+	info, err := buildinfo.ReadFile(program.output)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"CGO_ENABLED=0", "-trimpath=true", "-gcflags=all=-dwarf=false", "-tags=kustomize_disable_go_plugin_support"} {
+		if !strings.Contains(info.String(), want) {
+			t.Errorf("the program was built without %s:\n%s", want, info)
+		}
 	}
 }

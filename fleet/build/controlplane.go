@@ -1,5 +1,5 @@
 // Package build brings the programs that a fleet runs, and shows a person who waits for them how far it is. Those of Kubernetes are
-// downloaded where somebody has built them for this platform; all others are built from the sources of this checkout.
+// copied or downloaded if possible; all others are built from the sources of this checkout.
 //
 // It imports next to nothing but the standard library, so that `go run ./hack/build` starts at
 // once even where nothing is compiled yet.
@@ -14,7 +14,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strings"
 
 	"wheelwright.dev/wheelwright/internal/platform/installation"
 	"wheelwright.dev/wheelwright/internal/platform/posix"
@@ -63,7 +65,7 @@ func ControlPlane(ctx context.Context, progress io.Writer) (Assets, error) {
 	if err != nil {
 		return Assets{}, fmt.Errorf("the programs of the local fleet are not installed ('make install' and the installation archive of a release include them), and cannot be built: %w", err)
 	}
-	id, err := fingerprint(ctx, root)
+	id, err := fingerprint(root)
 	if err != nil {
 		return Assets{}, fmt.Errorf("identify the control plane's sources: %w", err)
 	}
@@ -100,11 +102,9 @@ func buildAssets(ctx context.Context, progress io.Writer, root, dir string) erro
 		name:     "etcd and kwok",
 		dir:      root,
 		packages: []string{"./" + controlPlaneFolder + "/etcd", "./" + controlPlaneFolder + "/kwok"},
-		// No flag or environment of its own that the compiler sees: the packages that they share with our programs compile once.
-		flags:    []string{"-buildvcs=false", "-trimpath", "-ldflags", "-s -w"},
+		flags:    []string{"-buildvcs=false", "-ldflags", "-s -w"},
 		output:   programs + string(filepath.Separator),
-		duration: "about half a minute",
-		retry:    "go run ./hack/build controlplane",
+		retry:    "make build",
 	})
 	if err != nil {
 		return err
@@ -112,23 +112,26 @@ func buildAssets(ctx context.Context, progress io.Writer, root, dir string) erro
 	return copyCRDs(ctx, filepath.Join(root, crdsFolder), filepath.Join(dir, "crds"))
 }
 
-// fingerprint names a state of everything that the assets are made from.
-func fingerprint(ctx context.Context, root string) (string, error) {
+// controlPlaneModules are those whose versions decide how a control plane behaves.
+var controlPlaneModules = []string{kubernetesModule, "go.etcd.io/etcd/server/v3", "sigs.k8s.io/kwok"}
+
+// fingerprint identifies the assets by their platform, sources and releases. It leaves out the toolchain and the other modules, because
+// updating those would rebuild the assets for no benefit.
+func fingerprint(root string) (string, error) {
+	hash := sha256.New()
+	fmt.Fprintln(hash, runtime.GOOS, runtime.GOARCH, hubCRDs, spokeCRDs)
+	for _, module := range controlPlaneModules {
+		lines, err := moduleLines(root, module)
+		if err != nil {
+			return "", err
+		}
+		fmt.Fprintln(hash, lines)
+	}
 	files, err := filepath.Glob(filepath.Join(root, controlPlaneFolder, "*", "*.go"))
 	if err != nil {
 		return "", err
 	}
-	for _, module := range []string{root, filepath.Join(root, crdsFolder)} {
-		files = append(files, filepath.Join(module, "go.mod"), filepath.Join(module, "go.sum"))
-	}
-	toolchain, err := (goTool{dir: root}).run(ctx, "env", "GOVERSION", "GOOS", "GOARCH", "CGO_ENABLED")
-	if err != nil {
-		return "", err
-	}
-	hash := sha256.New()
-	fmt.Fprintln(hash, toolchain, hubCRDs, spokeCRDs, kubernetesArchives)
-	slices.Sort(files)
-	for _, file := range files {
+	for _, file := range append(files, filepath.Join(root, crdsFolder, "go.mod")) {
 		content, err := os.ReadFile(file)
 		if err != nil {
 			return "", err
@@ -137,6 +140,26 @@ func fingerprint(ctx context.Context, root string) (string, error) {
 		hash.Write(content)
 	}
 	return hex.EncodeToString(hash.Sum(nil))[:16], nil
+}
+
+// moduleLines returns what follows the name of a module in the requirements and replacements of go.mod, without comments.
+func moduleLines(root, module string) ([]string, error) {
+	content, err := os.ReadFile(filepath.Join(root, "go.mod"))
+	if err != nil {
+		return nil, err
+	}
+	var lines []string
+	for line := range strings.Lines(string(content)) {
+		line, _, _ = strings.Cut(line, "//")
+		fields := strings.Fields(line)
+		if at := slices.Index(fields, module); at >= 0 {
+			lines = append(lines, strings.Join(fields[at+1:], " "))
+		}
+	}
+	if len(lines) == 0 {
+		return nil, fmt.Errorf("go.mod does not require %s: run go mod tidy", module)
+	}
+	return lines, nil
 }
 
 // goModule is what `go mod download -json` tells of a module.

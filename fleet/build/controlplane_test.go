@@ -29,24 +29,34 @@ func TestControlPlaneIsQuietWhenCached(t *testing.T) {
 func TestFingerprintFollowsTheSources(t *testing.T) {
 	dir := writeModule(t, map[string]string{
 		"fleet/controlplane/etcd/main.go": "package main\n", "fleet/controlplane/crds/go.mod": "module crds\n",
-		"fleet/controlplane/crds/go.sum": "", "go.sum": "", "README.md": "about",
+		"README.md": "about",
 	})
+	const gomod = "require (\n\tk8s.io/kubernetes v1.33.4\n\tgo.etcd.io/etcd/server/v3 v3.5.21\n\tsigs.k8s.io/kwok v0.7.0\n)\n"
+	if _, err := fingerprint(dir); err == nil || !strings.Contains(err.Error(), "does not require k8s.io/kubernetes") {
+		t.Errorf("without requirements: %v", err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "go.mod"), []byte(gomod), 0o600); err != nil {
+		t.Fatal(err)
+	}
 	seen := map[string]string{}
 	for _, state := range []struct{ change, file, content string }{
 		{"nothing", "README.md", "changed"},
+		{"nothing", "go.mod", strings.Replace(gomod, "v0.7.0", "v0.7.0 // indirect\n\texample.com/x v1.0.0", 1)},
 		{"source", "fleet/controlplane/etcd/main.go", "package main\n\n"},
 		{"new file", "fleet/controlplane/etcd/other.go", "package main\n"},
-		{"dependency", "go.sum", "example.com/x v1.0.0 h1:x\n"},
-		{"release of the CRDs", "fleet/controlplane/crds/go.sum", "example.com/x v1.0.0 h1:x\n"},
+		{"Kubernetes", "go.mod", strings.Replace(gomod, "v1.33.4", "v1.33.5", 1)},
+		{"etcd", "go.mod", strings.Replace(gomod, "v3.5.21", "v3.5.22", 1)},
+		{"replacement", "go.mod", gomod + "replace sigs.k8s.io/kwok => ../kwok\n"},
+		{"release of the CRDs", "fleet/controlplane/crds/go.mod", "module crds\n\nrequire example.com/x v1.0.0\n"},
 	} {
-		before, err := fingerprint(t.Context(), dir)
+		before, err := fingerprint(dir)
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(filepath.Join(dir, state.file), []byte(state.content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		after, err := fingerprint(t.Context(), dir)
+		after, err := fingerprint(dir)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,10 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
 
+	"wheelwright.dev/wheelwright/internal/platform/goflags"
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
@@ -38,7 +40,7 @@ func (g goTool) run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = g.dir
 	// A go.work file of the user's must not change what is built here.
-	cmd.Env = append(append(os.Environ(), "GOWORK=off"), g.env...)
+	cmd.Env = slices.Concat(os.Environ(), goflags.Env(), []string{"GOWORK=off"}, g.env)
 	// The compilers are children of the go command: they end with it only as its group.
 	cmd.SysProcAttr = posix.NewGroup()
 	cmd.Cancel = func() error { return posix.Kill(-cmd.Process.Pid, syscall.SIGINT) }

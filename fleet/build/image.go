@@ -5,7 +5,10 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"wheelwright.dev/wheelwright/internal/platform/goflags"
 )
 
 // ImageFolder of the checkout holds what the Dockerfile copies, by architecture.
@@ -34,20 +37,19 @@ func Static(ctx context.Context, progress io.Writer, platform, version, folder s
 		packages = append(packages, "./cmd/"+program)
 	}
 	system, architecture, _ := strings.Cut(platform, "/")
-	env := []string{"CGO_ENABLED=0", "GOOS=" + system, "GOARCH=" + architecture}
+	env := []string{"GOOS=" + system, "GOARCH=" + architecture}
 	return compile(ctx, progress, target{
 		name:     strings.Join(programs, ", ") + " for " + platform,
 		dir:      root,
 		packages: packages,
-		flags:    []string{withoutPlugins, "-trimpath", "-ldflags", "-s -w " + stampImage(version)},
+		flags:    []string{"-ldflags", "-s -w " + stampImage(version)},
 		env:      env,
 		output:   folder + string(filepath.Separator),
-		duration: "about 5 minutes",
-		retry:    strings.Join(env, " ") + " go build -trimpath " + strings.Join(packages, " "),
+		retry:    strings.Join(slices.Concat(goflags.Env(), env, []string{"go build"}, goflags.Args(), packages), " "),
 	})
 }
 
 // stampImage returns the linker flags that tell the programs their version.
 func stampImage(version string) string {
-	return "-X " + modulePath + "/internal/version.Version=" + version
+	return "-X " + modulePath + "/internal/platform/version.Version=" + version
 }

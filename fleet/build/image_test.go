@@ -35,7 +35,7 @@ func TestTheImageKnowsItsVersion(t *testing.T) {
 	// A program that prints its version, seen by the go command as if it were in the checkout.
 	source, overlay := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "overlay.json")
 	for file, content := range map[string]string{
-		source:  fmt.Sprintf("package main\n\nimport %q\n\nfunc main() { print(version.Version) }\n", modulePath+"/internal/version"),
+		source:  fmt.Sprintf("package main\n\nimport %q\n\nfunc main() { print(version.Version) }\n", modulePath+"/internal/platform/version"),
 		overlay: fmt.Sprintf(`{"Replace": {%q: %q}}`, filepath.Join(root, "cmd", "version", "main.go"), source),
 	} {
 		if err := os.WriteFile(file, []byte(content), 0o600); err != nil {

@@ -1,181 +1,137 @@
 package build
 
 import (
-	"archive/tar"
-	"archive/zip"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
-
-	"github.com/klauspost/compress/zstd"
 )
+
+const kubernetesModule = "k8s.io/kubernetes"
 
 // kubernetesPrograms are those of a control plane. go.mod names their packages as tools.
 var kubernetesPrograms = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
-// archive is a package of conda-forge.
-type archive struct{ url, sha256 string }
+// sourceTime bounds one source. Each also gives up by itself within seconds if its server does not answer.
+const sourceTime = 5 * time.Minute
 
-// kubernetesArchives have the programs for a platform, of the release that go.mod requires. To compile them takes longer than all the rest.
-var kubernetesArchives = map[string]archive{
-	"linux/amd64": {
-		url:    "https://conda.anaconda.org/conda-forge/linux-64/kubernetes-server-1.33.4-hc050d84_0.conda",
-		sha256: "a961963d4f91b4763933e3ca79fe67572a9a3a3826b1dfea4e159d0aca2f4cb9",
-	},
+// versionTime bounds one call of a program with --version.
+const versionTime = 30 * time.Second
+
+// source is a place that may have prebuilt programs of Kubernetes.
+type source struct {
+	name string // completes "Kubernetes from"
+	// fetch puts kubernetesPrograms into an empty folder.
+	fetch func(ctx context.Context, show *progress, dir string) error
 }
 
-// downloadTime is how long a download may take before the programs are compiled instead.
-const downloadTime = 5 * time.Minute
-
-// kubernetes puts the programs into dir: downloaded where somebody has built them for this platform, else compiled.
+// kubernetes puts the programs into dir. Compiling them takes longer than all the rest, so it is the last resort.
 func kubernetes(ctx context.Context, out io.Writer, root, dir string) error {
-	if archive, ok := kubernetesArchives[runtime.GOOS+"/"+runtime.GOARCH]; ok {
-		err := archive.download(ctx, out, dir)
-		if err == nil || ctx.Err() != nil {
-			return err
-		}
-		fmt.Fprintf(out, "Kubernetes is compiled, since no download of it can be used: %v\n", err)
+	lines, err := moduleLines(root, kubernetesModule)
+	if err != nil {
+		return err
+	}
+	found, err := fetchKubernetes(ctx, out, sources(lines[0], runtime.GOOS+"/"+runtime.GOARCH), lines[0], dir)
+	if found || err != nil {
+		return err
 	}
 	return compileKubernetes(ctx, out, root, dir)
 }
 
-// download puts the programs of the archive into dir.
-func (a archive) download(ctx context.Context, out io.Writer, dir string) error {
-	show := startProgress(out, isTerminal(out), "downloading Kubernetes")
-	defer show.finish()
-	limited, cancel := context.WithTimeout(ctx, downloadTime)
+// sources returns those that this machine has, in the order of preference.
+func sources(version, platform string) []source {
+	all := append(installedSources(), condaSources(version, platform)...)
+	if strings.HasPrefix(platform, "linux/") { // Kubernetes releases its servers for Linux only
+		all = append(all, release{url: releaseURL + version + "/bin/" + platform, stall: stallTime}.source())
+	}
+	return all
+}
+
+// fetchKubernetes tries the sources in turn, and reports why it skips one. It returns false if none has usable programs.
+func fetchKubernetes(ctx context.Context, out io.Writer, sources []source, version, dir string) (bool, error) {
+	for _, source := range sources {
+		show := startProgress(out, isTerminal(out), "getting Kubernetes from "+source.name)
+		err := source.install(ctx, show, version, dir)
+		show.finish()
+		switch {
+		case ctx.Err() != nil:
+			return false, fmt.Errorf("get Kubernetes from %s: %w", source.name, ctx.Err())
+		case err == nil:
+			fmt.Fprintf(out, "Got Kubernetes from %s in %s.\n", source.name, show.elapsed())
+			return true, nil
+		}
+		fmt.Fprintf(out, "Cannot use Kubernetes from %s: %v\n", source.name, err)
+	}
+	return false, nil
+}
+
+// install adds the programs to dir only if all of them are usable.
+func (s source) install(ctx context.Context, show *progress, version, dir string) error {
+	ctx, cancel := context.WithTimeout(ctx, sourceTime)
 	defer cancel()
-	file, err := os.CreateTemp(dir, "archive-")
+	staging, err := os.MkdirTemp(dir, "kubernetes-")
 	if err != nil {
 		return err
 	}
-	defer os.Remove(file.Name())
-	defer file.Close()
-	if err := a.fetch(limited, file, show); err != nil {
-		return fmt.Errorf("%s: %w", a.url, err)
+	defer os.RemoveAll(staging)
+	if err := s.fetch(ctx, show, staging); err != nil {
+		return err
 	}
-	if err := unpack(file, dir); err != nil {
-		return fmt.Errorf("%s: %w", a.url, err)
-	}
-	if err := tryPrograms(ctx, dir); err != nil {
-		return fmt.Errorf("%s: %w", a.url, err)
-	}
-	show.say("Downloaded Kubernetes in %s.", show.elapsed())
-	return nil
-}
-
-// tryPrograms runs the programs in dir. What somebody else has linked needs glibc, which not every Linux has.
-func tryPrograms(ctx context.Context, dir string) error {
 	for _, program := range kubernetesPrograms {
-		if err := exec.CommandContext(ctx, filepath.Join(dir, program), "--version").Run(); err != nil {
-			return fmt.Errorf("%s does not run here: %w", program, err)
+		if err := checkVersion(ctx, filepath.Join(staging, program), version); err != nil {
+			return fmt.Errorf("%s %w", program, err)
 		}
 	}
-	return nil
-}
-
-// fetch writes the archive into a file, and fails if its content is another than expected.
-func (a archive) fetch(ctx context.Context, file io.Writer, show *progress) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, a.url, nil)
-	if err != nil {
-		return err
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return errors.New(response.Status)
-	}
-	hash := sha256.New()
-	if _, err := io.Copy(io.MultiWriter(file, hash, &counter{show: show, total: response.ContentLength}), response.Body); err != nil {
-		return err
-	}
-	if got := hex.EncodeToString(hash.Sum(nil)); got != a.sha256 {
-		return fmt.Errorf("its SHA-256 is %s, not %s", got, a.sha256)
-	}
-	return nil
-}
-
-// counter shows how much has been written to it.
-type counter struct {
-	show           *progress
-	written, total int64
-}
-
-func (c *counter) Write(content []byte) (int, error) {
-	c.written += int64(len(content))
-	c.show.set("downloaded %d of %d MB of Kubernetes", c.written>>20, c.total>>20)
-	return len(content), nil
-}
-
-// unpack puts the programs of a package into dir. A package is a zip of compressed tar files: its metadata, and what it installs.
-func unpack(file *os.File, dir string) error {
-	info, err := file.Stat()
-	if err != nil {
-		return err
-	}
-	parts, err := zip.NewReader(file, info.Size())
-	if err != nil {
-		return err
-	}
-	index := slices.IndexFunc(parts.File, func(part *zip.File) bool { return strings.HasPrefix(part.Name, "pkg-") })
-	if index < 0 {
-		return errors.New("it has no files to install")
-	}
-	installed, err := parts.File[index].Open()
-	if err != nil {
-		return err
-	}
-	defer installed.Close()
-	decompressed, err := zstd.NewReader(installed)
-	if err != nil {
-		return err
-	}
-	defer decompressed.Close()
-	return extract(tar.NewReader(decompressed), dir)
-}
-
-func extract(files *tar.Reader, dir string) error {
-	missing := slices.Clone(kubernetesPrograms)
-	for len(missing) > 0 {
-		header, err := files.Next()
-		if err != nil {
-			return fmt.Errorf("look for %s: %w", strings.Join(missing, ", "), err)
-		}
-		index := slices.Index(missing, path.Base(header.Name))
-		if header.Typeflag != tar.TypeReg || index < 0 {
-			continue
-		}
-		program, err := os.OpenFile(filepath.Join(dir, missing[index]), os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o755)
-		if err != nil {
+	for _, program := range kubernetesPrograms {
+		if err := os.Rename(filepath.Join(staging, program), filepath.Join(dir, program)); err != nil {
 			return err
 		}
-		_, err = io.Copy(program, files)
-		if err := errors.Join(err, program.Close()); err != nil {
-			return err
-		}
-		missing = slices.Delete(missing, index, index+1)
 	}
 	return nil
+}
+
+// checkVersion runs a program, which may need a C library that this machine lacks. Any patch release of the version fits, because flags
+// and APIs change only between minor releases.
+func checkVersion(ctx context.Context, program, version string) error {
+	ctx, cancel := context.WithTimeout(ctx, versionTime)
+	defer cancel()
+	command := exec.CommandContext(ctx, program, "--version")
+	command.WaitDelay = time.Second
+	out, err := command.Output()
+	if err != nil {
+		return fmt.Errorf("does not run here: %w", err)
+	}
+	major, minor := majorMinor(version)
+	if want := fmt.Sprintf("Kubernetes v%s.%s.", major, minor); !strings.HasPrefix(string(out), want) {
+		return fmt.Errorf("is %.60q, not %sx", strings.TrimSpace(string(out)), want)
+	}
+	return nil
+}
+
+func majorMinor(version string) (major, minor string) {
+	major, rest, _ := strings.Cut(strings.TrimPrefix(version, "v"), ".")
+	minor, _, _ = strings.Cut(rest, ".")
+	return major, minor
+}
+
+func writeProgram(path string, content io.Reader) error {
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o755)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(file, content)
+	return errors.Join(err, file.Close())
 }
 
 // compileKubernetes builds the programs from the module that go.mod requires.
 func compileKubernetes(ctx context.Context, out io.Writer, root, dir string) error {
-	module, err := moduleInfo(ctx, root, "k8s.io/kubernetes")
+	module, err := moduleInfo(ctx, root, kubernetesModule)
 	if err != nil {
 		return err
 	}
@@ -183,10 +139,9 @@ func compileKubernetes(ctx context.Context, out io.Writer, root, dir string) err
 		name:     "Kubernetes " + module.Version,
 		dir:      root,
 		packages: kubernetesPackages(),
-		flags:    []string{"-buildvcs=false", "-trimpath", "-ldflags", "-s -w " + stampVersion(module.Version)},
+		flags:    []string{"-buildvcs=false", "-ldflags", "-s -w " + stampVersion(module.Version)},
 		output:   dir + string(filepath.Separator),
-		duration: "about 6 minutes",
-		retry:    "go run ./hack/build controlplane",
+		retry:    "make build",
 	})
 }
 
@@ -202,8 +157,7 @@ func kubernetesPackages() (packages []string) {
 // Helm charts.
 func stampVersion(version string) string {
 	const variables = "k8s.io/component-base/version."
-	major, rest, _ := strings.Cut(strings.TrimPrefix(version, "v"), ".")
-	minor, _, _ := strings.Cut(rest, ".")
+	major, minor := majorMinor(version)
 	return fmt.Sprintf("-X %[1]sgitVersion=%[2]s -X %[1]sgitMajor=%[3]s -X %[1]sgitMinor=%[4]s -X %[1]sgitTreeState=clean -X %[1]sgitCommit=%[2]s",
 		variables, version, major, minor)
 }

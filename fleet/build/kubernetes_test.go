@@ -1,111 +1,181 @@
 package build
 
 import (
-	"archive/tar"
-	"archive/zip"
-	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
-	"encoding/hex"
+	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/klauspost/compress/zstd"
+	"time"
 )
 
-// condaPackage is one that installs programs, which this interpreter runs.
-func condaPackage(t *testing.T, interpreter string, files ...string) []byte {
+const testVersion = "v1.33.4"
+
+// versionScript stands for a program of Kubernetes.
+func versionScript(version string) string { return "#!/bin/sh\necho Kubernetes " + version + "\n" }
+
+// folderWith returns a folder in which each program has the same content.
+func folderWith(t *testing.T, content string, programs ...string) string {
 	t.Helper()
-	var content bytes.Buffer
-	parts := zip.NewWriter(&content)
-	for _, part := range []string{"metadata.json", "pkg-kubernetes.tar.zst"} {
-		stored, err := parts.CreateHeader(&zip.FileHeader{Name: part})
-		if err != nil {
-			t.Fatal(err)
-		}
-		compressed, err := zstd.NewWriter(stored)
-		if err != nil {
-			t.Fatal(err)
-		}
-		installed := tar.NewWriter(compressed)
-		for _, file := range files {
-			err := installed.WriteHeader(&tar.Header{Name: file, Typeflag: tar.TypeReg, Mode: 0o755, Size: int64(len(script(interpreter, file)))})
-			if _, errWrite := io.WriteString(installed, script(interpreter, file)); err != nil || errWrite != nil {
-				t.Fatal(err, errWrite)
-			}
-		}
-		if err := installed.Close(); err != nil {
-			t.Fatal(err)
-		}
-		if err := compressed.Close(); err != nil {
+	dir := t.TempDir()
+	for _, program := range programs {
+		if err := writeProgram(filepath.Join(dir, program), strings.NewReader(content)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := parts.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return content.Bytes()
+	return dir
 }
 
-func script(interpreter, file string) string { return "#!" + interpreter + "\n# " + file + "\n" }
+// expectFetch checks the output, and that the folder has all programs if one source succeeded, and nothing otherwise.
+func expectFetch(t *testing.T, sources []source, wantFound bool, wantOutput ...string) {
+	t.Helper()
+	var out strings.Builder
+	dir := t.TempDir()
+	found, err := fetchKubernetes(t.Context(), &out, sources, testVersion, dir)
+	if err != nil || found != wantFound {
+		t.Fatalf("got %v, %v, want %v:\n%s", found, err, wantFound, &out)
+	}
+	for _, want := range wantOutput {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q:\n%s", want, &out)
+		}
+	}
+	if got := entriesOf(t, dir); found && !slices.Equal(got, kubernetesPrograms) || !found && len(got) > 0 {
+		t.Errorf("the folder has %v", got)
+	}
+}
 
-func TestKubernetesIsDownloadedWholeOrNotAtAll(t *testing.T) {
-	const shell = "/bin/sh"
-	files := []string{"bin/mounter", "bin/kube-scheduler", "bin/kube-apiserver", "bin/kube-controller-manager", "info/about"}
-	whole := condaPackage(t, shell, files...)
-	changed := append(slices.Clone(whole), 0)
+func TestSourcesAreInOrder(t *testing.T) {
+	t.Setenv("KUBEBUILDER_ASSETS", t.TempDir())
+	t.Setenv("PATH", folderWith(t, "", "conda", "micromamba", "kube-apiserver"))
+	for platform, want := range map[string]string{
+		"linux/amd64":   "KUBEBUILDER_ASSETS, PATH, micromamba, conda, its release",
+		"linux/s390x":   "KUBEBUILDER_ASSETS, PATH, its release",
+		"freebsd/amd64": "KUBEBUILDER_ASSETS, PATH",
+	} {
+		var names []string
+		for _, source := range sources("v"+condaPackages["linux/amd64"].version, platform) {
+			names = append(names, source.name)
+		}
+		if got := strings.Join(names, ", "); got != want {
+			t.Errorf("%s: got %s, want %s", platform, got, want)
+		}
+	}
+}
+
+func TestInstalledProgramsMustBeCompleteAndFit(t *testing.T) {
 	for name, c := range map[string]struct {
-		status        int
-		content, want []byte
-		err           string
+		content  string
+		programs []string
+		want     string
 	}{
-		"a package":                   {200, whole, whole, ""},
-		"another package":             {200, changed, whole, "its SHA-256 is "},
-		"a package without one":       {200, condaPackage(t, shell, "bin/kube-scheduler"), nil, "look for kube-apiserver, kube-controller-manager: EOF"},
-		"programs for another system": {200, condaPackage(t, "/missing", files...), nil, "kube-apiserver does not run here: "},
-		"no package":                  {404, nil, nil, "404 Not Found"},
-		"something else entirely":     {200, []byte("<html>"), nil, "not a valid zip file"},
+		"another patch release": {versionScript("v1.33.0"), kubernetesPrograms, "Got Kubernetes from KUBEBUILDER_ASSETS"},
+		"another minor release": {versionScript("v1.3.3"), kubernetesPrograms, `kube-apiserver is "Kubernetes v1.3.3", not Kubernetes v1.33.x`},
+		"envtest's":             {versionScript(testVersion), []string{"etcd", "kube-apiserver"}, "kube-controller-manager"},
+		"another system's":      {"#!/missing\n", kubernetesPrograms, "kube-apiserver does not run here"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-				w.WriteHeader(c.status)
-				_, _ = w.Write(c.content) // a lost connection shows as the client's error
-			}))
-			defer server.Close()
-			if c.want == nil {
-				c.want = c.content
-			}
-			hash := sha256.Sum256(c.want)
-			dir := t.TempDir()
-			err := archive{url: server.URL, sha256: hex.EncodeToString(hash[:])}.download(t.Context(), &strings.Builder{}, dir)
-			if c.err != "" {
-				if err == nil || !strings.Contains(err.Error(), c.err) {
-					t.Errorf("got %v, want %q", err, c.err)
-				}
-				return
-			}
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got := entriesOf(t, dir); !slices.Equal(got, kubernetesPrograms) {
-				t.Errorf("the folder has %v", got)
-			}
-			for _, program := range kubernetesPrograms {
-				if content, err := os.ReadFile(filepath.Join(dir, program)); err != nil || string(content) != script(shell, "bin/"+program) {
-					t.Errorf("%s is %q: %v", program, content, err)
-				}
+			t.Setenv("KUBEBUILDER_ASSETS", folderWith(t, c.content, c.programs...))
+			t.Setenv("PATH", t.TempDir())
+			usable := strings.HasPrefix(c.want, "Got")
+			expectFetch(t, installedSources(), usable, c.want)
+			if !usable {
+				t.Setenv("PATH", folderWith(t, versionScript(testVersion), kubernetesPrograms...))
+				expectFetch(t, installedSources(), true, c.want, "Got Kubernetes from PATH")
 			}
 		})
 	}
 }
 
+func TestCondaInstallsThePinnedPackage(t *testing.T) {
+	pinned := condaPackage{version: "1.33.4", build: "h1_0", sha256: "aa"}
+	client := func(sum string) string {
+		return fmt.Sprintf(`#!/bin/sh
+case "$*" in *"--override-channels --channel conda-forge kubernetes-server=1.33.4=h1_0") ;; *) echo "wrong arguments: $*"; exit 2 ;; esac
+while [ "$1" != --prefix ]; do shift; done
+mkdir -p "$2/conda-meta" && cp -R %q "$2/bin"
+echo '{"sha256": "%s"}' >"$2/conda-meta/kubernetes-server-1.33.4-h1_0.json"
+`, folderWith(t, versionScript(testVersion), kubernetesPrograms...), sum)
+	}
+	for name, c := range map[string]struct{ script, want string }{
+		"the package":     {client("aa"), "Got Kubernetes from mamba"},
+		"another package": {client("bb"), `has the SHA-256 "bb", not "aa"`},
+		"no checksum":     {client(""), `has the SHA-256 "", not "aa"`},
+		"no channel":      {"#!/bin/sh\necho cannot connect >&2; exit 1", "cannot connect"},
+		"no installation": {"#!/bin/sh\n", "conda-meta"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			mamba := pinned.source(filepath.Join(folderWith(t, c.script, "mamba"), "mamba"))
+			expectFetch(t, []source{mamba}, strings.HasPrefix(c.want, "Got"), c.want)
+		})
+	}
+}
+
+func TestReleaseIsDownloadedWholeOrNotAtAll(t *testing.T) {
+	script := versionScript(testVersion)
+	hang := func(w http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+	send := func(text string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, text) }
+	}
+	for name, c := range map[string]struct {
+		file    string
+		handler http.HandlerFunc
+		stall   time.Duration
+		want    string
+	}{
+		"the release":     {want: "Got Kubernetes from its release"},
+		"a changed file":  {file: "kube-scheduler", handler: send(script + "\n"), want: "its SHA-256 is "},
+		"a missing file":  {file: "kube-scheduler", handler: http.NotFound, want: "404 Not Found"},
+		"no checksum":     {file: "kube-scheduler.sha256", handler: http.NotFound, want: "kube-scheduler.sha256: 404 Not Found"},
+		"a login page":    {file: "kube-apiserver.sha256", handler: send("<html>"), want: "is not a SHA-256"},
+		"a silent server": {file: "kube-apiserver.sha256", handler: hang, stall: 50 * time.Millisecond, want: "no data for 50ms"},
+		"a stalled file": {file: "kube-apiserver", stall: 50 * time.Millisecond, want: "no data for 50ms", handler: func(w http.ResponseWriter, r *http.Request) {
+			send("#!")(w, r)
+			w.(http.Flusher).Flush()
+			hang(w, r)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				switch file := path.Base(r.URL.Path); {
+				case file == c.file:
+					c.handler(w, r)
+				case path.Ext(file) == ".sha256":
+					fmt.Fprintf(w, "%x\n", sha256.Sum256([]byte(script)))
+				default:
+					send(script)(w, r)
+				}
+			}))
+			defer server.Close()
+			expectFetch(t, []source{release{url: server.URL, stall: cmp.Or(c.stall, time.Minute)}.source()}, c.handler == nil, c.want)
+		})
+	}
+}
+
+func TestInterruptionTriesNoFurtherSource(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	calls := 0
+	interrupted := source{name: "a test", fetch: func(context.Context, *progress, string) error {
+		calls++
+		cancel()
+		return ctx.Err()
+	}}
+	_, err := fetchKubernetes(ctx, io.Discard, []source{interrupted, interrupted}, testVersion, t.TempDir())
+	if !errors.Is(err, context.Canceled) || calls != 1 {
+		t.Errorf("got %v after %d sources", err, calls)
+	}
+}
+
 // What is downloaded is what would be compiled.
-func TestArchivesHaveTheReleaseOfTheModule(t *testing.T) {
+func TestCondaPackagesHaveTheReleaseOfTheModule(t *testing.T) {
 	root, err := Root()
 	if err != nil {
 		t.Fatal(err)
@@ -114,9 +184,9 @@ func TestArchivesHaveTheReleaseOfTheModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for platform, archive := range kubernetesArchives {
-		if !strings.Contains(archive.url, "-"+strings.TrimPrefix(module.Version, "v")+"-") {
-			t.Errorf("for %s it is %s, and go.mod requires %s", platform, archive.url, module.Version)
+	for platform, pinned := range condaPackages {
+		if "v"+pinned.version != module.Version {
+			t.Errorf("for %s it is %s, and go.mod requires %s", platform, pinned.version, module.Version)
 		}
 	}
 	programs, err := (goTool{dir: root}).run(t.Context(), append([]string{"list", "-f", "{{.Name}}"}, kubernetesPackages()...)...)

@@ -8,10 +8,6 @@ import (
 	"path/filepath"
 )
 
-// withoutPlugins leaves out Kustomize's support for Go plugins. With it, the linker may drop nothing that a plugin could call, and makes the
-// agent and wheel a third larger.
-const withoutPlugins = "-tags=kustomize_disable_go_plugin_support"
-
 // Wheelwright builds the project's own programs, the hub manager, the spoke agent and the
 // command line tool, into the folder bin of the checkout, and returns that folder.
 // progress may be nil.
@@ -31,10 +27,9 @@ func Wheelwright(ctx context.Context, progress io.Writer) (string, error) {
 		name:     "hub, agent and wheel",
 		dir:      root,
 		packages: []string{"./cmd/hub", "./cmd/agent", "./cmd/wheel"},
-		flags:    []string{withoutPlugins, "-trimpath", "-ldflags", "-s -w " + stampImage(cmp.Or(os.Getenv("VERSION"), "dev"))},
+		flags:    []string{"-ldflags", "-s -w " + stampImage(cmp.Or(os.Getenv("VERSION"), "dev"))},
 		output:   bin + string(filepath.Separator),
-		duration: "about 5 minutes",
-		retry:    "go run ./hack/build wheelwright",
+		retry:    "make build",
 	})
 }
 

@@ -35,9 +35,7 @@ func (r *report) goAPI(ctx context.Context, old, current string) error {
 // loadModule reads the importable packages from the compiler's export data, which the build cache mostly has already. The apidiff command
 // would also load the programs, and with them all of Kubernetes.
 func loadModule(ctx context.Context, dir string) (*apidiff.Module, error) {
-	list := func(args ...string) (string, error) {
-		return released.Output(ctx, dir, "go", append([]string{"list", "-buildvcs=false"}, args...)...)
-	}
+	list := func(args ...string) (string, error) { return released.Go(ctx, dir, "list", args...) }
 	all, err := list("-find", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")
 	if err != nil {
 		return nil, err

@@ -49,7 +49,9 @@ func BenchmarkAgainstRelease(b *testing.B) {
 	programs := map[string]string{"now": os.Getenv("WHEEL"), "release": os.Getenv("RELEASED_WHEEL")}
 	if programs["now"] == "" {
 		programs["now"] = filepath.Join(b.TempDir(), "wheel")
-		run(b, "../..", "go", "build", "-o", programs["now"], "./cmd/wheel")
+		if _, err := released.Go(b.Context(), "../..", "build", "-o", programs["now"], "./cmd/wheel"); err != nil {
+			b.Fatal(err)
+		}
 	}
 	if programs["release"] == "" {
 		dir, err := released.Checkout(b.Context(), "../..", "")

@@ -9,12 +9,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
+
+	"wheelwright.dev/wheelwright/internal/platform/goflags"
 )
 
 // Latest is the commit of the latest release.
-const Latest = "0bb26ff"
+const Latest = "2547ebe"
 
 // keepUnused is how long an unused release stays in the cache. Each takes about 400 MB.
 const keepUnused = 30 * 24 * time.Hour
@@ -43,7 +46,7 @@ func Checkout(ctx context.Context, repository, commit string) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(staging)
-	fmt.Fprintf(os.Stderr, "Building release %.7s: several minutes the first time, then cached in %s.\n", hash, cache)
+	fmt.Fprintf(os.Stderr, "Building release %.7s: this takes minutes if its dependencies are not compiled yet. It is then cached in %s.\n", hash, cache)
 	if err := build(ctx, repository, hash, staging); err != nil {
 		return "", fmt.Errorf("building release %.7s: %w", hash, err)
 	}
@@ -77,7 +80,7 @@ func build(ctx context.Context, repository, hash, dir string) error {
 	if _, err := Output(ctx, dir, "tar", "-xf", archive); err != nil {
 		return err
 	}
-	_, err := Output(ctx, dir, "go", "build", "-buildvcs=false", "-o", "bin/", "./cmd/...")
+	_, err := Go(ctx, dir, "build", "-o", "bin/", "./cmd/...")
 	return err
 }
 
@@ -91,10 +94,20 @@ func removeUnused(cache string) {
 	}
 }
 
+// Go runs go build or go list in dir as Output does. It uses this checkout's flags for every release, so that they share the build cache.
+func Go(ctx context.Context, dir, subcommand string, args ...string) (string, error) {
+	command := exec.CommandContext(ctx, "go", slices.Concat([]string{subcommand, "-buildvcs=false"}, goflags.Args(), args)...)
+	command.Env = append(os.Environ(), goflags.Env()...)
+	return output(command, dir)
+}
+
 // Output runs a program in dir and returns its trimmed standard output. An error includes its standard error.
 func Output(ctx context.Context, dir, program string, args ...string) (string, error) {
+	return output(exec.CommandContext(ctx, program, args...), dir)
+}
+
+func output(command *exec.Cmd, dir string) (string, error) {
 	var stderr bytes.Buffer
-	command := exec.CommandContext(ctx, program, args...)
 	command.Dir, command.Stderr = dir, &stderr
 	out, err := command.Output()
 	if err != nil {
