@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"testing"
@@ -119,4 +120,48 @@ func TestGoAPI(t *testing.T) {
 	var found report
 	err := found.goAPI(t.Context(), with("func A() {}; func B() {}; func C() {}"), with("func A() {}; func B(int) {}; func D() {}"))
 	expect(t, found, err, "B: changed", "C: removed")
+}
+
+func TestGoAPIFollowsInternalPackages(t *testing.T) {
+	const types = "type T struct{ A int; N []N; u U }; type N struct{ B int }; type U struct{ C int }; func (*T) M() {}"
+	// with returns a module whose API mentions the types, which are in the given package.
+	with := func(pkg, source, api string) string {
+		return tree(t, map[string]string{
+			"go.mod": "module example.com/m\ngo 1.26", pkg + "/t.go": "package " + path.Base(pkg) + ";" + source,
+			"p/p.go": `package p; import q "example.com/m/` + pkg + `";` + api,
+		})
+	}
+	const api = "func F(map[string]*q.T) {}"
+	old := with("internal/a", types, api)
+	for name, c := range map[string]struct {
+		pkg, from, to string
+		want          []string
+	}{
+		"moved and renamed":            {pkg: "internal/group/b"},
+		"a new field":                  {"internal/b", "A int", "A, Z int", nil},
+		"a type that no caller sees":   {"internal/b", "C int", "D int", nil},
+		"a changed field":              {"internal/b", "A int", "A string", []string{"T.A: changed"}},
+		"a changed field in its place": {"internal/a", "A int", "A string", []string{"T.A: changed"}},
+		"a removed method":             {"internal/b", "M()", "m()", []string{"M, method set of *T: removed"}},
+		"a nested type":                {"internal/b", "B int", "B int; X []int", []string{"N: old is comparable, new is not"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var found report
+			err := found.goAPI(t.Context(), old, with(c.pkg, strings.Replace(types, c.from, c.to, 1), api))
+			expect(t, found, err, c.want...)
+		})
+	}
+	t.Run("another type", func(t *testing.T) {
+		var found report
+		err := found.goAPI(t.Context(), old, with("internal/b", types, "func F(map[string]*q.N) {}"))
+		expect(t, found, err, "F: changed")
+	})
+	t.Run("an exported type that leaves an alias", func(t *testing.T) {
+		exported := tree(t, map[string]string{"go.mod": "module example.com/m\ngo 1.26", "p/p.go": "package p; type T struct{ A int }; func F(T) {}"})
+		for source, want := range map[string][]string{"type T struct{ A int }": nil, "type T struct{}": {"T.A: removed"}} {
+			var found report
+			err := found.goAPI(t.Context(), exported, with("internal/p", source, "type T = q.T; func F(T) {}"))
+			expect(t, found, err, want...)
+		}
+	})
 }

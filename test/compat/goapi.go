@@ -3,28 +3,33 @@ package main
 import (
 	"context"
 	"fmt"
-	"go/importer"
 	"go/token"
-	"io"
+	"go/types"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
+	"golang.org/x/tools/go/gcexportdata"
 
 	"wheelwright.dev/wheelwright/test/internal/released"
 )
 
 func (r *report) goAPI(ctx context.Context, old, current string) error {
-	before, err := loadModule(ctx, old)
+	before, err := loadModule(ctx, old, nil)
 	if err != nil {
 		return err
 	}
-	after, err := loadModule(ctx, current)
+	after, err := loadModule(ctx, current, nil)
 	if err != nil {
 		return err
 	}
-	for _, change := range apidiff.ModuleChanges(before, after).Changes {
+	if after, err = loadModule(ctx, current, pairInternalTypes(before, after).oldPaths()); err != nil {
+		return err
+	}
+	public, internal := apidiff.ModuleChanges(before, after), apidiff.ModuleChanges(pairInternalTypes(before, after).modules())
+	for _, change := range append(public.Changes, internal.Changes...) {
 		if !change.Compatible {
 			r.addf("Go API", "%s", change.Message)
 		}
@@ -33,8 +38,8 @@ func (r *report) goAPI(ctx context.Context, old, current string) error {
 }
 
 // loadModule reads the importable packages from the compiler's export data, which the build cache mostly has already. The apidiff command
-// would also load the programs, and with them all of Kubernetes.
-func loadModule(ctx context.Context, dir string) (*apidiff.Module, error) {
+// would also load the programs, and with them all of Kubernetes. The packages in oldPaths get the paths that they had before a move.
+func loadModule(ctx context.Context, dir string, oldPaths map[string]string) (*apidiff.Module, error) {
 	list := func(args ...string) (string, error) { return released.Go(ctx, dir, "list", args...) }
 	all, err := list("-find", "-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")
 	if err != nil {
@@ -50,13 +55,29 @@ func loadModule(ctx context.Context, dir string) (*apidiff.Module, error) {
 		fields := strings.SplitN(line, " ", 3)
 		module.Path, files[fields[1]] = fields[0], fields[2]
 	}
-	loader := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(files[path]) })
+	packages := map[string]*types.Package{}
+	for path, old := range oldPaths {
+		packages[path] = types.NewPackage(old, filepath.Base(old))
+	}
 	for _, path := range public {
-		loaded, err := loader.Import(path)
+		loaded, err := readExportData(files[path], path, packages)
 		if err != nil {
 			return nil, fmt.Errorf("loading package %s in %s: %w", path, dir, err)
 		}
 		module.Packages = append(module.Packages, loaded)
 	}
 	return module, nil
+}
+
+func readExportData(file, path string, packages map[string]*types.Package) (*types.Package, error) {
+	archive, err := os.Open(file)
+	if err != nil {
+		return nil, err
+	}
+	defer archive.Close()
+	data, err := gcexportdata.NewReader(archive)
+	if err != nil {
+		return nil, err
+	}
+	return gcexportdata.Read(data, token.NewFileSet(), packages, path)
 }
