@@ -120,6 +120,11 @@ conformance: ## the table of OCM's work agent; WORK_AGENT=/path/to/work runs it 
 kpt: ## packages are rendered and upgraded as with kpt; KPT=/path/to/kpt is a checkout of it, CATALOG=/path/to/catalog one of its function catalog
 	$(call suite,test/kpt,10m,KPT=$(abspath $(KPT)) CATALOG=$(abspath $(CATALOG)))
 
+.PHONY: health-corpus
+health-corpus: ## checks the health assessment against Argo CD's test data; ARGOCD=/path/to/argo-cd is a checkout of it
+	$(if $(ARGOCD),,$(error set ARGOCD to a checkout of argoproj/argo-cd))
+	ARGOCD=$(abspath $(ARGOCD)) $(GO) test -count=1 -v -run TestArgoCDCorpus ./internal/component/assessment
+
 fuzz: ## hostile definitions, properties, patches and files; FUZZTIME=10m for each target
 	@$(call program,hack/fuzz) -time $(FUZZTIME)
 
