@@ -1,7 +1,6 @@
 package rollout
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -12,12 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	workv1 "open-cluster-management.io/api/work/v1"
 
-	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/test/courier"
 )
 
 // answering has clusters of which some have answered lately, and the others do so at once when they are asked, each in an event of its own.
 type answering struct {
-	dispatch.Dispatcher
 	clusters []string
 	others   []string
 	fresh    map[string]bool
@@ -26,21 +24,20 @@ type answering struct {
 	events   sync.WaitGroup
 }
 
-func (a *answering) Confirm(context.Context, types.UID) (healthy, others []string, err error) {
-	return slices.Clone(a.clusters), slices.Clone(a.others), nil
-}
-
-func (a *answering) IsAnswer(*workv1.ManifestWork) bool { return true }
-
-func (a *answering) Answers(_ context.Context, cluster string) (bool, error) {
-	if _, answered := a.answered.Load(cluster); answered || a.fresh[cluster] {
-		return true, nil
+func (a *answering) engine() *Engine {
+	by := courier.New()
+	by.OnConfirm = func(types.UID) (healthy, others []string) { return slices.Clone(a.clusters), slices.Clone(a.others) }
+	by.OnAnswers = func(cluster string) bool {
+		if _, answered := a.answered.Load(cluster); answered || a.fresh[cluster] {
+			return true
+		}
+		a.events.Go(func() {
+			a.answered.Store(cluster, true)
+			a.answer(cluster)
+		})
+		return false
 	}
-	a.events.Go(func() {
-		a.answered.Store(cluster, true)
-		a.answer(cluster)
-	})
-	return false, nil
+	return New(by, Options{})
 }
 
 // Whoever waits for many clusters is woken by the last answer and by no other, and goes on at once where all have answered before it has asked
@@ -54,7 +51,7 @@ func TestOneWaitsForTheLastAnswer(t *testing.T) {
 			name := fmt.Sprint("cluster-", i)
 			by.clusters, by.fresh[name] = append(by.clusters, name), random.IntN(2) == 0
 		}
-		engine := New(by, Options{})
+		engine := by.engine()
 		var mutex sync.Mutex
 		woken := 0
 		by.answer = func(cluster string) {
@@ -78,7 +75,7 @@ func TestOneWaitsForTheLastAnswer(t *testing.T) {
 func TestOnlySelectedClustersConfirm(t *testing.T) {
 	by := &answering{clusters: []string{"a", "b"}, others: []string{"dead"}, fresh: map[string]bool{"a": true, "b": true}}
 	for want, selected := range [][]string{{"a", "b"}, {"a", "dead"}} {
-		missing, err := New(by, Options{}).Confirm(t.Context(), types.NamespacedName{}, "owner", selected)
+		missing, err := by.engine().Confirm(t.Context(), types.NamespacedName{}, "owner", selected)
 		if err != nil || missing != want {
 			t.Errorf("of %v, %d are missing: %v", selected, missing, err)
 		}

@@ -14,7 +14,6 @@ import (
 	"k8s.io/utils/ptr"
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
-	"wheelwright.dev/wheelwright/dispatch"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -228,17 +227,13 @@ func TestAFailedListingDeletesNothing(t *testing.T) {
 	s.want("the listing has failed")
 }
 
-type denying struct{ dispatch.Dispatcher }
-
-func (denying) Withdraw(context.Context, dispatch.Work) error { return errors.New("denied") }
-
 func TestADeniedDeletionIsRetried(t *testing.T) {
 	s := newShrinking(t, "a b")
 	s.selects("a")
-	s.now, s.dispatcher = s.now.Add(settle), denying{s.by}
+	s.now, s.by.WithdrawError = s.now.Add(settle), errors.New("denied")
 	if left, err := s.try("a"); err == nil || len(left.Leaving) != 1 {
 		t.Errorf("got %+v, %v", left, err)
 	}
-	s.dispatcher = s.by
+	s.by.WithdrawError = nil
 	s.after(0, "a", "-b/web")
 }

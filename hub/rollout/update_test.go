@@ -14,7 +14,6 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/shared/condition"
-	"wheelwright.dev/wheelwright/test/courier"
 )
 
 // driver reconciles like a controller: incrementally if that is allowed and enough, and otherwise in full.
@@ -301,30 +300,22 @@ func TestTooManyFailures(t *testing.T) {
 	}
 }
 
-// postponing is a dispatcher that re-signs nothing before a time.
-type postponing struct {
-	*courier.Courier
-	now   *time.Time
-	until time.Time
-}
-
-func (p *postponing) Deliver(ctx context.Context, d dispatch.Delivery) error {
-	if d.Paced && p.now.Before(p.until) {
-		return &dispatch.PostponedError{Until: p.until, Reading: dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}}
-	}
-	return p.Courier.Deliver(ctx, d)
-}
-
 func TestPostponedWorksStayHealthyAndAreResignedWhenDue(t *testing.T) {
 	for _, selected := range []int{1, 2} {
 		d := newDriver(t, "a b")
 		d.revision, d.objects = "1", web(t, "1")
 		d.check(d.full(), "PP", "+a/web", "+b/web")
-		paced := &postponing{Courier: d.by, now: &d.now, until: d.now.Add(time.Second)}
-		d.Engine = New(paced, Options{Settle: settle, PaceResigning: true, Now: func() time.Time { return d.now }})
+		until := d.now.Add(time.Second)
+		d.by.OnDeliver = func(delivery dispatch.Delivery) error {
+			if delivery.Paced && d.now.Before(until) {
+				return &dispatch.PostponedError{Until: until, Reading: dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}}
+			}
+			return nil
+		}
+		d.Engine = New(d.by, Options{Settle: settle, PaceResigning: true, Now: func() time.Time { return d.now }})
 		d.members, d.by.SigningEpoch = d.members[:selected], "new"
 		d.check(d.full(), "SS"[:selected])
-		if d.now = d.progress.Due; !d.now.Equal(paced.until) {
+		if d.now = d.progress.Due; !d.now.Equal(until) {
 			t.Fatalf("it is due at %s", d.now)
 		}
 		d.check(d.update(), "PP"[:selected], "+a/web", "+b/web")

@@ -1,9 +1,7 @@
 package vald
 
 import (
-	"context"
 	"errors"
-	"sync"
 	"testing"
 	"time"
 
@@ -23,35 +21,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/rollout"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 	"wheelwright.dev/wheelwright/shared/condition"
+	"wheelwright.dev/wheelwright/test/courier"
 )
-
-// mailbox takes what is delivered, and has no answer.
-type mailbox struct {
-	dispatch.Dispatcher
-	mutex     sync.Mutex
-	delivered map[string]dispatch.Delivery
-	// list and deliver fail with these.
-	listFails, deliverFails error
-}
-
-func (c *mailbox) EnsureNamespace(context.Context, string, string) error { return nil }
-
-func (c *mailbox) Owned(context.Context, dispatch.Owner) ([]dispatch.Work, error) {
-	return nil, c.listFails
-}
-
-func (c *mailbox) Read(_ context.Context, wanted dispatch.Delivery) (dispatch.Reading, error) {
-	return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
-}
-
-func (c *mailbox) Deliver(_ context.Context, d dispatch.Delivery) error {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	if c.deliverFails == nil {
-		c.delivered[d.Cluster] = d
-	}
-	return c.deliverFails
-}
 
 func newReconciler(t *testing.T, vor *valdv1.ValdOperatorRelease, by dispatch.Dispatcher) *Reconciler {
 	t.Helper()
@@ -89,25 +60,24 @@ func TestWhatWaitsIsWokenAndWhatFailsIsTriedAgain(t *testing.T) {
 	type vor = *valdv1.ValdOperatorRelease
 	for name, row := range map[string]struct {
 		change func(vor)
-		by     *mailbox
-		fails  error
-		want   string
+		// deliverError and listError are those of the dispatcher.
+		deliverError, listError error
+		fails                   error
+		want                    string
 	}{
 		"77, 78: a cluster has no id yet": {change: func(v vor) { v.Spec.Infrastructure[0].Clusters[0].ID = "" }, want: "WaitingClusterCreate Pending"},
 		"79: a mistake in the spec":       {change: func(v vor) { v.Spec.Infrastructure[0].Clusters = nil }, want: "WaitingClusterCreate Failed"},
-		"80: a work is refused":           {by: &mailbox{deliverFails: refused}, fails: refused, want: "WaitingCreateVrs Failed"},
-		"86: works cannot be listed":      {by: &mailbox{listFails: refused}, fails: refused, want: " "},
+		"80: a work is refused":           {deliverError: refused, fails: refused, want: "WaitingCreateVrs Failed"},
+		"86: works cannot be listed":      {listError: refused, fails: refused, want: " "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			object := vorIn(t, "green-blue.yaml")
 			if row.change != nil {
 				row.change(object)
 			}
-			if row.by == nil {
-				row.by = &mailbox{}
-			}
-			row.by.delivered = map[string]dispatch.Delivery{}
-			r := newReconciler(t, object, row.by)
+			by := courier.New()
+			by.OnDeliver, by.ListError = func(dispatch.Delivery) error { return row.deliverError }, row.listError
+			r := newReconciler(t, object, by)
 			key := client.ObjectKeyFromObject(object)
 			result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
 			if !errors.Is(err, row.fails) || (err == nil) != (row.fails == nil) || result != (ctrl.Result{}) {
@@ -123,12 +93,12 @@ func TestWhatWaitsIsWokenAndWhatFailsIsTriedAgain(t *testing.T) {
 			if got := object.Status.Phase + " " + reason; got != row.want {
 				t.Errorf("it stands at %q, want %q", got, row.want)
 			}
-			if row.want != "WaitingCreateVrs Failed" && len(row.by.delivered) > 0 {
-				t.Errorf("%d releases were delivered", len(row.by.delivered))
+			if row.want != "WaitingCreateVrs Failed" && len(by.Delivered) > 0 {
+				t.Errorf("%d releases were delivered", len(by.Delivered))
 			}
 		})
 	}
-	r := newReconciler(t, nil, &mailbox{})
+	r := newReconciler(t, nil, courier.New())
 	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "a", Name: "b"}})
 	if err != nil || result != (ctrl.Result{}) {
 		t.Errorf("81: one that is gone gives %+v, %v", result, err)
@@ -137,15 +107,15 @@ func TestWhatWaitsIsWokenAndWhatFailsIsTriedAgain(t *testing.T) {
 
 func TestWhatIsDeliveredNamesItsOrigin(t *testing.T) { // row 82
 	object := changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Generation, vor.UID = 7, "uid-1" })
-	by := &mailbox{delivered: map[string]dispatch.Delivery{}}
+	by := courier.New()
 	r := newReconciler(t, object, by)
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(object)}); err != nil {
 		t.Fatal(err)
 	}
-	if len(by.delivered) != 4 {
-		t.Fatalf("%d releases were delivered", len(by.delivered))
+	if len(by.Delivered) != 4 {
+		t.Fatalf("%d releases were delivered", len(by.Delivered))
 	}
-	for cluster, d := range by.delivered {
+	for cluster, d := range by.Delivered {
 		if d.Annotations["managed-generation"] != "7" || d.Owner.UID != "uid-1" || d.Owner.Kind != "ValdOperatorRelease" {
 			t.Errorf("%s: it is noted as %v, of %v", cluster, d.Annotations, d.Owner)
 		}

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
+	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -35,13 +36,26 @@ type Courier struct {
 	SigningEpoch string
 	// Reads are how many readings were asked for.
 	Reads int
+	// Delivered is the last delivery that was written for each cluster.
+	Delivered map[string]dispatch.Delivery
+	// ListError and WithdrawError fail every call of Owned and OwnedOn, and of Withdraw.
+	ListError, WithdrawError error
+	// OnDeliver fails a delivery by returning an error.
+	OnDeliver func(dispatch.Delivery) error
+	// OnConfirm, OnAnswers and OnOwned replace the results of Confirm, Answers and Owned.
+	OnConfirm func(owner types.UID) (healthy, others []string)
+	OnAnswers func(cluster string) bool
+	OnOwned   func(dispatch.Owner) []dispatch.Work
 	// log has "+cluster/object" for each write, and "-cluster/object" for each deletion.
 	log []string
 }
 
 // New makes one that has delivered nothing yet.
 func New() *Courier {
-	return &Courier{Works: map[string]map[string]dispatch.Work{}, Sick: map[string]bool{}, Down: map[string]bool{}, Mute: map[string]bool{}, Broken: map[string]bool{}}
+	return &Courier{
+		Works: map[string]map[string]dispatch.Work{}, Sick: map[string]bool{}, Down: map[string]bool{}, Mute: map[string]bool{}, Broken: map[string]bool{},
+		Delivered: map[string]dispatch.Delivery{},
+	}
 }
 
 // EnsureNamespace has nothing to do.
@@ -49,13 +63,24 @@ func (c *Courier) EnsureNamespace(context.Context, string, string) error { retur
 
 // Answers tells whether a cluster is not mute.
 func (c *Courier) Answers(_ context.Context, cluster string) (bool, error) {
+	if c.OnAnswers != nil {
+		return c.OnAnswers(cluster), nil
+	}
 	return !c.Mute[cluster], nil
 }
+
+// IsAnswer accepts every work as the answer to a question.
+func (c *Courier) IsAnswer(*workv1.ManifestWork) bool { return true }
 
 // Deliver writes a work, unless the former one is still there.
 func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	if c.OnDeliver != nil {
+		if err := c.OnDeliver(d); err != nil {
+			return err
+		}
+	}
 	if c.Works[d.Cluster] == nil {
 		c.Works[d.Cluster] = map[string]dispatch.Work{}
 	}
@@ -77,6 +102,9 @@ func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 	_, object, _ := strings.Cut(d.Content.Describe(), "/")
 	c.Works[d.Cluster][name] = dispatch.Work{
 		UID: types.UID(fmt.Sprint(len(c.log))), Cluster: d.Cluster, Name: name, Object: object, Annotations: annotations,
+	}
+	if c.Delivered != nil {
+		c.Delivered[d.Cluster] = d
 	}
 	c.log = append(c.log, "+"+d.Cluster+"/"+object)
 	return nil
@@ -109,9 +137,13 @@ func (c *Courier) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.R
 }
 
 // Confirm names all clusters that have works: none is asked how they are.
-func (c *Courier) Confirm(context.Context, types.UID) (healthy, others []string, err error) {
+func (c *Courier) Confirm(_ context.Context, owner types.UID) (healthy, others []string, err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	if c.OnConfirm != nil {
+		healthy, others = c.OnConfirm(owner)
+		return healthy, others, nil
+	}
 	for cluster, works := range c.Works {
 		if len(works) > 0 {
 			others = append(others, cluster)
@@ -121,11 +153,14 @@ func (c *Courier) Confirm(context.Context, types.UID) (healthy, others []string,
 }
 
 // Owned lists all works that the cache has heard of: there is one owner.
-func (c *Courier) Owned(context.Context, dispatch.Owner) ([]dispatch.Work, error) {
+func (c *Courier) Owned(_ context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.Behind {
-		return nil, nil
+	if c.OnOwned != nil {
+		return c.OnOwned(owner), nil
+	}
+	if c.Behind || c.ListError != nil {
+		return nil, c.ListError
 	}
 	var all []dispatch.Work
 	for _, works := range c.Works {
@@ -140,8 +175,8 @@ func (c *Courier) Owned(context.Context, dispatch.Owner) ([]dispatch.Work, error
 func (c *Courier) OwnedOn(_ context.Context, _ dispatch.Owner, cluster string) ([]dispatch.Work, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	if c.Behind {
-		return nil, nil
+	if c.Behind || c.ListError != nil {
+		return nil, c.ListError
 	}
 	return slices.Collect(maps.Values(c.Works[cluster])), nil
 }
@@ -150,6 +185,9 @@ func (c *Courier) OwnedOn(_ context.Context, _ dispatch.Owner, cluster string) (
 func (c *Courier) Withdraw(_ context.Context, work dispatch.Work) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
+	if c.WithdrawError != nil {
+		return c.WithdrawError
+	}
 	if now, there := c.Works[work.Cluster][work.Name]; there && !now.Deleting {
 		now.Deleting = true
 		c.Works[work.Cluster][work.Name] = now

@@ -1,7 +1,6 @@
 package order
 
 import (
-	"context"
 	"errors"
 	"testing"
 	"time"
@@ -19,28 +18,14 @@ import (
 	"wheelwright.dev/wheelwright/internal/protocol/questiontest"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/test/courier"
 )
-
-// healthyOwners are healthy on one cluster each, which has their UID as its name.
-type healthyOwners struct {
-	dispatch.Dispatcher
-	liveReads int
-}
-
-func (*healthyOwners) Owned(_ context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
-	return []dispatch.Work{{Cluster: string(owner.UID)}}, nil
-}
-
-func (h *healthyOwners) Confirm(_ context.Context, owner types.UID) (healthy, others []string, err error) {
-	h.liveReads++
-	return []string{string(owner)}, nil, nil
-}
 
 // prodGate is the way into stage prod, which rests on the Spaces a and b with a cluster each.
 type prodGate struct {
 	t          *testing.T
 	reconciler *Reconciler
-	owners     *healthyOwners
+	liveReads  int
 	questions  *questiontest.Dispatcher
 	facts      gate.Facts
 	made       gate.Decision
@@ -61,7 +46,7 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 	order.Status.Workflow = &changev1alpha1.PinnedWorkflow{}
 	order.Status.Workflow.Stages = []changev1alpha1.WorkflowStage{stage}
 	g := &prodGate{
-		t: t, owners: &healthyOwners{}, facts: gate.Facts{Order: order, Spaces: map[string]*changev1alpha1.Space{}, Now: time.Unix(1000, 0)},
+		t: t, facts: gate.Facts{Order: order, Spaces: map[string]*changev1alpha1.Space{}, Now: time.Unix(1000, 0)},
 		made: gate.Decision{Next: "prod", Promote: []string{"prod"}, Confirm: true},
 	}
 	for _, name := range []string{"a", "b"} {
@@ -72,7 +57,14 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 		g.facts.Spaces[name] = space
 		g.made.Evidence = append(g.made.Evidence, changev1alpha1.RecordedSpace{Name: name, Health: string(dispatch.Healthy), Since: &metav1.Time{Time: g.facts.Now}})
 	}
-	g.questions = questiontest.New(t, g.owners, func() time.Time { return g.facts.Now }, "a", "b")
+	// Each owner is healthy on one cluster, which has the owner's UID as its name.
+	owners := courier.New()
+	owners.OnOwned = func(owner dispatch.Owner) []dispatch.Work { return []dispatch.Work{{Cluster: string(owner.UID)}} }
+	owners.OnConfirm = func(owner types.UID) (healthy, others []string) {
+		g.liveReads++
+		return []string{string(owner)}, nil
+	}
+	g.questions = questiontest.New(t, owners, func() time.Time { return g.facts.Now }, "a", "b")
 	g.reconciler = &Reconciler{hubClient: builder.Build(), engine: rollout.New(g.questions, rollout.Options{})}
 	return g
 }
@@ -137,12 +129,12 @@ func TestAnswersLastWhileAStageCollectsThem(t *testing.T) {
 	t.Run("answers are minutes apart", func(t *testing.T) {
 		g := begin(t)
 		g.after(2*time.Minute, false)
-		if woken := g.answer(2*time.Minute, "b"); woken != 1 || g.owners.liveReads > 0 {
-			t.Errorf("woken %d times, after %d live reads", woken, g.owners.liveReads)
+		if woken := g.answer(2*time.Minute, "b"); woken != 1 || g.liveReads > 0 {
+			t.Errorf("woken %d times, after %d live reads", woken, g.liveReads)
 		}
 		g.after(30*time.Second, true)
-		if g.questions.Asked.Load() != 2 || g.owners.liveReads != 2 {
-			t.Errorf("%d questions and %d live reads for two clusters", g.questions.Asked.Load(), g.owners.liveReads)
+		if g.questions.Asked.Load() != 2 || g.liveReads != 2 {
+			t.Errorf("%d questions and %d live reads for two clusters", g.questions.Asked.Load(), g.liveReads)
 		}
 		g.after(0, false) // the next Spaces of the stage
 	})
