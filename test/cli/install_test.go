@@ -5,44 +5,47 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// An installation needs no checkout, cache or Go toolchain, and works after a move and through a link.
-func TestInstallationIsSelfContained(t *testing.T) {
-	dir := t.TempDir()
-	prefix, moved, link := filepath.Join(dir, "a prefix"), filepath.Join(dir, "moved"), filepath.Join(dir, "wheel")
-	installInto(t, prefix)
-	if err := os.Rename(prefix, moved); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Symlink(filepath.Join(moved, "bin", "wheel"), link); err != nil {
-		t.Fatal(err)
-	}
-	installed := func(args ...string) (string, int) {
-		command := exec.CommandContext(life, link, args...)
-		command.Dir, command.Env = dir, []string{"HOME=" + dir, "KUBECONFIG=.wheelwright/fleet/kubeconfig"}
-		output, err := command.CombinedOutput()
-		return string(output), exitCode(t, err)
-	}
-	output, code := installed("check")
-	want(t, output, code, 2, "KUBECONFIG")
-	output, code = installed("up")
-	want(t, output, code, 0, filepath.Join(moved, "share/wheelwright/examples"))
-	output, code = installed("check")
-	want(t, output, code, 0, "up to date", "available on 2 clusters")
-	output, code = installed("check", "--context", "dev-eu", "-o", "json")
-	want(t, output, code, 1, `"fix": "clusteradm init --wait --context dev-eu"`)
-	output, code = installed("down")
-	want(t, output, code, 0)
-	nothingRuns(t, dir)
-}
+// installation needs no checkout, cache or Go toolchain, and works after a move and through a link.
+type installation struct{ prefix, link, dir string }
 
-func installInto(t *testing.T, prefix string) {
+// install makes one that ends up in prefix, and runs its commands in dir.
+func install(t *testing.T, prefix, dir string) installation {
 	t.Helper()
+	elsewhere := t.TempDir()
+	first, link := filepath.Join(elsewhere, "a prefix"), filepath.Join(elsewhere, "wheel")
 	// The suite has built the programs, and other tests are running them.
-	install := exec.CommandContext(life, "make", "-C", "../..", "--old-file=build", "install", "PREFIX="+prefix)
-	install.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=")
-	if output, err := install.CombinedOutput(); err != nil {
+	command := exec.CommandContext(life, "make", "-C", "../..", "--old-file=build", "install", "PREFIX="+first)
+	command.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=")
+	if output, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
+	testkit.Must(t, os.Rename(first, prefix), os.Symlink(filepath.Join(prefix, "bin", "wheel"), link))
+	return installation{prefix: prefix, link: link, dir: dir}
+}
+
+// run runs wheel through the link, without a PATH.
+func (i installation) run(t *testing.T, args ...string) (output string, code int) {
+	t.Helper()
+	command := exec.CommandContext(life, i.link, args...)
+	command.Dir, command.Env = i.dir, []string{"HOME=" + i.dir, "KUBECONFIG=.wheelwright/fleet/kubeconfig"}
+	content, err := command.CombinedOutput()
+	return string(content), exitCode(t, err)
+}
+
+// up starts a fleet, and checks the hub before and after.
+func (i installation) up(t *testing.T) (output string, code int) {
+	t.Helper()
+	report, result := i.run(t, "check")
+	want(t, report, result, 2, "KUBECONFIG")
+	output, code = i.run(t, "up")
+	want(t, output, code, 0, filepath.Join(i.prefix, "share/wheelwright/examples"))
+	report, result = i.run(t, "check")
+	want(t, report, result, 0, "up to date", "available on 2 clusters")
+	report, result = i.run(t, "check", "--context", "dev-eu", "-o", "json")
+	want(t, report, result, 1, `"fix": "clusteradm init --wait --context dev-eu"`)
+	return output, code
 }

@@ -17,7 +17,11 @@ import (
 var consoleBlock = regexp.MustCompile("(?ms)^```console\n(.*?)^```")
 
 // tutorial is the shell of a user who has installed Wheelwright in ~/.local, and works in an empty folder.
-type tutorial struct{ home, dir, kubeconfig string }
+type tutorial struct {
+	home, dir, kubeconfig string
+	installed             installation
+	started               bool
+}
 
 // follow runs each command of the tutorial's console blocks, and looks for each of the lines below it in its output.
 func (u *tutorial) follow(t *testing.T) {
@@ -50,7 +54,7 @@ func (u *tutorial) step(t *testing.T, command string, expected []string) {
 		wantCode = 1
 	}
 	try := func(context.Context) error {
-		output, code := u.shell(t, command)
+		output, code := u.run(t, command)
 		for _, line := range expected {
 			if !strings.Contains(output, line) {
 				return fmt.Errorf("%s: %q is not in:\n%s", command, line, output)
@@ -69,6 +73,18 @@ func (u *tutorial) step(t *testing.T, command string, expected []string) {
 	}
 }
 
+// run starts and ends the fleet in an empty environment, so that the tutorial's fleet also tests the installation.
+func (u *tutorial) run(t *testing.T, command string) (output string, code int) {
+	switch command {
+	case "wheel up":
+		u.started = true
+		return u.installed.up(t)
+	case "wheel down":
+		return u.installed.run(t, "down")
+	}
+	return u.shell(t, command)
+}
+
 func (u *tutorial) shell(t *testing.T, line string) (output string, code int) {
 	command := exec.CommandContext(life, "sh", "-c", line)
 	command.Dir = u.dir
@@ -77,14 +93,17 @@ func (u *tutorial) shell(t *testing.T, line string) (output string, code int) {
 	return string(content), exitCode(t, err)
 }
 
-func TestTutorial(t *testing.T) {
+func TestTutorialOnAMovedInstallation(t *testing.T) {
 	user := &tutorial{home: t.TempDir(), dir: t.TempDir()}
-	installInto(t, filepath.Join(user.home, ".local"))
+	user.installed = install(t, filepath.Join(user.home, ".local"), user.dir)
 	t.Cleanup(func() {
 		if t.Failed() {
 			user.shell(t, "wheel down")
 		}
 	})
 	user.follow(t)
+	if !user.started {
+		t.Error("the tutorial has no step 'wheel up', so the installation was not checked")
+	}
 	nothingRuns(t, user.dir)
 }
