@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -21,7 +22,7 @@ const pendingPod = `{apiVersion: v1, kind: Pod, metadata: {name: pending}, spec:
 
 func (s *spoke) awaitHealthMessage(name, text string) {
 	s.t.Helper()
-	s.eventually("the condition Healthy says "+text, func() string {
+	testkit.Until(s.t, patience, "the condition Healthy says "+text, func() string {
 		conditions := s.get(name).Status.Conditions
 		if healthy := meta.FindStatusCondition(conditions, condition.Healthy); healthy != nil && strings.Contains(healthy.Message, text) {
 			return ""
@@ -39,7 +40,7 @@ func (s *spoke) setHealthRules(name, revision string, rules ...corev1alpha1.Heal
 
 func (s *spoke) patchStatus(object client.Object, status string) {
 	s.t.Helper()
-	s.must(s.client.Status().Patch(s.t.Context(), object, client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))))
+	testkit.Must(s.t, s.client.Status().Patch(s.t.Context(), object, client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))))
 }
 
 // forEachWorkloadType runs a test on a healthy Component web with one Deployment.
@@ -92,7 +93,7 @@ func TestExemptObjectsDoNotCount(t *testing.T) {
 func TestACrashLoopIsOneGapInHealth(t *testing.T) {
 	forEachWorkloadType(t, func(s *spoke) {
 		pods := &corev1.PodList{}
-		s.must(s.client.List(s.t.Context(), pods, client.InNamespace(s.ns)))
+		testkit.Must(s.t, s.client.List(s.t.Context(), pods, client.InNamespace(s.ns)))
 		pod := &pods.Items[slices.IndexFunc(pods.Items, func(pod corev1.Pod) bool { return pod.Status.Phase == corev1.PodRunning })]
 		setReady := func(ready corev1.ConditionStatus, restarts int) {
 			s.patchStatus(pod, fmt.Sprintf(`{"conditions":[{"type":"Ready","status":%q}],"containerStatuses":[{"name":%q,"restartCount":%d,
@@ -105,7 +106,7 @@ func TestACrashLoopIsOneGapInHealth(t *testing.T) {
 		s.awaitHealthMessage("web", "is not stable")
 		s.awaitHealth("web", "r1", false)
 
-		s.must(s.client.Delete(s.t.Context(), pod)) // its replacement has not crashed
+		testkit.Must(s.t, s.client.Delete(s.t.Context(), pod)) // its replacement has not crashed
 		s.awaitHealth("web", "r1", true)
 	})
 }
