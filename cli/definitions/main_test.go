@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	offline.ServeIfWorker()
 	bench = offline.NewWorkbench(evaluate.Options{})
 	ctrl.SetLogger(logr.Discard())
-	options := embedded.Options{Name: "hub", NoScheduler: true, NoNodes: true}
+	options := embedded.Options{Name: "hub", APIServerOnly: true}
 	code := testplane.Run(m, options, func(plane *embedded.ControlPlane) error {
 		clusterConfig = plane.RESTConfig()
 		return nil

@@ -48,6 +48,9 @@ type Options struct {
 	NoScheduler bool
 	// NoNodes leaves out kwok and the node: pods stay Pending.
 	NoNodes bool
+	// APIServerOnly starts just etcd and the API server, which is faster. Nothing collects garbage, empties deleted namespaces,
+	// aggregates ClusterRoles or creates the default ServiceAccounts.
+	APIServerOnly bool
 }
 
 // ControlPlane is a running control plane. Its methods may be called from several goroutines.
@@ -173,6 +176,9 @@ func (c *ControlPlane) launch(ctx context.Context) error {
 	if err := await(ctx, "the API server", c.apiServerReady); err != nil {
 		return err
 	}
+	if c.options.APIServerOnly {
+		return nil
+	}
 	for _, program := range c.clients() {
 		if err := c.run(program); err != nil {
 			return err
@@ -194,6 +200,9 @@ func (c *ControlPlane) launch(ctx context.Context) error {
 
 // clients are the programs that use the API server.
 func (c *ControlPlane) clients() []string {
+	if c.options.APIServerOnly {
+		return nil
+	}
 	programs := []string{controllerManager}
 	if !c.options.NoScheduler {
 		programs = append(programs, scheduler)

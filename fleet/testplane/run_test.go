@@ -2,7 +2,9 @@ package testplane
 
 import (
 	"errors"
+	"maps"
 	"os"
+	"slices"
 	"testing"
 
 	"k8s.io/client-go/discovery"
@@ -14,9 +16,12 @@ import (
 func TestTheControlPlaneHasTheCRDsAndLeavesNothingBehind(t *testing.T) {
 	var seen *embedded.ControlPlane
 	failure := errors.New("what comes next fails")
-	options := embedded.Options{Name: "test", NoScheduler: true, NoNodes: true}
+	options := embedded.Options{Name: "test", APIServerOnly: true}
 	err := with(t.Context(), options, []string{"../../manifests/crds"}, func(plane *embedded.ControlPlane) error {
 		seen = plane
+		if running := slices.Sorted(maps.Keys(plane.Pids())); !slices.Equal(running, []string{"etcd", "kube-apiserver"}) {
+			t.Errorf("APIServerOnly runs %v", running)
+		}
 		client, err := discovery.NewDiscoveryClientForConfig(plane.RESTConfig())
 		if err != nil {
 			return err

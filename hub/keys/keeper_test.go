@@ -43,7 +43,7 @@ var (
 
 func TestMain(m *testing.M) {
 	ctrl.SetLogger(logr.Discard())
-	options := embedded.Options{Name: "hub", NoScheduler: true, NoNodes: true}
+	options := embedded.Options{Name: "hub", APIServerOnly: true}
 	os.Exit(testplane.Run(m, options, func(plane *embedded.ControlPlane) (err error) {
 		for _, file := range []string{"hub/namespace.yaml", "hub/rbac.yaml"} {
 			content, err := manifests.FS.Open(file)

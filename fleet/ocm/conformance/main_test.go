@@ -77,6 +77,7 @@ func startClusters(ctx context.Context, dir string) error {
 		group.Go(func() error {
 			plane, err := embedded.Start(ctx, embedded.Options{
 				Name: name, Dir: filepath.Join(dir, name), Assets: assets, NoScheduler: true, NoNodes: true,
+				APIServerOnly: into != &spoke, // only the spoke needs garbage collection and aggregated roles
 			})
 			if err != nil {
 				return err

@@ -30,7 +30,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	os.Exit(testplane.Run(m, embedded.Options{Name: "placements", NoScheduler: true, NoNodes: true}, func(plane *embedded.ControlPlane) (err error) {
+	os.Exit(testplane.Run(m, embedded.Options{Name: "placements", APIServerOnly: true}, func(plane *embedded.ControlPlane) (err error) {
 		hubConfig = plane.RESTConfig()
 		hubConfig.QPS = -1
 		hubClient, err = clusterclient.NewForConfig(hubConfig)
