@@ -23,6 +23,7 @@ export CGO_ENABLED = 0
 # garbage less often saves processor time, in the API servers most.
 program = $(COMPILE) build -o bin/ ./$(1) && exec bin/$(notdir $(1))
 suite = $(COMPILE) test -c -o bin/ ./$(1) && cd $(1) && GOGC=300 $(3) exec $(CURDIR)/bin/$(notdir $(1)).test -test.v -test.timeout=$(2) -test.run='$(or $(RUN),$(4))'
+packages = GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh $(1)
 
 .PHONY: demo demo-change demo-packages demo-vald install dist test test-quick test-all test-race ui-test unit soak soak-short e2e e2e-fleet e2e-poll e2e-interrupt e2e-gitops e2e-command-line e2e-kind e2e-ocm fault conformance kpt fuzz bench bench-short test-upgrade compat lint generate generate-sources verify build programs clean
 
@@ -50,7 +51,10 @@ install: build ## wheel, the programs of its local fleet, the charts and the exa
 dist: ## a release in dist/; VERSION=v0.1.0 PLATFORMS="linux/amd64 darwin/arm64" IMAGE=REGISTRY/wheelwright
 	@$(call program,hack/release) dist
 
-test: build unit e2e ## the tests of all packages, and one end-to-end pass
+# The packages with API servers keep all processors busy. The end-to-end suites mostly wait, so the other packages are linked and run meanwhile.
+test: build ## the tests of all packages, and one end-to-end pass
+	@$(call packages,servers)
+	@$(MAKE) --no-print-directory --jobs=3 e2e-fleet e2e-command-line test-quick
 
 test-all: build ## the same with the race detector on all packages, then the polling pass and the interrupt tests
 	@$(MAKE) --no-print-directory --jobs=1 test-race e2e e2e-poll e2e-interrupt
@@ -59,10 +63,11 @@ test-race: build ## the tests of all packages with the race detector
 	@$(MAKE) --no-print-directory unit RACE=1
 
 test-quick: ## the packages whose tests need no API server
-	@GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh quick
+	@$(call packages,quick)
+	$(COMPILE) test -C hack/tools/image $(COUNT:%=-count=%) .
 
 unit: ## the tests of all packages, including those against real API servers
-	@GO=$(GO) RACE=$(RACE) COUNT=$(COUNT) hack/unit-tests.sh
+	@$(call packages)
 	$(COMPILE) test -C hack/tools/image $(COUNT:%=-count=%) .
 
 soak-short:
@@ -81,7 +86,7 @@ e2e: build ## a whole fleet, and the command line
 
 # These two run at once, since they wait more than they work.
 e2e-fleet:
-	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=watch)
+	$(call suite,test/e2e,30m,FLEET=$(FLEET) FEEDBACK=watch)
 
 e2e-poll: ## the tests of feedback, with work agents that poll
 	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=poll,$(feedback))

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests of all packages except the suites, which make has targets for, and lists the packages that took longest.
-# With the argument "quick", it leaves out the packages whose tests start an API server. The Makefile describes RACE and COUNT.
+# With the argument "quick", it leaves out the packages whose tests start an API server, and with "servers" it runs only those.
+# The Makefile describes RACE and COUNT.
 set -euo pipefail
 go=${GO:-go}
 module=$("$go" list -m)
@@ -22,10 +23,14 @@ select_packages() { grep "${@:3}" -Fx -e "$2" <<<"$1" || [ $? = 1 ]; }
 
 tested=$("$go" list -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./... | grep -vE "^$module/test/(cli|e2e|fault|gitops|kpt|ui|upgrade)(/|$)")
 tested=$({ paths "${slow[@]}" && echo "$tested"; } | awk '!seen[$0]++')
-if [ "${1:-}" = quick ]; then
-	# Every API server is started by fleet/embedded, so a new package sorts itself.
-	tested=$("$go" list -test -f '{{.ImportPath}} {{.Deps}}' $tested | awk '!/\/fleet\/embedded[] ]/ && sub(/\.test$/, "", $1) { print $1 }')
-fi
+# Every API server is started by fleet/embedded, so a new package sorts itself.
+with_server=$("$go" list -test -f '{{.ImportPath}} {{.Deps}}' $tested | awk '/\/fleet\/embedded[] ]/ && sub(/\.test$/, "", $1) { print $1 }')
+case ${1:-all} in
+all) ;;
+quick) tested=$(select_packages "$tested" "$with_server" -v) ;;
+servers) tested=$(select_packages "$tested" "$with_server") ;;
+*) echo "the argument is '$1': use quick, servers or none" >&2 && exit 2 ;;
+esac
 case ${RACE:-0} in
 0) raced= ;;
 1) raced=$tested ;;
