@@ -7,7 +7,7 @@ import (
 
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 )
 
 // ReasonAgentOutdated is the reason of content that is withheld because the cluster's agent lacks a capability.

@@ -121,7 +121,7 @@ func (e withObjects) Render(ctx context.Context, work evaluate.Work) (*evaluate.
 	if err != nil {
 		return nil, err
 	}
-	outputs, err := rawmanifests.Outputs(e.stored, work.Context.Namespace)
+	outputs, err := cue.PlainOutputs(e.stored, work.Context.Namespace)
 	if err != nil {
 		return nil, cue.NewError([]cue.Problem{{Path: "spec.content", Message: err.Error()}})
 	}

@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/internal/platform/version"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 

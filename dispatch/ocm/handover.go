@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/internal/protocol/handover"
 )
 

@@ -28,7 +28,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/requests"

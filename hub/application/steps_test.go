@@ -10,7 +10,8 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/component/requirements"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -51,7 +52,7 @@ func (s *shop) deliveredSteps() string {
 	}
 	snapshot := found["front"].Snapshot(app.Spec.Components[0])
 	// An old agent would ignore a delivered step, and run the one of its cluster. Without steps, it must keep working.
-	if required := capability.RequiredBy(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot}); slices.Contains(required, capability.Steps) != (len(snapshot.Steps) > 0) {
+	if required := requirements.Of(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot}); slices.Contains(required, capability.Steps) != (len(snapshot.Steps) > 0) {
 		s.t.Errorf("%d steps require %v", len(snapshot.Steps), required)
 	}
 	var steps []string

@@ -4,7 +4,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

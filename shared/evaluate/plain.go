@@ -1,13 +1,12 @@
 package evaluate
 
 import (
-	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
 // isPlain reports whether the work only lists objects, without traits, health expression or exports.
 func (w Work) isPlain() bool {
-	return len(w.Traits) == 0 && rawmanifests.RendererOf(w.Definition) != nil
+	return len(w.Traits) == 0 && cue.PlainRendererOf(w.Definition) != nil
 }
 
 // renderPlain renders a plain work without CUE. It returns nil for other works, and for anything irregular, which CUE then decides
@@ -16,7 +15,7 @@ func (w Work) renderPlain() *Rendering {
 	if !w.isPlain() || cue.CheckProperties(w.Properties) != nil {
 		return nil
 	}
-	outputs, err := rawmanifests.RendererOf(w.Definition)(w.Properties, w.Context.Namespace)
+	outputs, err := cue.PlainRendererOf(w.Definition)(w.Properties, w.Context.Namespace)
 	if err != nil {
 		return nil
 	}

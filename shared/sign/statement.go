@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )

@@ -6,6 +6,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
@@ -41,7 +42,7 @@ func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.Raw
 	if component.Content, err = b.attach(app, corev1alpha1.ContentObjects, content); err != nil {
 		return err
 	}
-	if _, err := rawmanifests.Outputs(content, app.Namespace); err != nil { // every agent would refuse it
+	if _, err := cue.PlainOutputs(content, app.Namespace); err != nil { // every agent would refuse it
 		return err
 	}
 	component.Properties.Raw, err = rawmanifests.Placeholder(len(stored), inline)

@@ -10,7 +10,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/component/requirements"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -56,7 +57,7 @@ func ContentOf(app *corev1alpha1.Application, component corev1alpha1.Application
 	if len(readsUnprefixed(app, component)) > 0 {
 		content = content.Requiring(capability.FullNames)
 	}
-	return content.Requiring(capability.RequiredBy(&NewComponent(app, component, snapshot).Spec)...), nil
+	return content.Requiring(requirements.Of(&NewComponent(app, component, snapshot).Spec)...), nil
 }
 
 // bulkyFields are the fields of a Component's spec that are not shown beside what is signed.

@@ -9,8 +9,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/component/requirements"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/render"
@@ -139,7 +140,7 @@ func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
 	for _, name := range builtin.Names(builtin.Trait) {
 		trait, _ := builtin.Find(builtin.Trait, name)
 		snapshot := &corev1alpha1.DefinitionSnapshot{Traits: []corev1alpha1.TraitSnapshot{trait.Snapshot(name)}}
-		required := capability.RequiredBy(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot})
+		required := requirements.Of(&corev1alpha1.ComponentSpec{DefinitionSnapshot: snapshot})
 		if strings.Join(required, ",") != want[name] || len(capability.Missing(capability.Claim(), required...)) > 0 {
 			t.Errorf("trait %s requires %v, want %q, which this build must support", name, required, want[name])
 		}

@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"wheelwright.dev/wheelwright/internal/component/builtin"
-	"wheelwright.dev/wheelwright/internal/protocol/capability"
+	"wheelwright.dev/wheelwright/internal/component/requirements"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -32,11 +33,11 @@ func TestHelmProperties(t *testing.T) {
 func TestHelmRequiresACapability(t *testing.T) {
 	def, _ := builtin.Find(builtin.Component, "helm")
 	spec := &corev1alpha1.ComponentSpec{Type: "helm", DefinitionSnapshot: def.Definition.Snapshot()}
-	if required := capability.RequiredBy(spec); !slices.Contains(required, capability.Helm) {
+	if required := requirements.Of(spec); !slices.Contains(required, capability.Helm) {
 		t.Errorf("the built-in type requires %q", required)
 	}
 	spec.DefinitionSnapshot.Files = map[string]string{"workflow.cue": `workflow: create: [{type: "helm-install"}]`}
-	if required := capability.RequiredBy(spec); len(required) > 0 {
+	if required := requirements.Of(spec); len(required) > 0 {
 		t.Errorf("a user's definition of the same name requires %q", required)
 	}
 }

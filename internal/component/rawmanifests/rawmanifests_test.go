@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/shared/cue"
 	"wheelwright.dev/wheelwright/shared/definition"
 	"wheelwright.dev/wheelwright/shared/render"
@@ -17,7 +18,11 @@ func TestSkippingCUEChangesNothing(t *testing.T) {
 		custom = `{"apiVersion":"example.org/v1","kind":"Limit","metadata":{"name":"b","namespace":"other"},"spec":{"n":9007199254740993,"f":0.5,"e":[],"z":null}}`
 	)
 	wrapper := definition.Definition{Name: "wrapper", APIVersion: "v1", Files: map[string]string{"template.cue": Template}}
-	builtIn := definition.Definition{Name: "built-in", APIVersion: "v1", Files: builtinFiles()}
+	objects, _ := builtin.Find(builtin.Component, Type)
+	if cue.PlainRendererOf(objects.Definition) == nil {
+		t.Fatal("the built-in type has changed: update builtinOutputs and builtinObjectsHash in shared/cue")
+	}
+	builtIn := definition.Definition{Name: "built-in", APIVersion: "v1", Files: objects.Files}
 	for name, row := range map[string]struct {
 		def     definition.Definition
 		objects string
@@ -39,7 +44,7 @@ func TestSkippingCUEChangesNothing(t *testing.T) {
 				t.Fatal(err)
 			}
 			want, cueErr := render.Render(render.Request{Component: compiled, Properties: properties, Context: cue.Context{Name: "web", Namespace: "shop"}})
-			got, err := RendererOf(row.def)(properties, "shop")
+			got, err := cue.PlainRendererOf(row.def)(properties, "shop")
 			if (err == nil) != row.valid || (cueErr == nil) != row.valid {
 				t.Fatalf("without CUE: %v; with CUE: %v", err, cueErr)
 			}

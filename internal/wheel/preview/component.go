@@ -228,7 +228,7 @@ func (r *run) renderOutputs(ctx context.Context, of subject, work evaluate.Work,
 	if content := of.Spec.Content; content != nil && content.Format == corev1alpha1.ContentObjects {
 		encoded, err := r.content(ctx, of.instance)
 		if err == nil {
-			stored, err = rawmanifests.Outputs(encoded, of.Namespace)
+			stored, err = cue.PlainOutputs(encoded, of.Namespace)
 		}
 		if err != nil {
 			return err

@@ -7,9 +7,6 @@ import (
 	"strings"
 
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
-
-	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/directive"
 )
 
 // ClaimName is the ClusterClaim that lists an agent's capabilities, separated by commas.
@@ -63,39 +60,6 @@ var supported = []string{
 	TypedSources,
 	HealthRules,
 	CrashDetection,
-}
-
-// RequiredBy returns the capabilities that an agent needs to process a Component.
-func RequiredBy(spec *corev1alpha1.ComponentSpec) []string {
-	required := requiredByTraits(spec.DefinitionSnapshot)
-	if spec.Content != nil {
-		required = append(required, Chunks)
-	}
-	if needsHelm(spec.DefinitionSnapshot) {
-		required = append(required, Helm)
-	}
-	if len(spec.IgnoreFields) > 0 && !slices.Contains(required, IgnoreFields) {
-		required = append(required, IgnoreFields)
-	}
-	if spec.DefinitionSnapshot != nil && len(spec.DefinitionSnapshot.Steps) > 0 {
-		required = append(required, Steps)
-	}
-	isTyped := func(trait corev1alpha1.ComponentTrait) bool {
-		return directive.HasTypedSource(corev1alpha1.Raw(trait.Properties))
-	}
-	if directive.HasTypedSource(corev1alpha1.Raw(spec.Properties)) || slices.ContainsFunc(spec.Traits, isTyped) {
-		required = append(required, TypedSources)
-	}
-	if len(spec.Secrets) > 0 {
-		required = append(required, Secrets)
-	}
-	if spec.DeletionProtection {
-		required = append(required, DeletionProtection)
-	}
-	if len(spec.HealthRules) > 0 {
-		required = append(required, HealthRules)
-	}
-	return required
 }
 
 // Claim is the value of the ClusterClaim for this build.

@@ -1,4 +1,4 @@
-package capability
+package requirements
 
 import (
 	"regexp"
@@ -6,6 +6,9 @@ import (
 
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
+
+// maxMarkers bounds the markers that are read from one file. It exceeds the number of capabilities.
+const maxMarkers = 64
 
 var requiresMarker = regexp.MustCompile(`// \+wheelwright:requires=([a-z-]{1,40})`)
 
@@ -17,7 +20,7 @@ func requiredByTraits(snapshot *corev1alpha1.DefinitionSnapshot) []string {
 	var required []string
 	for _, trait := range snapshot.Traits {
 		for _, source := range trait.Files {
-			for _, match := range requiresMarker.FindAllStringSubmatch(source, len(supported)) {
+			for _, match := range requiresMarker.FindAllStringSubmatch(source, maxMarkers) {
 				required = append(required, match[1])
 			}
 		}
