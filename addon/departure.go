@@ -21,7 +21,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
-	"wheelwright.dev/wheelwright/internal/protocol/teardown"
+	"wheelwright.dev/wheelwright/internal/component/teardown"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/lru"
 
 	"wheelwright.dev/wheelwright/dashboard/view"
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
+	"wheelwright.dev/wheelwright/internal/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 	"wheelwright.dev/wheelwright/shared/worker"

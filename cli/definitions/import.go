@@ -14,7 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/internal/component/steptype"
-	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
+	"wheelwright.dev/wheelwright/internal/platform/yamlstream"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 

@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-const linkFile = deliverable.LinkFile
+const linkFile = manifestset.LinkFile
 
 // Link connects a folder with a revision on the hub.
 type Link struct {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
+	"wheelwright.dev/wheelwright/internal/preview"
 )
 
 // The limits of a page. The command line shows everything.

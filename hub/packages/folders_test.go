@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -120,7 +120,7 @@ func TestValidationAgreesWithTheAPIServer(t *testing.T) {
 		text := "{metadata: {name: a, namespace: " + team.namespace + "}, " + fields + "}"
 		object := &unstructured.Unstructured{}
 		testkit.Must(team, yaml.Unmarshal([]byte(text), object))
-		set, err := deliverable.Of(t.Context(), content.Files{"a.yaml": text})
+		set, err := manifestset.Of(t.Context(), content.Files{"a.yaml": text})
 		testkit.Must(team, err)
 		if ours, theirs := set.Check(), team.admin.Create(t.Context(), object, client.DryRunAll); (ours == nil) != valid || (theirs == nil) != valid {
 			t.Errorf("%s\nvalidation: %v\nAPI server: %v", text, ours, theirs)

@@ -8,7 +8,7 @@ import (
 
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
-	"wheelwright.dev/wheelwright/internal/protocol/questiontest"
+	"wheelwright.dev/wheelwright/hub/internal/questiontest"
 )
 
 // asked is a rollout whose clusters answer only when a test says so.

@@ -12,7 +12,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/protocol/teardown"
+	"wheelwright.dev/wheelwright/internal/component/teardown"
 	"wheelwright.dev/wheelwright/test/courier"
 )
 

@@ -32,7 +32,7 @@ func TestLinksOfTheManualLeadSomewhere(t *testing.T) {
 			t.Errorf("the README does not list %s", name)
 		}
 	}
-	for _, file := range glob(t, "manifests/charts/*/*.yaml", "manifests/charts/*/*/*.*", "cmd/*/*.go", "cli/*/*.go", "internal/*/*/*.go") {
+	for _, file := range glob(t, "manifests/charts/*/*.yaml", "manifests/charts/*/*/*.*", "cmd/*/*.go", "cli/*/*.go", "internal/*/*.go", "internal/*/*/*.go") {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}

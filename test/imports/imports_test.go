@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"os/exec"
 	"path"
 	"slices"
 	"strings"
@@ -17,25 +18,43 @@ import (
 
 const module = "wheelwright.dev/wheelwright/"
 
-// allowed has the top-level folders that each one may import.
-var allowed = map[string][]string{
-	"shared":    {},
-	"dispatch":  {"shared"},
-	"addon":     {"shared", "dispatch"},
-	"agent":     {"shared", "dispatch"},
-	"fleet":     {"shared", "dispatch"},
-	"hub":       {"shared", "dispatch", "addon"},
-	"cli":       {"shared", "dispatch", "addon", "agent", "fleet", "hub"},
-	"dashboard": {"shared", "dispatch", "addon", "agent", "fleet", "hub", "cli"},
-	"cmd":       {"shared", "dispatch", "addon", "agent", "fleet", "hub", "cli", "dashboard"},
+// direct has the layers that each layer builds on. It may also import all that these may. A layer is a top-level folder, or a group in
+// internal.
+var direct = map[string][]string{
+	"examples":           {},
+	"manifests":          {},
+	"internal/platform":  {},
+	"shared":             {"internal/platform"},
+	"internal/protocol":  {"shared"},
+	"internal/packages":  {"shared", "manifests"},
+	"dispatch":           {"internal/protocol"},
+	"internal/component": {"dispatch"},
+	"fleet":              {"dispatch", "manifests", "examples"},
+	"addon":              {"internal/component", "manifests"},
+	"agent":              {"internal/component", "manifests"},
+	"hub":                {"addon", "internal/packages"},
+	"cli":                {"agent", "hub", "fleet"},
+	"internal/preview":   {"cli"},
+	"dashboard":          {"internal/preview"},
+	"internal/wheel":     {"dashboard"},
+	"cmd":                {"internal/wheel"},
 }
 
-var (
-	// common folders may be imported by all. What their packages import counts as an import of whoever uses them.
-	common = []string{"internal", "manifests", "examples"}
-	// tools may import everything, and only tests import them.
-	tools = []string{"test", "hack"}
-)
+// tools may import everything, and only tests import them.
+var tools = []string{"test", "hack"}
+
+// below returns the layers that a layer may import. It includes the layer itself only if the rules have a cycle.
+func below(layer string) []string {
+	found := slices.Clone(direct[layer])
+	for i := 0; i < len(found); i++ {
+		for _, next := range direct[found[i]] {
+			if !slices.Contains(found, next) {
+				found = append(found, next)
+			}
+		}
+	}
+	return found
+}
 
 // graph has the packages of this module that each package imports, without those of its tests.
 type graph map[string][]string
@@ -46,7 +65,7 @@ func read(t *testing.T, root fs.FS) graph {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && name != "." && (entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".") || slices.Contains(tools, name)):
+		case entry.IsDir() && name != "." && (entry.Name() == "testdata" || strings.HasPrefix(entry.Name(), ".") || name == "third_party" || slices.Contains(tools, name)):
 			return fs.SkipDir
 		case path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go"):
 			return nil
@@ -58,6 +77,9 @@ func read(t *testing.T, root fs.FS) graph {
 		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.ImportsOnly)
 		if err != nil {
 			return err
+		}
+		if _, known := imports[path.Dir(name)]; !known {
+			imports[path.Dir(name)] = nil
 		}
 		for _, spec := range file.Imports {
 			if imported, ours := strings.CutPrefix(strings.Trim(spec.Path.Value, `"`), module); ours && !slices.Contains(imports[path.Dir(name)], imported) {
@@ -72,29 +94,27 @@ func read(t *testing.T, root fs.FS) graph {
 	return imports
 }
 
-func folder(pkg string) string {
-	top, _, _ := strings.Cut(pkg, "/")
+func layerOf(pkg string) string {
+	top, rest, _ := strings.Cut(pkg, "/")
+	if group, _, _ := strings.Cut(rest, "/"); top == "internal" {
+		return top + "/" + group
+	}
 	return top
 }
 
-// violations are the chains of imports that the rules forbid.
+// violations returns the imports that the rules forbid, and the packages that are in no layer.
 func (g graph) violations() []string {
 	var found []string
-	var follow func(chain []string)
-	follow = func(chain []string) {
-		from := folder(chain[0])
-		for _, imported := range g[chain[len(chain)-1]] {
-			switch next, to := append(slices.Clone(chain), imported), folder(imported); {
-			case slices.Contains(common, to):
-				follow(next)
-			case to != from && !slices.Contains(allowed[from], to):
-				found = append(found, strings.Join(next, " → "))
-			}
-		}
-	}
 	for _, pkg := range slices.Sorted(maps.Keys(g)) {
-		if !slices.Contains(common, folder(pkg)) {
-			follow([]string{pkg})
+		from := layerOf(pkg)
+		if _, known := direct[from]; !known {
+			found = append(found, pkg+" is in no layer")
+			continue
+		}
+		for _, imported := range g[pkg] {
+			if to := layerOf(imported); to != from && !slices.Contains(below(from), to) {
+				found = append(found, pkg+" → "+imported)
+			}
 		}
 	}
 	return found
@@ -105,18 +125,45 @@ func TestImportsGoInOneDirection(t *testing.T) {
 	if !slices.Contains(imports["cmd/hub"], "hub") {
 		t.Fatalf("the sources were not read: cmd/hub imports %v", imports["cmd/hub"])
 	}
-	for _, chain := range imports.violations() {
-		t.Errorf("%s: docs/architecture.md forbids this import; move what both need into a package in internal/", chain)
+	for _, violation := range imports.violations() {
+		t.Errorf("%s: docs/architecture.md has the import rules, and says where a package goes", violation)
+	}
+}
+
+func TestLayersHaveNoCycle(t *testing.T) {
+	for layer := range direct {
+		if slices.Contains(below(layer), layer) {
+			t.Errorf("%s may import a layer that may import it", layer)
+		}
 	}
 }
 
 func TestViolationsAreFound(t *testing.T) {
 	imports := graph{
-		"addon": {"dispatch", "hub/rollout"}, "hub": {"addon", "hub/keys", "internal/record", "test/courier"},
-		"agent": {"internal/record"}, "internal/record": {"agent/hash"}, "new": {"shared/sign"},
+		"addon": {"dispatch", "hub/rollout"}, "hub": {"addon", "hub/keys", "internal/component/record", "agent/hash", "test/courier"},
+		"agent": {"internal/component/record", "shared/sign", "internal/packages/content"}, "internal/component/record": {"agent/hash"},
+		"shared/sign": {"internal/platform/posix", "internal/protocol/chunk"}, "new": {"shared/sign"}, "internal/new": nil,
 	}
-	want := []string{"addon → hub/rollout", "hub → internal/record → agent/hash", "hub → test/courier", "new → shared/sign"}
+	want := []string{
+		"addon → hub/rollout", "agent → internal/packages/content", "hub → agent/hash", "hub → test/courier",
+		"internal/component/record → agent/hash", "internal/new is in no layer", "new is in no layer", "shared/sign → internal/protocol/chunk",
+	}
 	if diff := cmp.Diff(want, imports.violations()); diff != "" {
 		t.Error(diff)
+	}
+}
+
+// CUE is large, and many programs and tests need only the signatures or the format of works.
+func TestTheContractDoesNotLinkCUE(t *testing.T) {
+	command := exec.CommandContext(t.Context(), "go", "list", "-deps", "./dispatch", "./dispatch/ocm", "./shared/sign")
+	command.Dir = "../.."
+	out, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	for _, module := range []string{"cuelang.org/", "github.com/kubevela/"} {
+		if strings.Contains(string(out), module) {
+			t.Errorf("dispatch or shared/sign depends on %s", module)
+		}
 	}
 }

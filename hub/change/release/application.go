@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -44,7 +44,7 @@ func (b *builder) addApplication(resource *content.Resource) error {
 	if err := decode(resource, app); err != nil {
 		return err
 	}
-	if app.Annotations[deliverable.NameFromSpaceAnnotation] == "true" {
+	if app.Annotations[manifestset.NameFromSpaceAnnotation] == "true" {
 		app.Name = b.space.Name
 	}
 	placement, target, account := &app.Spec.Placement, b.space.Spec.Target, b.space.Spec.ServiceAccountName

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -46,7 +46,7 @@ func (b *builder) attachChart(files content.Files, app *corev1alpha1.Application
 	if json.Unmarshal(corev1alpha1.Raw(component.Properties), &properties) != nil || !strings.HasPrefix(properties.Chart, ".") {
 		return nil
 	}
-	archive, err := deliverable.Chart(files, properties.Chart)
+	archive, err := manifestset.Chart(files, properties.Chart)
 	if err == nil {
 		component.Content, err = b.attach(app, corev1alpha1.ContentChart, archive)
 		return err

@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/workflow"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -86,11 +86,11 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 	return b.finish()
 }
 
-func deliverablesOf(ctx context.Context, stored contentstore.Contents) (*deliverable.Set, error) {
+func deliverablesOf(ctx context.Context, stored contentstore.Contents) (*manifestset.Set, error) {
 	if stored.Legacy {
-		return deliverable.Legacy(stored.Files)
+		return manifestset.Legacy(stored.Files)
 	}
-	return deliverable.Of(ctx, stored.Files)
+	return manifestset.Of(ctx, stored.Files)
 }
 
 // add takes one object to where it belongs.

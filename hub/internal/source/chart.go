@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
@@ -33,7 +33,7 @@ type chartRequest struct {
 }
 
 type chartResponse struct {
-	Folder *deliverable.Folder
+	Folder *manifestset.Folder
 	Error  string
 }
 
@@ -47,7 +47,7 @@ func init() {
 	})
 }
 
-func readChart(ctx context.Context, request chartRequest) (*deliverable.Folder, error) {
+func readChart(ctx context.Context, request chartRequest) (*manifestset.Folder, error) {
 	response, err := chartWorkers.Call(ctx, request.Root, request)
 	switch {
 	case err != nil:
@@ -59,8 +59,8 @@ func readChart(ctx context.Context, request chartRequest) (*deliverable.Folder, 
 }
 
 // loadChart returns a package with the chart and an Application for it.
-func loadChart(request chartRequest) (*deliverable.Folder, error) {
-	folder, err := deliverable.ReadWithin(context.Background(), request.Root, filepath.Join(request.Root, request.Directory), request.Package)
+func loadChart(request chartRequest) (*manifestset.Folder, error) {
+	folder, err := manifestset.ReadWithin(context.Background(), request.Root, filepath.Join(request.Root, request.Directory), request.Package)
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func loadChart(request chartRequest) (*deliverable.Folder, error) {
 		return nil, fmt.Errorf("%s has a %s, but is not read as a chart: check its %s", request.Directory, content.ChartFile, content.IgnoreFile)
 	}
 	helm := ptr.Deref(request.Helm, changev1alpha1.GitHelm{})
-	properties := deliverable.HelmProperties{Chart: "./" + folder.Entry, ReleaseName: cmp.Or(helm.ReleaseName, request.Space), TakeOver: helm.TakeOver}
+	properties := manifestset.HelmProperties{Chart: "./" + folder.Entry, ReleaseName: cmp.Or(helm.ReleaseName, request.Space), TakeOver: helm.TakeOver}
 	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
 		return nil, fmt.Errorf("release %q: %w", properties.ReleaseName, err)
 	}
@@ -86,5 +86,5 @@ func loadChart(request chartRequest) (*deliverable.Folder, error) {
 		}
 		properties.Values = chartutil.MergeTables(values, properties.Values)
 	}
-	return folder, deliverable.AddHelmApplication(folder.Files, request.Space, properties)
+	return folder, manifestset.AddHelmApplication(folder.Files, request.Space, properties)
 }

@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -34,7 +34,7 @@ type invalidError struct{ error }
 // read turns a commit into the files of a package, and remembers the result. An invalid commit is such a result, and no error.
 func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files, error) {
 	read := &reading{generation: f.space.Generation, commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
-	var folder *deliverable.Folder
+	var folder *manifestset.Folder
 	snapshot, err := at.remote.Snapshot(ctx, at.commit, selectionOf(f.space.Spec.Git))
 	if err == nil {
 		folder, err = r.packageOf(ctx, f.space, snapshot.Files)
@@ -50,7 +50,7 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
 		read.commit.Time = &metav1.Time{Time: snapshot.Time}
 	}
-	for _, line := range deliverable.Summary(folder.Notices) {
+	for _, line := range manifestset.Summary(folder.Notices) {
 		read.skipped = append(read.skipped, diagnosis.Bound(line))
 	}
 	f.memory.read = read
@@ -71,7 +71,7 @@ func selectionOf(spec *changev1alpha1.GitSource) git.Selection {
 }
 
 // packageOf reads the Space's directory as wheel deploy does, from a checkout that has only regular files.
-func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files) (*deliverable.Folder, error) {
+func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files) (*manifestset.Folder, error) {
 	root, err := r.remotes.TempDir()
 	if err != nil {
 		return nil, fmt.Errorf("checking out the commit: %w", err)
@@ -128,7 +128,7 @@ func checkOut(dir string, files content.Files) (string, error) {
 	return root, nil
 }
 
-func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files) (*deliverable.Folder, error) {
+func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files) (*manifestset.Folder, error) {
 	spec, name := space.Spec.Git, path.Base(space.Spec.Package.Name)
 	directory := inRepository(spec.Directory)
 	has := func(file string) bool {
@@ -143,7 +143,7 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 	case spec.Helm != nil:
 		return nil, fmt.Errorf("spec.git.helm applies only to charts, and %s is not one, or has a Kptfile", directory)
 	}
-	folder, err := deliverable.ReadWithin(ctx, root, filepath.Join(root, directory), name)
+	folder, err := manifestset.ReadWithin(ctx, root, filepath.Join(root, directory), name)
 	if err != nil {
 		return nil, err
 	}
@@ -152,7 +152,7 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 
 // checkNotEmpty refuses a directory without objects, which is usually a wrong path or a move, and would delete every workload.
 func checkNotEmpty(ctx context.Context, files content.Files, directory string) error {
-	set, err := deliverable.Of(ctx, files)
+	set, err := manifestset.Of(ctx, files)
 	switch {
 	case err != nil:
 		return err

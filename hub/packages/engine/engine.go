@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
 	"wheelwright.dev/wheelwright/hub/packages/task"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -161,10 +161,10 @@ func (e *Engine) CheckAgain(ctx context.Context, revision *v1alpha1.PackageRevis
 
 // validate records what is not delivered, and the first object that an API server would refuse.
 func (o *Outcome) validate(ctx context.Context, files content.Files) error {
-	set, err := deliverable.Of(ctx, files)
+	set, err := manifestset.Of(ctx, files)
 	switch layout := files.Layout(); {
 	case err == nil:
-		o.NotDelivered = deliverable.Summary(set.Notices)
+		o.NotDelivered = manifestset.Summary(set.Notices)
 		err = set.Check()
 	case ctx.Err() != nil || function.IsTemporary(err):
 		return task.Retriable(err)

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
 // ownFields of a Kptfile say which package it is and where it came from. Where we changed one, it is no edit and upstream's is ignored.

@@ -6,7 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
 func fieldNames(mapping *yaml.Node) []string {

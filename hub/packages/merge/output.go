@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/internal/origin"
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
 	"wheelwright.dev/wheelwright/hub/packages/schema"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 

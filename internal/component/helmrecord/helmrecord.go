@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/agent/keyedhash"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -27,11 +26,16 @@ const (
 	KeyEntry  = "key"
 )
 
+// Hasher computes keyed hashes, as the agent's keyedhash.Hasher does.
+type Hasher interface {
+	Hash(parts ...[]byte) string
+}
+
 // signedLabels are the labels of a record that Helm and the agent act on.
 var signedLabels = []string{"name", "status", corev1alpha1.ComponentUIDLabel, corev1alpha1.StepLabel, CleanLabel}
 
 // Signature covers the name too, so that no record can replace another one. The first part separates it from other keyed hashes.
-func Signature(hasher keyedhash.Hasher, namespace string, record *corev1.Secret) string {
+func Signature(hasher Hasher, namespace string, record *corev1.Secret) string {
 	parts := [][]byte{[]byte("record of a Helm release"), []byte(namespace), []byte(record.Name), record.Data["release"]}
 	for _, label := range signedLabels {
 		parts = append(parts, []byte(record.Labels[label]))
@@ -43,17 +47,17 @@ func Signature(hasher keyedhash.Hasher, namespace string, record *corev1.Secret)
 }
 
 // IsSigned reports whether a stored record has a valid signature.
-func IsSigned(hasher keyedhash.Hasher, record *corev1.Secret) bool {
+func IsSigned(hasher Hasher, record *corev1.Secret) bool {
 	return hmac.Equal([]byte(record.Annotations[SignatureAnnotation]), []byte(Signature(hasher, record.Namespace, record)))
 }
 
 // Sign sets the signature of a stored record.
-func Sign(hasher keyedhash.Hasher, record *corev1.Secret) {
+func Sign(hasher Hasher, record *corev1.Secret) {
 	metav1.SetMetaDataAnnotation(&record.ObjectMeta, SignatureAnnotation, Signature(hasher, record.Namespace, record))
 }
 
 // Adopt gives component the records of earlier Components of its name. It renews valid signatures if sign is set, and never adds one.
-func Adopt(ctx context.Context, spokeClient client.Client, hasher keyedhash.Hasher, component *corev1alpha1.Component, sign bool) error {
+func Adopt(ctx context.Context, spokeClient client.Client, hasher Hasher, component *corev1alpha1.Component, sign bool) error {
 	records := &corev1.SecretList{}
 	selector := client.MatchingLabels{"owner": "helm", corev1alpha1.ComponentNameLabel: component.Name}
 	if err := spokeClient.List(ctx, records, client.InNamespace(component.Namespace), selector); err != nil {

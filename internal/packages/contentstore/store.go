@@ -14,7 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )

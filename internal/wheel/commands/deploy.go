@@ -14,7 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
@@ -126,7 +126,7 @@ func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
 }
 
 func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rollouts.Outcome, error) {
-	folder, err := &deliverable.Folder{}, error(nil)
+	folder, err := &manifestset.Folder{}, error(nil)
 	if o.deployment.Git == nil {
 		if folder, err = o.source.Read(ctx, o.deployment.Name); err != nil {
 			return "", err
@@ -135,7 +135,7 @@ func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rol
 	d := &o.deployment
 	d.Files, d.ReleaseName = folder.Files, o.source.Release.Name
 	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
-	for _, line := range deliverable.Summary(folder.Notices) {
+	for _, line := range manifestset.Summary(folder.Notices) {
 		d.Report("Not delivered: " + line)
 	}
 	if d.Hub.Client, err = clusterClient(o.context); err != nil {

@@ -18,9 +18,9 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet/apply"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
+	"wheelwright.dev/wheelwright/internal/preview"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/worker"
 )
@@ -263,7 +263,7 @@ func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error 
 	if err != nil {
 		return err
 	}
-	for _, line := range deliverable.Summary(folder.Notices) {
+	for _, line := range manifestset.Summary(folder.Notices) {
 		report.Notes = append(report.Notes, "not delivered: "+line)
 	}
 	return printDiff(command, report, o.output)

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
+	"wheelwright.dev/wheelwright/internal/preview"
 )
 
 // A pipeline takes exit code 1 for differences, so no mistake may end with it.

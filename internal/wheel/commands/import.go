@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/platform/yamlstream"
 	"wheelwright.dev/wheelwright/internal/wheel/velaimport"
-	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
@@ -82,10 +82,10 @@ func publishFiles(ctx context.Context, hub packages.Hub, d *deploy.Deployment, d
 	case !errors.Is(err, os.ErrNotExist):
 		return fmt.Errorf("reading the Kptfile of %s: %w", dir, err)
 	case d.Name != "":
-		var folder *deliverable.Folder
+		var folder *manifestset.Folder
 		if folder, err = (deploy.Source{Path: dir}).Read(ctx, filepath.Base(d.Name)); err == nil {
 			d.Files = folder.Files
-			for _, line := range deliverable.Summary(folder.Notices) {
+			for _, line := range manifestset.Summary(folder.Notices) {
 				d.Report("Not delivered: " + line)
 			}
 		}

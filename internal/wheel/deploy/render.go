@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -37,12 +37,12 @@ type Renderer struct {
 }
 
 // Render emits plain objects as they are, and the outputs of Applications and Components.
-func (r *Renderer) Render(ctx context.Context, name string, folder *deliverable.Folder) error {
-	set, err := deliverable.Of(ctx, folder.Files)
+func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.Folder) error {
+	set, err := manifestset.Of(ctx, folder.Files)
 	if err != nil {
 		return err
 	}
-	for _, line := range deliverable.Summary(append(folder.Notices, set.Notices...)) {
+	for _, line := range manifestset.Summary(append(folder.Notices, set.Notices...)) {
 		r.Warn("not delivered: " + line)
 	}
 	var found documents
@@ -177,7 +177,7 @@ func (r *Renderer) RenderRelease(_ context.Context, result *offline.Result, file
 
 // renderChart emits the CRDs and objects of a local chart, as wheel diff renders them for an install.
 func (r *Renderer) renderChart(files content.Files, namespace string, properties helmProperties) error {
-	archive, err := deliverable.Chart(files, properties.Chart)
+	archive, err := manifestset.Chart(files, properties.Chart)
 	if err != nil {
 		return fmt.Errorf("%w, and render the folder that contains it", err)
 	}

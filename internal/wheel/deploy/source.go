@@ -11,7 +11,7 @@ import (
 	"helm.sh/helm/v3/pkg/cli/values"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 )
 
 const chartFile = "chart.tgz"
@@ -30,12 +30,12 @@ type Release struct {
 	TakeOver bool
 }
 
-type helmProperties = deliverable.HelmProperties
+type helmProperties = manifestset.HelmProperties
 
 // Read makes a package of the source. A chart gets an Application with one component of type helm.
-func (s Source) Read(ctx context.Context, name string) (*deliverable.Folder, error) {
+func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, error) {
 	if s.Path == "" {
-		folder := deliverable.NewFolder(name)
+		folder := manifestset.NewFolder(name)
 		properties, err := s.Chart.resolve(ctx, folder.Files)
 		if err != nil {
 			return nil, fmt.Errorf("chart %s: %w", s.Chart.Name, err)
@@ -45,7 +45,7 @@ func (s Source) Read(ctx context.Context, name string) (*deliverable.Folder, err
 	if s.Chart != (RemoteChart{}) {
 		return nil, errors.New("a local path cannot be combined with --chart and its flags, such as --repo and --version")
 	}
-	folder, err := deliverable.ReadFolder(ctx, s.Path, name)
+	folder, err := manifestset.ReadFolder(ctx, s.Path, name)
 	switch {
 	case err != nil:
 		return nil, err
@@ -67,5 +67,5 @@ func (r Release) addApplication(files content.Files, name string, properties hel
 	if properties.Values, err = r.Values.MergeValues(nil); err != nil {
 		return fmt.Errorf("reading the values: %w", err)
 	}
-	return deliverable.AddHelmApplication(files, name, properties)
+	return manifestset.AddHelmApplication(files, name, properties)
 }

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	strictjson "sigs.k8s.io/json"
 
-	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
+	"wheelwright.dev/wheelwright/internal/platform/yamlstream"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

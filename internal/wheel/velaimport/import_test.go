@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
+	"wheelwright.dev/wheelwright/internal/platform/yamlstream"
 )
 
 const (

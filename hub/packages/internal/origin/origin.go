@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
 const prefix = "kpt-merge:"

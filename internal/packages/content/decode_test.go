@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
 func TestCachedParsesShareNothing(t *testing.T) {

@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"encoding/json"
@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
 // NameFromSpaceAnnotation gives an Application the name of the Space that releases it, so that the variants of a package can share a

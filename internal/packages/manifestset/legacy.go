@@ -1,10 +1,10 @@
-package deliverable
+package manifestset
 
 import (
 	"slices"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/schema"
+	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/schema"
 )
 
 // Legacy returns what a revision delivers that an older hub published: the documents of its YAML files, as they are.

@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"helm.sh/helm/v3/pkg/ignore"
 	"sigs.k8s.io/kustomize/api/konfig"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 )
 

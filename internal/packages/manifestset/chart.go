@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"archive/tar"
@@ -9,7 +9,7 @@ import (
 
 	"helm.sh/helm/v3/pkg/ignore"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )

@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"os"
@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 

@@ -31,12 +31,12 @@ import (
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/deliverable"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
+	"wheelwright.dev/wheelwright/internal/preview"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
-	"wheelwright.dev/wheelwright/internal/wheel/preview"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -55,7 +55,7 @@ func TestMain(m *testing.M) {
 	workers.Serve()
 	differ = preview.New(preview.Options{Fetch: func(_ context.Context, chart preview.Chart) ([]byte, error) {
 		if files := remote[chart.Version]; files != nil {
-			return deliverable.Chart(files, "./chart")
+			return manifestset.Chart(files, "./chart")
 		}
 		return nil, errors.New("401 Unauthorized")
 	}})

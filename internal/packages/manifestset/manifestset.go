@@ -1,5 +1,5 @@
-// Package deliverable works out what the files of a package deliver to clusters, and reads a user's folder as such a package.
-package deliverable
+// Package manifestset works out what the files of a package deliver to clusters, and reads a user's folder as such a package.
+package manifestset
 
 import (
 	"context"
@@ -11,9 +11,9 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/schema"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/packages/schema"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 

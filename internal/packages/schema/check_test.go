@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
-	"wheelwright.dev/wheelwright/hub/packages/schema"
+	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/schema"
 )
 
 const crd = `apiVersion: apiextensions.k8s.io/v1

@@ -12,7 +12,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/internal/yamltext"
+	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
 func isJSON(file string) bool { return path.Ext(file) == ".json" }

@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"bytes"

@@ -1,4 +1,4 @@
-package deliverable
+package manifestset
 
 import (
 	"fmt"
@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
 // Notice says why something is not delivered.

@@ -3,7 +3,7 @@ package schema
 import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
 // oldBooleans are the words that are booleans in YAML 1.1, which kubectl reads, and strings in YAML 1.2.

@@ -7,7 +7,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
-	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
 // Check refuses objects that the API server would refuse, because fields are of another type or missing. The error names the file and the line. Objects
