@@ -40,5 +40,5 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: ~/.cache/wheelwright
-          key: wheelwright-${{ runner.os }}-${{ matrix.name }}-${{ hashFiles('fleet/controlplane/**', 'go.sum', 'test/internal/released/released.go') }}
+          key: wheelwright-${{ runner.os }}-${{ matrix.name }}-${{ hashFiles('fleet/controlplane/**', 'fleet/build/*.go', 'go.sum', 'test/internal/released/released.go') }}
       - run: ${{ matrix.command }}
