@@ -36,7 +36,7 @@ type footprint struct {
 	restartWrites               requests
 }
 
-// onFreshHubs measures footprints, each version on a hub of its own: first the latest release, as the baseline. Agents answer in one write,
+// onFreshHubs measures footprints, each version on a hub of its own: first the baseline release. Agents answer in one write,
 // which leaves the same works as three.
 func onFreshHubs(ctx context.Context, taken *results, root string) error {
 	scale := slices.Contains(os.Args, "scale")
@@ -61,12 +61,12 @@ func onFreshHubs(ctx context.Context, taken *results, root string) error {
 	}
 	var baseline footprint
 	if asked("footprint") {
-		release, err := released.Checkout(ctx, root, "")
+		release, err := released.Checkout(ctx, root, released.Baseline)
 		if err != nil {
 			return err
 		}
 		options := fleet.Options{Manifests: os.DirFS(filepath.Join(release, "manifests"))}
-		err = onFreshHub(options, filepath.Join(release, "bin"), "the footprint of the latest release", func(ctx context.Context, h *largeHub) (_ []record, err error) {
+		err = onFreshHub(options, filepath.Join(release, "bin"), "the footprint of release "+released.Baseline, func(ctx context.Context, h *largeHub) (_ []record, err error) {
 			baseline, err = h.firstStep(ctx)
 			return nil, err
 		})
@@ -209,7 +209,7 @@ func (f footprint) records() []record {
 func (f footprint) comparedWith(release footprint) []record {
 	found := f.records()
 	for i, then := range release.records() {
-		found[i] = found[i].withBaseline(then.Value, "release "+released.Latest)
+		found[i] = found[i].withBaseline(then.Value, "release "+released.Baseline)
 		switch found[i].Name {
 		case f.name("hub-memory"):
 			found[i] = found[i].atMost(250)

@@ -1,4 +1,4 @@
-// Package packages_test compares the speed of wheel pkg with that of the latest release.
+// Package packages_test compares the speed of wheel pkg with that of the baseline release.
 package packages_test
 
 import (
@@ -54,7 +54,7 @@ func BenchmarkAgainstRelease(b *testing.B) {
 		}
 	}
 	if programs["release"] == "" {
-		dir, err := released.Checkout(b.Context(), "../..", "")
+		dir, err := released.Checkout(b.Context(), "../..", released.Baseline)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -19,6 +19,9 @@ import (
 // Latest is the commit of the latest release.
 const Latest = "2547ebe"
 
+// Baseline is the release that the goals and figures of docs/performance.md refer to.
+const Baseline = "0bb26ff"
+
 // keepUnused is how long an unused release stays in the cache. Each takes about 400 MB.
 const keepUnused = 30 * 24 * time.Hour
 
