@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// The processor time of a first build, as measured on the machine of docs/performance.md.
+// The processor time of a first build on a 2 GHz Xeon.
 const (
-	compileTime = 300 * time.Millisecond // per package
+	compileTime = 400 * time.Millisecond // per package
 	linkTime    = 8 * time.Second        // per program
 )
 

@@ -9,7 +9,7 @@ func TestEstimateScalesWithPackagesAndCores(t *testing.T) {
 	for _, c := range []struct {
 		packages, cores int
 		want            string
-	}{{2000, 1, "about 10 minutes"}, {2000, 2, "about 5 minutes"}, {2000, 64, "about a minute"}, {100, 2, "less than a minute"}} {
+	}{{2000, 1, "about 14 minutes"}, {2000, 2, "about 7 minutes"}, {2000, 64, "about 2 minutes"}, {300, 2, "about a minute"}} {
 		if got := about(estimate(c.packages, 3, c.cores)); got != c.want {
 			t.Errorf("%d packages on %d cores: got %s, want %s", c.packages, c.cores, got, c.want)
 		}
