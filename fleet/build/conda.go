@@ -1,12 +1,15 @@
 package build
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -39,16 +42,16 @@ func condaSources(version, platform string) []source {
 	var found []source
 	for _, name := range []string{"micromamba", "mamba", "conda"} {
 		if client, err := exec.LookPath(name); err == nil {
-			found = append(found, pinned.source(client))
+			found = append(found, pinned.source(client, stallTime))
 		}
 	}
 	return found
 }
 
-func (p condaPackage) source(client string) source {
+func (p condaPackage) source(client string, stall time.Duration) source {
 	return source{filepath.Base(client), func(ctx context.Context, _ *progress, dir string) error {
 		prefix := filepath.Join(dir, "environment")
-		if err := p.install(ctx, client, prefix); err != nil {
+		if err := p.install(ctx, client, prefix, filepath.Join(dir, "downloads"), stall); err != nil {
 			return err
 		}
 		if err := p.verify(prefix); err != nil {
@@ -58,18 +61,39 @@ func (p condaPackage) source(client string) source {
 	}}
 }
 
-func (p condaPackage) install(ctx context.Context, client, prefix string) error {
+// install stops the client if it has downloaded nothing after stall. Despite condaTimeouts, it would wait long for a silent server.
+func (p condaPackage) install(ctx context.Context, client, prefix, downloads string, stall time.Duration) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	watchdog := time.AfterFunc(stall, func() {
+		if !hasDownloads(downloads) {
+			cancel(fmt.Errorf("no data for %s", stall))
+		}
+	})
+	defer watchdog.Stop()
 	spec := condaName + "=" + p.version + "=" + p.build
 	command := exec.CommandContext(ctx, client,
 		"create", "--yes", "--quiet", "--no-deps", "--prefix", prefix, "--override-channels", "--channel", "conda-forge", spec)
-	command.Env = append(os.Environ(), condaTimeouts...)
+	command.Env = slices.Concat(os.Environ(), condaTimeouts, []string{"CONDA_PKGS_DIRS=" + downloads})
 	command.SysProcAttr = posix.NewGroup()
 	command.Cancel = func() error { return posix.Kill(-command.Process.Pid, syscall.SIGKILL) }
 	command.WaitDelay = time.Second
 	if out, err := command.CombinedOutput(); err != nil {
-		return fmt.Errorf("install %s: %w: %.1000s", spec, err, strings.TrimSpace(string(out)))
+		return fmt.Errorf("install %s: %w: %.1000s", spec, cmp.Or(context.Cause(ctx), err), strings.TrimSpace(string(out)))
 	}
 	return nil
+}
+
+// hasDownloads reports whether a folder has a file that is larger than a client's locks and notes.
+func hasDownloads(dir string) (found bool) {
+	const noteBytes = 1 << 10
+	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error { // the client moves files meanwhile
+		if found = err == nil && info.Mode().IsRegular() && info.Size() > noteBytes; found {
+			return filepath.SkipAll
+		}
+		return nil
+	})
+	return found
 }
 
 // verify compares the pinned checksum with the one in the environment's record, against which the client has verified the package.

@@ -113,9 +113,17 @@ echo '{"sha256": "%s"}' >"$2/conda-meta/kubernetes-server-1.33.4-h1_0.json"
 		"no installation": {"#!/bin/sh\n", "conda-meta"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			mamba := pinned.source(filepath.Join(folderWith(t, c.script, "mamba"), "mamba"))
+			mamba := pinned.source(filepath.Join(folderWith(t, c.script, "mamba"), "mamba"), time.Minute)
 			expectFetch(t, []source{mamba}, strings.HasPrefix(c.want, "Got"), c.want)
 		})
+	}
+}
+
+func TestCondaIsStoppedIfNothingArrives(t *testing.T) {
+	client := filepath.Join(folderWith(t, "#!/bin/sh\nsleep 3600", "conda"), "conda")
+	expectFetch(t, []source{condaPackage{}.source(client, 50*time.Millisecond)}, false, "no data for 50ms")
+	if hasDownloads(folderWith(t, "{}", "state")) || !hasDownloads(folderWith(t, strings.Repeat("x", 2<<10), "index", "z")) {
+		t.Error("downloads are not distinguished from notes")
 	}
 }
 
