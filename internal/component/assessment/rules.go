@@ -17,6 +17,7 @@ import (
 
 // Rules are a user's compiled rules. Nil is valid, and has none. They are safe for concurrent use.
 type Rules struct {
+	// byKind has kinds in lower case, so that a rule for "certificate" is not silently without effect.
 	byKind map[schema.GroupKind]*userRule
 }
 
@@ -33,7 +34,7 @@ func Compile(rules []corev1alpha1.HealthRule) (*Rules, error) {
 		if err != nil {
 			return nil, fmt.Errorf("healthRules[%d].%w", i, err)
 		}
-		if kind := (schema.GroupKind{Group: rule.Group, Kind: rule.Kind}); compiled.byKind[kind] == nil {
+		if kind := (schema.GroupKind{Group: rule.Group, Kind: strings.ToLower(rule.Kind)}); compiled.byKind[kind] == nil {
 			compiled.byKind[kind] = &userRule{ignore: rule.Ignore, checks: expressions}
 		}
 	}
@@ -67,10 +68,10 @@ func validate(rule corev1alpha1.HealthRule) error {
 
 // ruleFor prefers a rule for the kind to one for its group.
 func (r *Rules) ruleFor(kind schema.GroupKind) *userRule {
-	if r == nil {
+	if r == nil || len(r.byKind) == 0 {
 		return nil
 	}
-	if rule := r.byKind[kind]; rule != nil {
+	if rule := r.byKind[schema.GroupKind{Group: kind.Group, Kind: strings.ToLower(kind.Kind)}]; rule != nil {
 		return rule
 	}
 	return r.byKind[schema.GroupKind{Group: kind.Group}]

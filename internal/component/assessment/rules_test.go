@@ -61,7 +61,7 @@ func TestPrecedence(t *testing.T) {
 		corev1alpha1.HealthRule{Group: "cert-manager.io", Ignore: true},
 		corev1alpha1.HealthRule{Group: "cert-manager.io", Kind: "Issuer", Current: "false"},
 		corev1alpha1.HealthRule{Group: "cert-manager.io", Kind: "Issuer", Current: "true"},
-		corev1alpha1.HealthRule{Kind: "Service", Current: "true"},
+		corev1alpha1.HealthRule{Kind: "service", Current: "true"},
 	)
 	for _, test := range []struct {
 		kind, fields string

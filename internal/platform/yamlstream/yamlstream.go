@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/json"
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
+	strictjson "sigs.k8s.io/json"
 	"sigs.k8s.io/yaml"
 )
 
@@ -47,10 +48,7 @@ func Read(input io.Reader) ([]Document, error) {
 
 func readDocument(number int, text []byte) []Document {
 	one := Document{}
-	content, err := yaml.YAMLToJSON(text)
-	if err == nil {
-		err = checkComplete(text)
-	}
+	content, err := toJSON(text)
 	if err != nil {
 		one.Err = fmt.Errorf("document %d is not valid YAML: %w", number, err)
 		return []Document{one}
@@ -82,6 +80,18 @@ func readDocument(number int, text []byte) []Document {
 		all = append(all, entry)
 	}
 	return all
+}
+
+// toJSON keeps valid JSON as it is: the YAML parser refuses some of its escapes, such as surrogate pairs.
+func toJSON(text []byte) ([]byte, error) {
+	if repeated, err := strictjson.UnmarshalStrict(text, new(any), strictjson.DisallowDuplicateFields); err == nil && len(repeated) == 0 {
+		return text, nil
+	}
+	content, err := yaml.YAMLToJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	return content, checkComplete(text)
 }
 
 // checkComplete finds what the conversion to JSON drops silently, as when files are concatenated without a separator: the earlier value of

@@ -20,6 +20,8 @@ func TestReadLosesNoObject(t *testing.T) {
 		"\ufeff---\n" + two:                    "A B",
 		"# comment\n---\nkind: A\n...\n":       "A",
 		"x: &x {kind: A}\n<<: *x\nkind: B":     "B",
+		`{"kind":"\ud83d\ude00\/"}`:            "😀/",
+		`{"kind":"A","kind":"B"}`:              `document 1 is not valid YAML: line 1: mapping key "kind" already defined at line 1`,
 		"kind: A\nkind: B":                     `document 1 is not valid YAML: line 2: mapping key "kind" already defined at line 1`,
 		`{"kind":"A"}` + "\n" + `{"kind":"B"}`: "document 1 is not valid YAML: text follows the first object: separate objects with a line ---",
 	} {
