@@ -8,11 +8,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -39,6 +39,9 @@ func (n *Node) take(object *unstructured.Unstructured) {
 			return
 		}
 		n.takePod(pod)
+		if n.Health != Terminating && n.Health != healths[n.rules.Assess(object).State] { // by a rule, the annotation or scheduling gates
+			n.judge(object)
+		}
 	default:
 		n.judge(object)
 	}
@@ -53,23 +56,18 @@ func (n *Node) takeMetadata(object metav1.Object) {
 	}
 }
 
-// judge says how an object stands by what is common to Kubernetes' kinds.
+// healths are the names that the tree has for the states of the assessment.
+var healths = map[assessment.State]Health{assessment.Healthy: Current, assessment.Progressing: InProgress, assessment.Failed: Failed}
+
+// judge assesses an object as the agent does.
 func (n *Node) judge(object *unstructured.Unstructured) {
-	result, err := status.Compute(object)
-	if err != nil {
-		n.Health, n.Message = Unreadable, terminal.Clean("its status follows no convention: "+err.Error())
-		return
+	result := n.rules.Assess(object)
+	n.Health, n.Reason, n.Message = healths[result.State], "", ""
+	if object.GetDeletionTimestamp() != nil {
+		n.Health = Terminating
 	}
-	n.Health = Health(result.Status)
-	if _, known := severities[n.Health]; !known {
-		n.Health = Unreadable
-	}
-	if n.Health == Current {
-		return
-	}
-	n.Message = terminal.Clean(result.Message)
-	if len(result.Conditions) > 0 {
-		n.Reason = terminal.Clean(result.Conditions[0].Reason)
+	if result.State != assessment.Healthy {
+		n.Reason, n.Message = terminal.Clean(result.Reason), terminal.Clean(result.Message)
 	}
 }
 

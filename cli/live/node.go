@@ -10,6 +10,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -60,6 +61,8 @@ type Node struct {
 	// owner is the Component whose tracker names the object, and once is set where that says that it was applied once and for all.
 	owner types.UID
 	once  bool
+	// rules are those of the Component that delivers the object, or nil.
+	rules *assessment.Rules
 	// UID is empty where the object was not read.
 	UID types.UID `json:"-"`
 }

@@ -14,12 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 )
 
 const parallelReads = 8
 
 // releases adds the objects of a Component's Helm releases. They are read by name, because no label identifies their release.
-func (r *reading) releases(ctx context.Context, parent *Node) {
+func (r *reading) releases(ctx context.Context, parent *Node, rules *assessment.Rules) {
 	var group errgroup.Group
 	group.SetLimit(parallelReads)
 	for _, release := range parent.Component.Status.HelmReleases {
@@ -27,7 +28,7 @@ func (r *reading) releases(ctx context.Context, parent *Node) {
 		for _, listed := range release.Objects {
 			node := &Node{
 				APIVersion: terminal.Clean(listed.APIVersion), Kind: terminal.Clean(listed.Kind),
-				Namespace: terminal.Clean(listed.Namespace), Name: terminal.Clean(listed.Name), Release: name,
+				Namespace: terminal.Clean(listed.Namespace), Name: terminal.Clean(listed.Name), Release: name, rules: rules,
 			}
 			parent.Below = append(parent.Below, node)
 			group.Go(func() error {

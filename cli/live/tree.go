@@ -8,6 +8,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -56,7 +58,11 @@ func Tree(ctx context.Context, reader client.Reader, component *corev1alpha1.Com
 func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 	wanted := listings{}
 	for _, parent := range level {
-		r.releases(ctx, parent)
+		rules, err := assessment.Compile(parent.Component.Spec.HealthRules)
+		if err != nil {
+			parent.Unread = append(parent.Unread, terminal.Clean("its health rules are not applied: "+err.Error()))
+		}
+		r.releases(ctx, parent, rules)
 		resources, err := ownedObjects(ctx, r.reader, parent.Component)
 		if err != nil {
 			if ctx.Err() != nil {
@@ -68,7 +74,7 @@ func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 		for _, resource := range resources {
 			kind := object.KindOfTracked(resource)
 			node := &Node{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Namespace: resource.Namespace, Name: resource.Name,
-				owner: parent.UID, once: resource.Applied}
+				owner: parent.UID, once: resource.Applied, rules: rules}
 			parent.Below = append(parent.Below, node)
 			wanted.add(kind, parent, node)
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	agentrender "wheelwright.dev/wheelwright/agent/render"
+	"wheelwright.dev/wheelwright/internal/component/assessment"
 	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
@@ -36,6 +37,8 @@ type Result struct {
 	bench       *Workbench
 	definitions library
 	work        evaluate.Work
+	// rules are the Component's health rules, or nil.
+	rules *assessment.Rules
 }
 
 // Work is the input that was rendered.
@@ -66,7 +69,15 @@ func (b *Workbench) RenderComponent(ctx context.Context, component *corev1alpha1
 	if err != nil {
 		return nil, err
 	}
-	return b.render(ctx, definitions, work)
+	rules, err := assessment.Compile(component.Spec.HealthRules)
+	if err != nil {
+		return nil, err
+	}
+	result, err := b.render(ctx, definitions, work)
+	if result != nil {
+		result.rules = rules
+	}
+	return result, err
 }
 
 // maxPasses bounds the length of a chain of outputs of which each reads the one before.

@@ -46,7 +46,14 @@ func (r *Result) Status(ctx context.Context, file string) (*Status, error) {
 	if missing := r.missing(work.Context); missing != "" {
 		return &Status{Message: missing}, nil
 	}
+	verdict, err := r.assess(ctx, work.Context)
+	if err != nil {
+		return nil, err
+	}
 	judgement, err := r.bench.evaluator.Judge(ctx, work, r.Rendering)
+	if !verdict.Healthy { // the definition only adds details
+		judgement = cue.Judgement{Message: verdict.Message, Details: judgement.Details}
+	}
 	if err == nil {
 		err = judgement.ExportsError
 	}

@@ -1,6 +1,6 @@
 package commands
 
-// Exit codes of commands that answer a question by yes or no: `wheel def diff`, as diff has them, `wheel why`, and
+// Exit codes of commands that answer a question by yes or no: `wheel def diff`, as diff has them, `wheel why`, `wheel health`, and
 // `wheel rollout status`. Yes is 0.
 const (
 	exitDifferent  = 1

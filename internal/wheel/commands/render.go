@@ -24,11 +24,16 @@ func renderCommand() *cobra.Command {
 		Use:   "render [-f] PATH [--definitions DIR]",
 		Short: "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
 		Args: func(command *cobra.Command, args []string) error {
-			if len(args) == 1 && !command.Flags().Changed("filename") && !command.Flags().Changed("status") {
-				return command.Flags().Set("filename", args[0])
+			if len(args) > 0 && !command.Flags().Changed("filename") {
+				if err := command.Flags().Set("filename", args[0]); err != nil {
+					return err
+				}
+				args = args[1:]
 			}
-			if command.Flags().Changed("status") && live == fromContext {
-				return cobra.MaximumNArgs(1)(command, args)
+			if live == fromContext {
+				if live = ""; len(args) > 0 {
+					live, args = args[0], args[1:]
+				}
 			}
 			return cobra.NoArgs(command, args)
 		},
@@ -49,7 +54,7 @@ func renderCommand() *cobra.Command {
 				fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", waiting)
 			}
 			if command.Flags().Changed("status") {
-				return printStatus(command, result, statusFile(live, args), output)
+				return printStatus(command, result, live, output)
 			}
 			objects := objectsOf(result)
 			if err := newRenderer(command, bench, options, &objects).RenderRelease(command.Context(), result, nil); err != nil {
@@ -131,15 +136,4 @@ func printStatus(command *cobra.Command, result *offline.Result, file, output st
 		return err
 	}
 	return printValue(command, status, output)
-}
-
-// statusFile is the file that --status names, or "".
-func statusFile(live string, args []string) string {
-	if live != fromContext {
-		return live
-	}
-	if len(args) == 1 {
-		return args[0]
-	}
-	return ""
 }
