@@ -128,7 +128,7 @@ kpt: ## packages are rendered and upgraded as with kpt; KPT=/path/to/kpt is a ch
 .PHONY: health-corpus
 health-corpus: ## checks the health assessment against Argo CD's test data; ARGOCD=/path/to/argo-cd is a checkout of it
 	$(if $(ARGOCD),,$(error set ARGOCD to a checkout of argoproj/argo-cd))
-	ARGOCD=$(abspath $(ARGOCD)) $(GO) test -count=1 -v -run TestArgoCDCorpus ./internal/component/assessment
+	ARGOCD=$(abspath $(ARGOCD)) $(GO) test -vet=off -count=1 -v -run TestArgoCDCorpus ./internal/component/assessment
 
 fuzz: ## hostile definitions, properties, patches and files; FUZZTIME=10m for each target
 	@$(call program,hack/fuzz) -time $(FUZZTIME)
