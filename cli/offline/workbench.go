@@ -29,7 +29,7 @@ func (b *Workbench) Close() {
 	b.readers.Close()
 }
 
-func init() { workers.Register(kindReader, (&answerer{}).answer) }
+func init() { workers.Register(kindReader, func() { worker.Serve(kindReader, (&answerer{}).answer) }) }
 
 // ServeIfWorker is evaluate.ServeIfWorker.
 func ServeIfWorker() { evaluate.ServeIfWorker() }

@@ -29,7 +29,7 @@ func New(options Options) *Evaluator {
 	return &Evaluator{pool: worker.NewPool[question, answer](options)}
 }
 
-func init() { workers.Register(kind, newAnswerer(nil).answer) }
+func init() { workers.Register(kind, func() { worker.Serve(kind, newAnswerer(nil).answer) }) }
 
 // ServeIfWorker works for another process and then exits, if this one was started to do so. Otherwise it returns at once. It serves
 // all of this module's packages that the program links.

@@ -38,13 +38,14 @@ type chartResponse struct {
 }
 
 func init() {
-	workers.Register(workerKind, func(request chartRequest) chartResponse {
+	answer := func(request chartRequest) chartResponse {
 		folder, err := loadChart(request)
 		if err != nil {
 			return chartResponse{Error: err.Error()}
 		}
 		return chartResponse{Folder: folder}
-	})
+	}
+	workers.Register(workerKind, func() { worker.Serve(workerKind, answer) })
 }
 
 func readChart(ctx context.Context, request chartRequest) (*manifestset.Folder, error) {

@@ -63,7 +63,7 @@ func ServeIfWorker() {
 }
 
 func init() {
-	workers.Register(workerKind, func(asked question) finished {
+	answer := func(asked question) finished {
 		list, err := decodeNodes(asked.List)
 		if err != nil {
 			return finished{Error: err.Error()}
@@ -73,7 +73,8 @@ func init() {
 			return finished{Error: err.Error(), Results: list.Results}
 		}
 		return finished{List: made}
-	})
+	}
+	workers.Register(workerKind, func() { worker.Serve(workerKind, answer) })
 }
 
 func answer(function Runner, list *ResourceList) ([]byte, error) {

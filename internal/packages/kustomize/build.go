@@ -93,7 +93,7 @@ func call(ctx context.Context, key string, asked request) (response, error) {
 }
 
 func init() {
-	workers.Register(WorkerKind, func(asked request) response {
+	answer := func(asked request) response {
 		// kustomize has no option against downloads. It uses the default transport, and git, which a worker has no PATH to find.
 		http.DefaultTransport = offline{}
 		files := newFileSystem(asked)
@@ -102,7 +102,8 @@ func init() {
 			return response{Error: explain(err, asked)}
 		}
 		return response{Output: Output{Objects: objects, Used: files.used}, Root: files.root}
-	})
+	}
+	workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, answer) })
 }
 
 func build(files *fileSystem, asked request) (string, error) {

@@ -6,8 +6,6 @@ import (
 	"bytes"
 	"errors"
 	"strings"
-
-	"wheelwright.dev/wheelwright/shared/worker"
 )
 
 var (
@@ -15,12 +13,12 @@ var (
 	handlers = map[string]func(question []byte) []byte{}
 )
 
-// Register adds the function that answers for the pools of a kind.
-func Register[Question, Answer any](kind string, answer func(Question) Answer) {
+// Register adds the function that calls worker.Serve for the pools of a kind.
+func Register(kind string, serve func()) {
 	if kinds[kind] != nil {
 		panic("worker kind " + kind + " is registered twice")
 	}
-	kinds[kind] = func() { worker.Serve(kind, answer) }
+	kinds[kind] = serve
 }
 
 // Serve answers another process and then exits, if this one was started as a worker of a registered kind. Otherwise it returns at once.

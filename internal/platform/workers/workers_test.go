@@ -9,14 +9,15 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	Register("upper", strings.ToUpper)
-	Register("shared", func(question string) string {
+	Register("upper", func() { worker.Serve("upper", strings.ToUpper) })
+	handle := func(question string) string {
 		answer, err := Handle([]byte(question))
 		if err != nil {
 			return err.Error()
 		}
 		return string(answer)
-	})
+	}
+	Register("shared", func() { worker.Serve("shared", handle) })
 	RegisterHandler("a ", func([]byte) []byte { return []byte("first") })
 	RegisterHandler("b ", func([]byte) []byte { return []byte("second") })
 	Serve()
@@ -37,7 +38,7 @@ func TestOneCallServesAllThatIsRegistered(t *testing.T) {
 
 func TestAmbiguousRegistrationsAreRefused(t *testing.T) {
 	for name, register := range map[string]func(){
-		"the same kind":    func() { Register("upper", strings.ToLower) },
+		"the same kind":    func() { Register("upper", func() {}) },
 		"a longer prefix":  func() { RegisterHandler("a b", nil) },
 		"a shorter prefix": func() { RegisterHandler("a", nil) },
 	} {

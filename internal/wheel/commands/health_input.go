@@ -17,7 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/internal/component/assessment"
-	"wheelwright.dev/wheelwright/internal/wheel/yamlstream"
+	"wheelwright.dev/wheelwright/internal/platform/yamlstream"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
