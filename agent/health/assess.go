@@ -6,6 +6,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/component/assessment"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
@@ -34,15 +35,16 @@ func assessAll(objects []Object) Verdict {
 	return verdict
 }
 
-// besideDefinition checks what a definition's isHealthy cannot overrule: the user's rules, and a Ready of an earlier generation.
+// besideDefinition checks what a definition's isHealthy cannot overrule: the user's rules and annotations, and a Ready of an earlier generation.
 func besideDefinition(objects []Object) Verdict {
 	for _, judged := range objects {
 		stale := readyObserved(judged.Live)
-		if judged.Rules == nil && stale == "" {
+		_, annotated := judged.Live.GetAnnotations()[corev1alpha1.HealthAnnotation]
+		if judged.Rules == nil && stale == "" && !annotated {
 			continue
 		}
 		switch result := judged.Rules.Assess(judged.Live); {
-		case result.ByUserRule && result.State != assessment.Healthy:
+		case (result.ByUserRule || annotated) && result.State != assessment.Healthy:
 			return unhealthy(judged, result)
 		case stale != "" && !result.ByUserRule && result.State != assessment.Healthy:
 			return Verdict{Reason: condition.ReasonRollingOut, Message: fmt.Sprintf("%s is not up to date: %s.", object.KeyOf(judged.Live), stale)}
