@@ -1,0 +1,14 @@
+package view
+
+import (
+	"testing"
+
+	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+func TestHealthOfEachReason(t *testing.T) {
+	reasontest.Check(t, "dashboard", func(reason string) string {
+		return string(healthOf(corev1alpha1.ComponentReading{Reason: reason}))
+	})
+}

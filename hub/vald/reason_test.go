@@ -1,0 +1,15 @@
+package vald
+
+import (
+	"testing"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+)
+
+func TestResultOfEachReason(t *testing.T) {
+	reasontest.Check(t, "vald", func(reason string) string {
+		return resultOf(rollout.Standing{Reading: dispatch.Reading{Reason: reason}}, "search").Reason
+	})
+}
