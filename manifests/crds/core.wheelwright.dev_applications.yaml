@@ -1506,6 +1506,11 @@ spec:
                     state:
                       description: state is Healthy, Unhealthy or Unknown.
                       type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
                   required:
                   - cluster
                   - component
@@ -1591,6 +1596,12 @@ spec:
                     type: string
                   offline:
                     description: offline clusters are unavailable, or have no agent.
+                    format: int32
+                    type: integer
+                  recovering:
+                    description: |-
+                      recovering clusters have lost their health at the revision, and are within the progress deadline. Soaks pause for them instead of
+                      restarting. Clusters that lose their health too often, or whose agent does not detect crashes, are not counted.
                     format: int32
                     type: integer
                   revision:
@@ -1740,6 +1751,11 @@ spec:
                     state:
                       description: state is Healthy, Unhealthy or Unknown.
                       type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
                   required:
                   - cluster
                   - component

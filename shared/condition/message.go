@@ -2,8 +2,9 @@ package condition
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
+
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 )
 
 // MaxMessage keeps a condition well below what the API server takes, since one that it refuses would never be seen.
@@ -36,7 +37,7 @@ func NotApplied(other string) string {
 	return fmt.Sprintf("Nothing was applied because condition %s is not True; what was applied before is kept.", other)
 }
 
-var referral = regexp.MustCompile(`^(Not evaluated: |Nothing was applied because )condition \w+ is not True[.;]`)
-
 // IsReferral tells whether a message is one of NotJudged or NotApplied: another condition says what is wrong.
-func IsReferral(message string) bool { return referral.MatchString(message) }
+//
+// Deprecated: use status.skippedConditions of the Component.
+func IsReferral(message string) bool { return legacy.IsReferral(message) }

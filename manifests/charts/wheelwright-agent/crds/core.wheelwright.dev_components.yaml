@@ -656,6 +656,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              deletionStage:
+                description: 'deletionStage is what the deletion of the Component
+                  is at: Handover, Workflow or Objects.'
+                type: string
               details:
                 additionalProperties:
                   type: string
@@ -1011,6 +1015,21 @@ spec:
                   refers to.
                 format: int64
                 type: integer
+              retainedObjects:
+                description: retainedObjects describes the objects that the condition
+                  Retained is about, at most 64.
+                items:
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
+              skippedConditions:
+                description: skippedConditions are the types of the conditions that
+                  were not evaluated, because another one is not True.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               workflow:
                 description: workflow has the keys that set-workflow-state steps set.
                   Definitions read them as context.workflow.

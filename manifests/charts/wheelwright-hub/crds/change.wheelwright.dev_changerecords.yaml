@@ -148,8 +148,8 @@ spec:
                       format: int64
                       type: integer
                     since:
-                      description: since is when the soak began. It begins again when
-                        the Space was not healthy in between.
+                      description: since is when the soak began. It begins again after
+                        a loss of health, except for the Space's healthGaps.
                       format: date-time
                       type: string
                     space:

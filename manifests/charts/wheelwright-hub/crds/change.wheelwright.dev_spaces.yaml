@@ -1383,6 +1383,27 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+              healthGaps:
+                description: healthGaps is set if the release has lost its health
+                  briefly, such as during a scale-up.
+                properties:
+                  healthySince:
+                    description: healthySince is when the release became healthy,
+                      before the first gap.
+                    format: date-time
+                    type: string
+                  offline:
+                    description: offline is true if some clusters were offline before
+                      the gaps.
+                    type: boolean
+                  seconds:
+                    description: seconds is the total length of the gaps that have
+                      ended. It does not count toward a soak.
+                    format: int64
+                    type: integer
+                required:
+                - healthySince
+                type: object
               objects:
                 description: objects that it consists of.
                 items:
@@ -1443,6 +1464,11 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              pendingRevision:
+                description: pendingRevision is the number of the newest published
+                  revision, if that is not released. The condition Ready says why.
+                format: int64
+                type: integer
               release:
                 description: release that is delivered.
                 properties:
@@ -1480,6 +1506,10 @@ spec:
                 - revision
                 - time
                 type: object
+              unhealthyApplication:
+                description: unhealthyApplication is the Application of the release
+                  that the condition Ready is about, if it is about one.
+                type: string
             type: object
         required:
         - spec

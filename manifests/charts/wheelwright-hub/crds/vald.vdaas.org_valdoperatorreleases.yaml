@@ -352,6 +352,12 @@ spec:
                       to the current spec.
                     format: int64
                     type: integer
+                  recovering:
+                    description: |-
+                      recovering is the number of clusters that have lost their health, and are within the progress deadline. Soaks pause for them
+                      instead of restarting.
+                    format: int64
+                    type: integer
                 type: object
               conditions:
                 description: conditions has one entry for each phase that was reached.
@@ -444,6 +450,34 @@ spec:
                 - completed
                 - total
                 type: object
+              unhealthyClusters:
+                description: unhealthyClusters lists clusters that get Vald and are
+                  not healthy, failed ones first, at most 50.
+                items:
+                  description: UnhealthyCluster is a cluster on which Vald is not
+                    healthy.
+                  properties:
+                    cluster:
+                      description: cluster is the name of the ManagedCluster.
+                      type: string
+                    reason:
+                      description: reason why it is not healthy, in one word.
+                      type: string
+                    revision:
+                      description: revision of the ValdRelease's delivery.
+                      type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
+                  required:
+                  - cluster
+                  - reason
+                  type: object
+                maxItems: 50
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         type: object
     served: true

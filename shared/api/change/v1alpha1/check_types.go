@@ -69,7 +69,7 @@ type Measurement struct {
 	Space string `json:"space"`
 	// revision of the Space's package that is measured. Another revision is measured from the start.
 	Revision int64 `json:"revision"`
-	// since is when the soak began. It begins again when the Space was not healthy in between.
+	// since is when the soak began. It begins again after a loss of health, except for the Space's healthGaps.
 	Since metav1.Time `json:"since"`
 	// retries is how often the order had been retried by the last measurement. Another retry starts a failed check again.
 	// +optional

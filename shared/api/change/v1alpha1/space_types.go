@@ -164,6 +164,18 @@ type ClusterCounts struct {
 	Offline int32 `json:"offline,omitempty"`
 }
 
+// HealthGaps sums up the short losses of health that have paused soaks of a release instead of restarting them.
+type HealthGaps struct {
+	// healthySince is when the release became healthy, before the first gap.
+	HealthySince metav1.Time `json:"healthySince"`
+	// seconds is the total length of the gaps that have ended. It does not count toward a soak.
+	// +optional
+	Seconds int64 `json:"seconds,omitempty"`
+	// offline is true if some clusters were offline before the gaps.
+	// +optional
+	Offline bool `json:"offline,omitempty"`
+}
+
 // SpaceStatus is the observed state of a Space.
 type SpaceStatus struct {
 	// +optional
@@ -174,6 +186,9 @@ type SpaceStatus struct {
 	// release that is delivered.
 	// +optional
 	Release *Release `json:"release,omitempty"`
+	// pendingRevision is the number of the newest published revision, if that is not released. The condition Ready says why.
+	// +optional
+	PendingRevision int64 `json:"pendingRevision,omitempty"`
 	// objects that it consists of.
 	// +listType=atomic
 	// +optional
@@ -181,6 +196,12 @@ type SpaceStatus struct {
 	// clusters of the target.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
+	// unhealthyApplication is the Application of the release that the condition Ready is about, if it is about one.
+	// +optional
+	UnhealthyApplication string `json:"unhealthyApplication,omitempty"`
+	// healthGaps is set if the release has lost its health briefly, such as during a scale-up.
+	// +optional
+	HealthGaps *HealthGaps `json:"healthGaps,omitempty"`
 	// pendingRemovals are those of its Applications.
 	// +listType=atomic
 	// +optional

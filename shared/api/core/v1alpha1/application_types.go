@@ -401,6 +401,9 @@ type ComponentReading struct {
 	// revision that the health refers to.
 	// +optional
 	Revision string `json:"revision,omitempty"`
+	// wasHealthy is true if this revision has been healthy on the cluster. Its progress deadline then counts from the loss of health.
+	// +optional
+	WasHealthy bool `json:"wasHealthy,omitempty"`
 }
 
 // LeavingCluster is a cluster that the placement no longer selects, and that still has delivered content.
@@ -429,6 +432,10 @@ type ApplicationRollout struct {
 	// healthy clusters are healthy at the revision.
 	// +optional
 	Healthy int32 `json:"healthy"`
+	// recovering clusters have lost their health at the revision, and are within the progress deadline. Soaks pause for them instead of
+	// restarting. Clusters that lose their health too often, or whose agent does not detect crashes, are not counted.
+	// +optional
+	Recovering int32 `json:"recovering,omitempty"`
 	// failed clusters did not become healthy at the revision in time.
 	// +optional
 	Failed int32 `json:"failed"`

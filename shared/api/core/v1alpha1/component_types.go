@@ -269,12 +269,39 @@ type ComponentStatus struct {
 	// +optional
 	HelmReleases []HelmRelease `json:"helmReleases,omitempty"`
 
+	// retainedObjects describes the objects that the condition Retained is about, at most 64.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	RetainedObjects []string `json:"retainedObjects,omitempty"`
+
+	// skippedConditions are the types of the conditions that were not evaluated, because another one is not True.
+	// +listType=atomic
+	// +optional
+	SkippedConditions []string `json:"skippedConditions,omitempty"`
+
+	// deletionStage is what the deletion of the Component is at: Handover, Workflow or Objects.
+	// +optional
+	DeletionStage DeletionStage `json:"deletionStage,omitempty"`
+
 	// conditions describe the progress of the Component, and what it is waiting for.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
+
+// DeletionStage is what the deletion of a Component is at.
+type DeletionStage string
+
+const (
+	// DeletionHandover means that the deletion waits for other Components, which may take over its objects.
+	DeletionHandover DeletionStage = "Handover"
+	// DeletionWorkflow means that the delete workflow has started. The condition Workflow describes it.
+	DeletionWorkflow DeletionStage = "Workflow"
+	// DeletionObjects means that the objects are being deleted without a workflow.
+	DeletionObjects DeletionStage = "Objects"
+)
 
 // Component is a component on a spoke, which the hub delivers or a user applies.
 //

@@ -849,6 +849,16 @@ func (in *ComponentStatus) DeepCopyInto(out *ComponentStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.RetainedObjects != nil {
+		in, out := &in.RetainedObjects, &out.RetainedObjects
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
+	if in.SkippedConditions != nil {
+		in, out := &in.SkippedConditions, &out.SkippedConditions
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Conditions != nil {
 		in, out := &in.Conditions, &out.Conditions
 		*out = make([]v1.Condition, len(*in))

@@ -29,6 +29,24 @@ type ClusterCounts struct {
 	// ready is the number of clusters that run Vald according to the current spec.
 	// +optional
 	Ready int64 `json:"ready"`
+	// recovering is the number of clusters that have lost their health, and are within the progress deadline. Soaks pause for them
+	// instead of restarting.
+	// +optional
+	Recovering int64 `json:"recovering,omitempty"`
+}
+
+// UnhealthyCluster is a cluster on which Vald is not healthy.
+type UnhealthyCluster struct {
+	// cluster is the name of the ManagedCluster.
+	Cluster string `json:"cluster"`
+	// reason why it is not healthy, in one word.
+	Reason string `json:"reason"`
+	// revision of the ValdRelease's delivery.
+	// +optional
+	Revision string `json:"revision,omitempty"`
+	// wasHealthy is true if this revision has been healthy on the cluster. Its progress deadline then counts from the loss of health.
+	// +optional
+	WasHealthy bool `json:"wasHealthy,omitempty"`
 }
 
 // ValdOperatorReleaseStatus is the observed state of Vald on its clusters.
@@ -48,6 +66,12 @@ type ValdOperatorReleaseStatus struct {
 	// clusters counts the clusters that should run Vald, and those that do.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
+
+	// unhealthyClusters lists clusters that get Vald and are not healthy, failed ones first, at most 50.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=50
+	// +optional
+	UnhealthyClusters []UnhealthyCluster `json:"unhealthyClusters,omitempty"`
 
 	// knownClusters are the active clusters of the spec that this namespace has been able to reach. If one of them no longer exists, it is gone
 	// and not a typo, so it does not keep Vald from being deleted on other clusters.
