@@ -22,6 +22,7 @@ import (
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -145,9 +146,6 @@ func (r *Reconciler) successionOf(ctx context.Context, pass *pass) (custody.Succ
 	return r.deliverer.Board.SuccessionOf(ctx, pass.intent.Owner, keys), nil
 }
 
-// confirmationPrefix starts the message of a delete workflow that waits for a user.
-const confirmationPrefix = "Waiting for confirmation"
-
 // holdForConfirmation suspends a new delete workflow if it could destroy data that a successor uses. That of the built-in type helm
 // cannot once the release has passed on: it uninstalls only the releases that the Component still owns.
 func holdForConfirmation(pass *pass, run *workflow.Run) {
@@ -159,13 +157,13 @@ func holdForConfirmation(pass *pass, run *workflow.Run) {
 	if claim == "" {
 		return
 	}
-	run.Suspended, run.Phase = true, workflow.PhaseSuspended
-	run.Message = fmt.Sprintf("%s, because %s: to run the delete workflow anyway, run wheel workflow resume component %s -n %s; %s.",
-		confirmationPrefix, claim, pass.component.Name, pass.component.Namespace, howToTerminate(pass.component))
+	run.Suspended, run.AwaitsConfirmation, run.Phase = true, true, workflow.PhaseSuspended
+	run.Message = fmt.Sprintf("Waiting for confirmation, because %s: to run the delete workflow anyway, run wheel workflow resume component %s -n %s; %s.",
+		claim, pass.component.Name, pass.component.Namespace, howToTerminate(pass.component))
 }
 
 func awaitsConfirmation(run *workflow.Run) bool {
-	return run.Phase == workflow.PhaseSuspended && strings.HasPrefix(run.Message, confirmationPrefix)
+	return run.Phase == workflow.PhaseSuspended && (run.AwaitsConfirmation || legacy.AwaitsConfirmation(run.Message))
 }
 
 // hasBegunDeleting reports whether a step of the delete workflow has run.
@@ -176,18 +174,30 @@ func hasBegunDeleting(pass *pass) bool {
 
 const retainedPrefix = "No longer wanted, but not deleted: "
 
+// maxRetained is the length limit of status.retainedObjects.
+const maxRetained = 64
+
 // setRetained names the objects that were retained for the present generation.
 func setRetained(status *corev1alpha1.ComponentStatus, pass *pass) {
 	var reports []string
 	if last := conditionOf(*status, condition.Retained); last.ObservedGeneration == pass.component.Generation {
-		reports = strings.Split(strings.TrimSuffix(strings.TrimPrefix(last.Message, retainedPrefix), "."), "; ")
+		if reports = pass.component.Status.RetainedObjects; len(reports) == 0 {
+			reports = legacy.RetainedObjects(last.Message)
+		}
 	}
-	if reports = slices.Concat(reports, pass.retained); len(reports) == 0 {
+	all := sets.New(reports...)
+	for _, report := range pass.retained {
+		all.Insert(condition.Message(pass.resolved.Text(report)))
+	}
+	if all.Len() == 0 {
 		meta.RemoveStatusCondition(&status.Conditions, condition.Retained)
-	} else if len(pass.retained) > 0 {
-		message := retainedPrefix + strings.Join(sets.List(sets.New(reports...)), "; ") + "."
+		return
+	}
+	status.RetainedObjects = sets.List(all)[:min(all.Len(), maxRetained)]
+	if len(pass.retained) > 0 {
 		setCondition(status, pass, metav1.Condition{
-			Type: condition.Retained, Status: metav1.ConditionTrue, Reason: condition.ReasonRetained, Message: condition.Message(pass.resolved.Text(message)),
+			Type: condition.Retained, Status: metav1.ConditionTrue, Reason: condition.ReasonRetained,
+			Message: condition.Message(retainedPrefix + strings.Join(sets.List(all), "; ") + "."),
 		})
 	}
 }

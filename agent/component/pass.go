@@ -39,6 +39,8 @@ type pass struct {
 	succession custody.Succession
 	// retained describes the objects that were kept instead of deleted.
 	retained []string
+	// awaitsHandover: the deletion waits for other Components.
+	awaitsHandover bool
 	// content is what spec.content refers to, once loadContent has verified it.
 	content []byte
 	// work is what to evaluate: definitions by loadDefinitions, properties by resolve, and the context by compare.

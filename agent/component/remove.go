@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -76,6 +77,7 @@ func (r *Reconciler) removeAll(ctx context.Context, pass *pass) (string, error) 
 		return "", nil // the next Component of this name takes over the tracker
 	case pass.succession.Wait != nil && !hasBegunDeleting(pass):
 		pass.recheckIn(successorRecheck)
+		pass.awaitsHandover = true
 		return fmt.Sprintf("Its deletion %v.", pass.succession.Wait), nil
 	}
 	if pass.delivery, err = r.deliverer.Begin(ctx, pass.component, pass.identity); err != nil {
@@ -103,6 +105,7 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 	status := corev1alpha1.ComponentStatus{
 		ObservedGeneration: pass.component.Generation,
 		Conditions:         pass.component.DeepCopy().Status.Conditions,
+		DeletionStage:      corev1alpha1.DeletionObjects,
 	}
 	meta.RemoveStatusCondition(&status.Conditions, condition.Pruning)
 	keepLifecycle(pass, &status)
@@ -114,14 +117,19 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 	deleting := progress{status: condition.Progressing, reason: condition.ReasonDeleting, message: message}
 	if pass.lifecycle.hasWorkflow && pass.lifecycle.run != nil {
 		ofWorkflow := removalCondition(pass)
-		conditions = append(conditions, ofWorkflow)
+		conditions, status.DeletionStage = append(conditions, ofWorkflow), corev1alpha1.DeletionWorkflow
 		if ofWorkflow.Status == metav1.ConditionFalse || ofWorkflow.Reason == condition.ReasonConfirmationRequired {
 			conditions[0].Reason = ofWorkflow.Reason
 			deleting.status, deleting.reason = condition.Stalled, ofWorkflow.Reason
 		}
 	}
+	if pass.awaitsHandover {
+		status.DeletionStage = corev1alpha1.DeletionHandover
+	}
+	status.SkippedConditions = slices.Clone(pass.component.Status.SkippedConditions)
 	for _, one := range conditions {
 		setCondition(&status, pass, one)
+		status.SkippedConditions = slices.DeleteFunc(status.SkippedConditions, func(typ string) bool { return typ == one.Type })
 	}
 	deleting.set(&status, pass)
 	return status

@@ -47,11 +47,12 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 			status.Exports = encodeKept(pass.verdict.Exports, component.Status.Exports)
 		}
 	}
-	conditions := conditionsAfter(pass)
+	conditions, skipped := conditionsAfter(pass)
+	status.SkippedConditions = skipped
 	if !pass.showsWorkflow() {
 		meta.RemoveStatusCondition(&status.Conditions, condition.Workflow)
 	}
-	sum := ready(conditions, exportsError, pass.afterError)
+	sum := ready(conditions, skipped, exportsError, pass.afterError)
 	if healthy {
 		sum.Message += unassessedNote(pass)
 	}
@@ -126,9 +127,9 @@ func keepLifecycle(pass *pass, status *corev1alpha1.ComponentStatus) {
 }
 
 // conditionsAfter gives the stages: those that were passed are True, the one that was not has the reason, and those
-// behind it refer to it.
-func conditionsAfter(pass *pass) []metav1.Condition {
-	conditions := make([]metav1.Condition, 0, len(stages)+1)
+// behind it refer to it. The types of the latter are in skipped.
+func conditionsAfter(pass *pass) (conditions []metav1.Condition, skipped []string) {
+	conditions = make([]metav1.Condition, 0, len(stages)+1)
 	heldUp := pass.halt != nil && pass.halt.at == condition.Workflow && pass.halt.reason == condition.ReasonEvaluationExceeded
 	for _, stage := range stages {
 		switch {
@@ -142,10 +143,10 @@ func conditionsAfter(pass *pass) []metav1.Condition {
 		case pass.hasPassed(stage):
 			conditions = append(conditions, passed(pass, stage))
 		default:
-			conditions = append(conditions, notReached(pass, stage))
+			conditions, skipped = append(conditions, notReached(pass, stage)), append(skipped, stage)
 		}
 	}
-	return conditions
+	return conditions, skipped
 }
 
 // hasPassed tells whether the pipeline came further than stage.
@@ -230,10 +231,10 @@ func notReached(pass *pass, stage string) metav1.Condition {
 
 // ready is True when all stages are, and else says what the first one does that is not. One that refers to another leaves the
 // word to that.
-func ready(conditions []metav1.Condition, exportsError, afterError error) metav1.Condition {
+func ready(conditions []metav1.Condition, skipped []string, exportsError, afterError error) metav1.Condition {
 	var said *metav1.Condition
 	for i, one := range conditions {
-		if one.Status != metav1.ConditionTrue && (said == nil || condition.IsReferral(said.Message)) {
+		if one.Status != metav1.ConditionTrue && (said == nil || slices.Contains(skipped, said.Type)) {
 			said = &conditions[i]
 		}
 	}

@@ -1,6 +1,7 @@
 package component
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -8,6 +9,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/worker"
@@ -76,7 +78,12 @@ func TestStatusInAChange(t *testing.T) {
 		if said.ObservedGeneration != 7 || !strings.HasSuffix(said.Message, ".") || strings.HasSuffix(said.Message, "..") {
 			t.Errorf("%s: the condition is of generation %d and says %q", name, said.ObservedGeneration, said.Message)
 		}
-		if ready := conditionOf(status, condition.Ready); condition.IsReferral(ready.Message) {
+		for _, stage := range stages {
+			if skipped := slices.Contains(status.SkippedConditions, stage); skipped != legacy.IsReferral(conditionOf(status, stage).Message) {
+				t.Errorf("%s: %s is listed as skipped: %t, and says %q", name, stage, skipped, conditionOf(status, stage).Message)
+			}
+		}
+		if ready := conditionOf(status, condition.Ready); legacy.IsReferral(ready.Message) {
 			t.Errorf("%s: Ready says no more than %q", name, ready.Message)
 		}
 		again := *tc.pass

@@ -2,9 +2,9 @@ package observation
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/versions"
+	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -32,9 +33,6 @@ const (
 	podsRecheck = 15 * time.Second
 	maxPods     = 20
 )
-
-// stepJob finds the Job in the message of a workflow step, which only counts its pods.
-var stepJob = regexp.MustCompile(`(?:waiting for|its) Job ([-a-z0-9.]{1,63})[: ]`)
 
 // cause says why a revision of a Component is not healthy. There is no answer while the cluster has another revision.
 func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName, asked *corev1alpha1.ObservedComponent) (verdict, error) {
@@ -57,8 +55,8 @@ func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName
 		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
 	}
 	var found verdict
-	if job := stepJob.FindStringSubmatch(message); job != nil {
-		message, found.recheck = message+" "+r.explainJob(ctx, component.Namespace, job[1]), podsRecheck
+	if job := blamedJob(component); job != "" {
+		message, found.recheck = message+" "+r.explainJob(ctx, component.Namespace, job), podsRecheck
 	}
 	found.cause = diagnosis.Bound(diagnosis.Redact(message))
 	return found, nil
@@ -87,17 +85,71 @@ func (r *Reconciler) follow(ctx context.Context, observation, key types.Namespac
 	return component, r.spokeClient.Get(ctx, key, component)
 }
 
-// blamedChild returns the nested Component that the parent's status names as the reason, or nil.
+// blamedSteps returns the steps that have not succeeded, if the workflow is why a Component is not ready.
+func blamedSteps(component *corev1alpha1.Component) []workflow.StepStatus {
+	ready := meta.FindStatusCondition(component.Status.Conditions, condition.Ready)
+	ofWorkflow := meta.FindStatusCondition(component.Status.Conditions, condition.Workflow)
+	if whyNotReady(component) == "" || ofWorkflow == nil || ofWorkflow.Status == metav1.ConditionTrue ||
+		ofWorkflow.Reason != ready.Reason && component.Status.DeletionStage != corev1alpha1.DeletionWorkflow {
+		return nil
+	}
+	var run workflow.Run
+	if err := json.Unmarshal(corev1alpha1.Raw(component.Status.WorkflowRun), &run); err != nil {
+		return nil // the Component's own conditions report that
+	}
+	return slices.DeleteFunc(run.Steps, func(step workflow.StepStatus) bool {
+		return step.Phase != workflow.StepRunning && step.Phase != workflow.StepFailed
+	})
+}
+
+// blamedJob returns the name of the Job that a Component's workflow waits for or has failed with, or "".
+func blamedJob(component *corev1alpha1.Component) string {
+	for _, step := range blamedSteps(component) {
+		if step.Type == workflow.TypeRunJob {
+			return workflow.Component{Namespace: component.Namespace, Name: component.Name, UID: component.UID}.ObjectName(step.ID)
+		}
+	}
+	return ""
+}
+
+// waitsForOutputs reports whether a Component is not ready because of the objects that it has applied.
+func waitsForOutputs(component *corev1alpha1.Component) bool {
+	if whyNotReady(component) == "" {
+		return false
+	}
+	switch meta.FindStatusCondition(component.Status.Conditions, condition.Ready).Reason {
+	case condition.ReasonUnhealthy, condition.ReasonRollingOut, condition.ReasonWaitingForOutput:
+		return true
+	}
+	return slices.ContainsFunc(blamedSteps(component), func(step workflow.StepStatus) bool {
+		return step.Phase == workflow.StepRunning && (step.Type == workflow.TypeDispatch || step.Type == workflow.TypeWaitHealthy) ||
+			step.Type == workflow.TypeDispatchDelete
+	}) || component.Status.DeletionStage == corev1alpha1.DeletionObjects
+}
+
+// blamedChild returns a nested Component that keeps its parent from being ready, or nil. One that is unhealthy comes before one that
+// only waits, perhaps for the former.
 func (r *Reconciler) blamedChild(ctx context.Context, observation types.NamespacedName, parent *corev1alpha1.Component) (*corev1alpha1.Component, error) {
+	if !waitsForOutputs(parent) {
+		return nil, nil
+	}
 	children := &corev1alpha1.ComponentList{}
 	err := r.spokeClient.List(ctx, children, client.MatchingLabels{corev1alpha1.ComponentUIDLabel: string(parent.UID)}, client.UnsafeDisableDeepCopy)
 	if err != nil {
 		return nil, fmt.Errorf("listing the Components in %s: %w", parent.Name, err)
 	}
-	words := strings.Fields(whyNotReady(parent))
+	var unhealthy, waiting []types.NamespacedName
 	for i := range children.Items {
-		if key := client.ObjectKeyFromObject(&children.Items[i]); slices.Contains(words, key.String()) {
-			return r.follow(ctx, observation, key)
+		switch child := &children.Items[i]; {
+		case child.Status.IsHealthy == nil:
+			waiting = append(waiting, client.ObjectKeyFromObject(child))
+		case !*child.Status.IsHealthy:
+			unhealthy = append(unhealthy, client.ObjectKeyFromObject(child))
+		}
+	}
+	for _, keys := range [][]types.NamespacedName{unhealthy, waiting} {
+		if len(keys) > 0 {
+			return r.follow(ctx, observation, slices.MinFunc(keys, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) }))
 		}
 	}
 	return nil, nil

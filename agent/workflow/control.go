@@ -18,6 +18,7 @@ func Suspend(run Run) (Run, error) {
 	}
 	next := run.Copy()
 	next.Suspended, next.Phase, next.Message = true, PhaseSuspended, "Suspended by a user."
+	next.AwaitsConfirmation = false
 	return next, nil
 }
 
@@ -36,6 +37,7 @@ func Resume(run Run, now metav1.Time) (Run, error) {
 		return run, fmt.Errorf("the workflow is %s: there is nothing to resume", run.Phase)
 	}
 	next.Suspended, next.Phase, next.Message = false, PhaseRunning, ""
+	next.AwaitsConfirmation = false
 	return next, nil
 }
 
@@ -82,6 +84,7 @@ func RestartFrom(run Run, name string) (Run, error) {
 	next.Element, next.Steps = next.Steps[index].Element, next.Steps[:index]
 	next.Attempt++
 	next.Phase, next.Message, next.FinishedAt, next.Suspended = PhaseRunning, "", nil, false
+	next.AwaitsConfirmation = false
 	return next, nil
 }
 
@@ -99,5 +102,6 @@ func Terminate(run Run, now metav1.Time) (Run, error) {
 	}
 	next.Leftover = append(next.Leftover, GivenUp(next.Steps)...)
 	next.Suspended, next.Phase, next.Message, next.FinishedAt = false, PhaseTerminated, "Terminated by a user.", &now
+	next.AwaitsConfirmation = false
 	return next, nil
 }

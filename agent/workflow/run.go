@@ -79,6 +79,8 @@ type Run struct {
 	Message string `json:"message,omitempty"`
 	// Suspended is set while a person holds the run. No step runs then.
 	Suspended bool `json:"suspended,omitempty"`
+	// AwaitsConfirmation is set while the agent holds a delete workflow that could destroy the data of another Component.
+	AwaitsConfirmation bool `json:"awaitsConfirmation,omitempty"`
 	// StartedAt is when the first pass was made.
 	StartedAt metav1.Time `json:"startedAt"`
 	// FinishedAt is when the run came to a final phase.

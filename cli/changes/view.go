@@ -129,7 +129,7 @@ func Next(of *v1alpha1.ChangeOrder) string {
 		return command("report %s", of.Name)
 	case of.Status.Phase == v1alpha1.PhaseAborted && of.Spec.Reverts == "":
 		return command("rollback %s", of.Name)
-	case of.Status.Phase != v1alpha1.PhaseWaiting || strings.Contains(Message(of), terminal.Program+" "):
+	case of.Status.Phase != v1alpha1.PhaseWaiting:
 		return ""
 	}
 	if len(of.Status.Held) == 0 {
@@ -137,6 +137,8 @@ func Next(of *v1alpha1.ChangeOrder) string {
 	}
 	held := of.Status.Held[0]
 	switch {
+	case held.Reason == condition.ReasonQueued, held.Reason == condition.ReasonWaiting && held.PackageRevision != "": // the message has the command
+		return ""
 	case held.Reason == condition.ReasonConflicts: // without a side, it lists the conflicts
 		return command("retry %s --space %s", of.Name, held.Space)
 	case held.Reason == condition.ReasonCheckFailed, held.PackageRevision != "" && gate.IsFailure(held.Reason):

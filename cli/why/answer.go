@@ -13,9 +13,9 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/internal/component/permission"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // Answer is what a Component waits for, and what to do.
@@ -77,8 +77,9 @@ func (s *subject) key() client.ObjectKey { return client.ObjectKeyFromObject(s.C
 
 // condition is that of a type, which is Unknown where nothing is said, or no more than that another one is not True.
 func (s *subject) condition(typ string) metav1.Condition {
+	skipped := s.Component.Status.SkippedConditions
 	for _, one := range s.Component.Status.Conditions {
-		if one.Type == typ && !condition.IsReferral(one.Message) {
+		if one.Type == typ && !slices.Contains(skipped, typ) && (len(skipped) > 0 || !legacy.IsReferral(one.Message)) {
 			return one
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/changes"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -88,7 +89,8 @@ func ExplainSpace(space *changev1alpha1.Space) HubAnswer {
 		answer.Because += "\n  Automatic orders: " + terminal.Clean(orders.Message) + "."
 	}
 	for _, object := range space.Status.Objects {
-		if !answer.Healthy && object.Kind == "Application" && strings.Contains(ready.Message, "Application "+object.Name+":") {
+		named := space.Status.UnhealthyApplication
+		if !answer.Healthy && object.Kind == "Application" && (object.Name == named || named == "" && legacy.NamesApplication(ready.Message, object.Name)) {
 			answer.Next = fmt.Sprintf("%s why application %s -n %s%s", terminal.Program, object.Name, cmp.Or(space.Spec.TargetNamespace, space.Namespace), terminal.Context)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -65,10 +66,10 @@ func (s *subject) deleting() *finding {
 	if ready := s.condition(condition.Ready); ready.Reason == condition.ReasonConfirmationRequired {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message,
 			next: fmt.Sprintf("%s to keep the data, or %s", s.wheel("workflow terminate"), s.wheel("workflow resume"))}
-	} else if strings.HasPrefix(ready.Message, "Its deletion waits") {
+	} else if s.deletionStage() == corev1alpha1.DeletionHandover {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message, next: "fix or remove that Component, if this lasts"}
 	}
-	if said := s.condition(condition.Workflow); strings.HasPrefix(said.Message, "In the delete workflow") && said.Status != metav1.ConditionTrue {
+	if said := s.condition(condition.Workflow); s.deletionStage() == corev1alpha1.DeletionWorkflow && said.Status != metav1.ConditionTrue {
 		if found := s.workflowStopped(); found != nil {
 			found.because = "is being deleted; it " + found.because
 			if said.Reason == condition.ReasonWorkflowFailed {
@@ -99,6 +100,18 @@ func (s *subject) deleting() *finding {
 		because: "is being deleted: " + detail(s.condition(condition.Ready).Message),
 		next:    "check again in a few seconds: " + s.wheel("why"),
 	}
+}
+
+func (s *subject) deletionStage() corev1alpha1.DeletionStage {
+	switch stage := s.Component.Status.DeletionStage; {
+	case stage != "":
+		return stage
+	case legacy.AwaitsHandover(s.condition(condition.Ready).Message):
+		return corev1alpha1.DeletionHandover
+	case legacy.IsDeleteWorkflow(s.condition(condition.Workflow).Message):
+		return corev1alpha1.DeletionWorkflow
+	}
+	return corev1alpha1.DeletionObjects
 }
 
 // stillThere is about what a Component that is being deleted waits for. What somebody else holds comes first.

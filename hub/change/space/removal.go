@@ -194,7 +194,10 @@ func describeRemoval(space *changev1alpha1.Space, there []released, protection a
 	set, message := setter(space), strings.Join(messages, ". ")
 	set(condition.Removing, metav1.ConditionTrue, reason, message)
 	if ready := meta.FindStatusCondition(space.Status.Conditions, condition.Ready); ready != nil && ready.Status == metav1.ConditionTrue {
-		own, _, _ := strings.Cut(ready.Message, "; ") // after an error, it is that of the last reconcile
+		own := noTargetMessage // after an error, the message of Ready is that of the last reconcile, which has the removal already
+		if healthy := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy); healthy != nil {
+			own = healthy.Message
+		}
 		set(condition.Ready, ready.Status, ready.Reason, own+"; "+message)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,6 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/kinds"
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/internal/platform/legacy"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -111,6 +111,8 @@ func (d *Deployment) follow(ctx context.Context, space *v1alpha1.Space, read fun
 func readRelease(space *v1alpha1.Space, revision *packagev1alpha1.PackageRevision) (rollouts.Outcome, string) {
 	released, ready := space.Status.Release, meta.FindStatusCondition(space.Status.Conditions, condition.Ready)
 	isOurs := released != nil && released.UID == revision.UID
+	pending, number := space.Status.PendingRevision, revision.Status.Revision
+	isPending := pending == number || pending == 0 && ready != nil && legacy.IsPendingRevision(ready.Message, number)
 	switch {
 	case space.DeletionTimestamp != nil:
 		return rollouts.Failed, "it is being deleted"
@@ -120,7 +122,7 @@ func readRelease(space *v1alpha1.Space, revision *packagev1alpha1.PackageRevisio
 		return rollouts.Healthy, ""
 	case released != nil && released.Revision > revision.Status.Revision:
 		return rollouts.Failed, fmt.Sprintf("revision %d was superseded by revision %d", revision.Status.Revision, released.Revision)
-	case !isOurs && !strings.HasPrefix(ready.Message, fmt.Sprintf("revision %d ", revision.Status.Revision)):
+	case !isOurs && !isPending:
 		return "", "" // the status is still about an earlier revision
 	case ready.Reason == condition.ReasonReleaseRefused:
 		return rollouts.Failed, ready.Message
