@@ -41,6 +41,8 @@ type Delivery struct {
 	ShareDefinitions bool
 	// Paced allows Deliver to return a *PostponedError.
 	Paced bool
+	// History makes the progress deadline of a reading count from the loss of health.
+	History History
 }
 
 // Features are what the hub's ManifestWork API offers beyond its oldest supported release.

@@ -69,6 +69,9 @@ type Reading struct {
 	Since time.Time
 	// Deadline is when an Unhealthy reading turns from Progressing into ProgressDeadlineExceeded; zero otherwise.
 	Deadline time.Time
+	// DetectsCrashes is set only if a revision that has been healthy is Unhealthy. It is true if the agent reports a crash loop as one long
+	// loss of health, so that a short one is harmless.
+	DetectsCrashes bool
 }
 
 // Source is everything that a reading rests on.
@@ -83,7 +86,7 @@ type Source struct {
 	Cluster *clusterv1.ManagedCluster
 	// Addon is Wheelwright's on that cluster, nil where it is not enabled.
 	Addon *addonv1alpha1.ManagedClusterAddOn
-	// Now and ProgressDeadline (from Applied at the work's generation) tell failing from progressing, unless a Component has a deadline of its own.
+	// Now and ProgressDeadline (from Applied at the work's generation, or the loss of health) tell failing from progressing, unless a Component has a deadline of its own.
 	Now              time.Time
 	ProgressDeadline time.Duration
 }
@@ -130,7 +133,7 @@ func readWork(wanted Delivery, source Source) Reading {
 	if seconds, isSet, _ := unstructured.NestedInt64(wanted.Content.object.Object, "spec", "progressDeadlineSeconds"); isSet {
 		source.ProgressDeadline = time.Duration(seconds) * time.Second // the Component's own
 	}
-	reading := readFeedback(work, manifest, source)
+	reading := readFeedback(work, manifest, wanted.History, source)
 	switch reading.Reason {
 	case ReasonNotProcessed, condition.ReasonProgressing, condition.ReasonProgressDeadlineExceeded:
 		reading.Message += "; for details, run " + healthObject.inquiry(work.Namespace)
@@ -222,7 +225,7 @@ func refusal(work *workv1.ManifestWork, whole *metav1.Condition) string {
 }
 
 // readFeedback reads the one boolean. It is looked up by the revision's own name.
-func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition, source Source) Reading {
+func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition, history History, source Source) Reading {
 	revision := Revision(work)
 	synced := meta.FindStatusCondition(manifest.Conditions, feedbackSynced)
 	if synced != nil && synced.Status == metav1.ConditionFalse {
@@ -234,6 +237,9 @@ func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition,
 		}
 		if value.Value.Type != workv1.Boolean || value.Value.Boolean == nil {
 			return unknown(ReasonFeedbackType, fmt.Sprintf("its health feedback is of type %s, not Boolean", value.Value.Type))
+		}
+		if !*value.Value.Boolean && history.Revision == revision {
+			return judgeGap(history, source)
 		}
 		return judge(*value.Value.Boolean, synced, manifest, source)
 	}

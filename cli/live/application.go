@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -91,8 +92,7 @@ func (n *Node) takeApplication(app *corev1alpha1.Application) {
 
 // healthByReason tells the hub's reasons that need a user from those that may only need time.
 func healthByReason(reason string) Health {
-	switch reason {
-	case condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, condition.ReasonDispatchFailed, condition.ReasonClaimed:
+	if class.Of(reason).NeedsAttention() {
 		return Failed
 	}
 	return InProgress

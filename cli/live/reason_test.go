@@ -3,9 +3,9 @@ package live
 import (
 	"testing"
 
-	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	"wheelwright.dev/wheelwright/internal/component/class/classtest"
 )
 
 func TestHealthOfEachReason(t *testing.T) {
-	reasontest.Check(t, "tree", func(reason string) string { return string(healthByReason(reason)) })
+	classtest.Check(t, "tree", func(reason string) string { return string(healthByReason(reason)) })
 }

@@ -17,6 +17,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/component/pairs"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -40,53 +41,35 @@ func List(ctx context.Context, hubClient client.Client, app *corev1alpha1.Applic
 	if err != nil {
 		return nil, fmt.Errorf("listing the works of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
-	unhealthy := map[[2]string]corev1alpha1.ComponentReading{}
-	for _, o := range app.Status.UnhealthyComponents {
-		unhealthy[[2]string{o.Component, o.Cluster}] = o
+	delivered := make([]*workv1.ManifestWork, len(works.Items))
+	for i := range works.Items {
+		delivered[i] = &works.Items[i]
 	}
 	var rows []Row
-	for i := range works.Items {
-		work := &works.Items[i]
-		row := Row{Component: componentOf(app, work), Cluster: work.Namespace, Revision: dispatch.Revision(work), Since: since(work)}
-		key := [2]string{row.Component, row.Cluster}
-		row.State, row.Reason = stateOf(app, unhealthy, key)
-		delete(unhealthy, key)
+	for _, pair := range pairs.Join(app, delivered) {
+		row := Row{Component: pair.Component, Cluster: pair.Cluster}
+		if row.State, row.Reason = stateOf(app, pair); pair.Work != nil {
+			row.Revision, row.Since = dispatch.Revision(pair.Work), since(pair.Work)
+		}
 		rows = append(rows, row)
 	}
-	for key, o := range unhealthy {
-		rows = append(rows, Row{Component: key[0], Cluster: key[1], State: o.State, Reason: o.Reason})
-	}
-	slices.SortFunc(rows, func(a, b Row) int {
-		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Cluster, b.Cluster))
-	})
 	return rows, nil
 }
 
-func stateOf(app *corev1alpha1.Application, unhealthy map[[2]string]corev1alpha1.ComponentReading, key [2]string) (state, reason string) {
+func stateOf(app *corev1alpha1.Application, pair pairs.Pair) (state, reason string) {
 	counts := app.Status.Counts
 	named := int(counts.Unhealthy+counts.Unknown+counts.Waiting) == len(app.Status.UnhealthyComponents)
-	reading, bad := unhealthy[key]
 	switch {
-	case app.Status.ObservedGeneration != app.Generation || app.Status.AcceptedGeneration != app.Generation:
+	case pair.Work != nil && (app.Status.ObservedGeneration != app.Generation || app.Status.AcceptedGeneration != app.Generation):
 		return string(dispatch.Unknown), "NotReadYet"
-	case bad:
-		return reading.State, reading.Reason
-	case slices.ContainsFunc(app.Status.Leaving, func(leaving corev1alpha1.LeavingCluster) bool { return leaving.Cluster == key[1] }):
+	case pair.Reading != nil:
+		return pair.Reading.State, pair.Reading.Reason
+	case slices.ContainsFunc(app.Status.Leaving, func(leaving corev1alpha1.LeavingCluster) bool { return leaving.Cluster == pair.Cluster }):
 		return string(dispatch.Unknown), "Leaving"
 	case !named:
 		return string(dispatch.Unknown), "NotNamed"
 	}
 	return string(dispatch.Healthy), ""
-}
-
-func componentOf(app *corev1alpha1.Application, work *workv1.ManifestWork) string {
-	_, name, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
-	for _, component := range app.Spec.Components {
-		if component.FullName == name {
-			return component.Name
-		}
-	}
-	return strings.TrimPrefix(name, app.Name+"-")
 }
 
 // since is when the spoke's last answer changed, as OCM records it.

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -142,15 +143,8 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 	case rolledOut.Status == metav1.ConditionTrue:
 		return Healthy, rolledOut.Message
 	}
-	switch rolledOut.Reason {
-	case condition.ReasonTooManyFailures, condition.ReasonProgressDeadlineExceeded, condition.ReasonRolledBack:
-		return Failed, rolledOut.Message
-	case condition.ReasonClusterValueMissing, condition.ReasonInvalidProperties, condition.ReasonTooLarge, condition.ReasonEvaluationExceeded,
-		condition.ReasonDefinitionInvalid: // only clusters are left that cannot get the revision
-		return Failed, rolledOut.Message
-	case condition.ReasonClustersOffline:
-		return Offline, rolledOut.Message
-	case condition.ReasonNoClusters:
+	switch of := class.Of(rolledOut.Reason); {
+	case rolledOut.Reason == condition.ReasonNoClusters:
 		message := rolledOut.Message
 		if placed := meta.FindStatusCondition(app.Status.Conditions, condition.Placed); placed != nil && placed.Status != metav1.ConditionTrue {
 			message = placed.Message
@@ -159,6 +153,10 @@ func read(app *corev1alpha1.Application) (Outcome, string) {
 			return "", message
 		}
 		return Failed, message
+	case of.NeedsAttention():
+		return Failed, rolledOut.Message
+	case of == class.Offline:
+		return Offline, rolledOut.Message
 	}
 	return "", rolledOut.Message
 }

@@ -13,6 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/why"
 	"wheelwright.dev/wheelwright/dashboard/state"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -56,7 +57,7 @@ func ofApplication(app *corev1alpha1.Application) Health {
 		return Progressing
 	case ready.Status == metav1.ConditionTrue:
 		return Good
-	case app.Status.AcceptedGeneration != app.Generation || rollout != nil && rollout.Failed > 0:
+	case app.Status.AcceptedGeneration != app.Generation || rollout != nil && rollout.Failed > 0 || class.Of(ready.Reason).NeedsAttention():
 		return Failed
 	case rollout != nil && rollout.Offline > 0 && rollout.Healthy+rollout.Offline == app.Status.Counts.Clusters:
 		return Offline
@@ -73,7 +74,7 @@ func NewApplication(s *state.State, app *corev1alpha1.Application, revisions []r
 		made.Rollout = newBar(Count{Good, int(rollout.Healthy)}, Count{Progressing, int(progressing)}, Count{Failed, int(rollout.Failed)},
 			Count{Waiting, int(rollout.Waiting)}, Count{Offline, int(rollout.Offline)})
 	}
-	found := pairs(s, app, worksOf(s, string(app.UID)))
+	found := pairsOf(s, app, worksOf(s, string(app.UID)))
 	for _, component := range app.Spec.Components {
 		one := Component{Name: component.Name, Type: component.Type}
 		for _, pair := range found {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -13,6 +12,8 @@ import (
 
 	"wheelwright.dev/wheelwright/dashboard/state"
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/component/class"
+	"wheelwright.dev/wheelwright/internal/component/pairs"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -78,19 +79,13 @@ type Pair struct {
 	Since              time.Time
 }
 
-// failing are reasons for which a component does not become healthy by itself.
-var failing = []string{
-	condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType,
-	condition.ReasonClaimed, condition.ReasonDispatchFailed,
-}
-
 func healthOf(reading corev1alpha1.ComponentReading) Health {
-	switch reason := reading.Reason; {
-	case reason == condition.ReasonWaitingForDependency, reason == condition.ReasonWaitingForRollout:
+	switch of := class.Of(reading.Reason); {
+	case of == class.Waiting:
 		return Waiting
-	case reason == dispatch.ReasonClusterGone, reason == dispatch.ReasonClusterUnavailable, reason == dispatch.ReasonAddonNotEnabled, reason == dispatch.ReasonAddonUnavailable:
+	case of == class.Offline:
 		return Offline
-	case slices.Contains(failing, reason):
+	case of.NeedsAttention():
 		return Failed
 	}
 	return Progressing
@@ -112,33 +107,21 @@ func newPair(s *state.State, work *workv1.ManifestWork) Pair {
 	return pair
 }
 
-// pairs joins what an Application says with its works. It names at most 50 that are not healthy; of the others, the works tell.
-func pairs(s *state.State, app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
-	named := make(map[[2]string]corev1alpha1.ComponentReading, len(app.Status.UnhealthyComponents))
-	for _, one := range app.Status.UnhealthyComponents {
-		named[[2]string{one.Component, one.Cluster}] = one
-	}
+// pairsOf returns the pairs of an Application. Its status lists at most 50 that are not healthy; the others are read from their works.
+func pairsOf(s *state.State, app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
 	var found []Pair
-	for _, work := range works {
-		_, object, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
-		pair := newPair(s, work)
-		pair.Component = strings.TrimPrefix(object, app.Name+"-")
-		key := [2]string{pair.Component, pair.Cluster}
-		if reading, isNamed := named[key]; isNamed {
-			pair.Health, pair.Reason, pair.Message = healthOf(reading), reading.Reason, cmp.Or(reading.Cause, reading.Message)
-			delete(named, key)
+	for _, joined := range pairs.Join(app, works) {
+		var pair Pair
+		if joined.Work != nil {
+			pair = newPair(s, joined.Work)
 		}
+		if reading := joined.Reading; reading != nil {
+			pair.Health, pair.Reason, pair.Message = healthOf(*reading), reading.Reason, cmp.Or(reading.Cause, reading.Message)
+			pair.Revision = cmp.Or(pair.Revision, reading.Revision)
+		}
+		pair.Owner, pair.Path, pair.Component, pair.Cluster = app.Namespace+"/"+app.Name, applicationPath(app), joined.Component, joined.Cluster
 		found = append(found, pair)
 	}
-	for key, reading := range named {
-		found = append(found, Pair{Component: key[0], Cluster: key[1], Health: healthOf(reading), Reason: reading.Reason, Message: cmp.Or(reading.Cause, reading.Message), Revision: reading.Revision})
-	}
-	for i := range found {
-		found[i].Owner, found[i].Path = app.Namespace+"/"+app.Name, applicationPath(app)
-	}
-	slices.SortFunc(found, func(a, b Pair) int {
-		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Cluster, b.Cluster))
-	})
 	return found
 }
 
@@ -151,7 +134,7 @@ func allPairs(s *state.State) []Pair {
 	}
 	var all []Pair
 	for _, app := range s.Applications.All() {
-		all = append(all, pairs(s, app, works[string(app.UID)])...)
+		all = append(all, pairsOf(s, app, works[string(app.UID)])...)
 	}
 	for _, vald := range s.Valds.All() {
 		for _, work := range works[string(vald.UID)] {

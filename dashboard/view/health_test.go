@@ -3,12 +3,12 @@ package view
 import (
 	"testing"
 
-	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	"wheelwright.dev/wheelwright/internal/component/class/classtest"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 func TestHealthOfEachReason(t *testing.T) {
-	reasontest.Check(t, "dashboard", func(reason string) string {
+	classtest.Check(t, "dashboard", func(reason string) string {
 		return string(healthOf(corev1alpha1.ComponentReading{Reason: reason}))
 	})
 }

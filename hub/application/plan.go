@@ -19,7 +19,8 @@ func (r *Reconciler) newPlan(app *corev1alpha1.Application, wanted accepted) rol
 	ordered, _ := rollout.Order(variants.Objects(variants.WithComponents(app, wanted.components), wanted.contents))
 	plan := rollout.Plan{
 		Owner: ownerOf(app), Revision: strconv.FormatInt(wanted.revision, 10), Objects: ordered, Paused: app.Spec.Paused,
-		Former: func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) },
+		LastStatus: lastStatus(&app.Status),
+		Former:     func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) },
 	}
 	if strategy := app.Spec.Placement.RolloutStrategy; strategy != nil {
 		plan.Strategy = *strategy

@@ -13,7 +13,7 @@ import (
 
 // countRollout counts clusters by their phases. A revision is stable once it is healthy on all clusters that are not offline or blocked.
 func countRollout(before *corev1alpha1.ApplicationRollout, found outcome) *corev1alpha1.ApplicationRollout {
-	next := &corev1alpha1.ApplicationRollout{Revision: found.revision}
+	next := &corev1alpha1.ApplicationRollout{Revision: found.revision, Recovering: int32(found.progress.Recovering)}
 	if before != nil {
 		next.StableRevision = before.StableRevision
 	}

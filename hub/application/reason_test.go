@@ -9,16 +9,16 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
-	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	"wheelwright.dev/wheelwright/internal/component/class/classtest"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 func TestStatusOfEachReason(t *testing.T) {
-	reasontest.Check(t, "severity", func(reason string) string {
+	classtest.Check(t, "severity", func(reason string) string {
 		return strconv.Itoa(severity(&rollout.Standing{Reading: dispatch.Reading{Reason: reason}}))
 	})
-	reasontest.Check(t, "ready", func(reason string) string {
+	classtest.Check(t, "ready", func(reason string) string {
 		status := corev1alpha1.ApplicationStatus{
 			Counts: corev1alpha1.ApplicationCounts{Desired: 1}, UnhealthyComponents: []corev1alpha1.ComponentReading{{Reason: reason}},
 		}
@@ -29,7 +29,7 @@ func TestStatusOfEachReason(t *testing.T) {
 		}
 		return string(ready.Status)
 	})
-	reasontest.Check(t, "stalled", func(reason string) string {
+	classtest.Check(t, "stalled", func(reason string) string {
 		conditions := []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: reason}}
 		setStalled(&conditions)
 		return strconv.FormatBool(meta.IsStatusConditionTrue(conditions, condition.Stalled))

@@ -1,11 +1,10 @@
 package application
 
 import (
-	"slices"
-
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"wheelwright.dev/wheelwright/internal/component/class"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -14,7 +13,7 @@ import (
 func setStalled(conditions *[]metav1.Condition) {
 	ready := meta.FindStatusCondition(*conditions, condition.Ready)
 	rejected := meta.IsStatusConditionFalse(*conditions, condition.Accepted) && ready.Reason != condition.ReasonDeleting
-	if !rejected && !slices.Contains([]string{condition.ReasonClaimed, condition.ReasonProgressDeadlineExceeded, condition.ReasonRolledBack}, ready.Reason) {
+	if !rejected && !class.Of(ready.Reason).Stalls() {
 		meta.RemoveStatusCondition(conditions, condition.Stalled)
 		return
 	}

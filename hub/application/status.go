@@ -10,6 +10,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -134,18 +135,17 @@ func severity(standing *rollout.Standing) int {
 	if standing.Blocked {
 		return 4
 	}
-	switch standing.Reading.Reason {
-	case condition.ReasonClaimed:
+	switch of := class.Of(standing.Reading.Reason); {
+	case of == class.Conflict:
 		return maxSeverity
-	case condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed, condition.ReasonDispatchFailed, dispatch.ReasonAddonNotEnabled,
-		dispatch.ReasonAgentOutdated:
+	case of.NeedsAttention():
 		return 4
-	case dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonUnavailable, dispatch.ReasonNotAvailable, dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType:
+	case of.IsUnknown():
 		return 3
-	case condition.ReasonWaitingForDependency:
-		return 1
-	case condition.ReasonWaitingForRollout:
+	case standing.Reading.Reason == condition.ReasonWaitingForRollout:
 		return 0
+	case of == class.Waiting:
+		return 1
 	}
 	return 2
 }
@@ -185,12 +185,10 @@ func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStat
 		message = fmt.Sprintf("%d of %d healthy, %d waiting for the rollout; %s on %s: %s",
 			counts.Healthy, counts.Desired, counts.Waiting, first.Component, first.Cluster, first.Message)
 	}
-	switch first.Reason {
-	case condition.ReasonClaimed, condition.ReasonDispatchFailed, condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed,
-		dispatch.ReasonAddonNotEnabled, dispatch.ReasonAgentOutdated:
+	switch of := class.Of(first.Reason); {
+	case of.NeedsAttention():
 		set(condition.Ready, metav1.ConditionFalse, first.Reason, message)
-	case dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonUnavailable, dispatch.ReasonNotAvailable, dispatch.ReasonFeedbackFailed,
-		dispatch.ReasonFeedbackType:
+	case of.IsUnknown():
 		set(condition.Ready, metav1.ConditionUnknown, first.Reason, message)
 	default:
 		set(condition.Ready, metav1.ConditionFalse, condition.ReasonProgressing, message)

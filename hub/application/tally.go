@@ -119,7 +119,7 @@ func (t *tally) unhealthy() []corev1alpha1.ComponentReading {
 				if s := &standings[i]; s.Reading.State != dispatch.Healthy && severity(s) == level {
 					listed = append(listed, corev1alpha1.ComponentReading{
 						Component: s.Object, Cluster: name, State: string(s.Reading.State),
-						Reason: s.Reading.Reason, Message: s.Reading.Message, Revision: s.Reading.Revision,
+						Reason: s.Reading.Reason, Message: s.Reading.Message, Revision: s.Reading.Revision, WasHealthy: s.WasHealthy,
 					})
 				}
 			}

@@ -55,7 +55,9 @@ func (p *pass) startSoaks(ctx context.Context, now time.Time) error {
 	var unverified []*clusterState
 	for _, c := range p.members {
 		if c.observed != Succeeded {
-			c.record.success = nil
+			if !c.member.Recovering {
+				c.record.success = nil
+			}
 			continue
 		}
 		if c.record.success == nil {

@@ -62,6 +62,7 @@ func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
 			standing.Reading = waiting(standing.Reading, condition.ReasonDispatchFailed, err.Error())
 		}
 		standing.Object, standing.Cluster = object.Name, c.Cluster
+		standing.WasHealthy = c.history.note(object.Content.WorkName(), standing.Reading) && c.has(object)
 		c.done[object.Name] = done{object, standing.Reading.State}
 		standings = append(standings, standing)
 	}
@@ -75,7 +76,9 @@ type done struct {
 }
 
 func (c *cluster) delivery(object Object) dispatch.Delivery {
-	return dispatch.Delivery{Cluster: c.Cluster, Owner: c.owner, Content: object.Content, Existing: c.held}
+	return dispatch.Delivery{
+		Cluster: c.Cluster, Owner: c.owner, Content: object.Content, Existing: c.held, History: c.history.of(object.Content.WorkName(), c.gapDeadline),
+	}
 }
 
 // deliverObject delivers an object unless its cluster has it already. It is written only when all that it depends on is healthy at its current

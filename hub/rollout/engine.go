@@ -19,6 +19,8 @@ type Engine struct {
 	outside owner.Memory[departures]
 	// memories are those of each owner's rollout.
 	memories owner.Memory[memory]
+	// histories say which works of each owner have been healthy.
+	histories owner.Memory[history]
 }
 
 // Options of New.
@@ -67,6 +69,9 @@ type Target struct {
 	failed bool
 	// waitsFor is the revision that the cluster waits for, where it has joined.
 	waitsFor string
+	// history is that of the cluster, and gapDeadline is the strategy's progressDeadline.
+	history     clusterHistory
+	gapDeadline time.Duration
 }
 
 // Standing is how one object stands on one cluster.
@@ -79,6 +84,8 @@ type Standing struct {
 	Written bool
 	// Blocked: the reading has the reason and message of Member.Blocked.
 	Blocked bool
+	// WasHealthy: the object is not healthy now, but has been at this revision.
+	WasHealthy bool
 	// retryAt is set if re-signing the object was postponed.
 	retryAt time.Time
 }

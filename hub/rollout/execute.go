@@ -18,10 +18,11 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 	for i, c := range clusters {
 		targets[i] = Target{Cluster: c.name, Objects: c.desired.objects, Revision: p.plan.Revision, variant: c.member.Variant, failed: c.record.failed}
 	}
-	standings, err := p.deliverAll(ctx, p.plan.Owner, targets, p.works)
+	standings, err := p.deliverWithHistory(ctx, targets)
 	now := p.options.Now()
 	for i, c := range clusters {
 		copy(c.standings, standings[i])
+		c.record.pauseSoak(now)
 		phase, deadline := assess(&p.plan, p.observe(c), c.standings, now)
 		if len(c.standings) == 0 && !c.available { // no reading says so
 			phase = Offline
@@ -30,12 +31,20 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 			extend(c.standings, deadline)
 		}
 		p.setPhase(c, phase)
+		p.noteGap(c, phase)
 		p.progress.Wanted[c.name], c.deadline, c.due = c.desired.names, deadline, Earlier(deadline, nextDue(c.standings))
 		if c.record.started = phase != Offline; c.record.started {
 			c.record.failed, c.record.superseded = phase == Failed, false
 		}
 	}
 	return err
+}
+
+func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]Standing, error) {
+	for i := range targets {
+		targets[i].history, targets[i].gapDeadline = p.history.on(targets[i].Cluster), p.gapDeadline
+	}
+	return p.deliverAll(ctx, p.plan.Owner, targets, p.works)
 }
 
 // resign executes actionResign and actionDeliverStable, and then actionWait, which reports their results.
@@ -61,7 +70,7 @@ func (p *pass) resign(ctx context.Context) error {
 			clusters, targets = append(clusters, c), append(targets, target)
 		}
 	}
-	standings, err := p.deliverAll(ctx, p.plan.Owner, targets, p.works)
+	standings, err := p.deliverWithHistory(ctx, targets)
 	kept := make(map[*clusterState]map[[2]string]Standing, len(clusters))
 	if protected && p.progress.Unprotected == nil {
 		p.progress.Unprotected = sets.New[string]()

@@ -33,8 +33,9 @@ type record struct {
 	superseded bool
 	// failed: the cluster had failed when it was last available.
 	failed bool
-	// success is nil unless the cluster was healthy when the strategy was last evaluated.
+	// success is nil unless the cluster was healthy or recovering when the strategy was last evaluated.
 	success *success
+	gaps    gaps
 }
 
 // memoryOf returns the memory of a plan's revision.
@@ -73,7 +74,7 @@ func (m *memory) forgetOthers(selected map[string]*clusterState) {
 		switch {
 		case selected[name] != nil:
 		case one.failed:
-			one.started, one.success = false, nil
+			one.started, one.success, one.gaps = false, nil, gaps{}
 		default:
 			delete(m.records, name)
 		}
@@ -117,11 +118,12 @@ func (p *pass) readExisting(ctx context.Context, c *clusterState) ([]Standing, e
 		if !known {
 			return nil, nil
 		}
-		reading, err := p.dispatcher.Read(ctx, dispatch.Delivery{Cluster: c.name, Owner: p.plan.Owner, Content: has.of})
+		history := p.history.on(c.name)
+		reading, err := p.dispatcher.Read(ctx, dispatch.Delivery{Cluster: c.name, Owner: p.plan.Owner, Content: has.of, History: history.of(work.Name, p.gapDeadline)})
 		if err != nil {
 			return nil, err
 		}
-		standings = append(standings, Standing{Object: has.by.Name, Cluster: c.name, Reading: reading})
+		standings = append(standings, Standing{Object: has.by.Name, Cluster: c.name, Reading: reading, WasHealthy: history.note(work.Name, reading)})
 	}
 	return standings, nil
 }

@@ -23,6 +23,8 @@ type Plan struct {
 	// Paused: no cluster gets anything new.
 	Paused bool
 	Fleet  Fleet
+	// LastStatus is used by the first Roll after a restart.
+	LastStatus LastStatus
 	// Former returns the content of earlier revisions. It is called at most once, and only if a cluster keeps such content. If it is nil,
 	// that content is not re-signed.
 	Former func(ctx context.Context) (Former, error)
@@ -79,7 +81,9 @@ type Progress struct {
 	Standings []Standing
 	// Stopped: more clusters have failed than the strategy allows.
 	Stopped bool
-	// Next is when the strategy's next progressDeadline or minSuccessTime ends, or zero.
+	// Recovering counts the members that are.
+	Recovering int
+	// Next is when the strategy's next progressDeadline after a delivery, or its next minSuccessTime, ends. It can be zero.
 	Next time.Time
 	// Due is when the progress can change without an event, or zero. It is no later than Next.
 	Due time.Time

@@ -5,11 +5,11 @@ import (
 	"time"
 
 	"wheelwright.dev/wheelwright/dispatch"
-	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	"wheelwright.dev/wheelwright/internal/component/class/classtest"
 )
 
 func TestPhaseOfEachReason(t *testing.T) {
-	reasontest.Check(t, "rollout", func(reason string) string {
+	classtest.Check(t, "rollout", func(reason string) string {
 		phase, _ := assess(&Plan{}, observation{member: &Member{}}, []Standing{{Reading: dispatch.Reading{Reason: reason}}}, time.Unix(1000, 0))
 		return string(phase)
 	})

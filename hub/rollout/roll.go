@@ -17,8 +17,11 @@ type rollout struct {
 	// plan has no Members or Fleet: clusterState keeps what is needed of them.
 	plan     Plan
 	memory   *memory
+	history  *history
 	schedule schedule
 	progress Progress
+	// gapDeadline is the strategy's progressDeadline, or 0.
+	gapDeadline time.Duration
 	// members are in the order of progress.Members.
 	members []*clusterState
 	byName  map[string]*clusterState
@@ -78,6 +81,8 @@ type pass struct {
 func (e *Engine) Roll(ctx context.Context, plan Plan, works Works) (Progress, error) {
 	p := e.newPass(plan, works, e.memoryOf(&plan))
 	p.memory.forgetOthers(p.byName)
+	p.history.prune(works)
+	p.history.restore(&p.plan, p.members, works)
 	err := p.recall(ctx)
 	if err != nil {
 		p.plan.Paused = true // it is unknown which clusters have failed
@@ -105,6 +110,7 @@ func (e *Engine) Keep(ctx context.Context, owner dispatch.Owner, works Works, fo
 func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
 	r := &rollout{Engine: e, plan: plan, memory: known, schedule: newSchedule(plan.Strategy, plan.Members), byName: make(map[string]*clusterState, len(plan.Members))}
 	r.plan.Members, r.plan.Fleet = nil, Fleet{}
+	r.history, r.gapDeadline = e.histories.Of(plan.Owner.UID), progressDeadline(plan.Strategy)
 	r.progress = Progress{Members: slices.Clone(plan.Members), Wanted: make(map[string]map[string]string, len(plan.Members)), rollout: r}
 	newCluster := func(name string) *clusterState {
 		cluster := plan.Fleet.Clusters[name]
@@ -113,6 +119,7 @@ func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
 	objects, shared := 0, desiredCache{}
 	for i := range r.progress.Members {
 		member := &r.progress.Members[i]
+		member.Interrupted, member.Recovering = false, false
 		c := newCluster(member.Cluster)
 		c.member, c.index, c.record, c.desired = member, i, known.recordOf(member), shared.of(member, plan.Objects)
 		r.members, r.byName[c.name] = append(r.members, c), c
@@ -199,7 +206,8 @@ func (p *pass) setState(c *clusterState, next state) {
 		p.setPhase(c, Offline)
 	}
 	if c.actions.has(actionWait) {
-		c.record.started = false
+		c.record.started, c.record.gaps = false, gaps{}
+		p.setGap(c, false, false)
 	}
 	p.rescan = p.rescan || !c.due.IsZero() && c.due.Equal(p.due) || !c.deadline.IsZero() && c.deadline.Equal(p.deadline)
 	c.deadline, c.due = time.Time{}, time.Time{}

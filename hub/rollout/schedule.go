@@ -115,13 +115,16 @@ func (s schedule) decide(members []Member, now time.Time) decision {
 
 // decide fills the free slots of the wave. It is done when no member is waiting or in progress.
 func (w wave) decide(members []Member, soak time.Duration, now time.Time) (decided decision, done bool) {
-	busy, failed, waiting := 0, 0, 0
+	busy, failed, interrupted, waiting := 0, 0, 0, 0
 	for _, i := range w.members {
 		switch member := &members[i]; member.Phase {
 		case Waiting:
 			waiting++
 		case Progressing:
 			busy++
+			if member.Interrupted {
+				interrupted++
+			}
 		case Failed:
 			failed++
 		case Succeeded:
@@ -134,7 +137,8 @@ func (w wave) decide(members []Member, soak time.Duration, now time.Time) (decid
 			}
 		}
 	}
-	if decided.stopped = failed > w.maxFailures; decided.stopped {
+	// A gap may turn out to be a failure, so no cluster starts if that would stop the rollout.
+	if decided.stopped = failed > w.maxFailures; failed+interrupted > w.maxFailures {
 		return decided, false
 	}
 	for n, free := 0, min(waiting, w.maxConcurrency-busy); len(decided.next) < free; n++ {

@@ -8,6 +8,7 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -149,29 +150,47 @@ func (d desired) hasObsolete(works []dispatch.Work) bool {
 	return slices.ContainsFunc(works, func(work dispatch.Work) bool { return d.contents[work.Name] == nil })
 }
 
-// assess returns the phase of a started cluster, and when it exceeds the strategy's progressDeadline if it is still progressing.
+// assess returns the phase of a started cluster, and when it exceeds the strategy's progressDeadline if it is still progressing. Objects that
+// have been healthy have their deadlines in their readings instead.
 func assess(plan *Plan, o observation, standings []Standing, now time.Time) (Phase, time.Time) {
 	healthy, failed, late, written := !o.desired.hasObsolete(o.works), false, false, time.Time{}
+	// interrupted: an object has lost its health. unproven: one has never had it, and does not just wait for another.
+	interrupted, unproven := false, false
 	for _, standing := range standings {
-		if standing.Written || standing.Reading.Reason == dispatch.ReasonStaleCache {
+		reason, of := standing.Reading.Reason, class.Of(standing.Reading.Reason)
+		if standing.Written || reason == dispatch.ReasonStaleCache {
 			written = now // the annotations of its works are older
 		}
-		healthy = healthy && standing.Reading.Reason == condition.ReasonHealthy
-		switch standing.Reading.Reason {
-		case dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled, dispatch.ReasonAddonUnavailable,
-			dispatch.ReasonAgentOutdated:
+		healthy, interrupted = healthy && of == class.Healthy, interrupted || standing.WasHealthy
+		unproven = unproven || of != class.Healthy && of != class.Waiting && !standing.WasHealthy
+		switch {
+		case of.SkipsCluster():
 			return Offline, time.Time{}
-		case condition.ReasonApplyFailed, dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType, condition.ReasonClaimed:
-			failed = true
-		case condition.ReasonProgressDeadlineExceeded:
+		case reason == condition.ReasonProgressDeadlineExceeded && !standing.WasHealthy:
 			late, failed = true, failed || standing.Written // if written again, it has failed before
-		case dispatch.ReasonStaleCache:
+		case of.FailsCluster():
+			failed = true
+		case reason == dispatch.ReasonStaleCache:
 			failed = failed || o.record.failed
 		}
 	}
-	if healthy {
+	switch {
+	case healthy:
 		return Succeeded, time.Time{}
+	case failed:
+		return Failed, time.Time{}
+	case interrupted && !unproven:
+		return Progressing, time.Time{}
+	case !unproven && o.record.gaps.last.After(written): // dependents and removals could not proceed during the gap
+		written = o.record.gaps.last
 	}
+	return assessDelivery(plan, o, written, late, now)
+}
+
+// assessDelivery applies the deadline that counts from the last write to a cluster, or from written if that is later. Late is true if an
+// object has exceeded the hub's own deadline.
+func assessDelivery(plan *Plan, o observation, written time.Time, late bool, now time.Time) (Phase, time.Time) {
+	failed := false
 	for _, work := range o.works {
 		if isWrittenFor(work, plan.Revision, o.member.Variant) {
 			failed = failed || work.Annotations[writtenAnnotation] == hasFailed

@@ -39,6 +39,9 @@ type Member struct {
 	Phase Phase
 	// Since is when it succeeded.
 	Since time.Time
+	// Interrupted: it is Progressing, and an object has lost its health. Recovering: nothing else is wrong, and the gap pauses soaks
+	// instead of restarting them.
+	Interrupted, Recovering bool
 	// Objects replace those of the plan unless they are nil. An empty list removes everything from the cluster.
 	Objects []Object
 	// Variant identifies the inputs of Objects other than the revision, such as values from the cluster's labels. A cluster gets another

@@ -159,6 +159,7 @@ func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet
 		}
 		e.outside.Forget(owner.UID)
 		e.memories.Forget(owner.UID)
+		e.histories.Forget(owner.UID)
 		e.attention.forget(types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
 	}
 	return left, errors.Join(e.prepareHandover(ctx, works, nil), e.withdraw(ctx, next))

@@ -56,7 +56,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	failure = errors.Join(failure, r.resign(ctx, vor))
 	status := withWarnings(NextStatus(vor.Status, found.Findings), *found)
-	status.KnownClusters = found.known
+	status.KnownClusters, status.UnhealthyClusters = found.known, found.unhealthy
 	after, err := r.writeStatus(ctx, vor, status)
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
@@ -71,6 +71,8 @@ type findings struct {
 	warnings []string
 	// known is the next status.knownClusters.
 	known []string
+	// unhealthy is the next status.unhealthyClusters.
+	unhealthy []valdv1.UnhealthyCluster
 	// deadline is when the first release that is on its way counts as failed.
 	deadline time.Time
 }
@@ -80,7 +82,8 @@ type findings struct {
 func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRelease) (*findings, error) {
 	found := &findings{Findings: Findings{
 		Generation: vor.Generation, Time: metav1.NewTime(r.now()), Clusters: CheckClusters(vor), Counts: vor.Status.Clusters,
-	}, known: vor.Status.KnownClusters}
+	}, known: vor.Status.KnownClusters, unhealthy: vor.Status.UnhealthyClusters}
+	found.Counts.Recovering = 0
 	// 1. As long as not every cluster has its name, nothing is delivered and nothing taken away.
 	if found.Clusters.Status != metav1.ConditionTrue {
 		r.engine.RestartSettling(vor.UID)
@@ -114,6 +117,7 @@ func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRele
 	// 4. Deliver, and read back.
 	outcomes, progress, failure := r.roll(ctx, wanted, works)
 	found.sumUp(wanted.built, outcomes)
+	found.Counts.Recovering, found.unhealthy = int64(progress.Recovering), unhealthyClusters(progress)
 	found.due(progress.Next)
 	r.warnOfFewerAgents(vor, outcomes)
 	// 5. Take away what is wanted no longer.

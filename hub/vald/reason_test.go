@@ -5,11 +5,11 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
-	"wheelwright.dev/wheelwright/internal/component/reason/reasontest"
+	"wheelwright.dev/wheelwright/internal/component/class/classtest"
 )
 
 func TestResultOfEachReason(t *testing.T) {
-	reasontest.Check(t, "vald", func(reason string) string {
+	classtest.Check(t, "vald", func(reason string) string {
 		return resultOf(rollout.Standing{Reading: dispatch.Reading{Reason: reason}}, "search").Reason
 	})
 }

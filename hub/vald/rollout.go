@@ -15,8 +15,8 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
-	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 const (
@@ -52,7 +52,7 @@ type outcome struct {
 func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]outcome, rollout.Progress, error) {
 	found, made := p.prepareAll()
 	wanted := rollout.Plan{Owner: ownerOf(p.vor), Revision: strconv.FormatInt(p.vor.Generation, 10), Strategy: p.strategy, Fleet: p.fleet,
-		Paused: p.isPaused()}
+		Paused: p.isPaused(), LastStatus: lastStatus(&p.vor.Status)}
 	indexes := map[string]int{}
 	for i, one := range made {
 		if one.Content != nil {
@@ -159,18 +159,17 @@ func standing(result Result) outcome { return outcome{Standing: Standing{Result:
 // resultOf is what a reading means for a phase.
 func resultOf(standing rollout.Standing, namespace string) Result {
 	reading := standing.Reading
-	switch reading.Reason {
-	case condition.ReasonHealthy:
+	switch of := class.Of(reading.Reason); {
+	case of == class.Healthy:
 		return Succeeded("")
-	case condition.ReasonClaimed:
+	case of == class.Conflict:
 		return Failed(fmt.Errorf("namespace %s there already has the Vald of %s, and can have only one: delete one of the two, or move it to another namespace",
 			namespace, standing.ClaimedBy))
-	case condition.ReasonDispatchFailed, condition.ReasonProgressDeadlineExceeded, condition.ReasonApplyFailed,
-		dispatch.ReasonFeedbackFailed, dispatch.ReasonFeedbackType:
-		return Failed(errors.New(reading.Message))
-	case dispatch.ReasonClusterGone, dispatch.ReasonClusterUnavailable, dispatch.ReasonAddonNotEnabled, dispatch.ReasonAddonUnavailable:
+	case of.SkipsCluster():
 		return Pending(reading.Message)
-	case dispatch.ReasonNotProcessed:
+	case of.NeedsAttention():
+		return Failed(errors.New(reading.Message))
+	case reading.Reason == dispatch.ReasonNotProcessed:
 		return Progressing(fmt.Sprintf("no feedback yet: check that a Vald operator on the cluster watches namespace %s", namespace))
 	}
 	return Progressing(reading.Message)

@@ -121,9 +121,10 @@ func (l *look) schedule(one *member, soak time.Duration, check changev1alpha1.Ch
 	}
 	query, err := placeholder.Expand(check.Query, one.Space, interval)
 	current := stored
-	if stored.Since.Unix() != one.since.Unix() || stored.Query != query {
+	start, _ := one.soak()
+	if stored.Since.Unix() != start.Unix() || stored.Query != query {
 		current = changev1alpha1.Measurement{
-			Check: check.Name, Space: one.Name, Revision: one.has.Status.Revision, Since: metav1.NewTime(one.since), Query: query,
+			Check: check.Name, Space: one.Name, Revision: one.has.Status.Revision, Since: metav1.NewTime(start), Query: query,
 			Result: changev1alpha1.CheckRunning, Required: int32((soak + interval - 1) / interval), Failed: stored.Failed,
 		}
 	}
@@ -136,7 +137,7 @@ func (l *look) schedule(one *member, soak time.Duration, check changev1alpha1.Ch
 	default:
 		l.made.Probes = append(l.made.Probes, Probe{
 			Space: one.Name, Check: check.Name, Server: check.Server, Query: query, Min: orInfinity(check.Min, -1), Max: orInfinity(check.Max, 1),
-			revision: current.Revision, since: one.since.Unix(), retries: int32(retries(l.Order)), number: current.Passed + current.Failed + current.Inconclusive, limit: check.FailureLimit,
+			revision: current.Revision, since: start.Unix(), retries: int32(retries(l.Order)), number: current.Passed + current.Failed + current.Inconclusive, limit: check.FailureLimit,
 		})
 	}
 	l.made.Measurements = append(l.made.Measurements, current)

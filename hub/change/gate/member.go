@@ -24,7 +24,7 @@ type member struct {
 	taken, ahead bool
 	released     bool
 	health       dispatch.State
-	// since is when it became healthy.
+	// since is when it last became healthy.
 	since time.Time
 	// failed: it is not healthy with the change and will not be by itself, or it cannot take the change.
 	failed bool
@@ -133,6 +133,14 @@ func (m *member) readHealth(f Facts, offline changev1alpha1.OfflinePolicy) {
 	case said.Reason == condition.ReasonClustersOffline && offline == changev1alpha1.OfflineOwe && counts.Healthy > 0 && counts.Healthy+counts.Offline == counts.Desired:
 		m.health = dispatch.Healthy
 	}
+}
+
+// soak returns when the soak of a healthy member began, and how much of the time since then does not count.
+func (m *member) soak() (start time.Time, paused time.Duration) {
+	if gaps := m.Status.HealthGaps; gaps != nil && m.Spec.Target != nil {
+		return gaps.HealthySince.Time, time.Duration(gaps.Seconds) * time.Second
+	}
+	return m.since, 0
 }
 
 // settled: nothing more is to come of the Space by itself.

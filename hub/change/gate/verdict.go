@@ -117,8 +117,8 @@ func (l *look) soaked(of *stage, gate changev1alpha1.WorkflowStage, then string)
 	}
 	var end time.Time
 	for _, one := range of.members {
-		if gate.Soak != nil && !one.failed && one.since.Add(gate.Soak.Duration).After(end) {
-			end = one.since.Add(gate.Soak.Duration)
+		if start, paused := one.soak(); gate.Soak != nil && !one.failed && start.Add(paused+gate.Soak.Duration).After(end) {
+			end = start.Add(paused + gate.Soak.Duration)
 		}
 	}
 	if !l.Now.Before(end) || checked.reason != "" {

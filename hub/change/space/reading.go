@@ -1,6 +1,7 @@
 package space
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,10 +9,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -29,6 +31,8 @@ type released struct {
 	// synced: it is on all clusters.
 	synced   bool
 	clusters changev1alpha1.ClusterCounts
+	// recovering counts the progressing clusters whose loss of health pauses soaks.
+	recovering int32
 }
 
 // owned are all objects that carry the mark of a Space, also those from before its target namespace changed.
@@ -90,7 +94,7 @@ func readApplication(app *corev1alpha1.Application) released {
 	read.clusters.Desired = counts.Clusters
 	if rollout := app.Status.Rollout; rollout != nil && isAccepted { // otherwise, these tell of what was there before
 		read.clusters.Healthy, read.clusters.Failed, read.clusters.Waiting, read.clusters.Offline = rollout.Healthy, rollout.Failed, rollout.Waiting, rollout.Offline
-		read.clusters.Progressing = max(rollout.Updated-rollout.Healthy-rollout.Failed, 0)
+		read.clusters.Progressing, read.recovering = max(rollout.Updated-rollout.Healthy-rollout.Failed, 0), rollout.Recovering
 		read.synced = rollout.Waiting == 0 && rollout.Offline == 0 && counts.Healthy+counts.Unhealthy == counts.Desired && counts.Desired > 0
 	}
 	return read
@@ -98,25 +102,32 @@ func readApplication(app *corev1alpha1.Application) released {
 
 func readVald(vald *valdv1.ValdOperatorRelease) released {
 	read := released{Object: vald, kind: "ValdOperatorRelease", current: vald.Status.ObservedGeneration == vald.Generation}
-	if completed := meta.FindStatusCondition(vald.Status.Conditions, condition.Completed); completed != nil {
-		read.ready = *completed
-	} else if phase := meta.FindStatusCondition(vald.Status.Conditions, vald.Status.Phase); phase != nil {
-		read.ready = *phase
-		read.ready.Status = metav1.ConditionFalse
+	// Once it exists, Completed only refers to the phase that is in progress or has failed.
+	if phase := meta.FindStatusCondition(vald.Status.Conditions, cmp.Or(vald.Status.Phase, condition.Completed)); phase != nil {
+		if read.ready = *phase; phase.Type != condition.Completed {
+			read.ready.Status = metav1.ConditionFalse
+		}
+	}
+	if unhealthy := vald.Status.UnhealthyClusters; read.ready.Reason == condition.ReasonFailed && hasOnlyBlocked(unhealthy) {
+		read.ready.Reason = condition.ReasonDispatchFailed // Vald's phases have one reason for all failures
 	}
 	counts := vald.Status.Clusters
 	read.clusters.Desired, read.clusters.Healthy, read.clusters.Progressing = int32(counts.Desired), int32(counts.Ready), int32(counts.Desired-counts.Ready)
-	read.synced = read.ready.Status == metav1.ConditionTrue
+	read.synced, read.recovering = read.ready.Status == metav1.ConditionTrue, int32(counts.Recovering)
 	return read
 }
 
-// failing are the reasons of an Application that is not healthy, and will not be by itself.
-var failing = map[string]bool{
-	condition.ReasonProgressDeadlineExceeded: true, condition.ReasonApplyFailed: true, condition.ReasonClaimed: true, condition.ReasonTooManyFailures: true,
-	condition.ReasonDefinitionNotFound: true, condition.ReasonDefinitionInvalid: true, condition.ReasonInvalidProperties: true, condition.ReasonFailed: true,
-	condition.ReasonNoClusters: true, condition.ReasonUnknownCluster: true, condition.ReasonClusterNotBound: true, condition.ReasonTooLarge: true,
-	dispatch.ReasonAddonNotEnabled: true, condition.ReasonEvaluationExceeded: true, dispatch.ReasonAgentOutdated: true,
-	condition.ReasonRolledBack: true,
+// hasOnlyBlocked reports whether a cluster cannot be written to, and none has failed.
+func hasOnlyBlocked(clusters []valdv1.UnhealthyCluster) bool {
+	blocked := false
+	for _, cluster := range clusters {
+		of := class.Of(cluster.Reason)
+		if of.FailsCluster() {
+			return false
+		}
+		blocked = blocked || of == class.Blocked
+	}
+	return blocked
 }
 
 // sum makes one reading of all objects: the worst counts, and of clusters the least that all objects have.
@@ -155,12 +166,24 @@ func judge(object released) metav1.Condition {
 		return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: name + " was changed, and is being processed"}
 	case object.ready.Status == metav1.ConditionTrue:
 		return metav1.Condition{Status: metav1.ConditionTrue, Reason: condition.ReasonHealthy}
-	case failing[object.ready.Reason] || counts.Failed > 0:
+	case class.Of(object.ready.Reason).FailsRelease() || counts.Failed > 0:
 		return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonUnhealthy, Message: name + ": " + object.ready.Message}
 	case counts.Offline > 0 && counts.Healthy+counts.Offline == counts.Desired:
 		return metav1.Condition{Status: metav1.ConditionUnknown, Reason: condition.ReasonClustersOffline, Message: name + ": " + object.ready.Message}
 	}
 	return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: name + ": " + object.ready.Message}
+}
+
+// unhealthyApplication names the object that sum quotes, if that is an Application with a status of its own.
+func unhealthyApplication(objects []released) string {
+	if len(objects) == 0 {
+		return ""
+	}
+	worst := slices.MaxFunc(objects, func(a, b released) int { return severity(judge(a)) - severity(judge(b)) })
+	if worst.kind != "Application" || !worst.current || worst.ready.Status == "" || worst.ready.Status == metav1.ConditionTrue {
+		return ""
+	}
+	return worst.GetName()
 }
 
 func judgeRemaining(object released) metav1.Condition {
@@ -196,26 +219,29 @@ func setter(space *changev1alpha1.Space) func(typ string, status metav1.Conditio
 func describe(space *changev1alpha1.Space, objects, remaining []released, newest *packagev1alpha1.PackageRevision, reason, kept string) {
 	set := setter(space)
 	clusters, synced, healthy := sum(objects)
+	unhealthy := unhealthyApplication(objects)
 	if len(remaining) > 0 && healthy.Status != metav1.ConditionFalse {
-		healthy = judgeRemaining(remaining[0])
+		healthy, unhealthy = judgeRemaining(remaining[0]), ""
 	}
-	space.Status.Clusters = clusters
+	space.Status.Clusters, space.Status.PendingRevision, space.Status.UnhealthyApplication = clusters, 0, ""
 	release := space.Status.Release
+	if newest != nil && (release == nil || release.UID != newest.UID) {
+		space.Status.PendingRevision = newest.Status.Revision
+	}
 	if release == nil {
 		set(condition.Ready, metav1.ConditionFalse, reason, fmt.Sprintf("revision %d is not released: %s", newest.Status.Revision, kept))
 		return
 	}
-	before := meta.FindStatusCondition(space.Status.Conditions, condition.Succeeded)
 	how := fmt.Sprintf("revision %d", release.Revision)
 	if synced {
 		set(condition.Synced, metav1.ConditionTrue, condition.ReasonApplied, how+" is on all clusters")
 	} else {
 		set(condition.Synced, metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf("%s is on %d of %s", how, clusters.Healthy+clusters.Failed, condition.Count(int(clusters.Desired), "cluster")))
 	}
-	set(condition.Healthy, healthy.Status, healthy.Reason, healthy.Message)
+	setHealthy(space, healthy, healthy.Reason == condition.ReasonProgressing && len(remaining) == 0 && isRecovering(objects))
 	if healthy.Status == metav1.ConditionTrue {
 		set(condition.Succeeded, metav1.ConditionTrue, condition.ReasonSucceeded, how+" was healthy on all clusters")
-	} else if before == nil || before.Message != how+" was healthy on all clusters" {
+	} else if !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Succeeded) { // note removes it for each new revision
 		set(condition.Succeeded, metav1.ConditionFalse, condition.ReasonProgressing, how+" has not been healthy on all clusters yet")
 	}
 	switch {
@@ -230,12 +256,24 @@ func describe(space *changev1alpha1.Space, objects, remaining []released, newest
 		set(condition.Ready, metav1.ConditionFalse, reason, kept)
 	default:
 		set(condition.Ready, healthy.Status, healthy.Reason, healthy.Message)
+		space.Status.UnhealthyApplication = unhealthy
 	}
 }
+
+// setHealthy sets the condition Healthy of a Space that has a release, and accounts for gaps in it.
+func setHealthy(space *changev1alpha1.Space, healthy metav1.Condition, recovering bool) {
+	status := &space.Status
+	before := ptr.Deref(meta.FindStatusCondition(status.Conditions, condition.Healthy), metav1.Condition{})
+	setter(space)(condition.Healthy, healthy.Status, healthy.Reason, healthy.Message)
+	status.HealthGaps = nextGaps(status.HealthGaps, before, *meta.FindStatusCondition(status.Conditions, condition.Healthy), recovering, status.Release.Time)
+}
+
+const noTargetMessage = "the Space has no target, so its package is not delivered"
 
 // describeUnreleased is for a Space that delivers nothing.
 func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
 	space.Status.Release, space.Status.Objects, space.Status.Clusters = nil, nil, changev1alpha1.ClusterCounts{}
+	space.Status.HealthGaps, space.Status.PendingRevision, space.Status.UnhealthyApplication = nil, 0, ""
 	for _, typ := range []string{condition.Synced, condition.Succeeded, condition.Healthy} {
 		meta.RemoveStatusCondition(&space.Status.Conditions, typ)
 	}
@@ -249,5 +287,5 @@ func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
 		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, fmt.Sprintf("package %s of repository %s has no published revision: %s", of.Name, of.Repository, hint))
 		return
 	}
-	set(condition.Ready, metav1.ConditionTrue, condition.ReasonNoTarget, "the Space has no target, so its package is not delivered")
+	set(condition.Ready, metav1.ConditionTrue, condition.ReasonNoTarget, noTargetMessage)
 }

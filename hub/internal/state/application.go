@@ -6,6 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
+	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -46,9 +47,9 @@ func applicationState(app *corev1alpha1.Application, rollout corev1alpha1.Applic
 		return from(Blocked, ready)
 	case app.Status.Rollback != nil:
 		return State{Name: RolledBack, Reason: condition.ReasonRolledBack, Message: rolledOut.Message}
-	case rolledOut.Reason == condition.ReasonTooManyFailures, rolledOut.Reason == condition.ReasonProgressDeadlineExceeded:
+	case class.Of(rolledOut.Reason) == class.Failed:
 		return from(failed, rolledOut)
-	case ready.Reason == condition.ReasonProgressDeadlineExceeded:
+	case class.Of(ready.Reason) == class.Failed:
 		return from(failed, ready)
 	case ready.Status == metav1.ConditionTrue:
 		return from(Ready, ready)
@@ -58,6 +59,8 @@ func applicationState(app *corev1alpha1.Application, rollout corev1alpha1.Applic
 		return from(Blocked, ready)
 	case rolledOut.Reason == condition.ReasonPaused:
 		return from(Paused, rolledOut)
+	case len(app.Status.UnhealthyComponents) > 0 && app.Status.UnhealthyComponents[0].WasHealthy:
+		return from(Progressing, ready)
 	}
 	return State{Name: Progressing, Reason: condition.ReasonProgressing, Message: fmt.Sprintf(
 		"rolling out revision %d to %s", rollout.Revision, condition.Count(int(app.Status.Counts.Clusters), "cluster"))}

@@ -38,7 +38,7 @@ func spaceState(space *changev1alpha1.Space) State {
 		return from(Pending, ready)
 	case ready.Reason == condition.ReasonPaused:
 		return from(Paused, ready)
-	case ready.Reason == condition.ReasonProgressing && release != nil:
+	case ready.Reason == condition.ReasonProgressing && release != nil && space.Status.HealthGaps == nil:
 		return State{Name: Progressing, Reason: ready.Reason, Message: fmt.Sprintf("releasing revision %d", release.Revision)}
 	case ready.Reason == condition.ReasonProgressing:
 		return from(Progressing, ready)

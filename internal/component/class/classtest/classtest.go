@@ -1,5 +1,5 @@
-// Package reasontest has the expected effect of each reason on everything that interprets reasons, in one table.
-package reasontest
+// Package classtest has the expected effect of each reason on everything that interprets reasons, in one table.
+package classtest
 
 import (
 	"slices"
@@ -10,7 +10,8 @@ import (
 // table has a dash where a reason cannot reach the reader of that column.
 //
 // Rollout, severity, ready, vald and dashboard get the reason of a component on a cluster. Stalled, space, tree and monitor get that of
-// an Application's Ready condition, and follow gets that of RolledOut. In column ready, Pending is False with the reason Progressing.
+// an Application's Ready condition, and follow gets that of RolledOut.
+// In the column ready, Pending is False with the reason Progressing.
 const table = `
 reason                   rollout     severity ready   vald        dashboard   stalled space       tree       monitor     follow
 Progressing              Progressing 2        Pending Progressing progressing false   Progressing InProgress Progressing wait
@@ -24,33 +25,33 @@ WaitingForDependency     Progressing 1        Pending -           waiting     - 
 Waiting                  -           -        -       -           -           -       -           -          -           wait
 Paused                   -           -        -       -           progressing false   Progressing InProgress Blocked     wait
 NotAvailable             Progressing 3        Unknown Progressing progressing false   Progressing InProgress -           -
-ClusterGone              Offline     2        Pending Pending     offline     false   Progressing InProgress -           -
+ClusterGone              Offline     3        Unknown Pending     offline     false   Progressing InProgress -           -
 ClusterUnavailable       Offline     3        Unknown Pending     offline     false   Progressing InProgress -           -
 AddonUnavailable         Offline     3        Unknown Pending     offline     false   Progressing InProgress -           -
 ClustersOffline          -           -        -       -           -           false   Progressing InProgress -           offline
 DispatchFailed           Progressing 4        False   Failed      failed      false   Progressing Failed     Blocked     -
-ClusterValueMissing      -           -        -       -           progressing false   Progressing InProgress Blocked     failed
-AddonNotEnabled          Offline     4        False   Pending     offline     false   Unhealthy   InProgress Blocked     -
-AgentOutdated            Offline     4        False   Progressing progressing false   Unhealthy   InProgress Blocked     -
-DefinitionNotFound       -           -        -       -           -           false   Unhealthy   InProgress Blocked     -
-DefinitionInvalid        -           -        -       -           progressing false   Unhealthy   InProgress Blocked     failed
-InvalidProperties        -           -        -       -           progressing false   Unhealthy   InProgress Blocked     failed
-EvaluationExceeded       -           -        -       -           progressing false   Unhealthy   InProgress Blocked     failed
-TooLarge                 -           -        -       -           progressing false   Unhealthy   InProgress Blocked     failed
-DependencyCycle          -           -        -       -           -           false   Progressing InProgress Blocked     -
-UnknownDependency        -           -        -       -           -           false   Progressing InProgress Blocked     -
-InvalidSelector          -           -        -       -           -           false   Progressing InProgress Blocked     -
-ContentInvalid           -           -        -       -           -           false   Progressing InProgress Blocked     -
+ClusterValueMissing      -           -        -       -           failed      false   Progressing Failed     Blocked     failed
+AddonNotEnabled          Offline     4        False   Pending     failed      false   Unhealthy   Failed     Blocked     -
+AgentOutdated            Offline     4        False   Pending     failed      false   Unhealthy   Failed     Blocked     -
+DefinitionNotFound       -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
+DefinitionInvalid        -           -        -       -           failed      false   Unhealthy   Failed     Blocked     failed
+InvalidProperties        -           -        -       -           failed      false   Unhealthy   Failed     Blocked     failed
+EvaluationExceeded       -           -        -       -           failed      false   Unhealthy   Failed     Blocked     failed
+TooLarge                 -           -        -       -           failed      false   Unhealthy   Failed     Blocked     failed
+DependencyCycle          -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
+UnknownDependency        -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
+InvalidSelector          -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
+ContentInvalid           -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
 ContentMissing           -           -        -       -           -           false   Progressing InProgress Blocked     -
-NoClusters               -           -        -       -           -           false   Unhealthy   InProgress Blocked     failed
-UnknownCluster           -           -        -       -           -           false   Unhealthy   InProgress Blocked     -
-ClusterNotBound          -           -        -       -           -           false   Unhealthy   InProgress Blocked     -
+NoClusters               -           -        -       -           -           false   Unhealthy   Failed     Blocked     failed
+UnknownCluster           -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
+ClusterNotBound          -           -        -       -           -           false   Unhealthy   Failed     Blocked     -
 ApplyFailed              Failed      4        False   Failed      failed      false   Unhealthy   Failed     Blocked     -
-FeedbackFailed           Failed      3        Unknown Failed      failed      false   Progressing InProgress -           -
-FeedbackOfWrongType      Failed      3        Unknown Failed      failed      false   Progressing InProgress -           -
+FeedbackFailed           Failed      4        False   Failed      failed      false   Unhealthy   Failed     -           -
+FeedbackOfWrongType      Failed      4        False   Failed      failed      false   Unhealthy   Failed     -           -
 ProgressDeadlineExceeded Failed      4        False   Failed      failed      true    Unhealthy   Failed     Failed      failed
 TooManyFailures          -           -        -       -           -           -       Unhealthy   -          -           failed
-RolledBack               -           -        -       -           -           true    Unhealthy   InProgress -           failed
+RolledBack               -           -        -       -           -           true    Unhealthy   Failed     -           failed
 Failed                   -           -        -       -           -           -       Unhealthy   -          -           -
 Claimed                  Failed      5        False   Failed      failed      true    Unhealthy   Failed     Blocked     -
 OfANewerHub              Progressing 2        Pending Progressing progressing false   Progressing InProgress Blocked     wait

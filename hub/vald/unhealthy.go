@@ -1,0 +1,58 @@
+package vald
+
+import (
+	"slices"
+	"strconv"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/component/class"
+	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// maxUnhealthy is the length limit of status.unhealthyClusters.
+const maxUnhealthy = 50
+
+// unhealthyClusters lists failed clusters first and waiting ones last, so that the limit cuts off those that matter least after a restart.
+func unhealthyClusters(progress rollout.Progress) []valdv1.UnhealthyCluster {
+	var failed, others, waiting []valdv1.UnhealthyCluster
+	for i, member := range progress.Members {
+		for _, standing := range progress.StandingsOf(i) {
+			reading := standing.Reading
+			entry := valdv1.UnhealthyCluster{Cluster: member.Cluster, Reason: reading.Reason, Revision: reading.Revision, WasHealthy: standing.WasHealthy}
+			switch {
+			case reading.State == dispatch.Healthy:
+			case member.Phase == rollout.Failed:
+				failed = append(failed, entry)
+			case class.Of(reading.Reason) == class.Waiting:
+				waiting = append(waiting, entry)
+			default:
+				others = append(others, entry)
+			}
+		}
+	}
+	all := slices.Concat(failed, others, waiting)
+	return all[:min(len(all), maxUnhealthy)]
+}
+
+// lastStatus returns what a restarted hub needs to know on which clusters Vald has been healthy.
+func lastStatus(status *valdv1.ValdOperatorReleaseStatus) rollout.LastStatus {
+	releases, listed := meta.FindStatusCondition(status.Conditions, condition.WaitingCreateVrs), status.UnhealthyClusters
+	if releases == nil {
+		return rollout.LastStatus{}
+	}
+	// Earlier releases of the hub wrote no list.
+	isComplete := len(listed) > 0 && (len(listed) < maxUnhealthy || class.Of(listed[len(listed)-1].Reason) == class.Waiting)
+	last := rollout.LastStatus{
+		Revision: strconv.FormatInt(status.ObservedGeneration, 10), OthersWereHealthy: isComplete || releases.Reason != condition.ReasonFailed,
+	}
+	for _, entry := range listed {
+		last.Unhealthy = append(last.Unhealthy, rollout.Standing{
+			Object: onlyObject, Cluster: entry.Cluster, WasHealthy: entry.WasHealthy, Reading: dispatch.Reading{Reason: entry.Reason, Revision: entry.Revision},
+		})
+	}
+	return last
+}
