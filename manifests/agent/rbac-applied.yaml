@@ -23,7 +23,6 @@ aggregationRule:
   clusterRoleSelectors:
     - matchLabels:
         core.wheelwright.dev/aggregate-to-agent: "true"
-rules: []
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
