@@ -31,6 +31,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/internal/secrets"
 	"wheelwright.dev/wheelwright/agent/internal/workflowrun"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
@@ -140,7 +141,13 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := mgr.Add(operations); err != nil {
 		return fmt.Errorf("adding the operations of workflow steps: %w", err)
 	}
-	charts := helm.New(operations, evaluator, keyedhash.New(options.HashKey), options.Helm)
+	trackers, hasher := tracker.NewStore(mgr.GetClient()), keyedhash.New(options.HashKey)
+	jobs, err := jobrun.NewRecorder(ctx, mgr, trackers, hasher)
+	if err != nil {
+		return err
+	}
+	charts := helm.New(operations, evaluator, hasher, options.Helm)
+	charts.UseRecorder(jobs)
 	board := custody.NewBoard(mgr.GetClient())
 	charts.UseBoard(board)
 	actions := charts.Actions()
@@ -168,7 +175,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	parts := component.Parts{
 		Evaluator: evaluator,
 		Cluster:   cluster,
-		Trackers:  tracker.NewStore(mgr.GetClient()),
+		Trackers:  trackers,
 		Applier: apply.NewApplier(mgr.GetClient(), mgr.GetAPIReader(), objects, func() (meta.RESTMapper, error) {
 			return apiutil.NewDynamicRESTMapper(mgr.GetConfig(), mgr.GetHTTPClient())
 		}),
@@ -178,6 +185,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		Accounts: accounts,
 		Engine:   workflows,
 		Board:    board,
+		Jobs:     jobs,
 		Releases: charts.NewMonitor(accounts.Agent(), evaluator),
 
 		Operations: operations, Clock: options.Clock, Wrap: options.Wrap,

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -19,7 +20,10 @@ func trim(cached any) (any, error) {
 	object.SetManagedFields(nil)
 	if partial, ok := cached.(*metav1.PartialObjectMetadata); ok {
 		// Of ConfigMaps and Secrets it matters only that they changed; an annotation of a Secret may hold all of it.
-		object.SetAnnotations(nil)
+		owner, isJob := partial.Annotations[jobrun.OwnerAnnotation]
+		if partial.Annotations = nil; isJob {
+			partial.Annotations = map[string]string{jobrun.OwnerAnnotation: owner}
+		}
 		if partial.Kind != "Node" { // whose labels are its pools
 			object.SetLabels(nil)
 		}

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -44,6 +45,8 @@ type Applier struct {
 	discover    Discover
 	memory      *memory
 	guard       custody.Guard
+	// users is set while pruning.
+	users *inuse.Finder
 }
 
 // Discover makes a mapper that knows what the API server serves now. That of a client also keeps versions that are not served any more.
@@ -111,12 +114,21 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 	if wanted.Policy.ReadOnly() {
 		return a.observe(ctx, owner, wanted)
 	}
+	if wanted.Runs != nil {
+		return a.applyJob(ctx, owner, wanted)
+	}
 	last, known := a.memory.get(owner.UID, wanted.Key)
-	known = known && !wanted.Unwatched
 	live, behind, err := a.see(ctx, wanted, last, known)
 	if err != nil {
 		return State{}, err
 	}
+	return a.converge(ctx, owner, wanted, live, behind)
+}
+
+// converge writes an object unless it is as wanted. live and behind are those of see.
+func (a *Applier) converge(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured, behind bool) (State, error) {
+	last, known := a.memory.get(owner.UID, wanted.Key)
+	known = known && !wanted.Unwatched
 	if wanted.Policy.Once && (known || wanted.Applied || isOwned(live, owner)) {
 		if state, kept := keepOnce(owner, wanted, live, behind); kept {
 			return state, nil
@@ -130,7 +142,7 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 	if live == nil && !behind && wanted.Output.Object.GetKind() == "Service" && a.guard.Board.Leaves(ctx, owner) && !wanted.Unwatched {
 		return State{Output: wanted.Output, Absent: true}, nil // a successor may have deleted it for its node port
 	}
-	err = a.checkFree(ctx, owner, wanted, live)
+	err := a.checkFree(ctx, owner, wanted, live)
 	if owned := (*OwnedError)(nil); errors.As(err, &owned) {
 		if live, err = a.adopt(ctx, owner, wanted, owned); err == nil {
 			return a.write(ctx, owner, wanted, live)
@@ -159,7 +171,7 @@ func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Objec
 	case await:
 		return State{Output: wanted.Output, Live: live}, nil
 	default:
-		if len(wanted.Ignored) > 0 && !behind && agrees(owner, expected, live) { // only ignored fields have changed
+		if wanted.dependsOnLive() && !behind && agrees(owner, expected, live) { // only the fields of others have changed
 			a.memory.put(owner.UID, wanted, live)
 			return State{Output: wanted.Output, Live: live, Settled: true}, nil
 		}

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -22,6 +23,13 @@ func (a *Applier) Guarded(guard custody.Guard) *Applier {
 	guarded := a.As(guard.Actor)
 	guarded.guard = guard
 	return guarded
+}
+
+// Prune is Remove for the leftovers of a Component that stays. It keeps the objects that pods still use.
+func (a *Applier) Prune(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource) Removal {
+	pruning := *a
+	pruning.users = inuse.NewFinder(a.guard.Agent, a.guard.Actor)
+	return pruning.Remove(ctx, owner, resources)
 }
 
 // deleting returns the same Applier, with a guard that knows which objects go together.
@@ -42,6 +50,9 @@ func (a *Applier) deleting(owner object.Owner, resources []corev1alpha1.TrackedR
 func (a *Applier) deleteUnwanted(ctx context.Context, resource corev1alpha1.TrackedResource, live *metav1.PartialObjectMetadata) (bool, error) {
 	key, why := object.KeyOfTracked(resource), (*custody.RetainedError)(nil)
 	err := a.guard.Check(ctx, key, live, resource.After || resource.Step != "")
+	if err == nil && live.DeletionTimestamp == nil {
+		err = a.users.Check(ctx, key)
+	}
 	switch {
 	case err == nil:
 		return false, a.deleteSeen(ctx, live)
@@ -99,5 +110,5 @@ func (a *Applier) clearRetained(ctx context.Context, answer *unstructured.Unstru
 	return cleared.(*unstructured.Unstructured), nil
 }
 
-// awaitsSuccessor reports whether an object is only held for another Component. It needs nothing of the objects that go after it.
+// awaitsSuccessor reports whether an object is only held for another Component, or for the pods that use it. It needs nothing of the objects that go after it.
 func awaitsSuccessor(err error) bool { return errors.As(err, new(*custody.WaitError)) }

@@ -12,49 +12,23 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/drift"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// How soon drift is corrected that comes back each time: at once at first, and then after pauses that double. Two controllers that want
-// different values would otherwise overwrite each other as fast as the API server answers.
-const (
-	promptCorrections = 10
-	firstPause        = time.Second
-	lastPause         = 5 * time.Minute
-	// resetAfter is how long an object must stay as it is rendered, beyond the pauses, until corrections are counted anew.
-	resetAfter = time.Minute
-)
-
 // dispute is that of the agent with whoever changes an object back. The zero value is that there is none.
 type dispute struct {
-	corrections int
-	last        time.Time
+	drift.Backoff
 	// with says who else changes what.
 	with string
-}
-
-// pause is how long after the last correction the next one is made at the earliest.
-func (d dispute) pause() time.Duration {
-	if d.corrections <= promptCorrections {
-		return 0
-	}
-	return min(firstPause<<min(d.corrections-promptCorrections-1, 10), lastPause)
-}
-
-// next is the dispute after one more correction.
-func (d dispute) next(now time.Time) dispute {
-	if now.Sub(d.last) > 2*d.pause()+resetAfter {
-		return dispute{corrections: 1, last: now}
-	}
-	return dispute{corrections: d.corrections + 1, last: now}
 }
 
 // hold is the state of an object that is left alone for now, since others would only change it back. It is not settled, even while it is as
 // rendered: it will not stay so. It is false where there is nothing to wait for.
 func (l applied) hold(wanted Object, live *unstructured.Unstructured) (State, bool) {
-	left := time.Until(l.dispute.last.Add(l.dispute.pause()))
+	left := l.dispute.Remaining(time.Now())
 	return State{Output: wanted.Output, Live: live, Disputed: l.dispute.with, RecheckAfter: left}, l.isOf(wanted) && left > 0
 }
 
@@ -63,8 +37,8 @@ func (a *Applier) correct(ctx context.Context, owner object.Owner, wanted Object
 	if !last.isOf(wanted) {
 		return a.write(ctx, owner, wanted, live)
 	}
-	disputed := last.dispute.next(time.Now())
-	if disputed.pause() > 0 {
+	disputed := dispute{Backoff: last.dispute.Next(time.Now())}
+	if disputed.Pause() > 0 {
 		disputed.with = a.disputants(ctx, wanted)
 	}
 	state, err := a.write(ctx, owner, wanted, live)
@@ -73,7 +47,7 @@ func (a *Applier) correct(ctx context.Context, owner object.Owner, wanted Object
 	}
 	metrics.DriftCorrections.Inc()
 	a.memory.noteDispute(owner.UID, wanted.Key, disputed)
-	if pause := disputed.pause(); pause > 0 {
+	if pause := disputed.Pause(); pause > 0 {
 		state.Settled, state.Disputed, state.RecheckAfter = false, disputed.with, pause
 	}
 	return state, nil

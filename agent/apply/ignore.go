@@ -8,18 +8,25 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/agent/internal/drift"
 )
 
-// preserving returns the object with the live values of its ignored fields. Its hash stays that of the rendering.
+// dependsOnLive reports whether parts of the object belong to others.
+func (o Object) dependsOnLive() bool {
+	return len(o.Ignored) > 0 || drift.HasForeignEntries(o.Output.Object)
+}
+
+// preserving returns the object with the live values of its ignored fields and foreign entries. Its hash stays that of the rendering.
 func (o Object) preserving(live *unstructured.Unstructured) Object {
-	o.Output.Object = o.Ignored.Preserve(o.Output.Object, live)
+	o.Output.Object = o.Ignored.Preserve(keepingForeign(o.Output.Object, live), live)
 	return o
 }
 
 // patch applies the object without changing its ignored fields. It reads them from the API server, because the watch does not show an
 // object that is being adopted, and the resource version keeps the apply from undoing a change made after that read.
 func (a *Applier) patch(ctx context.Context, wanted Object, how client.PatchOption) (answer *unstructured.Unstructured, err error) {
-	if len(wanted.Ignored) == 0 {
+	if !wanted.dependsOnLive() {
 		return a.send(ctx, wanted, how)
 	}
 	err = retry.OnError(retry.DefaultRetry, isOutdated, func() error {

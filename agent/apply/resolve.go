@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"wheelwright.dev/wheelwright/agent/internal/drift"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 	"wheelwright.dev/wheelwright/shared/cue"
@@ -30,6 +32,8 @@ type Object struct {
 	Applied bool
 	// Unwatched: it is read from the API server, since the watch may not show what was just done to it.
 	Unwatched bool
+	// Runs is set for a Job that runs once for each version of its manifest.
+	Runs *jobrun.Runs
 }
 
 // Resolve completes rendered outputs by what only the cluster knows: which kinds are namespaced, where a missing namespace
@@ -92,6 +96,7 @@ func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Objec
 	if err != nil {
 		return Object{}, err
 	}
+	drift.DropAggregatedRules(output.Object)
 	return Object{Output: output, Key: object.KeyOf(output.Object), Hash: hash, Policy: policy}, nil
 }
 

@@ -69,7 +69,11 @@ const supersededRecheck = 5 * time.Second
 
 // Reconcile takes one Component as far as it can be now.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+	jobsErr := r.deliverer.Jobs.Collect(ctx, request.NamespacedName)
 	result, err := r.process(ctx, request.NamespacedName)
+	if jobsErr != nil {
+		return reconcile.Result{}, errors.Join(jobsErr, err)
+	}
 	if errors.Is(err, errSuperseded) {
 		// The event of whoever wrote brings it back. Where nobody did, and the conflict was none of ours, this does.
 		return reconcile.Result{RequeueAfter: supersededRecheck}, nil
@@ -130,14 +134,16 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.loadWorkflow,    // 4
 		r.resolve,         // 6: before 3, since what makes a change are values
 		r.restore,         // a lost status, before 3 takes it for a create
-		r.compare,         // 3
-		r.carryOut,        // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
+		r.retryJobs,
+		r.compare,  // 3
+		r.carryOut, // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
 		r.awaitOutputs,
 		r.judge, // 12 and 13: health and exports
 		r.judgeReleases,
 		r.judgeSecrets,
 		r.judgeCrashes,
 		r.applyAfter, // 14: post traits
+		pruneRuns,
 	} {
 		if halted := next(ctx, pass); halted != nil {
 			return halted

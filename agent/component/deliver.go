@@ -23,6 +23,8 @@ func (r *Reconciler) beginDelivery(ctx context.Context, pass *pass) *halt {
 		return stop(condition.Applied, condition.ReasonApplyFailed, "The record of applied objects cannot be read: %v", err).retrying(err)
 	}
 	begun.KeepsStep, begun.WithJobs = pass.lifecycle.keepsStep, pass.lifecycle.isRunning()
+	last := pass.component.Status.Lifecycle
+	begun.WasDelivered = last != nil && last.Completed && last.ID == pass.lifecycle.change.ID
 	pass.delivery = begun
 	return nil
 }

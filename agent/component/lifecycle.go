@@ -34,6 +34,8 @@ type lifecycleState struct {
 	// request is the last one that was acted upon, and restarted is set when it asked for the workflow to begin anew.
 	request   string
 	restarted bool
+	// retriesJobs is set when the request lets failed Jobs run again.
+	retriesJobs bool
 }
 
 // isRunning tells whether the change is carried out by a workflow that has not succeeded.

@@ -90,8 +90,8 @@ func (r *Reconciler) listReleases(ctx context.Context, pass *pass) {
 func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool) (*helm.Assessment, error) {
 	assessment, err := r.releases.Assess(ctx, helm.Subject{
 		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(),
-		HealthRules: pass.component.Spec.HealthRules,
-		Repair:      repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
+		HealthRules: pass.component.Spec.HealthRules, Runs: pass.delivery.Runs,
+		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
 	})
 	if assessment == nil {
 		return nil, err

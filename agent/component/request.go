@@ -23,7 +23,7 @@ func (r *Reconciler) actOnRequest(pass *pass, changeID string) {
 	}
 	pass.lifecycle.request = asked
 	answer := notice{corev1.EventTypeNormal, reasonRequest, fmt.Sprintf("Request %q was applied.", asked)}
-	if err := pass.lifecycle.act(asked, changeID); err != nil {
+	if err := pass.lifecycle.act(asked, changeID); err != nil && !pass.lifecycle.retriesJobs {
 		answer = notice{corev1.EventTypeWarning, reasonRequest, fmt.Sprintf("Request %q cannot be applied: %v.", asked, err)}
 	} else if strings.HasPrefix(asked, "terminate") {
 		r.operations.Cancel(pass.component.UID)

@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/tracker"
@@ -55,6 +56,8 @@ type Parts struct {
 	Releases *helm.Monitor
 	// Board has what each Component wants. Default: one that Helm steps do not use.
 	Board *custody.Board
+	// Jobs records the results of Jobs. Default: one that Helm steps do not use.
+	Jobs *jobrun.Recorder
 	// HashKey keys the hashes of resolved properties. Without one, a change of a source begins no upgrade when it
 	// happens while the agent is not running.
 	HashKey []byte
@@ -82,6 +85,11 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		parts.Board = custody.NewBoard(mgr.GetClient())
 	}
 	hasher := keyedhash.New(parts.HashKey)
+	if parts.Jobs == nil {
+		if parts.Jobs, err = jobrun.NewRecorder(ctx, mgr, parts.Trackers, hasher); err != nil {
+			return err
+		}
+	}
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(),
 		spokeReader: mgr.GetAPIReader(),
@@ -97,6 +105,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		deliverer: &delivery.Deliverer{
 			Mapper: mgr.GetRESTMapper(), SpokeReader: mgr.GetAPIReader(),
 			Trackers: parts.Trackers, Applier: parts.Applier, Watcher: parts.Watcher, Hasher: hasher, Autoscalers: scalers, Board: parts.Board,
+			Jobs: parts.Jobs,
 		},
 		engine:     parts.Engine,
 		operations: parts.Operations,
@@ -127,6 +136,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
 		WatchesRawSource(scalers.Source()).
 		WatchesRawSource(parts.Board).
+		WatchesRawSource(parts.Jobs.Source()).
 		WithOptions(options)
 	if parts.Releases != nil {
 		controller.WatchesRawSource(parts.Releases)

@@ -28,6 +28,9 @@ func (d *Delivery) Apply(ctx context.Context, rendering *render.Rendering) error
 	if err != nil {
 		return fmt.Errorf("the objects that it owned before cannot be determined: %w", err)
 	}
+	if err := d.expectJobs(ctx, objects); err != nil {
+		return err
+	}
 	if err := d.record(ctx, tracker.Wanted{Hash: wanted.Hash, Resources: resources}); err != nil {
 		return err
 	}
@@ -45,6 +48,9 @@ func (d *Delivery) ApplyAfter(ctx context.Context, outputs []cue.Output) error {
 	objects, failures := d.prepare(ctx, outputs)
 	if refused := d.refuseRendered(objects); len(refused) > 0 {
 		return refused
+	}
+	if err := d.expectJobs(ctx, objects); err != nil {
+		return err
 	}
 	added := d.resourcesOf(objects)
 	for i := range added {
@@ -203,8 +209,9 @@ func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.Tra
 		return nil
 	}
 	d.announceExtras(nil, leftover)
-	removal := d.applier().Remove(ctx, d.owner, leftover)
+	removal := d.applier().Prune(ctx, d.owner, leftover)
 	d.leave(removal.Left)
+	d.awaitUsers(ctx, removal.Left)
 	ledger, err := d.Trackers.Drop(ctx, d.ledger, removal.Gone)
 	if err != nil {
 		return fmt.Errorf("the deleted objects cannot be recorded: %w", err)

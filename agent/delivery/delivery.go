@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/identity"
 	"wheelwright.dev/wheelwright/agent/internal/autoscalers"
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/render"
@@ -59,6 +60,8 @@ type Deliverer struct {
 	Autoscalers *autoscalers.Index
 	// Board may be nil. No objects pass between Components then.
 	Board *custody.Board
+	// Jobs may be nil. Jobs are applied like other objects then.
+	Jobs *jobrun.Recorder
 
 	readable readable
 }
@@ -80,6 +83,10 @@ type Delivery struct {
 	WithJobs bool
 	// NamespaceGoes is set if the Component is deleted with its namespace. Nothing waits for successors then.
 	NamespaceGoes bool
+	// WasDelivered is set if an earlier reconcile has applied all outputs of the current change.
+	WasDelivered bool
+	// Runs are those of the Component's Jobs. It is nil if Jobs is.
+	Runs *jobrun.Runs
 
 	*Deliverer
 	component *corev1alpha1.Component
@@ -91,6 +98,10 @@ type Delivery struct {
 	wanted    tracker.Wanted
 	// observed are the rendered objects that are only read.
 	observed []*unstructured.Unstructured
+	// users keep leftovers from being pruned.
+	users []*unstructured.Unstructured
+	// mayHaveLostRuns is mayLack at the start of the pass.
+	mayHaveLostRuns bool
 	// usesLedger is set once the kinds in the ledger are watched.
 	usesLedger bool
 }
@@ -102,6 +113,9 @@ func (d *Deliverer) Begin(ctx context.Context, component *corev1alpha1.Component
 	begun.ledger, err = d.Trackers.Load(ctx, begun.owner)
 	if begun.ledger != nil && !component.DeletionTimestamp.IsZero() {
 		begun.wanted.Resources = slices.DeleteFunc(slices.Clone(begun.ledger.Resources), isOfStep) // no step may apply them
+	}
+	if d.Jobs != nil {
+		begun.beginRuns()
 	}
 	return begun, err
 }
@@ -151,7 +165,9 @@ func (d *Deliverer) Version(ctx context.Context, component types.NamespacedName,
 }
 
 // ObserveOnlyRendered ends the watches over what the Component does not read any more.
-func (d *Delivery) ObserveOnlyRendered() { d.Watcher.ObserveOnly(d.name(), d.observed) }
+func (d *Delivery) ObserveOnlyRendered() {
+	d.Watcher.ObserveOnly(d.name(), slices.Concat(d.observed, d.users))
+}
 
 func (d *Delivery) name() types.NamespacedName { return client.ObjectKeyFromObject(d.component) }
 

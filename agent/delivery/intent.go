@@ -17,8 +17,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-func (d *Delivery) applier() *apply.Applier {
-	return d.Applier.Guarded(custody.Guard{Board: d.Board, Owner: d.owner, Agent: d.SpokeReader, Actor: d.identity.Actor.Client, Alone: d.NamespaceGoes})
+func (d *Delivery) applier() *apply.Applier { return d.Applier.Guarded(d.guard()) }
+
+func (d *Delivery) guard() custody.Guard {
+	return custody.Guard{Board: d.Board, Owner: d.owner, Agent: d.SpokeReader, Actor: d.identity.Actor.Client, Alone: d.NamespaceGoes}
 }
 
 // Announce tells the other Components which objects a rendering has. isFinal is false if a workflow may still change it.

@@ -40,8 +40,11 @@ func (d *Delivery) Live(ctx context.Context, rendered *unstructured.Unstructured
 		return nil, nil
 	}
 	live, err := d.Watcher.Get(ctx, kind, key)
-	if err != nil || live == nil {
+	if err != nil {
 		return nil, err
+	}
+	if live == nil {
+		return d.endedJob(ctx, key, rendered)
 	}
 	if !object.IsOwnedBy(live.GetLabels(), d.owner) && !slices.Contains(object.Sharers(live.GetAnnotations()), d.owner) {
 		return nil, nil

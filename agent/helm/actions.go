@@ -12,6 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/background"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
@@ -51,6 +52,8 @@ type Helm struct {
 	// board and blocked are nil until UseBoard is called. blocked has the last *blockedError of each step.
 	board   *custody.Board
 	blocked *lru.Cache
+	// jobs is nil until UseRecorder is called.
+	jobs *jobrun.Recorder
 }
 
 // New makes a Helm whose operations run in pool. What others wrote for them is read in processes first. With another hasher, a later agent

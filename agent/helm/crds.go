@@ -235,3 +235,11 @@ func (o *operation) awaitEstablished(name string) error {
 	}
 	return nil
 }
+
+func hasCondition(live *unstructured.Unstructured, conditionType string) bool {
+	conditions, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
+	return slices.ContainsFunc(conditions, func(entry any) bool {
+		fields, _ := entry.(map[string]any)
+		return fields["type"] == conditionType && fields["status"] == "True"
+	})
+}

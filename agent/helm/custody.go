@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/internal/custody"
+	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -316,7 +317,18 @@ func (o *operation) checkDeletion(guard *custody.Guard, one *resource.Info, isHo
 	case isHook: // it is about to be created again, so no successor is waited for
 		return guard.CheckCascade(o.ctx, key, contentOf(one))
 	}
-	return guard.Check(o.ctx, key, contentOf(one), false)
+	if err := guard.Check(o.ctx, key, contentOf(one), false); err != nil || contentOf(one).GetDeletionTimestamp() != nil {
+		return err
+	}
+	return o.users.Check(o.ctx, key)
+}
+
+// spareUsed keeps deletions from taking what pods still use, until stop is called. The Component's tracker prunes those objects later.
+func (o *operation) spareUsed() (stop func()) {
+	if guard := o.guard(); o.helm.board != nil {
+		o.users = inuse.NewFinder(guard.Agent, guard.Actor)
+	}
+	return func() { o.users = nil }
 }
 
 func (o *operation) isNamespaceGoing() bool {

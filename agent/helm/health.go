@@ -41,7 +41,7 @@ type objectResult struct {
 	workload *health.Workload
 	// unassessed is set if the object counts as healthy without a status.
 	unassessed bool
-	// expired is set for a finished Job with a TTL.
+	// expired is set for a Job that has ended and is gone.
 	expired bool
 	// recheckAfter is when the result changes without an event, or 0.
 	recheckAfter time.Duration
@@ -55,6 +55,15 @@ func unhealthy(member *monitoredObject, recheckAfter time.Duration, format strin
 // refresh updates the result of an object, unless nothing has changed.
 func (c *releaseCheck) refresh(ctx context.Context, member *monitoredObject) error {
 	member.repaired = false
+	if member.job != nil && c.subject.Runs != nil {
+		isKnown, err := c.subject.Runs.Want(ctx, object.KeyOf(member.stub))
+		if err != nil {
+			return err
+		}
+		if !isKnown { // the tracker may have been lost
+			member.current.Store(false)
+		}
+	}
 	if c.repairs() {
 		ignored, err := c.subject.Ignored.With(c.release.autoscalers...).Of(ctx, member.stub)
 		if err != nil {
@@ -101,14 +110,12 @@ func (c *releaseCheck) assess(ctx context.Context, member *monitoredObject) (obj
 			live = nil
 		} else if !own && owner != "" {
 			return unhealthy(member, 0, "was taken over by Helm release %s", owner), nil
-		} else if hasTTL(live) {
-			member.expires = true // an admission webhook may have added the TTL
 		}
 	}
-	if member.expires && (live == nil || hasCondition(live, "Complete") || hasCondition(live, "Failed")) {
-		return objectResult{expired: true}, nil
+	if member.job != nil && c.subject.Runs != nil {
+		return c.assessJob(ctx, member, live)
 	}
-	if c.repairs() {
+	if c.repairs() && member.job == nil {
 		return c.repair(ctx, member, live)
 	}
 	return c.judge(ctx, member, live)
@@ -166,17 +173,4 @@ func (c *releaseCheck) judge(ctx context.Context, member *monitoredObject, live 
 		return objectResult{workload: health.WorkloadOf(judged), unassessed: len(verdict.Unassessed) > 0}, err
 	}
 	return objectResult{problem: &verdict, live: live, recheckAfter: verdict.RecheckAfter}, nil
-}
-
-func hasTTL(job *unstructured.Unstructured) bool {
-	ttl, _, _ := unstructured.NestedFieldNoCopy(job.Object, "spec", "ttlSecondsAfterFinished")
-	return ttl != nil && job.GroupVersionKind().GroupKind().String() == "Job.batch"
-}
-
-func hasCondition(live *unstructured.Unstructured, conditionType string) bool {
-	conditions, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
-	return slices.ContainsFunc(conditions, func(entry any) bool {
-		fields, _ := entry.(map[string]any)
-		return fields["type"] == conditionType && fields["status"] == "True"
-	})
 }

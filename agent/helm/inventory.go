@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
@@ -49,8 +50,8 @@ type monitoredObject struct {
 	// stub identifies the object. manifest is its JSON, which is kept only if drift is corrected.
 	stub     *unstructured.Unstructured
 	manifest []byte
-	// expires is set for a Job that Kubernetes deletes after it finishes.
-	expires bool
+	// job is the manifest of a Job, and nil for other kinds.
+	job *unstructured.Unstructured
 
 	watch *objectwatch.Subscription
 	// current is cleared when the object may have changed since result was computed, with these ignored fields.
@@ -111,7 +112,10 @@ func (r *monitoredRelease) add(desired *unstructured.Unstructured) error {
 	if desired.GetNamespace() == "" {
 		desired.SetNamespace(r.namespace) // removed again if the kind turns out to be cluster-scoped
 	}
-	added := &monitoredObject{stub: &unstructured.Unstructured{}, expires: hasTTL(desired)}
+	added := &monitoredObject{stub: &unstructured.Unstructured{}}
+	if jobrun.IsJob(object.KeyOf(desired)) {
+		added.job = desired
+	}
 	added.stub.SetGroupVersionKind(desired.GroupVersionKind())
 	added.stub.SetNamespace(desired.GetNamespace())
 	added.stub.SetName(desired.GetName())

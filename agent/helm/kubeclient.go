@@ -13,6 +13,7 @@ import (
 	"k8s.io/cli-runtime/pkg/resource"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/drift"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
@@ -28,8 +29,10 @@ type kubeClient struct {
 func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 	c.annotateCRDs(objects)
 	if len(objects) > 0 { // a hook that was spared instead of deleted is there already
-		if objects = objects.Filter(func(object *resource.Info) bool { return !c.operation.isSpared(object) }); len(objects) == 0 {
-			return &kube.Result{}, nil
+		var err error
+		objects, err = c.withoutStartedJobs(nil, objects.Filter(func(object *resource.Info) bool { return !c.operation.isSpared(object) }))
+		if err != nil || len(objects) == 0 {
+			return &kube.Result{}, err
 		}
 	}
 	return c.Client.Create(objects)
@@ -53,6 +56,9 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	c.annotateCRDs(target)
 	dropped := original.Difference(target)
 	target, err := c.withoutNewerCRDs(target, isRollback)
+	if err == nil {
+		target, err = c.withoutStartedJobs(original, target)
+	}
 	if err != nil {
 		return &kube.Result{}, err
 	}
@@ -70,6 +76,9 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	result, err := update(original, target, force)
 	if err != nil || len(dropped) == 0 {
 		return result, err
+	}
+	if !isRollback {
+		defer o.spareUsed()()
 	}
 	return result, c.deleteDropped(dropped)
 }
@@ -109,7 +118,8 @@ func (c *kubeClient) revertFailed(target kube.ResourceList) error {
 	return err
 }
 
-// preserveIgnored gives ignored fields their live values on both sides of Helm's comparison, so that its patch omits them.
+// preserveIgnored gives ignored fields their live values on both sides of Helm's comparison, so that its patch omits them. It
+// also keeps what platforms and controllers have added.
 func (c *kubeClient) preserveIgnored(original, target kube.ResourceList) error {
 	o := c.operation
 	before, after := ignore.Fields{}.With(contentsOf(original)...), o.request.Ignored.With(contentsOf(target)...)
@@ -122,7 +132,11 @@ func (c *kubeClient) preserveIgnored(original, target kube.ResourceList) error {
 		if err != nil {
 			return err
 		}
-		if len(paths) == 0 {
+		previous := original.Get(object)
+		if previous != nil {
+			drift.DropAggregatedRules(contentOf(previous)) // otherwise Helm would delete the rules
+		}
+		if drift.DropAggregatedRules(contentOf(object)); len(paths) == 0 && !drift.HasForeignEntries(contentOf(object)) {
 			continue
 		}
 		live := *object
@@ -131,10 +145,12 @@ func (c *kubeClient) preserveIgnored(original, target kube.ResourceList) error {
 		} else if err != nil {
 			return fmt.Errorf("reading %s: %w", object.ObjectName(), err)
 		}
-		object.Object = paths.Preserve(contentOf(object), contentOf(&live))
-		if previous := original.Get(object); previous != nil {
+		var applied drift.Entries
+		if previous != nil {
+			applied = drift.EntriesOf(contentOf(previous))
 			previous.Object = paths.Preserve(contentOf(previous), contentOf(&live))
 		}
+		object.Object = paths.Preserve(drift.KeepForeign(contentOf(object), contentOf(&live), applied), contentOf(&live))
 	}
 	return nil
 }

@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/health"
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 	"wheelwright.dev/wheelwright/agent/identity"
+	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/component/assessment"
@@ -64,6 +65,8 @@ type monitoredComponent struct {
 // Subject is the Component whose releases are assessed.
 type Subject struct {
 	Component workflow.Component
+	// Runs records the results of Jobs. If it is nil, a Job that is gone is missing.
+	Runs *jobrun.Runs
 	// Actor reads and repairs the objects.
 	Actor   identity.Actor
 	Ignored ignore.Fields

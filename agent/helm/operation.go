@@ -14,6 +14,7 @@ import (
 	"helm.sh/helm/v3/pkg/releaseutil"
 	"helm.sh/helm/v3/pkg/storage/driver"
 
+	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -47,6 +48,8 @@ type operation struct {
 	// version is that of the Board when the operation began.
 	version int64
 	spared  *spared
+	// users is set while the leftovers of earlier revisions are deleted.
+	users *inuse.Finder
 }
 
 // bind sets Helm up so that its way to the cluster ends with ctx.

@@ -13,40 +13,19 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
 )
 
-// Repairs of drift that keeps returning back off, as they do for outputs.
-const (
-	promptRepairs = 10
-	firstBackoff  = time.Second
-	maxBackoff    = 5 * time.Minute
-	// backoffReset is how long an object must stay intact, beyond the backoff, until repairs are counted from zero.
-	backoffReset = time.Minute
-)
+// operationRecheck is how soon an object is assessed again that a Helm operation is changing.
+const operationRecheck = time.Second
 
 // repairHistory counts the consecutive repairs of an object.
 type repairHistory struct {
-	count int
-	last  time.Time
+	drift.Backoff
 	// field is the JSON pointer of the field that was restored last, or "" if the object was recreated.
 	field string
 }
 
-func (h repairHistory) backoff() time.Duration {
-	if h.count <= promptRepairs {
-		return 0
-	}
-	return min(firstBackoff<<min(h.count-promptRepairs-1, 10), maxBackoff)
-}
-
-func (h *repairHistory) add(now time.Time, field string) {
-	if now.Sub(h.last) > 2*h.backoff()+backoffReset {
-		h.count = 0
-	}
-	h.count, h.last, h.field = h.count+1, now, field
-}
-
 // contested returns the result of an object during the backoff. It is unhealthy even if it matches, because it will not stay so.
 func contested(member *monitoredObject) (objectResult, bool) {
-	left := time.Until(member.repairs.last.Add(member.repairs.backoff()))
+	left := member.repairs.Remaining(time.Now())
 	switch {
 	case left <= 0:
 		return objectResult{}, false
@@ -72,7 +51,7 @@ func (c *releaseCheck) repair(ctx context.Context, member *monitoredObject, live
 		return c.judge(ctx, member, live)
 	}
 	if unchanged, err := c.recordsUnchanged(); !unchanged || err != nil {
-		return unhealthy(member, firstBackoff, "is being changed by a Helm operation"), err
+		return unhealthy(member, operationRecheck, "is being changed by a Helm operation"), err
 	}
 	if live == nil {
 		err = c.subject.Actor.Client.Create(ctx, restored, client.FieldOwner(FieldManager))
@@ -84,17 +63,17 @@ func (c *releaseCheck) repair(ctx context.Context, member *monitoredObject, live
 	}
 	metrics.DriftCorrections.Inc()
 	member.repaired = true
-	member.repairs.add(time.Now(), field)
+	member.repairs = repairHistory{Backoff: member.repairs.Next(time.Now()), field: field}
 	if result, waits := contested(member); waits {
 		return result, nil
 	}
 	return c.judge(ctx, member, restored)
 }
 
-// isPatchable is false for objects that are only recreated: Pods and Jobs are immutable, and a CRD may be newer than the manifest.
+// isPatchable is false for objects that are only recreated: Pods are immutable, and a CRD may be newer than the manifest.
 func isPatchable(live *unstructured.Unstructured) bool {
 	switch live.GroupVersionKind().GroupKind().String() {
-	case "Pod", "Job.batch", crdKind.GroupKind().String():
+	case "Pod", crdKind.GroupKind().String():
 		return false
 	}
 	return live.GetDeletionTimestamp() == nil
@@ -111,7 +90,8 @@ func (c *releaseCheck) plan(ctx context.Context, member *monitoredObject, live *
 	if live == nil {
 		return desired, "", nil
 	}
-	desired = member.ignored.Preserve(desired, live)
+	drift.DropAggregatedRules(desired)
+	desired = member.ignored.Preserve(drift.KeepForeign(desired, live, drift.EntriesOf(desired)), live)
 	restored := drift.Restore(desired, live)
 	if drift.Equivalent(restored, live) {
 		return nil, "", nil

@@ -35,8 +35,6 @@ var immutables = map[string]struct{ apiVersion, kind, object, field string }{
 		spec: {ports: [{port: 80}], if parameters.v == "b" {clusterIP: "10.96.0.77"}}}`, "spec.clusterIPs"},
 	"selector of a Deployment": {"apps/v1", "Deployment", `{apiVersion: "apps/v1", kind: "Deployment",
 		spec: {selector: matchLabels: app: parameters.v, template: ` + strings.ReplaceAll(podTemplate, "RESTART", `"Always"`) + `}}`, "spec.selector"},
-	"template of a Job": {"batch/v1", "Job", `{apiVersion: "batch/v1", kind: "Job",
-		spec: template: ` + strings.ReplaceAll(podTemplate, "RESTART", `"Never"`) + `}`, "spec.template"},
 	"claims of a StatefulSet": {"apps/v1", "StatefulSet", `{apiVersion: "apps/v1", kind: "StatefulSet", spec: {
 		serviceName: parameters.v, selector: matchLabels: app: "x", template: {metadata: labels: app: "x", spec: containers: [{name: "main", image: "x"}]}}}`, "spec (Forbidden: updates to statefulset spec"},
 }
@@ -68,8 +66,7 @@ func TestImmutableFieldIsNamed(t *testing.T) {
 					tries++
 				}
 			}
-			// Once for the new revision, once for the event of its own status, and once each time that the object changes: the controller
-			// of Jobs writes their first status a second after they were made.
+			// Once for the new revision, once for the event of its own status, and once each time that the object changes.
 			if changed := changes(); tries > 2+changed {
 				t.Errorf("the refused change was tried %d times in a short while, in which the object changed %d times", tries, changed)
 			}

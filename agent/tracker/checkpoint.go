@@ -39,7 +39,7 @@ func (s *Store) SaveCheckpoint(ctx context.Context, ledger *Ledger, checkpoint *
 
 // ifFits returns nil for a checkpoint that has no room beside the list. Without one, a Component that loses its status waits for a user.
 func ifFits(checkpoint *corev1alpha1.Checkpoint, spec corev1alpha1.ResourceTrackerSpec) *corev1alpha1.Checkpoint {
-	if encoded, err := json.Marshal(checkpoint); err != nil || len(encoded)+len(spec.Compressed) > maxCompressed {
+	if encoded, err := json.Marshal(checkpoint); err != nil || len(encoded)+usedBytes(spec) > maxCompressed {
 		return nil
 	}
 	return checkpoint.DeepCopy()

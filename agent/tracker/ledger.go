@@ -1,6 +1,6 @@
 // Package tracker keeps the ledger of what each Component owns on its cluster: written before anything is applied, so that
 // nothing that was applied can be forgotten, whatever happens in between. It names objects and holds nothing of their content,
-// and its checkpoint has only what the Component's status has.
+// but for the final status of Jobs. Its checkpoint has only what the Component's status has.
 package tracker
 
 import (

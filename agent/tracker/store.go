@@ -111,8 +111,9 @@ func (s *Store) write(ctx context.Context, next *Ledger) (*Ledger, error) {
 	if err := encode(&tracker.Spec, next.Resources); err != nil {
 		return nil, err
 	}
+	tracker.Spec.Jobs = next.Jobs()
 	tracker.Spec.Checkpoint = ifFits(next.Checkpoint(), tracker.Spec)
-	return s.put(ctx, next, tracker)
+	return s.put(ctx, next, tracker.DeepCopy())
 }
 
 func (s *Store) put(ctx context.Context, next *Ledger, tracker *corev1alpha1.ResourceTracker) (*Ledger, error) {

@@ -99,6 +99,10 @@ func (r *reading) look(ctx context.Context, kind schema.GroupVersionKind, node *
 	found.SetGroupVersionKind(kind)
 	err := r.reader.Get(ctx, client.ObjectKey{Namespace: node.Namespace, Name: node.Name}, found)
 	switch {
+	case apierrors.IsNotFound(err) && node.result == corev1alpha1.JobFailed:
+		node.Health, node.Message = Failed, "it did not complete, and has been deleted since"
+	case apierrors.IsNotFound(err) && node.result == corev1alpha1.JobComplete:
+		node.Health, node.Message = Ended, "it completed, and has been deleted since"
 	case apierrors.IsNotFound(err) && node.once:
 		node.Health, node.Message = Ended, "it was applied, and has been deleted since"
 	case apierrors.IsNotFound(err):

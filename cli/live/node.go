@@ -27,7 +27,7 @@ const (
 	Missing Health = "Missing"
 	// Foreign: an object of that name is there, and its labels do not name the Component.
 	Foreign Health = "Foreign"
-	// Ended: the object was to be applied once, was, and is gone since. Nobody puts it back.
+	// Ended: the object was to be applied once, or is a Job that completed, and is gone since. Nobody puts it back.
 	Ended Health = "Ended"
 	// Unreadable: the object cannot be read; the message says why.
 	Unreadable Health = "Unreadable"
@@ -63,6 +63,8 @@ type Node struct {
 	once  bool
 	// rules are those of the Component that delivers the object, or nil.
 	rules *assessment.Rules
+	// result is the recorded result of a Job, which stands once the Job is gone.
+	result corev1alpha1.JobResult
 	// UID is empty where the object was not read.
 	UID types.UID `json:"-"`
 }

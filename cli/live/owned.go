@@ -10,11 +10,17 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// ownedObjects are those that the Component's tracker names. A Component that has made nothing yet has no tracker.
-func ownedObjects(ctx context.Context, reader client.Reader, component *corev1alpha1.Component) ([]corev1alpha1.TrackedResource, error) {
+// ownedObjects are those that the Component's tracker names, and the results of its Jobs. A Component that has made nothing yet has no tracker.
+func ownedObjects(ctx context.Context, reader client.Reader, component *corev1alpha1.Component) ([]corev1alpha1.TrackedResource, jobResults, error) {
 	ledger, err := tracker.Read(ctx, reader, object.OwnerFor(component))
 	if ledger == nil || err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return ledger.Resources, ledger.Damage()
+	results := jobResults{}
+	for _, run := range ledger.Jobs() {
+		results[object.Key{Group: "batch", Kind: "Job", Namespace: run.Namespace, Name: run.Name}] = run.Result
+	}
+	return ledger.Resources, results, ledger.Damage()
 }
+
+type jobResults map[object.Key]corev1alpha1.JobResult

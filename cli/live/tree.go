@@ -63,7 +63,7 @@ func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 			parent.Unread = append(parent.Unread, terminal.Clean("its health rules are not applied: "+err.Error()))
 		}
 		r.releases(ctx, parent, rules)
-		resources, err := ownedObjects(ctx, r.reader, parent.Component)
+		resources, results, err := ownedObjects(ctx, r.reader, parent.Component)
 		if err != nil {
 			if ctx.Err() != nil {
 				return nil, ctx.Err()
@@ -74,7 +74,7 @@ func (r *reading) outputs(ctx context.Context, level []*Node) ([]*Node, error) {
 		for _, resource := range resources {
 			kind := object.KindOfTracked(resource)
 			node := &Node{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Namespace: resource.Namespace, Name: resource.Name,
-				owner: parent.UID, once: resource.Applied, rules: rules}
+				owner: parent.UID, once: resource.Applied, rules: rules, result: results[object.KeyOfTracked(resource)]}
 			parent.Below = append(parent.Below, node)
 			wanted.add(kind, parent, node)
 		}

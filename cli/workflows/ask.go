@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -16,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/agent/tracker"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -40,7 +43,7 @@ func Ask(ctx context.Context, spokeClient client.Client, key client.ObjectKey, r
 	if err := spokeClient.Get(ctx, key, component); err != nil {
 		return metav1.Condition{}, fmt.Errorf("reading Component %s: %w", key, err)
 	}
-	if err := request.check(component); err != nil {
+	if err := request.check(component); err != nil && !request.retriesJobs(ctx, spokeClient, component) {
 		return metav1.Condition{}, fmt.Errorf("the workflow of Component %s: %w", key, err)
 	}
 	value := request.value()
@@ -117,6 +120,15 @@ func (r Request) check(component *corev1alpha1.Component) error {
 		}
 	}
 	return err
+}
+
+// retriesJobs reports whether the request runs failed Jobs again, which needs no workflow.
+func (r Request) retriesJobs(ctx context.Context, spokeClient client.Client, component *corev1alpha1.Component) bool {
+	if r != (Request{Verb: "restart"}) {
+		return false
+	}
+	ledger, _ := tracker.Read(ctx, spokeClient, object.OwnerFor(component)) // if it cannot be read, the refusal of check stands
+	return slices.ContainsFunc(ledger.Jobs(), func(run corev1alpha1.JobRun) bool { return run.Result == corev1alpha1.JobFailed })
 }
 
 func hasLostStatus(component *corev1alpha1.Component) bool {

@@ -255,6 +255,45 @@ spec:
                 description: count is the number of resources.
                 format: int32
                 type: integer
+              jobs:
+                description: jobs keep a Job that is gone from running again, and
+                  keep its result.
+                items:
+                  description: JobRun is the latest run of a Job among the outputs
+                    or in a Helm release of a Component. It outlives the Job.
+                  properties:
+                    name:
+                      type: string
+                    namespace:
+                      type: string
+                    result:
+                      description: result is empty until the Job has ended.
+                      enum:
+                      - Complete
+                      - Failed
+                      type: string
+                    retry:
+                      description: retry is true if a user has asked for a failed
+                        Job to run again.
+                      type: boolean
+                    status:
+                      description: status is the Job's status when it ended.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    uid:
+                      description: uid is that of the Job. It is empty if the agent
+                        has not seen the Job.
+                      type: string
+                    version:
+                      description: version is a hash of the Job's spec. A Job runs
+                        once for each version.
+                      type: string
+                  required:
+                  - name
+                  - namespace
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               part:
                 description: part is deprecated. Earlier agents split a long list
                   over several ResourceTrackers, and this is the index of one.

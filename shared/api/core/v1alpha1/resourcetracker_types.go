@@ -2,6 +2,7 @@ package v1alpha1
 
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -73,6 +74,43 @@ type TrackedResource struct {
 	Applied bool `json:"applied,omitempty"`
 }
 
+// JobResult is how a Job has ended.
+// +kubebuilder:validation:Enum=Complete;Failed
+type JobResult string
+
+// The results of a Job. One that was deleted before it finished has failed.
+const (
+	JobComplete JobResult = "Complete"
+	JobFailed   JobResult = "Failed"
+)
+
+// JobRun is the latest run of a Job among the outputs or in a Helm release of a Component. It outlives the Job.
+type JobRun struct {
+	Namespace string `json:"namespace"`
+	Name      string `json:"name"`
+
+	// version is a hash of the Job's spec. A Job runs once for each version.
+	// +optional
+	Version string `json:"version,omitempty"`
+
+	// uid is that of the Job. It is empty if the agent has not seen the Job.
+	// +optional
+	UID types.UID `json:"uid,omitempty"`
+
+	// result is empty until the Job has ended.
+	// +optional
+	Result JobResult `json:"result,omitempty"`
+
+	// status is the Job's status when it ended.
+	// +kubebuilder:pruning:PreserveUnknownFields
+	// +optional
+	Status *runtime.RawExtension `json:"status,omitempty"`
+
+	// retry is true if a user has asked for a failed Job to run again.
+	// +optional
+	Retry bool `json:"retry,omitempty"`
+}
+
 // ResourceTrackerSpec lists the objects of one Component.
 // +kubebuilder:validation:XValidation:rule="!has(self.compressed) || !has(self.resources)",message="what is tracked stands either in resources or in compressed"
 type ResourceTrackerSpec struct {
@@ -99,6 +137,11 @@ type ResourceTrackerSpec struct {
 	// checkpoint lets a Component that has lost its status continue without running its workflow again.
 	// +optional
 	Checkpoint *Checkpoint `json:"checkpoint,omitempty"`
+
+	// jobs keep a Job that is gone from running again, and keep its result.
+	// +listType=atomic
+	// +optional
+	Jobs []JobRun `json:"jobs,omitempty"`
 
 	// part is deprecated. Earlier agents split a long list over several ResourceTrackers, and this is the index of one.
 	// +kubebuilder:validation:Minimum=0
