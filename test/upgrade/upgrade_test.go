@@ -24,6 +24,7 @@ var scenarios = []scenario{
 	{"SuspendedWorkflow", "", suspendedWorkflow, []string{"suspended/"}},
 	{"RolloutInMidWave", "hub/rollout", rolloutInMidWave, []string{"waves/"}},
 	{"CorrectedHealth", "hub/application/rollback.go", correctedHealth, nil},
+	{"FinishedJobs", "internal/builtin/definitions/component/helm", finishedJobs, []string{"jobs/"}},
 	{"Vald", "", vald, nil},
 	{"Packages", "hub/packages", packages, nil},
 	{"ChangeOrders", "hub/change", changeOrders, []string{"shop-"}},

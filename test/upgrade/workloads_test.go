@@ -28,9 +28,11 @@ func (c *cluster) wantCount(t *testing.T, kind schema.GroupVersionKind, namespac
 	}
 }
 
-func serveChart(t *testing.T) string {
+func serveChart(t *testing.T) string { return serveChartFrom(t, old.path("examples/helm-chart/chart")) }
+
+func serveChartFrom(t *testing.T, path string) string {
 	dir := t.TempDir()
-	chart, err := loader.Load(old.path("examples/helm-chart/chart"))
+	chart, err := loader.Load(path)
 	testkit.Must(t, err)
 	_, err = chartutil.Save(chart, dir)
 	testkit.Must(t, err)

@@ -1,0 +1,5 @@
+apiVersion: v1
+kind: ResourceQuota
+metadata: {namespace: jobs, name: no-jobs}
+spec:
+  hard: {count/jobs.batch: "0"}
