@@ -135,14 +135,6 @@ func (s *spoke) refuses(action, event string, parameters map[string]any, words .
 	}
 }
 
-// eventually waits until missing gives "", which else is what is still missing.
-func (s *spoke) eventually(what string, missing func() string) {
-	s.t.Helper()
-	if last := testkit.Await(patience, missing); last != "" {
-		s.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
-	}
-}
-
 // records are the revisions of the release, as "1 deployed".
 func (s *spoke) records(name string) []string {
 	s.t.Helper()

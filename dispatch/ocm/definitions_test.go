@@ -37,13 +37,6 @@ func newSigning(t *testing.T) *signing {
 	return s
 }
 
-func (s *signing) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-}
-
 func (s *signing) upgradeAgent() {
 	cluster := &clusterv1.ManagedCluster{}
 	testkit.Must(s.t, s.api.Get(s.t.Context(), types.NamespacedName{Name: "dev-eu"}, cluster))

@@ -201,13 +201,6 @@ func newTeam(t *testing.T) *team {
 	return made
 }
 
-func (t *team) must(err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 func (t *team) named(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: t.namespace, Name: name}
 }
@@ -229,13 +222,6 @@ func (t *team) person(name string, rules ...rbacv1.PolicyRule) changes.Hub {
 	t.Helper()
 	testplane.Grant(t, hubConfig, t.namespace, name, rules...)
 	return t.hub(t.client(name))
-}
-
-func (t *team) eventually(missing func() string) {
-	t.Helper()
-	if last := testkit.Await(patience, missing); last != "" {
-		t.Fatal(last)
-	}
 }
 
 const workflow = `apiVersion: confighub.com/v1

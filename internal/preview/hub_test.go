@@ -123,13 +123,6 @@ func newHub(t *testing.T) *hub {
 	return h
 }
 
-func (h *hub) must(err error) {
-	h.Helper()
-	if err != nil {
-		h.Fatal(err)
-	}
-}
-
 func (h *hub) create(objects ...client.Object) {
 	h.Helper()
 	for _, object := range objects {

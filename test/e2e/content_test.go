@@ -52,13 +52,6 @@ func newPlatform(t *testing.T) *platform {
 	return p
 }
 
-func (p *platform) must(err error) {
-	p.Helper()
-	if err != nil {
-		p.Fatal(err)
-	}
-}
-
 // release publishes the files and waits until they are healthy.
 func (p *platform) release(workspace string, files content.Files) {
 	p.Helper()

@@ -22,6 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/changes"
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -58,7 +59,7 @@ func TestASoakSurvivesScalingButNotBrokenPods(t *testing.T) {
 	end := good.awaitSoak()
 	unready.awaitSoak()
 	crashing.awaitSoak()
-	eventually(t, func(context.Context) error {
+	testkit.Retry(t, patience, func(context.Context) error {
 		if since := good.space().Status.Release.Time; time.Since(since.Time) < stageDeadline+5*time.Second {
 			return errors.New("the deadline after delivery has not passed yet")
 		}
@@ -75,11 +76,11 @@ func TestASoakSurvivesScalingButNotBrokenPods(t *testing.T) {
 	t.Log("so does an eviction, also if the hub restarts meanwhile")
 	for _, stage := range []*soakingStage{good, unready} {
 		stage.allowPods(false)
-		stage.must(stage.spoke.SubResource("eviction").Create(t.Context(), stage.pod(), &policyv1.Eviction{}))
+		testkit.Must(stage.t, stage.spoke.SubResource("eviction").Create(t.Context(), stage.pod(), &policyv1.Eviction{}))
 		stage.awaitGap()
 	}
-	good.must(shared.fleet.KillPods(t.Context(), "hub"))
-	good.must(shared.fleet.AwaitPods(t.Context(), "hub"))
+	testkit.Must(good.t, shared.fleet.KillPods(t.Context(), "hub"))
+	testkit.Must(good.t, shared.fleet.AwaitPods(t.Context(), "hub"))
 	awaitReady(t, newApplication(t, good.hub.Namespace, "after-restart", onClusters("dev-eu"), component("a", newObjectsDefinition(t), objects(settings("a")))))
 	good.awaitGap()
 	good.allowPods(true)
@@ -100,16 +101,16 @@ func newSoakingStage(t *testing.T) *soakingStage {
 	hubClient, unconnected := client.NewWithWatch(shared.fleet.Hub().Config, client.Options{Scheme: scheme})
 	ctx, namespace := t.Context(), newNamespace(t)
 	s := &soakingStage{t: t, hub: changes.Hub{Hub: packages.Hub{Client: hubClient, Namespace: namespace}}, spoke: shared.spokeClients["dev-eu"]}
-	s.must(errors.Join(err, unconnected))
+	testkit.Must(s.t, errors.Join(err, unconnected))
 	s.allowPods(true)
 	t.Cleanup(func() {
 		s.allowPods(false)
 		for _, kind := range []client.Object{&changev1alpha1.ChangeOrder{}, &changev1alpha1.Space{}} {
-			s.must(hubClient.DeleteAllOf(context.WithoutCancel(ctx), kind, client.InNamespace(namespace)))
+			testkit.Must(s.t, hubClient.DeleteAllOf(context.WithoutCancel(ctx), kind, client.InNamespace(namespace)))
 		}
 	})
-	s.must(hubClient.Create(ctx, &packagev1alpha1.Repository{ObjectMeta: s.named("shop")}))
-	s.must(hubClient.Create(ctx, &changev1alpha1.Space{ObjectMeta: s.named("shop"), Spec: changev1alpha1.SpaceSpec{
+	testkit.Must(s.t, hubClient.Create(ctx, &packagev1alpha1.Repository{ObjectMeta: s.named("shop")}))
+	testkit.Must(s.t, hubClient.Create(ctx, &changev1alpha1.Space{ObjectMeta: s.named("shop"), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop"},
 		Workflow: &changev1alpha1.SpaceWorkflow{
 			Stages: []changev1alpha1.WorkflowStage{{Name: "dev", WhereSpace: "Slug = 'dev'", OnFailure: changev1alpha1.StageFailureRollback}},
@@ -123,24 +124,17 @@ func newSoakingStage(t *testing.T) *soakingStage {
 			Type: clusterv1alpha1.All, All: &clusterv1alpha1.RolloutAll{RolloutConfig: clusterv1alpha1.RolloutConfig{ProgressDeadline: stageDeadline.String()}},
 		}},
 	}}, true)
-	s.must(err)
+	testkit.Must(s.t, err)
 	s.publish("second", "web:2", packagev1alpha1.Task{
 		Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: first.Name}},
 	})
 	user, err := s.hub.User(ctx)
-	s.must(err)
+	testkit.Must(s.t, err)
 	_, err = s.hub.Create(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: s.named("change"), Spec: changev1alpha1.ChangeOrderSpec{
 		Space: "shop", Workflow: changev1alpha1.WorkflowReference{Space: "shop"}, Author: user, PromoteTo: "dev", PromotedBy: user,
 	}})
-	s.must(err)
+	testkit.Must(s.t, err)
 	return s
-}
-
-func (s *soakingStage) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
 }
 
 func (s *soakingStage) named(name string) metav1.ObjectMeta {
@@ -152,13 +146,13 @@ func (s *soakingStage) publish(workspace, image string, task packagev1alpha1.Tas
 	revision, err := s.hub.Hub.Create(s.t.Context(), packagev1alpha1.PackageRevisionSpec{
 		Repository: "shop", PackageName: "shop", WorkspaceName: workspace, Tasks: []packagev1alpha1.Task{task},
 	})
-	s.must(err)
+	testkit.Must(s.t, err)
 	revision, err = s.hub.Push(s.t.Context(), revision, content.Files{
 		"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: shop}\n", "web.yaml": fmt.Sprintf(autoscaledWeb, s.hub.Namespace, image),
 	})
-	s.must(err)
+	testkit.Must(s.t, err)
 	revision, err = s.hub.Hub.Publish(s.t.Context(), revision)
-	s.must(err)
+	testkit.Must(s.t, err)
 	return revision
 }
 
@@ -169,9 +163,9 @@ func (s *soakingStage) allowPods(allow bool) {
 	if allow {
 		value = `"free"`
 	}
-	s.must(s.spoke.List(ctx, nodes))
+	testkit.Must(s.t, s.spoke.List(ctx, nodes))
 	for i := range nodes.Items {
-		s.must(s.spoke.Patch(ctx, &nodes.Items[i], client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"labels":{%q:%s}}}`, s.hub.Namespace, value))))
+		testkit.Must(s.t, s.spoke.Patch(ctx, &nodes.Items[i], client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"metadata":{"labels":{%q:%s}}}`, s.hub.Namespace, value))))
 	}
 }
 
@@ -179,14 +173,14 @@ func (s *soakingStage) allowPods(allow bool) {
 func (s *soakingStage) scale(replicas int32) {
 	s.t.Helper()
 	scale := &autoscalingv1.Scale{ObjectMeta: s.named("web"), Spec: autoscalingv1.ScaleSpec{Replicas: replicas}}
-	s.must(s.spoke.SubResource("scale").Update(s.t.Context(), &appsv1.Deployment{ObjectMeta: s.named("web")},
+	testkit.Must(s.t, s.spoke.SubResource("scale").Update(s.t.Context(), &appsv1.Deployment{ObjectMeta: s.named("web")},
 		client.WithSubResourceBody(scale), client.FieldOwner("kube-controller-manager")))
 }
 
 func (s *soakingStage) pod() *corev1.Pod {
 	s.t.Helper()
 	pods := &corev1.PodList{}
-	s.must(s.spoke.List(s.t.Context(), pods, client.InNamespace(s.hub.Namespace)))
+	testkit.Must(s.t, s.spoke.List(s.t.Context(), pods, client.InNamespace(s.hub.Namespace)))
 	for i, pod := range pods.Items {
 		if pod.DeletionTimestamp == nil && pod.Status.Phase == corev1.PodRunning {
 			return &pods.Items[i]
@@ -208,20 +202,20 @@ func (s *soakingStage) setContainer(ready corev1.ConditionStatus, state corev1.C
 			pod.Status.Conditions[i].Status, pod.Status.Conditions[i].LastTransitionTime = ready, metav1.Now()
 		}
 	}
-	s.must(s.spoke.Status().Patch(s.t.Context(), pod, client.MergeFrom(before)))
+	testkit.Must(s.t, s.spoke.Status().Patch(s.t.Context(), pod, client.MergeFrom(before)))
 }
 
 func (s *soakingStage) space() *changev1alpha1.Space {
 	s.t.Helper()
 	space, err := s.hub.Space(s.t.Context(), "dev")
-	s.must(err)
+	testkit.Must(s.t, err)
 	return space
 }
 
 // awaitOrder fails at once if the order ends in another state.
 func (s *soakingStage) awaitOrder(holds func(*changev1alpha1.ChangeOrder) bool) (order *changev1alpha1.ChangeOrder) {
 	s.t.Helper()
-	eventually(s.t, func(ctx context.Context) (err error) {
+	testkit.Retry(s.t, patience, func(ctx context.Context) (err error) {
 		if order, err = s.hub.Order(ctx, "change"); err != nil || holds(order) {
 			return err
 		}
@@ -248,7 +242,7 @@ func (s *soakingStage) awaitGap() {
 		return order.Status.WaitingFor == changev1alpha1.WaitingForPrerequisites && order.Status.Held[0].Reason == condition.ReasonProgressing
 	})
 	apps := &corev1alpha1.ApplicationList{}
-	s.must(shared.hubClient.List(s.t.Context(), apps, client.InNamespace(s.hub.Namespace)))
+	testkit.Must(s.t, shared.hubClient.List(s.t.Context(), apps, client.InNamespace(s.hub.Namespace)))
 	for _, app := range apps.Items {
 		if meta.IsStatusConditionTrue(app.Status.Conditions, condition.Stalled) {
 			s.t.Errorf("Application %s is stalled: %+v", app.Name, app.Status)

@@ -31,28 +31,6 @@ import (
 // patience bounds each wait. It is long, since it only matters to what fails.
 const patience = 90 * time.Second
 
-// eventually waits until check returns nil, and fails with its last error when it does not.
-func eventually(t *testing.T, check func(context.Context) error) {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
-	defer cancel()
-	var last error
-	for pause := 20 * time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) { // a check may list whole kinds
-		err := check(ctx)
-		if err == nil {
-			return
-		}
-		if last == nil || ctx.Err() == nil { // what the end of the wait interrupts says nothing
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			t.Fatalf("waited %s: %v", patience, last)
-		case <-time.After(pause):
-		}
-	}
-}
-
 const namespacePrefix = "e2e-"
 
 // newNamespace makes a namespace on the hub that may reach every cluster. It is deleted with the test, and the test fails

@@ -79,10 +79,3 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	}
 	return tests()
 }
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}

@@ -3,7 +3,6 @@ package lifecycle
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -211,13 +210,6 @@ func (f *fleet) awaitCompleted(vor *valdv1.ValdOperatorRelease) {
 	f.await(vor, condition.Completed, condition.ReasonSucceeded, "")
 }
 
-func (f *fleet) eventually(missing func() string) {
-	f.t.Helper()
-	if last := testkit.Await(patience, missing); last != "" {
-		f.t.Fatalf("after %s: %s", patience, last)
-	}
-}
-
 // work is that of the Vald on a cluster, or nil.
 func (f *fleet) work(cluster string) *workv1.ManifestWork {
 	f.t.Helper()
@@ -293,13 +285,6 @@ func errorText(err error) string {
 		return ""
 	}
 	return err.Error()
-}
-
-func must(t *testing.T, errs ...error) {
-	t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // statuses are how the ValdOperatorReleases of the test stand.

@@ -166,14 +166,6 @@ func (w *world) wheel(command *cobra.Command, args ...string) (string, int) {
 	return out.String(), code
 }
 
-// eventually waits until missing gives "", which else is what is still missing.
-func (w *world) eventually(what string, missing func() string) {
-	w.t.Helper()
-	if last := testkit.Await(patience, missing); last != "" {
-		w.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
-	}
-}
-
 // in is the same for a part of the test.
 func (w *world) in(t *testing.T) *world {
 	return &world{t: t, client: w.client, namespace: w.namespace}
