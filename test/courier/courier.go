@@ -54,7 +54,7 @@ type Courier struct {
 func New() *Courier {
 	return &Courier{
 		Works: map[string]map[string]dispatch.Work{}, Sick: map[string]bool{}, Down: map[string]bool{}, Mute: map[string]bool{}, Broken: map[string]bool{},
-		Delivered: map[string]dispatch.Delivery{},
+		Delivered: map[string]dispatch.Delivery{}, Dispatcher: answering{},
 	}
 }
 
@@ -69,8 +69,10 @@ func (c *Courier) Answers(_ context.Context, cluster string) (bool, error) {
 	return !c.Mute[cluster], nil
 }
 
-// IsAnswer accepts every work as the answer to a question.
-func (c *Courier) IsAnswer(*workv1.ManifestWork) bool { return true }
+// answering accepts every work as the answer to a question. As a method of *Courier, IsAnswer would leave the method set of Courier.
+type answering struct{ dispatch.Dispatcher }
+
+func (answering) IsAnswer(*workv1.ManifestWork) bool { return true }
 
 // Deliver writes a work, unless the former one is still there.
 func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
