@@ -8,11 +8,13 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
 func (a *app) awaitJSON(apiVersion, kind, name, want string, path ...string) {
 	a.t.Helper()
-	a.eventually(fmt.Sprintf("%v of %s contains %s", path, kind, want), func() string {
+	testkit.Until(a.t, patience, fmt.Sprintf("%v of %s contains %s", path, kind, want), func() string {
 		value, _, _ := unstructured.NestedFieldNoCopy(a.object(apiVersion, kind, name).Object, path...)
 		if got := pretty(value); !strings.Contains(got, want) {
 			return got
@@ -26,7 +28,7 @@ func (a *app) awaitJSON(apiVersion, kind, name, want string, path ...string) {
 func (a *app) editAsPlatform(apiVersion, kind, name, operation string) {
 	a.t.Helper()
 	patch := fmt.Appendf(nil, `[%s, {"op": "replace", "path": "/metadata/labels/drift", "value": "some"}]`, operation)
-	a.must(a.client.Patch(a.t.Context(), a.object(apiVersion, kind, name), client.RawPatch(types.JSONPatchType, patch), client.FieldOwner("platform")))
+	testkit.Must(a.t, a.client.Patch(a.t.Context(), a.object(apiVersion, kind, name), client.RawPatch(types.JSONPatchType, patch), client.FieldOwner("platform")))
 	a.awaitJSON(apiVersion, kind, name, "none", "metadata", "labels", "drift")
 }
 
@@ -98,7 +100,7 @@ func TestAggregatedRulesAreNeverEmptied(t *testing.T) {
 		roles := &unstructured.UnstructuredList{}
 		roles.SetGroupVersionKind(role.GroupVersionKind())
 		events, err := a.client.Watch(t.Context(), roles, client.MatchingFields{"metadata.name": a.ns})
-		a.must(err)
+		testkit.Must(a.t, err)
 		defer events.Stop()
 
 		a.editAsPlatform(rbac, "ClusterRole", a.ns, `{"op": "add", "path": "/metadata/labels/other", "value": "x"}`)

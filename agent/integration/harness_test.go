@@ -272,21 +272,6 @@ func (s *spoke) configData(name string) map[string]string {
 	return config.Data
 }
 
-// eventually waits until missing gives "", which else is what is still missing.
-func (s *spoke) eventually(what string, missing func() string) {
-	s.t.Helper()
-	if last := testkit.Await(patience, missing); last != "" {
-		s.t.Fatalf("waited %s until %s; last: %s", patience, what, last)
-	}
-}
-
-func (s *spoke) must(err error) {
-	s.t.Helper()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-}
-
 func pretty(value any) string {
 	text, err := json.Marshal(value)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -66,7 +67,7 @@ func TestObjectsOfOldPodsArePrunedAfterThem(t *testing.T) {
 		for _, kind := range usedKinds {
 			a.awaitDeleted("v1", kind, "old")
 		}
-		a.eventually("nothing is left to prune", func() string {
+		testkit.Until(a.t, patience, "nothing is left to prune", func() string {
 			if pruning := meta.FindStatusCondition(a.get("app").Status.Conditions, condition.Pruning); pruning != nil {
 				return pruning.Message
 			}
@@ -88,7 +89,7 @@ func TestStatefulSetCanReplaceAnOldPodDuringARollout(t *testing.T) {
 	a.deliver(usedBy("StatefulSet", "stuck", false)...)
 	a.awaitCondition(condition.Pruning, "is still used by StatefulSet")
 	a.awaitJSON("apps/v1", "StatefulSet", "changed", "1", "status", "updatedReplicas")
-	a.must(a.client.Delete(t.Context(), a.object("v1", "Pod", "changed-0")))
+	testkit.Must(a.t, a.client.Delete(t.Context(), a.object("v1", "Pod", "changed-0")))
 	a.awaitReconcile()
 	a.wantIntact("old")
 }

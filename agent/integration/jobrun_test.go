@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/agent"
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/workflows"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -33,7 +34,7 @@ func migration(image, spec, pod string) string {
 
 func (a *app) unblock() {
 	a.t.Helper()
-	a.eventually("the Job has a pod", func() string {
+	testkit.Until(a.t, patience, "the Job has a pod", func() string {
 		for _, pod := range a.list("v1", "Pod") {
 			a.patch("v1", "Pod", pod.GetName(), `{"spec":{"schedulingGates":null}}`)
 			return ""
@@ -45,7 +46,7 @@ func (a *app) unblock() {
 // recordRuns returns a function that compares the images of all Jobs that were created since.
 func (a *app) recordRuns() (want func(images ...string)) {
 	events, err := a.client.Watch(a.t.Context(), &batchv1.JobList{}, client.InNamespace(a.ns))
-	a.must(err)
+	testkit.Must(a.t, err)
 	var mutex sync.Mutex
 	var created []string
 	go func() {
@@ -61,7 +62,7 @@ func (a *app) recordRuns() (want func(images ...string)) {
 	return func(images ...string) {
 		a.t.Helper()
 		a.awaitReconcile()
-		a.eventually(fmt.Sprintf("the runs are %q", images), func() string {
+		testkit.Until(a.t, patience, fmt.Sprintf("the runs are %q", images), func() string {
 			mutex.Lock()
 			defer mutex.Unlock()
 			if len(created) > len(images) {
@@ -78,9 +79,9 @@ func (a *app) recordRuns() (want func(images ...string)) {
 // awaitRun waits until the agent has seen the Job, and recorded this result.
 func (a *app) awaitRun(result corev1alpha1.JobResult) {
 	a.t.Helper()
-	a.eventually(fmt.Sprintf("the Job's result is %q", result), func() string {
+	testkit.Until(a.t, patience, fmt.Sprintf("the Job's result is %q", result), func() string {
 		tracker := &corev1alpha1.ResourceTracker{}
-		a.must(client.IgnoreNotFound(a.client.Get(a.t.Context(), client.ObjectKey{Name: a.ns + ".app"}, tracker)))
+		testkit.Must(a.t, client.IgnoreNotFound(a.client.Get(a.t.Context(), client.ObjectKey{Name: a.ns + ".app"}, tracker)))
 		if jobs := tracker.Spec.Jobs; len(jobs) != 1 || jobs[0].UID == "" || jobs[0].Result != result {
 			return pretty(jobs) + pretty(a.get("app").Status.Conditions)
 		}
@@ -95,7 +96,7 @@ func (a *app) awaitJobGone() {
 
 func (a *app) deleteJob() {
 	a.t.Helper()
-	a.must(a.client.Delete(a.t.Context(), a.object("batch/v1", "Job", "migrate"), client.PropagationPolicy(metav1.DeletePropagationBackground)))
+	testkit.Must(a.t, a.client.Delete(a.t.Context(), a.object("batch/v1", "Job", "migrate"), client.PropagationPolicy(metav1.DeletePropagationBackground)))
 }
 
 // wantHealth restarts the agent first, so that the answer cannot come from its memory.
@@ -123,7 +124,7 @@ func TestJobRunsOncePerVersion(t *testing.T) {
 			}
 		}
 		tree, err := live.Tree(t.Context(), a.client, a.get("app"))
-		if a.must(err); strings.Contains(pretty(tree), string(live.Missing)) {
+		if testkit.Must(a.t, err); strings.Contains(pretty(tree), string(live.Missing)) {
 			t.Errorf("the tree is %s", pretty(tree))
 		}
 
@@ -193,7 +194,7 @@ func TestDeletedJobFailsUntilItIsRestarted(t *testing.T) {
 		wantRuns := a.recordRuns()
 		restart := func() {
 			_, err := workflows.Ask(t.Context(), a.client, client.ObjectKey{Namespace: a.ns, Name: "app"}, workflows.Request{Verb: "restart"})
-			a.must(err)
+			testkit.Must(a.t, err)
 			a.awaitRun("")
 			a.awaitHealth("app", "r1", false)
 		}
@@ -237,7 +238,7 @@ func TestJobWithoutARecordDoesNotRunAgain(t *testing.T) {
 		// Earlier agents kept no results.
 		dropRuns := func() {
 			a.stopAgent()
-			a.must(a.client.Patch(t.Context(), a.tracker("app"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"jobs":null}}`))))
+			testkit.Must(a.t, a.client.Patch(t.Context(), a.tracker("app"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"jobs":null}}`))))
 		}
 		dropRuns()
 		a.wantHealth(true)
@@ -250,7 +251,7 @@ func TestJobWithoutARecordDoesNotRunAgain(t *testing.T) {
 
 		loseTracker := func() {
 			a.stopAgent()
-			a.must(a.client.Delete(t.Context(), a.tracker("app")))
+			testkit.Must(a.t, a.client.Delete(t.Context(), a.tracker("app")))
 		}
 		loseTracker()
 		a.wantHealth(true)
@@ -299,8 +300,8 @@ func TestJobOfABrokenOrVanishedComponentIsReleased(t *testing.T) {
 	a.awaitRun("")
 	a.stopAgent()
 	a.edit("app", func(component *corev1alpha1.Component) { component.Finalizers = nil })
-	a.must(a.client.Delete(t.Context(), a.get("app")))
-	a.must(a.client.Delete(t.Context(), a.tracker("app")))
+	testkit.Must(a.t, a.client.Delete(t.Context(), a.get("app")))
+	testkit.Must(a.t, a.client.Delete(t.Context(), a.tracker("app")))
 	a.startAgent()
 	a.awaitJSON("batch/v1", "Job", "migrate", "null", "metadata", "finalizers")
 }
