@@ -86,10 +86,10 @@ e2e: build ## a whole fleet, and the command line
 
 # These two run at once, since they wait more than they work.
 e2e-fleet:
-	$(call suite,test/e2e,30m,FLEET=$(FLEET) FEEDBACK=watch)
+	$(call suite,test/e2e,30m,FLEET=$(FLEET) FEEDBACK=watch) -test.parallel=4
 
 e2e-poll: ## the tests of feedback, with work agents that poll
-	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=poll,$(feedback))
+	$(call suite,test/e2e,20m,FLEET=$(FLEET) FEEDBACK=poll,$(feedback)) -test.parallel=4
 
 e2e-gitops: build ## from a commit to prod, with checks, a rollback and alerts; needs prometheus and promtool
 	$(call suite,test/gitops,20m)

@@ -59,6 +59,7 @@ func TestBadInputIsRefusedByTheHub(t *testing.T) {
 
 // A spec that is refused leaves what the former one delivered as it is, and heals with the next one.
 func TestARefusedChangeLeavesWhatRuns(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)
@@ -75,6 +76,7 @@ func TestARefusedChangeLeavesWhatRuns(t *testing.T) {
 
 // A definition that arrives, or is repaired, after the Application needs no touch of it.
 func TestAnApplicationWaitsForItsDefinition(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	name := "late-" + namespace
 	app := newApplication(t, namespace, "shop", component("a", name, web()))

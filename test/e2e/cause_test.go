@@ -30,6 +30,7 @@ workflow: create: [
 `
 
 func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	pending := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
 		definition.Spec.Files = map[string]string{"template.cue": unschedulable}

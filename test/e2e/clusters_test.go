@@ -29,6 +29,7 @@ func annotateCluster(t *testing.T, name, key, value string) {
 }
 
 func TestEachClusterGetsItsOwnValues(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	typ := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
 		definition.Spec.Files = map[string]string{"template.cue": `parameters: zone: string

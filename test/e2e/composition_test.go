@@ -13,6 +13,7 @@ import (
 // A definition that makes components travels with theirs, to spokes that have none of them, and what one output reads of
 // another flows there.
 func TestACompositionIsDelivered(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	stack := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
 		definition.Spec.Files = map[string]string{"template.cue": fmt.Sprintf(`parameters: {level: string, image?: string}

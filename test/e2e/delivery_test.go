@@ -19,6 +19,7 @@ import (
 )
 
 func TestAnApplicationIsDeliveredChangedAndDeleted(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop",
 		component("backend", typ, web("level", "info")), component("frontend", typ, web("greeting", "hello"), "backend"))
@@ -38,6 +39,7 @@ func TestAnApplicationIsDeliveredChangedAndDeleted(t *testing.T) {
 }
 
 func TestOneWorkAnObject(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web()), component("b", typ, web()))
 	awaitReady(t, app)
@@ -56,6 +58,7 @@ func TestOneWorkAnObject(t *testing.T) {
 }
 
 func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	first := newApplication(t, namespace, "first", component("a", typ, web()))
 	second := newApplication(t, namespace, "second", component("a", typ, web()))
@@ -88,6 +91,7 @@ func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
 }
 
 func TestPruningGoesByOwner(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	mine := newApplication(t, namespace, "mine", component("a", typ, web()), component("b", typ, web()))
 	other := newApplication(t, namespace, "other", component("b", typ, web()))
@@ -107,6 +111,7 @@ func TestPruningGoesByOwner(t *testing.T) {
 }
 
 func TestAClusterThatIsDeselectedIsCleaned(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), onClusters("dev-eu", "prod-eu"))
 	awaitReady(t, app)
@@ -124,6 +129,7 @@ func TestAClusterThatIsDeselectedIsCleaned(t *testing.T) {
 }
 
 func TestAnEmptySelectionKeepsEverything(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)
@@ -146,6 +152,7 @@ func TestAnEmptySelectionKeepsEverything(t *testing.T) {
 }
 
 func TestTwoApplicationsClaimTheSameObject(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	first := newApplication(t, namespace, "a-b", component("c", typ, web("who", "first")))
 	awaitReady(t, first)
@@ -167,6 +174,7 @@ func TestTwoApplicationsClaimTheSameObject(t *testing.T) {
 }
 
 func TestEqualContentIsNotWritten(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), component("b", typ, web("k", "v")))
 	awaitReady(t, app)
@@ -184,6 +192,7 @@ func TestEqualContentIsNotWritten(t *testing.T) {
 }
 
 func TestADefinitionIsLockedUntilTheSpecChanges(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)

@@ -25,6 +25,7 @@ import (
 // For random edits of a package, and of a definition on the hub, the diff names exactly the objects that each cluster then creates,
 // changes and deletes, with their new values. DIFFS is the number of edits, and SEED chooses them.
 func TestTheDiffPredictsDelivery(t *testing.T) {
+	t.Parallel()
 	seed, _ := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	steps, _ := strconv.Atoi(cmp.Or(os.Getenv("DIFFS"), "5"))
 	random, p, clusters := rand.New(rand.NewPCG(seed, 0)), newPlatform(t), []string{"dev-eu", leaving}

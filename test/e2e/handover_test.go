@@ -43,6 +43,7 @@ func uidsOnSpoke(t *testing.T, namespace string, names ...string) map[string]typ
 
 // The second component of the new Application is not even written before the old one has released the objects of the first.
 func TestObjectsPassToAnApplicationThatWasAddedFirst(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	parts := []change{onClusters("dev-eu"), component("db", typ, objects(namedConfig("db"))), component("web", typ, objects(namedConfig("web")), "db")}
 	old := newApplication(t, namespace, "old", parts...)
@@ -58,6 +59,7 @@ func TestObjectsPassToAnApplicationThatWasAddedFirst(t *testing.T) {
 
 // The update that drops the object waits until its new owner is healthy.
 func TestObjectsPassFromADependentToItsDependency(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	app := newApplication(t, namespace, "shop", onClusters("dev-eu"), component("web", typ, objects(namedConfig("db"), namedConfig("web"))))
 	awaitReady(t, app)
@@ -74,6 +76,7 @@ func TestObjectsPassFromADependentToItsDependency(t *testing.T) {
 }
 
 func TestARenameThatKeepsTheFullNameChangesNothing(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	renamed := func(app *corev1alpha1.Application) {
 		app.Spec.Components[0].Name, app.Spec.Components[0].FullName = "database", "shop-db"

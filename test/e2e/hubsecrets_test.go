@@ -134,6 +134,7 @@ func TestASecretFromTheHubIsSharedRotatedAndRemoved(t *testing.T) {
 }
 
 func TestListingASecretTakesThePermissionToGetIt(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	var names []string
 	for i := range 16 {

@@ -30,6 +30,7 @@ func incompressible(size int) string {
 // Values arrive as they were written, up to what docs/definitions.md promises, at create and at upgrade. What the properties take from
 // elsewhere is followed as ever, though the cluster does not show them.
 func TestLargePropertiesArrive(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	spokeClient := shared.spokeClients["dev-eu"]
 	settings := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "settings"}, Data: map[string]string{"text": "first"}}

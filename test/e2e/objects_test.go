@@ -57,6 +57,7 @@ func onSpoke(t *testing.T, spoke string, object client.Object) {
 
 // The agent has the rights that its chart gives it, and none to a custom kind that no ClusterRole is labelled for.
 func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	group := namespace + ".example.org"
 	onSpoke(t, "dev-eu", &apiextensionsv1.CustomResourceDefinition{
@@ -99,6 +100,7 @@ func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
 
 // A claim that is bound on first use is bound when the component is there that depends on it.
 func TestAClaimThatWaitsForItsConsumerHoldsUpNobody(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	onSpoke(t, "dev-eu", &storagev1.StorageClass{
 		ObjectMeta: metav1.ObjectMeta{Name: namespace}, Provisioner: "example.org/none",

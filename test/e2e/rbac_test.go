@@ -14,6 +14,7 @@ import (
 // The pods run with their own ServiceAccounts' rights and no others: what the manifests do not grant is refused, so a verb
 // that is missing there fails this whole suite.
 func TestPodsHaveTheRightsThatAreDelivered(t *testing.T) {
+	t.Parallel()
 	cases := map[string]struct {
 		cluster, account      string
 		verb, group, resource string

@@ -131,6 +131,7 @@ func TestADeadWorkAgentIsNeverHealthy(t *testing.T) {
 
 // A work that somebody deletes by hand comes back.
 func TestAWorkDeletedByHandReturns(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), onClusters("dev-eu"))
 	awaitReady(t, app)

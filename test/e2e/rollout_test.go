@@ -66,6 +66,7 @@ func TestAChangeThatBreaksOneClusterReachesNoOther(t *testing.T) {
 }
 
 func TestWhatIsPausedReachesNobody(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "1")))
 	awaitReady(t, app)

@@ -13,6 +13,7 @@ import (
 
 // What a schema can know is refused when it is applied, with a sentence that says what to do.
 func TestTheSchemaRefusesBadInput(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	apply := func(changes ...change) client.Object {
 		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop"}}

@@ -13,6 +13,7 @@ import (
 )
 
 func TestComponentsShareTheirDefinition(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	changes := []change{onClusters("dev-eu")}
 	for _, name := range []string{"a", "b", "c", "d", "e"} {

@@ -3,6 +3,9 @@
 // FLEET chooses the fleet: embedded, the default; upstream, the same with OCM's own programs from the folder OCM; kind, which needs
 // Docker and clusteradm, with nodes of NODE_IMAGE; or existing, clusters dev-eu and prod-eu that have joined a hub with OCM's own programs. FEEDBACK is how the
 // work agents of an embedded one report: watch, or poll as older releases of OCM do.
+//
+// A test calls t.Parallel if it stays within its own namespace and definitions. One that stops a program, cordons a node, changes the addon,
+// reads whole clusters or saturates the machine does not, and so has the fleet to itself.
 package e2e
 
 import (

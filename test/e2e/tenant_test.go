@@ -62,6 +62,7 @@ func teamClient(t *testing.T, namespace string) client.Client {
 
 // A team's definition that applies whatever it is given must not lead to more rights than the team has.
 func TestATeamHasTheRightsOfItsAccountAndNoMore(t *testing.T) {
+	t.Parallel()
 	namespace := newNamespace(t)
 	ofHub, ofSpoke := rolesOfTeams(t, namespace)
 	for _, object := range ofHub {

@@ -55,6 +55,7 @@ func awaitConfig(t *testing.T, namespace, component, key, want string) {
 
 // Traits of all phases travel with what they need, and do on the spokes what they say.
 func TestTraitsAreDelivered(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	label := newTrait(t, "", "parameters: team: string\npatch: outputs: [for o in context.outputs {name: o.name, metadata: labels: team: parameters.team}]")
 	greet := newTrait(t, "pre", "parameters: greeting: string\npatch: properties: config: greeting: parameters.greeting")
@@ -85,6 +86,7 @@ func TestTraitsAreDelivered(t *testing.T) {
 
 // Values come from the Application on the hub, and from siblings and ConfigMaps on each spoke.
 func TestDirectivesAreResolvedWhereTheirValuesAre(t *testing.T) {
+	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("back", typ, web()))
 	awaitReady(t, app)

@@ -54,6 +54,7 @@ func engineSteps(t *testing.T) map[string]string {
 }
 
 func TestTheStepsThatComeWithTheEngineRunUnchanged(t *testing.T) {
+	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"ok": true}`) }))
 	defer server.Close()
 	for name, test := range map[string]struct {

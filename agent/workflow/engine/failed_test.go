@@ -60,6 +60,7 @@ func TestWhatAFailedStepBroughtIsThereForThoseThatHandleIt(t *testing.T) {
 }
 
 func TestTheJobThatFailedIsThereForThoseThatHandleIt(t *testing.T) {
+	t.Parallel()
 	for name, properties := range map[string]string{
 		"by itself": `properties: {image: "x", timeout: "1s", resources: requests: cpu: "9000"}`,
 		"by time":   `timeout: "3s", properties: {image: "x", resources: requests: cpu: "9000"}`,

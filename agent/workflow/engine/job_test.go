@@ -92,6 +92,7 @@ func (f *flow) await() engine.Result {
 }
 
 func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		kind    workflow.Kind
 		changed bool
@@ -141,6 +142,7 @@ func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
 }
 
 func TestAJobThatFailsFailsItsStepWithItsMessage(t *testing.T) {
+	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", timeout: "1h", properties: {image: "x", timeout: "1s", resources: requests: cpu: "9000"}}`))
 	result := f.await()
 	wantPhase(t, result.Run, workflow.PhaseFailed)
@@ -152,6 +154,7 @@ func TestAJobThatFailsFailsItsStepWithItsMessage(t *testing.T) {
 }
 
 func TestAJobThatNobodySawTheEndOfIsNotRemoved(t *testing.T) {
+	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	f.pass()
 	if ttl := f.jobs()[0].Spec.TTLSecondsAfterFinished; ttl != nil {
@@ -161,6 +164,7 @@ func TestAJobThatNobodySawTheEndOfIsNotRemoved(t *testing.T) {
 
 // A Job that went while nobody has written down how it ended would be made again.
 func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
+	t.Parallel()
 	for name, step := range map[string]string{
 		"succeeded": `properties: {image: "x", ttlSecondsAfterFinished: 0}`,
 		"failed":    `retries: 1, properties: {image: "x", ttlSecondsAfterFinished: 0, timeout: "1s", resources: requests: cpu: "9000"}`,
@@ -184,6 +188,7 @@ func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
 }
 
 func TestWhatIsInTheWayOfAJobIsSaid(t *testing.T) {
+	t.Parallel()
 	for name, test := range map[string]struct {
 		properties string
 		parts      []string
@@ -206,6 +211,7 @@ func TestWhatIsInTheWayOfAJobIsSaid(t *testing.T) {
 }
 
 func TestAJobOfSomebodyElseIsLeftAlone(t *testing.T) {
+	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	identity := workflow.Identity{Component: f.change.Component, ChangeID: f.change.ID, Step: "run-job"}
 	name := f.change.Component.ObjectName(identity.Hash())
@@ -251,6 +257,7 @@ func (f *flow) start(job batchv1.Job) {
 
 // TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd covers all ways in which a step is given up while its Job runs, or is about to.
 func TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd(t *testing.T) {
+	t.Parallel()
 	const slow = `{type: "run-job", timeout: "1h", properties: {image: "x", resources: requests: cpu: "9000"}}`
 	for name, test := range map[string]struct {
 		steps  string
@@ -299,6 +306,7 @@ func TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd(t *testing.T) {
 }
 
 func TestARestartedStepGetsAJobOfItsOwn(t *testing.T) {
+	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	wantPhase(t, f.await().Run, workflow.PhaseSucceeded)
 	restarted := workflow.Restart(*f.change.Run, f.now())
@@ -310,6 +318,7 @@ func TestARestartedStepGetsAJobOfItsOwn(t *testing.T) {
 }
 
 func TestNamesOfJobsAreValidWhateverTheComponentIsCalled(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"db", "a.b.c", "a-name-with-a-dash-where-there-is-no-more-room-for-it"} {
 		f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 		f.change.Component.Name = name

@@ -23,6 +23,7 @@ var everyWayToApply = map[string]string{
 }
 
 func TestWhatAStepAppliesIsHandedOverWithItsIdentity(t *testing.T) {
+	t.Parallel()
 	const secret = `{apiVersion: "v1", kind: "Secret", metadata: {name: "made", namespace: context.namespace}, stringData: word: "hunter2"}`
 	for name, template := range everyWayToApply {
 		t.Run(name, func(t *testing.T) {
@@ -45,6 +46,7 @@ func TestWhatAStepAppliesIsHandedOverWithItsIdentity(t *testing.T) {
 }
 
 func TestAPatchChangesWhatItSaysAndLeavesTheObjectToItsOwner(t *testing.T) {
+	t.Parallel()
 	for name, template := range map[string]string{
 		"kube.#Patch": "import \"vela/kube\"\nx: kube.#Patch & {$params: {value: %s, patch: stringData: new: \"b\"}}",
 		"op.#Patch":   "import \"vela/op\"\nx: op.#Patch & {value: %s, patch: stringData: new: \"b\"}",

@@ -65,6 +65,7 @@ func TestATemplateThatFindsWhatItAsksForForgetsItsFailures(t *testing.T) {
 
 // TestAJobThatFailsIsMadeAnewAsOftenAsItsStepSays also covers that one that is not to be tried again is not.
 func TestAJobThatFailsIsMadeAnewAsOftenAsItsStepSays(t *testing.T) {
+	t.Parallel()
 	for retries, want := range map[string]int{"": 1, "retries: 0": 1, "retries: 2": 3} {
 		t.Run(retries, func(t *testing.T) {
 			f := jobFlow(t, block(`{type: "run-job", `+retries+`
@@ -99,6 +100,7 @@ func (c *cutOff) Get(ctx context.Context, key client.ObjectKey, object client.Ob
 }
 
 func TestAnOutageIsNoFailureOfAJob(t *testing.T) {
+	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", retries: 1, properties: image: "x"}`))
 	f.pass()
 	f.change.Client = &cutOff{Client: spokeClient, calls: 5}

@@ -262,6 +262,7 @@ func TestAFunctionThatBreaksDownFailsItsStepOnly(t *testing.T) {
 // TestTheEnginesProvidersActWithTheClientOfTheChange also covers that #List panics in the engine, and that its context is
 // a ConfigMap which somebody may delete.
 func TestTheEnginesProvidersActWithTheClientOfTheChange(t *testing.T) {
+	t.Parallel()
 	for name, text := range map[string]string{
 		"package kube": `
 import "vela/kube"
