@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"k8s.io/utils/ptr"
@@ -45,17 +44,7 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 	for name, want := range map[string]string{
 		"pending": "Unschedulable", "job": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent",
 	} {
-		testkit.Retry(t, patience, func(ctx context.Context) error {
-			if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
-				return err
-			}
-			if !slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-				return reading.Component == name && strings.Contains(reading.Cause, want)
-			}) {
-				return fmt.Errorf("the cause of %s lacks %q: %s", name, want, dump(app))
-			}
-			return nil
-		})
+		testkit.Retry(t, patience, func(ctx context.Context) error { return hasCause(ctx, app, name, want) })
 	}
 	edit(t, app, setProperties("denied", objects(settings("a"))))
 	awaitQueries(t, app, 3)
