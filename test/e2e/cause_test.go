@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -55,11 +56,11 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 func awaitQueries(t *testing.T, app *corev1alpha1.Application, want int) {
 	t.Helper()
 	testkit.Retry(t, patience, func(ctx context.Context) error {
-		works := &workv1.ManifestWorkList{}
+		works := metadataOf(workv1.GroupVersion, "ManifestWork")
 		if err := shared.hubClient.List(ctx, works); err != nil {
 			return err
 		}
-		queries := slices.DeleteFunc(works.Items, func(work workv1.ManifestWork) bool {
+		queries := slices.DeleteFunc(works.Items, func(work metav1.PartialObjectMetadata) bool {
 			asker, _ := ocm.Asker(&work)
 			return asker != client.ObjectKeyFromObject(app)
 		})

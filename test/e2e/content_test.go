@@ -79,7 +79,7 @@ func (p *platform) release(workspace string, files content.Files) {
 func (p *platform) awaitChunks() (found sets.Set[types.UID]) {
 	p.Helper()
 	testkit.Retry(p.T, patience, func(ctx context.Context) error {
-		components, secrets, here := &corev1alpha1.ComponentList{}, &corev1.SecretList{}, client.InNamespace(p.hub.Namespace)
+		components, secrets, here := &corev1alpha1.ComponentList{}, metadataOf(corev1.SchemeGroupVersion, "Secret"), client.InNamespace(p.hub.Namespace)
 		testkit.Must(p, shared.spokeClients[leaving].List(ctx, components, here))
 		testkit.Must(p, shared.spokeClients[leaving].List(ctx, secrets, here, client.MatchingFields{"type": chunk.SecretType}))
 		wanted := sets.New[string]()

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/rand"
 	clusterv1beta2 "open-cluster-management.io/api/cluster/v1beta2"
@@ -62,7 +63,7 @@ func removeNamespace(t *testing.T, name string) {
 		case <-ctx.Done():
 			t.Errorf("after deletion there is still %s (%v)", strings.Join(left, ", "), err)
 			return
-		case <-time.After(50 * time.Millisecond):
+		case <-time.After(200 * time.Millisecond): // each poll takes eight lists
 		}
 	}
 	if err := shared.hubClient.Delete(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}); err != nil {
@@ -70,11 +71,17 @@ func removeNamespace(t *testing.T, name string) {
 	}
 }
 
+// metadataOf is an empty list for the metadata of a kind. Polling whole objects would take the API server longer than what is awaited.
+func metadataOf(version schema.GroupVersion, kind string) *metav1.PartialObjectMetadataList {
+	list := &metav1.PartialObjectMetadataList{}
+	list.SetGroupVersionKind(version.WithKind(kind + "List"))
+	return list
+}
+
 // leftovers are the traces of a namespace's Applications on the hub and the spokes.
 func leftovers(ctx context.Context, namespace string) ([]string, error) {
 	var left []string
-	apps := &corev1alpha1.ApplicationList{}
-	works := &workv1.ManifestWorkList{}
+	apps, works := metadataOf(corev1alpha1.GroupVersion, "Application"), metadataOf(workv1.GroupVersion, "ManifestWork")
 	err := errors.Join(
 		shared.hubClient.List(ctx, apps, client.InNamespace(namespace)),
 		shared.hubClient.List(ctx, works, client.MatchingLabels{dispatch.NamespaceLabel: namespace}),
@@ -86,7 +93,8 @@ func leftovers(ctx context.Context, namespace string) ([]string, error) {
 		left = append(left, "ManifestWork "+works.Items[i].Namespace+"/"+works.Items[i].Name)
 	}
 	for name, spokeClient := range shared.spokeClients {
-		components, trackers, configs := &corev1alpha1.ComponentList{}, &corev1alpha1.ResourceTrackerList{}, &corev1.ConfigMapList{}
+		components, configs := metadataOf(corev1alpha1.GroupVersion, "Component"), metadataOf(corev1.SchemeGroupVersion, "ConfigMap")
+		trackers := &corev1alpha1.ResourceTrackerList{}
 		err = errors.Join(err,
 			spokeClient.List(ctx, components, client.InNamespace(namespace)),
 			spokeClient.List(ctx, trackers),
