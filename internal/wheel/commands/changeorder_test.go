@@ -58,6 +58,7 @@ func answerOrder(ctx context.Context, hubClient client.Client, key client.Object
 }
 
 func TestAnOrderThatTheHubRefusesFails(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	var err error
 	if w.client, err = clusterClient(""); err != nil {
@@ -91,6 +92,7 @@ func TestAnOrderThatTheHubRefusesFails(t *testing.T) {
 }
 
 func TestCreateWaitsForTheResult(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	var err error
 	if w.client, err = clusterClient(""); err != nil {

@@ -34,6 +34,7 @@ import (
 )
 
 // clusterConfig reaches the control plane that all tests of this package share. Each test has a namespace of its own.
+// Tests that run the root command, which sets process-wide hints, or that start controllers, do not run in parallel.
 var clusterConfig *rest.Config
 
 func TestMain(m *testing.M) {

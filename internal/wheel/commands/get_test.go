@@ -133,6 +133,7 @@ func TestTheContextChoosesTheNamespace(t *testing.T) {
 }
 
 func TestGetWatches(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	w.oneOfEach()
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "component"}}

@@ -19,6 +19,7 @@ const escapes = "\x1b[2J\x1b]0;owned\a\u009b31m\u202e\r\nsecond line\t"
 // TestHostileStatuses shows Components whose status and events hold what nobody should: whoever may write them must not be able to
 // write to the terminal of those who look, or to keep them from looking.
 func TestHostileStatuses(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	long := strings.Repeat("x", 10_000) + escapes
 	condition := func(typ, status, message string) metav1.Condition {

@@ -50,6 +50,7 @@ func (w *world) createApplicationAs(account string) *corev1alpha1.Application {
 
 // kstatus reports an object without observedGeneration as ready.
 func TestNewApplicationIsMarkedUnobserved(t *testing.T) {
+	t.Parallel()
 	if got := newWorld(t).createApplicationAs("new").Status.ObservedGeneration; got != -1 {
 		t.Errorf("observedGeneration is %d", got)
 	}
@@ -57,6 +58,7 @@ func TestNewApplicationIsMarkedUnobserved(t *testing.T) {
 
 // The API server rejects this selector just as Kubernetes 1.30 rejects all selectors on fields of custom resources.
 func TestListByUnselectableField(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	for _, account := range []string{"a", "b", "c"} {
 		w.createApplicationAs(account)

@@ -38,6 +38,7 @@ func asKubectl(t *testing.T, output string) []*resource.Info {
 }
 
 func TestKubectlTakesWhatIsRendered(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	for _, format := range []string{"yaml", "json"} {
 		output, warnings, err := wheelRender(t, "-f", definitions+"/site.yaml", "-o", format)

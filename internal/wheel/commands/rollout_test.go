@@ -17,6 +17,7 @@ import (
 
 // The hub has not looked at the Application since it was resumed, which is no change to take back.
 func TestUndoRightAfterResume(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	var err error
 	if w.client, err = clusterClient(""); err != nil {

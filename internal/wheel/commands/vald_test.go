@@ -119,6 +119,7 @@ func TestValdRenderCommandRefuses(t *testing.T) {
 // What Vald's own definition of the kind accepts is accepted, also where Vald cannot run with it. What it refuses is refused, by an API
 // server and by the command in the same words.
 func TestValdOperatorReleasesAreCheckedWhenApplied(t *testing.T) {
+	t.Parallel()
 	w := newWorld(t)
 	example := string(examples.Vald)
 	for _, tc := range []struct{ from, to, refusal string }{
