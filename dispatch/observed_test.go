@@ -10,8 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
 
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -131,5 +133,23 @@ func TestReadObserved(t *testing.T) {
 		if got := read(c.change); got.Reason != c.reason || !strings.Contains(got.Message, c.says) {
 			t.Errorf("%s: got %+v, want %s: %s", name, got, c.reason, c.says)
 		}
+	}
+}
+
+func TestAGapOfAnObservedObjectMayBeACrashLoop(t *testing.T) {
+	d, healthy := observedDelivery(t, "search-a", 2), false
+	work, cluster := healthyWork(d), availableCluster("dev-eu")
+	cluster.Status.ClusterClaims = []clusterv1.ManagedClusterClaim{{Name: capability.ClaimName, Value: capability.Claim()}}
+	observation := &work.Status.ResourceStatus.Manifests[0]
+	observation.StatusFeedbacks.Values[0].Value.Boolean = &healthy
+	observation.ResourceMeta = workv1.ManifestResourceMeta{Group: "core.wheelwright.dev", Kind: "Observation", Namespace: "search", Name: "valdrelease-search-a"}
+	work.Status.ResourceStatus.Manifests = append(work.Status.ResourceStatus.Manifests, workv1.ManifestCondition{
+		ResourceMeta: workv1.ManifestResourceMeta{Group: "vald.vdaas.org", Kind: "ValdRelease", Namespace: "search", Name: "search-a"},
+		Conditions:   observation.Conditions,
+	})
+	d.History = History{Revision: Revision(work)}
+	got := Read(d, Source{Work: work, Cluster: cluster, Addon: availableAddon("dev-eu"), Now: noon.Add(time.Hour), ProgressDeadline: time.Minute})
+	if got.Reason != condition.ReasonProgressing || got.DetectsCrashes {
+		t.Errorf("got %+v, want a gap that restarts a soak", got)
 	}
 }

@@ -134,6 +134,9 @@ func readWork(wanted Delivery, source Source) Reading {
 		source.ProgressDeadline = time.Duration(seconds) * time.Second // the Component's own
 	}
 	reading := readFeedback(work, manifest, wanted.History, source)
+	if wanted.Content.observation != nil { // the agent looks for crash loops only in Components
+		reading.DetectsCrashes = false
+	}
 	switch reading.Reason {
 	case ReasonNotProcessed, condition.ReasonProgressing, condition.ReasonProgressDeadlineExceeded:
 		reading.Message += "; for details, run " + healthObject.inquiry(work.Namespace)
