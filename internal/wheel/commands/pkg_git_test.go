@@ -98,6 +98,10 @@ func TestACatalogWithVersions(t *testing.T) {
 	w.patch(draft, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": "bob", "resources": %q}}}`, draft.Status.Resources)) // the command would wait too
 	shows("get packagerevision", "has changes that belong to no revision", "wheel pkg edit catalog.web.v2-0-0")
 	w.patch(draft, `{"spec": {"lifecycle": "Proposed", "approval": null}}`)
+	testkit.UntilTrue(t, patience, "the hub has released the revision number, which the next draft is named after", func() bool {
+		testkit.Must(t, w.client.Get(t.Context(), client.ObjectKeyFromObject(draft), draft))
+		return draft.Status.Revision == 0
+	})
 	does("edit catalog.web.v2-0-0", "catalog.web.draft-1 is a draft now")
 	does("pull catalog.web.draft-1 next", "files changed")
 
