@@ -447,6 +447,52 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              healthRules:
+                description: healthRules assess the component's objects, instead of
+                  the built-in rules. The first rule for a kind applies.
+                items:
+                  description: |-
+                    HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
+                    are evaluated in the order inProgress, failed, current, and the first that is true decides. If none is, the object is progressing.
+                  properties:
+                    current:
+                      description: current is true if the object is healthy.
+                      maxLength: 4096
+                      type: string
+                    failed:
+                      description: failed is true if the object has failed.
+                      maxLength: 4096
+                      type: string
+                    group:
+                      description: group is the API group of the objects, such as
+                        cert-manager.io. It is empty for the core group.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    ignore:
+                      description: 'ignore exempts the objects from the assessment:
+                        they are healthy if they exist.'
+                      type: boolean
+                    inProgress:
+                      description: inProgress is true if the object is still being
+                        reconciled.
+                      maxLength: 4096
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Certificate. If it
+                        is empty, the rule applies to the kinds of the group that
+                        have no rule.
+                      maxLength: 63
+                      type: string
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'a health rule needs either current, or ignore: true
+                      without expressions'
+                    rule: 'has(self.ignore) && self.ignore ? !has(self.current) &&
+                      !has(self.inProgress) && !has(self.failed) : has(self.current)'
+                maxItems: 128
+                type: array
+                x-kubernetes-list-type: atomic
               ignoreFields:
                 description: |-
                   ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
@@ -623,6 +669,28 @@ spec:
           status:
             description: ComponentStatus is the observed state of a Component.
             properties:
+              assessment:
+                description: assessment records how the agent assessed the health.
+                  It is internal to the agent.
+                properties:
+                  firstHealthyTime:
+                    description: |-
+                      firstHealthyTime is when this generation first became healthy. Containers that crash after it keep the Component unhealthy
+                      between their restarts.
+                    format: date-time
+                    type: string
+                  version:
+                    description: version of the agent's built-in assessment.
+                    format: int32
+                    type: integer
+                  withheldRevision:
+                    description: |-
+                      withheldRevision is a revision that an earlier agent reported as healthy, and that this one has not found healthy yet. The
+                      agent reports no health for it, which closes gates and rolls nothing back.
+                    type: string
+                required:
+                - version
+                type: object
               conditions:
                 description: conditions describe the progress of the Component, and
                   what it is waiting for.
@@ -684,6 +752,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              deletionStage:
+                description: 'deletionStage is what the deletion of the Component
+                  is at: Handover, Workflow or Objects.'
+                type: string
               details:
                 additionalProperties:
                   type: string
@@ -1039,6 +1111,21 @@ spec:
                   refers to.
                 format: int64
                 type: integer
+              retainedObjects:
+                description: retainedObjects describes the objects that the condition
+                  Retained is about, at most 64.
+                items:
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: atomic
+              skippedConditions:
+                description: skippedConditions are the types of the conditions that
+                  were not evaluated, because another one is not True.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: atomic
               workflow:
                 description: workflow has the keys that set-workflow-state steps set.
                   Definitions read them as context.workflow.
@@ -1839,6 +1926,45 @@ spec:
                 description: count is the number of resources.
                 format: int32
                 type: integer
+              jobs:
+                description: jobs keep a Job that is gone from running again, and
+                  keep its result.
+                items:
+                  description: JobRun is the latest run of a Job among the outputs
+                    or in a Helm release of a Component. It outlives the Job.
+                  properties:
+                    name:
+                      type: string
+                    namespace:
+                      type: string
+                    result:
+                      description: result is empty until the Job has ended.
+                      enum:
+                      - Complete
+                      - Failed
+                      type: string
+                    retry:
+                      description: retry is true if a user has asked for a failed
+                        Job to run again.
+                      type: boolean
+                    status:
+                      description: status is the Job's status when it ended.
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                    uid:
+                      description: uid is that of the Job. It is empty if the agent
+                        has not seen the Job.
+                      type: string
+                    version:
+                      description: version is a hash of the Job's spec. A Job runs
+                        once for each version.
+                      type: string
+                  required:
+                  - name
+                  - namespace
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               part:
                 description: part is deprecated. Earlier agents split a long list
                   over several ResourceTrackers, and this is the index of one.

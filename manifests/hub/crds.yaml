@@ -373,8 +373,8 @@ spec:
                       format: int64
                       type: integer
                     since:
-                      description: since is when the soak began. It begins again when
-                        the Space was not healthy in between.
+                      description: since is when the soak began. It begins again after
+                        a loss of health, except for the Space's healthGaps.
                       format: date-time
                       type: string
                     space:
@@ -888,8 +888,8 @@ spec:
                       format: int64
                       type: integer
                     since:
-                      description: since is when the soak began. It begins again when
-                        the Space was not healthy in between.
+                      description: since is when the soak began. It begins again after
+                        a loss of health, except for the Space's healthGaps.
                       format: date-time
                       type: string
                     space:
@@ -1352,6 +1352,52 @@ spec:
                   rule: '!has(self.branch) || !has(self.semver)'
                 - message: tagPrefix needs semver
                   rule: '!has(self.tagPrefix) || has(self.semver)'
+              healthRules:
+                description: healthRules are added to every component that is released,
+                  after its own.
+                items:
+                  description: |-
+                    HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
+                    are evaluated in the order inProgress, failed, current, and the first that is true decides. If none is, the object is progressing.
+                  properties:
+                    current:
+                      description: current is true if the object is healthy.
+                      maxLength: 4096
+                      type: string
+                    failed:
+                      description: failed is true if the object has failed.
+                      maxLength: 4096
+                      type: string
+                    group:
+                      description: group is the API group of the objects, such as
+                        cert-manager.io. It is empty for the core group.
+                      maxLength: 253
+                      pattern: ^[-a-z0-9.]*$
+                      type: string
+                    ignore:
+                      description: 'ignore exempts the objects from the assessment:
+                        they are healthy if they exist.'
+                      type: boolean
+                    inProgress:
+                      description: inProgress is true if the object is still being
+                        reconciled.
+                      maxLength: 4096
+                      type: string
+                    kind:
+                      description: kind of the objects, such as Certificate. If it
+                        is empty, the rule applies to the kinds of the group that
+                        have no rule.
+                      maxLength: 63
+                      type: string
+                  type: object
+                  x-kubernetes-validations:
+                  - message: 'a health rule needs either current, or ignore: true
+                      without expressions'
+                    rule: 'has(self.ignore) && self.ignore ? !has(self.current) &&
+                      !has(self.inProgress) && !has(self.failed) : has(self.current)'
+                maxItems: 32
+                type: array
+                x-kubernetes-list-type: atomic
               ignoreFields:
                 description: ignoreFields lists fields that others own. It is added
                   to every component that is released, including that of the plain
@@ -2456,6 +2502,27 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+              healthGaps:
+                description: healthGaps is set if the release has lost its health
+                  briefly, such as during a scale-up.
+                properties:
+                  healthySince:
+                    description: healthySince is when the release became healthy,
+                      before the first gap.
+                    format: date-time
+                    type: string
+                  offline:
+                    description: offline is true if some clusters were offline before
+                      the gaps.
+                    type: boolean
+                  seconds:
+                    description: seconds is the total length of the gaps that have
+                      ended. It does not count toward a soak.
+                    format: int64
+                    type: integer
+                required:
+                - healthySince
+                type: object
               objects:
                 description: objects that it consists of.
                 items:
@@ -2516,6 +2583,11 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              pendingRevision:
+                description: pendingRevision is the number of the newest published
+                  revision, if that is not released. The condition Ready says why.
+                format: int64
+                type: integer
               release:
                 description: release that is delivered.
                 properties:
@@ -2553,6 +2625,10 @@ spec:
                 - revision
                 - time
                 type: object
+              unhealthyApplication:
+                description: unhealthyApplication is the Application of the release
+                  that the condition Ready is about, if it is about one.
+                type: string
             type: object
         required:
         - spec
@@ -2704,6 +2780,52 @@ spec:
                       - message: fullName must consist of lower-case letters, digits,
                           '-' and '.', and start and end with a letter or digit
                         rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                    healthRules:
+                      description: healthRules assess the component's objects, instead
+                        of the built-in rules. The first rule for a kind applies.
+                      items:
+                        description: |-
+                          HealthRule assesses the objects of one kind with CEL expressions, in which the object's top-level fields are variables. They
+                          are evaluated in the order inProgress, failed, current, and the first that is true decides. If none is, the object is progressing.
+                        properties:
+                          current:
+                            description: current is true if the object is healthy.
+                            maxLength: 4096
+                            type: string
+                          failed:
+                            description: failed is true if the object has failed.
+                            maxLength: 4096
+                            type: string
+                          group:
+                            description: group is the API group of the objects, such
+                              as cert-manager.io. It is empty for the core group.
+                            maxLength: 253
+                            pattern: ^[-a-z0-9.]*$
+                            type: string
+                          ignore:
+                            description: 'ignore exempts the objects from the assessment:
+                              they are healthy if they exist.'
+                            type: boolean
+                          inProgress:
+                            description: inProgress is true if the object is still
+                              being reconciled.
+                            maxLength: 4096
+                            type: string
+                          kind:
+                            description: kind of the objects, such as Certificate.
+                              If it is empty, the rule applies to the kinds of the
+                              group that have no rule.
+                            maxLength: 63
+                            type: string
+                        type: object
+                        x-kubernetes-validations:
+                        - message: 'a health rule needs either current, or ignore:
+                            true without expressions'
+                          rule: 'has(self.ignore) && self.ignore ? !has(self.current)
+                            && !has(self.inProgress) && !has(self.failed) : has(self.current)'
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: atomic
                     ignoreFields:
                       description: |-
                         ignoreFields lists fields of the component's objects that others own. The replicas of a workload that a
@@ -3885,6 +4007,54 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              healthRuleLocks:
+                description: healthRuleLocks are the hub's health rules that are delivered
+                  with the components.
+                items:
+                  description: DefinitionLock is the content of a definition that
+                    some components use. Later changes of the definition do not affect
+                    them.
+                  properties:
+                    apiVersion:
+                      description: apiVersion is the definition's API line.
+                      type: string
+                    components:
+                      description: components of the Application that use the definition.
+                      items:
+                        type: string
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    hash:
+                      description: hash of the locked content. The content is in the
+                        ControllerRevision revisionName.
+                      type: string
+                    name:
+                      description: name of the ComponentDefinition that the type refers
+                        to.
+                      type: string
+                    own:
+                      description: own is true if the content is from spec.definitions
+                        of the Application.
+                      type: boolean
+                    revisionName:
+                      description: revisionName is the name of the ControllerRevision
+                        with the content, in the Application's namespace.
+                      type: string
+                    type:
+                      description: type as the components refer to it.
+                      type: string
+                    version:
+                      description: version that the definition's author assigned.
+                      type: string
+                  required:
+                  - apiVersion
+                  - hash
+                  - name
+                  - revisionName
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               leaving:
                 description: |-
                   leaving lists clusters that the placement no longer selects, at most 50. Their content is deleted unless the placement
@@ -3932,7 +4102,8 @@ spec:
                       x-kubernetes-list-type: atomic
                     kind:
                       description: kind is ComponentDefinition, TraitDefinition or
-                        WorkflowStepDefinition.
+                        WorkflowStepDefinition, or HealthRules for the hub's health
+                        rules.
                       type: string
                     name:
                       type: string
@@ -3980,6 +4151,11 @@ spec:
                     state:
                       description: state is Healthy, Unhealthy or Unknown.
                       type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
                   required:
                   - cluster
                   - component
@@ -4065,6 +4241,12 @@ spec:
                     type: string
                   offline:
                     description: offline clusters are unavailable, or have no agent.
+                    format: int32
+                    type: integer
+                  recovering:
+                    description: |-
+                      recovering clusters have lost their health at the revision, and are within the progress deadline. Soaks pause for them instead of
+                      restarting. Clusters that lose their health too often, or whose agent does not detect crashes, are not counted.
                     format: int32
                     type: integer
                   revision:
@@ -4214,6 +4396,11 @@ spec:
                     state:
                       description: state is Healthy, Unhealthy or Unknown.
                       type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
                   required:
                   - cluster
                   - component
@@ -6054,6 +6241,12 @@ spec:
                       to the current spec.
                     format: int64
                     type: integer
+                  recovering:
+                    description: |-
+                      recovering is the number of clusters that have lost their health, and are within the progress deadline. Soaks pause for them
+                      instead of restarting.
+                    format: int64
+                    type: integer
                 type: object
               conditions:
                 description: conditions has one entry for each phase that was reached.
@@ -6146,6 +6339,34 @@ spec:
                 - completed
                 - total
                 type: object
+              unhealthyClusters:
+                description: unhealthyClusters lists clusters that get Vald and are
+                  not healthy, failed ones first, at most 50.
+                items:
+                  description: UnhealthyCluster is a cluster on which Vald is not
+                    healthy.
+                  properties:
+                    cluster:
+                      description: cluster is the name of the ManagedCluster.
+                      type: string
+                    reason:
+                      description: reason why it is not healthy, in one word.
+                      type: string
+                    revision:
+                      description: revision of the ValdRelease's delivery.
+                      type: string
+                    wasHealthy:
+                      description: wasHealthy is true if this revision has been healthy
+                        on the cluster. Its progress deadline then counts from the
+                        loss of health.
+                      type: boolean
+                  required:
+                  - cluster
+                  - reason
+                  type: object
+                maxItems: 50
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         type: object
     served: true
