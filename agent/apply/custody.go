@@ -25,10 +25,14 @@ func (a *Applier) Guarded(guard custody.Guard) *Applier {
 	return guarded
 }
 
-// Prune is Remove for the leftovers of a Component that stays. It keeps the objects that pods still use.
-func (a *Applier) Prune(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource) Removal {
+// Prune is Remove for the leftovers of a Component that now has the current objects. It keeps those that old pods still use.
+func (a *Applier) Prune(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource, current []State) Removal {
+	manifests := make([]*unstructured.Unstructured, len(current))
+	for i, state := range current {
+		manifests[i] = state.Output.Object
+	}
 	pruning := *a
-	pruning.users = inuse.NewFinder(a.guard.Agent, a.guard.Actor)
+	pruning.users = inuse.NewFinder(manifests, a.guard.Agent, a.guard.Actor)
 	return pruning.Remove(ctx, owner, resources)
 }
 

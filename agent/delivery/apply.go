@@ -209,7 +209,7 @@ func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.Tra
 		return nil
 	}
 	d.announceExtras(nil, leftover)
-	removal := d.applier().Prune(ctx, d.owner, leftover)
+	removal := d.applier().Prune(ctx, d.owner, leftover, d.States)
 	d.leave(removal.Left)
 	d.awaitUsers(ctx, removal.Left)
 	ledger, err := d.Trackers.Drop(ctx, d.ledger, removal.Gone)

@@ -324,9 +324,16 @@ func (o *operation) checkDeletion(guard *custody.Guard, one *resource.Info, isHo
 }
 
 // spareUsed keeps deletions from taking what pods still use, until stop is called. The Component's tracker prunes those objects later.
-func (o *operation) spareUsed() (stop func()) {
+func (o *operation) spareUsed(current kube.ResourceList) (stop func()) {
 	if guard := o.guard(); o.helm.board != nil {
-		o.users = inuse.NewFinder(guard.Agent, guard.Actor)
+		manifests := contentsOf(current)
+		for i, info := range current {
+			if manifests[i].GetNamespace() == "" {
+				manifests[i] = manifests[i].DeepCopy()
+				manifests[i].SetNamespace(info.Namespace)
+			}
+		}
+		o.users = inuse.NewFinder(manifests, guard.Agent, guard.Actor)
 	}
 	return func() { o.users = nil }
 }

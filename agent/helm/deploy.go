@@ -70,7 +70,7 @@ func (o *operation) finish(deployed *release.Release, earlier []*release.Release
 			return nil, err
 		}
 		o.announce(objects) // an agent that was restarted has not rendered the chart
-		defer o.spareUsed()()
+		defer o.spareUsed(objects)()
 		if _, err := o.deleteObjects(earlier, objects); err != nil {
 			return nil, err
 		}

@@ -78,7 +78,7 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 		return result, err
 	}
 	if !isRollback {
-		defer o.spareUsed()()
+		defer o.spareUsed(target)()
 	}
 	return result, c.deleteDropped(dropped)
 }

@@ -100,12 +100,22 @@ func TestObjectInUsePassesToAnotherComponent(t *testing.T) {
 	a.deliver(settingsOf("settings", "first"), web)
 	a.awaitHealthy()
 	uid := a.object("v1", "ConfigMap", "settings").GetUID()
-	a.deliver(web)
+	a.deliver(workload("Deployment", "", "nodeSelector: {pool: none},", ""))
 	a.awaitCondition(condition.Pruning, "is still used")
-	a.awaitHealthy()
 	a.create(a.component("config", "r1", objectsDefinition(), objectsOf(t, settingsOf("settings", "second"))))
 	a.awaitHealth("config", "r1", true)
 	if adopted := a.object("v1", "ConfigMap", "settings"); adopted.GetUID() != uid || a.configData("settings")["value"] != "second" {
 		t.Errorf("the ConfigMap was not adopted: %s", pretty(adopted))
 	}
+}
+
+// A controller that is to provide the object instead cannot create it while the old one exists.
+func TestObjectThatNewPodsNeedTooIsPrunedAtOnce(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, a *app) {
+		web := workload("Deployment", "", "", "envFrom: [{configMapRef: {name: settings}}]")
+		a.deliver(settingsOf("settings", "first"), web)
+		a.awaitHealthy()
+		a.deliver(web)
+		a.awaitDeleted("v1", "ConfigMap", "settings")
+	})
 }

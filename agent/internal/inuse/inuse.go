@@ -45,19 +45,25 @@ func (e *Error) Unwrap() error { return &custody.WaitError{Why: e.Error()} }
 // Finder answers for one round of deletions, and lists each namespace once. It is safe for concurrent use.
 type Finder struct {
 	readers []client.Reader
+	// current are the manifests of the new revision.
+	current []*unstructured.Unstructured
 
 	mutex sync.Mutex
 	users map[string]map[reference]*unstructured.Unstructured
 }
 
-// NewFinder returns a Finder that uses the first of the readers that is permitted. What none may read does not delay a deletion.
-func NewFinder(readers ...client.Reader) *Finder {
-	return &Finder{readers: readers, users: map[string]map[reference]*unstructured.Unstructured{}}
+// NewFinder returns a Finder that uses the first of the readers that is permitted. What none may read does not delay a deletion. current
+// are the manifests of the new revision.
+func NewFinder(current []*unstructured.Unstructured, readers ...client.Reader) *Finder {
+	return &Finder{readers: readers, current: current, users: map[string]map[reference]*unstructured.Unstructured{}}
 }
 
 // Check returns an *Error if an object is in use. f may be nil, and finds nothing then.
 func (f *Finder) Check(ctx context.Context, key object.Key) error {
 	if f == nil || key.Group != "" || !slices.Contains([]string{configMapKind, secretKind, accountKind, claimKind}, key.Kind) {
+		return nil
+	}
+	if f.isReplaced(key) {
 		return nil
 	}
 	f.mutex.Lock()
@@ -76,6 +82,23 @@ func (f *Finder) Check(ctx context.Context, key object.Key) error {
 		return &Error{User: user}
 	}
 	return nil
+}
+
+// isReplaced reports whether the new revision's pods need an object too. Something else provides it then, such as the hub or a secrets
+// operator, which cannot do so while the old one exists. Waiting for these pods would never end.
+func (f *Finder) isReplaced(key object.Key) bool {
+	for _, manifest := range f.current {
+		if manifest.GetNamespace() != key.Namespace {
+			continue
+		}
+		for _, path := range [][]string{{"spec"}, {"spec", "template", "spec"}, {"spec", "jobTemplate", "spec", "template", "spec"}} {
+			// A custom resource may have something other than a pod's spec there.
+			if pod, err := podSpecAt(manifest, path); err == nil && len(pod.Containers) > 0 && requiredBy(pod).Has(reference{key.Kind, key.Name}) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (f *Finder) collect(ctx context.Context, kind schema.GroupVersionKind, namespace string, users map[reference]*unstructured.Unstructured) error {
@@ -107,9 +130,8 @@ func (f *Finder) collect(ctx context.Context, kind schema.GroupVersionKind, name
 
 // podSpecOf returns the spec of the pods that user runs or would create, which is empty if there are none.
 func (f *Finder) podSpecOf(ctx context.Context, user *unstructured.Unstructured) (*corev1.PodSpec, error) {
-	pod := &corev1.PodSpec{}
 	if !isActive(user, time.Now()) {
-		return pod, nil
+		return &corev1.PodSpec{}, nil
 	}
 	source, path := user, []string{"spec", "template", "spec"}
 	switch user.GetKind() {
@@ -129,6 +151,11 @@ func (f *Finder) podSpecOf(ctx context.Context, user *unstructured.Unstructured)
 			return nil, err
 		}
 	}
+	return podSpecAt(source, path)
+}
+
+func podSpecAt(source *unstructured.Unstructured, path []string) (*corev1.PodSpec, error) {
+	pod := &corev1.PodSpec{}
 	value, _, _ := unstructured.NestedFieldNoCopy(source.Object, path...)
 	fields, _ := value.(map[string]any)
 	return pod, runtime.DefaultUnstructuredConverter.FromUnstructured(fields, pod)
