@@ -136,7 +136,7 @@ func (s *spoke) awaitMessage(name, typ string, texts ...string) {
 }
 
 func TestCustodyStopsCascades(t *testing.T) {
-	s := newSpoke(t)
+	s := newSpokeWithAgent(t, agent.Options{}) // a Namespace waits for all Components, and the shared agent sees some that it never reconciles
 	space := func(suffix, metadata string) string { return manifest("v1", "Namespace", s.ns+suffix, metadata, "") }
 	in := func(suffix string) string { return fmt.Sprintf(`,"namespace":%q`, s.ns+suffix) }
 	staying := []string{manifest("v1", "ConfigMap", "rendered", in("-used"), ""), s.volume(s.ns+"-wanted", "reclaimed")}
