@@ -6,9 +6,11 @@ import (
 	"strconv"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -49,14 +51,20 @@ func (r *row) liveHistory(manifest object) *history[object] {
 
 func follow[T client.Object](r *row, in *cluster, list client.ObjectList, namespace client.InNamespace, name string) *history[T] {
 	r.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
 	selector := client.MatchingFieldsSelector{Selector: fields.OneTermEqualSelector("metadata.name", name)}
-	events, err := in.Watch(ctx, list, namespace, selector)
+	// A watch without a resource version can start at an earlier state, if the API server's cache lags.
+	h := &history[T]{}
+	r.must(in.List(r.Context(), list, namespace, selector))
+	r.must(meta.EachListItem(list, func(item runtime.Object) error {
+		h.add(item.(T))
+		return nil
+	}))
+	ctx, cancel := context.WithCancel(context.Background())
+	events, err := in.Watch(ctx, list, namespace, selector, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: list.GetResourceVersion()}})
 	if err != nil {
 		cancel()
 		r.Fatal(err)
 	}
-	h := &history[T]{}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)
