@@ -53,8 +53,8 @@ dist: ## a release in dist/; VERSION=v0.1.0 PLATFORMS="linux/amd64 darwin/arm64"
 
 # The packages with API servers keep all processors busy. The end-to-end suites mostly wait, so the other packages are linked and run meanwhile.
 test: build ## the tests of all packages, and one end-to-end pass
-	@$(call packages,servers)
-	@$(MAKE) --no-print-directory --jobs=3 e2e-fleet e2e-command-line test-quick
+	@$(call packages,servers); servers=$$?; \
+	$(MAKE) --no-print-directory --keep-going --jobs=3 e2e-fleet e2e-command-line test-quick && exit $$servers
 
 test-all: build ## the same with the race detector on all packages, then the polling pass and the interrupt tests
 	@$(MAKE) --no-print-directory --jobs=1 test-race e2e e2e-poll e2e-interrupt
