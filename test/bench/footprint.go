@@ -61,12 +61,12 @@ func onFreshHubs(ctx context.Context, taken *results, root string) error {
 	}
 	var baseline footprint
 	if asked("footprint") {
-		release, err := released.Checkout(ctx, root, released.Baseline)
+		release, err := released.Checkout(ctx, root, baselineRelease())
 		if err != nil {
 			return err
 		}
 		options := fleet.Options{Manifests: os.DirFS(filepath.Join(release, "manifests"))}
-		err = onFreshHub(options, filepath.Join(release, "bin"), "the footprint of release "+released.Baseline, func(ctx context.Context, h *largeHub) (_ []record, err error) {
+		err = onFreshHub(options, filepath.Join(release, "bin"), "the footprint of release "+baselineRelease(), func(ctx context.Context, h *largeHub) (_ []record, err error) {
 			baseline, err = h.firstStep(ctx)
 			return nil, err
 		})
@@ -209,7 +209,7 @@ func (f footprint) records() []record {
 func (f footprint) comparedWith(release footprint) []record {
 	found := f.records()
 	for i, then := range release.records() {
-		found[i] = found[i].withBaseline(then.Value, "release "+released.Baseline)
+		found[i] = found[i].withBaseline(then.Value, "release "+baselineRelease())
 		switch found[i].Name {
 		case f.name("hub-memory"):
 			found[i] = found[i].atMost(250)

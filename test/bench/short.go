@@ -3,6 +3,8 @@ package main
 import (
 	"os"
 	"slices"
+
+	"wheelwright.dev/wheelwright/test/internal/released"
 	"time"
 )
 
@@ -33,4 +35,13 @@ func longest() time.Duration {
 		return 5 * time.Minute
 	}
 	return 90 * time.Minute // scale takes about 70 on two cores
+}
+
+// baselineRelease is the release to compare with. A short run takes the latest, which the upgrade test has built already: the baseline has
+// other dependencies, and compiling them takes longer than the whole run.
+func baselineRelease() string {
+	if isShort() {
+		return released.Latest
+	}
+	return released.Baseline
 }
