@@ -4,8 +4,8 @@ import (
 	"os"
 	"slices"
 
-	"wheelwright.dev/wheelwright/test/internal/released"
 	"time"
+	"wheelwright.dev/wheelwright/test/internal/released"
 )
 
 // shortFlag asks for a few rounds of each measurement. They show that it works; the figures mean nothing.
