@@ -3,8 +3,8 @@ package main
 import (
 	"os"
 	"slices"
-
 	"time"
+
 	"wheelwright.dev/wheelwright/test/internal/released"
 )
 
