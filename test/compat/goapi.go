@@ -75,6 +75,7 @@ func readExportData(file, path string, packages map[string]*types.Package) (*typ
 		return nil, err
 	}
 	defer archive.Close()
+	//lint:ignore SA1019 go list -export returns archives in the Go version of go.mod
 	data, err := gcexportdata.NewReader(archive)
 	if err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ var (
 	old       = ownerNamed("old")
 	config    = object.Key{Kind: "ConfigMap", Namespace: "shop", Name: "config"}
 	forbidden = apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no role allows it"))
-	outage    = errors.New("the API server is down")
+	errOutage = errors.New("the API server is down")
 )
 
 // ownerNamed takes NAME, which is in the namespace shop, or NAMESPACE/NAME.

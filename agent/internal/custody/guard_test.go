@@ -89,7 +89,7 @@ func TestCascades(t *testing.T) {
 		"namespace with a terminating claim":  {storage, objects{namespace(), claim(toRetain, terminating)}, nil, nil, "delete"},
 		"namespace with a retained volume":    {storage, objects{namespace(), claim(), volume(toRetain)}, nil, nil, "retain: storage/data"},
 		"namespace with a surviving volume":   {storage, objects{namespace(), claim(), volume(toRetain, notReclaimed)}, nil, nil, "delete"},
-		"namespace with an unreadable volume": {storage, objects{namespace(), claim()}, nil, reads("disk", outage), "fail: is down"},
+		"namespace with an unreadable volume": {storage, objects{namespace(), claim()}, nil, reads("disk", errOutage), "fail: is down"},
 		"namespace with unreadable claims":    {storage, objects{namespace()}, nil, reads("", forbidden), "fail: listing its claims"},
 		"namespace that only the actor reads": {
 			storage, objects{namespace(), claim(toRetain)}, nil, func(g *Guard) { g.Agent = failing(g.Actor, "", forbidden) }, "retain: storage/data",
@@ -100,7 +100,7 @@ func TestCascades(t *testing.T) {
 		"CRD that was never served": {definition, objects{crd("", false)}, nil, nil, "delete"},
 		"CRD that is not served":    {definition, objects{crd("Observation", false)}, nil, nil, "retain: serves no version"},
 		"CRD with hidden objects":   {definition, objects{crd("Observation", true)}, nil, cannotList(forbidden), "retain: not allowed to list"},
-		"CRD during an outage":      {definition, objects{crd("Observation", true)}, nil, cannotList(outage), "fail: is down"},
+		"CRD during an outage":      {definition, objects{crd("Observation", true)}, nil, cannotList(errOutage), "fail: is down"},
 
 		"claim":                     {data, objects{claim(), volume()}, nil, nil, "delete"},
 		"claim, protected":          {data, objects{claim()}, protection, nil, "retain: deletion protection"},
@@ -114,7 +114,7 @@ func TestCascades(t *testing.T) {
 		"claim of a protected volume":  {data, objects{claim(toBeDeleted), volume(ownedBy("old"))}, protection, nil, "retain: would reclaim"},
 		"claim of a surviving volume":  {data, objects{claim(), volume(toRetain, notReclaimed)}, nil, nil, "delete"},
 		"claim of a hidden volume":     {data, objects{claim(), volume()}, nil, reads("disk", forbidden), "delete"},
-		"claim during an outage":       {data, objects{claim(), volume()}, nil, reads("disk", outage), "fail: is down"},
+		"claim during an outage":       {data, objects{claim(), volume()}, nil, reads("disk", errOutage), "fail: is down"},
 		"claim that is already going":  {data, objects{claim(terminating)}, protection, nil, "delete"},
 		"volume that was never bound":  {disk, objects{volume(available)}, protection, nil, "delete"},
 		"volume, released":             {disk, objects{volume()}, nil, nil, "delete"},
