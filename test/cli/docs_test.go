@@ -30,7 +30,7 @@ var (
 )
 
 // foreign are flags of kubectl, and fields of other kinds, that the manuals name.
-var foreign = []string{"--server-side", "status.phase", "status.observedGeneration", "status.details", "spec.phase"}
+var foreign = []string{"--server-side", "status.phase", "status.observedGeneration", "status.details", "spec.phase", "status.version.kubernetes"}
 
 // TestTheManualsNameOnlyWhatExists looks up each command and flag in what the programs say of themselves, each field in the CRDs, and
 // decodes each object.
