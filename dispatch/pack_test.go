@@ -241,12 +241,17 @@ func TestAClusterTakesNothingWithoutTheAddon(t *testing.T) {
 	leaving.DeletionTimestamp, new.Finalizers = &metav1.Time{Time: noon}, nil
 	coming := availableAddon("dev-eu")
 	coming.Status.Conditions = coming.Status.Conditions[:1]
+	conflict := metav1.Condition{
+		Type: addonv1alpha1.ManagedClusterAddOnManifestApplied, Status: metav1.ConditionFalse, Reason: addonv1alpha1.AddonManifestAppliedReasonWorkApplyFailed,
+	}
+	updating, neverApplied := availableAddon("dev-eu"), availableAddon("dev-eu")
+	updating.Status.Conditions[1], neverApplied.Status.Conditions = conflict, []metav1.Condition{conflict}
 	for name, c := range map[string]struct {
 		addon *addonv1alpha1.ManagedClusterAddOn
 		open  bool
 	}{
 		"enabled": {availableAddon("dev-eu"), true}, "not enabled": {nil, false}, "being disabled": {leaving, false}, "not held yet": {new, false},
-		"not installed yet": {coming, false},
+		"not installed yet": {coming, false}, "running, but its update failed": {updating, true}, "its installation failed": {neverApplied, false},
 	} {
 		if err := CheckOpen("dev-eu", c.addon); (err == nil) != c.open {
 			t.Errorf("%s: %v", name, err)

@@ -96,6 +96,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 // could not be written, and nothing where nothing could be found out.
 func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Application) (*outcome, error) {
 	r.memory.Of(app.UID).last = nil // what it has found is not in force any more, even where this one fails
+	defer r.engine.WatchClusters(ownerOf(app))()
 	named := app.Spec.ServiceAccountName
 	app, err := r.withAccount(ctx, r.protection.applyTo(app))
 	if err != nil {

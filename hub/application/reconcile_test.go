@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/tools/record"
+	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
@@ -23,6 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/internal/state"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/test/courier"
@@ -200,6 +202,24 @@ func TestAChangeOfOneClusterIsLookedAtAlone(t *testing.T) {
 	s.engine.Notice(key, rollout.Change{Cluster: "a"})
 	if _, log := s.reconcile(); log != "+a/store-front" {
 		t.Errorf("what somebody deleted does not come back: %q", log)
+	}
+}
+
+func TestClusterChangeDuringFirstReconcileRequeues(t *testing.T) {
+	for cluster, want := range map[string]int{"a": 1, "elsewhere": 0} {
+		s := newShop(t)
+		queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]())
+		t.Cleanup(queue.ShutDown)
+		testkit.Must(t, s.engine.HandoverSource().Start(t.Context(), queue))
+		s.by.OnDeliver = func(dispatch.Delivery) error {
+			for _, request := range s.engine.Concerned(cluster) {
+				queue.Add(request)
+			}
+			return &dispatch.ClosedError{Reason: dispatch.ReasonAddonNotEnabled, Message: "not installed yet"}
+		}
+		if s.reconcile(); queue.Len() != want {
+			t.Errorf("a change of cluster %s queued %d reconciles, want %d", cluster, queue.Len(), want)
+		}
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"wheelwright.dev/wheelwright/dispatch"
 )
 
 // attention is what has happened to owners since they were looked at. A thousand clusters that change one after the other must not cost a
@@ -18,6 +20,8 @@ type attention struct {
 	changed map[types.NamespacedName]sets.Set[Change]
 	// on are the clusters that each owner selects or has something on, sorted by name.
 	on map[types.NamespacedName][]string
+	// selecting has the clusters that changed while each owner was selecting its own.
+	selecting map[types.NamespacedName]sets.Set[string]
 }
 
 // Change is something that has changed on one cluster.
@@ -94,6 +98,9 @@ func (e *Engine) NoticeAll(owners []reconcile.Request) {
 func (e *Engine) Concerned(cluster string) []reconcile.Request {
 	e.attention.mutex.Lock()
 	defer e.attention.mutex.Unlock()
+	for _, changed := range e.attention.selecting {
+		changed.Insert(cluster)
+	}
 	var requests []reconcile.Request
 	for owner, clusters := range e.attention.on {
 		if _, found := slices.BinarySearch(clusters, cluster); found {
@@ -102,6 +109,37 @@ func (e *Engine) Concerned(cluster string) []reconcile.Request {
 		}
 	}
 	return requests
+}
+
+// WatchClusters must be called before an owner reads its clusters, and stop after Roll. Concerned learns an owner's clusters only from Roll,
+// so stop requeues the owner through HandoverSource if one of them has changed in between.
+func (e *Engine) WatchClusters(owner dispatch.Owner) (stop func()) {
+	a, key := &e.attention, keyOf(owner)
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	if a.selecting == nil {
+		a.selecting = map[types.NamespacedName]sets.Set[string]{}
+	}
+	a.selecting[key] = sets.New[string]()
+	return func() {
+		if a.noticeMissed(key) {
+			e.recheck(owner, 0)
+		}
+	}
+}
+
+// noticeMissed ends an owner's selection, and reports whether one of its clusters changed during it.
+func (a *attention) noticeMissed(owner types.NamespacedName) (missed bool) {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	for cluster := range a.selecting[owner] {
+		if _, found := slices.BinarySearch(a.on[owner], cluster); found {
+			a.notice(owner, Change{Cluster: cluster})
+			missed = true
+		}
+	}
+	delete(a.selecting, owner)
+	return missed
 }
 
 // Changed gives what has changed for an owner since the last time, and forgets it. It gives nothing where the owner has to be looked at as a

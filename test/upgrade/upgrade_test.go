@@ -39,6 +39,8 @@ func TestUpgrade(t *testing.T) {
 	hub.apply(t, old.path("examples/quickstart/application.yaml"))
 	hub.awaitReady(t, application, "shop/shop")
 	old.wheel(t, "keys rotate")
+	// A rotation briefly closes the clusters, and released hubs miss the reopening for an Application that is created at that moment.
+	changeFrontend(t, "web:rotated")
 	finish := map[string]func(*testing.T){}
 	for _, one := range scenarios {
 		finish[one.name] = func(t *testing.T) { t.Skip("the release does not have this feature") }
