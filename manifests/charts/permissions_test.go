@@ -3,6 +3,7 @@ package charts_test
 import (
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -79,14 +80,24 @@ func TestTheHubReadsNoSecretsFleetWide(t *testing.T) {
 // secretsRole is for RoleBindings that users create.
 const secretsRole = "wheelwright-hub-secrets"
 
+// extends names the role whose rules each role for people starts with. The page lists only what it adds.
+var extends = map[string]string{
+	"wheelwright-deployer": "wheelwright-viewer", "wheelwright-approver": "wheelwright-viewer", "wheelwright-admin": "wheelwright-deployer",
+}
+
 // permissions of a chart as the first three cells of their rows: role, resources and verbs. The roles of others that it binds
 // count too.
 func permissions(t *testing.T, name string) []string {
 	var rows []string
 	delivered := map[string]bool{}
+	rulesOf := map[string][]rbacv1.PolicyRule{}
 	add := func(role string, rules []rbacv1.PolicyRule) {
-		delivered[role] = true
-		for _, rule := range rules {
+		delivered[role], rulesOf[role] = true, rules
+		inherited := rulesOf[extends[role]]
+		if len(inherited) > 0 && (len(rules) < len(inherited) || !reflect.DeepEqual(rules[:len(inherited)], inherited)) {
+			t.Fatalf("%s does not start with the rules of %s", role, extends[role])
+		}
+		for _, rule := range rules[len(inherited):] {
 			rows = append(rows, fmt.Sprintf("| `%s` | %s | %s", role, resources(rule), strings.Join(rule.Verbs, " ")))
 		}
 	}

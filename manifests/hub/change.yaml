@@ -87,12 +87,11 @@ spec:
   validations:
     - expression: >-
         !has(object.spec.target) || (request.operation == 'UPDATE' && object.spec == oldObject.spec) ||
-        (authorizer.group('core.wheelwright.dev').resource('applications').namespace(variables.into).check('create').allowed() &&
-        authorizer.group('vald.vdaas.org').resource('valdoperatorreleases').namespace(variables.into).check('create').allowed())
+        authorizer.group('core.wheelwright.dev').resource('applications').namespace(variables.into).check('create').allowed()
       reason: Forbidden
       messageExpression: >-
         request.userInfo.username + ' cannot create a Space that delivers to namespace ' + variables.into +
-        ': that requires the permission to create Applications and ValdOperatorReleases there'
+        ': that requires the permission to create Applications there'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
