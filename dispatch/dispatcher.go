@@ -54,6 +54,8 @@ type Work struct {
 	Namespace string
 	// Deleting: withdrawn, and its object not confirmed gone.
 	Deleting bool
+	// Healthy is the result of IsHealthy.
+	Healthy bool
 	// Annotations are all that the work has, those of the Delivery among them. They must not be changed.
 	Annotations map[string]string
 }

@@ -160,7 +160,7 @@ func NextSequence(former metav1.Object, now time.Time) int64 {
 	if former == nil {
 		return next
 	}
-	last, ok := sequenceOf(former)
+	last, ok := sequenceOf(former.GetAnnotations())
 	if !ok {
 		return next
 	}
@@ -168,16 +168,21 @@ func NextSequence(former metav1.Object, now time.Time) int64 {
 }
 
 // WrittenAt is when a work got its present content, by its sequence; zero where it has none.
-func WrittenAt(work metav1.Object) time.Time {
-	sequence, ok := sequenceOf(work)
+func WrittenAt(work metav1.Object) time.Time { return writtenAt(work.GetAnnotations()) }
+
+// WrittenAt is when the work got its present content, or zero.
+func (w Work) WrittenAt() time.Time { return writtenAt(w.Annotations) }
+
+func writtenAt(annotations map[string]string) time.Time {
+	sequence, ok := sequenceOf(annotations)
 	if !ok {
 		return time.Time{}
 	}
 	return time.UnixMicro(sequence)
 }
 
-func sequenceOf(work metav1.Object) (int64, bool) {
-	sequence, err := strconv.ParseInt(work.GetAnnotations()[SequenceAnnotation], 10, 64)
+func sequenceOf(annotations map[string]string) (int64, bool) {
+	sequence, err := strconv.ParseInt(annotations[SequenceAnnotation], 10, 64)
 	return sequence, err == nil
 }
 

@@ -4007,6 +4007,78 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              deliveries:
+                description: deliveries is what each cluster has been given. Like
+                  the counts, it is updated at most once a second.
+                properties:
+                  clusters:
+                    description: clusters that have anything of the Application, sorted
+                      by name.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  components:
+                    description: components has one entry for each Component and the
+                      revision that it was delivered for.
+                    items:
+                      description: DeliveredComponent is a Component that some clusters
+                        have from the same revision.
+                      properties:
+                        clusterValues:
+                          description: clusterValues is the number of the stored record
+                            of the overrides and cluster values that it was built
+                            with.
+                          format: int64
+                          type: integer
+                        clusters:
+                          description: clusters that have it, as indexes into deliveries.clusters,
+                            such as 0-4,7.
+                          type: string
+                        defaultServiceAccountName:
+                          description: defaultServiceAccountName is the hub's default
+                            account, if it was delivered with one.
+                          type: string
+                        deleting:
+                          description: deleting is true if it is being deleted from
+                            them.
+                          type: boolean
+                        digest:
+                          description: digest of its content on all of these clusters.
+                            wheel diff checks against it what it rebuilds from the
+                            stored revision.
+                          type: string
+                        fullName:
+                          description: fullName is the name of the Component on the
+                            clusters.
+                          type: string
+                        healthy:
+                          description: healthy are those of them that last reported
+                            it healthy, in the same format. They may be unreachable
+                            now.
+                          type: string
+                        lastWriteTime:
+                          description: lastWriteTime is when the hub last wrote it
+                            to any of these clusters.
+                          format: date-time
+                          type: string
+                        revision:
+                          description: revision of the Application that it was delivered
+                            for. Later revisions may have the same content.
+                          format: int64
+                          type: integer
+                      required:
+                      - clusters
+                      - digest
+                      - fullName
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  tooLarge:
+                    description: tooLarge is true if the other fields are omitted,
+                      because they would exceed 128 KiB.
+                    type: boolean
+                type: object
               healthRuleLocks:
                 description: healthRuleLocks are the hub's health rules that are delivered
                   with the components.

@@ -526,6 +526,10 @@ type ApplicationStatus struct {
 	// +optional
 	PendingRemoval *ClusterRemoval `json:"pendingRemoval,omitempty"`
 
+	// deliveries is what each cluster has been given. Like the counts, it is updated at most once a second.
+	// +optional
+	Deliveries *ApplicationDeliveries `json:"deliveries,omitempty"`
+
 	// conditions describe the progress of the Application, and what it is waiting for.
 	// +listType=map
 	// +listMapKey=type
