@@ -66,7 +66,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	var failure error
 	found := r.reconcileChanges(ctx, app, changed, all)
-	if found == nil {
+	incremental := found != nil
+	if !incremental {
 		found, failure = r.reconcile(ctx, app)
 	}
 	if found == nil {
@@ -82,7 +83,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if r.secrets != nil {
 		r.secrets.Report(app, &status)
 	}
-	after, err := r.writeStatus(ctx, app, status)
+	after, err := r.writeStatus(ctx, app, status, incremental)
 	if err == nil && app.Status.AcceptedGeneration != accepted {
 		err = r.dropFormer(ctx, app)
 	}
@@ -194,7 +195,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 		return ctrl.Result{}, err
 	}
 	if len(left) > 0 {
-		after, err := r.writeStatus(ctx, app, deletingStatus(app, left))
+		after, err := r.writeStatus(ctx, app, deletingStatus(app, left), false)
 		if err != nil {
 			return owner.RequeueOnConflict(err)
 		}
@@ -207,15 +208,26 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 	return owner.RequeueOnConflict(r.writer.Release(ctx, app))
 }
 
-// writeStatus returns how long to wait for a write that was put off.
-func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Application, next corev1alpha1.ApplicationStatus) (time.Duration, error) {
+// writeStatus adds the deliveries, and returns how long to wait for a write that was put off.
+func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Application, next corev1alpha1.ApplicationStatus, incremental bool) (time.Duration, error) {
 	setDeprecatedFields(&next)
+	isSignificant := significant(app.Status, next)
+	if incremental && !isSignificant {
+		if wait := r.summaryWait(app); wait > 0 {
+			return wait, nil
+		}
+	}
+	unlisted := r.setDeliveries(ctx, app, &next)
 	if equality.Semantic.DeepEqual(app.Status, next) {
-		return 0, nil
+		return 0, unlisted
 	}
 	before := app.DeepCopy()
 	app.Status = next
-	return r.writer.WriteStatus(ctx, before, app, significant(before.Status, next))
+	wait, err := r.writer.WriteStatus(ctx, before, app, isSignificant)
+	if wait == 0 {
+		r.memory.Of(app.UID).summarized = r.now() // so that the next summary is not built before it can be written
+	}
+	return wait, errors.Join(unlisted, err)
 }
 
 // significant tells a change of state from a change of counts.

@@ -21,6 +21,8 @@ type remembered struct {
 	// never change.
 	formers map[string]rebuilt
 	last    *lastReconcile
+	// summarized is when the status was last written, or an incremental reconcile last read all works for it.
+	summarized time.Time
 	// siblings are those of the last announcement.
 	siblings []rollout.Peer
 	// queriesDue is when each unhealthy component has been so for long enough to ask its cluster.

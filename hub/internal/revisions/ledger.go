@@ -89,9 +89,7 @@ func (l *Ledger) add(number int64, record valuesRecord, now time.Time) {
 
 // Of returns the entry that a work was written from, and its revision.
 func (l *Ledger) Of(work dispatch.Work) (found Entry, revision int64, known bool) {
-	_, variant := rollout.WrittenFor(work)
-	number, _ := strconv.ParseInt(variant, 10, 64)
-	stored := l.records[number]
+	stored := l.records[RecordOf(work)]
 	if stored == nil || stored.revision != RevisionOf(work) {
 		return Entry{}, 0, false
 	}
@@ -99,10 +97,34 @@ func (l *Ledger) Of(work dispatch.Work) (found Entry, revision int64, known bool
 	return found, stored.revision, known
 }
 
+// At returns the entry of a cluster in a record. If that record is not one of the revision, it returns the revision's latest entry.
+func (l *Ledger) At(revision, record int64, cluster string) (found Entry, known bool) {
+	if stored := l.records[record]; stored != nil && stored.revision == revision {
+		if found, known = stored.entries[cluster]; known {
+			return found, true
+		}
+	}
+	found, known = l.latest[clusterAt{revision, cluster}]
+	return found, known
+}
+
+// RecordOf is the number of the record that a work was written from, or 0.
+func RecordOf(work dispatch.Work) int64 {
+	_, variant := rollout.WrittenFor(work)
+	return numberOf(variant)
+}
+
 // RevisionOf is the revision that a work was written for, or 0.
 func RevisionOf(work dispatch.Work) int64 {
 	revision, _ := rollout.WrittenFor(work)
-	number, _ := strconv.ParseInt(revision, 10, 64)
+	return numberOf(revision)
+}
+
+func numberOf(annotation string) int64 {
+	if annotation == "" { // the common case, for which ParseInt allocates an error
+		return 0
+	}
+	number, _ := strconv.ParseInt(annotation, 10, 64)
 	return number
 }
 
