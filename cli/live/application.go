@@ -1,6 +1,7 @@
 package live
 
 import (
+	"cmp"
 	"context"
 
 	"golang.org/x/sync/errgroup"
@@ -11,6 +12,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/internal/component/class"
+	"wheelwright.dev/wheelwright/internal/component/pairs"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
@@ -43,7 +45,10 @@ func ApplicationTree(ctx context.Context, app *corev1alpha1.Application, cluster
 func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster string, reach Reach) *Node {
 	node := &Node{APIVersion: clusterv1.GroupVersion.String(), Kind: "ManagedCluster", Name: cluster, Health: Current}
 	refuse := func(err error) *Node {
-		node.Health, node.Message = Unreadable, err.Error()
+		node.Health, node.Message, node.Below = Unreadable, err.Error(), reportedOn(app, cluster)
+		if len(node.Below) > 0 {
+			node.Unread = []string{"as reported to the hub: their objects are known only on the cluster"}
+		}
 		return node
 	}
 	spokeClient, _, err := reach(cluster)
@@ -70,6 +75,27 @@ func onCluster(ctx context.Context, app *corev1alpha1.Application, cluster strin
 		}
 	}
 	return node
+}
+
+// reportedOn returns the Components of a cluster that cannot be read, as the Application's status has them.
+func reportedOn(app *corev1alpha1.Application, cluster string) (nodes []*Node) {
+	all, _ := pairs.FromStatus(app) // without a summary, it has those that are not healthy
+	for _, pair := range all {
+		if pair.Cluster != cluster {
+			continue
+		}
+		node := &Node{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component", Namespace: app.Namespace, Name: pair.FullName, Health: InProgress}
+		switch reading := pair.Reading; {
+		case reading != nil:
+			node.Health, node.Reason, node.Message = healthByReason(reading.Reason), terminal.Clean(reading.Reason), terminal.Clean(cmp.Or(reading.Cause, reading.Message))
+		case pair.Deleting:
+			node.Health = Terminating
+		case pair.Healthy:
+			node.Health = Current
+		}
+		nodes = append(nodes, node)
+	}
+	return nodes
 }
 
 // takeApplication uses the hub's status, which also covers the clusters that are not shown or cannot be read.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
@@ -32,35 +33,59 @@ type Row struct {
 	Since     time.Time `json:"since,omitzero"`
 }
 
-// List reads the Application's works and joins them with what the hub says of them in its status. A component that is in
-// no work and not mentioned has not been dispatched yet. A pair is healthy when the hub speaks of this generation and does not
-// name it among those that are not.
+// Listing is the rows of an Application.
+type Listing struct {
+	Rows []Row
+	// NoDetails is true if the user may not read ManifestWorks. No row has Since then, and only those that are not healthy have a Revision.
+	NoDetails bool
+	// Incomplete says why rows are missing, or is empty.
+	Incomplete string
+}
+
+// List returns the rows of Read.
 func List(ctx context.Context, hubClient client.Client, app *corev1alpha1.Application) ([]Row, error) {
+	listing, err := Read(ctx, hubClient, app)
+	return listing.Rows, err
+}
+
+// Read joins the Application's works, or their summary if the user may not read them, with what the hub says of them in its status. A
+// component that is in no work and not mentioned has not been dispatched yet. A pair is healthy when the hub speaks of this generation
+// and does not name it among those that are not.
+func Read(ctx context.Context, hubClient client.Client, app *corev1alpha1.Application) (listing Listing, err error) {
+	var joined []pairs.Pair
 	works := &workv1.ManifestWorkList{}
-	err := hubClient.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)})
-	if err != nil {
-		return nil, fmt.Errorf("listing the works of Application %s/%s: %w", app.Namespace, app.Name, err)
+	switch err := hubClient.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}); {
+	case apierrors.IsForbidden(err):
+		listing.NoDetails = true
+		if joined, err = pairs.FromStatus(app); err != nil {
+			listing.Incomplete = "only what is not healthy is listed, because you may not read ManifestWorks, and " + err.Error()
+		}
+	case err != nil:
+		return listing, fmt.Errorf("listing the works of Application %s/%s: %w", app.Namespace, app.Name, err)
+	default:
+		delivered := make([]*workv1.ManifestWork, len(works.Items))
+		for i := range works.Items {
+			delivered[i] = &works.Items[i]
+		}
+		joined = pairs.Join(app, delivered)
 	}
-	delivered := make([]*workv1.ManifestWork, len(works.Items))
-	for i := range works.Items {
-		delivered[i] = &works.Items[i]
-	}
-	var rows []Row
-	for _, pair := range pairs.Join(app, delivered) {
+	for _, pair := range joined {
 		row := Row{Component: pair.Component, Cluster: pair.Cluster}
 		if row.State, row.Reason = stateOf(app, pair); pair.Work != nil {
 			row.Revision, row.Since = dispatch.Revision(pair.Work), since(pair.Work)
+		} else if pair.Delivered && pair.Reading != nil {
+			row.Revision = pair.Reading.Revision
 		}
-		rows = append(rows, row)
+		listing.Rows = append(listing.Rows, row)
 	}
-	return rows, nil
+	return listing, nil
 }
 
 func stateOf(app *corev1alpha1.Application, pair pairs.Pair) (state, reason string) {
 	counts := app.Status.Counts
 	named := int(counts.Unhealthy+counts.Unknown+counts.Waiting) == len(app.Status.UnhealthyComponents)
 	switch {
-	case pair.Work != nil && (app.Status.ObservedGeneration != app.Generation || app.Status.AcceptedGeneration != app.Generation):
+	case pair.Delivered && (app.Status.ObservedGeneration != app.Generation || app.Status.AcceptedGeneration != app.Generation):
 		return string(dispatch.Unknown), "NotReadYet"
 	case pair.Reading != nil:
 		return pair.Reading.State, pair.Reading.Reason

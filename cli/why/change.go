@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
@@ -99,6 +100,11 @@ func ExplainSpace(space *changev1alpha1.Space) HubAnswer {
 
 // ExplainCluster says whether a cluster and its agent are heard of, and what that was delivered to it is not healthy.
 func ExplainCluster(ctx context.Context, hubClient client.Reader, name string) (HubAnswer, error) {
+	return ExplainClusterFor(ctx, hubClient, name, metav1.NamespaceAll)
+}
+
+// ExplainClusterFor is ExplainCluster. For a user who may not read ManifestWorks, it covers the Applications of a namespace.
+func ExplainClusterFor(ctx context.Context, hubClient client.Reader, name, namespace string) (HubAnswer, error) {
 	answer, cluster := HubAnswer{Kind: "ManagedCluster", Name: name}, &clusterv1.ManagedCluster{}
 	if err := hubClient.Get(ctx, client.ObjectKey{Name: name}, cluster); err != nil {
 		return answer, fmt.Errorf("reading ManagedCluster %s: %w", name, err)
@@ -110,6 +116,9 @@ func ExplainCluster(ctx context.Context, hubClient client.Reader, name string) (
 	}
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
 	err := hubClient.Get(ctx, client.ObjectKey{Namespace: name, Name: dispatch.AddonName}, addon)
+	if apierrors.IsForbidden(err) {
+		return explainApplicationsOn(ctx, hubClient, name, namespace)
+	}
 	if client.IgnoreNotFound(err) != nil {
 		return answer, fmt.Errorf("reading the addon of cluster %s: %w", name, err)
 	}
@@ -126,7 +135,9 @@ func ExplainCluster(ctx context.Context, hubClient client.Reader, name string) (
 		return answer, nil
 	}
 	works := &workv1.ManifestWorkList{}
-	if err := hubClient.List(ctx, works, client.InNamespace(name), client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}); err != nil {
+	if err := hubClient.List(ctx, works, client.InNamespace(name), client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}); apierrors.IsForbidden(err) {
+		return explainApplicationsOn(ctx, hubClient, name, namespace)
+	} else if err != nil {
 		return answer, fmt.Errorf("reading the ManifestWorks of cluster %s: %w", name, err)
 	}
 	sick := slices.DeleteFunc(slices.Clone(works.Items), func(work workv1.ManifestWork) bool { return dispatch.IsHealthy(&work) })

@@ -123,6 +123,9 @@ func (c *Collection[T]) Problem() error {
 	return c.problem
 }
 
+// HasSynced reports whether the objects have ever been listed.
+func (c *Collection[T]) HasSynced() bool { return c.informer.HasSynced() }
+
 // All objects, in no order.
 func (c *Collection[T]) All() []T {
 	stored := c.informer.GetStore().List()

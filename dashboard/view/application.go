@@ -32,6 +32,8 @@ type Application struct {
 	More      int
 	Revisions []rollouts.Revision
 	Actions   []Action
+	// Missing says what the user may not see, or is empty.
+	Missing string
 }
 
 // Component is one on all its clusters.
@@ -93,6 +95,11 @@ func NewApplication(s *state.State, app *corev1alpha1.Application, revisions []r
 	made.More = max(len(made.Bad)-maxBad, 0)
 	made.Bad = made.Bad[:len(made.Bad)-made.More]
 	made.Actions = applicationActions(app)
+	if worksHidden(s) {
+		if made.Missing = missingPairs(app); made.Missing == "" && len(made.Bad) > 0 {
+			made.Missing = missingTimes
+		}
+	}
 	return made
 }
 

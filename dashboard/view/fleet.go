@@ -35,6 +35,8 @@ type Fleet struct {
 	More int
 	// Problem is why something is missing.
 	Problem string
+	// Missing names the deliveries that the user may not see, or is empty.
+	Missing string
 }
 
 // Group is a row of clusters.
@@ -62,7 +64,7 @@ const maxAttention = 12
 
 // NewFleet groups the clusters by a label, which is that of cluster sets by default.
 func NewFleet(s *state.State, by string, only Health) Fleet {
-	fleet := Fleet{By: cmp.Or(by, clusterv1beta2.ClusterSetLabel), Only: only, Problem: problem(s)}
+	fleet := Fleet{By: cmp.Or(by, clusterv1beta2.ClusterSetLabel), Only: only, Problem: problem(s), Missing: missingDeliveries(s)}
 	squares, groups := squaresOf(s), map[string][]Square{}
 	fleet.Counts = count(slices.Collect(maps.Values(squares)), func(one Square) Health { return one.Health })
 	labels := map[string]bool{}
@@ -213,6 +215,8 @@ type Cluster struct {
 	Labels  map[string]string
 	Pairs   []Pair
 	Counts  []Count
+	// Missing says what the user may not see, or is empty.
+	Missing string
 }
 
 // NewCluster returns nil where nothing is known of a cluster.
@@ -222,6 +226,9 @@ func NewCluster(s *state.State, name string) *Cluster {
 		return nil
 	}
 	made := &Cluster{Name: name, Health: square.Health}
+	if worksHidden(s) {
+		made.Missing = strings.TrimSpace(missingTimes + " " + missingDeliveries(s))
+	}
 	if cluster, found := s.Clusters.Get("", name); found {
 		made.Labels = cluster.Labels
 		if said := meta.FindStatusCondition(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable); said == nil {

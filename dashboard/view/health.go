@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	workv1 "open-cluster-management.io/api/work/v1"
@@ -13,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/dashboard/state"
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/internal/component/class"
+	"wheelwright.dev/wheelwright/internal/component/deliveries"
 	"wheelwright.dev/wheelwright/internal/component/pairs"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -93,27 +96,82 @@ func healthOf(reading corev1alpha1.ComponentReading) Health {
 
 // newPair is as far as a work tells.
 func newPair(s *state.State, work *workv1.ManifestWork) Pair {
-	pair := Pair{Cluster: work.Namespace, Revision: dispatch.Revision(work), Health: Good}
 	said := meta.FindStatusCondition(work.Status.Conditions, state.Healthy)
-	if said != nil {
+	pair := deliveredPair(s, work.Namespace, said != nil && said.Status == metav1.ConditionTrue)
+	if pair.Revision = dispatch.Revision(work); said != nil {
 		pair.Since = said.LastTransitionTime.Time
 	}
+	return pair
+}
+
+func deliveredPair(s *state.State, cluster string, healthy bool) Pair {
+	pair := Pair{Cluster: cluster, Health: Good}
 	switch {
-	case isAway(s, work.Namespace):
+	case isAway(s, cluster):
 		pair.Health, pair.Reason, pair.Message = Offline, dispatch.ReasonClusterUnavailable, "the cluster is not available, so its last report may be outdated"
-	case said == nil || said.Status != metav1.ConditionTrue:
+	case !healthy:
 		pair.Health, pair.Reason = Progressing, condition.ReasonProgressing
 	}
 	return pair
 }
 
-// pairsOf returns the pairs of an Application. Its status lists at most 50 that are not healthy; the others are read from their works.
+// worksHidden reports whether the user may not read ManifestWorks. That stays so while the hub does not answer.
+func worksHidden(s *state.State) bool {
+	err := s.Works.Problem()
+	return apierrors.IsForbidden(err) || err != nil && !s.Works.HasSynced()
+}
+
+// missingTimes and missingValds say what a user cannot see without ManifestWorks.
+const (
+	missingTimes = "The times in the column Since are only in ManifestWorks, which you may not read."
+	missingValds = "What ValdOperatorReleases have delivered to each cluster is only in ManifestWorks, which you may not read."
+)
+
+// missingDeliveries names the deliveries that the pages of the fleet and of clusters lack, or is empty.
+func missingDeliveries(s *state.State) string {
+	if !worksHidden(s) {
+		return ""
+	}
+	var notes []string
+	for _, app := range s.Applications.All() {
+		if note := missingPairs(app); note != "" {
+			notes = append(notes, note)
+		}
+	}
+	slices.Sort(notes)
+	if len(notes) > 1 {
+		notes = []string{notes[0], fmt.Sprintf("So are those of %s.", condition.Count(len(notes)-1, "other Application"))}
+	}
+	if len(s.Valds.All()) > 0 {
+		notes = append(notes, missingValds)
+	}
+	return strings.Join(notes, " ")
+}
+
+// missingPairs says why the status of an Application does not have all of its pairs, or is empty.
+func missingPairs(app *corev1alpha1.Application) string {
+	if _, err := deliveries.Of(app); err != nil {
+		return fmt.Sprintf("The healthy components of Application %s/%s are missing, because you may not read ManifestWorks, and %v.", app.Namespace, app.Name, err)
+	}
+	return ""
+}
+
+// pairsOf returns the pairs of an Application. Its status lists at most 50 that are not healthy; the others are read from their works, or
+// from the summary of those.
 func pairsOf(s *state.State, app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
+	var all []pairs.Pair
+	if worksHidden(s) {
+		all, _ = pairs.FromStatus(app) // missingPairs reports the error
+	} else {
+		all = pairs.Join(app, works)
+	}
 	var found []Pair
-	for _, joined := range pairs.Join(app, works) {
+	for _, joined := range all {
 		var pair Pair
 		if joined.Work != nil {
 			pair = newPair(s, joined.Work)
+		} else if joined.Delivered {
+			pair = deliveredPair(s, joined.Cluster, joined.Healthy)
 		}
 		if reading := joined.Reading; reading != nil {
 			pair.Health, pair.Reason, pair.Message = healthOf(*reading), reading.Reason, cmp.Or(reading.Cause, reading.Message)

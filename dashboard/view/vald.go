@@ -21,6 +21,8 @@ type Vald struct {
 	Health   Health
 	Phases   []metav1.Condition
 	Clusters []ValdCluster
+	// Missing says what the user may not see, or is empty.
+	Missing string
 }
 
 // ValdCluster is what one cluster runs, as it was delivered.
@@ -66,6 +68,9 @@ type valdRelease struct {
 // NewVald reads the numbers from whole works, which the State does not keep.
 func NewVald(s *state.State, vald *valdv1.ValdOperatorRelease, works []workv1.ManifestWork) Vald {
 	made := Vald{ValdOperatorRelease: vald, Health: ofVald(vald), Phases: vald.Status.Conditions}
+	if worksHidden(s) {
+		made.Missing = fmt.Sprintf("%d of %d clusters are ready. %s", vald.Status.Clusters.Ready, vald.Status.Clusters.Desired, missingValds)
+	}
 	for i := range works {
 		work := &works[i]
 		for _, manifest := range work.Spec.Workload.Manifests {

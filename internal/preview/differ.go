@@ -8,8 +8,10 @@ package preview
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/lru"
@@ -75,7 +77,9 @@ func (d *Differ) begin(hubClient client.Client) *run {
 
 // end completes the report, unless the run failed.
 func (r *run) end(ctx context.Context, err error) (*Report, error) {
-	if err = cmp.Or(ctx.Err(), err); err != nil {
+	if err = cmp.Or(ctx.Err(), err); apierrors.IsForbidden(err) {
+		return nil, fmt.Errorf("%w; a diff needs the ClusterRole wheelwright-viewer in the namespace, and wheelwright-fleet-viewer cluster-wide", err)
+	} else if err != nil {
 		return nil, err
 	}
 	r.report.sort()

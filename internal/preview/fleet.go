@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/workqueue"
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
@@ -31,6 +32,8 @@ type cluster struct {
 	// stays is set if any of the Applications selects it, or keeps it.
 	stays   bool
 	waiting []string
+	// unknown describes the Components that are not compared.
+	unknown []string
 }
 
 type clusters map[string]*cluster
@@ -59,6 +62,7 @@ func (r *run) diffEdits(ctx context.Context, edits []edit, origin Group) error {
 	for name, one := range concerned {
 		next := &task{pairsOf(one.before, one.after), place{version: cmp.Or(one.Status.Version.Kubernetes, agentrender.DefaultVersion)}, origin}
 		next.group.Leaving, next.group.Unavailable, next.group.Waiting = !one.stays, !rollout.IsAvailable(one.ManagedCluster), sorted(one.waiting)
+		next.group.Unknown = sorted(one.unknown)
 		var ids strings.Builder
 		for _, p := range next.pairs {
 			ids.WriteString(p.before.key() + ">" + p.after.key() + " ")
@@ -66,13 +70,16 @@ func (r *run) diffEdits(ctx context.Context, edits []edit, origin Group) error {
 				next.place.name = name
 			}
 		}
-		key := fmt.Sprint(ids.String(), next.place, next.group.Leaving, next.group.Unavailable, next.group.Waiting)
+		key := fmt.Sprint(ids.String(), next.place, next.group.Leaving, next.group.Unavailable, next.group.Waiting, next.group.Unknown)
 		tasks[key] = cmp.Or(tasks[key], next)
 		tasks[key].group.Clusters = append(tasks[key].group.Clusters, name)
 	}
 	distinct := slices.Collect(maps.Values(tasks))
 	if err := inParallel(ctx, len(distinct), func(i int) {
-		distinct[i].group.Effect = r.effectOf(ctx, distinct[i].pairs, distinct[i].place)
+		group := &distinct[i].group
+		effect := r.effectOf(ctx, distinct[i].pairs, distinct[i].place)
+		effect.Unknown = append(effect.Unknown, group.Unknown...)
+		group.Effect = effect
 	}); err != nil {
 		return err
 	}
@@ -139,6 +146,11 @@ func (r *run) addEdit(ctx context.Context, concerned clusters, e edit) error {
 		}
 		one := concerned.of(planned.Fleet.Clusters[name])
 		maps.Copy(one.before, components)
+		for work, component := range has.unknown[name] {
+			delete(one.after, work)
+			one.unknown = append(one.unknown, fmt.Sprintf(
+				"component %s is not compared: no stored revision has its delivered content, which is only in ManifestWorks that you may not read", component))
+		}
 		if !selected[name] && (planned.NoClusters != "" || e.next != nil && !planned.Fleet.Reaches(name)) {
 			maps.Copy(one.after, components)
 			one.stays, one.waiting = true, append(one.waiting, fmt.Sprintf("Application %s is kept, because it selects no cluster or cannot reach this one", app.Name))
@@ -162,7 +174,7 @@ func withHubDefaults(e edit, delivered *instance) *corev1alpha1.Application {
 	return app
 }
 
-func (r *run) addMember(ctx context.Context, to *cluster, member rollout.Member, app *corev1alpha1.Application, has given) error {
+func (r *run) addMember(ctx context.Context, to *cluster, member rollout.Member, app *corev1alpha1.Application, has *given) error {
 	to.stays = true
 	if member.Blocked != nil {
 		maps.Copy(to.after, has.clusters[to.Name])
@@ -175,15 +187,11 @@ func (r *run) addMember(ctx context.Context, to *cluster, member rollout.Member,
 		}
 	}
 	for _, object := range member.Objects {
-		hash := object.Content.Hash()
-		if has.byHash[hash] == nil {
-			component, err := object.Content.Component()
-			if err != nil {
-				return err
-			}
-			has.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
+		component, err := has.instanceOf(object.Content, app)
+		if err != nil {
+			return err
 		}
-		to.after[object.Content.WorkName()] = has.byHash[hash]
+		to.after[object.Content.WorkName()] = component
 		if err := (dispatch.Delivery{Cluster: to.Name, Content: object.Content}).CheckCapabilities(to.ManagedCluster); err != nil {
 			to.waiting = append(to.waiting, err.Error())
 		}
@@ -194,7 +202,10 @@ func (r *run) addMember(ctx context.Context, to *cluster, member rollout.Member,
 // checkAddon says why a cluster takes nothing yet. A user who may not list addons gets the diff without that.
 func (r *run) checkAddon(ctx context.Context, name string) error {
 	addons := &addonv1alpha1.ManagedClusterAddOnList{}
-	if r.hub.List(ctx, addons, client.UnsafeDisableDeepCopy) != nil {
+	if err := r.hub.List(ctx, addons, client.UnsafeDisableDeepCopy); err != nil {
+		if apierrors.IsForbidden(err) {
+			r.report.notef("you may not list ManagedClusterAddOns, so it is unknown whether new clusters have an agent")
+		}
 		return nil
 	}
 	for i := range addons.Items {

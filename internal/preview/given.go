@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"time"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	workv1 "open-cluster-management.io/api/work/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/application"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/sign"
 )
@@ -21,43 +23,103 @@ type given struct {
 	clusters map[string]map[string]*instance
 	// byHash has each distinct Component, by its content hash.
 	byHash map[string]*instance
-	// newest is the Component that was written last, or nil.
-	newest *instance
+	// newest is the Component that was written last, or nil. It was written at newestAt.
+	newest   *instance
+	newestAt time.Time
+	// unknown has the Components of each cluster whose content cannot be determined, with the names of their works as keys.
+	unknown map[string]map[string]string
 }
 
-// readGiven reads the works of an Application, which may be nil.
-func (r *run) readGiven(ctx context.Context, app *corev1alpha1.Application) (given, error) {
-	found := given{clusters: map[string]map[string]*instance{}, byHash: map[string]*instance{}}
+// on returns the Components of a cluster, and records that it has some.
+func (g *given) on(cluster string) map[string]*instance {
+	if g.clusters[cluster] == nil {
+		g.clusters[cluster] = map[string]*instance{}
+	}
+	return g.clusters[cluster]
+}
+
+func (g *given) add(cluster, work string, component *instance, written time.Time) {
+	g.on(cluster)[work] = component
+	if !written.Before(g.newestAt) {
+		g.newest, g.newestAt = component, written
+	}
+}
+
+// instanceOf decodes each distinct content once.
+func (g *given) instanceOf(content *dispatch.Content, app *corev1alpha1.Application) (*instance, error) {
+	hash := content.Hash()
+	if g.byHash[hash] == nil {
+		component, err := content.Component()
+		if err != nil {
+			return nil, err
+		}
+		g.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
+	}
+	return g.byHash[hash], nil
+}
+
+// readGiven reads what was delivered of an Application, which may be nil. Its works come first, because its status can be a second behind.
+func (r *run) readGiven(ctx context.Context, app *corev1alpha1.Application) (*given, error) {
+	found := &given{clusters: map[string]map[string]*instance{}, byHash: map[string]*instance{}, unknown: map[string]map[string]string{}}
 	if app == nil {
 		return found, nil
 	}
-	works := &workv1.ManifestWorkList{}
-	if err := r.hub.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}); err != nil {
-		return found, fmt.Errorf("listing the ManifestWorks of Application %s: %w", app.Name, err)
+	if r.hub.isHidden(app.Namespace) {
+		return found, r.assumeDelivered(ctx, found, app)
 	}
-	var last time.Time
-	for i := range works.Items {
-		work := &works.Items[i]
+	works := &workv1.ManifestWorkList{}
+	switch err := r.hub.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}); {
+	case apierrors.IsForbidden(err):
+		return found, r.addRebuilt(ctx, found, app)
+	case err != nil:
+		return nil, fmt.Errorf("listing the ManifestWorks of Application %s: %w", app.Name, err)
+	}
+	return found, r.addWorks(ctx, found, app, works.Items)
+}
+
+func (r *run) addWorks(ctx context.Context, to *given, app *corev1alpha1.Application, works []workv1.ManifestWork) error {
+	for i := range works {
+		work := &works[i]
 		if !work.DeletionTimestamp.IsZero() {
 			continue
 		}
 		hash := work.Annotations[dispatch.ContentHashAnnotation]
-		if found.byHash[hash] == nil {
+		if to.byHash[hash] == nil {
 			component, err := r.componentOf(ctx, work)
 			if err != nil {
-				return found, fmt.Errorf("reading ManifestWork %s/%s: %w", work.Namespace, work.Name, err)
+				return fmt.Errorf("reading ManifestWork %s/%s: %w", work.Namespace, work.Name, err)
 			}
-			found.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
+			to.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
 		}
-		if found.clusters[work.Namespace] == nil {
-			found.clusters[work.Namespace] = map[string]*instance{}
-		}
-		found.clusters[work.Namespace][work.Name] = found.byHash[hash]
-		if written := dispatch.WrittenAt(work); !written.Before(last) {
-			last, found.newest = written, found.byHash[hash]
+		to.add(work.Namespace, work.Name, to.byHash[hash], dispatch.WrittenAt(work))
+	}
+	return nil
+}
+
+// addRebuilt adds the same Components as addWorks, from the status and the stored revisions.
+func (r *run) addRebuilt(ctx context.Context, to *given, app *corev1alpha1.Application) error {
+	all, err := application.RebuildDelivered(ctx, r.hub, app)
+	if err != nil {
+		return fmt.Errorf("determining what Application %s has delivered, without access to its ManifestWorks: %w", app.Name, err)
+	}
+	for _, delivered := range all {
+		work := dispatch.WorkName("Component", app.Namespace, delivered.FullName)
+		for i, cluster := range delivered.Clusters {
+			if delivered.Contents == nil {
+				if to.on(cluster); to.unknown[cluster] == nil {
+					to.unknown[cluster] = map[string]string{}
+				}
+				to.unknown[cluster][work] = delivered.FullName
+				continue
+			}
+			component, err := to.instanceOf(delivered.Contents[i], app)
+			if err != nil {
+				return err
+			}
+			to.add(cluster, work, component, delivered.Written)
 		}
 	}
-	return found, nil
+	return nil
 }
 
 // componentOf returns the Component in a work with its signed spec, which is the one that the agent uses.

@@ -8,11 +8,13 @@ import (
 	"strings"
 	"sync"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/lru"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,6 +25,8 @@ type scratch struct {
 	client.Client
 	mutex   sync.Mutex
 	objects map[schema.GroupKind]map[client.ObjectKey]map[string]any
+	// hidden are the namespaces that have only the objects in memory.
+	hidden sets.Set[string]
 	// reads saves asking the hub for the same clusters and revisions again, for each Space of an order.
 	reads memo[string, read]
 }
@@ -33,9 +37,21 @@ type read struct {
 }
 
 func newScratch(hubClient client.Client) *scratch {
-	s := &scratch{Client: client.NewDryRunClient(hubClient), objects: map[schema.GroupKind]map[client.ObjectKey]map[string]any{}}
+	s := &scratch{Client: client.NewDryRunClient(hubClient), objects: map[schema.GroupKind]map[client.ObjectKey]map[string]any{}, hidden: sets.New[string]()}
 	s.reads.cache = lru.New(64)
 	return s
+}
+
+func (s *scratch) hide(namespace string) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	s.hidden.Insert(namespace)
+}
+
+func (s *scratch) isHidden(namespace string) bool {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	return s.hidden.Has(namespace)
 }
 
 // Create implements client.Writer.
@@ -69,6 +85,9 @@ func (s *scratch) Get(ctx context.Context, key client.ObjectKey, object client.O
 	if fields != nil {
 		return runtime.DefaultUnstructuredConverter.FromUnstructured(runtime.DeepCopyJSON(fields), object)
 	}
+	if s.isHidden(key.Namespace) {
+		return apierrors.NewNotFound(schema.GroupResource{Group: kind.Group, Resource: kind.Kind}, key.Name)
+	}
 	found := s.reads.get(fmt.Sprintf("%T %s %s", object, kind, key), func() read {
 		into := object.DeepCopyObject().(client.Object)
 		return read{into, s.Client.Get(ctx, key, into, options...)}
@@ -86,14 +105,16 @@ func (s *scratch) List(ctx context.Context, list client.ObjectList, options ...c
 		return err
 	}
 	chosen := (&client.ListOptions{}).ApplyOptions(options)
-	if ptr.Deref(chosen.UnsafeDisableDeepCopy, false) {
+	switch {
+	case s.isHidden(chosen.Namespace):
+	case ptr.Deref(chosen.UnsafeDisableDeepCopy, false):
 		found := s.reads.get(fmt.Sprintf("%T %s %s %v", list, kind, chosen.Namespace, chosen.AsListOptions()), func() read {
 			into := list.DeepCopyObject().(client.ObjectList)
 			return read{into, s.Client.List(ctx, into, options...)}
 		})
 		err = found.err
 		assign(list, found.object)
-	} else {
+	default:
 		err = s.Client.List(ctx, list, options...)
 	}
 	if err != nil {

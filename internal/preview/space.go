@@ -81,7 +81,19 @@ func (r *run) diffSpace(ctx context.Context, space *changev1alpha1.Space, stored
 		r.report.notef("Space %s has no target: wheel diff changeorder shows the effect on its variants", space.Name)
 		return nil
 	}
+	hidden, err := r.hideTarget(ctx, space)
+	if err != nil {
+		return err
+	}
+	if hidden {
+		if r.report.Unknown = append(r.report.Unknown, hiddenNote(space)); space.Spec.Target.PlacementRef != nil {
+			return nil
+		}
+	}
 	_, selected, err := rollout.Select(ctx, r.hub, release.Namespace(space), *space.Spec.Target)
+	if err == nil && hidden {
+		err = r.assumeReleased(ctx, space, selected.Clusters)
+	}
 	if err != nil {
 		return err
 	}

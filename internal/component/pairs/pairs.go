@@ -1,4 +1,4 @@
-// Package pairs joins the ManifestWorks of an Application with its status, for the command line and the dashboard.
+// Package pairs joins what an Application has delivered with the readings in its status, for the command line and the dashboard.
 package pairs
 
 import (
@@ -9,32 +9,60 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/component/deliveries"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Pair is one component on one cluster. It has a work, a reading, or both.
+// Pair is one component on one cluster. It is delivered, has a reading, or both.
 type Pair struct {
 	Component, Cluster string
-	// Work is nil if the component has not been delivered there.
+	// FullName is the name of its Component on the cluster.
+	FullName  string
+	Delivered bool
+	// Work is nil if it is not delivered, or if the pair is from the status.
 	Work *workv1.ManifestWork
+	// Healthy is what the cluster last reported, and Deleting is true if it is being removed. Only FromStatus sets them.
+	Healthy, Deleting bool
 	// Reading is nil unless the status lists the pair as not healthy. That list has a limited length.
 	Reading *corev1alpha1.ComponentReading
 }
 
 // Join returns the pairs of an Application and its works, sorted by component and cluster.
 func Join(app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
+	pairs := make([]Pair, 0, len(works))
+	for _, work := range works {
+		_, name, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
+		pairs = append(pairs, Pair{Cluster: work.Namespace, FullName: name, Work: work})
+	}
+	return withReadings(app, pairs)
+}
+
+// FromStatus is Join with the summary of the works in the status. If there is none, it returns the pairs that have readings, and the reason.
+func FromStatus(app *corev1alpha1.Application) ([]Pair, error) {
+	groups, err := deliveries.Of(app)
+	var pairs []Pair
+	for _, group := range groups {
+		for _, cluster := range group.Clusters {
+			pairs = append(pairs, Pair{Cluster: cluster, FullName: group.FullName, Healthy: group.Healthy.Has(cluster), Deleting: group.Deleting})
+		}
+	}
+	return withReadings(app, pairs), err
+}
+
+// withReadings completes the delivered pairs, and adds those that only have a reading.
+func withReadings(app *corev1alpha1.Application, pairs []Pair) []Pair {
 	readings := make(map[[2]string]*corev1alpha1.ComponentReading, len(app.Status.UnhealthyComponents))
 	for i, reading := range app.Status.UnhealthyComponents {
 		readings[[2]string{reading.Component, reading.Cluster}] = &app.Status.UnhealthyComponents[i]
 	}
-	pairs := make([]Pair, 0, len(works))
-	for _, work := range works {
-		key := [2]string{componentOf(app, work), work.Namespace}
-		pairs = append(pairs, Pair{Component: key[0], Cluster: key[1], Work: work, Reading: readings[key]})
+	for i := range pairs {
+		pair := &pairs[i]
+		key := [2]string{componentOf(app, pair.FullName), pair.Cluster}
+		pair.Component, pair.Delivered, pair.Reading = key[0], true, readings[key]
 		delete(readings, key)
 	}
 	for key, reading := range readings {
-		pairs = append(pairs, Pair{Component: key[0], Cluster: key[1], Reading: reading})
+		pairs = append(pairs, Pair{Component: key[0], Cluster: key[1], FullName: fullNameOf(app, key[0]), Reading: reading})
 	}
 	slices.SortStableFunc(pairs, func(a, b Pair) int {
 		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Cluster, b.Cluster))
@@ -42,13 +70,21 @@ func Join(app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
 	return pairs
 }
 
-// componentOf returns the name that a work's Component has in the Application, or had before it was removed.
-func componentOf(app *corev1alpha1.Application, work *workv1.ManifestWork) string {
-	_, name, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
+// componentOf returns the name that a Component has in the Application, or had before it was removed.
+func componentOf(app *corev1alpha1.Application, fullName string) string {
 	for _, component := range app.Spec.Components {
-		if component.FullName == name {
+		if component.FullName == fullName {
 			return component.Name
 		}
 	}
-	return strings.TrimPrefix(name, app.Name+"-")
+	return strings.TrimPrefix(fullName, app.Name+"-")
+}
+
+func fullNameOf(app *corev1alpha1.Application, name string) string {
+	for _, component := range app.Spec.Components {
+		if component.Name == name && component.FullName != "" {
+			return component.FullName
+		}
+	}
+	return app.Name + "-" + name
 }

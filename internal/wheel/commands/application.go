@@ -96,13 +96,13 @@ func treeApplicationCommand() *cobra.Command {
 	show, all := &applicationInspection{}, false
 	var clusters []string
 	command := show.command("Show an Application on its clusters, down to the pods", func(command *cobra.Command, app *corev1alpha1.Application) error {
-		rows, err := readings.List(command.Context(), show.hubClient, app)
+		listing, err := readings.Read(command.Context(), show.hubClient, app)
 		if err != nil {
 			return err
 		}
 		shown := clusters
 		if len(shown) == 0 {
-			shown = clustersOf(rows)
+			shown = clustersOf(listing.Rows)
 		}
 		left := 0
 		if len(clusters) == 0 && len(shown) > maxClusters {
@@ -119,6 +119,9 @@ func treeApplicationCommand() *cobra.Command {
 		}
 		if left > 0 {
 			tree.Unread = append(tree.Unread, fmt.Sprintf("and %d more clusters: select them with --cluster", left))
+		}
+		if len(clusters) == 0 && listing.Incomplete != "" {
+			tree.Unread = append(tree.Unread, listing.Incomplete)
 		}
 		if show.output != "" {
 			return printValue(command, tree, show.output)

@@ -67,7 +67,7 @@ func (g *getting) detail(command *cobra.Command, object *unstructured.Unstructur
 
 // application shows each component on each cluster, as the hub reads it.
 func (g *getting) application(command *cobra.Command, app *corev1alpha1.Application) error {
-	rows, err := readings.List(command.Context(), g.cluster, app)
+	listing, err := readings.Read(command.Context(), g.cluster, app)
 	if err != nil {
 		return err
 	}
@@ -77,5 +77,14 @@ func (g *getting) application(command *cobra.Command, app *corev1alpha1.Applicat
 	for _, line := range readings.Newer(app) {
 		fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line))
 	}
-	return readings.Print(command.OutOrStdout(), rows, time.Now())
+	if err := readings.Print(command.OutOrStdout(), listing.Rows, time.Now()); err != nil {
+		return err
+	}
+	switch {
+	case listing.Incomplete != "":
+		fmt.Fprintf(command.ErrOrStderr(), "Warning: %s.\n", terminal.Clean(listing.Incomplete))
+	case listing.NoDetails:
+		fmt.Fprintln(command.ErrOrStderr(), "SINCE, and the REVISION of healthy components, are only in ManifestWorks, which you may not read.")
+	}
+	return nil
 }

@@ -65,6 +65,6 @@ func whySpaceCommand() *cobra.Command {
 
 func whyClusterCommand() *cobra.Command {
 	return whyOnHub("cluster", "Explain whether a cluster is reachable, and its deliveries are healthy", func(ctx context.Context, hub changes.Hub, name string) (why.HubAnswer, error) {
-		return why.ExplainCluster(ctx, hub.Client, name)
+		return why.ExplainClusterFor(ctx, hub.Client, name, hub.Namespace)
 	})
 }
