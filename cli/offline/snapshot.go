@@ -10,6 +10,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/definition"
 )
@@ -44,6 +45,8 @@ func (b *Workbench) Compare(ctx context.Context, before, after *corev1alpha1.Com
 	if err == nil {
 		var second string
 		if second, err = b.objectsOf(ctx, after, values); err == nil {
+			first, second = mask.Texts(first+"\n", second+"\n")
+			first, second = strings.TrimSuffix(first, "\n"), strings.TrimSuffix(second, "\n")
 			if !reflect.DeepEqual(before.Spec.DefinitionSnapshot.Steps, after.Spec.DefinitionSnapshot.Steps) {
 				first, second = first+stepsOf(before), second+stepsOf(after)
 			}

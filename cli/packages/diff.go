@@ -9,9 +9,11 @@ import (
 	"github.com/pmezard/go-difflib/difflib"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 )
 
 // Diff returns the differences between two states of a package, as git shows them. It is empty where there are none.
+// The data of Secrets is masked.
 func Diff(before, after content.Files) (string, error) {
 	names := maps.Clone(before)
 	if names == nil {
@@ -20,6 +22,7 @@ func Diff(before, after content.Files) (string, error) {
 	maps.Copy(names, after)
 	delete(names, content.ExecutablesFile)
 	wasExecutable, isExecutable := before.Executables(), after.Executables()
+	maskedBefore, maskedAfter := mask.Changes(before, after)
 	var all strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		old, had := before[name]
@@ -30,7 +33,7 @@ func Diff(before, after content.Files) (string, error) {
 		if had == has && old == text {
 			continue
 		}
-		difference := difflib.UnifiedDiff{A: lines(old), B: lines(text), FromFile: "a/" + name, ToFile: "b/" + name, Context: 3}
+		difference := difflib.UnifiedDiff{A: lines(maskedBefore[name]), B: lines(maskedAfter[name]), FromFile: "a/" + name, ToFile: "b/" + name, Context: 3}
 		if !had {
 			difference.FromFile = "/dev/null"
 		}
@@ -39,6 +42,10 @@ func Diff(before, after content.Files) (string, error) {
 		}
 		if content.IsBinary(old) || content.IsBinary(text) {
 			fmt.Fprintf(&all, "Binary files %s and %s differ\n", difference.FromFile, difference.ToFile)
+			continue
+		}
+		if had == has && maskedBefore[name] == maskedAfter[name] {
+			fmt.Fprintf(&all, "Files %s and %s differ only in how masked documents are written\n", difference.FromFile, difference.ToFile)
 			continue
 		}
 		if err := difflib.WriteUnifiedDiff(&all, difference); err != nil {

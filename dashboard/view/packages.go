@@ -1,7 +1,6 @@
 package view
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dashboard/state"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -74,16 +74,13 @@ func Lines(difference string) []Line {
 	return lines
 }
 
-// NewPackage shows a revision with its files.
+// NewPackage shows a revision with its files, in which the data of Secrets is masked.
 func NewPackage(s *state.State, revision *packagev1alpha1.PackageRevision, files content.Files) Package {
 	made := Package{PackageRevision: revision, Health: ofRevision(revision)}
 	if ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready); ready != nil {
 		made.Because = sentence(ready.Message)
 	}
-	for name, text := range files {
-		made.Files = append(made.Files, File{name, text})
-	}
-	slices.SortFunc(made.Files, func(a, b File) int { return cmp.Compare(a.Name, b.Name) })
+	made.Files = shownFiles(files)
 	all := slices.DeleteFunc(s.Revisions.All(), func(other *packagev1alpha1.PackageRevision) bool {
 		return other.Namespace != revision.Namespace || other.Spec.Repository != revision.Spec.Repository || other.Spec.PackageName != revision.Spec.PackageName
 	})
@@ -97,6 +94,18 @@ func NewPackage(s *state.State, revision *packagev1alpha1.PackageRevision, files
 		made.Results = rendered.Result.Items
 	}
 	return made
+}
+
+func shownFiles(files content.Files) (shown []File) {
+	masked := mask.Files(files)
+	for _, name := range masked.Paths() {
+		text := masked[name]
+		if content.IsBinary(text) { // it cannot be masked
+			text = fmt.Sprintf("A binary file of %d bytes.", len(text))
+		}
+		shown = append(shown, File{name, text})
+	}
+	return shown
 }
 
 func describeRevision(revision *packagev1alpha1.PackageRevision) []string {

@@ -10,13 +10,12 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 	"github.com/pmezard/go-difflib/difflib"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/component/ignore"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/cue"
 )
 
 const crdKind = "CustomResourceDefinition"
@@ -156,7 +155,7 @@ func describe(action Action, note string, was, is *object) Object {
 	if action == Retain {
 		return made
 	}
-	a, b := lines(before, after, "before"), lines(after, before, "after")
+	a, b := lines(before, after)
 	if a != nil && b != nil && max(len(a), len(b)) > maxComparedLines {
 		made.Note = strings.TrimPrefix(made.Note+"; too large to compare line by line", "; ")
 		return made
@@ -165,55 +164,15 @@ func describe(action Action, note string, was, is *object) Object {
 	return made
 }
 
-func lines(fields, other map[string]any, side string) []string {
-	if fields == nil {
-		return nil
-	}
-	if other == nil {
-		other = fields
-	}
-	text, _ := yaml.Marshal(masked(fields, other, side, false)) // it was decoded from JSON
-	return slices.Collect(strings.Lines(string(text)))
-}
-
-// masked copies a value without the values of Secrets, also of those inside other objects, and marks those that differ from other's as
-// kubectl diff does. The properties of Components are masked too, because they may become Secrets.
-func masked(value, other any, side string, secret bool) any {
-	switch value := value.(type) {
-	case map[string]any:
-		others, _ := other.(map[string]any)
-		object := &unstructured.Unstructured{Object: value}
-		isSecret, copied := value["apiVersion"] == "v1" && value["kind"] == "Secret", make(map[string]any, len(value))
-		for key, field := range value {
-			hide := secret || key == corev1.LastAppliedConfigAnnotation || isSecret && (key == "data" || key == "stringData")
-			copied[key] = masked(field, others[key], side, hide)
+// lines returns both sides as YAML, without the values of Secrets. An object that does not exist has no lines.
+func lines(before, after map[string]any) (a, b []string) {
+	text := func(fields map[string]any) string {
+		if fields == nil {
+			return ""
 		}
-		if spec, ok := value["spec"].(map[string]any); ok && cue.IsComponent(object) {
-			otherSpec, _ := others["spec"].(map[string]any)
-			for _, key := range []string{"properties", "traits"} {
-				if spec[key] != nil {
-					copied["spec"].(map[string]any)[key] = masked(spec[key], otherSpec[key], side, true)
-				}
-			}
-		}
-		return copied
-	case []any:
-		others, _ := other.([]any)
-		copied := make([]any, len(value))
-		for i, item := range value {
-			var counterpart any
-			if i < len(others) {
-				counterpart = others[i]
-			}
-			copied[i] = masked(item, counterpart, side, secret)
-		}
-		return copied
+		encoded, _ := yaml.Marshal(fields) // it was decoded from JSON
+		return string(encoded)
 	}
-	switch {
-	case !secret || value == unknownValue:
-		return value
-	case other == nil || reflect.DeepEqual(value, other):
-		return "***"
-	}
-	return "*** (" + side + ")"
+	first, second := mask.Texts(text(before), text(after), unknownValue)
+	return slices.Collect(strings.Lines(first)), slices.Collect(strings.Lines(second))
 }

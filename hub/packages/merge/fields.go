@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/kustomize/kyaml/openapi"
@@ -12,6 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/internal/origin"
 	"wheelwright.dev/wheelwright/hub/packages/schema"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -21,6 +23,8 @@ type merger struct {
 	*decisions
 	// file and resource name the object in conflicts.
 	file, resource string
+	// secrets returns the values of the object that conflicts must not show. It may be nil.
+	secrets func() mask.Values
 	// keysAt returns what schema.ListKeys does, for objects without a schema. It may be nil.
 	keysAt func(path string) [][]string
 }
@@ -34,6 +38,7 @@ func (m merger) document(base, ours, theirs *content.Resource, known lazySchema)
 	if base != nil {
 		baseNode, baseDocument = base.YNode(), base.Document()
 	}
+	m.secrets = sync.OnceValue(func() mask.Values { return mask.ValuesOf(cmp.Or(baseNode, ours.YNode()), ours.YNode(), theirs.YNode()) })
 	node := relink(m.value("", baseNode, ours.YNode(), theirs.YNode(), known), map[string]*yaml.Node{})
 	document := yaml.Node{}
 	if ours.Document().Kind == yaml.DocumentNode && theirs.Document().Kind == yaml.DocumentNode && (base == nil || baseDocument != baseNode) {
@@ -43,6 +48,13 @@ func (m merger) document(base, ours, theirs *content.Resource, known lazySchema)
 	}
 	document.Kind, document.Content = yaml.DocumentNode, []*yaml.Node{node}
 	return yaml.NewRNode(&document)
+}
+
+func (m merger) text(value *yaml.Node) string {
+	if m.secrets == nil {
+		return text(value, nil)
+	}
+	return text(value, m.secrets())
 }
 
 // value merges the values at a path.
@@ -71,7 +83,7 @@ func (m merger) value(path string, base, ours, theirs *yaml.Node, known lazySche
 	case yamltext.Equal(base, theirs) || yamltext.Equal(ours, theirs):
 	case yamltext.Equal(base, ours):
 		taken = theirs
-	case m.takesTheirs(v1alpha1.Conflict{File: m.file, Resource: m.resource, Path: path, Base: text(base), Ours: text(ours), Theirs: text(theirs)}):
+	case m.takesTheirs(v1alpha1.Conflict{File: m.file, Resource: m.resource, Path: path, Base: m.text(base), Ours: m.text(ours), Theirs: m.text(theirs)}):
 		taken = theirs
 	}
 	if taken == nil && ours != nil && base != nil && len(addedComments(base, ours)) > 0 {

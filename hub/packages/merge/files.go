@@ -8,10 +8,12 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -21,6 +23,16 @@ type changes struct {
 	Sides
 	// names are the files that either side changed, and deleted the folders of the packages that we deleted.
 	names, deleted []string
+	// masked remembers the result of shown. It may be nil.
+	masked func() Sides
+}
+
+// shown returns the sides as conflicts show them.
+func (c changes) shown() Sides {
+	if c.masked != nil {
+		return c.masked()
+	}
+	return Sides{Base: mask.Files(c.Base), Ours: mask.Files(c.Ours), Theirs: mask.Files(c.Theirs)}
 }
 
 // mergeFiles takes each file from the side that changed it. If both sides changed files, those are merged object by object, since
@@ -35,6 +47,7 @@ func mergeFiles(sides Sides, cache *Cache, decisions *decisions) (content.Files,
 		sides = followRenames(sides, independent)
 	}
 	merged, changes := content.Files{}, changes{Sides: sides, deleted: append(deleted, deletedPackages(sides)...)}
+	changes.masked = sync.OnceValue(changes.shown)
 	var oursChanged, theirsChanged bool
 	for _, name := range union(sides.Base, sides.Ours, sides.Theirs) {
 		base, ours, theirs := version(sides.Base, name), version(sides.Ours, name), version(sides.Theirs, name)
@@ -109,7 +122,7 @@ func (c changes) mergeText(name string, decisions *decisions) *string {
 	case ours == nil:
 		decisions.warn(name, "", "", staysDeleted)
 		return nil
-	case decisions.takesTheirs(v1alpha1.Conflict{File: name, Base: excerpt(base), Ours: excerpt(ours), Theirs: excerpt(theirs)}):
+	case decisions.takesTheirs(v1alpha1.Conflict{File: name, Base: excerpt(c.shown().Base, name), Ours: excerpt(c.shown().Ours, name), Theirs: excerpt(c.shown().Theirs, name)}):
 		return withOurLineEnds(base, ours, theirs)
 	default:
 		return ours
@@ -221,8 +234,9 @@ func upstreamOf(kptfile string) *yaml.Node {
 }
 
 // excerpt shortens the text of a file for a conflict.
-func excerpt(text *string) string {
+func excerpt(side content.Files, name string) string {
 	const limit = 256
+	text := version(side, name)
 	if text == nil {
 		return ""
 	}

@@ -1,6 +1,7 @@
 package merge_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -205,5 +206,21 @@ func TestAChangeThatIsNotTakenIsReported(t *testing.T) {
 	merged, _, err := merge.Upgrade(merge.Sides{Base: content.Files{"a.md": "old"}, Ours: content.Files{}, Theirs: content.Files{"a.md": "new"}}, options)
 	if err != nil || len(merged) != 0 || len(files) != 1 || files[0] != "a.md" {
 		t.Errorf("got %v with warnings about %v: %v", merged, files, err)
+	}
+}
+
+func TestConflictsMaskSecrets(t *testing.T) {
+	side := func(value string) content.Files {
+		return content.Files{
+			"a.yaml":               "apiVersion: v1\nkind: Secret\nmetadata: {name: a}\ntype: " + value + "\nstringData: {password: hunter-" + value + "}\n",
+			"b.yaml":               "apiVersion: v1\nkind: Secret\nmetadata: {name: b}\nstringData: {password: hunter-" + value + "}\n",
+			"k/kustomization.yaml": "secretGenerator: [{name: c, envs: [c.env]}]\n", "k/c.env": "password=hunter-" + value,
+		}
+	}
+	sides := merge.Sides{Base: side("base"), Ours: side("ours"), Theirs: side("theirs")}
+	delete(sides.Theirs, "b.yaml")
+	_, conflicts, err := merge.Upgrade(sides, merge.Options{})
+	if got := fmt.Sprint(conflicts); err != nil || len(conflicts) != 4 || strings.Contains(got, "hunter") || !strings.Contains(got, "type base ours theirs") {
+		t.Errorf("got %s, %v", got, err)
 	}
 }

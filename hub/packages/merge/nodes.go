@@ -6,6 +6,7 @@ import (
 
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
@@ -72,12 +73,13 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-// text writes a value as YAML, without its comments.
-func text(node *yaml.Node) string {
+// text writes a value as YAML, without its comments, and without the data of Secrets: conflicts and warnings reach statuses and pages.
+func text(node *yaml.Node, secrets mask.Values) string {
 	if node == nil {
 		return ""
 	}
-	if node = expand(node); node.Kind == yaml.ScalarNode {
+	node = expand(node)
+	if secrets.Mask(node); node.Kind == yaml.ScalarNode {
 		return node.Value
 	}
 	written, err := yaml.NewRNode(node).String()
@@ -86,3 +88,5 @@ func text(node *yaml.Node) string {
 	}
 	return strings.TrimSuffix(written, "\n")
 }
+
+func objectText(object *yaml.Node) string { return text(object, mask.ValuesOf(object)) }

@@ -7,6 +7,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -95,11 +96,9 @@ func (r *Result) warnOfOverwritten(edited changes) error {
 		if o.ours != nil {
 			upstream = o.ours.YNode()
 		}
-		overwritten("", o.theirs.YNode(), upstream, o.base.YNode(), func(path, value string) {
-			if o.base.GetKind() == "Secret" { // warnings reach the status of ChangeOrders
-				value = "(hidden)"
-			}
-			message := fmt.Sprintf("%s %s: the pipeline overwrites your value %s: change its configuration instead", o.base.Identity(), path, value)
+		secrets := mask.ValuesOf(o.theirs.YNode())
+		overwritten("", o.theirs.YNode(), upstream, o.base.YNode(), func(path string, value *yaml.Node) {
+			message := fmt.Sprintf("%s %s: the pipeline overwrites your value %s: change its configuration instead", o.base.Identity(), path, text(value, secrets))
 			r.Warnings = append(r.Warnings, Warning{File: o.base.File, Message: message})
 		})
 	}
@@ -107,7 +106,7 @@ func (r *Result) warnOfOverwritten(edited changes) error {
 }
 
 // overwritten reports the values of merged that are neither upstream's nor in rendered.
-func overwritten(path string, merged, upstream, rendered *yaml.Node, report func(path, value string)) {
+func overwritten(path string, merged, upstream, rendered *yaml.Node, report func(path string, value *yaml.Node)) {
 	if yamltext.Equal(merged, upstream) || yamltext.Equal(merged, rendered) {
 		return
 	}
@@ -130,6 +129,6 @@ func overwritten(path string, merged, upstream, rendered *yaml.Node, report func
 			overwritten(fmt.Sprintf("%s[%d]", path, i), element, before, rendered.Content[i], report)
 		}
 	default:
-		report(path, text(merged))
+		report(path, merged)
 	}
 }

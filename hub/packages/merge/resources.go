@@ -75,7 +75,7 @@ func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decision
 	case o.ours == nil:
 		return o.theirs.Resource
 	case o.theirs == nil && o.base != nil && (!isEdited(o, c.Base) ||
-		decisions.takesTheirs(v1alpha1.Conflict{File: o.ours.File, Resource: o.ours.Identity(), Base: text(o.base.YNode()), Ours: text(o.ours.YNode())})):
+		decisions.takesTheirs(v1alpha1.Conflict{File: o.ours.File, Resource: o.ours.Identity(), Base: objectText(o.base.YNode()), Ours: objectText(o.ours.YNode())})):
 		return nil
 	case o.theirs == nil || o.base != nil && isUntouched(o.base, o.theirs):
 		return o.ours.Resource
