@@ -23,11 +23,10 @@ func Chart(files content.Files, dir string) ([]byte, error) {
 	if _, ok := files[path.Join(dir, content.ChartFile)]; !ok {
 		return nil, fmt.Errorf("the package has no %s: name a chart's directory or .tgz file, relative to the package's root", path.Join(dir, content.ChartFile))
 	}
-	rules, err := ignore.Parse(strings.NewReader(files[path.Join(dir, ignore.HelmIgnore)]))
+	rules, err := helmRules(files, dir)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path.Join(dir, ignore.HelmIgnore), err)
+		return nil, err
 	}
-	rules.AddDefaults()
 	chart := content.Files{}
 	for name, data := range files {
 		relative, inside := strings.CutPrefix(name, dir+"/")
@@ -41,6 +40,16 @@ func Chart(files content.Files, dir string) ([]byte, error) {
 		return nil, err
 	}
 	return gzipped.Encode(archive.Bytes()), nil
+}
+
+// helmRules returns the ignore rules of the chart in a directory.
+func helmRules(files content.Files, dir string) (*ignore.Rules, error) {
+	rules, err := ignore.Parse(strings.NewReader(files[path.Join(dir, ignore.HelmIgnore)]))
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path.Join(dir, ignore.HelmIgnore), err)
+	}
+	rules.AddDefaults()
+	return rules, nil
 }
 
 // isHelmIgnored reports whether the rules exclude a file, or a directory that it is in.

@@ -37,6 +37,8 @@ type Folder struct {
 	Entry string
 	// IsChart is set if a bare chart was read, not a package that contains one.
 	IsChart bool
+	// IsPackage is set if the folder has a Kptfile of its own.
+	IsPackage bool
 	// Notices name what was left out of Files.
 	Notices []Notice
 
@@ -61,7 +63,7 @@ func ReadWithin(ctx context.Context, root, location, packageName string) (*Folde
 		return nil, fmt.Errorf("reading %s: %w", location, err)
 	}
 	if _, ok := f.Files[content.KptfileName]; ok {
-		f.Entry = f.Files.Layout().Entry
+		f.Entry, f.IsPackage = f.Files.Layout().Entry, true
 	} else {
 		f.Files[content.KptfileName] = fmt.Sprintf(kptfileFormat, packageName, f.Entry)
 	}

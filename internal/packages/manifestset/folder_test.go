@@ -70,3 +70,29 @@ func TestReadFolderRefuses(t *testing.T) {
 		}
 	}
 }
+
+func TestTrimRemovesWhatIsReportedAndDeliversTheSame(t *testing.T) {
+	const app = "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: app}\nspec: {components: [{properties: {chart: ./used}}]}"
+	files := content.Files{
+		"a.yaml": object("a"), "app.yaml": app, "id_rsa": "key", "values.yaml": "a: b", "broken.json": "{", ".ci/job.yml": "a: b",
+		content.IgnoreFile: "old.yaml", "old.yaml": object("old"), "other/Chart.yaml": chartYAML, "other/values.yaml": "",
+		"used/Chart.yaml": chartYAML, "used/.helmignore": "*.key", "used/a.key": "", "used/files/a.txt": "",
+		"sub/Kptfile": entry("."), "sub/README.md": "",
+	}
+	folder, err := ReadFolder(t.Context(), write(t, files), "web")
+	testkit.Must(t, err)
+	delivered := func() string {
+		set, err := Of(t.Context(), folder.Files)
+		testkit.Must(t, err)
+		archive, err := Chart(folder.Files, "used")
+		testkit.Must(t, err)
+		return names(set) + string(archive)
+	}
+	before := delivered()
+	testkit.Must(t, folder.Trim(t.Context()))
+	const kept = ".krmignore Kptfile a.yaml app.yaml sub/Kptfile sub/README.md used/.helmignore used/Chart.yaml used/files/a.txt"
+	const removed = ".ci/job.yml broken.json id_rsa old.yaml other/ used/a.key values.yaml"
+	if got := strings.Join(folder.Files.Paths(), " "); got != kept || noticed(folder.Notices) != removed || delivered() != before {
+		t.Errorf("it keeps %s, reports %s, and delivers the same: %v", got, noticed(folder.Notices), delivered() == before)
+	}
+}

@@ -66,7 +66,7 @@ func objectsOf(ctx context.Context, files content.Files, layout *content.Layout)
 	nested := slices.DeleteFunc(slices.Sorted(maps.Keys(layout.Kustomizations)), func(dir string) bool { return !layout.InEntry(dir) })
 	if len(nested) > 0 {
 		return nil, nil, fmt.Errorf("there are kustomizations in %s: pass the one to deliver to wheel deploy, or name it in the annotation %s of the Kptfile",
-			enumerate(nested), content.PathAnnotation)
+			Enumerate(nested), content.PathAnnotation)
 	}
 	manifests := maps.Clone(files)
 	maps.DeleteFunc(manifests, func(name, _ string) bool { return !layout.InEntry(name) && layout.Roles[name] != content.RoleManifest })

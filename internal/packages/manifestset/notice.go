@@ -39,12 +39,13 @@ func Summary(notices []Notice) []string {
 	}
 	var lines []string
 	for _, reason := range slices.Sorted(maps.Keys(files)) {
-		lines = append(lines, fmt.Sprintf("%s (%s)", enumerate(files[reason]), reason))
+		lines = append(lines, fmt.Sprintf("%s (%s)", Enumerate(files[reason]), reason))
 	}
 	return lines
 }
 
-func enumerate(names []string) string {
+// Enumerate lists the first few names.
+func Enumerate(names []string) string {
 	const limit = 20
 	if len(names) > limit {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)

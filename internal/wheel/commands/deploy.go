@@ -14,7 +14,6 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
@@ -126,20 +125,29 @@ func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
 }
 
 func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rollouts.Outcome, error) {
-	folder, err := &manifestset.Folder{}, error(nil)
-	if o.deployment.Git == nil {
-		if folder, err = o.source.Read(ctx, o.deployment.Name); err != nil {
+	d := &o.deployment
+	d.ReleaseName = o.source.Release.Name
+	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
+	if d.Git == nil {
+		if err := load(ctx, d, o.source, d.Name); err != nil {
 			return "", err
 		}
 	}
-	d := &o.deployment
-	d.Files, d.ReleaseName = folder.Files, o.source.Release.Name
-	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
-	for _, line := range manifestset.Summary(folder.Notices) {
-		d.Report("Not delivered: " + line)
-	}
+	var err error
 	if d.Hub.Client, err = clusterClient(o.context); err != nil {
 		return "", err
 	}
 	return d.Run(ctx)
+}
+
+// load reads the files of a deployment, and reports what is left out and what is exposed.
+func load(ctx context.Context, d *deploy.Deployment, source deploy.Source, name string) error {
+	notDelivered, warnings, err := d.Load(ctx, source, name)
+	for _, line := range notDelivered {
+		d.Report("Not delivered: " + line)
+	}
+	for _, warning := range warnings {
+		d.Report("warning: " + warning)
+	}
+	return err
 }

@@ -18,7 +18,6 @@ import (
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet/apply"
-	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/preview"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -245,11 +244,10 @@ func (o *deployOptions) addDryRun(command *cobra.Command) {
 // diff is wheel deploy --dry-run.
 func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error {
 	d := &o.deployment
-	folder, err := o.source.Read(ctx, d.Name)
+	notDelivered, warnings, err := d.Load(ctx, o.source, d.Name)
 	if err != nil {
 		return err
 	}
-	d.Files, d.ReleaseName = folder.Files, o.source.Release.Name
 	if d.Hub.Client, err = clusterClient(o.context); err != nil {
 		return err
 	}
@@ -263,8 +261,9 @@ func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error 
 	if err != nil {
 		return err
 	}
-	for _, line := range manifestset.Summary(folder.Notices) {
+	for _, line := range notDelivered {
 		report.Notes = append(report.Notes, "not delivered: "+line)
 	}
+	report.Notes = append(report.Notes, warnings...)
 	return printDiff(command, report, o.output)
 }

@@ -50,9 +50,21 @@ func pkgPublishCommand() *cobra.Command {
 	return command
 }
 
+// readPackage reads a folder that is uploaded whole, and reports the files that the user may not want on the hub.
+func readPackage(dir string, report func(string)) (content.Files, error) {
+	files, err := packages.Read(dir)
+	for _, warning := range deploy.Warnings(&manifestset.Folder{Files: files, IsPackage: true}, dir) {
+		report("warning: " + warning)
+	}
+	return files, err
+}
+
 func publishPulled(ctx context.Context, hub packages.Hub, link *packages.Link, dir string, report func(string)) error {
 	revision, err := hub.Get(ctx, link.Revision)
 	if err != nil {
+		return err
+	}
+	if _, err := readPackage(dir, report); err != nil {
 		return err
 	}
 	revision, changed, err := hub.PublishFolder(ctx, revision, dir)
@@ -60,7 +72,7 @@ func publishPulled(ctx context.Context, hub packages.Hub, link *packages.Link, d
 		return err
 	}
 	for _, line := range revision.Status.NotDelivered {
-		report("Not delivered: " + line)
+		report(deploy.StoredOnly + line)
 	}
 	if changed {
 		report(fmt.Sprintf("Package %s is published as revision %d", revision.Spec.PackageName, revision.Status.Revision))
@@ -78,17 +90,11 @@ func publishFiles(ctx context.Context, hub packages.Hub, d *deploy.Deployment, d
 		if d.Name == "" {
 			d.Name = kptfile.GetName()
 		}
-		d.Files, err = packages.Read(dir)
+		d.Files, err = readPackage(dir, d.Report)
 	case !errors.Is(err, os.ErrNotExist):
 		return fmt.Errorf("reading the Kptfile of %s: %w", dir, err)
 	case d.Name != "":
-		var folder *manifestset.Folder
-		if folder, err = (deploy.Source{Path: dir}).Read(ctx, filepath.Base(d.Name)); err == nil {
-			d.Files = folder.Files
-			for _, line := range manifestset.Summary(folder.Notices) {
-				d.Report("Not delivered: " + line)
-			}
-		}
+		err = load(ctx, d, deploy.Source{Path: dir}, filepath.Base(d.Name))
 	}
 	switch {
 	case d.Name == "":

@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -40,11 +41,15 @@ func TestPublishAFolder(t *testing.T) {
 	write(plain, "{size: small}")
 	expect("set --package", "publish", plain)
 	expect("there is no Repository other", "publish", plain, "--package", "shop", "-r", "other")
-	expect("published as revision 1", "publish", plain, "--package", "shop")
+	testkit.Must(t, os.WriteFile(filepath.Join(plain, "id_rsa"), []byte("key"), 0o600))
+	expect("Not delivered: id_rsa (not a .yaml, .yml or .json file)\nPackage shop is published as revision 1", "publish", plain, "--package", "shop")
 	expect("unchanged at revision 1", "publish", plain, "--package", "shop")
 
 	first := regexp.MustCompile(`team\.shop\.deploy-1-\w+`).FindString(runRoot(t, "get", "packagerevisions", "-n", namespace))
 	expect("files changed", "pull", first, pulled)
+	if _, err := os.Stat(filepath.Join(pulled, "id_rsa")); !os.IsNotExist(err) {
+		t.Errorf("a file that is not delivered was uploaded: %v", err)
+	}
 	expect("files changed", "pull", first, stale)
 	expect("unchanged at revision 1", "publish", pulled)
 	write(pulled, "[wrong]")
@@ -52,7 +57,10 @@ func TestPublishAFolder(t *testing.T) {
 	write(pulled, "{size: large}")
 	expect("published as revision 2", "publish", pulled)
 	write(pulled, "{size: huge}")
-	expect("published as revision 3", "publish", pulled)
+	testkit.Must(t, os.WriteFile(filepath.Join(pulled, ".env"), []byte("a=b"), 0o600))
+	if got := expect("published as revision 3", "publish", pulled); !strings.Contains(got, "warning: hidden files") || !strings.Contains(got, "Stored on the hub, but not applied to clusters: .env") {
+		t.Errorf("a package with a hidden file prints %q", got)
+	}
 	write(stale, "{size: tiny}")
 	expect("revision 3 was published after the one that you pulled", "publish", stale)
 }

@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
+	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -88,6 +89,9 @@ func pkgPushCommand() *cobra.Command {
 		if name == "" {
 			return fmt.Errorf("%s was not pulled from the hub: name the draft with --revision", args[0])
 		}
+		if _, err := readPackage(args[0], func(line string) { fmt.Fprintln(command.ErrOrStderr(), terminal.Clean(line)) }); err != nil {
+			return err
+		}
 		changed := 0
 		var notDelivered, gates []string
 		noteFindings := hub.noteFindings
@@ -111,7 +115,7 @@ func pkgPushCommand() *cobra.Command {
 			fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "Before it can be proposed, these conditions in the status of the Kptfile must be True:", strings.Join(gates, ", "))
 		}
 		for _, line := range notDelivered {
-			fmt.Fprintln(command.ErrOrStderr(), "Not delivered to clusters:", line)
+			fmt.Fprintln(command.ErrOrStderr(), deploy.StoredOnly+line)
 		}
 		fmt.Fprintf(command.OutOrStdout(), "%s has the files of %s. Files that its functions changed: %d. Next: %s pkg propose %s%s%s\n",
 			name, args[0], changed, terminal.Program, name, terminal.Namespace, terminal.Context)

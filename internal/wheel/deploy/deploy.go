@@ -10,6 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -20,6 +21,8 @@ type Deployment struct {
 	// Name of the Space, and of the package of a new Space.
 	Name  string
 	Files content.Files
+	// UntrimmedHash is the hash of Files with those that are not delivered, which earlier releases uploaded too.
+	UntrimmedHash string
 	// Git is set instead of Files if the hub is to follow a repository.
 	Git *Git
 	// ReleaseName is the name of the Helm release in Files, if the user chose it.
@@ -34,6 +37,20 @@ type Deployment struct {
 	Secrets []string
 	// DeletionProtection is on for a new Space if it is not set.
 	DeletionProtection *bool
+}
+
+// Load reads the source as the files to publish. It returns what the user must know before they are: what is left out, and what is exposed.
+func (d *Deployment) Load(ctx context.Context, source Source, name string) (notDelivered, warnings []string, err error) {
+	folder, err := source.Read(ctx, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	d.UntrimmedHash = folder.Files.Hash()
+	if err := folder.Trim(ctx); err != nil {
+		return nil, nil, fmt.Errorf("reading %s: %w", source.Path, err)
+	}
+	d.Files, d.ReleaseName = folder.Files, source.Release.Name
+	return manifestset.Summary(folder.Notices), Warnings(folder, source.Path), nil
 }
 
 // Run publishes the files if they changed, and follows the rollout to its end.
@@ -103,7 +120,7 @@ func (d *Deployment) publish(ctx context.Context, space *spaceChange) (*packagev
 
 func (d *Deployment) reportNotDelivered(revision *packagev1alpha1.PackageRevision) {
 	for _, line := range revision.Status.NotDelivered {
-		d.Report("Not delivered: " + line)
+		d.Report(StoredOnly + line)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -125,8 +126,13 @@ func (d *Deployment) fetch(ctx context.Context, change *spaceChange) (*packagev1
 		d.Report("Not delivered: " + line)
 	}
 	revision, err := d.Hub.Get(ctx, space.Status.Git.PackageRevision)
-	if err == nil {
-		d.reportNotDelivered(revision)
+	if err != nil {
+		return nil, err
+	}
+	d.reportNotDelivered(revision)
+	files, err := d.Hub.Files(ctx, revision.Status.Resources)
+	for _, warning := range secretWarnings(mask.SecretFiles(files)) {
+		d.Report("warning: " + warning)
 	}
 	return revision, err
 }

@@ -21,13 +21,14 @@ const sourceAnnotation = "package.wheelwright.dev/source"
 // releaseNameAnnotation records --release-name, because forgetting the flag in a later run would replace the release.
 const releaseNameAnnotation = "package.wheelwright.dev/release-name"
 
-func (d *Deployment) source(revision *v1alpha1.PackageRevision) string {
-	return fmt.Sprintf("%s/%s/%d", d.Files.Hash(), revision.Spec.Resources, len(revision.Spec.Tasks))
+func sourceOf(hash string, revision *v1alpha1.PackageRevision) string {
+	return fmt.Sprintf("%s/%s/%d", hash, revision.Spec.Resources, len(revision.Spec.Tasks))
 }
 
 // isIn reports whether a revision was made from the same files, and not edited since.
 func (d *Deployment) isIn(revision *v1alpha1.PackageRevision) bool {
-	return revision.Annotations[sourceAnnotation] == d.source(revision)
+	recorded := revision.Annotations[sourceAnnotation]
+	return recorded == sourceOf(d.Files.Hash(), revision) || d.UntrimmedHash != "" && recorded == sourceOf(d.UntrimmedHash, revision)
 }
 
 // latest returns the newest published revision of a package, or nil.
@@ -86,7 +87,7 @@ func (d *Deployment) create(ctx context.Context, spec v1alpha1.PackageRevisionSp
 	pushed, err := d.Hub.Push(ctx, draft, d.Files)
 	if err == nil {
 		before := pushed.DeepCopy()
-		metav1.SetMetaDataAnnotation(&pushed.ObjectMeta, sourceAnnotation, d.source(pushed))
+		metav1.SetMetaDataAnnotation(&pushed.ObjectMeta, sourceAnnotation, sourceOf(d.Files.Hash(), pushed))
 		if d.ReleaseName != "" {
 			pushed.Annotations[releaseNameAnnotation] = d.ReleaseName
 		}
