@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 
+	"k8s.io/utils/ptr"
 	workv1 "open-cluster-management.io/api/work/v1"
 
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
@@ -18,27 +19,41 @@ func NewCauseQuery(namespace string, about corev1alpha1.ObservedComponent) (*Con
 		corev1alpha1.ObservationSpec{Question: corev1alpha1.QuestionCause, Component: &about})
 }
 
-// feedback is the one value that the work of this content returns.
-func (c *Content) feedback(revision string) map[string]any {
+// feedback are the values that the work of this content returns: one boolean, or the answer to a diagnostic query.
+func (c *Content) feedback(revision string) []any {
 	if c.asksCause {
-		return map[string]any{"name": causeName(revision), "path": `.status.causes[?(@.revision=="` + revision + `")].message`}
+		answer := `.status.causes[?(@.revision=="` + revision + `")]`
+		return []any{
+			map[string]any{"name": causeName(revision), "path": answer + ".message"},
+			map[string]any{"name": cannotApplyName(revision), "path": answer + ".cannotApply"},
+		}
 	}
-	return map[string]any{"name": FeedbackName(revision), "path": FeedbackPath(revision)}
+	return []any{map[string]any{"name": FeedbackName(revision), "path": FeedbackPath(revision)}}
 }
 
-func causeName(revision string) string { return "cause-" + revision }
+func causeName(revision string) string       { return "cause-" + revision }
+func cannotApplyName(revision string) string { return "cannot-apply-" + revision }
 
 // ReadCause returns the answer to exactly this query, or "". The work may be nil.
 func ReadCause(query *Content, work *workv1.ManifestWork) string {
+	return diagnosis.Bound(ptr.Deref(readAnswer(query, work, causeName).String, "")) // a longer one from a faulty cluster would block the owner's status
+}
+
+// ReadCannotApply reports whether the answer to exactly this query is that the agent cannot apply the revision. Older agents never say so.
+func ReadCannotApply(query *Content, work *workv1.ManifestWork) bool {
+	return ptr.Deref(readAnswer(query, work, cannotApplyName).Boolean, false)
+}
+
+func readAnswer(query *Content, work *workv1.ManifestWork, name func(revision string) string) workv1.FieldValue {
 	if work == nil || !query.Is(work.Annotations[ContentHashAnnotation]) {
-		return ""
+		return workv1.FieldValue{}
 	}
 	if manifest := findManifest(work, query); manifest != nil {
 		for _, value := range manifest.StatusFeedbacks.Values {
-			if value.Name == causeName(Revision(work)) && value.Value.String != nil {
-				return diagnosis.Bound(*value.Value.String) // a longer one from a faulty cluster would block the owner's status
+			if value.Name == name(Revision(work)) {
+				return value.Value
 			}
 		}
 	}
-	return ""
+	return workv1.FieldValue{}
 }

@@ -79,7 +79,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	config := d.Content.healthObject().manifestConfig()
 	config["feedbackRules"] = []any{map[string]any{
 		"type":      "JSONPaths",
-		"jsonPaths": []any{d.Content.feedback(revision)},
+		"jsonPaths": d.Content.feedback(revision),
 	}}
 	if terms.FeedbackWatch {
 		config["feedbackScrapeType"] = "Watch"

@@ -54,12 +54,27 @@ func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName
 		}
 		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
 	}
-	var found verdict
+	found := verdict{cannotApply: cannotApply(component)}
 	if job := blamedJob(component); job != "" {
 		message, found.recheck = message+" "+r.explainJob(ctx, component.Namespace, job), podsRecheck
 	}
 	found.cause = diagnosis.Bound(diagnosis.Redact(message))
 	return found, nil
+}
+
+// cannotApply reports whether the last attempt to render or apply a Component has failed. That includes the steps of its workflow, such as
+// the upgrade of a Helm release.
+func cannotApply(component *corev1alpha1.Component) bool {
+	if whyNotReady(component) == "" {
+		return false
+	}
+	switch meta.FindStatusCondition(component.Status.Conditions, condition.Ready).Reason {
+	case condition.ReasonApplyFailed, condition.ReasonOwnedByAnother, condition.ReasonRenderFailed, condition.ReasonInvalidProperties,
+		condition.ReasonDefinitionInvalid, condition.ReasonDefinitionNotFound, condition.ReasonCompositionRefused, condition.ReasonEvaluationExceeded,
+		condition.ReasonUnresolved, condition.ReasonWorkflowFailed:
+		return true
+	}
+	return slices.ContainsFunc(blamedSteps(component), func(step workflow.StepStatus) bool { return step.Failures > 0 })
 }
 
 // explainJob names a pod of a Job that does not run, or is empty. It omits the pod's message, which may have values from Secrets.

@@ -174,7 +174,7 @@ func answered(observation *corev1alpha1.Observation, found verdict) corev1alpha1
 		ObservedGeneration: observation.Generation,
 	})
 	if found.cause != "" {
-		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: found.cause}}
+		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: found.cause, CannotApply: found.cannotApply}}
 	}
 	value := metav1.ConditionUnknown
 	if found.answer != nil {

@@ -37,6 +37,8 @@ type verdict struct {
 	message string
 	// cause is the answer to a diagnostic query.
 	cause string
+	// cannotApply is part of that answer.
+	cannotApply bool
 	// recheck is when it may be another one though nothing tells so, or 0.
 	recheck time.Duration
 }

@@ -67,14 +67,27 @@ func (p *Dispatcher) CauseQueries(ctx context.Context, asker types.NamespacedNam
 
 // AskCause sends a query unless it is open already, and returns the current answer, or "". A new answer is an event of its work.
 func (p *Dispatcher) AskCause(ctx context.Context, asker types.NamespacedName, query CauseQuery) (string, error) {
+	answer, err := p.Diagnose(ctx, asker, query)
+	return answer.Cause, err
+}
+
+// Diagnosis is the answer to a CauseQuery.
+type Diagnosis struct {
+	Cause string
+	// CannotApply is set if the agent has failed to render or apply the revision.
+	CannotApply bool
+}
+
+// Diagnose is AskCause with the whole answer.
+func (p *Dispatcher) Diagnose(ctx context.Context, asker types.NamespacedName, query CauseQuery) (Diagnosis, error) {
 	addon, err := p.addonOf(ctx, query.Cluster)
 	if err != nil || addon == nil {
-		return "", err
+		return Diagnosis{}, err
 	}
 	content, err := dispatch.NewCauseQuery(dispatch.InstallNamespace(addon),
 		corev1alpha1.ObservedComponent{Namespace: asker.Namespace, Name: query.Component, Revision: query.Revision})
 	if err != nil {
-		return "", err
+		return Diagnosis{}, err
 	}
 	delivery := queryDelivery(addon, content)
 	delivery.Annotations = map[string]string{
@@ -83,11 +96,11 @@ func (p *Dispatcher) AskCause(ctx context.Context, asker types.NamespacedName, q
 	}
 	err = p.Deliver(ctx, *delivery)
 	if errors.Is(err, dispatch.ErrTerminating) || errors.As(err, new(*dispatch.ClosedError)) {
-		return "", nil
+		return Diagnosis{}, nil
 	}
 	if err != nil {
-		return "", err
+		return Diagnosis{}, err
 	}
 	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: query.Cluster, Name: content.WorkName()})
-	return dispatch.ReadCause(content, work), err
+	return Diagnosis{Cause: dispatch.ReadCause(content, work), CannotApply: dispatch.ReadCannotApply(content, work)}, err
 }

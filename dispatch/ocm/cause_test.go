@@ -20,9 +20,9 @@ func TestAnAgentWithoutCapabilitiesAnswersNoCauses(t *testing.T) {
 func TestACauseIsBoundedAndOfOneRevision(t *testing.T) {
 	h := newHub(t)
 	dispatcher := h.dispatcher()
-	ask := func(revision string) string {
+	ask := func(revision string) Diagnosis {
 		t.Helper()
-		cause, err := dispatcher.AskCause(t.Context(), types.NamespacedName{Namespace: "shop", Name: "shop"}, CauseQuery{"dev-eu", "shop-web", revision})
+		cause, err := dispatcher.Diagnose(t.Context(), types.NamespacedName{Namespace: "shop", Name: "shop"}, CauseQuery{"dev-eu", "shop-web", revision})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -40,15 +40,17 @@ func TestACauseIsBoundedAndOfOneRevision(t *testing.T) {
 		ResourceMeta: workv1.ManifestResourceMeta{Group: id.Group, Kind: "Observation", Namespace: id.Namespace, Name: id.Name},
 		StatusFeedbacks: workv1.StatusFeedbackResult{Values: []workv1.FeedbackValue{{
 			Name: config.FeedbackRules[0].JsonPaths[0].Name, Value: workv1.FieldValue{Type: workv1.String, String: ptr.To(strings.Repeat("x", 5000))},
+		}, {
+			Name: config.FeedbackRules[0].JsonPaths[1].Name, Value: workv1.FieldValue{Type: workv1.Boolean, Boolean: ptr.To(true)},
 		}}},
 	}}
 	if err := h.api.Update(t.Context(), work); err != nil {
 		t.Fatal(err)
 	}
-	if got := ask("r1"); len(got) != corev1alpha1.MaxCauseBytes || h.writes != 1 {
-		t.Errorf("got %d bytes after %d writes", len(got), h.writes)
+	if got := ask("r1"); len(got.Cause) != corev1alpha1.MaxCauseBytes || !got.CannotApply || h.writes != 1 {
+		t.Errorf("got %d bytes and cannotApply %v after %d writes", len(got.Cause), got.CannotApply, h.writes)
 	}
-	if got := ask("r2"); got != "" {
-		t.Errorf("the cause of r1 is reported for r2: %.20s", got)
+	if got := ask("r2"); got != (Diagnosis{}) {
+		t.Errorf("the cause of r1 is reported for r2: %.20v", got)
 	}
 }

@@ -36,8 +36,23 @@ type Diagnostics interface {
 	Withdraw(ctx context.Context, work dispatch.Work) error
 }
 
-// diagnose adds the causes that clusters report to a finished status, and returns when to look again, or zero. It changes only
-// messages, and its failures do not fail the reconcile, so that it cannot affect a rollout.
+// detailedDiagnostics also learns whether a cluster cannot apply a revision. Diagnostics is API, and cannot get the method.
+type detailedDiagnostics interface {
+	Diagnose(ctx context.Context, asker types.NamespacedName, query ocm.CauseQuery) (ocm.Diagnosis, error)
+}
+
+var _ detailedDiagnostics = (*ocm.Dispatcher)(nil)
+
+func (r *Reconciler) askCause(ctx context.Context, asker types.NamespacedName, query ocm.CauseQuery) (ocm.Diagnosis, error) {
+	if detailed, ok := r.diagnostics.(detailedDiagnostics); ok {
+		return detailed.Diagnose(ctx, asker, query)
+	}
+	cause, err := r.diagnostics.AskCause(ctx, asker, query)
+	return ocm.Diagnosis{Cause: cause}, err
+}
+
+// diagnose adds the causes that clusters report to a finished status, and returns when to look again, or zero. It changes no
+// state or reason, and its failures do not fail the reconcile, so that it cannot affect a rollout.
 func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application, found outcome, status *corev1alpha1.ApplicationStatus) time.Time {
 	if r.diagnostics == nil {
 		return time.Time{}
@@ -52,7 +67,8 @@ func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application
 		next = rollout.Earlier(next, r.now().Add(diagnoseRetry))
 	}
 	for i, reading := range status.UnhealthyComponents {
-		status.UnhealthyComponents[i].Cause = causes[queryOf(app, reading)]
+		answer := causes[queryOf(app, reading)]
+		status.UnhealthyComponents[i].Cause, status.UnhealthyComponents[i].CannotApply = answer.Cause, answer.CannotApply
 	}
 	if len(causes) > 0 {
 		summary := *status
@@ -65,7 +81,7 @@ func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application
 // askCauses keeps a few queries open about the readings that only their cluster can explain, and withdraws all others.
 func (r *Reconciler) askCauses(
 	ctx context.Context, app *corev1alpha1.Application, readings []corev1alpha1.ComponentReading,
-) (map[ocm.CauseQuery]string, time.Time, error) {
+) (map[ocm.CauseQuery]ocm.Diagnosis, time.Time, error) {
 	asker := client.ObjectKeyFromObject(app)
 	open, err := r.diagnostics.CauseQueries(ctx, asker)
 	if err != nil {
@@ -80,9 +96,9 @@ func (r *Reconciler) askCauses(
 	chosen, next := chooseQueries(candidates, open, known.queriesDue, now)
 
 	failure := r.withdrawExcept(ctx, open, chosen)
-	causes := map[ocm.CauseQuery]string{}
+	causes := map[ocm.CauseQuery]ocm.Diagnosis{}
 	for _, query := range chosen {
-		causes[query], err = r.diagnostics.AskCause(ctx, asker, query)
+		causes[query], err = r.askCause(ctx, asker, query)
 		failure = errors.Join(failure, err)
 	}
 	return causes, next, failure

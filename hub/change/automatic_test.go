@@ -132,3 +132,20 @@ func TestAutomaticOrdersTakeThePermissionToPromote(t *testing.T) {
 		t.Errorf("creating an automatic order by hand: %v", err)
 	}
 }
+
+func TestARevertWithdrawsTheRunningOrder(t *testing.T) {
+	team := newTeam(t)
+	team.space("shop", "", "Base", settings("shop", "hello"))
+	team.space("shop-dev", "shop", "Development", nil)
+	team.space("shop-prod", "shop", "Production", nil)
+	testkit.Must(team, team.patchBase(team.bob, `{"automaticOrders": {"promoteTo": "prod", "author": "bob"}, "workflow": {"stages": [
+		{"name": "dev", "whereSpace": "Labels.Stage = 'Development'"}, {"name": "prod", "whereSpace": "Labels.Stage = 'Production'", "soak": "1h"}]}}`))
+	for i, greeting := range []string{"bad", "hello"} {
+		team.edit("shop", []string{"first", "bad"}[i], greeting, greeting)
+		team.awaitAutomatic(fmt.Sprint("shop-", i+2), changev1alpha1.PhaseWaiting, "when dev has been healthy for 1h")
+		if dev, prod := team.greeting("shop-dev"), team.greeting("shop-prod"); dev != greeting || prod != "hello" {
+			t.Errorf("after publishing %s, dev has %s and prod %s", greeting, dev, prod)
+		}
+	}
+	team.awaitOrder("shop-2", changev1alpha1.PhaseAborted, "revision 3 undoes its change to settings.yaml")
+}

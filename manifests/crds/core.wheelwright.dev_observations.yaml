@@ -168,6 +168,11 @@ spec:
                 items:
                   description: RevisionCause is the answer to the question Cause.
                   properties:
+                    cannotApply:
+                      description: cannotApply is true if the agent has failed to
+                        render or apply the Component, as opposed to waiting for its
+                        health.
+                      type: boolean
                     message:
                       description: message explains why the Component is not healthy.
                         Values from Secrets are redacted.

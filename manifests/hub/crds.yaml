@@ -2359,6 +2359,27 @@ spec:
               automaticOrders:
                 description: automaticOrders is the state of spec.automaticOrders.
                 properties:
+                  comparison:
+                    description: comparison says whether the newest revision undoes
+                      the change of the running order.
+                    properties:
+                      orderUID:
+                        description: orderUID is the UID of the order. It is empty
+                          if no order of an earlier revision runs.
+                        type: string
+                      packageRevisionUID:
+                        description: packageRevisionUID is the UID of the newest revision.
+                        type: string
+                      undone:
+                        description: undone says what the revision undoes, if anything.
+                        type: string
+                      withdrawn:
+                        description: withdrawn is true if the order must end for that
+                          reason.
+                        type: boolean
+                    required:
+                    - packageRevisionUID
+                    type: object
                   contents:
                     description: contents is the hash of that revision's files.
                     type: string
@@ -2386,6 +2407,10 @@ spec:
                       order.
                     type: string
                 type: object
+              cannotApply:
+                description: cannotApply is true while a cluster reports that it cannot
+                  apply the release.
+                type: boolean
               clusters:
                 description: clusters of the target.
                 properties:
@@ -4201,6 +4226,10 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cannotApply:
+                      description: cannotApply is true if the cause is that the agent
+                        cannot render or apply this revision.
+                      type: boolean
                     cause:
                       description: cause is the agent's explanation of why this revision
                         is not healthy. The hub asks only a few of the affected clusters.
@@ -4446,6 +4475,10 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cannotApply:
+                      description: cannotApply is true if the cause is that the agent
+                        cannot render or apply this revision.
+                      type: boolean
                     cause:
                       description: cause is the agent's explanation of why this revision
                         is not healthy. The hub asks only a few of the affected clusters.

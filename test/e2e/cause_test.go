@@ -47,6 +47,13 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 	} {
 		testkit.Retry(t, patience, func(ctx context.Context) error { return hasCause(ctx, app, name, want) })
 	}
+	current := &corev1alpha1.Application{}
+	testkit.Must(t, shared.hubClient.Get(t.Context(), client.ObjectKeyFromObject(app), current))
+	for _, reading := range current.Status.UnhealthyComponents {
+		if want := reading.Component == "denied" || reading.Component == "unresolved"; reading.CannotApply != want {
+			t.Errorf("component %s has cannotApply %v, with the cause: %s", reading.Component, reading.CannotApply, reading.Cause)
+		}
+	}
 	edit(t, app, setProperties("denied", objects(settings("a"))))
 	awaitQueries(t, app, 3)
 	remove(t, app)

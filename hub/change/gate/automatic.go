@@ -32,8 +32,8 @@ type Automation struct {
 
 // Automate decides whether the newest revision of a base gets an order now. contents is the hash of that revision's files.
 //
-// One automatic order runs at a time, and a healthy one is never interrupted: what is published meanwhile waits as Status.Pending. An order
-// that cannot go on sees that, and ends.
+// One automatic order runs at a time, and a healthy one is interrupted only by a revert: what is published meanwhile waits as
+// Status.Pending. An order that cannot go on sees that, and ends.
 func Automate(facts Facts, base *changev1alpha1.Space, contents string) Automation {
 	made := Automation{Status: *cmp.Or(base.Status.AutomaticOrders, &changev1alpha1.AutomaticOrdersStatus{}).DeepCopy()}
 	status, newest := &made.Status, facts.Latest(base)
@@ -57,7 +57,7 @@ func Automate(facts Facts, base *changev1alpha1.Space, contents string) Automati
 	case slices.Contains(status.FailedContents, contents):
 		status.Message = fmt.Sprintf("the contents of revision %d were aborted or rolled back, and are not tried again: publish a fix, or create an order by hand", newest.Status.Revision)
 	case !isLacking, status.PackageRevisionUID == newest.UID && !isDisplaced(facts, last):
-	case status.Contents == contents && (last == nil || last.Status.Phase != changev1alpha1.PhaseSuperseded):
+	case status.Contents == contents && (last == nil || last.Status.Phase != changev1alpha1.PhaseSuperseded && !isWithdrawn(last)):
 		status.Message = fmt.Sprintf("revision %d has the same contents as that of ChangeOrder %s", newest.Status.Revision, status.Order)
 	case uncloned != "":
 		status.Message = fmt.Sprintf("revision %d waits until Space %s is cloned", newest.Status.Revision, uncloned)
@@ -148,7 +148,7 @@ func noteResult(status *changev1alpha1.AutomaticOrdersStatus, orders []*changev1
 		return order.Spec.Reverts == last.Name && order.Status.PackageRevisionUID == status.PackageRevisionUID
 	})
 	switch phase := last.Status.Phase; {
-	case phase == changev1alpha1.PhaseAborted || isReverted:
+	case phase == changev1alpha1.PhaseAborted && !isWithdrawn(last) || isReverted:
 		if failed := status.FailedContents; !slices.Contains(failed, status.Contents) {
 			status.FailedContents = append(failed[max(len(failed)+1-keptFailures, 0):], status.Contents)
 		}
@@ -158,10 +158,11 @@ func noteResult(status *changev1alpha1.AutomaticOrdersStatus, orders []*changev1
 	return last
 }
 
-// isDisplaced reports whether an order has ended only because an earlier change was rolled back.
+// isDisplaced reports whether an order has ended only because an earlier change was rolled back, or because of a revert. If its revision is
+// the newest again, that revert was deleted.
 func isDisplaced(facts Facts, order *changev1alpha1.ChangeOrder) bool {
 	if order == nil || order.Status.Phase != changev1alpha1.PhaseSuperseded {
-		return false
+		return order != nil && isWithdrawn(order)
 	}
 	facts.Order = order
 	back := takenBack(facts)

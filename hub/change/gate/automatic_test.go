@@ -15,6 +15,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -106,6 +108,7 @@ func (p *pipeline) tick(minutes int) {
 		base := p.Spaces["shop"]
 		made := gate.Automate(p.Facts(&changev1alpha1.ChangeOrder{}), base, p.files[p.Latest(base).Name].Hash())
 		base.Status.AutomaticOrders = &made.Status
+		p.compare()
 		p.add(made.Create)
 		for _, name := range namesOf(made.Delete) {
 			p.remove(name)
@@ -116,6 +119,16 @@ func (p *pipeline) tick(minutes int) {
 			}
 		}
 	}
+}
+
+// compare writes whether the newest revision undoes the running order.
+func (p *pipeline) compare() {
+	base := p.Spaces["shop"]
+	comparison, err := gate.CompareNewest(p.Facts(&changev1alpha1.ChangeOrder{}), base, func(revision *packagev1alpha1.PackageRevision) (content.Files, error) {
+		return p.files[revision.Name], nil
+	})
+	testkit.Must(p, err)
+	base.Status.AutomaticOrders.Comparison = comparison
 }
 
 func namesOf(orders []*changev1alpha1.ChangeOrder) (names []string) {
@@ -283,9 +296,12 @@ func TestARollbackSkipsWhatWasNeverProven(t *testing.T) {
 	p.commit("mute")
 	p.tick(10)
 	p.expectOrder("shop-2", changev1alpha1.PhaseWaiting, condition.ReasonCheckInconclusive, "the query returns no data")
-	p.commit("-mute", "slow")
-	p.tick(16)
+	p.commit("slow")
+	p.tick(12)
 	p.expectOrder("shop-2", changev1alpha1.PhaseAborted, condition.ReasonSuperseded, "revision 3 takes its place")
+	p.commit("-mute")
+	p.tick(16)
+	p.expectOrder("shop-3", changev1alpha1.PhaseAborted, condition.ReasonWithdrawn, "revision 4 undoes its change")
 	p.expectKeys("first", "shop-staging")
 }
 

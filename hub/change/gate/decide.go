@@ -84,6 +84,7 @@ func Decide(facts Facts) Decision {
 		l.goOn()
 	}
 	l.endIfStuck()
+	l.endIfWithdrawn()
 	if l.made.Phase.HasEnded() {
 		l.made.Measurements, l.made.Probes, l.made.MeasureAt, l.made.WaitingFor = facts.Order.Status.Measurements, nil, time.Time{}, ""
 	}

@@ -30,7 +30,7 @@ func (l *look) endIfStuck() {
 	pending := l.named(base, base.Status.AutomaticOrders.Pending)
 	switch {
 	case pending == nil || pending.Status.Revision <= l.Order.Status.RevisionNumber:
-	case l.needsFix || l.isHeldByFailure(l.entering) || l.isHeldByFailure(l.proving):
+	case l.needsFix || l.isHeldByFailure(l.entering) || l.isHeldByFailure(l.proving) || l.cannotApply(l.entering) || l.cannotApply(l.proving):
 		l.end(changev1alpha1.PhaseAborted, condition.ReasonSuperseded, fmt.Sprintf("revision %d takes its place, since it was blocked: %s", pending.Status.Revision, l.made.Message))
 	case l.hasArrived && l.Order.Spec.Automatic && l.Order.Spec.Reverts == "":
 		l.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
@@ -42,6 +42,16 @@ func (l *look) endIfStuck() {
 func (l *look) isHeldByFailure(of *stage) bool {
 	return of != nil && of.count(func(m *member) bool { return m.failed }) > of.tolerated() &&
 		slices.ContainsFunc(l.made.Held, func(held changev1alpha1.HeldSpace) bool { return held.Stage == of.Name && IsFailure(held.Reason) })
+}
+
+// cannotApply reports whether more Spaces of a stage cannot apply the change, or have failed, than it tolerates. The former have not failed
+// yet, since their agents retry until the progress deadline. A stage does not count if the change was forced past it.
+func (l *look) cannotApply(of *stage) bool {
+	if of == nil || l.entering != nil && l.entering != of && l.isForced(l.entering.Name) {
+		return false
+	}
+	reports := func(m *member) bool { return m.taken && m.released && m.Status.CannotApply }
+	return of.count(reports) > 0 && of.count(func(m *member) bool { return m.failed || reports(m) }) > of.tolerated()
 }
 
 // rollbackOf returns the order that rolls a stage back, or nil if it has not failed or is not to be rolled back.

@@ -2,6 +2,7 @@ package order
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -21,7 +22,9 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/owner"
+	"wheelwright.dev/wheelwright/internal/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -29,16 +32,23 @@ import (
 // cachedHashes is for how many revisions the hash of their files is kept in memory.
 const cachedHashes = 4096
 
+// cachedBytes bounds the files that are kept, since each new revision is compared with mostly the same earlier ones.
+const cachedBytes = 64 << 20
+
 // automation creates the automatic orders of Spaces. Of a Space it writes only status.automaticOrders.
 type automation struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	spaces    spaceindex.Index
 	hashes    *lru.Cache
+	files     *bytecache.Cache[types.UID, content.Files]
 }
 
 func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) error {
-	a := &automation{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, hashes: lru.New(cachedHashes)}
+	a := &automation{
+		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, hashes: lru.New(cachedHashes),
+		files: bytecache.New[types.UID, content.Files](cachedBytes),
+	}
 	specOrOwnStatus := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*changev1alpha1.Space), e.ObjectNew.(*changev1alpha1.Space)
 		return before.Generation != after.Generation || !equality.Semantic.DeepEqual(before.Status.AutomaticOrders, after.Status.AutomaticOrders)
@@ -124,8 +134,8 @@ func (a *automation) decide(ctx context.Context, base *changev1alpha1.Space) (ga
 	if err != nil {
 		return gate.Automation{}, err
 	}
-	if made := gate.Automate(facts, base, contents); made.Create == nil {
-		return made, nil
+	if made, err := a.automate(ctx, facts, base, contents); err != nil || made.Create == nil {
+		return made, err
 	}
 	live := &changev1alpha1.ChangeOrderList{}
 	if err := a.hubReader.List(ctx, live, client.InNamespace(base.Namespace)); err != nil {
@@ -135,7 +145,33 @@ func (a *automation) decide(ctx context.Context, base *changev1alpha1.Space) (ga
 	for i := range live.Items {
 		facts.Orders = append(facts.Orders, &live.Items[i])
 	}
-	return gate.Automate(facts, base, contents), nil
+	return a.automate(ctx, facts, base, contents)
+}
+
+// automate decides on the next order, and compares the running one with the newest revision.
+func (a *automation) automate(ctx context.Context, facts gate.Facts, base *changev1alpha1.Space, contents string) (next gate.Automation, err error) {
+	next = gate.Automate(facts, base, contents)
+	next.Status.Comparison, err = gate.CompareNewest(facts, base, func(revision *packagev1alpha1.PackageRevision) (content.Files, error) {
+		files, err := a.filesOf(ctx, revision)
+		if apierrors.IsNotFound(err) || errors.As(err, new(contentstore.CorruptError)) {
+			return nil, nil
+		}
+		return files, err
+	})
+	return next, err
+}
+
+// filesOf returns the files of a published revision. The caller must not change them.
+func (a *automation) filesOf(ctx context.Context, revision *packagev1alpha1.PackageRevision) (content.Files, error) {
+	if files, found := a.files.Get(revision.UID); found {
+		return files, nil
+	}
+	stored, err := contentstore.Read(ctx, a.hubReader, client.ObjectKey{Namespace: revision.Namespace, Name: revision.Status.Resources})
+	if err != nil {
+		return nil, fmt.Errorf("reading the files of PackageRevision %s: %w", revision.Name, err)
+	}
+	a.files.Add(revision.UID, stored.Files, stored.Files.Size())
+	return stored.Files, nil
 }
 
 // hashOf returns the hash of a published revision's files, or "" for nil.
@@ -146,11 +182,11 @@ func (a *automation) hashOf(ctx context.Context, revision *packagev1alpha1.Packa
 	if known, found := a.hashes.Get(revision.UID); found {
 		return known.(string), nil
 	}
-	stored, err := contentstore.Read(ctx, a.hubReader, client.ObjectKey{Namespace: revision.Namespace, Name: revision.Status.Resources})
+	files, err := a.filesOf(ctx, revision)
 	if err != nil {
-		return "", fmt.Errorf("reading the files of PackageRevision %s: %w", revision.Name, err)
+		return "", err
 	}
-	hash := stored.Files.Hash()
+	hash := files.Hash()
 	a.hashes.Add(revision.UID, hash)
 	return hash, nil
 }

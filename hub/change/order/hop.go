@@ -59,7 +59,7 @@ func (r *Reconciler) carryOut(ctx context.Context, facts gate.Facts, made *gate.
 				spec.Lifecycle, spec.ProposedBy = packagev1alpha1.Proposed, by
 			})
 		}))
-	if len(approved) == 0 {
+	if len(approved) == 0 || gate.AwaitsComparison(facts) { // the base's status changes when that is done
 		return 0, errors.Join(failures...)
 	}
 	unconfirmed, err := r.unconfirmed(ctx, facts, made)

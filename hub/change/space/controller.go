@@ -135,7 +135,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 		return 0, nil
 	}
 	significant := owner.Differ(before.Status.Conditions, next.Status.Conditions) || !equality.Semantic.DeepEqual(before.Status.Release, next.Status.Release) ||
-		!equality.Semantic.DeepEqual(before.Status.Objects, next.Status.Objects) || !equality.Semantic.DeepEqual(before.Status.HealthGaps, next.Status.HealthGaps)
+		!equality.Semantic.DeepEqual(before.Status.Objects, next.Status.Objects) || !equality.Semantic.DeepEqual(before.Status.HealthGaps, next.Status.HealthGaps) ||
+		before.Status.CannotApply != next.Status.CannotApply
 	return r.writer.WriteStatus(ctx, before, next, significant)
 }
 

@@ -33,6 +33,8 @@ type released struct {
 	clusters changev1alpha1.ClusterCounts
 	// recovering counts the progressing clusters whose loss of health pauses soaks.
 	recovering int32
+	// cannotApply: a cluster reports that it cannot apply its newest spec.
+	cannotApply bool
 }
 
 // owned are all objects that carry the mark of a Space, also those from before its target namespace changed.
@@ -96,6 +98,7 @@ func readApplication(app *corev1alpha1.Application) released {
 		read.clusters.Healthy, read.clusters.Failed, read.clusters.Waiting, read.clusters.Offline = rollout.Healthy, rollout.Failed, rollout.Waiting, rollout.Offline
 		read.clusters.Progressing, read.recovering = max(rollout.Updated-rollout.Healthy-rollout.Failed, 0), rollout.Recovering
 		read.synced = rollout.Waiting == 0 && rollout.Offline == 0 && counts.Healthy+counts.Unhealthy == counts.Desired && counts.Desired > 0
+		read.cannotApply = slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool { return reading.CannotApply })
 	}
 	return read
 }
@@ -224,6 +227,7 @@ func describe(space *changev1alpha1.Space, objects, remaining []released, newest
 		healthy, unhealthy = judgeRemaining(remaining[0]), ""
 	}
 	space.Status.Clusters, space.Status.PendingRevision, space.Status.UnhealthyApplication = clusters, 0, ""
+	space.Status.CannotApply = slices.ContainsFunc(objects, func(object released) bool { return object.current && object.cannotApply })
 	release := space.Status.Release
 	if newest != nil && (release == nil || release.UID != newest.UID) {
 		space.Status.PendingRevision = newest.Status.Revision
@@ -273,7 +277,7 @@ const noTargetMessage = "the Space has no target, so its package is not delivere
 // describeUnreleased is for a Space that delivers nothing.
 func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
 	space.Status.Release, space.Status.Objects, space.Status.Clusters = nil, nil, changev1alpha1.ClusterCounts{}
-	space.Status.HealthGaps, space.Status.PendingRevision, space.Status.UnhealthyApplication = nil, 0, ""
+	space.Status.HealthGaps, space.Status.PendingRevision, space.Status.UnhealthyApplication, space.Status.CannotApply = nil, 0, "", false
 	for _, typ := range []string{condition.Synced, condition.Succeeded, condition.Healthy} {
 		meta.RemoveStatusCondition(&space.Status.Conditions, typ)
 	}

@@ -1240,6 +1240,27 @@ spec:
               automaticOrders:
                 description: automaticOrders is the state of spec.automaticOrders.
                 properties:
+                  comparison:
+                    description: comparison says whether the newest revision undoes
+                      the change of the running order.
+                    properties:
+                      orderUID:
+                        description: orderUID is the UID of the order. It is empty
+                          if no order of an earlier revision runs.
+                        type: string
+                      packageRevisionUID:
+                        description: packageRevisionUID is the UID of the newest revision.
+                        type: string
+                      undone:
+                        description: undone says what the revision undoes, if anything.
+                        type: string
+                      withdrawn:
+                        description: withdrawn is true if the order must end for that
+                          reason.
+                        type: boolean
+                    required:
+                    - packageRevisionUID
+                    type: object
                   contents:
                     description: contents is the hash of that revision's files.
                     type: string
@@ -1267,6 +1288,10 @@ spec:
                       order.
                     type: string
                 type: object
+              cannotApply:
+                description: cannotApply is true while a cluster reports that it cannot
+                  apply the release.
+                type: boolean
               clusters:
                 description: clusters of the target.
                 properties:

@@ -1556,6 +1556,10 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cannotApply:
+                      description: cannotApply is true if the cause is that the agent
+                        cannot render or apply this revision.
+                      type: boolean
                     cause:
                       description: cause is the agent's explanation of why this revision
                         is not healthy. The hub asks only a few of the affected clusters.
@@ -1801,6 +1805,10 @@ spec:
                   description: ComponentReading is the health of one component on
                     one cluster.
                   properties:
+                    cannotApply:
+                      description: cannotApply is true if the cause is that the agent
+                        cannot render or apply this revision.
+                      type: boolean
                     cause:
                       description: cause is the agent's explanation of why this revision
                         is not healthy. The hub asks only a few of the affected clusters.

@@ -59,6 +59,24 @@ type AutomaticOrdersStatus struct {
 	// message says why the newest revision has no order, if it has none.
 	// +optional
 	Message string `json:"message,omitempty"`
+	// comparison says whether the newest revision undoes the change of the running order.
+	// +optional
+	Comparison *RevisionComparison `json:"comparison,omitempty"`
+}
+
+// RevisionComparison is the result of comparing the newest revision of a base with the change of its running automatic order.
+type RevisionComparison struct {
+	// packageRevisionUID is the UID of the newest revision.
+	PackageRevisionUID types.UID `json:"packageRevisionUID"`
+	// orderUID is the UID of the order. It is empty if no order of an earlier revision runs.
+	// +optional
+	OrderUID types.UID `json:"orderUID,omitempty"`
+	// undone says what the revision undoes, if anything.
+	// +optional
+	Undone string `json:"undone,omitempty"`
+	// withdrawn is true if the order must end for that reason.
+	// +optional
+	Withdrawn bool `json:"withdrawn,omitempty"`
 }
 
 // WaitingFor is what blocks an order.

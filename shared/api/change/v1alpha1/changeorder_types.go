@@ -150,6 +150,7 @@ const (
 	// PhaseUnverified: all stages have the change, and the workflow asks for no proof that they are healthy with it.
 	PhaseUnverified ChangeOrderPhase = "CompleteUnverified"
 	// PhaseAborted by a person, or by the hub after a failure: with the reason RolledBack, or Superseded when a newer revision takes its place.
+	// The reason is Withdrawn if a newer revision undoes the change.
 	PhaseAborted ChangeOrderPhase = "Aborted"
 	// PhaseSuperseded: a Space has moved on to a newer revision, so that nothing can be proven about this one, or the one that it carries
 	// was deleted.

@@ -199,6 +199,9 @@ type SpaceStatus struct {
 	// unhealthyApplication is the Application of the release that the condition Ready is about, if it is about one.
 	// +optional
 	UnhealthyApplication string `json:"unhealthyApplication,omitempty"`
+	// cannotApply is true while a cluster reports that it cannot apply the release.
+	// +optional
+	CannotApply bool `json:"cannotApply,omitempty"`
 	// healthGaps is set if the release has lost its health briefly, such as during a scale-up.
 	// +optional
 	HealthGaps *HealthGaps `json:"healthGaps,omitempty"`

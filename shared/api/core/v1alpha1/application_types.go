@@ -398,6 +398,9 @@ type ComponentReading struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Cause string `json:"cause,omitempty"`
+	// cannotApply is true if the cause is that the agent cannot render or apply this revision.
+	// +optional
+	CannotApply bool `json:"cannotApply,omitempty"`
 	// revision that the health refers to.
 	// +optional
 	Revision string `json:"revision,omitempty"`

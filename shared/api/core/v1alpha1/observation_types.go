@@ -17,7 +17,7 @@ const (
 	// QuestionDeployed asks whether an object runs that an operator installs as a Helm release: the release was made from the
 	// object's current spec, is deployed, and all of its objects are healthy.
 	QuestionDeployed Question = "Deployed"
-	// QuestionCause asks why a Component is not healthy. The answer is a message in status.causes, which no gate reads.
+	// QuestionCause asks why a Component is not healthy. The answer is a message in status.causes, which opens no gate.
 	QuestionCause Question = "Cause"
 )
 
@@ -38,6 +38,9 @@ type RevisionCause struct {
 	// message explains why the Component is not healthy. Values from Secrets are redacted.
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message"`
+	// cannotApply is true if the agent has failed to render or apply the Component, as opposed to waiting for its health.
+	// +optional
+	CannotApply bool `json:"cannotApply,omitempty"`
 }
 
 // ObservedObject refers to an object in the namespace of the Observation.
