@@ -160,7 +160,7 @@ func changeApplication(ctx context.Context, viewer *Viewer, asked Question) erro
 }
 
 func changeOrder(ctx context.Context, viewer *Viewer, asked Question, reason string) error {
-	_, err := viewer.changes(asked.Namespace).Change(ctx, asked.Name, func(order *changev1alpha1.ChangeOrder) error {
+	_, err := viewer.changes(asked.Namespace).Steer(ctx, asked.Name, func(order *changev1alpha1.ChangeOrder) error {
 		switch asked.Verb {
 		case "promote":
 			if order.Spec.PromoteTo != asked.About {

@@ -29,6 +29,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change"
+	"wheelwright.dev/wheelwright/hub/change/space"
 	"wheelwright.dev/wheelwright/hub/internal/monitor"
 	"wheelwright.dev/wheelwright/hub/internal/secrets"
 	"wheelwright.dev/wheelwright/hub/internal/source"
@@ -71,6 +72,8 @@ type Options struct {
 	DefaultServiceAccount string
 	// Protection is the default for Applications and Spaces.
 	Protection application.Protection
+	// EnforceWorkflow is the default of spec.enforceWorkflow of Spaces.
+	EnforceWorkflow bool
 	// Prometheus has the servers that the checks of ChangeWorkflows may query. It can be nil.
 	Prometheus *promquery.Servers
 	// GitDir and InsecureGit are those of packages.Options.
@@ -166,7 +169,8 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err != nil {
 		return err
 	}
-	if err := change.SetupWithChecks(mgr, dispatcher, options.Workers, options.Protection, options.Prometheus); err != nil {
+	spaces := space.Options{Workers: options.Workers, Protection: options.Protection, EnforceWorkflow: options.EnforceWorkflow}
+	if err := change.SetupWithOptions(mgr, dispatcher, spaces, options.Prometheus); err != nil {
 		return err
 	}
 	if err := options.Keys.Setup(mgr); err != nil {

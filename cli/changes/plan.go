@@ -55,7 +55,7 @@ func begins(stages []v1alpha1.WorkflowStage, i int) string {
 	stage := stages[i]
 	switch {
 	case i == 0 && stage.Approvals > 0:
-		return fmt.Sprintf("when %d approve", stage.Approvals)
+		return "after " + condition.Count(int(stage.Approvals), "approval")
 	case i == 0:
 		return "at once"
 	}
@@ -72,7 +72,7 @@ func begins(stages []v1alpha1.WorkflowStage, i int) string {
 		when += " and passed " + condition.Count(len(stage.Checks), "check")
 	}
 	if stage.Approvals > 0 {
-		when += fmt.Sprintf(", and %d approve", stage.Approvals)
+		when += ", and after " + condition.Count(int(stage.Approvals), "approval")
 	}
 	return when
 }

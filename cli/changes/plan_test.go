@@ -8,12 +8,12 @@ import (
 
 func TestWhenAStageBegins(t *testing.T) {
 	stages := []v1alpha1.WorkflowStage{{Name: "dev"}, {Name: "prod", Prerequisites: []v1alpha1.Prerequisite{v1alpha1.PrerequisiteHealthy}, Approvals: 2}}
-	for i, want := range []string{"at once", "when dev is healthy with it, and 2 approve"} {
+	for i, want := range []string{"at once", "when dev is healthy with it, and after 2 approvals"} {
 		if got := begins(stages, i); got != want {
 			t.Errorf("stage %s begins %s, want %s", stages[i].Name, got, want)
 		}
 	}
-	if got := begins(stages[1:], 0); got != "when 2 approve" {
+	if got := begins(stages[1:], 0); got != "after 2 approvals" {
 		t.Errorf("the first stage begins %s", got)
 	}
 }

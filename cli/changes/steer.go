@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -60,6 +62,39 @@ func Decide(of *v1alpha1.ChangeOrder, user string, one v1alpha1.Decision) {
 		one.Number = max(one.Number, other.Number+1)
 	}
 	of.Spec.Decisions = append(of.Spec.Decisions, one)
+}
+
+// Steer is Change for the decisions of a person. It refuses an approval by a proposer of the change, which the hub would ignore. The API
+// server refuses only that of the order's own author.
+func (h Hub) Steer(ctx context.Context, name string, change func(*v1alpha1.ChangeOrder) error) (*v1alpha1.ChangeOrder, error) {
+	return h.Change(ctx, name, func(order *v1alpha1.ChangeOrder) error {
+		before := order.DeepCopy()
+		if err := change(order); err != nil {
+			return err
+		}
+		return h.checkApprovals(ctx, before, order)
+	})
+}
+
+func (h Hub) checkApprovals(ctx context.Context, before, next *v1alpha1.ChangeOrder) error {
+	for _, added := range next.Spec.Decisions {
+		hasRejected := slices.ContainsFunc(before.Spec.Decisions, func(one v1alpha1.Decision) bool {
+			return one.Type == v1alpha1.DecisionReject && one.By == added.By && one.Stage == added.Stage
+		})
+		if added.Type != v1alpha1.DecisionApprove || added.By == next.Spec.Author || hasRejected || slices.Contains(before.Spec.Decisions, added) {
+			continue
+		}
+		facts, err := h.Facts(ctx, before)
+		if apierrors.IsForbidden(err) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		if slices.Contains(gate.Authors(facts, added.Stage), added.By) {
+			return fmt.Errorf("%s proposed a change that this order carries, and cannot approve it: ask another approver", added.By)
+		}
+	}
+	return nil
 }
 
 // Rollback is an order that takes back what another one has brought.

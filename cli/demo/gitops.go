@@ -51,6 +51,7 @@ type gitDemo struct {
 	fleet fleet.Fleet
 	hub   changes.Hub
 	git   *gitserver.Server
+	user  string
 	// commits is also the revision of the base.
 	commits int
 }
@@ -86,6 +87,7 @@ func RunGitOps(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) (err e
 	bad, fixed := shopVersion{good.image, "2Gi"}, shopVersion{good.image, "512Mi"}
 	for _, act := range []func() error{
 		func() error { return d.setUp(ctx, first) },
+		func() error { return d.follow(ctx, condition.ReasonReady) },
 		func() error { return d.expect(ctx, first, first, first) },
 		func() error {
 			steps.Printf("\nA commit gets a ChangeOrder, which enters each stage when the one before is healthy.\n")
@@ -117,11 +119,10 @@ func (d *gitDemo) setUp(ctx context.Context, first shopVersion) error {
 	if _, err := d.commit(ctx, "Add the shop", first); err != nil {
 		return err
 	}
-	user, err := d.hub.User(ctx)
-	if err != nil {
+	if d.user, err = d.hub.User(ctx); err != nil {
 		return err
 	}
-	setup := strings.NewReplacer("https://git.example.com/shop.git", url, "author: admin", "author: "+user).Replace(string(examples.GitOps))
+	setup := strings.NewReplacer("https://git.example.com/shop.git", url, "author: admin", "author: "+d.user).Replace(string(examples.GitOps))
 	return apply.Stream(ctx, d.fleet.Hub().Config, strings.NewReader(setup))
 }
 
@@ -152,10 +153,15 @@ func (d *gitDemo) deliver(ctx context.Context, subject string, version shopVersi
 	if err := d.patchSpace(ctx, shop, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, changev1alpha1.FetchAnnotation, hash)); err != nil {
 		return err
 	}
+	return d.follow(ctx, reason)
+}
+
+// follow follows the order of the last commit, which must end with the reason.
+func (d *gitDemo) follow(ctx context.Context, reason string) error {
 	key := client.ObjectKey{Namespace: shop, Name: fmt.Sprintf("%s-%d", shop, d.commits)}
 	news, done := d.steps.Follow("ChangeOrder " + key.Name)
 	began := time.Now()
-	err = await(ctx, func(ctx context.Context) (string, error) {
+	err := await(ctx, func(ctx context.Context) (string, error) {
 		order := &changev1alpha1.ChangeOrder{}
 		if err := d.hub.Client.Get(ctx, key, order); err != nil {
 			return "ChangeOrder " + key.Name + " does not exist", client.IgnoreNotFound(err)
@@ -195,14 +201,17 @@ func (d *gitDemo) fail(ctx context.Context, version shopVersion) error {
 	if err := limitMemory(ctx, d.fleet.Spokes()[1], shop); err != nil {
 		return err
 	}
-	const strategy = `{"spec": {"target": {"rolloutStrategy": %s}}}`
-	if err := d.patchSpace(ctx, "shop-staging", fmt.Sprintf(strategy, `{"type": "All", "all": {"progressDeadline": "10s"}}`)); err != nil {
+	setStrategy := func(strategy string) error {
+		return d.patchSpace(ctx, "shop-staging", fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}, "spec": {"target": {"rolloutStrategy": %s}}}`,
+			changev1alpha1.ChangedByAnnotation, d.user, strategy))
+	}
+	if err := setStrategy(`{"type": "All", "all": {"progressDeadline": "10s"}}`); err != nil {
 		return err
 	}
 	if err := d.deliver(ctx, "Use 2 GiB", version, condition.ReasonRolledBack); err != nil {
 		return err
 	}
-	return d.patchSpace(ctx, "shop-staging", fmt.Sprintf(strategy, "null"))
+	return setStrategy("null")
 }
 
 // expect waits until each stage runs its version and is healthy.

@@ -77,7 +77,7 @@ func (h Hub) Change(ctx context.Context, revision *v1alpha1.PackageRevision, cha
 		changed, err = h.await(ctx, sent)
 	}
 	if err != nil && approval.IsPending(next) && !apierrors.IsForbidden(err) { // a request that timed out may have been stored
-		return h.withdraw(ctx, next, err)
+		return h.withdraw(ctx, sent, err)
 	}
 	return changed, err
 }

@@ -50,6 +50,7 @@ func run(ctx context.Context, args []string) error {
 		set.DurationVar(&own.AnswerHolds, "answer-holds", dispatch.DefaultAnswerHolds,
 			"How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.")
 		set.BoolVar(&own.Protection.Enabled, "deletion-protection", false, "Default of spec.deletionProtection of Applications and Spaces.")
+		set.BoolVar(&own.EnforceWorkflow, "enforce-workflow", false, "Default of spec.enforceWorkflow of Spaces that have spec.workflow.")
 		set.StringVar(&limit, "removal-limit", "10%", "Number or percentage of clusters that an edit can empty without confirmation, under deletion protection.")
 		set.Func("health-rules", "Health rules for all components, as a `list` in JSON or YAML.", func(text string) error {
 			rules, err := application.ParseHealthRules(text)

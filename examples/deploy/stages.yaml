@@ -3,6 +3,7 @@ kind: Space
 metadata: {name: shop, namespace: demo, labels: {Component: shop}}
 spec:
   package: {repository: default, name: shop}
+  enforceWorkflow: true
   workflow:
     stages:
       - {name: dev, whereSpace: "Labels.Stage = 'dev'"}

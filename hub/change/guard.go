@@ -40,7 +40,12 @@ func SetupWithProtection(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, worke
 
 // SetupWithChecks is SetupWithProtection with the Prometheus servers that checks may query.
 func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int, protection application.Protection, servers *promquery.Servers) error {
-	return errors.Join(space.SetupWithProtection(mgr, workers, protection), order.SetupWithChecks(mgr, dispatcher, workers, servers))
+	return SetupWithOptions(mgr, dispatcher, space.Options{Workers: workers, Protection: protection}, servers)
+}
+
+// SetupWithOptions is SetupWithChecks with all defaults of Spaces.
+func SetupWithOptions(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, options space.Options, servers *promquery.Servers) error {
+	return errors.Join(space.SetupWithOptions(mgr, options), order.SetupWithChecks(mgr, dispatcher, options.Workers, servers))
 }
 
 // Guard refuses packages that the Spaces which have them cannot deliver, and changes that an order does not let in yet.

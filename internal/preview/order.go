@@ -127,6 +127,7 @@ func (p *promotion) hop(ctx context.Context, space *changev1alpha1.Space) (publi
 		status.Resources, status.Upstream = outcome.Resources, outcome.Upstream
 	}
 	status.Lifecycle, status.Revision = packagev1alpha1.Published, p.facts.Latest(space).Status.Revision+1
+	revision.Spec.Approval = &packagev1alpha1.Approval{Spaces: gate.Clearance(space)}
 	status.PublishTimestamp = &metav1.Time{Time: time.Now()}
 	p.facts.Revisions[space.Spec.Package] = append(p.facts.Revisions[space.Spec.Package], revision)
 	return true, p.hub.Create(ctx, revision)

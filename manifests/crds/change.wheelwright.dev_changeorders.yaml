@@ -141,6 +141,16 @@ spec:
                 description: fast leaves out the soaks of an order that reverts another
                   one.
                 type: boolean
+              forcedStages:
+                description: |-
+                  forcedStages lets the order change Spaces of these stages by another workflow than the one that their base enforces. The author needs
+                  the verb force on each. It cannot change.
+                items:
+                  maxLength: 63
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: set
               inScopeSpaces:
                 description: inScopeSpaces limits the order to these Spaces. Defaults
                   to all variants of the component.

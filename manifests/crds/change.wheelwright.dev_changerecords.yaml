@@ -59,7 +59,8 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeRecordSpec is one thing that happened to a ChangeOrder.
+            description: ChangeRecordSpec is one thing that happened to a ChangeOrder,
+              or to a gated Space without one.
             properties:
               by:
                 description: by is who caused it.
@@ -181,7 +182,7 @@ spec:
                 type: string
               order:
                 description: order is the name of the ChangeOrder, and orderUID its
-                  UID.
+                  UID. They are empty for a change without an order.
                 type: string
               orderUID:
                 type: string

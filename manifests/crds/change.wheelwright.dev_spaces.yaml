@@ -139,6 +139,11 @@ spec:
                 description: deletionProtection is that of the released Applications
                   that do not set it. Defaults to the hub's setting.
                 type: boolean
+              enforceWorkflow:
+                description: |-
+                  enforceWorkflow lets the stages of spec.workflow that have a gate change only through orders that pass it, or by users who may
+                  approve or force the stage. Only a base can set it. Defaults to the hub's setting.
+                type: boolean
               git:
                 description: |-
                   git is a directory that the package follows: each commit that changes its content becomes a published revision. Setting it needs the
@@ -1292,6 +1297,25 @@ spec:
                 description: cannotApply is true while a cluster reports that it cannot
                   apply the release.
                 type: boolean
+              closedWindows:
+                description: closedWindows hold the Space until they open, even if
+                  its labels change. The hub notes them under an enforced workflow.
+                items:
+                  description: ClosedWindow is a ChangeWindow that selected a Space
+                    while it was closed.
+                  properties:
+                    name:
+                      type: string
+                    whereSpace:
+                      description: whereSpace is the selector that it had. If that
+                        is edited, the Space is selected anew.
+                      type: string
+                  required:
+                  - name
+                  - whereSpace
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               clusters:
                 description: clusters of the target.
                 properties:
@@ -1494,6 +1518,64 @@ spec:
                   revision, if that is not released. The condition Ready says why.
                 format: int64
                 type: integer
+              protection:
+                description: protection is set if the spec.workflow of the Space's
+                  base has a stage with a gate.
+                properties:
+                  base:
+                    description: base is the Space that declares the workflow.
+                    type: string
+                  enforced:
+                    description: enforced is the base's spec.enforceWorkflow, or else
+                      the hub's default.
+                    type: boolean
+                  gated:
+                    description: gated is true if a stage with a gate selects this
+                      Space, or one that takes its changes from this variant.
+                    type: boolean
+                  recorded:
+                    description: recorded is the state up to which the hub has written
+                      ChangeRecords.
+                    properties:
+                      changedAt:
+                        description: changedAt is the value of the annotation change.wheelwright.dev/changed-at.
+                        type: string
+                      edits:
+                        description: edits is how many were recorded.
+                        format: int64
+                        type: integer
+                      fields:
+                        additionalProperties:
+                          type: string
+                        description: fields has a hash of each protected field that
+                          is set.
+                        type: object
+                      revision:
+                        description: revision is the newest published revision.
+                        format: int64
+                        type: integer
+                    type: object
+                  stage:
+                    description: stage that selects the Space.
+                    type: string
+                  stages:
+                    description: |-
+                      stages whose approvers can make protected edits: the stages that make the Space gated. For the base and for other variants, they are
+                      all stages that have a gate.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  trustedRevision:
+                    description: trustedRevision is the revision that the Space had
+                      when it became protected. Later ones must pass the gate, or
+                      be forced.
+                    format: int64
+                    type: integer
+                required:
+                - base
+                - stages
+                type: object
               release:
                 description: release that is delivered.
                 properties:

@@ -52,6 +52,12 @@ spec:
         authorizer.group('change.wheelwright.dev').resource('stages').namespace(request.namespace).name(d.stage).check('approve').allowed())
       reason: Forbidden
       messageExpression: "variables.user + ' cannot approve or reject this stage: that requires the verb approve on the resource stages of change.wheelwright.dev with the name of the stage'"
+    # An author who has rejected the stage can take that back.
+    - expression: >-
+        variables.added.all(d, d.type != 'Approve' || d.by != object.spec.author ||
+        variables.before.exists(b, b.type == 'Reject' && b.by == d.by && b.stage == d.stage))
+      reason: Forbidden
+      messageExpression: "variables.user + ' is the author of this order, and cannot approve it: ask another approver'"
     - expression: >-
         variables.added.all(d, d.type != 'Force' ||
         authorizer.group('change.wheelwright.dev').resource('stages').namespace(request.namespace).name(d.stage).check('force').allowed())
@@ -123,6 +129,11 @@ spec:
   validations:
     - expression: "!has(object.spec.automaticOrders) || object.spec.?upstream.orValue('') == ''"
       message: "only a base Space, which has no spec.upstream, can have spec.automaticOrders"
+    - expression: "!has(object.spec.enforceWorkflow) || object.spec.?upstream.orValue('') == ''"
+      message: "only a base Space, which has no spec.upstream, can have spec.enforceWorkflow"
+    # Whoever can publish a package could change a workflow document in it.
+    - expression: "!object.spec.?enforceWorkflow.orValue(false) || has(object.spec.workflow)"
+      message: "spec.enforceWorkflow needs spec.workflow: a ChangeWorkflow in a package cannot be enforced"
     - expression: >-
         !(variables.automates || variables.changesWorkflow) || authorizer.group('package.wheelwright.dev').resource('packagerevisions')
         .subresource('approval').namespace(request.namespace).check('update').allowed()

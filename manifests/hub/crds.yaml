@@ -142,6 +142,16 @@ spec:
                 description: fast leaves out the soaks of an order that reverts another
                   one.
                 type: boolean
+              forcedStages:
+                description: |-
+                  forcedStages lets the order change Spaces of these stages by another workflow than the one that their base enforces. The author needs
+                  the verb force on each. It cannot change.
+                items:
+                  maxLength: 63
+                  type: string
+                maxItems: 64
+                type: array
+                x-kubernetes-list-type: set
               inScopeSpaces:
                 description: inScopeSpaces limits the order to these Spaces. Defaults
                   to all variants of the component.
@@ -799,7 +809,8 @@ spec:
           metadata:
             type: object
           spec:
-            description: ChangeRecordSpec is one thing that happened to a ChangeOrder.
+            description: ChangeRecordSpec is one thing that happened to a ChangeOrder,
+              or to a gated Space without one.
             properties:
               by:
                 description: by is who caused it.
@@ -921,7 +932,7 @@ spec:
                 type: string
               order:
                 description: order is the name of the ChangeOrder, and orderUID its
-                  UID.
+                  UID. They are empty for a change without an order.
                 type: string
               orderUID:
                 type: string
@@ -1257,6 +1268,11 @@ spec:
               deletionProtection:
                 description: deletionProtection is that of the released Applications
                   that do not set it. Defaults to the hub's setting.
+                type: boolean
+              enforceWorkflow:
+                description: |-
+                  enforceWorkflow lets the stages of spec.workflow that have a gate change only through orders that pass it, or by users who may
+                  approve or force the stage. Only a base can set it. Defaults to the hub's setting.
                 type: boolean
               git:
                 description: |-
@@ -2411,6 +2427,25 @@ spec:
                 description: cannotApply is true while a cluster reports that it cannot
                   apply the release.
                 type: boolean
+              closedWindows:
+                description: closedWindows hold the Space until they open, even if
+                  its labels change. The hub notes them under an enforced workflow.
+                items:
+                  description: ClosedWindow is a ChangeWindow that selected a Space
+                    while it was closed.
+                  properties:
+                    name:
+                      type: string
+                    whereSpace:
+                      description: whereSpace is the selector that it had. If that
+                        is edited, the Space is selected anew.
+                      type: string
+                  required:
+                  - name
+                  - whereSpace
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               clusters:
                 description: clusters of the target.
                 properties:
@@ -2613,6 +2648,64 @@ spec:
                   revision, if that is not released. The condition Ready says why.
                 format: int64
                 type: integer
+              protection:
+                description: protection is set if the spec.workflow of the Space's
+                  base has a stage with a gate.
+                properties:
+                  base:
+                    description: base is the Space that declares the workflow.
+                    type: string
+                  enforced:
+                    description: enforced is the base's spec.enforceWorkflow, or else
+                      the hub's default.
+                    type: boolean
+                  gated:
+                    description: gated is true if a stage with a gate selects this
+                      Space, or one that takes its changes from this variant.
+                    type: boolean
+                  recorded:
+                    description: recorded is the state up to which the hub has written
+                      ChangeRecords.
+                    properties:
+                      changedAt:
+                        description: changedAt is the value of the annotation change.wheelwright.dev/changed-at.
+                        type: string
+                      edits:
+                        description: edits is how many were recorded.
+                        format: int64
+                        type: integer
+                      fields:
+                        additionalProperties:
+                          type: string
+                        description: fields has a hash of each protected field that
+                          is set.
+                        type: object
+                      revision:
+                        description: revision is the newest published revision.
+                        format: int64
+                        type: integer
+                    type: object
+                  stage:
+                    description: stage that selects the Space.
+                    type: string
+                  stages:
+                    description: |-
+                      stages whose approvers can make protected edits: the stages that make the Space gated. For the base and for other variants, they are
+                      all stages that have a gate.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  trustedRevision:
+                    description: trustedRevision is the revision that the Space had
+                      when it became protected. Later ones must pass the gate, or
+                      be forced.
+                    format: int64
+                    type: integer
+                required:
+                - base
+                - stages
+                type: object
               release:
                 description: release that is delivered.
                 properties:
@@ -5092,11 +5185,35 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: string
+                  forcedStages:
+                    description: |-
+                      forcedStages are the stages whose gates the user skips, which requires the verb force on each. They must include
+                      status.protection.stages of the Spaces.
+                    items:
+                      maxLength: 63
+                      type: string
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
                   resources:
                     description: resources is status.resources as the person saw it.
                     maxLength: 253
                     minLength: 1
                     type: string
+                  spaces:
+                    description: |-
+                      spaces are the UIDs of the protected Spaces that may release the revision. The hub sets them when a ChangeOrder has passed their gate.
+                      Users can set them only together with forcedStages.
+                    items:
+                      description: |-
+                        UID is a type that holds unique ID values, including UUIDs.  Because we
+                        don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                        intent and helps make sure that UIDs and names do not get conflated.
+                      type: string
+                    maxItems: 5000
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - by
                 - resources

@@ -12,5 +12,6 @@ resources:
   - deployment.yaml
   - addon.yaml
   - change.yaml
+  - enforcement.yaml
   - packages.yaml
   - source.yaml

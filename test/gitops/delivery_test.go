@@ -61,9 +61,12 @@ func TestFromCommitToProduction(t *testing.T) {
 	t.Parallel()
 	addStandby(t)
 	server := startPrometheus(t, serveErrorRatio(t))
-	commit := setUpStore(t)
-	awaitImages(t, "web:1", "web:1", "web:1")
 	server.await(t, "store_error_ratio")
+
+	t.Log("The first commit passes the gates like any other.")
+	commit := setUpStore(t)
+	awaitOrder(t, "store-1", condition.ReasonReady)
+	awaitImages(t, "web:1", "web:1", "web:1")
 
 	t.Log("A good commit reaches prod without a Warning.")
 	commit("web:2")
@@ -121,12 +124,13 @@ func patch(t *testing.T, cluster string, object client.Object, merge string) {
 func serveErrorRatio(t *testing.T) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		running := &appsv1.Deployment{}
-		if err := shared.clients["staging"].Get(request.Context(), client.ObjectKey{Namespace: store, Name: store}, running); err != nil {
+		err := shared.clients["staging"].Get(request.Context(), client.ObjectKey{Namespace: store, Name: store}, running)
+		if client.IgnoreNotFound(err) != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return
 		}
 		ratio := 0.01
-		if running.Spec.Template.Spec.Containers[0].Image == broken {
+		if err == nil && running.Spec.Template.Spec.Containers[0].Image == broken {
 			ratio = 0.5
 		}
 		fmt.Fprintf(w, "store_error_ratio{stage=\"staging\"} %g\n", ratio)

@@ -177,7 +177,7 @@ func readVariants(facts Facts, base *changev1alpha1.Space, revision *packagev1al
 		switch space := facts.Spaces[name]; {
 		case !p.comesFrom(space, base.Name):
 		case facts.Latest(space) != nil:
-			isLacking = isLacking || !hasTaken(facts, carrying, space)
+			isLacking = isLacking || !hasTaken(facts, carrying, space) || space != base && !IsCleared(space, facts.Latest(space))
 		case space.Spec.CloneUpstream:
 			uncloned = cmp.Or(uncloned, name)
 		}

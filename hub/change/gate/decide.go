@@ -42,6 +42,8 @@ type Decision struct {
 	Measurements []changev1alpha1.Measurement
 	Probes       []Probe
 	MeasureAt    time.Time
+	// Authors are the users whose approvals do not count, for each stage with an approval that is not recorded yet.
+	Authors map[string][]string
 	// Rollback is an order that must be created before this one ends, or nil.
 	Rollback *changev1alpha1.ChangeOrder
 }
@@ -90,6 +92,7 @@ func Decide(facts Facts) Decision {
 	}
 	l.describeStages()
 	l.addWarnings()
+	l.addAuthors()
 	return l.made
 }
 
@@ -255,7 +258,11 @@ func boolToInt(value bool) int {
 
 // kept says what keeps a Space from changing that has nothing to do with this change.
 func (l *look) kept(one *member) (reason, message string) {
-	closed, turns := CheckWindows(l.Windows, Attributes(one.Space, l.Spaces), l.Order.Namespace+"/"+l.Order.Name, l.Now)
+	if other := otherGate(l.Order, one.Space, l.entering.Name); other != "" {
+		l.needsFix = true
+		return condition.ReasonPlanRefused, other
+	}
+	closed, turns := CheckWindows(WindowsFor(one.Space, l.Windows), Attributes(one.Space, l.Spaces), l.Order.Namespace+"/"+l.Order.Name, l.Now)
 	l.made.At = rollout.Earlier(l.made.At, turns)
 	if closed != nil {
 		return condition.ReasonWindowClosed, closed.String()

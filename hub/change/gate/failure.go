@@ -68,7 +68,7 @@ func (l *look) rollbackOf(of *stage) *changev1alpha1.ChangeOrder {
 		isWanted = isWanted || next.OnFailure == changev1alpha1.StageFailureRollback &&
 			slices.ContainsFunc(failed, func(m *member) bool { return m.reason == condition.ReasonCheckFailed })
 	}
-	if !isWanted || of.count(isChanged) == 0 {
+	if !isWanted || of.count(func(m *member) bool { return isChanged(m) && l.canGoBack(m) }) == 0 {
 		return nil
 	}
 	order := l.Order
@@ -78,6 +78,7 @@ func (l *look) rollbackOf(of *stage) *changev1alpha1.ChangeOrder {
 		Spec: changev1alpha1.ChangeOrderSpec{
 			Description: fmt.Sprintf("Space %s failed: %.800s", failed[0].Name, failed[0].message),
 			Space:       order.Spec.Space, Workflow: order.Spec.Workflow, Reverts: order.Name, Automatic: true, Author: by, PromotedBy: by, PromoteTo: of.Name,
+			ForcedStages: order.Spec.ForcedStages,
 		},
 	}
 	for _, one := range of.members {

@@ -17,6 +17,9 @@ import (
 // Hold returns why an approved revision of these Spaces' package cannot be published now, or "". If an order has made the revision, that is
 // the order of the facts.
 func Hold(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
+	if held := holdProtected(facts, spaces, revision); held != "" {
+		return held
+	}
 	latest := facts.Latest(spaces[0])
 	if facts.Order.Name != "" {
 		if latest == nil || madeFrom(revision) != latest.Name { // it would take back what that one brings

@@ -44,7 +44,7 @@ func newMember(f Facts, space *changev1alpha1.Space, offline changev1alpha1.Offl
 	} else if m.has != nil {
 		stands := compare(f, f.Order, space, m.has)
 		isCarried := space.Name == f.Order.Spec.Space // so that no other revision can have the change
-		m.taken, m.ahead = stands == 0 && (isCarried || !isHeldBack(f, m.has)), stands > 0
+		m.taken, m.ahead = stands == 0 && (isCarried || !isHeldBack(f, m.has) && IsCleared(space, m.has)), stands > 0
 	}
 	switch {
 	case m.ahead:

@@ -40,7 +40,7 @@ func (p *Plan) isBeyondScope(i int) bool {
 
 // NewPlan resolves the stages of a workflow for an order. The error is about what cannot work at all.
 func NewPlan(facts Facts, workflow changev1alpha1.WorkflowSpec) (*Plan, error) {
-	p := &planner{Facts: facts, workflow: workflow, in: map[string]string{}}
+	p := &planner{Facts: facts, workflow: workflow, in: map[string]string{}, planned: facts.plannedStages()}
 	base := facts.Spaces[facts.Order.Spec.Space]
 	if base == nil {
 		return nil, fmt.Errorf("there is no Space %s in namespace %s", facts.Order.Spec.Space, facts.Order.Namespace)
@@ -63,6 +63,7 @@ func NewPlan(facts Facts, workflow changev1alpha1.WorkflowSpec) (*Plan, error) {
 	}
 	p.checkWays(made.Stages)
 	p.checkShared()
+	p.checkWorkflow(made.Stages)
 	p.checkGates(made)
 	var without []string
 	for _, name := range p.variants {
@@ -92,6 +93,8 @@ type planner struct {
 	variants []string
 	// outOfScope are the others, sorted.
 	outOfScope []string
+	// planned is the stage that a Space must stay in.
+	planned map[string]string
 	// in is the stage of each Space.
 	in                 map[string]string
 	problems, warnings []string
@@ -109,7 +112,7 @@ func (p *planner) warn(format string, args ...any) {
 func (p *planner) chooseVariants(base *changev1alpha1.Space) {
 	component, scope := base.Labels[changev1alpha1.ComponentLabel], p.Order.Spec.InScopeSpaces
 	for name, space := range p.Spaces {
-		if component != "" && space.Labels[changev1alpha1.ComponentLabel] != component || p.Order.Spec.Reverts != "" && !mayHave(p.Facts, space) {
+		if !isOfComponent(space, base) && p.planned[name] == "" || p.Order.Spec.Reverts != "" && !mayHave(p.Facts, space) {
 			continue
 		}
 		if name == base.Name && keepsBase(p.Facts) {
@@ -146,7 +149,7 @@ func (p *planner) comesFrom(space *changev1alpha1.Space, base string) bool {
 
 // membersOf are the variants that a stage selects.
 func (p *planner) membersOf(stage changev1alpha1.WorkflowStage) []string {
-	members := p.selected(stage, p.variants)
+	members := p.keepPlanned(stage.Name, p.selected(stage, p.variants))
 	for _, name := range members {
 		if other := p.in[name]; other != "" {
 			p.refuse("Space %s is in stage %s and in stage %s: change one of their whereSpace", name, other, stage.Name)

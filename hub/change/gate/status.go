@@ -23,7 +23,7 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 	pinned.WorkflowSpec = withImpliedHealth(pinned.WorkflowSpec)
 	if spec.Reverts != "" {
 		original := facts.order(spec.Reverts)
-		if original == nil || original.Status.PackageRevision == "" || original.Spec.Space != spec.Space {
+		if original == nil || original.Status.PackageRevision == "" || original.Spec.Space != spec.Space || isImpostor(facts, original) {
 			return nil, fmt.Errorf("there is no ChangeOrder %s of Space %s to revert", spec.Reverts, spec.Space)
 		}
 		if original.Spec.Reverts != "" {
@@ -37,7 +37,7 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 		if spec.Automatic && original.Status.Workflow != nil {
 			pinned = stageRollback(*original.Status.Workflow, spec.PromoteTo)
 		} else {
-			pinned.WorkflowSpec = withBaseStage(facts, status.PackageRevision, workflow.Reverse(pinned.WorkflowSpec, spec.Fast))
+			pinned.WorkflowSpec = withBaseStage(facts, status.PackageRevision, withRollbackApprovals(facts, workflow.Reverse(pinned.WorkflowSpec, spec.Fast)))
 		}
 	} else {
 		carried := facts.Latest(base)

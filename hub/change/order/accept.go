@@ -96,7 +96,7 @@ func (r *Reconciler) accept(ctx context.Context, facts gate.Facts) (ctrl.Result,
 		if status, err = gate.Accept(facts, pinned); err == nil {
 			next = order.DeepCopy()
 			next.Status = *status
-			if err := r.recordPlan(ctx, next); err != nil {
+			if err := r.recordPlan(ctx, facts, next); err != nil {
 				return ctrl.Result{}, err
 			}
 		}

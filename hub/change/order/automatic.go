@@ -51,7 +51,8 @@ func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) err
 	}
 	specOrOwnStatus := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*changev1alpha1.Space), e.ObjectNew.(*changev1alpha1.Space)
-		return before.Generation != after.Generation || !equality.Semantic.DeepEqual(before.Status.AutomaticOrders, after.Status.AutomaticOrders)
+		return before.Generation != after.Generation || !equality.Semantic.DeepEqual(before.Status.AutomaticOrders, after.Status.AutomaticOrders) ||
+			before.IsProtected() != after.IsProtected()
 	}}
 	phase := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*changev1alpha1.ChangeOrder).Status, e.ObjectNew.(*changev1alpha1.ChangeOrder).Status

@@ -72,7 +72,9 @@ func (r *Reconciler) carryOut(ctx context.Context, facts gate.Facts, made *gate.
 	}
 	return 0, errors.Join(append(failures, rollout.InParallel(len(approved), func(i int) error {
 		return r.change(ctx, approved[i], func(spec *packagev1alpha1.PackageRevisionSpec) {
-			spec.Lifecycle, spec.Approval = packagev1alpha1.Published, &packagev1alpha1.Approval{By: by, Resources: approved[i].Status.Resources}
+			spec.Lifecycle, spec.Approval = packagev1alpha1.Published, &packagev1alpha1.Approval{
+				By: by, Resources: approved[i].Status.Resources, Spaces: made.ClearanceOf(facts, approved[i]),
+			}
 		})
 	}))...)
 }

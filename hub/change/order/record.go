@@ -2,49 +2,51 @@ package order
 
 import (
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/change/internal/record"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/condition"
 )
 
 // maxRecorded is how many Spaces one record names.
 const maxRecorded = 1000
 
-// write adds an entry to the log. Its name follows from what it is about, so that a hub that is killed writes it once.
+// write adds an entry to the log of an order.
 func (r *Reconciler) write(ctx context.Context, order *changev1alpha1.ChangeOrder, about string, entry changev1alpha1.ChangeRecordSpec) error {
 	entry.Order, entry.OrderUID, entry.Time = order.Name, string(order.UID), metav1.NewMicroTime(r.now())
 	entry.Contents = order.Status.Contents
 	if order.Status.Workflow != nil {
 		entry.WorkflowHash = order.Status.Workflow.Hash
 	}
-	entry.Message = condition.Message(entry.Message)
 	entry.Spaces, entry.Evidence = entry.Spaces[:min(len(entry.Spaces), maxRecorded)], entry.Evidence[:min(len(entry.Evidence), maxRecorded)]
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%s", order.UID, entry.Type, about))
-	record := &changev1alpha1.ChangeRecord{
-		ObjectMeta: metav1.ObjectMeta{Namespace: order.Namespace, Name: fmt.Sprintf("%s-%x", order.Name, sum[:8])}, Spec: entry,
-	}
-	err := r.hubClient.Create(ctx, record)
-	if err != nil && !apierrors.IsAlreadyExists(err) && !apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) {
+	if err := record.Write(ctx, r.hubClient, order, about, entry); err != nil {
 		return fmt.Errorf("recording what happened to ChangeOrder %s: %w", order.Name, err)
 	}
 	return nil
 }
 
-func (r *Reconciler) recordPlan(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
+func (r *Reconciler) recordPlan(ctx context.Context, facts gate.Facts, order *changev1alpha1.ChangeOrder) error {
+	var stages [][]string
 	entry := changev1alpha1.ChangeRecordSpec{Type: changev1alpha1.RecordPlanned, By: order.Spec.Author, Message: order.Spec.Description}
 	for _, stage := range order.Status.Stages {
+		stages = append(stages, stage.Spaces)
 		for _, name := range stage.Spaces {
 			entry.Spaces = append(entry.Spaces, changev1alpha1.RecordedSpace{Name: name, Message: "stage " + stage.Name})
 		}
+	}
+	bypassed := gate.Bypassed(facts, stages)
+	if err := r.write(ctx, order, "", entry); err != nil || len(bypassed) == 0 {
+		return err
+	}
+	entry = changev1alpha1.ChangeRecordSpec{Type: changev1alpha1.RecordBypassed, By: order.Spec.Author, Message: fmt.Sprintf(
+		"the order does not follow the workflow of Space %s, and so skips the gate of %s", bypassed[0].Status.Protection.Base, gate.NameStages(gate.StagesOf(bypassed)))}
+	for _, space := range bypassed {
+		entry.Spaces = append(entry.Spaces, changev1alpha1.RecordedSpace{Name: space.Name})
 	}
 	return r.write(ctx, order, "", entry)
 }
@@ -81,6 +83,9 @@ func (r *Reconciler) record(ctx context.Context, before, next *changev1alpha1.Ch
 			continue
 		}
 		entry := changev1alpha1.ChangeRecordSpec{Type: changev1alpha1.RecordType(one.Type), Stage: one.Stage, By: one.By, Message: one.Reason, Evidence: made.Evidence}
+		if one.Type == changev1alpha1.DecisionApprove && slices.Contains(made.Authors[one.Stage], one.By) {
+			entry.Message = "it does not count, since this user is an author of the change"
+		}
 		if err := r.write(ctx, next, fmt.Sprint(one.Number), entry); err != nil {
 			return err
 		}

@@ -199,7 +199,8 @@ func (w *World) Reconcile(order *changev1alpha1.ChangeOrder) (gate.Decision, err
 		if err != nil {
 			return made, err
 		}
-		w.Publish(w.Spaces[name], w.upstreamAfter(order, draft.Spec.Tasks[0].Upgrade), order.Name).Spec.Tasks = draft.Spec.Tasks
+		published := w.Publish(w.Spaces[name], w.upstreamAfter(order, draft.Spec.Tasks[0].Upgrade), order.Name)
+		published.Spec.Tasks, published.Spec.Approval = draft.Spec.Tasks, &packagev1alpha1.Approval{Spaces: made.ClearanceOf(facts, published)}
 	}
 	samples := map[gate.Probe]gate.Sample{}
 	for _, probe := range made.Probes {

@@ -54,6 +54,10 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 		if err := r.claim(ctx, space, object); err != nil {
 			return nil, err
 		}
+		annotations := withGatedStages(space, object.GetAnnotations())
+		delete(annotations, changev1alpha1.ChangedByAnnotation) // the edit is recorded, and ends here
+		delete(annotations, changev1alpha1.ChangedAtAnnotation)
+		object.SetAnnotations(annotations)
 	}
 	if err := r.writeAll(ctx, space, objects, made.Chunks); err != nil {
 		return nil, err

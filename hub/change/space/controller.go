@@ -3,6 +3,7 @@ package space
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -27,7 +28,9 @@ type Reconciler struct {
 	writer    *owner.Writer[*changev1alpha1.Space]
 	// protection is the hub's default.
 	protection application.Protection
-	now        func() time.Time
+	// enforceWorkflow is the hub's default.
+	enforceWorkflow bool
+	now             func() time.Time
 }
 
 // retryRefused is how long until a release that was refused is tried again. What is missing on the hub, such as a namespace, may be there by then.
@@ -51,6 +54,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	next, wait := space.DeepCopy(), time.Duration(0)
+	if err := r.protect(ctx, next, published); err != nil {
+		return ctrl.Result{}, err
+	}
 	failure := r.reconcile(ctx, next, published, &wait)
 	if refused := (*refusal)(nil); errors.As(failure, &refused) {
 		wait, failure = retryRefused, nil
@@ -69,6 +75,9 @@ func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space,
 	space.Status.ObservedGeneration = space.Generation
 	there, err := owned(ctx, r.hubClient, space)
 	if err != nil {
+		return err
+	}
+	if err := r.record(ctx, space, directEditsOf(space, there)); err != nil {
 		return err
 	}
 	// 1. Deliver.
@@ -136,7 +145,8 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 	}
 	significant := owner.Differ(before.Status.Conditions, next.Status.Conditions) || !equality.Semantic.DeepEqual(before.Status.Release, next.Status.Release) ||
 		!equality.Semantic.DeepEqual(before.Status.Objects, next.Status.Objects) || !equality.Semantic.DeepEqual(before.Status.HealthGaps, next.Status.HealthGaps) ||
-		before.Status.CannotApply != next.Status.CannotApply
+		before.Status.CannotApply != next.Status.CannotApply ||
+		!equality.Semantic.DeepEqual(before.Status.Protection, next.Status.Protection) || !slices.Equal(before.Status.ClosedWindows, next.Status.ClosedWindows)
 	return r.writer.WriteStatus(ctx, before, next, significant)
 }
 
@@ -144,6 +154,9 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.Space) (ctrl.Result, error) {
 	if !r.writer.IsKept(space) {
 		return ctrl.Result{}, nil
+	}
+	if err := r.record(ctx, space, slices.Concat(editsOf(space), deletionOf(space))); err != nil {
+		return ctrl.Result{}, err
 	}
 	left, err := r.removeAll(ctx, space)
 	if err != nil || left > 0 {

@@ -57,11 +57,14 @@ func hasDrifted(space *changev1alpha1.Space, objects []released) bool {
 	return false
 }
 
-// keptBy says what keeps a revision from the clusters: that its files are not there yet, a ChangeWindow, or the order that made it, if that is paused or was
+// keptBy says what keeps a revision from the clusters: that its files are not there yet, a gate, a ChangeWindow, or the order that made it, if that is paused or was
 // aborted.
 func (r *Reconciler) keptBy(ctx context.Context, space *changev1alpha1.Space, newest *packagev1alpha1.PackageRevision, wait *time.Duration) (string, error) {
 	if packages.IsUnread(newest) {
 		return fmt.Sprintf("the hub has not read it from git yet, see PackageRevision %s", newest.Name), nil
+	}
+	if why := notCleared(space, newest); why != "" {
+		return why, nil
 	}
 	name := newest.Labels[changev1alpha1.OrderLabel]
 	if name == "" {
@@ -114,16 +117,9 @@ func toCopy(space *changev1alpha1.Space, found *packagev1alpha1.PackageRevision)
 
 // closedFor gives the ChangeWindow that keeps a Space as it is, where that makes no exception for an order.
 func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space, order string, wait *time.Duration) (string, error) {
-	windows := &changev1alpha1.ChangeWindowList{}
-	if err := r.hubClient.List(ctx, windows, client.UnsafeDisableDeepCopy); err != nil {
-		return "", fmt.Errorf("listing ChangeWindows: %w", err)
-	}
-	if len(windows.Items) == 0 {
-		return "", nil
-	}
-	all := make([]*changev1alpha1.ChangeWindow, len(windows.Items))
-	for i := range windows.Items {
-		all[i] = &windows.Items[i]
+	all, err := r.windows(ctx)
+	if err != nil || len(all) == 0 {
+		return "", err
 	}
 	upstream := &changev1alpha1.Space{}
 	if space.Spec.Upstream != "" {
@@ -132,7 +128,7 @@ func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space,
 		}
 	}
 	attributes := gate.Attributes(space, map[string]*changev1alpha1.Space{upstream.Name: upstream})
-	closed, next := gate.CheckWindows(all, attributes, order, r.now())
+	closed, next := gate.CheckWindows(gate.WindowsFor(space, all), attributes, order, r.now())
 	// A reconcile asks with and without the exceptions of an order, and the earlier change counts.
 	if until := max(next.Sub(r.now()), time.Millisecond); !next.IsZero() && (*wait == 0 || until < *wait) {
 		*wait = until
@@ -141,4 +137,17 @@ func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space,
 		return "", nil
 	}
 	return closed.String(), nil
+}
+
+// windows returns all ChangeWindows. They belong to the cache.
+func (r *Reconciler) windows(ctx context.Context) ([]*changev1alpha1.ChangeWindow, error) {
+	list := &changev1alpha1.ChangeWindowList{}
+	if err := r.hubClient.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("listing ChangeWindows: %w", err)
+	}
+	all := make([]*changev1alpha1.ChangeWindow, len(list.Items))
+	for i := range list.Items {
+		all[i] = &list.Items[i]
+	}
+	return all, nil
 }

@@ -57,7 +57,7 @@ func (p removal) next(space *changev1alpha1.Space, object released, protection a
 		hold = ""
 		retire(app, space, p.successors)
 	}
-	annotations := next.GetAnnotations()
+	annotations := withGatedStages(space, next.GetAnnotations())
 	if delete(annotations, corev1alpha1.HoldRemovalAnnotation); hold != "" {
 		annotations = labels.Merge(annotations, labels.Set{corev1alpha1.HoldRemovalAnnotation: hold})
 	}

@@ -34,28 +34,48 @@ func Setup(mgr ctrl.Manager, workers int) error {
 
 // SetupWithProtection is Setup with the hub's default for deletion protection.
 func SetupWithProtection(mgr ctrl.Manager, workers int, protection application.Protection) error {
+	return SetupWithOptions(mgr, Options{Workers: workers, Protection: protection})
+}
+
+// Options of SetupWithOptions.
+type Options struct {
+	// Workers is how many Spaces are reconciled at a time.
+	Workers int
+	// Protection is the default for deletion protection.
+	Protection application.Protection
+	// EnforceWorkflow is the default of spec.enforceWorkflow.
+	EnforceWorkflow bool
+}
+
+// SetupWithOptions is Setup with the hub's defaults.
+func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
-		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), now: time.Now, protection: protection,
+		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), now: time.Now, protection: options.Protection, enforceWorkflow: options.EnforceWorkflow,
 		writer: owner.NewWriter[*changev1alpha1.Space](mgr.GetClient(), "Space", changev1alpha1.SpaceFinalizer, time.Now),
 	}
 	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "space")
 	if err != nil {
 		return err
 	}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &changev1alpha1.Space{}, upstreamIndex, upstreamOf); err != nil {
+		return fmt.Errorf("indexing Spaces by upstream: %w", err)
+	}
+	edited := builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{}))
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("space").
-		For(&changev1alpha1.Space{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
+		For(&changev1alpha1.Space{}, edited).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofRelated), edited).
 		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(ofPackage(spaces)), builder.WithPredicates(Published())).
 		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
 		Watches(&valdv1.ValdOperatorRelease{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
 		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.everySpace)).
 		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.ofOrder), builder.WithPredicates(keeps())).
-		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
+		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}).
 		Complete(r)
 	if err != nil {
 		return fmt.Errorf("setting up the controller of Spaces: %w", err)
 	}
-	return nil
+	return deletedRevisions{Reconciler: r, spaces: spaces}.setup(mgr)
 }
 
 // Published passes that a revision is published, or was found in git and is read or cannot be, and that one of these is gone.

@@ -54,7 +54,7 @@ func (h *changeHub) change(command *cobra.Command, name string, change func(user
 		if err != nil {
 			return err
 		}
-		changed, err = hub.Change(ctx, name, func(order *v1alpha1.ChangeOrder) error {
+		changed, err = hub.Steer(ctx, name, func(order *v1alpha1.ChangeOrder) error {
 			if order.Status.Phase.HasEnded() {
 				return fmt.Errorf("ChangeOrder %s has ended: %s", name, changes.Message(order))
 			}

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"fmt"
+	"os"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/live"
+	"wheelwright.dev/wheelwright/internal/wheel/bypass"
 )
 
 // kubeconfig reads a context of the kubeconfig as kubectl does; an empty one is the current one.
@@ -52,5 +54,9 @@ func clusterClient(context string) (client.WithWatch, error) {
 	if err != nil {
 		return nil, err
 	}
-	return live.Connect(config)
+	connected, err := live.Connect(config)
+	if err != nil {
+		return nil, err
+	}
+	return bypass.Client{WithWatch: connected, Warnings: os.Stderr}, nil
 }

@@ -35,6 +35,10 @@ deletionProtection: false
 # The number or percentage of clusters that an edit or a relabeling can empty without confirmation, under deletion protection.
 removalLimit: 10%
 
+# The default of spec.enforceWorkflow of base Spaces that have spec.workflow: stages with a gate change only through orders that pass it.
+# Turning it on changes no workload. See docs/change.md.
+enforceWorkflow: false
+
 # How long a cluster's answer proves that it is alive, before a dependent component, the next clusters or the next stage start. At most 5m.
 # A longer time saves writes, and lets a cluster that died within that time open a gate. See docs/ocm.md.
 answerHolds: 10s

@@ -71,11 +71,35 @@ spec:
                     maxLength: 253
                     minLength: 1
                     type: string
+                  forcedStages:
+                    description: |-
+                      forcedStages are the stages whose gates the user skips, which requires the verb force on each. They must include
+                      status.protection.stages of the Spaces.
+                    items:
+                      maxLength: 63
+                      type: string
+                    maxItems: 64
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: set
                   resources:
                     description: resources is status.resources as the person saw it.
                     maxLength: 253
                     minLength: 1
                     type: string
+                  spaces:
+                    description: |-
+                      spaces are the UIDs of the protected Spaces that may release the revision. The hub sets them when a ChangeOrder has passed their gate.
+                      Users can set them only together with forcedStages.
+                    items:
+                      description: |-
+                        UID is a type that holds unique ID values, including UUIDs.  Because we
+                        don't ONLY use UUIDs, this is an alias to string.  Being a type captures
+                        intent and helps make sure that UIDs and names do not get conflated.
+                      type: string
+                    maxItems: 5000
+                    type: array
+                    x-kubernetes-list-type: atomic
                 required:
                 - by
                 - resources

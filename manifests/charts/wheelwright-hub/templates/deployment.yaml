@@ -68,6 +68,9 @@ spec:
             {{- with .Values.deletionProtection }}
             - --deletion-protection={{ . }}
             {{- end }}
+            {{- with .Values.enforceWorkflow }}
+            - --enforce-workflow={{ . }}
+            {{- end }}
             {{- if not (kindIs "invalid" .Values.removalLimit) }}
             - --removal-limit={{ .Values.removalLimit }}
             {{- end }}

@@ -94,6 +94,13 @@ type ChangeOrderSpec struct {
 	PackageRevision string `json:"packageRevision,omitempty"`
 	// workflow that the change follows. The order keeps it as it is when the order is created.
 	Workflow WorkflowReference `json:"workflow"`
+	// forcedStages lets the order change Spaces of these stages by another workflow than the one that their base enforces. The author needs
+	// the verb force on each. It cannot change.
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +optional
+	ForcedStages []string `json:"forcedStages,omitempty"`
 	// inScopeSpaces limits the order to these Spaces. Defaults to all variants of the component.
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=5000

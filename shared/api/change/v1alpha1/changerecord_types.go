@@ -19,6 +19,10 @@ const (
 	RecordHeld RecordType = "Held"
 	// RecordEnded: the order ended.
 	RecordEnded RecordType = "Ended"
+	// RecordBypassed: a user published or deleted a revision of a gated Space by hand, or ordered a change of it by another workflow.
+	RecordBypassed RecordType = "Bypassed"
+	// RecordEdited: a user edited or deleted a gated Space or an object that it released, or edited the workflow or what its stages select.
+	RecordEdited RecordType = "Edited"
 )
 
 // RecordedSpace is how a Space stood at the time of a record.
@@ -39,9 +43,9 @@ type RecordedSpace struct {
 	Message string `json:"message,omitempty"`
 }
 
-// ChangeRecordSpec is one thing that happened to a ChangeOrder.
+// ChangeRecordSpec is one thing that happened to a ChangeOrder, or to a gated Space without one.
 type ChangeRecordSpec struct {
-	// order is the name of the ChangeOrder, and orderUID its UID.
+	// order is the name of the ChangeOrder, and orderUID its UID. They are empty for a change without an order.
 	Order    string `json:"order"`
 	OrderUID string `json:"orderUID"`
 	// time when the hub recorded it.

@@ -108,6 +108,10 @@ type SpaceSpec struct {
 	// workflow is the ChangeWorkflow of orders that name this Space in spec.workflow. Changing it requires the permission to approve packages.
 	// +optional
 	Workflow *SpaceWorkflow `json:"workflow,omitempty"`
+	// enforceWorkflow lets the stages of spec.workflow that have a gate change only through orders that pass it, or by users who may
+	// approve or force the stage. Only a base can set it. Defaults to the hub's setting.
+	// +optional
+	EnforceWorkflow *bool `json:"enforceWorkflow,omitempty"`
 	// automaticOrders creates a ChangeOrder for each new revision of a base Space.
 	// +optional
 	AutomaticOrders *AutomaticOrders `json:"automaticOrders,omitempty"`
@@ -212,6 +216,13 @@ type SpaceStatus struct {
 	// automaticOrders is the state of spec.automaticOrders.
 	// +optional
 	AutomaticOrders *AutomaticOrdersStatus `json:"automaticOrders,omitempty"`
+	// protection is set if the spec.workflow of the Space's base has a stage with a gate.
+	// +optional
+	Protection *SpaceProtection `json:"protection,omitempty"`
+	// closedWindows hold the Space until they open, even if its labels change. The hub notes them under an enforced workflow.
+	// +listType=atomic
+	// +optional
+	ClosedWindows []ClosedWindow `json:"closedWindows,omitempty"`
 	// conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
 	// is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream.
 	// +listType=map

@@ -1,6 +1,9 @@
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+)
 
 // LatestRevisionLabel marks the published revision of a package with the highest number. The hub sets it.
 const LatestRevisionLabel = "package.wheelwright.dev/latest"
@@ -47,6 +50,20 @@ type Approval struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Resources string `json:"resources"`
+	// spaces are the UIDs of the protected Spaces that may release the revision. The hub sets them when a ChangeOrder has passed their gate.
+	// Users can set them only together with forcedStages.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=5000
+	// +optional
+	Spaces *[]types.UID `json:"spaces,omitempty"` // pointers keep Approval comparable
+	// forcedStages are the stages whose gates the user skips, which requires the verb force on each. They must include
+	// status.protection.stages of the Spaces.
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +optional
+	ForcedStages *[]string `json:"forcedStages,omitempty"`
 }
 
 // PackageRevisionSpec is the desired state of a PackageRevision.

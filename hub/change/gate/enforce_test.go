@@ -1,0 +1,131 @@
+package gate_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/change/simulation"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+)
+
+// enforce declares the workflow in the base, and does what the controller of Spaces does under the hub's default.
+func (f *fleet) enforce() {
+	f.Spaces["shop"].Spec.Workflow = ptr.To(changev1alpha1.SpaceWorkflow(f.workflow))
+	for _, space := range f.Spaces {
+		space.Status.Protection = gate.Protect(space, f.Spaces, true)
+		if space.IsProtected() && space.Status.Release != nil {
+			space.Status.Protection.TrustedRevision = space.Status.Release.Revision
+		}
+	}
+}
+
+func ownWorkflow(spec *changev1alpha1.ChangeOrderSpec) { spec.Workflow.Space = "shop" }
+
+func TestGatedStages(t *testing.T) {
+	type stage = changev1alpha1.WorkflowStage
+	healthy := []changev1alpha1.Prerequisite{changev1alpha1.PrerequisiteHealthy}
+	for name, row := range map[string]struct {
+		stages []stage
+		want   []string
+	}{
+		"no gate":                        {[]stage{{Name: "a"}, {Name: "b"}}, nil},
+		"nothing proves the first stage": {[]stage{{Name: "a", Prerequisites: healthy}, {Name: "b"}}, nil},
+		"an approval of the first":       {[]stage{{Name: "a", Approvals: 1}}, []string{"a"}},
+		"behind a gate":                  {[]stage{{Name: "a"}, {Name: "b", Soak: minutes(1)}, {Name: "c"}}, []string{"b", "c"}},
+		"after a stage that rolls back":  {[]stage{{Name: "a", OnFailure: changev1alpha1.StageFailureRollback}, {Name: "b"}}, []string{"b"}},
+	} {
+		if got := gate.GatedStages(changev1alpha1.WorkflowSpec{Stages: row.stages}); !slices.Equal(got, row.want) {
+			t.Errorf("%s: got %v, want %v", name, got, row.want)
+		}
+	}
+}
+
+func TestProtect(t *testing.T) {
+	all := []string{"staging", "prod"}
+	for name, row := range map[string]struct {
+		edit      func(*fleet)
+		space     string
+		protected bool
+		stages    []string
+	}{
+		"the base":                 {nil, "shop", false, all},
+		"before the gates":         {nil, "shop-dev", false, all},
+		"behind a gate":            {nil, "shop-prod-eu", true, []string{"prod"}},
+		"the upstream of prod":     {func(f *fleet) { f.Spaces["shop-prod-eu"].Spec.Upstream = "shop-dev" }, "shop-dev", true, []string{"prod"}},
+		"the base opts out":        {func(f *fleet) { f.Spaces["shop"].Spec.EnforceWorkflow = ptr.To(false) }, "shop-prod-eu", false, []string{"prod"}},
+		"the base is gone":         {func(f *fleet) { delete(f.Spaces, "shop") }, "shop-prod-eu", true, []string{"prod"}},
+		"a broken selector":        {func(f *fleet) { f.workflow.Stages[3].WhereSpace = "Labels.Stage =" }, "shop-dev", true, []string{"prod"}},
+		"a base that runs nowhere": {func(f *fleet) { f.Spaces["shop"].Labels["Stage"] = "Production" }, "shop", false, all},
+	} {
+		f := newFleet(t)
+		f.enforce()
+		if row.edit != nil {
+			row.edit(f)
+		}
+		space := f.Spaces[row.space]
+		space.Status.Protection = gate.Protect(space, f.Spaces, true)
+		if space.IsProtected() != row.protected || !slices.Equal(space.Status.Protection.Stages, row.stages) {
+			t.Errorf("%s: got %+v", name, space.Status.Protection)
+		}
+	}
+}
+
+func (f *fleet) settle() (last gate.Decision) {
+	for range 5 {
+		last = f.run()
+		f.Pass(time.Hour)
+	}
+	return last
+}
+
+func TestAnEnforcedOrderKeepsItsPlan(t *testing.T) {
+	f := newFleet(t)
+	f.workflow.Stages[3].Approvals = 1
+	f.enforce()
+	f.change("change", ownWorkflow)
+	f.Spaces["shop-prod-eu"].Labels["Stage"] = "Development"
+	delete(f.Spaces["shop-prod-us"].Labels, "Component")
+	f.enforce()
+	f.expect("relabeled", f.settle(), "dev staging", "stage prod needs 1 more approval")
+	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "bob"})
+	late := f.Add("shop-late", "shop", 1, labels("Production"))
+	late.Status.Release = nil
+	f.enforce()
+	f.expect("approved", f.run(), "dev staging prod-eu prod-us", "")
+}
+
+func TestAnOrderDoesNotEnterASpaceThatMovedBehindAGate(t *testing.T) {
+	f := newFleet(t)
+	f.enforce()
+	f.change("change", ownWorkflow)
+	f.Spaces["shop-dev"].Labels["Stage"] = "Production"
+	f.enforce()
+	f.expect("relabeled", f.run(), "", "it is behind the gate of stage prod now")
+}
+
+func TestAnEnforcedRollbackNeedsAnApproval(t *testing.T) {
+	f := newFleet(t)
+	f.enforce()
+	f.change("change", ownWorkflow)
+	f.settle()
+	f.create("back", ownWorkflow, func(spec *changev1alpha1.ChangeOrderSpec) { spec.Reverts, spec.PromoteTo = "change", "base" })
+	f.expect("unapproved", f.run(), "", "stage prod needs 1 more approval")
+}
+
+func TestNothingIsRolledBackToAClone(t *testing.T) {
+	f := newFleet(t)
+	f.workflow.Stages[2].OnFailure = changev1alpha1.StageFailureRollback
+	f.Spaces["shop-staging"].Status.Release = nil
+	f.enforce()
+	f.change("change", ownWorkflow)
+	f.run()
+	f.set("shop-staging", simulation.Failed, simulation.Failed)
+	made := f.run()
+	if f.expect("failed", made, "dev staging", "2 clusters failed"); made.Rollback != nil {
+		t.Errorf("it is rolled back by %+v", made.Rollback.Spec)
+	}
+}

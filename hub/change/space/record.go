@@ -1,0 +1,167 @@
+package space
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/change/internal/record"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+)
+
+// entry is a change of a Space that no order has made.
+type entry struct {
+	typ         changev1alpha1.RecordType
+	by, message string
+	// about distinguishes it from the other entries of its type and Space.
+	about    string
+	revision *packagev1alpha1.PackageRevision
+}
+
+// record logs entries under the protection that the Space had when they happened.
+func (r *Reconciler) record(ctx context.Context, space *changev1alpha1.Space, entries []entry) error {
+	for _, one := range entries {
+		recorded := changev1alpha1.RecordedSpace{Name: space.Name}
+		if one.revision != nil {
+			recorded.Revision, recorded.Contents = one.revision.Status.Revision, one.revision.Status.Resources
+		}
+		if !space.IsEnforced() {
+			one.message += "; the workflow is not enforced"
+		}
+		err := record.Write(ctx, r.hubClient, space, one.about, changev1alpha1.ChangeRecordSpec{
+			Time: metav1.NewMicroTime(r.now()), Type: one.typ, Stage: space.Status.Protection.Stage, By: one.by, Message: one.message,
+			Spaces: []changev1alpha1.RecordedSpace{recorded},
+		})
+		if err != nil {
+			return fmt.Errorf("recording a change of Space %s: %w", space.Name, err)
+		}
+	}
+	return nil
+}
+
+// protectedFields hashes what only approvers can edit under an enforced workflow. The policy wheelwright-enforced-spaces has the same list.
+func protectedFields(space *changev1alpha1.Space, isGated bool) map[string]string {
+	spec := space.Spec
+	if !isGated {
+		spec = changev1alpha1.SpaceSpec{Upstream: spec.Upstream, Workflow: spec.Workflow, EnforceWorkflow: spec.EnforceWorkflow}
+	}
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(toJSON(spec), &fields) // it is an object
+	delete(fields, "package")                 // which never changes
+	hashes := map[string]string{}
+	add := func(name string, value []byte) {
+		sum := sha256.Sum256(value)
+		hashes[name] = fmt.Sprintf("%x", sum[:8])
+	}
+	for name, value := range fields {
+		add("spec."+name, value)
+	}
+	annotations := maps.Clone(space.Annotations)
+	for _, name := range []string{changev1alpha1.ChangedByAnnotation, changev1alpha1.ChangedAtAnnotation, changev1alpha1.FetchAnnotation, corev1.LastAppliedConfigAnnotation} {
+		delete(annotations, name)
+	}
+	for name, values := range map[string]map[string]string{"labels": space.Labels, "annotations": annotations} {
+		if len(values) > 0 {
+			add(name, toJSON(values))
+		}
+	}
+	return hashes
+}
+
+func toJSON[T changev1alpha1.SpaceSpec | map[string]string](value T) []byte {
+	text, _ := json.Marshal(value) // it was decoded from JSON
+	return text
+}
+
+// recordedState describes a Space whose changes are all recorded, after a number of further edits.
+func recordedState(space *changev1alpha1.Space, next *changev1alpha1.SpaceProtection, published []packagev1alpha1.PackageRevision, edits int) changev1alpha1.RecordedState {
+	state := changev1alpha1.RecordedState{
+		Revision: newestNumber(published), Fields: protectedFields(space, next.Gated), ChangedAt: space.Annotations[changev1alpha1.ChangedAtAnnotation], Edits: int64(edits),
+	}
+	if before := space.Status.Protection; before != nil {
+		state.Edits += before.Recorded.Edits
+	}
+	return state
+}
+
+// editor is the user who made the last protected edit of a Space, or "" if that is unknown.
+func editor(space *changev1alpha1.Space) string {
+	if space.IsEnforced() || space.Annotations[changev1alpha1.ChangedAtAnnotation] != space.Status.Protection.Recorded.ChangedAt {
+		return space.Annotations[changev1alpha1.ChangedByAnnotation]
+	}
+	return ""
+}
+
+// editsOf returns the edit of a Space since the last record, if there is one.
+func editsOf(space *changev1alpha1.Space) []entry {
+	before := space.Status.Protection
+	if before == nil {
+		return nil
+	}
+	now, all := protectedFields(space, before.Gated), map[string]string{}
+	maps.Copy(all, before.Recorded.Fields)
+	maps.Copy(all, now)
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool { return now[name] == before.Recorded.Fields[name] })
+	if len(changed) == 0 {
+		return nil
+	}
+	return []entry{{
+		typ: changev1alpha1.RecordEdited, by: editor(space), about: fmt.Sprint(before.Recorded.Edits, space.Generation, now),
+		message: fmt.Sprintf("edited %s of Space %s", strings.Join(changed, ", "), space.Name),
+	}}
+}
+
+// deletionOf returns the entry for a deleted Space, if it was gated or a base with gates.
+func deletionOf(space *changev1alpha1.Space) []entry {
+	if protection := space.Status.Protection; protection == nil || !protection.Gated && protection.Base != space.Name {
+		return nil
+	}
+	return []entry{{typ: changev1alpha1.RecordEdited, by: editor(space), about: "deleted", message: "deleted Space " + space.Name}}
+}
+
+// publicationsOf returns the revisions that were published for a gated Space by hand since the last record.
+func publicationsOf(space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision) (entries []entry) {
+	if !space.IsGated() {
+		return nil
+	}
+	for i := range published {
+		revision := &published[i]
+		isNew := revision.Status.PublishTimestamp != nil && revision.Status.Revision > space.Status.Protection.Recorded.Revision
+		isForced := revision.Spec.Approval != nil && revision.Spec.Approval.ForcedStages != nil
+		isByHand := revision.Labels[changev1alpha1.OrderLabel] == "" && gate.IsCleared(space, revision)
+		if isNew && (isForced || isByHand) {
+			entries = append(entries, entry{
+				typ: changev1alpha1.RecordBypassed, by: revision.Status.PublishedBy, about: string(revision.UID), revision: revision,
+				message: fmt.Sprintf("published revision %d for Space %s past the gate of %s", revision.Status.Revision, space.Name, gate.NameStages(space.Status.Protection.Stages)),
+			})
+		}
+	}
+	return entries
+}
+
+// directEditsOf returns the edits that users have made to the released objects of a gated Space. A release removes their names again.
+func directEditsOf(space *changev1alpha1.Space, there []released) (entries []entry) {
+	for _, object := range there {
+		by, verb := object.GetAnnotations()[changev1alpha1.ChangedByAnnotation], "edited"
+		if by == "" || !space.IsGated() {
+			continue
+		}
+		if !object.GetDeletionTimestamp().IsZero() {
+			verb = "deleted"
+		}
+		entries = append(entries, entry{
+			typ: changev1alpha1.RecordEdited, by: by, about: fmt.Sprintln(object.GetUID(), object.GetGeneration(), by, verb),
+			message: fmt.Sprintf("%s %s %s/%s, which Space %s released", verb, object.kind, object.GetNamespace(), object.GetName(), space.Name),
+		})
+	}
+	return entries
+}

@@ -1,0 +1,290 @@
+{{- /*
+Validations that require one of .verbs on each of variables.stages, for what variables.action says. Each stage has its own, since the
+cost limit of an expression allows only two authorization checks.
+*/}}
+{{- define "wheelwright-hub.stage-validations" }}
+{{- $verbs := .verbs }}
+{{- $check := "authorizer.group('change.wheelwright.dev').resource('stages').namespace(variables.home)" }}
+{{- range $i := until 8 }}
+    - expression: >-
+        size(variables.stages) <= {{ $i }}{{ range $verbs }} ||
+        {{ $check }}.name(variables.stages[{{ $i }}]).check('{{ . }}').allowed(){{ end }}
+      reason: Forbidden
+      messageExpression: >-
+        request.userInfo.username + ' cannot ' + variables.action + ': that requires the verb {{ join " or " $verbs }} on stage ' + string(variables.stages[{{ $i }}])
+{{- end }}
+    - expression: >-
+        size(variables.stages) <= 8{{ range $verbs }} ||
+        {{ $check }}.check('{{ . }}').allowed(){{ end }}
+      reason: Forbidden
+      messageExpression: >-
+        request.userInfo.username + ' cannot ' + variables.action + ': with more than 8 gated stages, that requires the verb {{ join " or " $verbs }} on all stages'
+{{- end }}
+{{- define "wheelwright-hub.changed-by-validation" }}
+    - expression: >-
+        size(variables.stages) == 0 ||
+        (request.operation == 'DELETE' ? oldObject : object).metadata.?annotations[?'change.wheelwright.dev/changed-by'].orValue('') == request.userInfo.username
+      reason: Forbidden
+      messageExpression: >-
+        'the hub records who makes this change: first set the annotation change.wheelwright.dev/changed-by=' + request.userInfo.username
+{{- end }}
+{{- $hub := printf "system:serviceaccount:%s:wheelwright-hub" .Release.Namespace -}}
+# spec.enforceWorkflow. The hub writes which stages protect a Space to its status.protection, and these policies check the user.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-enforced-spaces
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [change.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [spaces]
+        operations: [UPDATE, DELETE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != '{{ $hub }}'"
+    - name: enforced
+      expression: "oldObject.?status.?protection.?enforced == optional.of(true)"
+  variables:
+    - name: home
+      expression: "request.namespace"
+    - name: gated
+      expression: "oldObject.status.protection.?gated.orValue(false)"
+    - name: kept
+      expression: "variables.gated || oldObject.status.protection.base == oldObject.metadata.name"
+    # Selectors can read all other annotations.
+    - name: harmless
+      expression: "['change.wheelwright.dev/fetch', 'kubectl.kubernetes.io/last-applied-configuration']"
+    - name: before
+      expression: "oldObject.metadata.?annotations.orValue({})"
+    - name: after
+      expression: "object.metadata.?annotations.orValue({})"
+    # These decide the stage of any Space, and which Spaces have to prove a change.
+    - name: moves
+      expression: >-
+        object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({}) ||
+        variables.after.exists(a, !(a in variables.harmless) && variables.after[?a] != variables.before[?a]) ||
+        variables.before.exists(a, !(a in variables.harmless) && !(a in variables.after)) ||
+        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?workflow != oldObject.spec.?workflow ||
+        object.spec.?enforceWorkflow != oldObject.spec.?enforceWorkflow
+    # The garbage collector would delete it for an owner, and without the finalizer a deletion is not recorded.
+    - name: loosens
+      expression: >-
+        object.metadata.?ownerReferences != oldObject.metadata.?ownerReferences ||
+        ('change.wheelwright.dev/space' in oldObject.metadata.?finalizers.orValue([]) && !('change.wheelwright.dev/space' in object.metadata.?finalizers.orValue([])))
+    - name: protected
+      expression: >-
+        !has(namespaceObject.metadata.deletionTimestamp) && (request.operation == 'DELETE' ? variables.kept
+        : variables.moves || (variables.gated && object.spec != oldObject.spec) || (variables.kept && variables.loosens))
+    - name: stages
+      expression: "variables.protected ? oldObject.status.protection.stages : []"
+    - name: action
+      expression: >-
+        (request.operation == 'DELETE' ? 'delete' : 'make this edit of') + ' Space ' + string(oldObject.metadata.name) + ', since Space ' +
+        string(oldObject.status.protection.base) + ' enforces its workflow'
+  validations:
+    {{- template "wheelwright-hub.stage-validations" dict "verbs" (list "approve" "force") }}
+    {{- template "wheelwright-hub.changed-by-validation" }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-enforced-spaces
+spec:
+  policyName: wheelwright-enforced-spaces
+  validationActions: [Deny]
+---
+# The hub reverts edits of released objects, but they would reach the clusters first.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-enforced-releases
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [core.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [applications]
+        operations: [UPDATE, DELETE]
+      - apiGroups: [vald.vdaas.org]
+        apiVersions: ["*"]
+        resources: [valdoperatorreleases]
+        operations: [UPDATE, DELETE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != '{{ $hub }}'"
+    # It removes its own finalizers from deleted objects.
+    - name: not-the-garbage-collector
+      expression: >-
+        request.operation == 'DELETE' || !(request.userInfo.username in ['system:kube-controller-manager', 'system:serviceaccount:kube-system:generic-garbage-collector'])
+    - name: protected
+      expression: "oldObject.metadata.?annotations[?'change.wheelwright.dev/gated-stages'].hasValue()"
+  variables:
+    - name: space
+      expression: "string(oldObject.metadata.annotations[?'change.wheelwright.dev/space'].orValue(request.namespace))"
+    - name: home
+      expression: "variables.space.split('/')[0]"
+    - name: stages
+      expression: "has(namespaceObject.metadata.deletionTimestamp) ? [] : string(oldObject.metadata.annotations['change.wheelwright.dev/gated-stages']).split(',')"
+    - name: action
+      expression: "'change what the protected Space ' + variables.space + ' released'"
+  validations:
+    {{- template "wheelwright-hub.stage-validations" dict "verbs" (list "approve" "force") }}
+    {{- template "wheelwright-hub.changed-by-validation" }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-enforced-releases
+spec:
+  policyName: wheelwright-enforced-releases
+  validationActions: [Deny]
+---
+# A Space goes back to an earlier revision if its newest one is deleted, and rollbacks return to earlier ones.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-enforced-revisions
+spec:
+  paramKind:
+    apiVersion: change.wheelwright.dev/v1alpha1
+    kind: Space
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [package.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [packagerevisions]
+        operations: [DELETE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != '{{ $hub }}'"
+    - name: published
+      expression: "oldObject.?status.?publishTimestamp.hasValue()"
+  variables:
+    - name: home
+      expression: "request.namespace"
+    - name: protected
+      expression: >-
+        params.spec['package'].repository == oldObject.spec.repository && params.spec['package'].name == oldObject.spec.packageName &&
+        params.?status.?protection.?enforced.orValue(false) && params.status.protection.?gated.orValue(false) &&
+        !has(namespaceObject.metadata.deletionTimestamp)
+    - name: stages
+      expression: "variables.protected ? params.status.protection.stages : []"
+    - name: action
+      expression: "'delete a published revision of the protected Space ' + string(params.metadata.name)"
+  validations:
+    {{- template "wheelwright-hub.stage-validations" dict "verbs" (list "force") }}
+    {{- template "wheelwright-hub.changed-by-validation" }}
+    - expression: "!variables.protected || 'change.wheelwright.dev/record' in oldObject.metadata.?finalizers.orValue([])"
+      reason: Forbidden
+      message: "the hub records this deletion: first add the finalizer change.wheelwright.dev/record, or use wheel pkg delete"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-enforced-revisions
+spec:
+  policyName: wheelwright-enforced-revisions
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions: [Deny]
+---
+# An approval or an order lists the stages that its user forces. This policy verifies the list, and the hub checks that it is enough.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-forced-stages
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [package.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [packagerevisions]
+        operations: [CREATE, UPDATE]
+      - apiGroups: [change.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [changeorders]
+        operations: [CREATE, UPDATE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != '{{ $hub }}'"
+  variables:
+    - name: home
+      expression: "request.namespace"
+    - name: spec
+      expression: "dyn(object.spec)"
+    - name: old
+      expression: "request.operation == 'UPDATE' ? dyn(oldObject.spec) : dyn({})"
+    - name: approves
+      expression: >-
+        has(variables.spec.approval) &&
+        (variables.spec.?approval != variables.old.?approval || (variables.old.lifecycle == 'Proposed' && variables.spec.lifecycle == 'Published'))
+    - name: stages
+      expression: >-
+        variables.approves ? variables.spec.approval.?forcedStages.orValue([]) : request.operation == 'CREATE' ? variables.spec.?forcedStages.orValue([]) : []
+    - name: action
+      expression: >-
+        request.resource.resource == 'changeorders' ? 'create an order with another workflow than the enforced one'
+        : 'publish to a protected Space without a ChangeOrder'
+  validations:
+    {{- template "wheelwright-hub.stage-validations" dict "verbs" (list "force") }}
+    - expression: "!variables.approves || !has(variables.spec.approval.spaces) || size(variables.stages) > 0"
+      reason: Forbidden
+      message: "only the hub sets spec.approval.spaces without spec.approval.forcedStages"
+    - expression: "request.operation == 'CREATE' || variables.spec.?forcedStages == variables.old.?forcedStages"
+      reason: Forbidden
+      message: "spec.forcedStages cannot change: create another order"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-forced-stages
+spec:
+  policyName: wheelwright-forced-stages
+  validationActions: [Deny]
+---
+# ChangeRecords take the user from this annotation. A new Space can have any value, since only its edits are recorded.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-changed-by
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [change.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [spaces]
+        operations: [UPDATE]
+      - apiGroups: [package.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [packagerevisions]
+        operations: [CREATE, UPDATE]
+      - apiGroups: [core.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [applications]
+        operations: [CREATE, UPDATE]
+      - apiGroups: [vald.vdaas.org]
+        apiVersions: ["*"]
+        resources: [valdoperatorreleases]
+        operations: [CREATE, UPDATE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != '{{ $hub }}'"
+    - name: names-a-user
+      expression: "object.metadata.?annotations[?'change.wheelwright.dev/changed-by'].hasValue()"
+  validations:
+    - expression: >-
+        object.metadata.annotations['change.wheelwright.dev/changed-by'] == request.userInfo.username || (request.operation == 'UPDATE' &&
+        ['change.wheelwright.dev/changed-by', 'change.wheelwright.dev/changed-at'].all(a, object.metadata.annotations[?a] == oldObject.metadata.?annotations[?a]))
+      reason: Forbidden
+      messageExpression: "'the annotation change.wheelwright.dev/changed-by must be the user who sets it: ' + request.userInfo.username"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-changed-by
+spec:
+  policyName: wheelwright-changed-by
+  validationActions: [Deny]
