@@ -21,6 +21,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/changes"
 	"wheelwright.dev/wheelwright/cli/packages"
+	"wheelwright.dev/wheelwright/fleet/embedded"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -87,11 +88,16 @@ func TestASoakSurvivesScalingButNotBrokenPods(t *testing.T) {
 	good.wantSoakContinues(end)
 
 	t.Log("pods that stay unready or keep crashing are rolled back")
-	crashing.setContainer(corev1.ConditionFalse, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}})
-	crashing.awaitGap()
-	crashing.setContainer(corev1.ConditionTrue, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}})
-	unready.awaitRollback()
-	crashing.awaitRollback()
+	broken := []*soakingStage{unready}
+	if crashing.pod().Spec.NodeName == embedded.NodeName { // a real kubelet overwrites a simulated crash
+		crashing.setContainer(corev1.ConditionFalse, corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}})
+		crashing.awaitGap()
+		crashing.setContainer(corev1.ConditionTrue, corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: metav1.Now()}})
+		broken = append(broken, crashing)
+	}
+	for _, stage := range broken {
+		stage.awaitRollback()
+	}
 	good.wantSoakContinues(end)
 }
 
