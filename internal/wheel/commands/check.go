@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 func checkCommand() *cobra.Command {
 	var flags hubFlags
 	var output string
+	var user hubcheck.User
 	command := &cobra.Command{
 		Use:   "check",
 		Short: "Examine a hub before or after installation, and print the fix for each problem",
@@ -21,11 +23,16 @@ func checkCommand() *cobra.Command {
 It checks the versions of Kubernetes and OCM, the CRDs, the hub manager, the addon on each
 cluster, and the cluster set bindings. It changes nothing.
 
+With --as, it checks a user instead: what they can do in the namespace, and whether they could
+bypass a gate of its Spaces. Checking another user needs the permission to impersonate them.
+
 The exit code is 1 if there are errors, 2 if something could not be checked, and 0 otherwise.
 Installation steps that remain are warnings.`,
+		Example: `  wheel check
+  wheel check --as alice --as-group team-a -n team-a`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			switch found, err := checkHub(command, flags, output); {
+			switch found, err := checkHub(command, flags, user, output); {
 			case found.Has(hubcheck.Error):
 				return &exitError{code: exitNotHealthy, err: err}
 			case err != nil || found.Has(hubcheck.Unknown):
@@ -35,13 +42,22 @@ Installation steps that remain are warnings.`,
 		},
 	}
 	flags.add(command)
+	command.Flag("namespace").Usage += ", or with --as the namespace to check"
+	command.Flags().StringVar(&user.Name, "as", "", "check the permissions of this user, or of system:serviceaccount:NAMESPACE:NAME")
+	command.Flags().StringArrayVar(&user.Groups, "as-group", nil, "a group of that user; can be repeated")
 	command.Flags().StringVarP(&output, "output", "o", "", "json or yaml; default: human-readable output")
 	return command
 }
 
-func checkHub(command *cobra.Command, flags hubFlags, output string) (found hubcheck.Findings, err error) {
+func checkHub(command *cobra.Command, flags hubFlags, user hubcheck.User, output string) (found hubcheck.Findings, err error) {
 	if !slices.Contains([]string{"", "json", "yaml"}, output) {
 		return nil, fmt.Errorf("unknown output %q: use json or yaml, or none", output)
+	}
+	if user.Name == "" && (len(user.Groups) > 0 || command.Flag("as").Changed) {
+		return nil, errors.New("name the user to check with --as")
+	}
+	if user.Name != "" && !command.Flag("namespace").Changed {
+		return nil, errors.New("--as checks one namespace: name it with --namespace")
 	}
 	config, err := kubeconfig(flags.context)
 	if err != nil {
@@ -49,7 +65,11 @@ func checkHub(command *cobra.Command, flags hubFlags, output string) (found hubc
 	}
 	config.Timeout = 30 * time.Second
 	if err := whileSlow(command, "checking the hub", func() (err error) {
-		found, err = hubcheck.Run(command.Context(), config, flags.namespace)
+		if user.Name != "" {
+			found, err = hubcheck.RunAs(command.Context(), config, user, flags.namespace)
+		} else {
+			found, err = hubcheck.Run(command.Context(), config, flags.namespace)
+		}
 		return err
 	}); err != nil {
 		return nil, err

@@ -1,4 +1,4 @@
-// Package hubcheck examines a hub before or after Wheelwright is installed. It only reads.
+// Package hubcheck examines a hub before or after Wheelwright is installed (Run), and what a user can do on it (RunAs). It only reads.
 package hubcheck
 
 import (
@@ -79,14 +79,20 @@ func Run(ctx context.Context, config *rest.Config, namespace string) (Findings, 
 	if err != nil {
 		return nil, fmt.Errorf("connecting to the hub: %w; check KUBECONFIG and --context", err)
 	}
-	var all Findings
-	for _, check := range []struct {
-		name string
-		run  func(context.Context, *Findings) error
-	}{
+	return runAll(ctx, []check{
 		{"Kubernetes", h.checkKubernetes}, {"OCM", h.checkOCM}, {"CRDs", h.checkCRDs}, {"hub manager", h.checkManager},
 		{"addon", h.checkAddon}, {"cluster sets", h.checkBindings},
-	} {
+	})
+}
+
+type check struct {
+	name string
+	run  func(context.Context, *Findings) error
+}
+
+func runAll(ctx context.Context, checks []check) (Findings, error) {
+	var all Findings
+	for _, check := range checks {
 		var found Findings
 		switch err := check.run(ctx, &found); {
 		case meta.IsNoMatchError(err):
