@@ -169,7 +169,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err != nil {
 		return err
 	}
-	spaces := space.Options{Workers: options.Workers, Protection: options.Protection, EnforceWorkflow: options.EnforceWorkflow}
+	spaces := space.Options{
+		Workers: options.Workers, Protection: options.Protection, EnforceWorkflow: options.EnforceWorkflow, RestrictsApplications: options.DefaultServiceAccount != "",
+	}
 	if err := change.SetupWithOptions(mgr, dispatcher, spaces, options.Prometheus); err != nil {
 		return err
 	}

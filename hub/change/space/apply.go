@@ -43,6 +43,11 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 	if err != nil {
 		return nil, err
 	}
+	if len(made.Valds) > 0 {
+		if err := r.admitVald(ctx, space); err != nil {
+			return nil, err
+		}
+	}
 	objects, err := made.Encode()
 	if err != nil {
 		return nil, err

@@ -30,7 +30,9 @@ type Reconciler struct {
 	protection application.Protection
 	// enforceWorkflow is the hub's default.
 	enforceWorkflow bool
-	now             func() time.Time
+	// restrictsApplications is true if the hub has a default ServiceAccount.
+	restrictsApplications bool
+	now                   func() time.Time
 }
 
 // retryRefused is how long until a release that was refused is tried again. What is missing on the hub, such as a namespace, may be there by then.

@@ -45,13 +45,16 @@ type Options struct {
 	Protection application.Protection
 	// EnforceWorkflow is the default of spec.enforceWorkflow.
 	EnforceWorkflow bool
+	// RestrictsApplications is true if Applications act as a ServiceAccount by default.
+	RestrictsApplications bool
 }
 
 // SetupWithOptions is Setup with the hub's defaults.
 func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 	r := &Reconciler{
 		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), now: time.Now, protection: options.Protection, enforceWorkflow: options.EnforceWorkflow,
-		writer: owner.NewWriter[*changev1alpha1.Space](mgr.GetClient(), "Space", changev1alpha1.SpaceFinalizer, time.Now),
+		restrictsApplications: options.RestrictsApplications,
+		writer:                owner.NewWriter[*changev1alpha1.Space](mgr.GetClient(), "Space", changev1alpha1.SpaceFinalizer, time.Now),
 	}
 	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "space")
 	if err != nil {

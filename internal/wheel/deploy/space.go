@@ -25,7 +25,7 @@ const defaultRepository = "default"
 type spaceChange struct{ current, desired *v1alpha1.Space }
 
 func (c *spaceChange) changes() bool {
-	return c.current == nil || !equality.Semantic.DeepEqual(c.current.Spec, c.desired.Spec)
+	return c.current == nil || !equality.Semantic.DeepEqual(c.current.Spec, c.desired.Spec) || c.current.AllowsVald() != c.desired.AllowsVald()
 }
 
 // prepare plans the Space and has the API server check it. Only then it creates the Repository, if that is missing.
@@ -45,6 +45,7 @@ func (d *Deployment) prepare(ctx context.Context) (*spaceChange, error) {
 	if err := d.planSource(ctx, space.desired); err != nil {
 		return nil, err
 	}
+	d.planVald(ctx, space.desired)
 	if space.desired.Spec.Target != nil {
 		if err := checkBinding(ctx, d.Hub.Client, release.Namespace(space.desired)); err != nil {
 			return nil, err

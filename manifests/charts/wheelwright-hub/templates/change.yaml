@@ -89,6 +89,14 @@ spec:
   variables:
     - name: into
       expression: "object.spec.?targetNamespace.orValue(request.namespace)"
+    - name: allowsVald
+      expression: "object.metadata.?annotations[?'change.wheelwright.dev/allow-vald'].orValue('') == 'true'"
+    - name: needsVald
+      expression: >-
+        request.operation == 'CREATE' ? variables.allowsVald :
+        (variables.allowsVald && oldObject.metadata.?annotations[?'change.wheelwright.dev/allow-vald'].orValue('') != 'true') ||
+        (has(object.spec.target) && object.spec != oldObject.spec &&
+        (variables.allowsVald || oldObject.?status.?objects.orValue([]).exists(o, o.kind == 'ValdOperatorRelease')))
   validations:
     - expression: >-
         !has(object.spec.target) || (request.operation == 'UPDATE' && object.spec == oldObject.spec) ||
@@ -97,6 +105,11 @@ spec:
       messageExpression: >-
         request.userInfo.username + ' cannot create a Space that delivers to namespace ' + variables.into +
         ': that requires the permission to create Applications there'
+    - expression: "!variables.needsVald || authorizer.group('vald.vdaas.org').resource('valdoperatorreleases').namespace(variables.into).check('create').allowed()"
+      reason: Forbidden
+      messageExpression: >-
+        request.userInfo.username + ' cannot write a Space that releases Vald: that requires the permission to create ValdOperatorReleases in namespace ' +
+        variables.into
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
