@@ -46,7 +46,11 @@ func causeOf(exit *exec.ExitError, stderr string, options Options) error {
 	memory := resource.NewQuantity(int64(options.Memory), resource.BinarySI).String()
 	switch {
 	case exit.ExitCode() == exitMemory, strings.Contains(stderr, "out of memory"), strings.Contains(stderr, "cannot allocate memory"):
-		return &Exceeded{Limit: LimitMemory, text: fmt.Sprintf("needed more than %s of memory", memory)}
+		text := fmt.Sprintf("needed more than %s of memory", memory)
+		if options.reduced {
+			text += " (raise the container's memory limit to allow more)"
+		}
+		return &Exceeded{Limit: LimitMemory, text: text}
 	case strings.Contains(stderr, "stack overflow"):
 		return &Exceeded{Limit: LimitStack, text: "nested too deeply"}
 	case exit.ExitCode() < 0: // by a signal

@@ -24,7 +24,7 @@ const (
 	maxSuspects = 4096
 )
 
-// Options of a Pool.
+// Options of a Pool. In a container with a memory limit, Size, Slow and Memory are upper bounds: all workers of a process share half of it.
 type Options struct {
 	// Kind is what the workers serve, as Serve has it. It has no default.
 	Kind string
@@ -42,6 +42,9 @@ type Options struct {
 	MaxCalls int
 	// IdleAfter ends a worker that nobody needs. Default 1 minute.
 	IdleAfter time.Duration
+
+	// reduced is set if Memory was lowered to fit the container.
+	reduced bool
 }
 
 func (o Options) withDefaults() Options {
@@ -72,6 +75,7 @@ var ErrNoWorker = errors.New("no worker process can be started")
 // is safe for concurrent use.
 type Pool[Question, Answer any] struct {
 	options Options
+	budget  *budget
 	// places are for calls that are not known to be slow, and slow for the others.
 	places, slow chan struct{}
 	// suspects are keys whose last call took long.
@@ -85,10 +89,17 @@ type Pool[Question, Answer any] struct {
 
 // NewPool makes a Pool. No worker is started yet.
 func NewPool[Question, Answer any](options Options) *Pool[Question, Answer] {
-	options = options.withDefaults()
-	return &Pool[Question, Answer]{
-		options: options, places: make(chan struct{}, options.Size), slow: make(chan struct{}, options.Slow), suspects: lru.New(maxSuspects),
+	return poolWithin[Question, Answer](options, containerBudget())
+}
+
+func poolWithin[Question, Answer any](options Options, memory *budget) *Pool[Question, Answer] {
+	options = memory.fit(options.withDefaults())
+	pool := &Pool[Question, Answer]{
+		options: options, budget: memory,
+		places: make(chan struct{}, options.Size), slow: make(chan struct{}, options.Slow), suspects: lru.New(maxSuspects),
 	}
+	memory.join(pool)
+	return pool
 }
 
 // Call has a worker answer question. Key says who asks: one whose calls take long has its place apart from then on, until it
@@ -101,14 +112,14 @@ func (p *Pool[Question, Answer]) Call(ctx context.Context, key string, question 
 		return none, err
 	}
 	defer func() { <-places }()
-	worker, err := p.take()
+	worker, err := p.take(ctx)
 	if err != nil {
 		return none, err
 	}
 	defer p.running.Done()
 	got, places, err := p.ask(ctx, places, worker, question)
 	if worker.vanished(got.err, p.options) { // a new one shows whether it is the question's fault
-		if worker, err = start[Question, Answer](p.options); err != nil {
+		if worker, err = p.start(ctx); err != nil {
 			return none, err
 		}
 		got, places, err = p.ask(ctx, places, worker, question)
@@ -202,7 +213,7 @@ func (p *Pool[Question, Answer]) trust(key string, took time.Duration) {
 }
 
 // take gives an idle worker, or a new one. The caller counts as running.
-func (p *Pool[Question, Answer]) take() (*process[Question, Answer], error) {
+func (p *Pool[Question, Answer]) take(ctx context.Context) (*process[Question, Answer], error) {
 	p.mutex.Lock()
 	if p.closed {
 		p.mutex.Unlock()
@@ -217,11 +228,26 @@ func (p *Pool[Question, Answer]) take() (*process[Question, Answer], error) {
 		return worker, nil
 	}
 	p.mutex.Unlock()
-	worker, err := start[Question, Answer](p.options)
+	worker, err := p.start(ctx)
 	if err != nil {
 		p.running.Done()
 	}
 	return worker, err
+}
+
+// start starts a worker once the budget has room for it.
+func (p *Pool[Question, Answer]) start(ctx context.Context) (*process[Question, Answer], error) {
+	if err := p.budget.reserve(ctx, p.options.Memory); err != nil {
+		return nil, err
+	}
+	release := func() { p.budget.release(p.options.Memory) }
+	worker, err := start[Question, Answer](p.options)
+	if err != nil {
+		release()
+		return nil, err
+	}
+	worker.release = release
+	return worker, nil
 }
 
 // giveBack keeps a worker for the next call, or ends it when it has done its share.
@@ -234,7 +260,7 @@ func (p *Pool[Question, Answer]) giveBack(worker *process[Question, Answer], ret
 func (p *Pool[Question, Answer]) keep(worker *process[Question, Answer]) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.closed || len(p.idle) >= p.options.Size {
+	if p.closed || len(p.idle) >= p.options.Size || p.budget.isAwaited() {
 		return false
 	}
 	worker.expiry = time.AfterFunc(p.options.IdleAfter, func() { p.expire(worker) })
@@ -259,11 +285,18 @@ func (p *Pool[Question, Answer]) expire(worker *process[Question, Answer]) {
 func (p *Pool[Question, Answer]) Close() {
 	p.mutex.Lock()
 	p.closed = true
+	p.mutex.Unlock()
+	p.endIdle()
+	p.budget.leave(p)
+	p.running.Wait()
+}
+
+func (p *Pool[Question, Answer]) endIdle() {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
 	for _, worker := range p.idle {
 		worker.expiry.Stop()
 		worker.kill()
 	}
 	p.idle = nil
-	p.mutex.Unlock()
-	p.running.Wait()
 }

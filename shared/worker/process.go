@@ -44,6 +44,8 @@ type process[Question, Answer any] struct {
 	expiry  *time.Timer
 	ended   sync.Once
 	state   error
+	// release returns its memory to the budget. It is nil until the worker is ready.
+	release func()
 }
 
 // startTimeout is when a worker that does not come up is given up.
@@ -114,6 +116,9 @@ func (p *process[Question, Answer]) kill() {
 		_ = p.stdin.Close()          // it is gone, or will be in a moment
 		_ = p.command.Process.Kill() // fails where it ended already
 		p.state = p.command.Wait()
+		if p.release != nil {
+			p.release()
+		}
 	})
 }
 
