@@ -140,6 +140,7 @@ func removalCondition(pass *pass) metav1.Condition {
 	detail := stepDetail(made)
 	reached := metav1.Condition{Type: condition.Workflow, Status: metav1.ConditionUnknown, Reason: condition.ReasonWorkflowRunning,
 		Message: fmt.Sprintf("In the delete workflow, %s.", detail)}
+	left, isFailing := pass.untilFailure(made)
 	switch {
 	case made.Phase == workflow.PhaseFailed:
 		reached.Status, reached.Reason = metav1.ConditionFalse, condition.ReasonWorkflowFailed
@@ -149,6 +150,9 @@ func removalCondition(pass *pass) metav1.Condition {
 		reached.Reason, reached.Message = condition.ReasonConfirmationRequired, made.Message
 	case made.Suspended || made.Phase == workflow.PhaseSuspended:
 		reached.Reason = condition.ReasonWorkflowSuspended
+	case isFailing && left <= 0:
+		reached.Status, reached.Reason = metav1.ConditionFalse, condition.ReasonWorkflowFailed
+		reached.Message = fmt.Sprintf("In the delete workflow, %s; the agent keeps retrying; %s.", detail, howToTerminate(pass.component))
 	}
 	return reached
 }

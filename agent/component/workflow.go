@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/lifecycle"
@@ -141,6 +142,9 @@ func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Cha
 	if result.Run.ChangeID != "" {
 		pass.keepRun(result.Run)
 		pass.recheckIn(result.RecheckAfter)
+		if left, _ := pass.untilFailure(&result.Run); left > 0 {
+			pass.recheckIn(left)
+		}
 	}
 	return err
 }
@@ -180,7 +184,24 @@ func (p *pass) workflowHalt() *halt {
 	case made.Suspended || made.Phase == workflow.PhaseSuspended:
 		return stop(condition.Workflow, condition.ReasonWorkflowSuspended, "In %s: %s", what, detail).waiting()
 	}
+	if left, isFailing := p.untilFailure(made); isFailing && left <= 0 {
+		return stop(condition.Workflow, condition.ReasonWorkflowFailed, "In %s, %s; the agent keeps retrying", what, detail)
+	}
 	return stop(condition.Workflow, condition.ReasonWorkflowRunning, "In %s, %s", what, detail).waiting()
+}
+
+// failingLimit is about as long as the default retries of a step take.
+const failingLimit = 5 * time.Minute
+
+// untilFailure returns how long a step that is retried without a limit may still fail before the Component is unhealthy. The hub's progress
+// deadline does not apply while the health is unknown, so a broken chart would otherwise never be rolled back.
+func (p *pass) untilFailure(run *workflow.Run) (left time.Duration, isFailing bool) {
+	for _, step := range run.Steps {
+		if step.FailingSince != nil && !step.Finished() {
+			return step.FailingSince.Add(min(failingLimit, progressDeadline(p.component))).Sub(p.now), true
+		}
+	}
+	return 0, false
 }
 
 // stepDetail is what a run says of its steps, to go on in a sentence with.

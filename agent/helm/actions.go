@@ -52,6 +52,10 @@ type Helm struct {
 	// board and blocked are nil until UseBoard is called. blocked has the last *blockedError of each step.
 	board   *custody.Board
 	blocked *lru.Cache
+	// postponed has a *postponed for each step that waits for its next try.
+	postponed *lru.Cache
+	// retryDelay is the function of that name, except in tests.
+	retryDelay func(waits int, retryAfter time.Duration) time.Duration
 	// jobs is nil until UseRecorder is called.
 	jobs *jobrun.Recorder
 }
@@ -62,7 +66,10 @@ func New(pool *background.Pool, processes reader.Processes, hasher keyedhash.Has
 	if options.MaxChartSize <= 0 {
 		options.MaxChartSize = defaultMaxChartSize
 	}
-	return &Helm{options: options, pool: pool, workers: reader.Workers{Processes: patient{processes}}, hasher: hasher, preparation: preparationLimit}
+	return &Helm{
+		options: options, pool: pool, workers: reader.Workers{Processes: patient{processes}}, hasher: hasher,
+		preparation: preparationLimit, postponed: newPostponed(), retryDelay: retryDelay,
+	}
 }
 
 // Actions are those that engine.Options takes.
@@ -88,7 +95,7 @@ func (h *Helm) action(
 			return workflow.Outcome{}, &workflow.FailureError{Err: err}
 		}
 		subject := request.Identity.Component.Namespace + "/" + parameters.Release
-		planned := operation{helm: h, request: request, parameters: parameters, journal: &journal{}}
+		planned := operation{helm: h, request: request, parameters: parameters, journal: &journal{}, trace: &trace{}}
 		work := background.Work{
 			Identity: request.Identity, Name: fmt.Sprintf("%s of release %s", name, subject), Subject: subject,
 			// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
@@ -99,12 +106,15 @@ func (h *Helm) action(
 				if err != nil {
 					return nil, err
 				}
-				return op.run(do)
+				returns, err := op.run(do)
+				return returns, op.classify(err)
 			},
 		}
-		return h.advanceUnblocked(planned, name == Install || name == Upgrade, func(version int64) (workflow.Outcome, error) {
-			planned.version = version // before the operation starts: a later reconcile has its own copy
-			return h.pool.Advance(work)
+		return h.advancePaced(request, func() (workflow.Outcome, error) {
+			return h.advanceUnblocked(planned, name == Install || name == Upgrade, func(version int64) (workflow.Outcome, error) {
+				planned.version = version // before the operation starts: a later reconcile has its own copy
+				return h.pool.Advance(work)
+			})
 		})
 	}
 }

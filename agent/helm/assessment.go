@@ -78,7 +78,7 @@ func (a *Assessment) add(one *monitoredRelease) {
 	}
 	unsigned := ""
 	if !one.trusted {
-		unsigned = " (it is not signed, so check it and run wheel migrate helm-releases first)"
+		unsigned = " (it is not signed, so check it and run wheel migrate helm-releases first, or set takeOver: true)"
 	}
 	switch record := one.record; {
 	case record.status != release.StatusDeployed:

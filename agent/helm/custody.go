@@ -178,10 +178,11 @@ type adopter struct {
 
 // Run announces the objects of the new revision, and adopts those that other Components have released.
 func (a adopter) Run(manifest *bytes.Buffer) (*bytes.Buffer, error) {
+	a.rendered = manifest.String()
 	if a.helm.board == nil {
 		return manifest, nil
 	}
-	objects, err := a.build(&release.Release{Manifest: manifest.String()})
+	objects, err := a.build(&release.Release{Manifest: a.rendered})
 	if err != nil {
 		return manifest, nil // Helm reports it
 	}
@@ -286,7 +287,7 @@ func (o *operation) deletable(objects kube.ResourceList) (kube.ResourceList, err
 	o.spared.mutex.Lock()
 	defer o.spared.mutex.Unlock()
 	var deletable kube.ResourceList
-	hooks := keysOf(objects.Filter(func(one *resource.Info) bool { return annotationsOf(one)[release.HookAnnotation] != "" }))
+	hooks := keysOf(objects.Filter(isHook))
 	for _, one := range live {
 		_, isTracked := object.OwnerOf(contentOf(one).GetLabels())
 		owner := releaseOf(annotationsOf(one))

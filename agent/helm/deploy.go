@@ -40,6 +40,7 @@ func (o *operation) deploy() (map[string]any, error) {
 	if err := o.checkPinned(history); err != nil {
 		return nil, err
 	}
+	o.updateCache(o.source.downloads)
 	o.source.isDowngrade = o.source.isOlderThanAny(history)
 	last, err := o.settle(history)
 	if err != nil {

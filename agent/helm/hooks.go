@@ -1,17 +1,26 @@
 package helm
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"helm.sh/helm/v3/pkg/kube"
 	"helm.sh/helm/v3/pkg/release"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/cli-runtime/pkg/resource"
+	ctrl "sigs.k8s.io/controller-runtime"
 )
+
+// The lengths of a name that the API server generates, and of its suffix.
+const maxGeneratedName, generatedSuffix = 63, 5
 
 // clearHooks deletes what hooks of a revision made in a try that came to no good end, of those that goes says. The next operation runs them
 // again, and Helm makes room only for what has the same name, where the hook's delete policy says so. Else they would pile up, or be in the
@@ -22,15 +31,19 @@ func (o *operation) clearHooks(record *release.Release, goes func(*release.Hook)
 		if !hasMade(hook) || isReplaced(hook) || !goes(hook) {
 			continue
 		}
-		objects, err := o.config.KubeClient.Build(strings.NewReader(hook.Manifest), false)
+		objects, err := o.kube.buildStored(hook.Manifest)
 		if err != nil {
 			return fmt.Errorf("reading hook %s of release %s: %w", hook.Name, o.name(), err)
 		}
+		live, err := o.present(cloneAll(objects))
+		if apierrors.IsForbidden(err) && hook.LastRun.Phase == release.HookPhaseFailed && o.ctx.Err() == nil {
+			continue // it is out of the Component's reach, which is why it failed
+		}
+		if err != nil {
+			return err
+		}
 		if wasInterrupted(hook) && !isWork(hook) {
-			if objects, err = o.present(objects); err != nil {
-				return err
-			}
-			objects = objects.Filter(func(object *resource.Info) bool { return isSince(object, hook.LastRun.StartedAt.Time) })
+			objects = live.Filter(func(object *resource.Info) bool { return isSince(object, hook.LastRun.StartedAt.Time) })
 		}
 		made = append(made, objects...)
 	}
@@ -90,4 +103,74 @@ func runsAt(events ...release.HookEvent) func(*release.Hook) bool {
 // goesBeforeUpgrade keeps what an upgrade would not make again, such as a Secret with a generated key that is made before an install.
 func (o *operation) goesBeforeUpgrade(hook *release.Hook) bool {
 	return isForTheTry(hook) || !o.parameters.DisableHooks && runsAt(release.HookPreUpgrade, release.HookPostUpgrade)(hook)
+}
+
+func isHook(object *resource.Info) bool { return annotationsOf(object)[release.HookAnnotation] != "" }
+
+// nameHook names a hook that has only a generateName. Helm does not record the name that the API server would choose, and then cannot
+// delete the object. This name follows from the manifest, so a later operation finds it too.
+func nameHook(hook *unstructured.Unstructured, releaseName string) {
+	if hook.GetName() != "" || hook.GetGenerateName() == "" || hook.GetAnnotations()[release.HookAnnotation] == "" {
+		return
+	}
+	// A stored hook can be read in another API version, and only Helm's client fills in the namespace.
+	content, _ := json.Marshal([]any{releaseName, hook.GetAnnotations(), hook.GetLabels(), hook.Object["spec"], hook.Object["data"]}) // it was decoded from JSON
+	prefix := hook.GetGenerateName()
+	hook.SetName(prefix[:min(len(prefix), maxGeneratedName-generatedSuffix)] + shortHash(content)[:generatedSuffix])
+}
+
+// createHook creates the objects of one hook. It skips a delete hook that can never be created, because nobody can correct a stored one.
+func (c *kubeClient) createHook(objects kube.ResourceList) (*kube.Result, error) {
+	o := c.operation
+	// Whatever its delete policy, a hook with a generateName does not expect its last run to be in the way.
+	if generated := objects.Filter(func(object *resource.Info) bool { return contentOf(object).GetGenerateName() != "" }); len(generated) > 0 {
+		if _, errs := c.Delete(generated); len(errs) > 0 {
+			return nil, errors.Join(errs...)
+		}
+		if err := c.WaitForDelete(generated, o.parameters.timeout); err != nil {
+			return nil, err
+		}
+	}
+	result, err := c.Client.Create(objects)
+	switch {
+	case o.uninstalling && isMalformed(err):
+		o.skipHook(fmt.Errorf("the API server rejects %s as invalid", keyOf(objects[0])))
+		c.skippedHooks = append(c.skippedHooks, objects...)
+		return &kube.Result{}, nil
+	case !isRejected(err): // after a timeout or a lost connection, it may be running
+		o.trace.noteDisruption()
+	}
+	return result, err
+}
+
+// WatchUntilReady waits for the hooks that were created.
+func (c *kubeClient) WatchUntilReady(objects kube.ResourceList, timeout time.Duration) error {
+	if objects = objects.Difference(c.skippedHooks); len(objects) == 0 {
+		return nil
+	}
+	return c.Client.WatchUntilReady(objects, timeout)
+}
+
+func (o *operation) skipHook(why error) {
+	ctrl.Log.WithName("helm").Error(why, "Skipping a delete hook that cannot be created", "release", o.name())
+}
+
+// isRejected reports whether the API server refused a request without acting on it.
+func isRejected(err error) bool {
+	var status apierrors.APIStatus
+	return errors.As(err, &status) && status.Status().Code < http.StatusInternalServerError
+}
+
+// isMalformed reports whether an object does not fit the schema of its kind. The denial of a policy, which can be lifted, names no field.
+func isMalformed(err error) bool {
+	var failure apierrors.APIStatus
+	if !errors.As(err, &failure) {
+		return false
+	}
+	status := failure.Status()
+	if status.Reason == metav1.StatusReasonBadRequest {
+		return strings.Contains(status.Message, "cannot be handled as")
+	}
+	return status.Reason == metav1.StatusReasonInvalid && status.Details != nil &&
+		slices.ContainsFunc(status.Details.Causes, func(cause metav1.StatusCause) bool { return cause.Field != "" })
 }

@@ -24,9 +24,15 @@ type kubeClient struct {
 	operation *operation
 	// updated is set after the first update. A second one in the same operation is a rollback.
 	updated bool
+	// skippedHooks are the delete hooks that the API server rejected as invalid.
+	skippedHooks kube.ResourceList
 }
 
 func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
+	if len(objects) == 0 && c.operation.uninstalling {
+		c.operation.skipHook(errors.New("it has no name, or the cluster does not serve its kind"))
+		return &kube.Result{}, nil
+	}
 	c.annotateCRDs(objects)
 	if len(objects) > 0 { // a hook that was spared instead of deleted is there already
 		var err error
@@ -35,6 +41,10 @@ func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 			return &kube.Result{}, err
 		}
 	}
+	if slices.ContainsFunc(objects, isHook) {
+		return c.createHook(objects)
+	}
+	c.operation.noteWrite()
 	return c.Client.Create(objects)
 }
 
@@ -62,7 +72,9 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	if err != nil {
 		return &kube.Result{}, err
 	}
+	o.noteWrite()
 	if isRollback { // Helm rejects an existing object that the last revision lacks, such as one that was spared
+		target = target.Difference(target.Filter(isConverted)) // their fields may mean nothing in the served version
 		original = append(original.Intersect(target), cloneAll(target.Difference(original))...)
 	} else {
 		original = original.Intersect(target)
@@ -73,7 +85,7 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	if err := c.preserveIgnored(slices.Concat(dropped, original), target); err != nil { // a dropped autoscaler counts too
 		return &kube.Result{}, err
 	}
-	result, err := update(original, target, force)
+	result, err := c.recreating(update, isRollback)(original, target, force)
 	if err != nil || len(dropped) == 0 {
 		return result, err
 	}
@@ -114,7 +126,11 @@ func (c *kubeClient) revertFailed(target kube.ResourceList) error {
 	if err := c.preserveIgnored(failed, target); err != nil {
 		return err
 	}
-	_, err = c.Client.UpdateThreeWayMerge(failed.Intersect(existing), target.Intersect(existing), false)
+	failed, target = failed.Intersect(existing), target.Intersect(existing)
+	for _, object := range failed { // a three-way merge refuses to compare different versions
+		contentOf(object).SetAPIVersion(contentOf(target.Get(object)).GetAPIVersion())
+	}
+	_, err = c.recreating(c.Client.UpdateThreeWayMerge, false)(failed, target, false)
 	return err
 }
 
@@ -194,7 +210,8 @@ func (c *kubeClient) Delete(objects kube.ResourceList) (*kube.Result, []error) {
 }
 
 // DeleteWithPropagationPolicy is how Helm deletes the objects of a release that it uninstalls.
-func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, policy metav1.DeletionPropagation) (*kube.Result, []error) {
+func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, policy metav1.DeletionPropagation) (_ *kube.Result, errs []error) {
+	defer func() { c.operation.deleteError = errors.Join(errs...) }()
 	objects, err := c.operation.deletable(objects)
 	if err != nil {
 		return nil, []error{err}

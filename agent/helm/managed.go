@@ -87,7 +87,11 @@ func (o *operation) remove() (map[string]any, error) {
 	if !o.parameters.Managed {
 		return o.uninstall()
 	}
-	return map[string]any{"namespace": o.request.Identity.Component.Namespace}, o.uninstallOwned("")
+	if err := o.uninstallOwned(""); err != nil {
+		return nil, err
+	}
+	o.dropCache()
+	return map[string]any{"namespace": o.request.Identity.Component.Namespace}, nil
 }
 
 // uninstallOwned uninstalls the Component's releases, except the one that replaces them. It finds them by their records, because the
@@ -107,7 +111,7 @@ func (o *operation) uninstallOwned(replacement string) error {
 		}
 		parameters := *o.parameters
 		parameters.Release = record.release
-		other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, renamed: replacement != "", version: o.version}.bind(o.ctx)
+		other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, trace: o.trace, renamed: replacement != "", version: o.version}.bind(o.ctx)
 		if err == nil {
 			_, err = other.uninstall()
 		}

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/helm"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
@@ -147,6 +148,13 @@ func TestAVersionMeansOneChart(t *testing.T) {
 	s.must(helm.Upgrade, "install", with("1.0.0", ""))
 	server.files = newServer(t, false, withoutExtra("1.0.0")).files
 	republished := "sha256:" + digest(server.files["shop-1.0.0.tgz"])
+	s.must(helm.Upgrade, "cached", with("1.0.0", ""))
+	if s.configMap("db-extra") == nil {
+		t.Error("the republished chart was deployed")
+	}
+	for _, part := range s.cache() {
+		testkit.Must(t, spokeClient.Delete(t.Context(), &part))
+	}
 	s.refuses(helm.Upgrade, "republished", with("1.0.0", ""), "republished", republished)
 	s.refuses(helm.Upgrade, "pinned", with("1.0.0", original), original, republished)
 	s.must(helm.Upgrade, "accepted", with("1.0.0", republished))

@@ -36,9 +36,11 @@ type operation struct {
 	request    workflow.Request
 	parameters *parameters
 	config     *action.Configuration
+	kube       *kubeClient
 	// signed are the Secrets with the records of releases. It is nil for an account, whose records need no signature.
 	signed  *signedSecrets
 	journal *journal
+	trace   *trace
 	// source is the chart that is deployed. It is nil until it is fetched.
 	source *fetchedChart
 	// failed is the last revision, if it failed and its changes are to be reverted.
@@ -50,16 +52,24 @@ type operation struct {
 	spared  *spared
 	// users is set while the leftovers of earlier revisions are deleted.
 	users *inuse.Finder
+	// stored are the manifests of the existing revisions, and rendered is that of the new one.
+	stored   []string
+	rendered string
+	// uninstalling is set while Helm uninstalls the release. It then reads only stored objects, and creates only hooks.
+	uninstalling bool
+	// deleteError is why the latest deletion failed.
+	deleteError error
 }
 
 // bind sets Helm up so that its way to the cluster ends with ctx.
 func (o operation) bind(ctx context.Context) (*operation, error) {
-	config, secrets, err := configuration(ctx, o.request.Config, o.request.Identity.Component.Namespace, o.journal.log)
+	config, secrets, err := configuration(ctx, o.trace.observe(o.request.Config), o.request.Identity.Component.Namespace, o.journal.log)
 	if err != nil {
 		return nil, err
 	}
 	o.ctx, o.config, o.spared = ctx, config, &spared{objects: map[object.Key]sparedObject{}}
-	config.KubeClient = &kubeClient{Client: config.KubeClient.(*kube.Client), operation: &o}
+	o.kube = &kubeClient{Client: config.KubeClient.(*kube.Client), operation: &o}
+	config.KubeClient = o.kube
 	o.openRecords(secrets)
 	return &o, nil
 }
@@ -137,6 +147,7 @@ func (o *operation) history() ([]*release.Release, error) {
 		return nil, fmt.Errorf("reading the records of release %s: %w", o.name(), err)
 	}
 	releaseutil.SortByRevision(history)
+	o.noteStored(history)
 	return history, nil
 }
 
@@ -180,7 +191,7 @@ func (o *operation) checkOwner(record *release.Release) error {
 	if uid := record.Labels[corev1alpha1.ComponentUIDLabel]; uid != "" {
 		owner = fmt.Sprintf("belongs to Component %s (uid %s)", record.Labels[corev1alpha1.ComponentNameLabel], uid)
 	}
-	return refused("release %s %s: uninstall it, choose another release name, or set takeOver: true", o.name(), owner)
+	return o.conflict("release %s %s: uninstall it, choose another release name, or set takeOver: true", o.name(), owner)
 }
 
 func (o *operation) name() string {

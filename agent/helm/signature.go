@@ -66,7 +66,7 @@ func (o *operation) notSigned(record *corev1.Secret) error {
 	if err := o.checkOwner(&release.Release{Labels: record.Labels}); err != nil {
 		return err
 	}
-	return refused("release %s has revision %s in Secret %s, which was not written with the agent's permissions: uninstall it, choose another "+
+	return o.conflict("release %s has revision %s in Secret %s, which was not written with the agent's permissions: uninstall it, choose another "+
 		"release name, or check its records and set takeOver: true or run wheel migrate helm-releases", o.name(), record.Labels["version"], record.Name)
 }
 

@@ -76,12 +76,15 @@ type source struct {
 	client    *http.Client
 	username  string
 	password  string
+	// downloads start as what the cache has.
+	downloads *downloads
 }
 
 // fetchedChart is a complete chart of a type that can be installed.
 type fetchedChart struct {
 	*chart.Chart
-	raw reader.Chart
+	raw       reader.Chart
+	downloads *downloads
 	// isDowngrade is set if the release had a later version of the chart.
 	isDowngrade bool
 	// crdsApplied is set if nothing in the crds directories is left for Helm to install.
@@ -94,6 +97,8 @@ func (o *operation) chart(installOnly bool) (*fetchedChart, error) {
 	if err != nil {
 		return nil, err
 	}
+	source.client.Transport = observer{source.client.Transport, o.trace.noteRetryAfter}
+	source.downloads = o.readCache(o.ctx)
 	fetched, err := source.load(o.ctx, reader.Trial{
 		Release: o.parameters.Release, Namespace: o.request.Identity.Component.Namespace, Values: o.values(),
 		InstallOnly: installOnly, Validate: !o.parameters.SkipSchemaValidation, FetchSchema: source.schema,
@@ -167,10 +172,13 @@ func (s *source) load(ctx context.Context, trial reader.Trial) (*fetchedChart, e
 		return nil, err
 	}
 	loaded, err := raw.Load()
-	return &fetchedChart{Chart: loaded, raw: raw}, err
+	return &fetchedChart{Chart: loaded, raw: raw, downloads: s.downloads}, err
 }
 
 func (s *source) fetch(ctx context.Context) (fetched reader.Chart, err error) {
+	if s.downloads.Archive != nil {
+		return reader.Chart{Archive: s.downloads.Archive}, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, downloadLimit)
 	defer cancel()
 	var manifests []string
@@ -189,6 +197,7 @@ func (s *source) fetch(ctx context.Context) (fetched reader.Chart, err error) {
 	if err != nil {
 		return fetched, err
 	}
+	s.downloads.Archive, s.downloads.changed = fetched.Archive, true
 	return fetched, s.reference.checkDigest(fetched.Archive, manifests)
 }
 
@@ -210,7 +219,14 @@ func digestOf(content []byte) string { return fmt.Sprintf("sha256:%x", sha256.Su
 
 // schema downloads a document that values.schema.json refers to.
 func (s *source) schema(ctx context.Context, address string) ([]byte, error) {
+	if document, ok := s.downloads.Schemas[address]; ok {
+		return document, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, schemaDownloadLimit)
 	defer cancel()
-	return s.get(ctx, address, reader.MaxSchemaSize)
+	document, err := s.get(ctx, address, reader.MaxSchemaSize)
+	if err == nil {
+		s.downloads.Schemas[address], s.downloads.changed = document, true
+	}
+	return document, err
 }

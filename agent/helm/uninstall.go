@@ -77,7 +77,12 @@ func (o *operation) runUninstall(keepHistory bool) error {
 	uninstall.Timeout, uninstall.Wait = o.parameters.timeout, true
 	uninstall.DisableHooks = o.parameters.DisableHooks
 	uninstall.Description = o.description()
+	o.uninstalling, o.deleteError = true, nil
+	defer func() { o.uninstalling = false }()
 	if _, err := uninstall.Run(o.parameters.Release); err != nil {
+		if o.deleteError != nil && !strings.Contains(err.Error(), o.deleteError.Error()) { // Helm only logs why it failed to delete
+			err = fmt.Errorf("%w: %w", err, o.deleteError)
+		}
 		return fmt.Errorf("release %s: %w", o.name(), err)
 	}
 	return nil
@@ -113,10 +118,7 @@ func (o *operation) objectsOf(history []*release.Release, except kube.ResourceLi
 }
 
 func (o *operation) build(record *release.Release) (kube.ResourceList, error) {
-	objects, err := o.config.KubeClient.Build(strings.NewReader(record.Manifest), false)
-	if meta.IsNoMatchError(err) || err != nil && strings.Contains(err.Error(), "no matches for kind") {
-		err = nil // a CRD is gone, and all objects of its kind with it
-	}
+	objects, err := o.kube.buildStored(record.Manifest)
 	if err != nil {
 		return nil, fmt.Errorf("reading the objects of release %s: %w", o.name(), err)
 	}

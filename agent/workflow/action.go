@@ -32,6 +32,8 @@ type Request struct {
 	Chart func(context.Context) ([]byte, error)
 	// Ignored are the fields of objects that actions leave to others.
 	Ignored ignore.Fields
+	// HasRetryLimit is set if the step has its own retries. The action must then not return a *RetryError.
+	HasRetryLimit bool
 }
 
 // Outcome is what an Action has come to.
@@ -43,7 +45,7 @@ type Outcome struct {
 
 // Action is what `#do: "name"` without a #provider does. It must not block: what is not done yet is asked for again, with the
 // same Identity, and so is what was done just before the process ended. An error is tried again after a while, unless it is
-// a *FailureError.
+// a *FailureError. It counts toward the step's retries, unless it is a *RetryError.
 type Action func(ctx context.Context, request Request) (Outcome, error)
 
 // FailureError ends a step for good: trying again would not help.
@@ -56,3 +58,15 @@ type FailureError struct {
 func (e *FailureError) Error() string { return e.Err.Error() }
 
 func (e *FailureError) Unwrap() error { return e.Err }
+
+// RetryError is a failure that is retried without a limit. The action sets the pace: it is asked again in each pass, and returns the
+// error until its next try is due.
+type RetryError struct {
+	Err error
+	// After is when to ask again though nothing happens. It must be positive.
+	After time.Duration
+}
+
+func (e *RetryError) Error() string { return e.Err.Error() }
+
+func (e *RetryError) Unwrap() error { return e.Err }

@@ -116,6 +116,8 @@ type StepStatus struct {
 	Failures int32 `json:"failures,omitempty"`
 	// LastError is the error of the last failed try, while the step is retried.
 	LastError string `json:"lastError,omitempty"`
+	// FailingSince is when the step first failed with an error that is retried without a limit.
+	FailingSince *metav1.Time `json:"failingSince,omitempty"`
 	// StartedAt is when the step first ran. Its timeout counts from here.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// RetryAt is when a step that failed is tried again.

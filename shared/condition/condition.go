@@ -170,7 +170,7 @@ const (
 	ReasonWorkflowSuspended = "WorkflowSuspended"
 	// ReasonWorkflowSucceeded: every step of the workflow has run.
 	ReasonWorkflowSucceeded = "WorkflowSucceeded"
-	// ReasonWorkflowFailed: a step failed and is not retried. A new revision or a restart runs the workflow again.
+	// ReasonWorkflowFailed: a step failed, and needs a new revision or a restart; or a Helm step has been failing for minutes, and is still retried.
 	ReasonWorkflowFailed = "WorkflowFailed"
 	// ReasonWorkflowTerminated: a user or a step terminated the workflow.
 	ReasonWorkflowTerminated = "WorkflowTerminated"

@@ -70,6 +70,8 @@ type Failure struct {
 	Text string
 	// Reason is set where trying again would not help.
 	Reason string
+	// RetryAfter is set for a *workflow.RetryError.
+	RetryAfter time.Duration
 }
 
 func newFailure(err error) *Failure {
@@ -83,6 +85,9 @@ func newFailure(err error) *Failure {
 			made.Reason = workflow.ReasonAction
 		}
 	}
+	if retry := (*workflow.RetryError)(nil); errors.As(err, &retry) {
+		made.RetryAfter = retry.After
+	}
 	return made
 }
 
@@ -90,6 +95,8 @@ func (f *Failure) err() error {
 	switch {
 	case f == nil:
 		return nil
+	case f.RetryAfter > 0:
+		return &workflow.RetryError{Err: errors.New(f.Text), After: f.RetryAfter}
 	case f.Reason == "":
 		return errors.New(f.Text)
 	}

@@ -133,3 +133,21 @@ func TestAStepThatRunsOutOfTimeEndsWhatItsActionsDo(t *testing.T) {
 		})
 	}
 }
+
+func TestARetryErrorDoesNotUseUpTheRetries(t *testing.T) {
+	f := newFlow(t, block(`{type: "helm-install"}`))
+	f.answers["helm-install"] = failsWith(&workflow.RetryError{Err: errors.New("the registry is down"), After: time.Hour})
+	since := f.pass().Run.Steps[0].FailingSince
+	for range 20 {
+		f.clock.Step(time.Minute)
+		result := f.pass()
+		wantMessage(t, result.Run.Message, "the registry is down")
+		if step := result.Run.Steps[0]; step.Finished() || step.Failures > 0 || since == nil || !since.Equal(step.FailingSince) || result.RecheckAfter != time.Hour {
+			t.Fatalf("the step is %s, and asks for a pass in %s", pretty(step), result.RecheckAfter)
+		}
+	}
+	f.answers["helm-install"] = returns(nil)
+	if run := f.pass().Run; run.Phase != workflow.PhaseSucceeded || run.Steps[0].FailingSince != nil {
+		t.Errorf("the next pass gives %s", pretty(run))
+	}
+}

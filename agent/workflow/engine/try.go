@@ -179,7 +179,7 @@ func (p *pass) apply(ctx context.Context, at place, step Step, result outcome, e
 	} else {
 		status.RetryAt = nil
 		if !result.UnderWay {
-			status.Failures, status.LastError = 0, ""
+			status.Failures, status.LastError, status.FailingSince = 0, "", nil
 		}
 		if status.LastError != "" {
 			result.Message += "; the last try failed: " + status.LastError
@@ -194,7 +194,7 @@ func (p *pass) apply(ctx context.Context, at place, step Step, result outcome, e
 	if !status.Finished() {
 		return false, nil
 	}
-	status.FinishedAt, status.Notes, status.LastError = &p.now, nil, ""
+	status.FinishedAt, status.Notes, status.LastError, status.FailingSince = &p.now, nil, "", nil
 	if status.StartedAt != nil {
 		metrics.StepDuration.Observe(p.now.Sub(status.StartedAt.Time).Seconds())
 	}
@@ -221,6 +221,13 @@ func (p *pass) failure(step Step, status *workflow.StepStatus, err error) outcom
 			reason = workflow.ReasonAction
 		}
 		return outcome{Phase: workflow.StepFailed, Reason: reason, Message: err.Error()}
+	}
+	if retry := (*workflow.RetryError)(nil); errors.As(err, &retry) {
+		status.RetryAt, status.LastError = nil, bounded(err.Error())
+		if status.FailingSince == nil || status.FailingSince.After(p.now.Time) { // the clock may have been set back
+			status.FailingSince = &p.now
+		}
+		return outcome{Phase: workflow.StepRunning, Reason: workflow.ReasonExecute, Message: err.Error(), Recheck: retry.After}
 	}
 	status.Failures++
 	limit := retriesOf(step)

@@ -73,6 +73,11 @@ func (w *Watcher) Subscribe(
 	return subscription, err
 }
 
+// SubscribeAll is Subscribe for all objects of a resource, with the Watcher's own permissions.
+func (w *Watcher) SubscribeAll(ctx context.Context, resource schema.GroupVersionResource, notify func()) (*Subscription, error) {
+	return w.subscribe(ctx, w.config, scope{resource: resource}, types.NamespacedName{}, notify, notify)
+}
+
 // SubscribeByName is Subscribe with a watch of this object alone, which needs no permission but to watch it. An object that exists
 // counts as a first change. The watch does not reconnect, so each subscription checks the permission.
 func (w *Watcher) SubscribeByName(
@@ -154,8 +159,10 @@ func (w *Watcher) run(ctx context.Context, config *rest.Config, s *stream) {
 	for event := range events.ResultChan() {
 		if changed, ok := event.Object.(*metav1.PartialObjectMetadata); ok {
 			w.mutex.Lock()
-			for subscription := range s.subscribers[types.NamespacedName{Namespace: changed.Namespace, Name: changed.Name}] {
-				subscription.changed()
+			for _, name := range []types.NamespacedName{{Namespace: changed.Namespace, Name: changed.Name}, {}} {
+				for subscription := range s.subscribers[name] {
+					subscription.changed()
+				}
 			}
 			w.mutex.Unlock()
 		}
