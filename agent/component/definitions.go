@@ -7,6 +7,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/lifecycle"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/agent/steps"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
@@ -76,7 +77,7 @@ func (r *Reconciler) readInstalled(ctx context.Context, pass *pass, kind, typ st
 	err = r.spokeClient.Get(ctx, key, installed)
 	pass.read.Note(corev1alpha1.GroupVersion.WithKind(kind), key, installed.GetResourceVersion())
 	if apierrors.IsNotFound(err) {
-		if builtin.Get(key.Name, installed) && !replacesDeleted(pass.component, installed) {
+		if getFormer(pass.component, key.Name, installed) || builtin.Get(key.Name, installed) && !replacesDeleted(pass.component, installed) {
 			return nil
 		}
 		return stop(condition.Rendered, condition.ReasonDefinitionNotFound,
@@ -87,6 +88,21 @@ func (r *Reconciler) readInstalled(ctx context.Context, pass *pass, kind, typ st
 		return stop(condition.Rendered, condition.ReasonDefinitionNotFound, "The definition cannot be read: %v", err).retrying(err)
 	}
 	return nil
+}
+
+// getFormer fills in the earlier version of a built-in type, if the Component has used it and its properties have not changed since.
+func getFormer(component *corev1alpha1.Component, name string, into client.Object) bool {
+	object, isComponent := into.(*corev1alpha1.ComponentDefinition)
+	former, exists := builtin.Find(builtin.Former, name)
+	last := component.Status.Lifecycle
+	if !isComponent || !exists || last == nil || last.Target.DefinitionHash != former.Definition.Hash() {
+		return false
+	}
+	if last.Generation != component.Generation && !sameJSON(lifecycle.KeptProperties(last.Target), corev1alpha1.Raw(component.Spec.Properties)) {
+		return false
+	}
+	object.Name, object.Spec.DefinitionContent = name, former.Content()
+	return true
 }
 
 // replacesDeleted reports whether an unedited Component was rendered with another definition than this built-in one. Deleting a definition

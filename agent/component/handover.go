@@ -151,7 +151,8 @@ func (r *Reconciler) successionOf(ctx context.Context, pass *pass) (custody.Succ
 func holdForConfirmation(pass *pass, run *workflow.Run) {
 	claim := pass.succession.Objects
 	chart, _ := builtin.Find(builtin.Component, "helm")
-	if !pass.succession.SameIdentity || pass.work.Definition.Files[workflowFile] != chart.Files[workflowFile] {
+	former, _ := builtin.Find(builtin.Former, "helm")
+	if own := pass.work.Definition.Files[workflowFile]; !pass.succession.SameIdentity || own != chart.Files[workflowFile] && own != former.Files[workflowFile] {
 		claim = cmp.Or(claim, pass.succession.Releases)
 	}
 	if claim == "" {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 )
 
 const (
@@ -31,6 +32,9 @@ type parameters struct {
 	chartReference
 	// Values are kept apart, since a whole number must stay one.
 	Values map[string]any `json:"-"`
+	// FloatValues makes the numbers in Values floats, as in a values file, except those at the pointers in IntegerValues.
+	FloatValues   bool     `json:"floatValues"`
+	IntegerValues []string `json:"integerValues"`
 	// Timeout bounds each part of the operation, as it does in Helm.
 	Timeout string `json:"timeout"`
 	// Wait waits until Helm finds the objects ready. Wheelwright judges health by itself, after dispatch.
@@ -85,7 +89,7 @@ var (
 	}
 	deployFields = []string{
 		"values", "wait", "rollbackOnFailure", "skipCRDs", "disableHooks", "maxHistory", "takeOver",
-		"correctDrift", "upgradeCRDs", "skipSchemaValidation", "managed",
+		"correctDrift", "upgradeCRDs", "skipSchemaValidation", "managed", "floatValues", "integerValues",
 	}
 	upgradeFields   = []string{"install"}
 	uninstallFields = []string{"keepHistory", "takeOver", "disableHooks", "managed"}
@@ -170,6 +174,9 @@ func readParameters(request workflow.Request, known ...[]string) (*parameters, e
 	}
 	if err := json.NewDecoder(bytes.NewReader(encoded)).Decode(read); err != nil {
 		return nil, fmt.Errorf("its parameters are wrong: %s", strings.TrimPrefix(err.Error(), "json: "))
+	}
+	if read.FloatValues {
+		read.Values = helmvalues.WithTypes(read.Values, read.IntegerValues)
 	}
 	return read, read.complete(request.Identity.Component)
 }

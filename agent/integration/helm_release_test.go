@@ -11,8 +11,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent"
@@ -299,4 +301,29 @@ func TestHelmReleasesHoldUpWaitHealthy(t *testing.T) {
 	s.awaitNotReady("wait-healthy: Helm release web: Deployment")
 	s.patch("apps/v1", "Deployment", "web", `{"spec":{"template":{"spec":{"nodeSelector":null}}}}`)
 	s.awaitHealth("web", "r1", true)
+}
+
+// The hub's progress deadline needs a verdict.
+func TestAHelmStepThatKeepsFailingIsUnhealthyUntilItRecovers(t *testing.T) {
+	s := newHelmSpoke(t)
+	web := s.web(`"credentialsSecretRef":{"name":"late"}`)
+	web.Spec.ProgressDeadlineSeconds = ptr.To[int32](1)
+	s.create(web)
+	s.awaitHealth("web", "r1", false)
+	s.awaitNotReady("keeps retrying")
+	s.create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.ns, Name: "late"}, StringData: map[string]string{"username": "a", "password": "b"}})
+	s.awaitHealth("web", "r1", true)
+}
+
+func TestAStandaloneHelmComponentKeepsItsDefinitionUntilItIsEdited(t *testing.T) {
+	s := newHelmSpoke(t)
+	former, _ := builtin.Find(builtin.Former, "helm")
+	s.create(s.component("web", "r1", former.Definition, s.properties("1.0.0", `"values":{"replicas":1}`)))
+	s.awaitHealth("web", "r1", true)
+	s.edit("web", func(web *corev1alpha1.Component) { web.Spec.DefinitionSnapshot, web.Spec.Revision = nil, "r2" })
+	s.awaitHealth("web", "r2", true)
+	s.wantRevisions("1 deployed")
+	s.dispatch("web", "r3", s.properties("1.0.0", `"values":{"replicas":2},"integerValues":["/replicas"]`))
+	s.awaitHealth("web", "r3", true)
+	s.wantRevisions("1 superseded", "2 deployed")
 }

@@ -129,19 +129,22 @@ func (r reader) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) 
 		nil
 }
 
-// changedComponents are those that are new, or whose type, properties, content or traits are others than before.
+// changedComponents are those that are new, or whose type, properties, content or traits are others than before. A new null in the
+// overrides of a chart's values counts too, because an earlier version of the helm type would drop it.
 func changedComponents(before, after *corev1alpha1.Application) []string {
-	encode := func(component corev1alpha1.ApplicationComponent) string {
-		encoded, _ := json.Marshal([]any{component.Type, component.Properties, component.Content, component.Traits}) // it was decoded from JSON
+	encode := func(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) string {
+		nulls := variants.NullValues(app, component)
+		component = variants.WithShortNames(app, component)
+		encoded, _ := json.Marshal([]any{component.Type, component.Properties, component.Content, component.Traits, nulls}) // it was decoded from JSON
 		return string(encoded)
 	}
 	was := map[string]string{}
 	for _, component := range before.Spec.Components {
-		was[variants.ComponentName(before, component.Name)] = encode(variants.WithShortNames(before, component))
+		was[variants.ComponentName(before, component.Name)] = encode(before, component)
 	}
 	var changed []string
 	for _, component := range after.Spec.Components {
-		if was[variants.ComponentName(after, component.Name)] != encode(variants.WithShortNames(after, component)) {
+		if was[variants.ComponentName(after, component.Name)] != encode(after, component) {
 			changed = append(changed, component.Name)
 		}
 	}

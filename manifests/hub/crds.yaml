@@ -1293,6 +1293,17 @@ spec:
                     description: helm configures the release if the directory is a
                       Helm chart.
                     properties:
+                      integerValues:
+                        description: integerValues are JSON pointers of the numbers
+                          that the chart gets as integers, as with helm --set. It
+                          gets all others as floats.
+                        items:
+                          maxLength: 1024
+                          pattern: ^/
+                          type: string
+                        maxItems: 256
+                        type: array
+                        x-kubernetes-list-type: atomic
                       releaseName:
                         description: releaseName defaults to the name of the Space.
                         maxLength: 53
@@ -1584,7 +1595,7 @@ spec:
                           properties:
                             description: |-
                               properties are merged into those of the component as in RFC 7396: maps are merged, null removes a key, and any other value,
-                              including a list or a from* directive, replaces the previous one.
+                              including a list or a from* directive, replaces the previous one. In the values of a helm component, null removes the chart's default too.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           traits:
@@ -3358,7 +3369,7 @@ spec:
                           properties:
                             description: |-
                               properties are merged into those of the component as in RFC 7396: maps are merged, null removes a key, and any other value,
-                              including a list or a from* directive, replaces the previous one.
+                              including a list or a from* directive, replaces the previous one. In the values of a helm component, null removes the chart's default too.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           traits:

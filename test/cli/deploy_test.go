@@ -80,6 +80,7 @@ func (f deployFleet) chart(t *testing.T) {
 
 	local := "deploy hello -n demo " + deployExamples + "chart"
 	expect(t, local, 1, "--release-name hi")
+	expect(t, "diff "+local+" --release-name hi --set-json replicas=2", 1, "replicas: 2")
 	expect(t, local+" --release-name hi --set replicas=2", 0, "published as revision 2")
 	if now := f.deployment(t, "hi"); now.UID != first.UID || now.Status.ReadyReplicas != 2 {
 		t.Errorf("the Deployment has UID %s and %d ready pods, want %s and 2", now.UID, now.Status.ReadyReplicas, first.UID)

@@ -55,6 +55,11 @@ func newPlatform(t *testing.T) *platform {
 // release publishes the files and waits until they are healthy.
 func (p *platform) release(workspace string, files content.Files) {
 	p.Helper()
+	p.awaitRelease(p.publish(workspace, files))
+}
+
+func (p *platform) publish(workspace string, files content.Files) *packagev1alpha1.PackageRevision {
+	p.Helper()
 	files["Kptfile"] = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: platform}\n"
 	task := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}}
 	if last := p.space.Status.Release; last != nil {
@@ -66,6 +71,11 @@ func (p *platform) release(workspace string, files content.Files) {
 	testkit.Must(p, err)
 	_, err = p.hub.Publish(p.Context(), draft)
 	testkit.Must(p, err)
+	return draft
+}
+
+func (p *platform) awaitRelease(draft *packagev1alpha1.PackageRevision) {
+	p.Helper()
 	testkit.Retry(p.T, patience, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(p.space), p.space)
 		if now := p.space.Status; err != nil || now.Release == nil || now.Release.UID != draft.UID || !meta.IsStatusConditionTrue(now.Conditions, condition.Ready) {

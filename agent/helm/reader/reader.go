@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
@@ -37,6 +38,8 @@ type question struct {
 	InstallOnly, Validate, WantObjects bool
 	// Schemas are the documents that the schemas of the chart refer to, by URL.
 	Schemas map[string][]byte
+	// Integers are the pointers of the numbers in Values that are not floats.
+	Integers []string
 	// Assumed asks for a Preview.
 	Assumed *Assumptions
 }
@@ -80,7 +83,7 @@ func (t Trial) question(chart Chart, assumed *Assumptions) (question, error) {
 		return question{}, fmt.Errorf("encoding the values of a chart: %w", err)
 	}
 	return question{
-		Chart: chart, Release: t.Release, Namespace: t.Namespace, Values: values,
+		Chart: chart, Release: t.Release, Namespace: t.Namespace, Values: values, Integers: helmvalues.Integers(t.Values),
 		InstallOnly: t.InstallOnly, Validate: t.Validate, Schemas: map[string][]byte{}, Assumed: assumed,
 	}, nil
 }

@@ -7,6 +7,8 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
+
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 )
 
 // load returns the chart of a question without its disabled subcharts, and its values.
@@ -16,6 +18,7 @@ func (q question) load() (*chart.Chart, map[string]any, error) {
 	if err = errors.Join(err, utiljson.Unmarshal(q.Values, &values)); err != nil {
 		return nil, nil, err
 	}
+	values = helmvalues.WithTypes(values, q.Integers)
 	return loaded, values, chartutil.ProcessDependenciesWithMerge(loaded, values)
 }
 

@@ -17,6 +17,10 @@ parameters: {
 	insecureSkipTLSVerify?: bool
 	// As in the chart's values.yaml. They stand in the place of those of the last revision.
 	values?: {...}
+	// Passes the numbers in values as floats, as Helm does for a values file. By default, whole numbers are integers.
+	floatValues?: bool
+	// With floatValues, JSON pointers of the numbers in values that stay integers, as with --set.
+	integerValues?: [...=~"^/"]
 	// Name of the release. Default: the Component's.
 	release?: string
 	// Bounds each part of the operation: hooks, waiting, and rolling back.

@@ -12,6 +12,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 )
 
 // context is what definitions see as `context`, by the KEP's context table: a field that is not available is absent.
@@ -38,7 +39,7 @@ func (p *pass) context(ctx context.Context) (map[string]any, error) {
 	maps.Copy(fields, map[string]any{
 		"name": p.change.Component.Name, "namespace": p.change.Component.Namespace, "event": p.change.Kind,
 		"params": params, "apiVersion": apiVersion, "previousParams": params["current"], "parameters": parameters,
-		"workflow": p.workflow(), "steps": p.returns(),
+		"workflow": p.workflow(), "steps": p.returns(), "capabilities": capability.Context(),
 	})
 	if deleting || !p.run.Dispatched() {
 		return fields, nil

@@ -14,8 +14,25 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
+// nullRule says what a null does in a merge.
+type nullRule int
+
+const (
+	nullRemoves nullRule = iota
+	nullStays
+	// nullStaysInValues is nullStays below the key values, and nullRemoves elsewhere.
+	nullStaysInValues
+)
+
+func (r nullRule) below(key string) nullRule {
+	if r == nullStays || r == nullStaysInValues && key == valuesProperty {
+		return nullStays
+	}
+	return nullRemoves
+}
+
 // edit merges into a JSON object, and then patches it.
-func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation) (*runtime.RawExtension, error) {
+func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation, nulls nullRule) (*runtime.RawExtension, error) {
 	if over == nil && len(patch) == 0 {
 		return base, nil
 	}
@@ -24,7 +41,7 @@ func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation)
 		return nil, err
 	}
 	if over != nil {
-		below = merge(below, above)
+		below = merge(below, above, nulls)
 	}
 	encoded, err := json.Marshal(below)
 	if err != nil {
@@ -39,7 +56,7 @@ func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation)
 }
 
 // merge follows RFC 7396, except that a directive is one value. Merged key by key, two directives would become a plain map.
-func merge(below, above any) any {
+func merge(below, above any, nulls nullRule) any {
 	changes, isMap := above.(map[string]any)
 	if !isMap || directive.Is(above) {
 		return above
@@ -49,10 +66,10 @@ func merge(below, above any) any {
 		merged = map[string]any{}
 	}
 	for key, value := range changes {
-		if value == nil {
+		if value == nil && nulls != nullStays {
 			delete(merged, key)
 		} else {
-			merged[key] = merge(merged[key], value)
+			merged[key] = merge(merged[key], value, nulls.below(key))
 		}
 	}
 	return merged

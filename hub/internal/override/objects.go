@@ -66,7 +66,7 @@ func (d *draft) changeObjects(original corev1alpha1.ApplicationComponent, change
 	return d.eachObject(func(one *entry) (keep bool, err error) {
 		if slices.Contains(names, one.Name) {
 			d.disabledObjects[one.Name] = ptr.Deref(change.Disabled, d.disabledObjects[one.Name])
-			one.Value, err = edit(one.Value, change.Merge, change.Patch)
+			one.Value, err = edit(one.Value, change.Merge, change.Patch, nullRemoves)
 		}
 		return true, err
 	})

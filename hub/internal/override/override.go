@@ -20,6 +20,8 @@ type Set struct {
 	overrides  []corev1alpha1.Override
 	clusters   []sets.Set[string]
 	selectors  []labels.Selector
+	// KeepsNullValues reports whether the nulls below a component's property values are delivered. Nil means that none are.
+	KeepsNullValues func(corev1alpha1.ApplicationComponent) bool
 }
 
 // New checks what does not depend on the cluster: selectors, and that everything the overrides name exists.
@@ -115,6 +117,9 @@ func (s *Set) Apply(indexes []int) ([]corev1alpha1.ApplicationComponent, error) 
 	for i, component := range s.components {
 		component.Traits = slices.Clone(component.Traits)
 		drafts[i] = draft{ApplicationComponent: component, disabledTraits: map[int]bool{}, disabledObjects: map[string]bool{}}
+		if s.KeepsNullValues != nil && s.KeepsNullValues(component) {
+			drafts[i].nulls = nullStaysInValues
+		}
 	}
 	for _, i := range indexes {
 		if i < 0 || i >= len(s.overrides) {
@@ -139,6 +144,7 @@ func (s *Set) Apply(indexes []int) ([]corev1alpha1.ApplicationComponent, error) 
 // draft is a component during Apply. What is disabled stays until the end, because a later override can enable it again.
 type draft struct {
 	corev1alpha1.ApplicationComponent
+	nulls           nullRule
 	disabled        bool
 	disabledTraits  map[int]bool
 	disabledObjects map[string]bool
@@ -146,7 +152,7 @@ type draft struct {
 
 func (d *draft) change(change corev1alpha1.ComponentOverride) (err error) {
 	d.disabled = ptr.Deref(change.Disabled, d.disabled)
-	if d.Properties, err = edit(d.Properties, change.Properties, change.Patch); err != nil {
+	if d.Properties, err = edit(d.Properties, change.Properties, change.Patch, d.nulls); err != nil {
 		return err
 	}
 	used := sets.New[int]()
@@ -159,7 +165,7 @@ func (d *draft) change(change corev1alpha1.ComponentOverride) (err error) {
 			d.Traits = append(d.Traits, corev1alpha1.ComponentTrait{Type: trait.Type})
 		}
 		d.disabledTraits[at] = ptr.Deref(trait.Disabled, d.disabledTraits[at])
-		if d.Traits[at].Properties, err = edit(d.Traits[at].Properties, trait.Properties, trait.Patch); err != nil {
+		if d.Traits[at].Properties, err = edit(d.Traits[at].Properties, trait.Properties, trait.Patch, nullRemoves); err != nil {
 			return fmt.Errorf("trait %s: %w", trait.Type, err)
 		}
 	}

@@ -69,7 +69,9 @@ func loadChart(request chartRequest) (*manifestset.Folder, error) {
 		return nil, fmt.Errorf("%s has a %s, but is not read as a chart: check its %s", request.Directory, content.ChartFile, content.IgnoreFile)
 	}
 	helm := ptr.Deref(request.Helm, changev1alpha1.GitHelm{})
-	properties := manifestset.HelmProperties{Chart: "./" + folder.Entry, ReleaseName: cmp.Or(helm.ReleaseName, request.Space), TakeOver: helm.TakeOver}
+	properties := manifestset.HelmProperties{
+		Chart: "./" + folder.Entry, ReleaseName: cmp.Or(helm.ReleaseName, request.Space), TakeOver: helm.TakeOver, IntegerValues: helm.IntegerValues,
+	}
 	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
 		return nil, fmt.Errorf("release %q: %w", properties.ReleaseName, err)
 	}

@@ -19,6 +19,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/hub/internal/override"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -61,6 +62,11 @@ type Variant struct {
 
 // NewBuilder returns a builder for an Application whose definitions are loaded.
 func NewBuilder(of *variants, found map[string]Definitions, checker Checker, now func() time.Time) *Builder {
+	if of != nil {
+		of.overrides.KeepsNullValues = func(component corev1alpha1.ApplicationComponent) bool {
+			return override.KeepsNullValues(found[component.Name].Components[component.Type])
+		}
+	}
 	return &Builder{variants: of, Found: found, checker: checker, now: now, pieces: lru.New(maxPieces)}
 }
 

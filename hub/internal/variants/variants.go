@@ -12,6 +12,7 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 
 	"wheelwright.dev/wheelwright/hub/internal/override"
+	"wheelwright.dev/wheelwright/internal/component/builtin"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 	"wheelwright.dev/wheelwright/shared/directive"
@@ -60,7 +61,27 @@ func NewResolver(app *corev1alpha1.Application) (*variants, []Problem) {
 	if err != nil {
 		return nil, []Problem{{condition.ReasonInvalidProperties, strings.ReplaceAll(err.Error(), "\n", "; ")}}
 	}
+	// NewBuilder replaces this with the definitions that the hub uses.
+	overrides.KeepsNullValues = func(component corev1alpha1.ApplicationComponent) bool { return usesBuiltInValues(app, component) }
 	return &variants{App: app, overrides: overrides, shapes: lru.New(maxShapes)}, nil
+}
+
+// usesBuiltInValues reports whether a component has a built-in type that takes a chart's values.
+func usesBuiltInValues(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) bool {
+	isOwn := func(own corev1alpha1.OwnDefinition) bool { return own.Name == component.Type }
+	if app.Spec.Definitions != nil && slices.ContainsFunc(app.Spec.Definitions.Components, isOwn) {
+		return false
+	}
+	def, _ := builtin.Find(builtin.Component, component.Type)
+	return override.KeepsNullValues(def.Definition)
+}
+
+// NullValues returns the paths of the chart's defaults that overrides remove from a component of a built-in type.
+func NullValues(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) [][]string {
+	if paths := override.NullValues(app.Spec.Overrides, component.Name); len(paths) > 0 && usesBuiltInValues(app, component) {
+		return paths
+	}
+	return nil
 }
 
 // WithComponents returns a shallow copy of an Application with other components, and no overrides.

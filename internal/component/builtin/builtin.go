@@ -19,6 +19,9 @@ import (
 const (
 	Component = "component"
 	Trait     = "trait"
+	// Former are component definitions as an earlier release had them. Their files must never change: standalone Components keep them until
+	// they are edited, because another definition would run their workflow again.
+	Former = "former"
 )
 
 //go:embed definitions

@@ -151,7 +151,7 @@ func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
 func TestReleasedDefinitionsDoNotChange(t *testing.T) {
 	released := map[string]string{
 		"cron-task":          "d1-51af343ee744ef48be62ba28d55e1f2b",
-		"helm":               "d1-5c7d2f850eef1e7a905085dc68a43cee",
+		"helm":               "d1-fe0876e6de2a819c17198e8829f48aba",
 		"kubernetes-objects": "d1-816f6029b979d3a9fce62294cbd6a319",
 		"webservice":         "d1-3dd8e426c676cd24c64407abb3fde895",
 		"worker":             "d1-e9c44035a74f912a71d331afc09a8d31",
@@ -160,6 +160,9 @@ func TestReleasedDefinitionsDoNotChange(t *testing.T) {
 		"labels":             "d1-2134b144553c8c6e823d59711fae51d1",
 		"patch":              "d1-8dcd3ea5fd94f71ce55762fe2643462a",
 		"scaler":             "d1-c5a83fde9daea4c84d62311af936cda7",
+	}
+	if former, _ := builtin.Find(builtin.Former, "helm"); former.Hash() != "d1-5c7d2f850eef1e7a905085dc68a43cee" {
+		t.Errorf("the former helm type has the hash %s: restore its files", former.Hash())
 	}
 	for _, kind := range []string{builtin.Component, builtin.Trait} {
 		for _, name := range builtin.Names(kind) {

@@ -28,6 +28,7 @@ type HelmProperties struct {
 	TakeOver             bool                         `json:"takeOver,omitempty"`
 	SkipCRDs             bool                         `json:"skipCRDs,omitempty"`
 	Values               map[string]any               `json:"values,omitempty"`
+	IntegerValues        []string                     `json:"integerValues,omitempty"`
 }
 
 // AddHelmApplication adds an Application with one component of type helm to a package. Each Space releases it under its own name.

@@ -42,6 +42,8 @@ const (
 	HealthRules = "health-rules"
 	// CrashDetection: a Component stays unhealthy between the restarts of a crashing container. No content requires it.
 	CrashDetection = "crash-detection"
+	// HelmValueTypes: the Helm steps have floatValues and integerValues. No content requires it: the helm type looks in context.capabilities.
+	HelmValueTypes = "helm-value-types"
 )
 
 // supported are the capabilities of this build.
@@ -60,10 +62,20 @@ var supported = []string{
 	TypedSources,
 	HealthRules,
 	CrashDetection,
+	HelmValueTypes,
 }
 
 // Claim is the value of the ClusterClaim for this build.
 func Claim() string { return strings.Join(supported, ",") }
+
+// Context is context.capabilities of a workflow.
+func Context() map[string]any {
+	context := make(map[string]any, len(supported))
+	for _, name := range supported {
+		context[name] = true
+	}
+	return context
+}
 
 // ClaimOf returns the value that a cluster advertises. It is empty for nil, and for agents that predate capabilities.
 func ClaimOf(cluster *clusterv1.ManagedCluster) string {

@@ -73,8 +73,7 @@ func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *dep
 	flags.StringVar(&chart.CredentialsSecret, "credentials-secret", "", "with --pull-on-clusters, Secret on the clusters with username and password")
 	flags.StringVar(&chart.CASecret, "ca-secret", "", "with --pull-on-clusters, Secret on the clusters with ca.crt")
 	flags.StringSliceVarP(&release.Values.ValueFiles, "values", "f", nil, "file with values for the chart; later files win")
-	flags.StringArrayVar(&release.Values.Values, "set", nil, "value for the chart, such as image.tag=v2")
-	flags.StringArrayVar(&release.Values.StringValues, "set-string", nil, "value for the chart that is always a string")
+	addSetFlags(flags, &release.Values)
 	flags.StringVar(&release.Name, "release-name", "", "name of the Helm release; default: NAME")
 	flags.BoolVar(&release.TakeOver, "take-over", false, "adopt an existing Helm release of that name")
 }

@@ -9,6 +9,9 @@ import (
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
+// gitFlags are the names of the flags that addGitFlags adds.
+var gitFlags = []string{"git", "path", "branch", "semver", "tag-prefix", "git-secret", "git-values", "poll"}
+
 func addGitFlags(command *cobra.Command, git *deploy.Git) {
 	flags := command.Flags()
 	flags.StringVar(&git.Repo, "git", "", "URL of a git repository for the hub to follow; the other settings default to those of the last run")
@@ -25,7 +28,7 @@ func addGitFlags(command *cobra.Command, git *deploy.Git) {
 // useGit makes the deployment follow git if --git is set, and refuses flags that would be ignored.
 func (o *deployOptions) useGit(command *cobra.Command) error {
 	if o.git.Repo == "" {
-		for _, name := range []string{"git", "path", "branch", "semver", "tag-prefix", "git-secret", "git-values", "poll"} {
+		for _, name := range gitFlags {
 			if command.Flags().Changed(name) {
 				return fmt.Errorf("--%s needs the URL of a repository in --git", name)
 			}

@@ -49,6 +49,7 @@ func diffCommand() *cobra.Command {
 		})
 	command.Example = "  wheel diff -f application.yaml\n  wheel diff changeorder more-memory -n shop -o markdown"
 	command.Flags().StringArrayVarP(&files, "filename", "f", nil, "file or folder with Applications and their definitions, or - for standard input")
+	command.AddCommand(diffDeployCommand())
 	command.AddCommand(o.named(kinds.ChangeOrder, "Show what a ChangeOrder would still change, in each of its stages", diffOrder),
 		o.named(kinds.PackageRevision, "Show what publishing a package revision would change in the Spaces of its package", diffRevision))
 	return command

@@ -3,6 +3,8 @@ package commands
 import (
 	"encoding/json"
 	"fmt"
+	"os"
+	"reflect"
 
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
@@ -19,16 +21,20 @@ const fromContext = "context"
 func renderCommand() *cobra.Command {
 	var options offline.Options
 	var release deploy.Release
+	var files renderFiles
 	var output, live, cluster string
 	command := &cobra.Command{
-		Use:   "render [-f] PATH [--definitions DIR]",
-		Short: "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
-		Args: func(command *cobra.Command, args []string) error {
-			if len(args) > 0 && !command.Flags().Changed("filename") {
-				if err := command.Flags().Set("filename", args[0]); err != nil {
-					return err
+		Use:     "render [-f] PATH [--definitions DIR]",
+		Short:   "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
+		Example: "  wheel render application.yaml\n  wheel render ./chart -f values.yaml -f prod.yaml --set replicaCount=3",
+		Args: func(command *cobra.Command, args []string) (err error) {
+			if isStatusFile := live == fromContext && files.hasFilename(); len(args) > 0 && !isStatusFile {
+				if _, err := os.Stat(args[0]); err != nil && files.hasFilename() { // it may be a stray word after -f PATH
+					return fmt.Errorf("%w, and not a path to render: %w", cobra.NoArgs(command, args), err)
 				}
-				args = args[1:]
+				options.Component, args = args[0], args[1:]
+			} else if options.Component, err = files.takePath(); err != nil {
+				return err
 			}
 			if live == fromContext {
 				if live = ""; len(args) > 0 {
@@ -40,8 +46,12 @@ func renderCommand() *cobra.Command {
 		RunE: func(command *cobra.Command, args []string) error {
 			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
 			defer bench.Close()
-			if release.Name != "" || cluster != "" || !isComponent(command.Context(), options.Component) {
-				return renderSource(command, bench, options, release, cluster, output)
+			if !reflect.ValueOf(release).IsZero() || cluster != "" || !isComponent(command.Context(), options.Component) {
+				return renderSource(command, bench, options, release, files, cluster, output)
+			}
+			var err error
+			if options.Context, err = files.context(); err != nil {
+				return err
 			}
 			result, err := bench.Render(command.Context(), options)
 			if err != nil {
@@ -63,16 +73,16 @@ func renderCommand() *cobra.Command {
 			return printObjects(command, objects, output)
 		},
 	}
-	command.Flags().StringVarP(&options.Component, "filename", "f", "", "file of a Component or an Application, or a path that "+terminal.Program+" deploy accepts")
+	command.Flags().VarP(renderFilesFlag{&files, true}, "filename", "f", "file of a Component or an Application, or a path that "+terminal.Program+" deploy accepts; after the path of a chart, a values file")
 	command.Flags().StringVarP(&options.Namespace, "namespace", "n", "", `namespace of a chart, and of a Component or Application that has none (default "default")`)
 	command.Flags().StringVar(&release.Name, "release-name", "", "name of the Helm release, if the path is a chart")
 	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions: component/<name>/*.cue, trait/<name>/*.cue, or files in KubeVela's form")
-	command.Flags().StringVar(&options.Context, "values", "", "file with values that override the definition's context: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values")
+	command.Flags().Var(renderFilesFlag{&files, false}, "values", "file with values that override the definition's context: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values; later files win")
+	addSetFlags(command.Flags(), &release.Values)
 	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the Kubernetes version and the values of fromCluster and context.cluster")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
 	command.Flags().Lookup("status").NoOptDefVal = fromContext
 	command.Flags().StringVarP(&output, "output", "o", "yaml", "yaml or json")
-	_ = command.MarkFlagRequired("filename") // fails for flags that are not there only
 	return command
 }
 

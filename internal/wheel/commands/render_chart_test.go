@@ -30,7 +30,7 @@ func TestRenderAChart(t *testing.T) {
 			template: configMap(`{{ .Capabilities.APIVersions.Has "policy/v1/PodDisruptionBudget" }} {{ .Capabilities.APIVersions.Has "policy/v1beta1" }}`),
 			want:     "is true false",
 		},
-		"a large whole number":     {template: configMap("{{ .Values.size }}"), values: "size: 10000000", want: "is 10000000"},
+		"a large whole number":     {template: configMap("{{ .Values.size }}"), values: "size: 10000000", want: "is 1e+07"},
 		"lookup finds nothing":     {template: configMap(`{{ lookup "v1" "Secret" "a" "" | len }}`), want: "is 0"},
 		"required, after a lookup": {template: configMap(`{{ lookup "v1" "Secret" "a" "b" }}{{ required "set the size" .Values.size }}`), failure: "set the size"},
 		"a list":                   {template: "{apiVersion: v1, kind: List, items: [{apiVersion: v1, kind: Secret, metadata: {name: b}}]}", want: "\nkind: Secret"},
@@ -94,6 +94,40 @@ func TestDefinitionsSeeTheVersionOfTheManagedCluster(t *testing.T) {
 		output, _, err := wheelRender(t, filepath.Join(dir, "component.yaml"), "--definitions", filepath.Join(dir, "definitions"), "--managed-cluster", cluster)
 		if err != nil || !strings.Contains(output, want) {
 			t.Errorf("want %q, got %v:\n%s", want, err, output)
+		}
+	}
+}
+
+func TestRenderTakesHelmsValueFlags(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.MkdirAll(filepath.Join(dir, "web/templates"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for name, text := range map[string]string{
+		"web/Chart.yaml":       "apiVersion: v2\nname: web\nversion: 1.0.0\n",
+		"web/templates/a.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  v: is {{ range .Values }}{{ printf \"%T=%v;\" . . }}{{ end }}\n",
+		"a.yaml":               "a: 1\nb: 1\n", "b.yaml": "b: 2\n", "text": "hello",
+		"plain.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n",
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for args, want := range map[string]string{
+		"@web -f @a.yaml -f @b.yaml":          "is float64=1;float64=2;",
+		"-f @web --values @b.yaml -f @a.yaml": "is float64=1;float64=1;",
+		"-f @a.yaml,@b.yaml @web":             "is float64=1;float64=2;",
+		"-f @web --set a=9007199254740993 --set-string b=1 --set-json c=1 --set-file d=@text --set-literal e=1,2": "is int64=9007199254740993;string=1;float64=1;string=hello;string=1,2;",
+		"@web -f @none.yaml":     "none.yaml",
+		"@plain.yaml --set a=1":  "apply only to charts",
+		"@plain.yaml -f @a.yaml": "only a chart takes values files",
+	} {
+		output, _, err := wheelRender(t, strings.Fields(strings.ReplaceAll(args, "@", dir+"/"))...)
+		if err != nil {
+			output = err.Error()
+		}
+		if !strings.Contains(output, want) {
+			t.Errorf("%s: want %q, got:\n%s", args, want, output)
 		}
 	}
 }

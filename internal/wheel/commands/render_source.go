@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"reflect"
 
 	"github.com/spf13/cobra"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -38,7 +39,9 @@ func newRenderer(command *cobra.Command, bench *offline.Workbench, options offli
 }
 
 // renderSource prints the objects of an Application, or of anything that wheel deploy accepts.
-func renderSource(command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, cluster, output string) error {
+func renderSource(
+	command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, files renderFiles, cluster, output string,
+) error {
 	if command.Flags().Changed("status") {
 		if cluster != "" {
 			return errors.New("--status cannot be used with --managed-cluster: set cluster in the file of --values")
@@ -46,9 +49,15 @@ func renderSource(command *cobra.Command, bench *offline.Workbench, options offl
 		return fmt.Errorf("--status needs a file with one Component, which %s is not", options.Component)
 	}
 	const name = "release-name" // as in helm template
-	folder, err := deploy.Source{Path: options.Component, Release: release}.Read(command.Context(), name)
-	if err == nil && folder.IsChart && options.Context != "" {
-		release.Values.ValueFiles, options.Context = []string{options.Context}, ""
+	folder, err := deploy.Source{Path: options.Component}.Read(command.Context(), name)
+	switch {
+	case err != nil:
+	case folder.IsChart:
+		release.Values.ValueFiles = files.chartValues()
+	default:
+		options.Context, err = files.context()
+	}
+	if err == nil && !reflect.ValueOf(release).IsZero() {
 		folder, err = deploy.Source{Path: options.Component, Release: release}.Read(command.Context(), name)
 	}
 	if err != nil {

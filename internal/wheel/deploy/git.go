@@ -18,6 +18,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/internal/packages/mask"
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -63,7 +64,7 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 		return nil, fmt.Errorf("reading the values: %w", err)
 	}
 	if len(values) > 0 {
-		helm.Values = &runtime.RawExtension{}
+		helm.Values, helm.IntegerValues = &runtime.RawExtension{}, helmvalues.Integers(values)
 		if helm.Values.Raw, err = json.Marshal(values); err != nil {
 			return nil, fmt.Errorf("encoding the values: %w", err)
 		}

@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/cli-runtime/pkg/resource"
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 	"sigs.k8s.io/yaml"
@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -165,7 +166,7 @@ func (r *Renderer) RenderRelease(_ context.Context, result *offline.Result, file
 		return nil
 	}
 	properties := helmProperties{ReleaseName: work.Context.Name}
-	if err := json.Unmarshal(result.Properties, &properties); err != nil {
+	if err := utiljson.Unmarshal(result.Properties, &properties); err != nil {
 		return err
 	}
 	if !strings.HasPrefix(properties.Chart, ".") {
@@ -185,7 +186,7 @@ func (r *Renderer) renderChart(files content.Files, namespace string, properties
 		return fmt.Errorf("release name %q: %w", properties.ReleaseName, err)
 	}
 	chart, err := reader.Chart{Archive: archive}.Preview(
-		reader.Trial{Release: properties.ReleaseName, Namespace: namespace, Values: properties.Values},
+		reader.Trial{Release: properties.ReleaseName, Namespace: namespace, Values: helmvalues.WithTypes(properties.Values, properties.IntegerValues)},
 		reader.Assumptions{KubeVersion: r.kubernetesVersion(), Strict: true})
 	if err == nil && chart.InvalidCRDs != "" && !properties.SkipCRDs {
 		err = errors.New(chart.InvalidCRDs)

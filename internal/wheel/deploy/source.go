@@ -12,6 +12,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
+	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 )
 
 const chartFile = "chart.tgz"
@@ -67,5 +68,6 @@ func (r Release) addApplication(files content.Files, name string, properties hel
 	if properties.Values, err = r.Values.MergeValues(nil); err != nil {
 		return fmt.Errorf("reading the values: %w", err)
 	}
+	properties.IntegerValues = helmvalues.Integers(properties.Values)
 	return manifestset.AddHelmApplication(files, name, properties)
 }

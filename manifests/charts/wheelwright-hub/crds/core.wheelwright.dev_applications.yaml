@@ -595,7 +595,7 @@ spec:
                           properties:
                             description: |-
                               properties are merged into those of the component as in RFC 7396: maps are merged, null removes a key, and any other value,
-                              including a list or a from* directive, replaces the previous one.
+                              including a list or a from* directive, replaces the previous one. In the values of a helm component, null removes the chart's default too.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           traits:

@@ -78,6 +78,13 @@ type GitHelm struct {
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +optional
 	Values *runtime.RawExtension `json:"values,omitempty"`
+	// integerValues are JSON pointers of the numbers that the chart gets as integers, as with helm --set. It gets all others as floats.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MaxLength=1024
+	// +kubebuilder:validation:items:Pattern=`^/`
+	// +optional
+	IntegerValues []string `json:"integerValues,omitempty"`
 }
 
 // GitSourceStatus is what the hub last read from git. The condition SourceReady says what became of it.

@@ -9,8 +9,10 @@ parameters: {
 	version?: =~"^v?[0-9]+\\.[0-9]+\\.[0-9]+([-+][0-9A-Za-z.+-]+)?$"
 	// Expected digest of the chart archive or of its OCI manifest, as sha256:HEX.
 	digest?: =~"^sha256:[0-9a-f]{64}$"
-	// Overrides for the chart's values.yaml.
+	// Overrides for the chart's values.yaml. Numbers are floats, as in a values file.
 	values?: {...}
+	// JSON pointers of the numbers in values that are integers, as with --set, such as /image/tag.
+	integerValues?: [...=~"^/"]
 	// Name of the release. Defaults to the name of the Component.
 	releaseName?: string
 	// Adopt a release or objects that already exist.

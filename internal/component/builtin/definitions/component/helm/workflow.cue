@@ -1,3 +1,5 @@
+// +wheelwright:keep-null-values
+
 workflow: {
 	create: [{
 		type: "helm-upgrade"
@@ -5,8 +7,15 @@ workflow: {
 			managed:      true
 			correctDrift: *true | bool
 			upgradeCRDs:  *true | bool
-			for key, value in context.parameters if key != "releaseName" {
+			for key, value in context.parameters if key != "releaseName" && key != "integerValues" {
 				(key): value
+			}
+			// Older agents reject these parameters, and pass all whole numbers as integers.
+			if context.capabilities["helm-value-types"] != _|_ {
+				floatValues: true
+				if context.parameters.integerValues != _|_ {
+					integerValues: context.parameters.integerValues
+				}
 			}
 			if context.parameters.releaseName != _|_ {
 				release: context.parameters.releaseName
