@@ -36,7 +36,8 @@ type gatedTeam struct {
 	drafts   int
 }
 
-func newGatedTeam(t *testing.T, enforce bool) *gatedTeam {
+// declareGatedTeam creates the Spaces, with the variants' packages in a Repository, and publishes the base's first revision.
+func declareGatedTeam(t *testing.T, enforce bool, repository string) *gatedTeam {
 	g := &gatedTeam{team: newTeam(t)}
 	g.deployer, g.approver, g.forcer = g.bound("dev", "deployer"), g.bound("ann", "deployer", "approver"), g.bound("root", "admin")
 	base := g.variant("shop", "", "")
@@ -48,10 +49,32 @@ func newGatedTeam(t *testing.T, enforce bool) *gatedTeam {
 		Final: changev1alpha1.WorkflowFinal{Prerequisites: []changev1alpha1.Prerequisite{"healthy"}},
 	}
 	for _, space := range []*changev1alpha1.Space{base, g.variant("shop-dev", "shop", "dev"), g.variant("shop-prod", "shop", "prod")} {
+		if space != base {
+			space.Spec.Package.Repository = repository
+		}
 		testkit.Must(t, g.forcer.Client.Create(t.Context(), space))
 	}
 	_, err := g.publishAs(g.deployer, "shop", "one")
 	testkit.Must(t, err)
+	return g
+}
+
+func TestTheFirstOrderWaitsForTheClones(t *testing.T) {
+	g := declareGatedTeam(t, true, "later")
+	_, err := g.deployer.Create(t.Context(), g.orderBy("dev", "first", "shop", "prod"))
+	testkit.Must(t, err)
+	g.awaitOrder("first", changev1alpha1.PhaseWaiting, "it has not cloned its upstream yet")
+	testkit.Must(t, g.deployer.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: g.named("later")}))
+	g.awaitOrder("first", changev1alpha1.PhaseWaiting, "stage prod needs 1 more approval")
+	if prod := g.awaitSpace("shop-prod", condition.Ready, "it has not passed the gate of stage prod"); prod.Status.Release != nil {
+		t.Fatal("prod runs its clone without its gate")
+	}
+	testkit.Must(t, g.decide(g.approver, "first", changev1alpha1.DecisionApprove, "ann"))
+	g.awaitOrder("first", changev1alpha1.PhaseComplete, "")
+}
+
+func newGatedTeam(t *testing.T, enforce bool) *gatedTeam {
+	g := declareGatedTeam(t, enforce, "shop")
 	g.awaitSpace("shop-dev", condition.Healthy, "healthy on 1 cluster")
 	if enforce {
 		waiting := g.awaitSpace("shop-prod", condition.Ready, "revision 1 is not released: it has not passed the gate of stage prod")

@@ -218,6 +218,10 @@ func (l *look) promote(next *stage) {
 		if !lacks(one) || one.failed {
 			continue
 		}
+		if one.has == nil { // there is no clone to merge into yet
+			held = append(held, one)
+			continue
+		}
 		if reason, message := l.kept(one); message != "" {
 			one.reason, one.message = reason, message
 			held = append(held, one)

@@ -113,5 +113,11 @@ func Overtakes(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1
 		return false
 	}
 	upstream := f.Spaces[space.Spec.Upstream]
-	return upstream != nil && compare(f, order, upstream, f.named(upstream, upstreamRevision)) >= 0
+	return upstream != nil && !awaitsClone(f, space) && compare(f, order, upstream, f.named(upstream, upstreamRevision)) >= 0
+}
+
+// awaitsClone reports whether the hub has yet to publish the first revision of a variant under an enforced workflow. That clone passes no
+// gate, because a gated Space does not release it, so an order waits for it instead of holding it.
+func awaitsClone(f Facts, space *changev1alpha1.Space) bool {
+	return space.IsEnforced() && space.Spec.CloneUpstream && f.Latest(space) == nil
 }

@@ -61,6 +61,9 @@ func newMember(f Facts, space *changev1alpha1.Space, offline changev1alpha1.Offl
 // readDraft finds out why the Space cannot take the change by itself.
 func (m *member) readDraft(f Facts) {
 	switch {
+	case awaitsClone(f, m.Space):
+		m.reason, m.message = condition.ReasonProgressing, fmt.Sprintf("it has not cloned its upstream yet: if this lasts, run wheel why space %s -n %s", m.Name, m.Namespace)
+		return
 	case m.has == nil:
 		m.failed, m.reason = true, condition.ReasonNotPublished
 		m.message = fmt.Sprintf("its package %s has no published revision: publish one", m.Spec.Package.Name)
