@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const folder = "docs/reference"
@@ -86,6 +88,7 @@ func compare(folder string, pages map[string]*page) error {
 	for file, want := range pages {
 		if got, err := os.ReadFile(filepath.Join(folder, file)); err != nil || string(got) != want.String() {
 			stale = append(stale, file)
+			fmt.Fprintf(os.Stderr, "%s (-committed +generated):\n%s", file, cmp.Diff(string(got), want.String()))
 		}
 	}
 	if slices.Sort(stale); len(stale) > 0 {

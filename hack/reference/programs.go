@@ -16,9 +16,14 @@ import (
 func output(command ...string) (string, error) {
 	run := exec.Command(filepath.Join("bin", command[0]), command[1:]...)
 	run.Env = []string{"KUBECONFIG=" + os.DevNull}
-	out, err := run.CombinedOutput()
+	var stderr strings.Builder
+	run.Stderr = &stderr
+	out, err := run.Output()
 	if err != nil {
-		return "", fmt.Errorf("%s: %w (run 'make build' first): %s", run, err, out)
+		return "", fmt.Errorf("%s: %w (run 'make build' first): %s%s", run, err, out, &stderr)
+	}
+	if len(out) == 0 { // the flag package prints its help there
+		return stderr.String(), nil
 	}
 	return string(out), nil
 }
