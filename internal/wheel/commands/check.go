@@ -29,7 +29,7 @@ bypass a gate of its Spaces. Checking another user needs the permission to imper
 The exit code is 1 if there are errors, 2 if something could not be checked, and 0 otherwise.
 Installation steps that remain are warnings.`,
 		Example: `  wheel check
-  wheel check --as alice --as-group team-a -n team-a`,
+  wheel check --as USER --as-group team-a -n team-a`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
 			switch found, err := checkHub(command, flags, user, output); {
