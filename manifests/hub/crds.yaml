@@ -1242,7 +1242,7 @@ spec:
                   effect on later removals.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -1256,6 +1256,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id
@@ -1827,8 +1832,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serviceAccountName:
-                description: serviceAccountName is that of the Applications that are
-                  released.
+                description: |-
+                  serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+                  the objects, and you must be allowed to impersonate it.
                 maxLength: 253
                 type: string
               target:
@@ -1893,6 +1899,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: set
+                  hub:
+                    description: |-
+                      hub applies the objects to the hub itself, as the ServiceAccount in spec.serviceAccountName. Only the spec.target of a Space that
+                      follows git can set it.
+                    type: boolean
                   placementRef:
                     description: placementRef refers to an OCM Placement in the Application's
                       namespace, which selects the clusters.
@@ -2149,8 +2160,16 @@ spec:
                 x-kubernetes-validations:
                 - message: placement takes exactly one of clusters, clusterSelector
                     or placementRef
-                  rule: '[has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x,
-                    x).size() == 1'
+                  rule: has(self.hub) || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1
+                - message: placement takes exactly one of clusters, clusterSelector
+                    or placementRef
+                  rule: '!has(self.hub) || self.hub || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1'
+                - message: hub cannot be combined with clusters, clusterSelector,
+                    placementRef or rolloutStrategy
+                  rule: '!has(self.hub) || !self.hub || !(has(self.clusters) || has(self.clusterSelector)
+                    || has(self.placementRef) || has(self.rolloutStrategy))'
               targetNamespace:
                 description: |-
                   targetNamespace is the namespace, on the hub and on the clusters, that the package is delivered to. It must exist on the hub. Defaults to
@@ -2594,6 +2613,32 @@ spec:
                 required:
                 - healthySince
                 type: object
+              hub:
+                description: hub is what a Space with target.hub has applied.
+                properties:
+                  lastHandledFetch:
+                    description: lastHandledFetch is the status.git.lastHandledFetch
+                      that the conditions have caught up with.
+                    type: string
+                  objects:
+                    description: objects of the release, in the order in which they
+                      are applied.
+                    items:
+                      description: HubObject names an object on the hub.
+                      properties:
+                        kind:
+                          type: string
+                        name:
+                          type: string
+                        namespace:
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               objects:
                 description: objects that it consists of.
                 items:
@@ -2631,10 +2676,11 @@ spec:
                 format: int64
                 type: integer
               pendingRemovals:
-                description: pendingRemovals are those of its Applications.
+                description: pendingRemovals are those of its Applications, or the
+                  objects on the hub whose deletion waits for confirmation.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -2648,6 +2694,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id
@@ -3079,7 +3130,7 @@ spec:
                   has no effect on later removals.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -3093,6 +3144,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id
@@ -3606,6 +3662,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: set
+                  hub:
+                    description: |-
+                      hub applies the objects to the hub itself, as the ServiceAccount in spec.serviceAccountName. Only the spec.target of a Space that
+                      follows git can set it.
+                    type: boolean
                   placementRef:
                     description: placementRef refers to an OCM Placement in the Application's
                       namespace, which selects the clusters.
@@ -3860,10 +3921,21 @@ spec:
                         <= 2147483647)'
                 type: object
                 x-kubernetes-validations:
+                - message: 'an Application cannot be delivered to the hub: only a
+                    Space can set hub, in spec.target'
+                  rule: '!has(self.hub) || !self.hub'
                 - message: placement takes exactly one of clusters, clusterSelector
                     or placementRef
-                  rule: '[has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x,
-                    x).size() == 1'
+                  rule: has(self.hub) || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1
+                - message: placement takes exactly one of clusters, clusterSelector
+                    or placementRef
+                  rule: '!has(self.hub) || self.hub || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1'
+                - message: hub cannot be combined with clusters, clusterSelector,
+                    placementRef or rolloutStrategy
+                  rule: '!has(self.hub) || !self.hub || !(has(self.clusters) || has(self.clusterSelector)
+                    || has(self.placementRef) || has(self.rolloutStrategy))'
               refreshTime:
                 description: refreshTime updates every component to the hub's current
                   definitions when you change it.
@@ -4387,6 +4459,11 @@ spec:
                       id twice.
                     maxLength: 63
                     minLength: 1
+                    type: string
+                  object:
+                    description: object that a Space with target.hub is about to delete,
+                      as KIND/NAME or KIND/NAMESPACE/NAME.
+                    maxLength: 400
                     type: string
                 required:
                 - id

@@ -160,6 +160,12 @@ func TestWhatSchemasRefuse(t *testing.T) {
 	limited := func(limit string) string {
 		return "{metadata: {name: shop}, spec: {components: [{name: web, type: web}], placement: {clusters: [a]}, removalLimit: " + limit + "}}"
 	}
+	placed := func(placement string) string {
+		return "{metadata: {name: shop}, spec: {components: [{name: web, type: web}], placement: " + placement + "}}"
+	}
+	space := func(target string) string {
+		return "{metadata: {name: shop}, spec: {package: {repository: r, name: shop}, target: " + target + "}}"
+	}
 	repository := func(spec string) string { return "{metadata: {name: shop}, spec: " + spec + "}" }
 	order := func(more string) string {
 		return "{metadata: {name: change}, spec: {space: shop, workflow: {space: workflow}, author: alice, " + more + "}}"
@@ -180,6 +186,13 @@ func TestWhatSchemasRefuse(t *testing.T) {
 		"a time in days":          {"Application", application("{progressive: {minSuccessTime: 1d}}"), "", "minSuccessTime must be a time such as"},
 		"a negative time":         {"Application", application("{progressivePerGroup: {minSuccessTime: -1m}}"), "", "minSuccessTime must be a time such as"},
 		"a deadline in min":       {"Application", application("{all: {progressDeadline: 15min}}"), "", "progressDeadline must be None, or a time such as"},
+		"a Space for the hub":     {"Space", space("{hub: true}"), "", ""},
+		"a Space for clusters":    {"Space", space("{hub: false, clusters: [a]}"), "", ""},
+		"a Space for nothing":     {"Space", space("{hub: false}"), "", "exactly one of"},
+		"the hub and clusters":    {"Space", space("{hub: true, clusters: [a]}"), "", "hub cannot be combined"},
+		"the hub in batches":      {"Space", space("{hub: true, rolloutStrategy: {type: All}}"), "", "hub cannot be combined"},
+		"an app for the hub":      {"Application", placed("{hub: true}"), "", "only a Space can set hub"},
+		"an app for nothing":      {"Application", placed("{}"), "", "exactly one of"},
 		"a limit in percent":      {"Application", limited("10%"), "", ""},
 		"a limit of none":         {"Application", limited("0"), "", ""},
 		"a negative limit":        {"Application", limited("-1"), "", "removalLimit must be"},

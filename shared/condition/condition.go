@@ -150,7 +150,7 @@ const (
 	ReasonApplyFailed = "ApplyFailed"
 	// ReasonTrackerRebuilt: the ResourceTracker was damaged, and the agent rebuilt it.
 	ReasonTrackerRebuilt = "TrackerRebuilt"
-	// ReasonOwnedByAnother: an object belongs to another Component.
+	// ReasonOwnedByAnother: an object belongs to another Component, Space or tool.
 	ReasonOwnedByAnother = "OwnedByAnother"
 	// ReasonRollingOut: live objects have not caught up with what was applied.
 	ReasonRollingOut = "RollingOut"

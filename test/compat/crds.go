@@ -91,8 +91,13 @@ func (r *report) schema(where string, old, current *schema) {
 // exemption matches a rule that holds for all items of a list, unless they have a field.
 var exemption = regexp.MustCompile(`^([\w.]+\.all\(\w+, )has\([\w.]+\) \|\| ([^()?]*(?:\([^()]*\)[^()?]*)*\))$`)
 
-// withoutExemption returns the stricter rule that exempts no item. Whatever that accepts, the rule accepts too.
-func withoutExemption(rule string) string { return exemption.ReplaceAllString(rule, "$1$2") }
+// alternative matches a rule that holds for an object, unless it has a field. A conditional would bind less tightly than the alternative.
+var alternative = regexp.MustCompile(`^has\([\w.]+\) \|\| ([^?]*)$`)
+
+// withoutExemption returns the stricter rule that exempts nothing. Whatever that accepts, the rule accepts too.
+func withoutExemption(rule string) string {
+	return alternative.ReplaceAllString(exemption.ReplaceAllString(rule, "$1$2"), "$1")
+}
 
 func (r *report) keywords(where string, old, current *schema) {
 	junctors := func(s *schema) schema { return schema{AllOf: s.AllOf, AnyOf: s.AnyOf, OneOf: s.OneOf, Not: s.Not} }

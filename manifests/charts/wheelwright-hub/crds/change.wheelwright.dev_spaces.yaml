@@ -112,7 +112,7 @@ spec:
                   effect on later removals.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -126,6 +126,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id
@@ -697,8 +702,9 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               serviceAccountName:
-                description: serviceAccountName is that of the Applications that are
-                  released.
+                description: |-
+                  serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+                  the objects, and you must be allowed to impersonate it.
                 maxLength: 253
                 type: string
               target:
@@ -763,6 +769,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: set
+                  hub:
+                    description: |-
+                      hub applies the objects to the hub itself, as the ServiceAccount in spec.serviceAccountName. Only the spec.target of a Space that
+                      follows git can set it.
+                    type: boolean
                   placementRef:
                     description: placementRef refers to an OCM Placement in the Application's
                       namespace, which selects the clusters.
@@ -1019,8 +1030,16 @@ spec:
                 x-kubernetes-validations:
                 - message: placement takes exactly one of clusters, clusterSelector
                     or placementRef
-                  rule: '[has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x,
-                    x).size() == 1'
+                  rule: has(self.hub) || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1
+                - message: placement takes exactly one of clusters, clusterSelector
+                    or placementRef
+                  rule: '!has(self.hub) || self.hub || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1'
+                - message: hub cannot be combined with clusters, clusterSelector,
+                    placementRef or rolloutStrategy
+                  rule: '!has(self.hub) || !self.hub || !(has(self.clusters) || has(self.clusterSelector)
+                    || has(self.placementRef) || has(self.rolloutStrategy))'
               targetNamespace:
                 description: |-
                   targetNamespace is the namespace, on the hub and on the clusters, that the package is delivered to. It must exist on the hub. Defaults to
@@ -1464,6 +1483,32 @@ spec:
                 required:
                 - healthySince
                 type: object
+              hub:
+                description: hub is what a Space with target.hub has applied.
+                properties:
+                  lastHandledFetch:
+                    description: lastHandledFetch is the status.git.lastHandledFetch
+                      that the conditions have caught up with.
+                    type: string
+                  objects:
+                    description: objects of the release, in the order in which they
+                      are applied.
+                    items:
+                      description: HubObject names an object on the hub.
+                      properties:
+                        kind:
+                          type: string
+                        name:
+                          type: string
+                        namespace:
+                          type: string
+                      required:
+                      - kind
+                      - name
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
+                type: object
               objects:
                 description: objects that it consists of.
                 items:
@@ -1501,10 +1546,11 @@ spec:
                 format: int64
                 type: integer
               pendingRemovals:
-                description: pendingRemovals are those of its Applications.
+                description: pendingRemovals are those of its Applications, or the
+                  objects on the hub whose deletion waits for confirmation.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -1518,6 +1564,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id

@@ -305,7 +305,7 @@ spec:
                   has no effect on later removals.
                 items:
                   description: ClusterRemoval is a removal from more clusters than
-                    the removalLimit allows.
+                    the removalLimit allows, or the deletion of an object on the hub.
                   properties:
                     clusters:
                       description: clusters that lose what was delivered to them.
@@ -319,6 +319,11 @@ spec:
                         id twice.
                       maxLength: 63
                       minLength: 1
+                      type: string
+                    object:
+                      description: object that a Space with target.hub is about to
+                        delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+                      maxLength: 400
                       type: string
                   required:
                   - id
@@ -832,6 +837,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: set
+                  hub:
+                    description: |-
+                      hub applies the objects to the hub itself, as the ServiceAccount in spec.serviceAccountName. Only the spec.target of a Space that
+                      follows git can set it.
+                    type: boolean
                   placementRef:
                     description: placementRef refers to an OCM Placement in the Application's
                       namespace, which selects the clusters.
@@ -1086,10 +1096,21 @@ spec:
                         <= 2147483647)'
                 type: object
                 x-kubernetes-validations:
+                - message: 'an Application cannot be delivered to the hub: only a
+                    Space can set hub, in spec.target'
+                  rule: '!has(self.hub) || !self.hub'
                 - message: placement takes exactly one of clusters, clusterSelector
                     or placementRef
-                  rule: '[has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x,
-                    x).size() == 1'
+                  rule: has(self.hub) || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1
+                - message: placement takes exactly one of clusters, clusterSelector
+                    or placementRef
+                  rule: '!has(self.hub) || self.hub || [has(self.clusters), has(self.clusterSelector),
+                    has(self.placementRef)].filter(x, x).size() == 1'
+                - message: hub cannot be combined with clusters, clusterSelector,
+                    placementRef or rolloutStrategy
+                  rule: '!has(self.hub) || !self.hub || !(has(self.clusters) || has(self.clusterSelector)
+                    || has(self.placementRef) || has(self.rolloutStrategy))'
               refreshTime:
                 description: refreshTime updates every component to the hub's current
                   definitions when you change it.
@@ -1613,6 +1634,11 @@ spec:
                       id twice.
                     maxLength: 63
                     minLength: 1
+                    type: string
+                  object:
+                    description: object that a Space with target.hub is about to delete,
+                      as KIND/NAME or KIND/NAMESPACE/NAME.
+                    maxLength: 400
                     type: string
                 required:
                 - id

@@ -63,7 +63,8 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	TargetNamespace string `json:"targetNamespace,omitempty"`
-	// serviceAccountName is that of the Applications that are released.
+	// serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+	// the objects, and you must be allowed to impersonate it.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
@@ -197,6 +198,9 @@ type SpaceStatus struct {
 	// +listType=atomic
 	// +optional
 	Objects []ReleasedObject `json:"objects,omitempty"`
+	// hub is what a Space with target.hub has applied.
+	// +optional
+	Hub *HubStatus `json:"hub,omitempty"`
 	// clusters of the target.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
@@ -209,7 +213,7 @@ type SpaceStatus struct {
 	// healthGaps is set if the release has lost its health briefly, such as during a scale-up.
 	// +optional
 	HealthGaps *HealthGaps `json:"healthGaps,omitempty"`
-	// pendingRemovals are those of its Applications.
+	// pendingRemovals are those of its Applications, or the objects on the hub whose deletion waits for confirmation.
 	// +listType=atomic
 	// +optional
 	PendingRemovals []corev1alpha1.ClusterRemoval `json:"pendingRemovals,omitempty"`

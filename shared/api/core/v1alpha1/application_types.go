@@ -87,7 +87,9 @@ type ApplicationComponent struct {
 
 // ApplicationPlacement selects the clusters of an Application. In every form, it can select only clusters in ManagedClusterSets
 // that a ManagedClusterSetBinding binds to the Application's namespace.
-// +kubebuilder:validation:XValidation:rule="[has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x, x).size() == 1",message="placement takes exactly one of clusters, clusterSelector or placementRef"
+// +kubebuilder:validation:XValidation:rule="has(self.hub) || [has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x, x).size() == 1",message="placement takes exactly one of clusters, clusterSelector or placementRef"
+// +kubebuilder:validation:XValidation:rule="!has(self.hub) || self.hub || [has(self.clusters), has(self.clusterSelector), has(self.placementRef)].filter(x, x).size() == 1",message="placement takes exactly one of clusters, clusterSelector or placementRef"
+// +kubebuilder:validation:XValidation:rule="!has(self.hub) || !self.hub || !(has(self.clusters) || has(self.clusterSelector) || has(self.placementRef) || has(self.rolloutStrategy))",message="hub cannot be combined with clusters, clusterSelector, placementRef or rolloutStrategy"
 type ApplicationPlacement struct {
 	// clusters lists ManagedClusters by name.
 	// +listType=set
@@ -105,6 +107,11 @@ type ApplicationPlacement struct {
 	// placementRef refers to an OCM Placement in the Application's namespace, which selects the clusters.
 	// +optional
 	PlacementRef *PlacementReference `json:"placementRef,omitempty"`
+
+	// hub applies the objects to the hub itself, as the ServiceAccount in spec.serviceAccountName. Only the spec.target of a Space that
+	// follows git can set it.
+	// +optional
+	Hub bool `json:"hub,omitempty"`
 
 	// rolloutStrategy is the order in which clusters get new content, with the semantics of OCM. By default, all clusters get it
 	// at once.
@@ -199,6 +206,7 @@ type ApplicationSpec struct {
 	Secrets []SecretReference `json:"secrets,omitempty"`
 
 	// placement selects the clusters.
+	// +kubebuilder:validation:XValidation:rule="!has(self.hub) || !self.hub",message="an Application cannot be delivered to the hub: only a Space can set hub, in spec.target"
 	Placement ApplicationPlacement `json:"placement"`
 
 	// paused stops the delivery of new content to all clusters, and the removal of content, until it is unset.
@@ -263,7 +271,7 @@ type ApplicationSpec struct {
 	Retirement *Retirement `json:"retirement,omitempty"`
 }
 
-// ClusterRemoval is a removal from more clusters than the removalLimit allows.
+// ClusterRemoval is a removal from more clusters than the removalLimit allows, or the deletion of an object on the hub.
 type ClusterRemoval struct {
 	// id identifies the removal. The hub never uses an id twice.
 	// +kubebuilder:validation:MinLength=1
@@ -274,6 +282,10 @@ type ClusterRemoval struct {
 	// +kubebuilder:validation:items:MaxLength=63
 	// +optional
 	Clusters []string `json:"clusters,omitempty"`
+	// object that a Space with target.hub is about to delete, as KIND/NAME or KIND/NAMESPACE/NAME.
+	// +kubebuilder:validation:MaxLength=400
+	// +optional
+	Object string `json:"object,omitempty"`
 }
 
 // Retirement describes how an Application leaves its clusters.
