@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"wheelwright.dev/wheelwright/internal/packages/approval"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
@@ -18,16 +19,16 @@ func IsCleared(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRev
 	if !space.IsProtected() {
 		return true
 	}
-	protection, release, approval := space.Status.Protection, space.Status.Release, revision.Spec.Approval
+	protection, release, approved := space.Status.Protection, space.Status.Release, revision.Spec.Approval
 	switch {
 	case release != nil && release.UID == revision.UID: // also if a forced stage was renamed since
 		return true
 	case revision.Status.PublishTimestamp != nil && revision.Status.Revision <= protection.TrustedRevision:
 		return true
-	case approval == nil || !slices.Contains(ptr.Deref(approval.Spaces, nil), space.UID):
+	case approved == nil || !slices.Contains(ptr.Deref(approved.Spaces, nil), space.UID):
 		return false
 	}
-	return approval.ForcedStages == nil || covers(*approval.ForcedStages, protection.Stages)
+	return approved.ForcedStages == nil || covers(*approved.ForcedStages, protection.Stages)
 }
 
 func covers(forced, stages []string) bool { return len(without(stages, forced)) == 0 }
@@ -47,21 +48,41 @@ func Clearance(spaces ...*changev1alpha1.Space) *[]types.UID {
 }
 
 // ClearanceOf is the Clearance of a revision that the order approves now. It leaves out Spaces that share the package and are not in the
-// stage that the change enters.
+// stage that the change enters. A gate of the base also clears Spaces that are not protected now: one that is relabeled, or whose
+// status lags, can become protected before it releases the revision.
 func (d *Decision) ClearanceOf(facts Facts, revision *packagev1alpha1.PackageRevision) *[]types.UID {
-	var spaces []*changev1alpha1.Space
+	var uids []types.UID
 	of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
 	for _, stage := range d.Stages {
 		if stage.Name != d.Next {
 			continue
 		}
 		for _, name := range slices.Concat(stage.Spaces, stage.Joined) {
-			if space := facts.Spaces[name]; space != nil && space.Spec.Package == of && isIn(stage, name) && otherGate(facts.Order, space, stage.Name) == "" {
-				spaces = append(spaces, space)
+			space := facts.Spaces[name]
+			isEntered := space != nil && space.Spec.Package == of && isIn(stage, name) && otherGate(facts.Order, space, stage.Name) == ""
+			if isEntered && (space.IsProtected() || facts.isGateOfBase(stage.Name)) {
+				uids = append(uids, space.UID)
 			}
 		}
 	}
-	return Clearance(spaces...)
+	if uids == nil {
+		return nil
+	}
+	return &uids
+}
+
+// isGateOfBase reports whether a stage of the order is a gated stage of its base's own workflow.
+func (f *Facts) isGateOfBase(stage string) bool {
+	base := f.Spaces[f.Order.Spec.Space]
+	if base == nil || base.Status.Protection == nil {
+		return false
+	}
+	return !hasOtherWorkflow(f.Order, base.Status.Protection) && slices.Contains(base.Status.Protection.Stages, stage)
+}
+
+// LacksClearance reports whether a draft was approved before its Space became protected. With that approval, it is never published.
+func LacksClearance(space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision) bool {
+	return approval.IsPending(draft) && !IsCleared(space, draft)
 }
 
 // IsPlainClone reports whether a revision is an unchanged copy of another one. Anyone can publish that as the first revision of a protected

@@ -10,6 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/change/gate"
 	"wheelwright.dev/wheelwright/hub/change/simulation"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
 // enforce declares the workflow in the base, and does what the controller of Spaces does under the hub's default.
@@ -105,6 +106,30 @@ func TestAnOrderDoesNotEnterASpaceThatMovedBehindAGate(t *testing.T) {
 	f.Spaces["shop-dev"].Labels["Stage"] = "Production"
 	f.enforce()
 	f.expect("relabeled", f.run(), "", "it is behind the gate of stage prod now")
+}
+
+// The order can see a Space's old status, for example just after a relabel.
+func TestAGateClearsASpaceThatBecomesProtectedLater(t *testing.T) {
+	f := newFleet(t)
+	f.enforce()
+	f.change("change", ownWorkflow)
+	prod, dev := f.Spaces["shop-prod-eu"], f.Spaces["shop-dev"]
+	protection := prod.Status.Protection
+	prod.Status.Protection = dev.Status.Protection
+	f.settle()
+
+	facts := f.Facts(f.get("change"))
+	for space, want := range map[*changev1alpha1.Space]bool{prod: true, dev: false} {
+		space.Status.Protection, space.Status.Release = protection, nil
+		revision := facts.Latest(space).DeepCopy()
+		if revision.Labels[changev1alpha1.OrderLabel] != "change" || gate.IsCleared(space, revision) != want {
+			t.Errorf("%s: revision %s has the approval %+v, want it cleared: %t", space.Name, revision.Name, revision.Spec.Approval, want)
+		}
+		revision.Spec.Lifecycle, revision.Status.Lifecycle, revision.Status.PublishTimestamp = packagev1alpha1.Published, packagev1alpha1.Proposed, nil
+		if gate.LacksClearance(space, revision) == want {
+			t.Errorf("%s: before it is published, it needs another approval: %t", space.Name, want)
+		}
+	}
 }
 
 func TestAnEnforcedRollbackNeedsAnApproval(t *testing.T) {

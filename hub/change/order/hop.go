@@ -44,6 +44,10 @@ func (r *Reconciler) carryOut(ctx context.Context, facts gate.Facts, made *gate.
 		switch {
 		case draft == nil || !gate.IsCurrent(facts, space, draft):
 			missing = append(missing, space)
+		case gate.LacksClearance(space, draft): // it is approved again, with its clearance, once it is ready
+			failures = append(failures, r.change(ctx, draft, func(spec *packagev1alpha1.PackageRevisionSpec) {
+				spec.Lifecycle, spec.Approval = packagev1alpha1.Proposed, nil
+			}))
 		case draft.Status.ObservedGeneration != draft.Generation || !meta.IsStatusConditionTrue(draft.Status.Conditions, condition.Ready):
 		case draft.Status.Lifecycle == packagev1alpha1.Draft:
 			proposed = append(proposed, draft)
