@@ -39,6 +39,7 @@ type fileSystem struct {
 	root string
 	// refusal is kept because kustomize reports an unreadable kustomization as a missing one.
 	refusal error
+	limits  yamlLimits
 }
 
 func newFileSystem(asked request) *fileSystem {
@@ -88,8 +89,11 @@ func (f *fileSystem) ReadFile(name string) ([]byte, error) {
 			f.refusal = cmp.Or(f.refusal, err)
 		}
 	}
-	if isKustomization {
-		f.refusal = cmp.Or(f.refusal, f.inspect(name, data))
+	if f.refusal == nil {
+		f.refusal = f.limits.check(name, data)
+	}
+	if isKustomization && f.refusal == nil {
+		f.refusal = f.inspect(name, data)
 	}
 	f.used[name] = true
 	f.include(filepath.Dir(name))

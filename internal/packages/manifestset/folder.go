@@ -121,6 +121,9 @@ func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string
 		if err := f.readChart(dir); err != nil {
 			return err
 		}
+		if err := f.checkChartFolder(); err != nil {
+			return err
+		}
 		return f.noteLeftOut(dir, reasonHelmIgnored)
 	case len(layout.Kustomizations) > 0:
 		if err := f.readKustomization(ctx, dir); err != nil {

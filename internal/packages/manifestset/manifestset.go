@@ -27,6 +27,8 @@ type Set struct {
 	Notices []Notice
 
 	schemas *schema.Schemas
+	// used are the files that the objects come from.
+	used map[string]bool
 }
 
 // Check returns an error for the first object that an API server would refuse.
@@ -50,7 +52,7 @@ func Of(ctx context.Context, files content.Files) (*Set, error) {
 	if err := set.add(objects, files, layout); err != nil {
 		return nil, err
 	}
-	set.schemas = schema.New(objects)
+	set.schemas, set.used = schema.New(objects), used
 	for _, object := range set.Objects {
 		set.schemas.Normalize(object, layout.Explicit && object.Group() != corev1alpha1.GroupVersion.Group)
 	}

@@ -3,6 +3,7 @@ package manifestset
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -29,12 +30,16 @@ const (
 	reasonHelmIgnored  = "excluded by Helm's ignore rules"
 	reasonHidden       = "hidden, and not a manifest"
 	reasonIrregular    = "not a regular file"
+	reasonFleet        = "Rancher Fleet's settings are not read: pass values with -f or --set, and choose clusters with --cluster-selector"
 )
 
 // Summary returns one line for each reason.
 func Summary(notices []Notice) []string {
 	files := map[string][]string{}
 	for _, notice := range notices {
+		if slices.Contains(fleetFiles, path.Base(notice.File)) {
+			notice.Reason = reasonFleet
+		}
 		files[notice.Reason] = append(files[notice.Reason], notice.File)
 	}
 	var lines []string

@@ -47,6 +47,9 @@ func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, err
 		return nil, errors.New("a local path cannot be combined with --chart and its flags, such as --repo and --version")
 	}
 	folder, err := manifestset.ReadFolder(ctx, s.Path, name)
+	if err == nil {
+		err = manifestset.CheckEncryption(ctx, folder.Files)
+	}
 	switch {
 	case err != nil:
 		return nil, err
@@ -67,6 +70,9 @@ func (r Release) addApplication(files content.Files, name string, properties hel
 	}
 	if properties.Values, err = r.Values.MergeValues(nil); err != nil {
 		return fmt.Errorf("reading the values: %w", err)
+	}
+	if err := manifestset.CheckValues("a values file", properties.Values); err != nil {
+		return err
 	}
 	properties.IntegerValues = helmvalues.Integers(properties.Values)
 	return manifestset.AddHelmApplication(files, name, properties)

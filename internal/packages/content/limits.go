@@ -1,0 +1,21 @@
+package content
+
+import "fmt"
+
+// Limits applies the limits on aliases and depth to YAML that another parser is about to read. The zero value is ready to use.
+type Limits struct {
+	// added is what the aliases of all texts so far have added.
+	added int
+}
+
+// Check returns an error with the file and line if a text exceeds the limits. Syntax errors and repeated keys are left to the other parser.
+func (l *Limits) Check(file, text string) error {
+	documents, _ := decodeYAML(file, text) // with the documents before an error, which the other parser may expand first
+	for _, document := range documents {
+		dropOverridden(document)
+		if err := checkNodes(document, &l.added); err != nil {
+			return fmt.Errorf("%s:%w", file, err)
+		}
+	}
+	return nil
+}
