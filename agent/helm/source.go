@@ -224,7 +224,7 @@ func (s *source) schema(ctx context.Context, address string) ([]byte, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, schemaDownloadLimit)
 	defer cancel()
-	document, err := s.get(ctx, address, reader.MaxSchemaSize)
+	document, err := s.remote().Get(ctx, s.reference.Repository, address, reader.MaxSchemaSize)
 	if err == nil {
 		s.downloads.Schemas[address], s.downloads.changed = document, true
 	}

@@ -159,6 +159,52 @@ spec:
                       of the repository.
                     maxLength: 255
                     type: string
+                  dependencies:
+                    description: dependencies configures how the hub downloads chart
+                      dependencies, remote kustomize bases and the charts of kustomizations.
+                    properties:
+                      credentials:
+                        description: credentials are matched by address. The longest
+                          matching url wins.
+                        items:
+                          description: DependencyCredentials are the credentials for
+                            the dependencies at or below an address.
+                          properties:
+                            secretRef:
+                              description: secretRef names a Secret in the Space's
+                                namespace, with the same keys as for a Repository.
+                              properties:
+                                name:
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            url:
+                              description: url is a scheme, a host and optionally
+                                a path, such as https://github.com/example, oci://registry.example.com
+                                or ssh://git.example.com.
+                              maxLength: 1024
+                              pattern: ^(https?|oci|ssh)://[^/@?#\s]+(/[^?#\s]*)?$
+                              type: string
+                          required:
+                          - secretRef
+                          - url
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - url
+                        x-kubernetes-list-type: map
+                      repositories:
+                        additionalProperties:
+                          type: string
+                        description: repositories has the URL of each chart repository
+                          that a Chart.yaml refers to as @name or alias:name, by name.
+                        maxProperties: 32
+                        type: object
+                    type: object
                   directory:
                     description: directory to deliver. Defaults to the root. A kustomization
                       may refer to other directories of the same repository.
@@ -1441,6 +1487,46 @@ spec:
                   commit:
                     description: commit that ref pointed to.
                     type: string
+                  dependencies:
+                    description: dependencies are the downloads that completed the
+                      last valid commit, with what each version, range, tag or branch
+                      resolved to.
+                    items:
+                      description: Dependency records one download that completed
+                        a package.
+                      properties:
+                        digest:
+                          description: digest of the chart's archive, or of the file.
+                          type: string
+                        followed:
+                          description: followed is true for a range or a branch. The
+                            hub checks it at every poll, and publishes a revision
+                            when it resolves differently.
+                          type: boolean
+                        name:
+                          description: name of the chart.
+                          type: string
+                        requested:
+                          description: requested is the version or range of a chart,
+                            or the git ref.
+                          type: string
+                        resolved:
+                          description: resolved is the version of the chart, or the
+                            commit.
+                          type: string
+                        type:
+                          description: type is Chart, Git or File.
+                          type: string
+                        url:
+                          description: url of the chart repository, the registry,
+                            the git repository or the file.
+                          type: string
+                      required:
+                      - type
+                      - url
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   lastHandledFetch:
                     description: lastHandledFetch is the value of the annotation change.wheelwright.dev/fetch
                       at the last fetch.

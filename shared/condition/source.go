@@ -7,6 +7,8 @@ const SourceReady = "SourceReady"
 const (
 	// ReasonInvalidSource: the commit, or the clone, is not a valid package. The last good revision stays.
 	ReasonInvalidSource = "InvalidSource"
+	// ReasonDependencyFailed: a chart, a remote base or a remote file cannot be downloaded. The last good revision stays, and the hub retries.
+	ReasonDependencyFailed = "DependencyFailed"
 	// ReasonApprovalRequired: the revision is proposed, and a person has to approve it.
 	ReasonApprovalRequired = "ApprovalRequired"
 )

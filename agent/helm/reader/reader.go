@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 
+	"wheelwright.dev/wheelwright/internal/platform/chartrepo"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
@@ -52,6 +53,9 @@ type answer struct {
 	// MissingSchema is the URL of a document that validation needs, and Invalid is why validation failed.
 	MissingSchema, Invalid string
 }
+
+// Version is what the index of a repository says of a version of a chart.
+type Version = chartrepo.Version
 
 // Find looks a version of a chart up in the index of a repository. Without a version it is the latest that is no pre-release.
 func (w Workers) Find(ctx context.Context, key string, index []byte, chart, version string) (Version, error) {
@@ -175,7 +179,7 @@ func Answer(encoded []byte) ([]byte, bool) {
 	switch {
 	case err != nil:
 	case asked.Index != nil:
-		got.Version, err = find(asked.Index, asked.Name, asked.Version)
+		got.Version, err = chartrepo.Find(asked.Index, asked.Name, asked.Version)
 	case asked.Assumed != nil:
 		got.Preview, err = asked.preview()
 	case asked.Chart.Archive != nil || asked.Chart.Files != nil:

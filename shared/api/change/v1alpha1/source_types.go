@@ -57,6 +57,9 @@ type GitSource struct {
 	// helm configures the release if the directory is a Helm chart.
 	// +optional
 	Helm *GitHelm `json:"helm,omitempty"`
+	// dependencies configures how the hub downloads chart dependencies, remote kustomize bases and the charts of kustomizations.
+	// +optional
+	Dependencies *DependencyAccess `json:"dependencies,omitempty"`
 }
 
 // GitHelm configures the release of a Helm chart in git.
@@ -104,6 +107,10 @@ type GitSourceStatus struct {
 	// +optional
 	// +listType=atomic
 	Skipped []string `json:"skipped,omitempty"`
+	// dependencies are the downloads that completed the last valid commit, with what each version, range, tag or branch resolved to.
+	// +optional
+	// +listType=atomic
+	Dependencies []Dependency `json:"dependencies,omitempty"`
 	// lastHandledFetch is the value of the annotation change.wheelwright.dev/fetch at the last fetch.
 	// +optional
 	LastHandledFetch string `json:"lastHandledFetch,omitempty"`

@@ -1,4 +1,4 @@
-package reader
+package chartrepo
 
 import (
 	"fmt"
@@ -15,8 +15,9 @@ type Version struct {
 	URLs            []string
 }
 
-// find decodes the entry of one chart alone: large repositories have hundreds.
-func find(content []byte, name, version string) (Version, error) {
+// Find looks up a version or a range in an index. It decodes the entry of one chart alone: large repositories have hundreds. YAML can take
+// all memory, so a server calls it in a worker process.
+func Find(content []byte, name, version string) (Version, error) {
 	var whole struct{ Entries map[string]yamlv3.Node }
 	var versions repo.ChartVersions
 	err := yamlv3.Unmarshal(content, &whole)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"wheelwright.dev/wheelwright/agent/outbound"
+	"wheelwright.dev/wheelwright/internal/platform/outbound"
 )
 
 // get fetches an address with a client of these options.

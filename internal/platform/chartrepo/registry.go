@@ -1,4 +1,4 @@
-package helm
+package chartrepo
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 	"oras.land/oras-go/v2/registry/remote"
 	"oras.land/oras-go/v2/registry/remote/auth"
 
-	"wheelwright.dev/wheelwright/agent/outbound"
+	"wheelwright.dev/wheelwright/internal/platform/outbound"
 )
 
 // maxManifestSize bounds the manifest of a chart, which names its layers.
@@ -22,28 +22,37 @@ const maxManifestSize = 1 << 20
 // maxManifests bounds the manifests that are read for one tag.
 const maxManifests = 64
 
-// fromRegistry fetches a packed chart from an OCI registry. Helm's own client reads whatever a registry sends, for as long as it
-// sends it; this one knows sizes beforehand and checks digests.
-func (s *source) fromRegistry(ctx context.Context) (archive []byte, manifests []string, err error) {
-	repository, err := remote.NewRepository(strings.TrimPrefix(s.reference.Chart, ociPrefix))
+// registry opens a chart such as oci://host/path/name.
+func (c *Client) registry(chart string) (*remote.Repository, error) {
+	repository, err := remote.NewRepository(strings.TrimPrefix(chart, OCIPrefix))
 	if err != nil {
-		return nil, nil, refused("it is not a reference such as oci://host/path/name: %w", err)
+		return nil, invalid("it is not a reference such as oci://host/path/name: %w", err)
 	}
 	if repository.Reference.Reference != "" {
-		return nil, nil, refused("it contains a version or digest: use the parameters version and digest instead")
+		return nil, invalid("it contains a version or digest: use the parameters version and digest instead")
 	}
-	repository.PlainHTTP = s.options.plainHTTP(repository.Reference.Host())
-	credentials := auth.Credential{Username: s.username, Password: s.password}
+	repository.PlainHTTP = c.PlainHTTP != nil && c.PlainHTTP(repository.Reference.Host())
+	credentials := auth.Credential{Username: c.Username, Password: c.Password}
 	repository.Client = &auth.Client{
-		Client: s.client, Credential: auth.StaticCredential(repository.Reference.Host(), credentials), Cache: auth.NewCache(),
+		Client: c.HTTP, Credential: auth.StaticCredential(repository.Reference.Host(), credentials), Cache: auth.NewCache(),
 	}
-	// A tag cannot have the + of a version, so Helm writes it as _.
-	layer, manifests, err := findChartLayer(ctx, repository, strings.ReplaceAll(s.reference.Version, "+", "_"))
+	return repository, nil
+}
+
+// FromRegistry fetches a packed chart from an OCI registry, and the digests of the manifests that lead to it. Helm's own client reads
+// whatever a registry sends, for as long as it sends it; this one knows sizes beforehand and checks digests.
+func (c *Client) FromRegistry(ctx context.Context, chart, version string) (archive []byte, manifests []string, err error) {
+	repository, err := c.registry(chart)
 	if err != nil {
 		return nil, nil, err
 	}
-	if layer.Size > s.options.MaxChartSize {
-		return nil, nil, fmt.Errorf("%w: it has %d bytes; at most %d are taken", outbound.ErrTooLarge, layer.Size, s.options.MaxChartSize)
+	// A tag cannot have the + of a version, so Helm writes it as _.
+	layer, manifests, err := findChartLayer(ctx, repository, strings.ReplaceAll(version, "+", "_"))
+	if err != nil {
+		return nil, nil, err
+	}
+	if layer.Size > c.MaxChartSize {
+		return nil, nil, fmt.Errorf("%w: it has %d bytes; at most %d are taken", outbound.ErrTooLarge, layer.Size, c.MaxChartSize)
 	}
 	archive, err = content.FetchAll(ctx, repository, layer)
 	return archive, manifests, err
@@ -71,7 +80,7 @@ func findChartLayer(ctx context.Context, repository *remote.Repository, tag stri
 			queue = append(queue, candidate{child.Digest.String(), path})
 		}
 	}
-	return ocispec.Descriptor{}, nil, refused("version %s exists, but is not a Helm chart", tag)
+	return ocispec.Descriptor{}, nil, invalid("version %s exists, but is not a Helm chart", tag)
 }
 
 // ociManifest is an image manifest or an image index.

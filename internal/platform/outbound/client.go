@@ -1,5 +1,5 @@
-// Package outbound makes the HTTP requests that a workflow asks the agent for. Their addresses come from whoever writes a
-// Component, so they are bounded in where they go and in what they bring back.
+// Package outbound makes HTTP requests to addresses that come from users, such as those in a Component or a chart. They are bounded in
+// where they go and in what they bring back.
 package outbound
 
 import (
@@ -103,7 +103,7 @@ func (o Options) checkIP(ip netip.Addr) error {
 	ip = ip.Unmap().WithZone("")
 	if !o.LinkLocal && (ip.IsLinkLocalUnicast() || ip.IsLinkLocalMulticast() || ip == metadataV6) {
 		return fmt.Errorf("%s is a link-local address, where clouds serve credentials, "+
-			"and the agent does not allow it", ip)
+			"and those are not allowed", ip)
 	}
 	return nil
 }
