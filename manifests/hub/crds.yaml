@@ -1289,6 +1289,52 @@ spec:
                       of the repository.
                     maxLength: 255
                     type: string
+                  dependencies:
+                    description: dependencies configures how the hub downloads chart
+                      dependencies, remote kustomize bases and the charts of kustomizations.
+                    properties:
+                      credentials:
+                        description: credentials are matched by address. The longest
+                          matching url wins.
+                        items:
+                          description: DependencyCredentials are the credentials for
+                            the dependencies at or below an address.
+                          properties:
+                            secretRef:
+                              description: secretRef names a Secret in the Space's
+                                namespace, with the same keys as for a Repository.
+                              properties:
+                                name:
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            url:
+                              description: url is a scheme, a host and optionally
+                                a path, such as https://github.com/example, oci://registry.example.com
+                                or ssh://git.example.com.
+                              maxLength: 1024
+                              pattern: ^(https?|oci|ssh)://[^/@?#\s]+(/[^?#\s]*)?$
+                              type: string
+                          required:
+                          - secretRef
+                          - url
+                          type: object
+                        maxItems: 32
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - url
+                        x-kubernetes-list-type: map
+                      repositories:
+                        additionalProperties:
+                          type: string
+                        description: repositories has the URL of each chart repository
+                          that a Chart.yaml refers to as @name or alias:name, by name.
+                        maxProperties: 32
+                        type: object
+                    type: object
                   directory:
                     description: directory to deliver. Defaults to the root. A kustomization
                       may refer to other directories of the same repository.
@@ -1298,6 +1344,10 @@ spec:
                     description: helm configures the release if the directory is a
                       Helm chart.
                     properties:
+                      createNamespace:
+                        description: createNamespace creates targetNamespace if it
+                          is missing. It is never deleted.
+                        type: boolean
                       integerValues:
                         description: integerValues are JSON pointers of the numbers
                           that the chart gets as integers, as with helm --set. It
@@ -1309,6 +1359,72 @@ spec:
                         maxItems: 256
                         type: array
                         x-kubernetes-list-type: atomic
+                      patches:
+                        description: patches change the objects and hooks that the
+                          chart renders.
+                        items:
+                          description: HelmPatch changes the objects and hooks that
+                            a chart renders. It has the format of an entry in the
+                            patches of a kustomization.
+                          properties:
+                            optional:
+                              description: optional allows the patch to match nothing,
+                                which is otherwise an error.
+                              type: boolean
+                            options:
+                              description: options of a strategic merge patch.
+                              properties:
+                                allowKindChange:
+                                  description: allowKindChange gives the target the
+                                    kind in the patch.
+                                  type: boolean
+                                allowNameChange:
+                                  description: allowNameChange gives the target the
+                                    name in the patch.
+                                  type: boolean
+                              type: object
+                            patch:
+                              description: patch is a strategic merge patch or a JSON
+                                6902 patch, as YAML or JSON.
+                              maxLength: 65536
+                              minLength: 1
+                              type: string
+                            target:
+                              description: target selects the objects to patch. A
+                                strategic merge patch without a target applies to
+                                the object that it names.
+                              properties:
+                                annotationSelector:
+                                  description: annotationSelector is a selector of
+                                    the same form, for annotations.
+                                  type: string
+                                group:
+                                  description: group of the objects, such as apps.
+                                  type: string
+                                kind:
+                                  description: kind of the objects.
+                                  type: string
+                                labelSelector:
+                                  description: labelSelector is a selector such as
+                                    app=web.
+                                  type: string
+                                name:
+                                  description: name of the objects.
+                                  type: string
+                                namespace:
+                                  description: namespace of the objects. An object
+                                    that names none is in the release's target namespace.
+                                  type: string
+                                version:
+                                  description: version of the objects, such as v1.
+                                  type: string
+                              type: object
+                          required:
+                          - patch
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
                       releaseName:
                         description: releaseName defaults to the name of the Space.
                         maxLength: 53
@@ -1317,6 +1433,27 @@ spec:
                         description: takeOver adopts an existing Helm release of that
                           name.
                         type: boolean
+                      targetNamespace:
+                        description: |-
+                          targetNamespace is the namespace on the clusters that the chart is installed into. Defaults to the namespace of the Application, which
+                          keeps the records of the release in any case.
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      test:
+                        description: test runs the chart's tests once for each revision
+                          of the release, which is healthy only after they have passed.
+                        type: boolean
+                      testTimeout:
+                        description: testTimeout is the time limit for all tests together.
+                          Defaults to 5m.
+                        maxLength: 32
+                        type: string
+                        x-kubernetes-validations:
+                        - message: testTimeout must be a duration from 1s to 1h, such
+                            as 10m
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('1h')
                       values:
                         description: values take precedence over valuesFiles.
                         type: object
@@ -2571,6 +2708,46 @@ spec:
                   commit:
                     description: commit that ref pointed to.
                     type: string
+                  dependencies:
+                    description: dependencies are the downloads that completed the
+                      last valid commit, with what each version, range, tag or branch
+                      resolved to.
+                    items:
+                      description: Dependency records one download that completed
+                        a package.
+                      properties:
+                        digest:
+                          description: digest of the chart's archive, or of the file.
+                          type: string
+                        followed:
+                          description: followed is true for a range or a branch. The
+                            hub checks it at every poll, and publishes a revision
+                            when it resolves differently.
+                          type: boolean
+                        name:
+                          description: name of the chart.
+                          type: string
+                        requested:
+                          description: requested is the version or range of a chart,
+                            or the git ref.
+                          type: string
+                        resolved:
+                          description: resolved is the version of the chart, or the
+                            commit.
+                          type: string
+                        type:
+                          description: type is Chart, Git or File.
+                          type: string
+                        url:
+                          description: url of the chart repository, the registry,
+                            the git repository or the file.
+                          type: string
+                      required:
+                      - type
+                      - url
+                      type: object
+                    type: array
+                    x-kubernetes-list-type: atomic
                   lastHandledFetch:
                     description: lastHandledFetch is the value of the annotation change.wheelwright.dev/fetch
                       at the last fetch.

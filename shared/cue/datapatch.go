@@ -79,7 +79,7 @@ func (p *DataPatch) Apply(draft *Draft, context Context) error {
 	}
 	switch len(draft.Parts) {
 	case 0:
-		return fmt.Errorf("%w: the component has none; change the objects of a Helm chart through its values", ErrNoTarget)
+		return fmt.Errorf("%w: the component has none; change the objects of a Helm chart through its values or its property patches", ErrNoTarget)
 	case len(others):
 		return fmt.Errorf("%w: there are %s", ErrNoTarget, quotedList(others))
 	}

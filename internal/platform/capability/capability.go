@@ -44,6 +44,12 @@ const (
 	CrashDetection = "crash-detection"
 	// HelmValueTypes: the Helm steps have floatValues and integerValues. No content requires it: the helm type looks in context.capabilities.
 	HelmValueTypes = "helm-value-types"
+	// HelmPatches: the Helm steps have patches.
+	HelmPatches = "helm-patches"
+	// HelmTargetNamespace: the Helm steps have targetNamespace and createNamespace.
+	HelmTargetNamespace = "helm-target-namespace"
+	// HelmTests: the Helm steps have test and testTimeout.
+	HelmTests = "helm-tests"
 )
 
 // supported are the capabilities of this build.
@@ -63,6 +69,9 @@ var supported = []string{
 	HealthRules,
 	CrashDetection,
 	HelmValueTypes,
+	HelmPatches,
+	HelmTargetNamespace,
+	HelmTests,
 }
 
 // Claim is the value of the ClusterClaim for this build.

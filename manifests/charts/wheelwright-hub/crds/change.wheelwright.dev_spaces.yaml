@@ -214,6 +214,10 @@ spec:
                     description: helm configures the release if the directory is a
                       Helm chart.
                     properties:
+                      createNamespace:
+                        description: createNamespace creates targetNamespace if it
+                          is missing. It is never deleted.
+                        type: boolean
                       integerValues:
                         description: integerValues are JSON pointers of the numbers
                           that the chart gets as integers, as with helm --set. It
@@ -225,6 +229,72 @@ spec:
                         maxItems: 256
                         type: array
                         x-kubernetes-list-type: atomic
+                      patches:
+                        description: patches change the objects and hooks that the
+                          chart renders.
+                        items:
+                          description: HelmPatch changes the objects and hooks that
+                            a chart renders. It has the format of an entry in the
+                            patches of a kustomization.
+                          properties:
+                            optional:
+                              description: optional allows the patch to match nothing,
+                                which is otherwise an error.
+                              type: boolean
+                            options:
+                              description: options of a strategic merge patch.
+                              properties:
+                                allowKindChange:
+                                  description: allowKindChange gives the target the
+                                    kind in the patch.
+                                  type: boolean
+                                allowNameChange:
+                                  description: allowNameChange gives the target the
+                                    name in the patch.
+                                  type: boolean
+                              type: object
+                            patch:
+                              description: patch is a strategic merge patch or a JSON
+                                6902 patch, as YAML or JSON.
+                              maxLength: 65536
+                              minLength: 1
+                              type: string
+                            target:
+                              description: target selects the objects to patch. A
+                                strategic merge patch without a target applies to
+                                the object that it names.
+                              properties:
+                                annotationSelector:
+                                  description: annotationSelector is a selector of
+                                    the same form, for annotations.
+                                  type: string
+                                group:
+                                  description: group of the objects, such as apps.
+                                  type: string
+                                kind:
+                                  description: kind of the objects.
+                                  type: string
+                                labelSelector:
+                                  description: labelSelector is a selector such as
+                                    app=web.
+                                  type: string
+                                name:
+                                  description: name of the objects.
+                                  type: string
+                                namespace:
+                                  description: namespace of the objects. An object
+                                    that names none is in the release's target namespace.
+                                  type: string
+                                version:
+                                  description: version of the objects, such as v1.
+                                  type: string
+                              type: object
+                          required:
+                          - patch
+                          type: object
+                        maxItems: 64
+                        type: array
+                        x-kubernetes-list-type: atomic
                       releaseName:
                         description: releaseName defaults to the name of the Space.
                         maxLength: 53
@@ -233,6 +303,27 @@ spec:
                         description: takeOver adopts an existing Helm release of that
                           name.
                         type: boolean
+                      targetNamespace:
+                        description: |-
+                          targetNamespace is the namespace on the clusters that the chart is installed into. Defaults to the namespace of the Application, which
+                          keeps the records of the release in any case.
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      test:
+                        description: test runs the chart's tests once for each revision
+                          of the release, which is healthy only after they have passed.
+                        type: boolean
+                      testTimeout:
+                        description: testTimeout is the time limit for all tests together.
+                          Defaults to 5m.
+                        maxLength: 32
+                        type: string
+                        x-kubernetes-validations:
+                        - message: testTimeout must be a duration from 1s to 1h, such
+                            as 10m
+                          rule: duration(self) >= duration('1s') && duration(self)
+                            <= duration('1h')
                       values:
                         description: values take precedence over valuesFiles.
                         type: object

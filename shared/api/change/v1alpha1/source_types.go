@@ -4,6 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -88,6 +89,29 @@ type GitHelm struct {
 	// +kubebuilder:validation:items:Pattern=`^/`
 	// +optional
 	IntegerValues []string `json:"integerValues,omitempty"`
+	// patches change the objects and hooks that the chart renders.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=64
+	// +optional
+	Patches []corev1alpha1.HelmPatch `json:"patches,omitempty"`
+	// targetNamespace is the namespace on the clusters that the chart is installed into. Defaults to the namespace of the Application, which
+	// keeps the records of the release in any case.
+	// +kubebuilder:validation:MaxLength=63
+	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +optional
+	TargetNamespace string `json:"targetNamespace,omitempty"`
+	// createNamespace creates targetNamespace if it is missing. It is never deleted.
+	// +optional
+	CreateNamespace bool `json:"createNamespace,omitempty"`
+	// test runs the chart's tests once for each revision of the release, which is healthy only after they have passed.
+	// +optional
+	Test bool `json:"test,omitempty"`
+	// testTimeout is the time limit for all tests together. Defaults to 5m.
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:MaxLength=32
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('1h')",message="testTimeout must be a duration from 1s to 1h, such as 10m"
+	// +optional
+	TestTimeout *metav1.Duration `json:"testTimeout,omitempty"`
 }
 
 // GitSourceStatus is what the hub last read from git. The condition SourceReady says what became of it.
