@@ -758,13 +758,19 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
+                    requiredValuesFile:
+                      description: |-
+                        requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+                        cluster waits until one of the overrides with this value applies to it.
+                      maxLength: 1024
+                      type: string
                   type: object
                   x-kubernetes-validations:
                   - message: an override takes clusters or clusterSelector, not both
                     rule: '!has(self.clusters) || !has(self.clusterSelector)'
                   - message: an override needs components or objects
                     rule: has(self.components) || has(self.objects)
-                maxItems: 256
+                maxItems: 2048
                 type: array
                 x-kubernetes-list-type: atomic
               parameters:

@@ -55,7 +55,7 @@ type GitSource struct {
 	// +kubebuilder:validation:Maximum=1000
 	// +optional
 	RevisionHistoryLimit int32 `json:"revisionHistoryLimit,omitempty"`
-	// helm configures the release if the directory is a Helm chart.
+	// helm configures the release if the directory is a Helm chart, or names a remote chart.
 	// +optional
 	Helm *GitHelm `json:"helm,omitempty"`
 	// dependencies configures how the hub downloads chart dependencies, remote kustomize bases and the charts of kustomizations.
@@ -64,7 +64,24 @@ type GitSource struct {
 }
 
 // GitHelm configures the release of a Helm chart in git.
+// +kubebuilder:validation:XValidation:rule="!has(self.chart) || has(self.version)",message="chart needs version"
+// +kubebuilder:validation:XValidation:rule="!has(self.version) || has(self.chart)",message="version needs chart"
+// +kubebuilder:validation:XValidation:rule="!has(self.repository) || has(self.chart)",message="repository needs chart"
+// +kubebuilder:validation:XValidation:rule="!has(self.chart) || has(self.repository) || self.chart.startsWith('oci://')",message="chart needs repository, or must be an oci:// reference"
 type GitHelm struct {
+	// chart is a name in repository, or an oci://host/path/name reference. With it, the directory holds only values files.
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:Pattern=`^[^./]`
+	// +optional
+	Chart string `json:"chart,omitempty"`
+	// repository is the URL of the chart repository.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	Repository string `json:"repository,omitempty"`
+	// version of the chart.
+	// +kubebuilder:validation:MaxLength=255
+	// +optional
+	Version string `json:"version,omitempty"`
 	// releaseName defaults to the name of the Space.
 	// +kubebuilder:validation:MaxLength=53
 	// +optional
@@ -135,6 +152,9 @@ type GitSourceStatus struct {
 	// +optional
 	// +listType=atomic
 	Dependencies []Dependency `json:"dependencies,omitempty"`
+	// parts is a hash of the paths and values files that the commit was read for.
+	// +optional
+	Parts string `json:"parts,omitempty"`
 	// lastHandledFetch is the value of the annotation change.wheelwright.dev/fetch at the last fetch.
 	// +optional
 	LastHandledFetch string `json:"lastHandledFetch,omitempty"`

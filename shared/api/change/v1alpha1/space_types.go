@@ -50,6 +50,21 @@ type SpaceSpec struct {
 	// permission to approve packages.
 	// +optional
 	Git *GitSource `json:"git,omitempty"`
+	// path is the directory to deliver, such as overlays/prod, relative to the directory of the base. Setting it needs the permission to
+	// approve packages.
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:Pattern=`^[^/]`
+	// +optional
+	Path string `json:"path,omitempty"`
+	// valuesFiles are values for the package's Helm chart, relative to the directory of the base. Later files take precedence. A name can have
+	// ${name} and ${labels.KEY}, which stand for values of each cluster, and the prefix optional: if the file need not exist. Setting it needs
+	// the permission to approve packages.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=1024
+	// +kubebuilder:validation:items:Pattern=`^[^/]`
+	// +optional
+	ValuesFiles *[]string `json:"valuesFiles,omitempty"`
 	// proposedBy is the user who sets git or cloneUpstream, and counts as the proposer of the resulting revisions. It is required if the
 	// Repository's approvalPolicy is SecondPerson.
 	// +kubebuilder:validation:MaxLength=253
@@ -136,6 +151,12 @@ type Release struct {
 	// paused: clusters that do not have it yet do not get it for now.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
+	// hash identifies what the selected clusters get.
+	// +optional
+	Hash string `json:"hash,omitempty"`
+	// unchangedSince is the number of an earlier revision, since which every release has had this hash.
+	// +optional
+	UnchangedSince int64 `json:"unchangedSince,omitempty"`
 }
 
 // ReleasedObject is an object on the hub that a release consists of.
@@ -228,7 +249,8 @@ type SpaceStatus struct {
 	// +optional
 	ClosedWindows []ClosedWindow `json:"closedWindows,omitempty"`
 	// conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
-	// is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream.
+	// is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if
+	// stages have targets.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

@@ -3,6 +3,8 @@ package v1alpha1
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
+
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
@@ -30,8 +32,30 @@ const (
 // WorkflowStage is a set of Spaces that get a change at the same time.
 type WorkflowStage struct {
 	Name string `json:"name"`
-	// whereSpace selects the Spaces, such as Labels.Stage = 'Production'.
-	WhereSpace string `json:"whereSpace"`
+	// whereSpace selects the Spaces, such as Labels.Stage = 'Production'. It is required unless the stage has a target.
+	// +optional
+	WhereSpace string `json:"whereSpace,omitempty"`
+	// target has the hub create and own the stage's only Space, a variant named BASE-STAGE, which delivers to these clusters. Only the
+	// spec.workflow of a base can set it.
+	// +optional
+	Target *StageTarget `json:"target,omitempty"`
+	// path is the spec.path of that variant.
+	// +kubebuilder:validation:MaxLength=1024
+	// +kubebuilder:validation:Pattern=`^[^/]`
+	// +optional
+	Path string `json:"path,omitempty"`
+	// valuesFiles are the spec.valuesFiles of that variant.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=1024
+	// +kubebuilder:validation:items:Pattern=`^[^/]`
+	// +optional
+	ValuesFiles []string `json:"valuesFiles,omitempty"`
+	// overrides are added to those of the base in that variant.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=128
+	// +optional
+	Overrides []corev1alpha1.Override `json:"overrides,omitempty"`
 	// prerequisites for entering the stage, of the Spaces in the stage before it.
 	// +listType=atomic
 	// +optional

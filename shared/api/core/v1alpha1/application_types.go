@@ -189,7 +189,7 @@ type ApplicationSpec struct {
 
 	// overrides change components on some clusters. They apply in this order, so later entries win.
 	// +listType=atomic
-	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:MaxItems=2048
 	// +optional
 	Overrides []Override `json:"overrides,omitempty"`
 

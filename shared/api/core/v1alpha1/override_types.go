@@ -36,6 +36,12 @@ type Override struct {
 	// +kubebuilder:validation:MaxItems=100
 	// +optional
 	Objects []ObjectOverride `json:"objects,omitempty"`
+
+	// requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+	// cluster waits until one of the overrides with this value applies to it.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	RequiredValuesFile string `json:"requiredValuesFile,omitempty"`
 }
 
 // ComponentOverride changes one component.
