@@ -691,6 +691,33 @@ spec:
                 required:
                 - version
                 type: object
+              awaitedActions:
+                description: awaitedActions has one entry while the Component does
+                  not continue without a user's action.
+                items:
+                  description: AwaitedAction says that a Component does not continue
+                    until a user acts.
+                  properties:
+                    reason:
+                      description: reason is WorkflowFailed, WorkflowTerminated, JobFailed,
+                        WorkflowSuspended, StatusLost, ConfirmationRequired or DeletionBlocked.
+                      type: string
+                    revision:
+                      description: revision of the Component. It is empty if a user
+                        or another Component applied it.
+                      type: string
+                    since:
+                      description: since is when the wait began.
+                      format: date-time
+                      type: string
+                  required:
+                  - reason
+                  - revision
+                  - since
+                  type: object
+                maxItems: 1
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: conditions describe the progress of the Component, and
                   what it is waiting for.
@@ -971,6 +998,31 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              hubRequest:
+                description: hubRequest is the last request from the hub that the
+                  agent applied.
+                properties:
+                  action:
+                    description: action that was applied.
+                    enum:
+                    - Retry
+                    - Restart
+                    - Skip
+                    - Terminate
+                    - Resume
+                    - Suspend
+                    type: string
+                  id:
+                    description: id is the UID of the WorkflowRequest on the hub.
+                    type: string
+                  user:
+                    description: user who made the request.
+                    type: string
+                required:
+                - action
+                - id
+                - user
+                type: object
               isHealthy:
                 description: isHealthy is the health of the Component, for users.
                   It is absent until the health is assessed.
@@ -1424,7 +1476,7 @@ spec:
       openAPIV3Schema:
         description: |-
           Observation is a question from the hub to the agent of a cluster. The answer is for one revision: a boolean, or a message for
-          the question Cause.
+          the questions Cause and Request.
         properties:
           apiVersion:
             description: |-
@@ -1457,7 +1509,9 @@ spec:
                 - message: asked must be a time such as 2026-01-31T09:30:00.000000Z
                   rule: self > timestamp('1970-01-01T00:00:00Z')
               component:
-                description: component that the question Cause refers to.
+                description: component that the question Cause or Request refers to.
+                  A request without its revision is for a Component that is being
+                  deleted.
                 properties:
                   name:
                     type: string
@@ -1495,7 +1549,57 @@ spec:
                 - Unused
                 - Deployed
                 - Cause
+                - Request
                 type: string
+              request:
+                description: request is the action that the question Request asks
+                  for.
+                properties:
+                  action:
+                    description: action to apply.
+                    enum:
+                    - Retry
+                    - Restart
+                    - Skip
+                    - Terminate
+                    - Resume
+                    - Suspend
+                    type: string
+                  created:
+                    description: created is when the request was made, in seconds
+                      since 1970. It does not apply to a failure or a wait that began
+                      later.
+                    format: int64
+                    type: integer
+                  expires:
+                    description: expires is when the request can no longer be applied,
+                      in seconds since 1970.
+                    format: int64
+                    type: integer
+                  id:
+                    description: id is the UID of the WorkflowRequest.
+                    type: string
+                  onlyWaiting:
+                    description: onlyWaiting restricts the action to workflows that
+                      wait for one.
+                    type: boolean
+                  state:
+                    description: state is the agent's answer to the same request without
+                      a state. Only a request that has one is applied.
+                    type: string
+                  step:
+                    description: step to restart from.
+                    type: string
+                  user:
+                    description: user who made the request.
+                    type: string
+                required:
+                - action
+                - created
+                - expires
+                - id
+                - user
+                type: object
               revision:
                 description: revision is generated by the hub for each question, and
                   repeated in status.health.
@@ -1558,6 +1662,10 @@ spec:
                 items:
                   description: RevisionCause is the answer to the question Cause.
                   properties:
+                    awaitedAction:
+                      description: awaitedAction is the reason why the Component,
+                        or one that is nested in it, waits for a user's action.
+                      type: string
                     cannotApply:
                       description: cannotApply is true if the agent has failed to
                         render or apply the Component, as opposed to waiting for its
@@ -1666,6 +1774,35 @@ spec:
                   refers to.
                 format: int64
                 type: integer
+              requests:
+                description: 'requests has the answer to the question Request: at
+                  most one entry.'
+                items:
+                  description: RequestAnswer is the answer to the question Request.
+                  properties:
+                    message:
+                      description: message explains the result. Values from Secrets
+                        are redacted.
+                      maxLength: 1024
+                      type: string
+                    result:
+                      description: result is Pending if the action can be applied
+                        to state, and otherwise as in a WorkflowRequest.
+                      type: string
+                    revision:
+                      description: revision of the Observation that was answered.
+                      type: string
+                    state:
+                      description: state identifies the present state of the workflows
+                        that the action applies to.
+                      type: string
+                  required:
+                  - result
+                  - revision
+                  type: object
+                maxItems: 1
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec

@@ -1230,6 +1230,49 @@ spec:
                   and is being delivered.
                 format: int64
                 type: integer
+              awaitingAction:
+                description: |-
+                  awaitingAction lists the clusters on which a Component does not continue until a user retries, resumes, skips or terminates its
+                  workflow. It has at most 50 entries.
+                items:
+                  description: AwaitingClusters are the clusters on which one Component
+                    waits for an action, for the same reason.
+                  properties:
+                    clusters:
+                      description: clusters are their names, sorted, at most 50.
+                      items:
+                        type: string
+                      maxItems: 50
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    count:
+                      description: count is the number of clusters.
+                      format: int32
+                      type: integer
+                    deleting:
+                      description: deleting is true if the Component is being deleted
+                        from them.
+                      type: boolean
+                    fullName:
+                      description: fullName is the name of the Component on the clusters.
+                      type: string
+                    message:
+                      description: message names the commands that end the wait.
+                      type: string
+                    reason:
+                      description: reason is WorkflowFailed, WorkflowTerminated, JobFailed,
+                        WorkflowSuspended, StatusLost, ConfirmationRequired or DeletionBlocked.
+                      type: string
+                  required:
+                  - clusters
+                  - count
+                  - fullName
+                  - message
+                  - reason
+                  type: object
+                maxItems: 50
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: conditions describe the progress of the Application,
                   and what it is waiting for.

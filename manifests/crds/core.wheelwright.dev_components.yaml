@@ -595,6 +595,33 @@ spec:
                 required:
                 - version
                 type: object
+              awaitedActions:
+                description: awaitedActions has one entry while the Component does
+                  not continue without a user's action.
+                items:
+                  description: AwaitedAction says that a Component does not continue
+                    until a user acts.
+                  properties:
+                    reason:
+                      description: reason is WorkflowFailed, WorkflowTerminated, JobFailed,
+                        WorkflowSuspended, StatusLost, ConfirmationRequired or DeletionBlocked.
+                      type: string
+                    revision:
+                      description: revision of the Component. It is empty if a user
+                        or another Component applied it.
+                      type: string
+                    since:
+                      description: since is when the wait began.
+                      format: date-time
+                      type: string
+                  required:
+                  - reason
+                  - revision
+                  - since
+                  type: object
+                maxItems: 1
+                type: array
+                x-kubernetes-list-type: atomic
               conditions:
                 description: conditions describe the progress of the Component, and
                   what it is waiting for.
@@ -875,6 +902,31 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              hubRequest:
+                description: hubRequest is the last request from the hub that the
+                  agent applied.
+                properties:
+                  action:
+                    description: action that was applied.
+                    enum:
+                    - Retry
+                    - Restart
+                    - Skip
+                    - Terminate
+                    - Resume
+                    - Suspend
+                    type: string
+                  id:
+                    description: id is the UID of the WorkflowRequest on the hub.
+                    type: string
+                  user:
+                    description: user who made the request.
+                    type: string
+                required:
+                - action
+                - id
+                - user
+                type: object
               isHealthy:
                 description: isHealthy is the health of the Component, for users.
                   It is absent until the health is assessed.

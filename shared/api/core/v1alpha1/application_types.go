@@ -541,6 +541,13 @@ type ApplicationStatus struct {
 	// +optional
 	PendingRemoval *ClusterRemoval `json:"pendingRemoval,omitempty"`
 
+	// awaitingAction lists the clusters on which a Component does not continue until a user retries, resumes, skips or terminates its
+	// workflow. It has at most 50 entries.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=50
+	// +optional
+	AwaitingAction []AwaitingClusters `json:"awaitingAction,omitempty"`
+
 	// deliveries is what each cluster has been given. Like the counts, it is updated at most once a second.
 	// +optional
 	Deliveries *ApplicationDeliveries `json:"deliveries,omitempty"`

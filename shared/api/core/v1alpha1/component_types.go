@@ -264,6 +264,16 @@ type ComponentStatus struct {
 	// +optional
 	WorkflowRequest string `json:"workflowRequest,omitempty"`
 
+	// hubRequest is the last request from the hub that the agent applied.
+	// +optional
+	HubRequest *AppliedRequest `json:"hubRequest,omitempty"`
+
+	// awaitedActions has one entry while the Component does not continue without a user's action.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=1
+	// +optional
+	AwaitedActions []AwaitedAction `json:"awaitedActions,omitempty"`
+
 	// helmReleases are the Helm releases that the steps of the Component deployed.
 	// +listType=atomic
 	// +optional

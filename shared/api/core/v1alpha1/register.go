@@ -16,6 +16,7 @@ var AddToScheme = (&scheme.Builder{GroupVersion: GroupVersion}).Register(
 	&TraitDefinition{}, &TraitDefinitionList{},
 	&WorkflowStepDefinition{}, &WorkflowStepDefinitionList{},
 	&WorkflowRun{}, &WorkflowRunList{},
+	&WorkflowRequest{}, &WorkflowRequestList{},
 	&EncryptedSecret{}, &EncryptedSecretList{},
 	&Observation{}, &ObservationList{},
 	&ResourceTracker{}, &ResourceTrackerList{},
