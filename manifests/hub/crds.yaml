@@ -706,6 +706,317 @@ spec:
                             onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
                             and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
                           type: string
+                        overrides:
+                          description: overrides are added to those of the base in
+                            that variant.
+                          items:
+                            description: Override changes components on some clusters.
+                              Without clusters and clusterSelector, it applies to
+                              all selected clusters.
+                            properties:
+                              clusterSelector:
+                                description: clusterSelector selects ManagedClusters
+                                  by label.
+                                properties:
+                                  matchExpressions:
+                                    description: matchExpressions is a list of label
+                                      selector requirements. The requirements are
+                                      ANDed.
+                                    items:
+                                      description: |-
+                                        A label selector requirement is a selector that contains values, a key, and an operator that
+                                        relates the key and values.
+                                      properties:
+                                        key:
+                                          description: key is the label key that the
+                                            selector applies to.
+                                          type: string
+                                        operator:
+                                          description: |-
+                                            operator represents a key's relationship to a set of values.
+                                            Valid operators are In, NotIn, Exists and DoesNotExist.
+                                          type: string
+                                        values:
+                                          description: |-
+                                            values is an array of string values. If the operator is In or NotIn,
+                                            the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                            the values array must be empty. This array is replaced during a strategic
+                                            merge patch.
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      required:
+                                      - key
+                                      - operator
+                                      type: object
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  matchLabels:
+                                    additionalProperties:
+                                      type: string
+                                    description: |-
+                                      matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                      map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                      operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                    type: object
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              clusters:
+                                description: clusters lists ManagedClusters by name.
+                                  It does not add them to the placement.
+                                items:
+                                  maxLength: 63
+                                  minLength: 1
+                                  type: string
+                                maxItems: 5000
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: set
+                              components:
+                                description: components to change. In a Space, the
+                                  component of a package that is a Helm chart is named
+                                  chart.
+                                items:
+                                  description: ComponentOverride changes one component.
+                                  properties:
+                                    disabled:
+                                      description: |-
+                                        disabled removes the component from these clusters. Components that depend on it do not wait for it there. A later override
+                                        can set it to false.
+                                      type: boolean
+                                    name:
+                                      description: name of the component.
+                                      maxLength: 61
+                                      minLength: 1
+                                      type: string
+                                    patch:
+                                      description: patch is a JSON patch (RFC 6902)
+                                        of the properties. It is applied after the
+                                        merge, and can change single list entries.
+                                      items:
+                                        description: PatchOperation is one operation
+                                          of a JSON patch (RFC 6902).
+                                        properties:
+                                          from:
+                                            description: from is the source of move
+                                              and copy, as a JSON pointer.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          op:
+                                            description: op is the operation.
+                                            enum:
+                                            - add
+                                            - remove
+                                            - replace
+                                            - move
+                                            - copy
+                                            - test
+                                            type: string
+                                          path:
+                                            description: path is a JSON pointer, such
+                                              as /env/0/value.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          value:
+                                            description: value for add, replace and
+                                              test. It can be a from* directive.
+                                            x-kubernetes-preserve-unknown-fields: true
+                                        required:
+                                        - op
+                                        - path
+                                        type: object
+                                      maxItems: 64
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    properties:
+                                      description: |-
+                                        properties are merged into those of the component as in RFC 7396: maps are merged, null removes a key, and any other value,
+                                        including a list or a from* directive, replaces the previous one. In the values of a helm component, null removes the chart's default too.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    traits:
+                                      description: |-
+                                        traits change the component's traits of the same type, or are appended. The second entry of a type changes the second trait
+                                        of that type.
+                                      items:
+                                        description: TraitOverride changes, adds or
+                                          removes one trait of a component.
+                                        properties:
+                                          disabled:
+                                            description: disabled removes the trait
+                                              on these clusters. A later override
+                                              can set it to false.
+                                            type: boolean
+                                          patch:
+                                            description: patch is a JSON patch (RFC
+                                              6902) of the trait's properties. It
+                                              is applied after the merge.
+                                            items:
+                                              description: PatchOperation is one operation
+                                                of a JSON patch (RFC 6902).
+                                              properties:
+                                                from:
+                                                  description: from is the source
+                                                    of move and copy, as a JSON pointer.
+                                                  maxLength: 1024
+                                                  pattern: ^/
+                                                  type: string
+                                                op:
+                                                  description: op is the operation.
+                                                  enum:
+                                                  - add
+                                                  - remove
+                                                  - replace
+                                                  - move
+                                                  - copy
+                                                  - test
+                                                  type: string
+                                                path:
+                                                  description: path is a JSON pointer,
+                                                    such as /env/0/value.
+                                                  maxLength: 1024
+                                                  pattern: ^/
+                                                  type: string
+                                                value:
+                                                  description: value for add, replace
+                                                    and test. It can be a from* directive.
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                              required:
+                                              - op
+                                              - path
+                                              type: object
+                                            maxItems: 64
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          properties:
+                                            description: properties are merged into
+                                              those of the trait as in RFC 7396.
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          type:
+                                            description: type of the trait.
+                                            maxLength: 253
+                                            pattern: ^(v[1-9][0-9]*((alpha|beta)[1-9][0-9]*)?/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      maxItems: 32
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  required:
+                                  - name
+                                  type: object
+                                maxItems: 100
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              objects:
+                                description: objects changes the plain Kubernetes
+                                  objects of a Space's package, by kind and name.
+                                items:
+                                  description: ObjectOverride changes one plain Kubernetes
+                                    object of a package.
+                                  properties:
+                                    disabled:
+                                      description: disabled removes the object from
+                                        these clusters. A later override can set it
+                                        to false.
+                                      type: boolean
+                                    kind:
+                                      description: kind of the object.
+                                      maxLength: 63
+                                      minLength: 1
+                                      type: string
+                                    merge:
+                                      description: |-
+                                        merge is merged into the object as in RFC 7396. A list, such as containers, replaces the previous one: use patch to change
+                                        one entry.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    name:
+                                      description: name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: namespace as it is written in the
+                                        object. Without it, all objects of that kind
+                                        and name are changed.
+                                      maxLength: 63
+                                      type: string
+                                    patch:
+                                      description: patch is a JSON patch (RFC 6902)
+                                        of the object. It is applied after the merge.
+                                      items:
+                                        description: PatchOperation is one operation
+                                          of a JSON patch (RFC 6902).
+                                        properties:
+                                          from:
+                                            description: from is the source of move
+                                              and copy, as a JSON pointer.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          op:
+                                            description: op is the operation.
+                                            enum:
+                                            - add
+                                            - remove
+                                            - replace
+                                            - move
+                                            - copy
+                                            - test
+                                            type: string
+                                          path:
+                                            description: path is a JSON pointer, such
+                                              as /env/0/value.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          value:
+                                            description: value for add, replace and
+                                              test. It can be a from* directive.
+                                            x-kubernetes-preserve-unknown-fields: true
+                                        required:
+                                        - op
+                                        - path
+                                        type: object
+                                      maxItems: 64
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  required:
+                                  - kind
+                                  - name
+                                  type: object
+                                maxItems: 100
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredValuesFile:
+                                description: |-
+                                  requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+                                  cluster waits until one of the overrides with this value applies to it.
+                                maxLength: 1024
+                                type: string
+                            type: object
+                            x-kubernetes-validations:
+                            - message: an override takes clusters or clusterSelector,
+                                not both
+                              rule: '!has(self.clusters) || !has(self.clusterSelector)'
+                            - message: an override needs components or objects
+                              rule: has(self.components) || has(self.objects)
+                          maxItems: 128
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        path:
+                          description: path is the spec.path of that variant.
+                          maxLength: 1024
+                          pattern: ^[^/]
+                          type: string
                         prerequisites:
                           description: prerequisites for entering the stage, of the
                             Spaces in the stage before it.
@@ -720,13 +1031,108 @@ spec:
                           description: soak is how long the Spaces of the stage before
                             must have been healthy.
                           type: string
+                        target:
+                          description: |-
+                            target has the hub create and own the stage's only Space, a variant named BASE-STAGE, which delivers to these clusters. Only the
+                            spec.workflow of a base can set it.
+                          properties:
+                            clusterSelector:
+                              description: clusterSelector selects ManagedClusters
+                                by label.
+                              properties:
+                                matchExpressions:
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    description: |-
+                                      A label selector requirement is a selector that contains values, a key, and an operator that
+                                      relates the key and values.
+                                    properties:
+                                      key:
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        description: |-
+                                          operator represents a key's relationship to a set of values.
+                                          Valid operators are In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        description: |-
+                                          values is an array of string values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                          the values array must be empty. This array is replaced during a strategic
+                                          merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    type: string
+                                  description: |-
+                                    matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                    operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            clusters:
+                              description: clusters lists ManagedClusters by name.
+                              items:
+                                maxLength: 63
+                                minLength: 1
+                                type: string
+                              maxItems: 5000
+                              minItems: 1
+                              type: array
+                              x-kubernetes-list-type: set
+                            placementRef:
+                              description: placementRef refers to an OCM Placement
+                                in the target namespace.
+                              properties:
+                                name:
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            rolloutStrategy:
+                              description: rolloutStrategy is that of the target of
+                                a Space. It is validated when the hub writes the variant.
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                          type: object
+                          x-kubernetes-validations:
+                          - message: target takes exactly one of clusters, clusterSelector
+                              or placementRef
+                            rule: 'has(self.clusters) ? !has(self.clusterSelector)
+                              && !has(self.placementRef) : has(self.clusterSelector)
+                              != has(self.placementRef)'
+                        valuesFiles:
+                          description: valuesFiles are the spec.valuesFiles of that
+                            variant.
+                          items:
+                            maxLength: 1024
+                            pattern: ^[^/]
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
                         whereSpace:
                           description: whereSpace selects the Spaces, such as Labels.Stage
-                            = 'Production'.
+                            = 'Production'. It is required unless the stage has a
+                            target.
                           type: string
                       required:
                       - name
-                      - whereSpace
                       type: object
                     type: array
                     x-kubernetes-list-type: atomic
@@ -1342,8 +1748,14 @@ spec:
                     type: string
                   helm:
                     description: helm configures the release if the directory is a
-                      Helm chart.
+                      Helm chart, or names a remote chart.
                     properties:
+                      chart:
+                        description: chart is a name in repository, or an oci://host/path/name
+                          reference. With it, the directory holds only values files.
+                        maxLength: 1024
+                        pattern: ^[^./]
+                        type: string
                       createNamespace:
                         description: createNamespace creates targetNamespace if it
                           is missing. It is never deleted.
@@ -1429,6 +1841,10 @@ spec:
                         description: releaseName defaults to the name of the Space.
                         maxLength: 53
                         type: string
+                      repository:
+                        description: repository is the URL of the chart repository.
+                        maxLength: 1024
+                        type: string
                       takeOver:
                         description: takeOver adopts an existing Helm release of that
                           name.
@@ -1467,7 +1883,20 @@ spec:
                         maxItems: 16
                         type: array
                         x-kubernetes-list-type: atomic
+                      version:
+                        description: version of the chart.
+                        maxLength: 255
+                        type: string
                     type: object
+                    x-kubernetes-validations:
+                    - message: chart needs version
+                      rule: '!has(self.chart) || has(self.version)'
+                    - message: version needs chart
+                      rule: '!has(self.version) || has(self.chart)'
+                    - message: repository needs chart
+                      rule: '!has(self.repository) || has(self.chart)'
+                    - message: chart needs repository, or must be an oci:// reference
+                      rule: '!has(self.chart) || has(self.repository) || self.chart.startsWith(''oci://'')'
                   poll:
                     description: poll is the interval between checks for new commits.
                       Defaults to 1m.
@@ -1895,6 +2324,12 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
+                    requiredValuesFile:
+                      description: |-
+                        requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+                        cluster waits until one of the overrides with this value applies to it.
+                      maxLength: 1024
+                      type: string
                   type: object
                   x-kubernetes-validations:
                   - message: an override takes clusters or clusterSelector, not both
@@ -1925,6 +2360,13 @@ spec:
                 x-kubernetes-validations:
                 - message: 'the package of a Space cannot change: create another Space'
                   rule: self == oldSelf
+              path:
+                description: |-
+                  path is the directory to deliver, such as overlays/prod, relative to the directory of the base. Setting it needs the permission to
+                  approve packages.
+                maxLength: 1024
+                pattern: ^[^/]
+                type: string
               proposedBy:
                 description: |-
                   proposedBy is the user who sets git or cloneUpstream, and counts as the proposer of the resulting revisions. It is required if the
@@ -2318,6 +2760,18 @@ spec:
                   A Space without one is the base of its component.
                 maxLength: 45
                 type: string
+              valuesFiles:
+                description: |-
+                  valuesFiles are values for the package's Helm chart, relative to the directory of the base. Later files take precedence. A name can have
+                  ${name} and ${labels.KEY}, which stand for values of each cluster, and the prefix optional: if the file need not exist. Setting it needs
+                  the permission to approve packages.
+                items:
+                  maxLength: 1024
+                  pattern: ^[^/]
+                  type: string
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               workflow:
                 description: workflow is the ChangeWorkflow of orders that name this
                   Space in spec.workflow. Changing it requires the permission to approve
@@ -2484,6 +2938,317 @@ spec:
                             onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
                             and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
                           type: string
+                        overrides:
+                          description: overrides are added to those of the base in
+                            that variant.
+                          items:
+                            description: Override changes components on some clusters.
+                              Without clusters and clusterSelector, it applies to
+                              all selected clusters.
+                            properties:
+                              clusterSelector:
+                                description: clusterSelector selects ManagedClusters
+                                  by label.
+                                properties:
+                                  matchExpressions:
+                                    description: matchExpressions is a list of label
+                                      selector requirements. The requirements are
+                                      ANDed.
+                                    items:
+                                      description: |-
+                                        A label selector requirement is a selector that contains values, a key, and an operator that
+                                        relates the key and values.
+                                      properties:
+                                        key:
+                                          description: key is the label key that the
+                                            selector applies to.
+                                          type: string
+                                        operator:
+                                          description: |-
+                                            operator represents a key's relationship to a set of values.
+                                            Valid operators are In, NotIn, Exists and DoesNotExist.
+                                          type: string
+                                        values:
+                                          description: |-
+                                            values is an array of string values. If the operator is In or NotIn,
+                                            the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                            the values array must be empty. This array is replaced during a strategic
+                                            merge patch.
+                                          items:
+                                            type: string
+                                          type: array
+                                          x-kubernetes-list-type: atomic
+                                      required:
+                                      - key
+                                      - operator
+                                      type: object
+                                    type: array
+                                    x-kubernetes-list-type: atomic
+                                  matchLabels:
+                                    additionalProperties:
+                                      type: string
+                                    description: |-
+                                      matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                      map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                      operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                    type: object
+                                type: object
+                                x-kubernetes-map-type: atomic
+                              clusters:
+                                description: clusters lists ManagedClusters by name.
+                                  It does not add them to the placement.
+                                items:
+                                  maxLength: 63
+                                  minLength: 1
+                                  type: string
+                                maxItems: 5000
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: set
+                              components:
+                                description: components to change. In a Space, the
+                                  component of a package that is a Helm chart is named
+                                  chart.
+                                items:
+                                  description: ComponentOverride changes one component.
+                                  properties:
+                                    disabled:
+                                      description: |-
+                                        disabled removes the component from these clusters. Components that depend on it do not wait for it there. A later override
+                                        can set it to false.
+                                      type: boolean
+                                    name:
+                                      description: name of the component.
+                                      maxLength: 61
+                                      minLength: 1
+                                      type: string
+                                    patch:
+                                      description: patch is a JSON patch (RFC 6902)
+                                        of the properties. It is applied after the
+                                        merge, and can change single list entries.
+                                      items:
+                                        description: PatchOperation is one operation
+                                          of a JSON patch (RFC 6902).
+                                        properties:
+                                          from:
+                                            description: from is the source of move
+                                              and copy, as a JSON pointer.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          op:
+                                            description: op is the operation.
+                                            enum:
+                                            - add
+                                            - remove
+                                            - replace
+                                            - move
+                                            - copy
+                                            - test
+                                            type: string
+                                          path:
+                                            description: path is a JSON pointer, such
+                                              as /env/0/value.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          value:
+                                            description: value for add, replace and
+                                              test. It can be a from* directive.
+                                            x-kubernetes-preserve-unknown-fields: true
+                                        required:
+                                        - op
+                                        - path
+                                        type: object
+                                      maxItems: 64
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                    properties:
+                                      description: |-
+                                        properties are merged into those of the component as in RFC 7396: maps are merged, null removes a key, and any other value,
+                                        including a list or a from* directive, replaces the previous one. In the values of a helm component, null removes the chart's default too.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    traits:
+                                      description: |-
+                                        traits change the component's traits of the same type, or are appended. The second entry of a type changes the second trait
+                                        of that type.
+                                      items:
+                                        description: TraitOverride changes, adds or
+                                          removes one trait of a component.
+                                        properties:
+                                          disabled:
+                                            description: disabled removes the trait
+                                              on these clusters. A later override
+                                              can set it to false.
+                                            type: boolean
+                                          patch:
+                                            description: patch is a JSON patch (RFC
+                                              6902) of the trait's properties. It
+                                              is applied after the merge.
+                                            items:
+                                              description: PatchOperation is one operation
+                                                of a JSON patch (RFC 6902).
+                                              properties:
+                                                from:
+                                                  description: from is the source
+                                                    of move and copy, as a JSON pointer.
+                                                  maxLength: 1024
+                                                  pattern: ^/
+                                                  type: string
+                                                op:
+                                                  description: op is the operation.
+                                                  enum:
+                                                  - add
+                                                  - remove
+                                                  - replace
+                                                  - move
+                                                  - copy
+                                                  - test
+                                                  type: string
+                                                path:
+                                                  description: path is a JSON pointer,
+                                                    such as /env/0/value.
+                                                  maxLength: 1024
+                                                  pattern: ^/
+                                                  type: string
+                                                value:
+                                                  description: value for add, replace
+                                                    and test. It can be a from* directive.
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                              required:
+                                              - op
+                                              - path
+                                              type: object
+                                            maxItems: 64
+                                            type: array
+                                            x-kubernetes-list-type: atomic
+                                          properties:
+                                            description: properties are merged into
+                                              those of the trait as in RFC 7396.
+                                            type: object
+                                            x-kubernetes-preserve-unknown-fields: true
+                                          type:
+                                            description: type of the trait.
+                                            maxLength: 253
+                                            pattern: ^(v[1-9][0-9]*((alpha|beta)[1-9][0-9]*)?/)?[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                            type: string
+                                        required:
+                                        - type
+                                        type: object
+                                      maxItems: 32
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  required:
+                                  - name
+                                  type: object
+                                maxItems: 100
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              objects:
+                                description: objects changes the plain Kubernetes
+                                  objects of a Space's package, by kind and name.
+                                items:
+                                  description: ObjectOverride changes one plain Kubernetes
+                                    object of a package.
+                                  properties:
+                                    disabled:
+                                      description: disabled removes the object from
+                                        these clusters. A later override can set it
+                                        to false.
+                                      type: boolean
+                                    kind:
+                                      description: kind of the object.
+                                      maxLength: 63
+                                      minLength: 1
+                                      type: string
+                                    merge:
+                                      description: |-
+                                        merge is merged into the object as in RFC 7396. A list, such as containers, replaces the previous one: use patch to change
+                                        one entry.
+                                      type: object
+                                      x-kubernetes-preserve-unknown-fields: true
+                                    name:
+                                      description: name of the object.
+                                      maxLength: 253
+                                      minLength: 1
+                                      type: string
+                                    namespace:
+                                      description: namespace as it is written in the
+                                        object. Without it, all objects of that kind
+                                        and name are changed.
+                                      maxLength: 63
+                                      type: string
+                                    patch:
+                                      description: patch is a JSON patch (RFC 6902)
+                                        of the object. It is applied after the merge.
+                                      items:
+                                        description: PatchOperation is one operation
+                                          of a JSON patch (RFC 6902).
+                                        properties:
+                                          from:
+                                            description: from is the source of move
+                                              and copy, as a JSON pointer.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          op:
+                                            description: op is the operation.
+                                            enum:
+                                            - add
+                                            - remove
+                                            - replace
+                                            - move
+                                            - copy
+                                            - test
+                                            type: string
+                                          path:
+                                            description: path is a JSON pointer, such
+                                              as /env/0/value.
+                                            maxLength: 1024
+                                            pattern: ^/
+                                            type: string
+                                          value:
+                                            description: value for add, replace and
+                                              test. It can be a from* directive.
+                                            x-kubernetes-preserve-unknown-fields: true
+                                        required:
+                                        - op
+                                        - path
+                                        type: object
+                                      maxItems: 64
+                                      type: array
+                                      x-kubernetes-list-type: atomic
+                                  required:
+                                  - kind
+                                  - name
+                                  type: object
+                                maxItems: 100
+                                minItems: 1
+                                type: array
+                                x-kubernetes-list-type: atomic
+                              requiredValuesFile:
+                                description: |-
+                                  requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+                                  cluster waits until one of the overrides with this value applies to it.
+                                maxLength: 1024
+                                type: string
+                            type: object
+                            x-kubernetes-validations:
+                            - message: an override takes clusters or clusterSelector,
+                                not both
+                              rule: '!has(self.clusters) || !has(self.clusterSelector)'
+                            - message: an override needs components or objects
+                              rule: has(self.components) || has(self.objects)
+                          maxItems: 128
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        path:
+                          description: path is the spec.path of that variant.
+                          maxLength: 1024
+                          pattern: ^[^/]
+                          type: string
                         prerequisites:
                           description: prerequisites for entering the stage, of the
                             Spaces in the stage before it.
@@ -2498,13 +3263,108 @@ spec:
                           description: soak is how long the Spaces of the stage before
                             must have been healthy.
                           type: string
+                        target:
+                          description: |-
+                            target has the hub create and own the stage's only Space, a variant named BASE-STAGE, which delivers to these clusters. Only the
+                            spec.workflow of a base can set it.
+                          properties:
+                            clusterSelector:
+                              description: clusterSelector selects ManagedClusters
+                                by label.
+                              properties:
+                                matchExpressions:
+                                  description: matchExpressions is a list of label
+                                    selector requirements. The requirements are ANDed.
+                                  items:
+                                    description: |-
+                                      A label selector requirement is a selector that contains values, a key, and an operator that
+                                      relates the key and values.
+                                    properties:
+                                      key:
+                                        description: key is the label key that the
+                                          selector applies to.
+                                        type: string
+                                      operator:
+                                        description: |-
+                                          operator represents a key's relationship to a set of values.
+                                          Valid operators are In, NotIn, Exists and DoesNotExist.
+                                        type: string
+                                      values:
+                                        description: |-
+                                          values is an array of string values. If the operator is In or NotIn,
+                                          the values array must be non-empty. If the operator is Exists or DoesNotExist,
+                                          the values array must be empty. This array is replaced during a strategic
+                                          merge patch.
+                                        items:
+                                          type: string
+                                        type: array
+                                        x-kubernetes-list-type: atomic
+                                    required:
+                                    - key
+                                    - operator
+                                    type: object
+                                  type: array
+                                  x-kubernetes-list-type: atomic
+                                matchLabels:
+                                  additionalProperties:
+                                    type: string
+                                  description: |-
+                                    matchLabels is a map of {key,value} pairs. A single {key,value} in the matchLabels
+                                    map is equivalent to an element of matchExpressions, whose key field is "key", the
+                                    operator is "In", and the values array contains only "value". The requirements are ANDed.
+                                  type: object
+                              type: object
+                              x-kubernetes-map-type: atomic
+                            clusters:
+                              description: clusters lists ManagedClusters by name.
+                              items:
+                                maxLength: 63
+                                minLength: 1
+                                type: string
+                              maxItems: 5000
+                              minItems: 1
+                              type: array
+                              x-kubernetes-list-type: set
+                            placementRef:
+                              description: placementRef refers to an OCM Placement
+                                in the target namespace.
+                              properties:
+                                name:
+                                  maxLength: 253
+                                  minLength: 1
+                                  type: string
+                              required:
+                              - name
+                              type: object
+                            rolloutStrategy:
+                              description: rolloutStrategy is that of the target of
+                                a Space. It is validated when the hub writes the variant.
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                          type: object
+                          x-kubernetes-validations:
+                          - message: target takes exactly one of clusters, clusterSelector
+                              or placementRef
+                            rule: 'has(self.clusters) ? !has(self.clusterSelector)
+                              && !has(self.placementRef) : has(self.clusterSelector)
+                              != has(self.placementRef)'
+                        valuesFiles:
+                          description: valuesFiles are the spec.valuesFiles of that
+                            variant.
+                          items:
+                            maxLength: 1024
+                            pattern: ^[^/]
+                            type: string
+                          maxItems: 16
+                          type: array
+                          x-kubernetes-list-type: atomic
                         whereSpace:
                           description: whereSpace selects the Spaces, such as Labels.Stage
-                            = 'Production'.
+                            = 'Production'. It is required unless the stage has a
+                            target.
                           type: string
                       required:
                       - name
-                      - whereSpace
                       type: object
                     maxItems: 32
                     minItems: 1
@@ -2642,7 +3502,8 @@ spec:
               conditions:
                 description: |-
                   conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
-                  is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream.
+                  is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if
+                  stages have targets.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -2756,6 +3617,10 @@ spec:
                     description: |-
                       packageRevision has the content of that commit. It comes from an earlier commit if the content is the same, and is empty if the
                       commit cannot be read as a package.
+                    type: string
+                  parts:
+                    description: parts is a hash of the paths and values files that
+                      the commit was read for.
                     type: string
                   ref:
                     description: ref is the branch or tag, such as refs/heads/main.
@@ -2956,6 +3821,9 @@ spec:
                     description: generation of the Space that it was made with.
                     format: int64
                     type: integer
+                  hash:
+                    description: hash identifies what the selected clusters get.
+                    type: string
                   packageRevision:
                     description: packageRevision is its name.
                     type: string
@@ -2975,6 +3843,11 @@ spec:
                     description: uid of the PackageRevision. Another one can have
                       its name and number later.
                     type: string
+                  unchangedSince:
+                    description: unchangedSince is the number of an earlier revision,
+                      since which every release has had this hash.
+                    format: int64
+                    type: integer
                 required:
                 - contents
                 - generation
@@ -3760,13 +4633,19 @@ spec:
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: atomic
+                    requiredValuesFile:
+                      description: |-
+                        requiredValuesFile is set by the hub on the overrides that it makes from an entry of a Space's valuesFiles that differs by cluster. A
+                        cluster waits until one of the overrides with this value applies to it.
+                      maxLength: 1024
+                      type: string
                   type: object
                   x-kubernetes-validations:
                   - message: an override takes clusters or clusterSelector, not both
                     rule: '!has(self.clusters) || !has(self.clusterSelector)'
                   - message: an override needs components or objects
                     rule: has(self.components) || has(self.objects)
-                maxItems: 256
+                maxItems: 2048
                 type: array
                 x-kubernetes-list-type: atomic
               parameters:
