@@ -1265,6 +1265,34 @@ spec:
                   It is present only inside signed.
                 format: byte
                 type: string
+              copies:
+                description: copies are the further namespaces that get the Secret.
+                items:
+                  description: SecretCopy is a copy of a delivered Secret in another
+                    namespace.
+                  properties:
+                    namespace:
+                      maxLength: 63
+                      type: string
+                    restartWorkloads:
+                      description: restartWorkloads is true if one of these Applications
+                        asks for it.
+                      type: boolean
+                    serviceAccountNames:
+                      description: serviceAccountNames are the accounts, in the EncryptedSecret's
+                        namespace, of the Applications that ask for the copy.
+                      items:
+                        maxLength: 253
+                        type: string
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - namespace
+                  - serviceAccountNames
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               recipient:
                 description: recipient is the public key of the agent that can decrypt
                   the Secret.
@@ -1405,6 +1433,13 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              copies:
+                description: copies are the further namespaces that may have a copy.
+                  The agent records each one before it writes there.
+                items:
+                  type: string
+                type: array
+                x-kubernetes-list-type: set
               health:
                 description: 'health has the revision that was processed last, and
                   whether the Secret matches it: at most one entry.'

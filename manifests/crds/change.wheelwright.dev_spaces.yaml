@@ -144,6 +144,49 @@ spec:
                 description: deletionProtection is that of the released Applications
                   that do not set it. Defaults to the hub's setting.
                 type: boolean
+              dependsOn:
+                description: |-
+                  dependsOn lists base Spaces and Applications that must be healthy on a cluster, at their newest revision, before this Space installs
+                  or upgrades anything there. They leave a cluster after it. Variants inherit the entries of their upstreams.
+                items:
+                  description: ApplicationDependency refers to an Application or a
+                    Space that must be healthy on a cluster first.
+                  properties:
+                    blocksRemoval:
+                      description: |-
+                        blocksRemoval keeps the dependency on a cluster until the dependent has left it. Defaults to true. In another namespace, this
+                        requires the verb depend on the dependency.
+                      type: boolean
+                    kind:
+                      description: kind is Application or Space. Defaults to the kind
+                        of the object that has this entry.
+                      enum:
+                      - Application
+                      - Space
+                      type: string
+                    name:
+                      description: name of the Application, or of the base Space.
+                        On each cluster, a Space stands for its variants that target
+                        the cluster.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    namespace:
+                      description: namespace on the hub. Defaults to that of the object
+                        that has this entry.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    optional:
+                      description: optional ignores the dependency on clusters that
+                        it does not select, and while it does not exist.
+                      type: boolean
+                  required:
+                  - name
+                  type: object
+                maxItems: 16
+                type: array
+                x-kubernetes-list-type: atomic
               enforceWorkflow:
                 description: |-
                   enforceWorkflow lets the stages of spec.workflow that have a gate change only through orders that pass it, or by users who may
@@ -861,6 +904,17 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       type: string
+                    namespaces:
+                      description: |-
+                        namespaces are further namespaces of the clusters that get a copy, which is written with the Application's permissions. They need
+                        not exist on the hub. Components do not wait for these copies, so they can create the namespaces.
+                      items:
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: set
                     restartWorkloads:
                       description: |-
                         restartWorkloads restarts the Deployments, StatefulSets and DaemonSets of the namespace that use the Secret in environment
@@ -1858,6 +1912,9 @@ spec:
               rule: '!has(self.git) || !has(self.upstream)'
             - message: cloneUpstream needs upstream
               rule: '!has(self.cloneUpstream) || !self.cloneUpstream || has(self.upstream)'
+            - message: dependsOn orders deliveries to clusters, so a Space that targets
+                the hub cannot have it
+              rule: '!has(self.dependsOn) || !self.?target.?hub.orValue(false)'
           status:
             default:
               observedGeneration: -1
@@ -2026,6 +2083,47 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              dependsOn:
+                description: dependsOn are the dependencies of the release, including
+                  the inherited ones.
+                items:
+                  description: ApplicationDependency refers to an Application or a
+                    Space that must be healthy on a cluster first.
+                  properties:
+                    blocksRemoval:
+                      description: |-
+                        blocksRemoval keeps the dependency on a cluster until the dependent has left it. Defaults to true. In another namespace, this
+                        requires the verb depend on the dependency.
+                      type: boolean
+                    kind:
+                      description: kind is Application or Space. Defaults to the kind
+                        of the object that has this entry.
+                      enum:
+                      - Application
+                      - Space
+                      type: string
+                    name:
+                      description: name of the Application, or of the base Space.
+                        On each cluster, a Space stands for its variants that target
+                        the cluster.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    namespace:
+                      description: namespace on the hub. Defaults to that of the object
+                        that has this entry.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    optional:
+                      description: optional ignores the dependency on clusters that
+                        it does not select, and while it does not exist.
+                      type: boolean
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               git:
                 description: git is the last commit that was read, if the Space follows
                   git.
@@ -2288,6 +2386,11 @@ spec:
                   hash:
                     description: hash identifies what the selected clusters get.
                     type: string
+                  ordered:
+                    description: ordered is true if sync waves, hooks and the order
+                      of charts apply to it. It is false for a revision that an older
+                      hub released.
+                    type: boolean
                   packageRevision:
                     description: packageRevision is its name.
                     type: string

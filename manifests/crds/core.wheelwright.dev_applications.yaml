@@ -468,6 +468,49 @@ spec:
                   deletionProtection retains bound PersistentVolumeClaims and PersistentVolumes that would be deleted, unless they are annotated
                   otherwise, and applies the hub's removalLimit. Defaults to the hub's setting.
                 type: boolean
+              dependsOn:
+                description: |-
+                  dependsOn lists Applications and Spaces that must be healthy on a cluster, at their newest revision, before this Application is
+                  installed or upgraded there. They leave a cluster after it.
+                items:
+                  description: ApplicationDependency refers to an Application or a
+                    Space that must be healthy on a cluster first.
+                  properties:
+                    blocksRemoval:
+                      description: |-
+                        blocksRemoval keeps the dependency on a cluster until the dependent has left it. Defaults to true. In another namespace, this
+                        requires the verb depend on the dependency.
+                      type: boolean
+                    kind:
+                      description: kind is Application or Space. Defaults to the kind
+                        of the object that has this entry.
+                      enum:
+                      - Application
+                      - Space
+                      type: string
+                    name:
+                      description: name of the Application, or of the base Space.
+                        On each cluster, a Space stands for its variants that target
+                        the cluster.
+                      maxLength: 253
+                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      type: string
+                    namespace:
+                      description: namespace on the hub. Defaults to that of the object
+                        that has this entry.
+                      maxLength: 63
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    optional:
+                      description: optional ignores the dependency on clusters that
+                        it does not select, and while it does not exist.
+                      type: boolean
+                  required:
+                  - name
+                  type: object
+                maxItems: 128
+                type: array
+                x-kubernetes-list-type: atomic
               onFailure:
                 description: |-
                   onFailure is what happens when a revision fails on more clusters than maxFailures of the rollout strategy allows. With Stop,
@@ -1187,6 +1230,17 @@ spec:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       type: string
+                    namespaces:
+                      description: |-
+                        namespaces are further namespaces of the clusters that get a copy, which is written with the Application's permissions. They need
+                        not exist on the hub. Components do not wait for these copies, so they can create the namespaces.
+                      items:
+                        maxLength: 63
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      maxItems: 64
+                      type: array
+                      x-kubernetes-list-type: set
                     restartWorkloads:
                       description: |-
                         restartWorkloads restarts the Deployments, StatefulSets and DaemonSets of the namespace that use the Secret in environment

@@ -18,6 +18,10 @@ const (
 	Chunks = "chunks"
 	// Helm: the Helm steps have the parameters that the helm type uses, and releases count toward health.
 	Helm = "helm"
+	// JobManifests: the step run-job takes a whole Job in manifest.
+	JobManifests = "job-manifests"
+	// SecretCopies: the agent honors spec.copies of an EncryptedSecret.
+	SecretCopies = "secret-copies"
 	// Secrets: the agent decrypts EncryptedSecrets, and honors spec.secrets of a Component.
 	Secrets = "secrets"
 	// IgnoreFields: the agent honors spec.ignoreFields of a Component.
@@ -58,6 +62,8 @@ var supported = []string{
 	SharedDefinitions,
 	Helm,
 	Secrets,
+	SecretCopies,
+	JobManifests,
 	IgnoreFields,
 	Diagnostics,
 	DataPatches,

@@ -34,6 +34,7 @@ type SpacePackage struct {
 // SpaceSpec describes a variant of a component, and where it is delivered to.
 // +kubebuilder:validation:XValidation:rule="!has(self.git) || !has(self.upstream)",message="a Space takes its changes from either git or upstream, not both"
 // +kubebuilder:validation:XValidation:rule="!has(self.cloneUpstream) || !self.cloneUpstream || has(self.upstream)",message="cloneUpstream needs upstream"
+// +kubebuilder:validation:XValidation:rule="!has(self.dependsOn) || !self.?target.?hub.orValue(false)",message="dependsOn orders deliveries to clusters, so a Space that targets the hub cannot have it"
 type SpaceSpec struct {
 	// package with the configuration of the variant. Its newest published revision is released.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="the package of a Space cannot change: create another Space"
@@ -90,6 +91,12 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Secrets *[]corev1alpha1.SecretReference `json:"secrets,omitempty"`
+	// dependsOn lists base Spaces and Applications that must be healthy on a cluster, at their newest revision, before this Space installs
+	// or upgrades anything there. They leave a cluster after it. Variants inherit the entries of their upstreams.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	// +optional
+	DependsOn *[]corev1alpha1.ApplicationDependency `json:"dependsOn,omitempty"`
 	// overrides change the released components and plain objects, on all or some clusters of the target. They apply in this order,
 	// after those of an Application in the package.
 	// +listType=atomic
@@ -157,6 +164,9 @@ type Release struct {
 	// unchangedSince is the number of an earlier revision, since which every release has had this hash.
 	// +optional
 	UnchangedSince int64 `json:"unchangedSince,omitempty"`
+	// ordered is true if sync waves, hooks and the order of charts apply to it. It is false for a revision that an older hub released.
+	// +optional
+	Ordered bool `json:"ordered,omitempty"`
 }
 
 // ReleasedObject is an object on the hub that a release consists of.
@@ -222,6 +232,10 @@ type SpaceStatus struct {
 	// hub is what a Space with target.hub has applied.
 	// +optional
 	Hub *HubStatus `json:"hub,omitempty"`
+	// dependsOn are the dependencies of the release, including the inherited ones.
+	// +listType=atomic
+	// +optional
+	DependsOn []corev1alpha1.ApplicationDependency `json:"dependsOn,omitempty"`
 	// clusters of the target.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`

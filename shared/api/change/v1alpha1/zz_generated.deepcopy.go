@@ -947,7 +947,20 @@ func (in *SpaceSpec) DeepCopyInto(out *SpaceSpec) {
 		if **in != nil {
 			in, out := *in, *out
 			*out = make([]corev1alpha1.SecretReference, len(*in))
-			copy(*out, *in)
+			for i := range *in {
+				(*in)[i].DeepCopyInto(&(*out)[i])
+			}
+		}
+	}
+	if in.DependsOn != nil {
+		in, out := &in.DependsOn, &out.DependsOn
+		*out = new([]corev1alpha1.ApplicationDependency)
+		if **in != nil {
+			in, out := *in, *out
+			*out = make([]corev1alpha1.ApplicationDependency, len(*in))
+			for i := range *in {
+				(*in)[i].DeepCopyInto(&(*out)[i])
+			}
 		}
 	}
 	if in.Overrides != nil {
@@ -1051,6 +1064,13 @@ func (in *SpaceStatus) DeepCopyInto(out *SpaceStatus) {
 		in, out := &in.Hub, &out.Hub
 		*out = new(HubStatus)
 		(*in).DeepCopyInto(*out)
+	}
+	if in.DependsOn != nil {
+		in, out := &in.DependsOn, &out.DependsOn
+		*out = make([]corev1alpha1.ApplicationDependency, len(*in))
+		for i := range *in {
+			(*in)[i].DeepCopyInto(&(*out)[i])
+		}
 	}
 	out.Clusters = in.Clusters
 	if in.HealthGaps != nil {

@@ -205,6 +205,13 @@ type ApplicationSpec struct {
 	// +optional
 	Secrets []SecretReference `json:"secrets,omitempty"`
 
+	// dependsOn lists Applications and Spaces that must be healthy on a cluster, at their newest revision, before this Application is
+	// installed or upgraded there. They leave a cluster after it.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=128
+	// +optional
+	DependsOn []ApplicationDependency `json:"dependsOn,omitempty"`
+
 	// placement selects the clusters.
 	// +kubebuilder:validation:XValidation:rule="!has(self.hub) || !self.hub",message="an Application cannot be delivered to the hub: only a Space can set hub, in spec.target"
 	Placement ApplicationPlacement `json:"placement"`

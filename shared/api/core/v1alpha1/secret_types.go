@@ -18,6 +18,31 @@ type SecretReference struct {
 	// variables or volumes, whenever its data changes. This happens on all clusters at once.
 	// +optional
 	RestartWorkloads bool `json:"restartWorkloads,omitempty"`
+
+	// namespaces are further namespaces of the clusters that get a copy, which is written with the Application's permissions. They need
+	// not exist on the hub. Components do not wait for these copies, so they can create the namespaces.
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
+	// +optional
+	Namespaces *[]string `json:"namespaces,omitempty"` // a pointer keeps SecretReference comparable
+}
+
+// SecretCopy is a copy of a delivered Secret in another namespace.
+type SecretCopy struct {
+	// +kubebuilder:validation:MaxLength=63
+	Namespace string `json:"namespace"`
+
+	// serviceAccountNames are the accounts, in the EncryptedSecret's namespace, of the Applications that ask for the copy.
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:items:MaxLength=253
+	ServiceAccountNames []string `json:"serviceAccountNames"`
+
+	// restartWorkloads is true if one of these Applications asks for it.
+	// +optional
+	RestartWorkloads bool `json:"restartWorkloads,omitempty"`
 }
 
 // EncryptedSecretSpec is a Secret of the hub, encrypted for one cluster.
@@ -40,6 +65,11 @@ type EncryptedSecretSpec struct {
 	// restartWorkloads is true if one of these Applications asks for it.
 	// +optional
 	RestartWorkloads bool `json:"restartWorkloads,omitempty"`
+
+	// copies are the further namespaces that get the Secret.
+	// +listType=atomic
+	// +optional
+	Copies []SecretCopy `json:"copies,omitempty"`
 
 	// ciphertext is the encrypted type and data of the Secret. It is present only inside signed.
 	// +optional
@@ -66,6 +96,11 @@ type EncryptedSecretStatus struct {
 	// +kubebuilder:validation:MaxItems=1
 	// +optional
 	Health []RevisionHealth `json:"health,omitempty"`
+
+	// copies are the further namespaces that may have a copy. The agent records each one before it writes there.
+	// +listType=set
+	// +optional
+	Copies []string `json:"copies,omitempty"`
 
 	// conditions has Ready, which is True if the Secret is written. Components that list the Secret wait for it.
 	// +listType=map
