@@ -73,7 +73,8 @@ func (g Guard) Check(ctx context.Context, revision *packagev1alpha1.PackageRevis
 		return "", err
 	}
 	for _, one := range spaces {
-		if one.Spec.Target == nil {
+		// Orders need a clone to merge into, also if only a later revision has what the variant selects or overrides.
+		if one.Spec.Target == nil || gate.IsPlainClone(revision) && (one.SelectsPart() || one.Owner() != "") {
 			continue
 		}
 		if problem, err := g.checkRelease(ctx, one, files); err != nil || problem != "" {

@@ -62,7 +62,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 	if space.Spec.Target == nil {
 		return nil, fmt.Errorf("space %s has no target", space.Name)
 	}
-	set, err := deliverablesOf(ctx, stored)
+	set, err := deliverablesOf(ctx, space, stored)
 	if err != nil {
 		return nil, err
 	}
@@ -79,18 +79,22 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 		return nil, oneLine(err)
 	}
 	if !stored.Legacy {
-		if err := b.addCharts(stored.Files, set.Chart); err != nil {
+		if err := b.addCharts(set.Files, set.Chart); err != nil {
 			return nil, err
 		}
+	}
+	if err := set.AddValues(b.made.Applications); err != nil {
+		return nil, err
 	}
 	return b.finish()
 }
 
-func deliverablesOf(ctx context.Context, stored contentstore.Contents) (*manifestset.Set, error) {
-	if stored.Legacy {
-		return manifestset.Legacy(stored.Files)
+func deliverablesOf(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Contents) (*manifestset.Selection, error) {
+	if stored.Legacy && !space.SelectsPart() {
+		set, err := manifestset.Legacy(stored.Files)
+		return &manifestset.Selection{Files: stored.Files, Set: set}, err
 	}
-	return manifestset.Of(ctx, stored.Files)
+	return manifestset.Select(ctx, stored.Files, manifestset.PartOf(space))
 }
 
 // add takes one object to where it belongs.

@@ -100,6 +100,20 @@ func (s *Set) Matching(name string, clusterLabels map[string]string) []int {
 	return matching
 }
 
+// MissingValuesFile returns a required values file of which none of these overrides has the values, or "".
+func (s *Set) MissingValuesFile(indexes []int) string {
+	found := sets.New("")
+	for _, i := range indexes {
+		found.Insert(s.overrides[i].RequiredValuesFile)
+	}
+	for _, override := range s.overrides {
+		if !found.Has(override.RequiredValuesFile) {
+			return override.RequiredValuesFile
+		}
+	}
+	return ""
+}
+
 // Unconditional returns the indexes of the overrides that apply to every cluster.
 func (s *Set) Unconditional() []int {
 	var indexes []int

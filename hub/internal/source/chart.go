@@ -1,15 +1,12 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
-
-	"helm.sh/helm/v3/pkg/chartutil"
-	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
@@ -68,26 +65,12 @@ func loadChart(request chartRequest) (*manifestset.Folder, error) {
 	if !folder.IsChart {
 		return nil, fmt.Errorf("%s has a %s, but is not read as a chart: check its %s", request.Directory, content.ChartFile, content.IgnoreFile)
 	}
-	helm := ptr.Deref(request.Helm, changev1alpha1.GitHelm{})
-	properties := manifestset.HelmProperties{
-		Chart: "./" + folder.Entry, ReleaseName: cmp.Or(helm.ReleaseName, request.Space), TakeOver: helm.TakeOver, IntegerValues: helm.IntegerValues,
-	}
-	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
-		return nil, fmt.Errorf("release %q: %w", properties.ReleaseName, err)
-	}
-	for _, name := range helm.ValuesFiles {
-		values, err := chartutil.ReadValuesFile(filepath.Join(request.Root, filepath.Clean("/"+name)))
-		if err != nil {
-			return nil, fmt.Errorf("reading the values in %s: %w", name, err)
-		}
-		properties.Values = chartutil.MergeTables(values, properties.Values)
-	}
-	if helm.Values != nil {
-		values, err := chartutil.ReadValues(helm.Values.Raw)
-		if err != nil {
-			return nil, fmt.Errorf("reading spec.git.helm.values: %w", err)
-		}
-		properties.Values = chartutil.MergeTables(values, properties.Values)
+	properties, err := manifestset.PropertiesOf(request.Helm, request.Space, func(name string) (string, error) {
+		text, err := os.ReadFile(filepath.Join(request.Root, filepath.Clean("/"+name)))
+		return string(text), err
+	})
+	if err != nil {
+		return nil, err
 	}
 	return folder, manifestset.AddHelmApplication(folder.Files, request.Space, properties)
 }

@@ -40,6 +40,9 @@ func (r *Reconciler) clone(ctx context.Context, f *facts) (outcome, error) {
 		}
 		chain, base = append(chain, revisions), upstream
 	}
+	if len(chain) > 0 && f.awaitsParts(base, chain[len(chain)-1]) {
+		return outcomef(condition.ReasonWaiting, "Space %s has not published the paths and values files of its variants yet", base.Name), nil
+	}
 	orders, err := r.ordersOf(ctx, base)
 	if err != nil {
 		return outcome{}, err

@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -30,8 +31,10 @@ func Interval(spec *changev1alpha1.GitSource) time.Duration {
 // reading is what a commit is as a package, with one generation of the Space.
 type reading struct {
 	generation int64
-	commit     packagev1alpha1.Commit
-	skipped    []string
+	// parts is the hash of what the variants selected.
+	parts   string
+	commit  packagev1alpha1.Commit
+	skipped []string
 	// invalid is why it is no package.
 	invalid error
 }
@@ -58,7 +61,7 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	status.LastHandledFetch = f.memory.handled
 	var files content.Files
 	read := cmp.Or(f.memory.read, readingInStatus(f.space, followed))
-	if err == nil && (read == nil || read.commit.ID != at.commit || read.generation != f.space.Generation) {
+	if err == nil && (read == nil || read.commit.ID != at.commit || read.generation != f.space.Generation || read.parts != manifestset.HashParts(f.parts())) {
 		files, err = r.read(ctx, f, at)
 		read = f.memory.read
 	}
@@ -67,6 +70,7 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	}
 	f.memory.fetched.Store(ptr.To(f.memory.listed))
 	status.Ref, status.Commit, status.PackageRevision, status.Skipped = at.ref, at.commit, "", read.skipped
+	status.Parts = read.parts
 	loop, err := r.findLoop(ctx, f, at.ref)
 	if err != nil {
 		return outcome{}, err
@@ -109,7 +113,7 @@ func readingInStatus(space *changev1alpha1.Space, followed *packagev1alpha1.Pack
 	if !isReady(space) || followed == nil || followed.Name != space.Status.Git.PackageRevision {
 		return nil
 	}
-	read := &reading{generation: ready.ObservedGeneration, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
+	read := &reading{generation: ready.ObservedGeneration, parts: space.Status.Git.Parts, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
 	read.commit.ID = space.Status.Git.Commit
 	return read
 }

@@ -18,7 +18,6 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
-	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -33,11 +32,15 @@ type invalidError struct{ error }
 
 // read turns a commit into the files of a package, and remembers the result. An invalid commit is such a result, and no error.
 func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files, error) {
-	read := &reading{generation: f.space.Generation, commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
+	parts, selection := f.parts(), selectionOf(f.space.Spec.Git)
+	if parts != nil {
+		selection.Optional = repositoryOf(f.space, parts).Paths()
+	}
+	read := &reading{generation: f.space.Generation, parts: manifestset.HashParts(parts), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
 	var folder *manifestset.Folder
-	snapshot, err := at.remote.Snapshot(ctx, at.commit, selectionOf(f.space.Spec.Git))
+	snapshot, err := at.remote.Snapshot(ctx, at.commit, selection)
 	if err == nil {
-		folder, err = r.packageOf(ctx, f.space, snapshot.Files)
+		folder, err = r.packageOf(ctx, f.space, snapshot.Files, parts...)
 	}
 	switch {
 	case errors.As(err, new(git.ContentError)), errors.As(err, new(invalidError)):
@@ -61,7 +64,7 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 func inRepository(name string) string { return path.Clean(strings.TrimLeft(name, "/")) }
 
 func selectionOf(spec *changev1alpha1.GitSource) git.Selection {
-	selection := git.Selection{Paths: []string{inRepository(spec.Directory)}, References: kustomize.References}
+	selection := git.Selection{Paths: []string{inRepository(spec.Directory)}, References: manifestset.References}
 	if spec.Helm != nil {
 		for _, name := range spec.Helm.ValuesFiles {
 			selection.Paths = append(selection.Paths, inRepository(name))
@@ -71,7 +74,7 @@ func selectionOf(spec *changev1alpha1.GitSource) git.Selection {
 }
 
 // packageOf reads the Space's directory as wheel deploy does, from a checkout that has only regular files.
-func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files) (*manifestset.Folder, error) {
+func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files, parts ...manifestset.Part) (*manifestset.Folder, error) {
 	root, err := r.remotes.TempDir()
 	if err != nil {
 		return nil, fmt.Errorf("checking out the commit: %w", err)
@@ -80,7 +83,10 @@ func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space,
 	if root, err = checkOut(root, repository); err != nil {
 		return nil, err
 	}
-	folder, err := readCheckout(ctx, root, space, repository)
+	folder, err := readCheckout(ctx, root, space, repository, parts)
+	if err == nil {
+		err = folder.CheckParts(ctx)
+	}
 	if err == nil {
 		err = content.Check(folder.Files)
 	}
@@ -128,7 +134,7 @@ func checkOut(dir string, files content.Files) (string, error) {
 	return root, nil
 }
 
-func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files) (*manifestset.Folder, error) {
+func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files, parts []manifestset.Part) (*manifestset.Folder, error) {
 	spec, name := space.Spec.Git, path.Base(space.Spec.Package.Name)
 	directory := inRepository(spec.Directory)
 	has := func(file string) bool {
@@ -138,6 +144,8 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 	switch {
 	case has("."):
 		return nil, fmt.Errorf("%s is a file: spec.git.directory must be a directory", directory)
+	case parts != nil && !has(content.KptfileName):
+		return repositoryOf(space, parts).Read(repository)
 	case has(content.ChartFile) && !has(content.KptfileName):
 		return readChart(ctx, chartRequest{Root: root, Directory: directory, Package: name, Space: space.Name, Helm: spec.Helm})
 	case spec.Helm != nil:
@@ -146,6 +154,9 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 	folder, err := manifestset.ReadWithin(ctx, root, filepath.Join(root, directory), name)
 	if err != nil {
 		return nil, err
+	}
+	if folder.Parts = parts; parts != nil {
+		return folder, nil
 	}
 	return folder, checkNotEmpty(ctx, folder.Files, directory)
 }

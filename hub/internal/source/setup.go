@@ -36,9 +36,12 @@ func Setup(mgr ctrl.Manager, remotes *git.Remotes, workers int) (*Reconciler, er
 		return nil, fmt.Errorf("indexing Spaces that wait for their upstream: %w", err)
 	}
 	r := &Reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, remotes: remotes}
+	edited := builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("source").
-		For(&changev1alpha1.Space{}, builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
+		For(&changev1alpha1.Space{}, edited).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofVariant), edited).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.waitingClones), builder.WithPredicates(readingChanged())).
 		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision)).
 		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.ofRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
@@ -65,8 +68,7 @@ func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []rec
 	revision := object.(*packagev1alpha1.PackageRevision)
 	var found []reconcile.Request
 	if isPublished(revision) {
-		found = requests.ForList[*changev1alpha1.Space](ctx, r.hubClient, &changev1alpha1.SpaceList{}, nil,
-			client.InNamespace(revision.Namespace), client.MatchingFields{waitingIndex: "true"})
+		found = r.waitingClones(ctx, revision)
 	}
 	for _, space := range r.spaces.Of(ctx, revision) {
 		if hasSource(&space) {

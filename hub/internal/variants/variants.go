@@ -226,6 +226,10 @@ func (v *variants) Resolve(in Inputs) (*corev1alpha1.Application, *Problem) {
 		return nil, &Problem{condition.ReasonTooLarge, fmt.Sprintf("the cluster's values for %s have more than %d bytes: shorten them",
 			strings.Join(shaped.keys, ", "), MaxValuesBytes)}
 	}
+	if missing := v.overrides.MissingValuesFile(in.Overrides); missing != "" {
+		return nil, &Problem{condition.ReasonClusterValueMissing, fmt.Sprintf(
+			"the package has no values file %s for this cluster: commit it, or write %q in valuesFiles", missing, "optional:"+missing)}
+	}
 	components := slices.Clone(shaped.app.Spec.Components)
 	for i := range components {
 		components[i].Traits = slices.Clone(components[i].Traits)

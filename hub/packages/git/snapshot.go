@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,6 +37,8 @@ type Snapshot struct {
 type Selection struct {
 	// Paths must exist.
 	Paths []string
+	// Optional paths are skipped if they do not exist.
+	Optional []string
 	// References returns further paths that a file needs. Those that do not exist are skipped. It may be nil.
 	References func(name, data string) []string
 }
@@ -61,7 +64,7 @@ func (r *Remote) Snapshot(ctx context.Context, id string, selection Selection) (
 			return nil, fmt.Errorf("reading commit %s of %s: %w", id, r.url, err)
 		}
 		reader := &treeReader{remote: r, root: root, references: selection.References, files: content.Files{}, seen: map[string]bool{}}
-		if err := reader.read(ctx, selection.Paths); err != nil {
+		if err := reader.read(ctx, selection.Paths, selection.Optional); err != nil {
 			return nil, err
 		}
 		subject, _, _ := strings.Cut(strings.TrimSpace(commit.Message), "\n")
@@ -86,8 +89,8 @@ type treeReader struct {
 	size  int64
 }
 
-func (t *treeReader) read(ctx context.Context, required []string) error {
-	t.pending = append(t.pending, required...)
+func (t *treeReader) read(ctx context.Context, required, optional []string) error {
+	t.pending = slices.Concat(required, optional)
 	for i := 0; i < len(t.pending); i++ {
 		name := path.Clean(t.pending[i])
 		if err := ctx.Err(); err != nil {

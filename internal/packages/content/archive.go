@@ -2,13 +2,10 @@ package content
 
 import (
 	"bytes"
-	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
@@ -48,7 +45,7 @@ func Pack(files Files) (packed []byte, err error) {
 		packed, _, err = packJSON(files)
 	}
 	if len(packed) > MaxArchive {
-		return nil, fmt.Errorf("the package takes %d KiB packed, and at most %d KiB can be stored: %s", len(packed)>>10, MaxArchive>>10, largest(files))
+		return nil, fmt.Errorf("the package takes %d KiB packed, and at most %d KiB can be stored: %s", len(packed)>>10, MaxArchive>>10, files.Sizes().largestFiles())
 	}
 	return packed, err
 }
@@ -101,15 +98,4 @@ func Unpack(archive []byte) (Files, error) {
 		return nil, fmt.Errorf("unpack the files: %w", err)
 	}
 	return files, nil
-}
-
-// largest names the files that a person would look at first when a package is too large.
-func largest(files Files) string {
-	paths := files.Paths()
-	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(len(files[b]), len(files[a])) })
-	var named []string
-	for _, name := range paths[:min(3, len(paths))] {
-		named = append(named, fmt.Sprintf("%s (%d KiB)", name, len(files[name])>>10))
-	}
-	return "its largest files are " + strings.Join(named, ", ")
 }

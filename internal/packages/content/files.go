@@ -45,10 +45,10 @@ func CheckSize(files int, size int64) error {
 }
 
 func (f Files) checkSize() error {
-	if err := CheckSize(len(f), int64(f.Size())); err != nil {
-		return fmt.Errorf("%w; %s", err, largest(f))
+	if CheckSize(len(f), int64(f.Size())) == nil {
+		return nil
 	}
-	return nil
+	return f.Sizes().Check()
 }
 
 // Hash names the contents: equal files have equal hashes. It is computed from the files and not from an archive of them, which

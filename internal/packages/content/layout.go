@@ -20,6 +20,8 @@ const (
 	ChartFile = "Chart.yaml"
 	// PathAnnotation on the Kptfile names the entry point: the directory that is delivered.
 	PathAnnotation = "package.wheelwright.dev/path"
+	// PartsAnnotation on the Kptfile, with the value "true", says that each Space selects a part of the package, relative to the entry point.
+	PartsAnnotation = "package.wheelwright.dev/parts"
 
 	kustomizeGroup = "kustomize.config.k8s.io"
 )
@@ -46,6 +48,8 @@ type Layout struct {
 	// Entry is the directory that is delivered, and Explicit whether the Kptfile names it.
 	Entry    string
 	Explicit bool
+	// HasParts is set if the package is not delivered as a whole. A mistake in one part must not make the others unreadable.
+	HasParts bool
 	// Charts and Kustomizations have the path of each Chart.yaml and kustomization file, by directory.
 	Charts, Kustomizations map[string]string
 	// Roles has the role of each file.
@@ -65,8 +69,10 @@ func IsClutter(name, data string) bool {
 
 // Layout works out the structure of the package.
 func (f Files) Layout() *Layout {
-	entry, explicit := f.headerOf(KptfileName).Metadata.Annotations[PathAnnotation]
+	annotations := f.Annotations()
+	entry, explicit := annotations[PathAnnotation]
 	l := &Layout{Entry: path.Clean(entry), Explicit: explicit, Charts: map[string]string{}, Kustomizations: map[string]string{}, Roles: map[string]Role{}}
+	l.HasParts = annotations[PartsAnnotation] == "true"
 	paths, isIgnored, embedded := f.Paths(), f.ignored(editorLines), map[string]bool{}
 	for _, name := range paths {
 		if path.Base(name) == ChartFile && !isIgnored(name) && f.headerOf(name).Kind == "" {
@@ -98,7 +104,7 @@ func (f Files) Layout() *Layout {
 			l.Roles[name] = RoleChart
 		case !IsManifestName(name) || embedded[name] || IsClutter(name, f[name]):
 			l.Roles[name] = RoleData
-		case outermost(l.Kustomizations, name) != "" || !l.InEntry(name) && l.Charts[l.Entry] == "": // a chart's Application is beside it
+		case l.HasParts || outermost(l.Kustomizations, name) != "" || !l.InEntry(name) && l.Charts[l.Entry] == "": // a chart's Application is beside it
 			l.Roles[name] = RoleSource
 		default:
 			l.Roles[name] = RoleManifest
@@ -106,6 +112,9 @@ func (f Files) Layout() *Layout {
 	}
 	return l
 }
+
+// Annotations returns those of the package's Kptfile.
+func (f Files) Annotations() map[string]string { return f.headerOf(KptfileName).Metadata.Annotations }
 
 // InEntry reports whether a file is below the entry point.
 func (l *Layout) InEntry(name string) bool {

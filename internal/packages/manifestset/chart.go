@@ -5,9 +5,12 @@ import (
 	"bytes"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
+	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/ignore"
+	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -87,4 +90,29 @@ func (s *Set) charts() []string {
 		return []string{s.Chart}
 	}
 	return charts
+}
+
+// checkMetadata refuses a chart whose Chart.yaml is invalid, or that has no subchart for a dependency.
+func checkMetadata(files content.Files, dir string) error {
+	metadata := &chart.Metadata{APIVersion: chart.APIVersionV1}
+	if err := yaml.Unmarshal([]byte(files[path.Join(dir, content.ChartFile)]), metadata); err != nil {
+		return fmt.Errorf("reading %s: %w", content.ChartFile, err)
+	}
+	if err := metadata.Validate(); err != nil {
+		return fmt.Errorf("%s: %w", content.ChartFile, err)
+	}
+	for _, dependency := range metadata.Dependencies {
+		isIt := func(name string) bool {
+			relative, isInside := relativeTo(path.Join(dir, "charts"), name)
+			if isInside && path.Base(relative) == content.ChartFile {
+				var sub chart.Metadata
+				return yaml.Unmarshal([]byte(files[name]), &sub) == nil && sub.Name == dependency.Name
+			}
+			return isInside && path.Ext(relative) == ".tgz" && strings.HasPrefix(relative, dependency.Name)
+		}
+		if !slices.ContainsFunc(files.Paths(), isIt) {
+			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
+		}
+	}
+	return nil
 }

@@ -41,6 +41,8 @@ type Folder struct {
 	IsPackage bool
 	// Notices name what was left out of Files.
 	Notices []Notice
+	// Parts are set if Spaces select parts of the package.
+	Parts []Part
 
 	within string
 }
@@ -151,6 +153,9 @@ func (f *Folder) readManifests(dir string, isPackage bool) error {
 		}
 		return nil
 	})
+	if err == nil && !isPackage {
+		err = f.dropUndelivered(paths)
+	}
 	if err != nil {
 		return err
 	}
@@ -181,30 +186,23 @@ func (f *Folder) readChart(location string) error {
 			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
 		}
 	}
-	f.Entry, f.IsChart = "chart", true
+	f.Entry, f.IsChart = chartDir, true
 	for _, file := range loaded.Raw {
 		// The ignore rules have been applied. Applying them to an unpacked archive could remove files of its subcharts.
 		if file.Name != ignore.HelmIgnore && !slices.Contains(strings.Split(file.Name, "/"), ".git") {
 			f.Files[f.Entry+"/"+file.Name] = string(file.Data)
 		}
 	}
-	return content.CheckSize(len(f.Files), int64(f.Files.Size()))
+	return f.Files.Sizes().Check()
 }
 
 // load reads files from disk, by their names in the package. It checks their total size first.
 func (f *Folder) load(paths map[string]string) error {
-	var size int64
-	for _, file := range paths {
-		info, err := os.Stat(file)
-		if err != nil {
-			return err
-		}
-		if !info.Mode().IsRegular() {
-			return fmt.Errorf("%s is %s", file, reasonIrregular)
-		}
-		size += info.Size()
+	sizes, err := sizesOf(paths)
+	if err == nil {
+		err = sizes.Check()
 	}
-	if err := content.CheckSize(len(paths), size); err != nil {
+	if err != nil {
 		return err
 	}
 	for name, file := range paths {

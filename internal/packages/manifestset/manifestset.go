@@ -38,6 +38,9 @@ func (s *Set) Check() error { return s.schemas.Check(s.Objects) }
 // The program must call function.ServeIfWorker first thing in main.
 func Of(ctx context.Context, files content.Files) (*Set, error) {
 	layout := files.Layout()
+	if layout.HasParts { // see Select
+		return &Set{schemas: schema.New(nil)}, nil
+	}
 	if layout.Explicit && !slices.ContainsFunc(files.Paths(), layout.InEntry) {
 		return nil, fmt.Errorf("the annotation %s of the Kptfile is %q, which is not a directory of the package", content.PathAnnotation, layout.Entry)
 	}
