@@ -145,6 +145,9 @@ func spaceState(space *changev1alpha1.Space) state {
 	if release := space.Status.Release; release != nil {
 		number, clusters = fmt.Sprint(release.Revision), fmt.Sprintf("%d/%d", space.Status.Clusters.Healthy, space.Status.Clusters.Desired)
 	}
+	if space.TargetsHub() {
+		clusters = "hub"
+	}
 	return state{
 		cells: []string{space.Spec.Upstream, number, clusters},
 		wide:  []string{string(conditionOf(space.Status.Conditions, condition.Synced).Status), string(conditionOf(space.Status.Conditions, condition.Succeeded).Status)},

@@ -25,6 +25,8 @@ type Confirmation struct {
 	OfSpace bool
 	// Clusters to confirm. By default, these are all that wait.
 	Clusters []string
+	// Objects to confirm, if the Space targets the hub. By default, these are all that wait.
+	Objects []string
 	// DryRun prints the field instead of setting it.
 	DryRun bool
 }
@@ -59,11 +61,10 @@ func (c Confirmation) Run(ctx context.Context, out io.Writer, hubClient client.C
 		}
 		open = slices.Concat(pending, space.Status.PendingRemovals)
 	}
-	added, clusters, err := choose(pending, c.Clusters)
+	confirmed, what, err := c.extend(confirmed, pending, open, space.TargetsHub())
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", kind, key, err)
 	}
-	confirmed = merge(confirmed, added, open)
 	if c.DryRun {
 		field, err := yaml.Marshal(map[string]map[string][]corev1alpha1.ClusterRemoval{"spec": {"confirmedRemovals": confirmed}})
 		if err == nil {
@@ -76,8 +77,22 @@ func (c Confirmation) Run(ctx context.Context, out io.Writer, hubClient client.C
 	if err := hubClient.Patch(ctx, object, patch); err != nil {
 		return fmt.Errorf("changing %s %s: %w", kind, key, err)
 	}
-	_, err = fmt.Fprintf(out, "%s %s: the removal from %s is confirmed\n", kind, key, strings.Join(clusters, ", "))
+	_, err = fmt.Fprintf(out, "%s %s: %s\n", kind, key, what)
 	return err
+}
+
+// extend returns the new spec.confirmedRemovals, and says what it adds.
+func (c Confirmation) extend(confirmed, pending, open []corev1alpha1.ClusterRemoval, targetsHub bool) ([]corev1alpha1.ClusterRemoval, string, error) {
+	switch {
+	case targetsHub && len(c.Clusters) > 0:
+		return nil, "", errors.New("it deletes objects on the hub: choose them with --objects")
+	case targetsHub:
+		return confirmObjects(confirmed, pending, c.Objects)
+	case len(c.Objects) > 0:
+		return nil, "", errors.New("it does not target the hub: choose clusters with --clusters")
+	}
+	added, clusters, err := choose(pending, c.Clusters)
+	return merge(confirmed, added, open), fmt.Sprintf("the removal from %s is confirmed", strings.Join(clusters, ", ")), err
 }
 
 // choose limits the pending removals to the given clusters, if there are any. Each of them must be waiting.

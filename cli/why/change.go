@@ -89,6 +89,9 @@ func ExplainSpace(space *changev1alpha1.Space) HubAnswer {
 	if orders := space.Status.AutomaticOrders; orders != nil && orders.Message != "" {
 		answer.Because += "\n  Automatic orders: " + terminal.Clean(orders.Message) + "."
 	}
+	if space.TargetsHub() {
+		answer.Next = nextOnHub(space, ready)
+	}
 	for _, object := range space.Status.Objects {
 		named := space.Status.UnhealthyApplication
 		if !answer.Healthy && object.Kind == "Application" && (object.Name == named || named == "" && legacy.NamesApplication(ready.Message, object.Name)) {

@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change/gate"
+	"wheelwright.dev/wheelwright/hub/change/internal/hubtarget"
 	"wheelwright.dev/wheelwright/hub/change/order"
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/hub/change/space"
@@ -45,7 +46,7 @@ func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers i
 
 // SetupWithOptions is SetupWithChecks with all defaults of Spaces.
 func SetupWithOptions(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, options space.Options, servers *promquery.Servers) error {
-	return errors.Join(space.SetupWithOptions(mgr, options), order.SetupWithChecks(mgr, dispatcher, options.Workers, servers))
+	return errors.Join(space.SetupWithOptions(mgr, options), hubtarget.Setup(mgr), order.SetupWithChecks(mgr, dispatcher, options.Workers, servers))
 }
 
 // Guard refuses packages that the Spaces which have them cannot deliver, and changes that an order does not let in yet.
@@ -73,6 +74,12 @@ func (g Guard) Check(ctx context.Context, revision *packagev1alpha1.PackageRevis
 		return "", err
 	}
 	for _, one := range spaces {
+		if one.TargetsHub() {
+			if problem, err := hubtarget.Check(ctx, one, revision, files); err != nil || problem != "" {
+				return problem, err
+			}
+			continue
+		}
 		// Orders need a clone to merge into, also if only a later revision has what the variant selects or overrides.
 		if one.Spec.Target == nil || gate.IsPlainClone(revision) && (one.SelectsPart() || one.Owner() != "") {
 			continue

@@ -81,6 +81,10 @@ func (r *run) diffSpace(ctx context.Context, space *changev1alpha1.Space, stored
 		r.report.notef("Space %s has no target: wheel diff changeorder shows the effect on its variants", space.Name)
 		return nil
 	}
+	if space.TargetsHub() {
+		r.report.Unknown = append(r.report.Unknown, fmt.Sprintf("Space %s applies its objects to the hub: wheel render --hub shows them", space.Name))
+		return nil
+	}
 	hidden, err := r.hideTarget(ctx, space)
 	if err != nil {
 		return err

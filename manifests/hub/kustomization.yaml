@@ -7,6 +7,7 @@ resources:
   - networkpolicy.yaml
   - disruption.yaml
   - rbac.yaml
+  - hubtarget.yaml
   - roles.yaml
   - secrets.yaml
   - deployment.yaml

@@ -76,6 +76,10 @@ rules:
   - apiGroups: [cluster.open-cluster-management.io]
     resources: [managedclusters, managedclustersets, managedclustersetbindings, placementdecisions]
     verbs: [get, list, watch]
+  # To notice drift of the Placements that a Space applies. It writes them as its own ServiceAccount.
+  - apiGroups: [cluster.open-cluster-management.io]
+    resources: [placements]
+    verbs: [list, watch]
   # The addon: the clusters on which it is enabled, the agent's configuration, and the installation status.
   - apiGroups: [addon.open-cluster-management.io]
     resources: [managedclusteraddons, clustermanagementaddons, addondeploymentconfigs]

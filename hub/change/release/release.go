@@ -106,7 +106,7 @@ func (b *builder) add(resource *content.Resource) error {
 	case group == valdv1.GroupVersion.Group && kind == "ValdOperatorRelease":
 		return b.addVald(resource)
 	case group == packagev1alpha1.GroupVersion.Group, group == changev1alpha1.GroupVersion.Group:
-		return errors.New("it is a kind of the hub, and cannot be delivered: apply it to the hub itself")
+		return errors.New("it is a kind of the hub, and cannot be delivered: apply it to the hub itself, for example with wheel deploy --hub")
 	case group != corev1alpha1.GroupVersion.Group, kind == "Component", kind == "WorkflowRun":
 		b.manifests = append(b.manifests, resource)
 		return b.takeName(resource, resource.Identity())

@@ -48,6 +48,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if !space.DeletionTimestamp.IsZero() {
 		return r.reconcileDelete(ctx, space)
 	}
+	if space.TargetsHub() { // see package hubtarget
+		return ctrl.Result{}, nil
+	}
 	if err := r.writer.Keep(ctx, space); err != nil {
 		return owner.RequeueOnConflict(err)
 	}

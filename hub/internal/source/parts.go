@@ -20,7 +20,12 @@ import (
 )
 
 // parts returns what the Space and its variants select of its package, or nil if all deliver the whole.
-func (f *facts) parts() []manifestset.Part { return manifestset.PartsOf(f.space, f.family()[1:]) }
+func (f *facts) parts() []manifestset.Part {
+	if f.space.TargetsHub() { // anybody can name an upstream, which must not change what the account applies
+		return nil
+	}
+	return manifestset.PartsOf(f.space, f.family()[1:])
+}
 
 // repositoryOf describes the package of a base whose variants select parts.
 func repositoryOf(space *changev1alpha1.Space, parts []manifestset.Part) manifestset.Repository {

@@ -45,6 +45,9 @@ var own = sync.OnceValue(func() map[string]*customSchema {
 	// In a package, an Application can leave its placement to the Space that delivers it.
 	required := lookup(known["core.wheelwright.dev/v1alpha1 Application"].node, "properties", "spec", "required")
 	required.Content = slices.DeleteFunc(required.Content, func(name *yaml.Node) bool { return name.Value == "placement" })
+	// A Space in a package is applied to the hub, which fills in the author of its orders.
+	required = lookup(known["change.wheelwright.dev/v1alpha1 Space"].node, "properties", "spec", "properties", "automaticOrders", "required")
+	required.Content = slices.DeleteFunc(required.Content, func(name *yaml.Node) bool { return name.Value == "author" })
 	return known
 })
 

@@ -24,7 +24,7 @@ type deployOptions struct {
 	clusters          []string
 	selector, context string
 	timeout           time.Duration
-	protect           bool
+	protect, hub      bool
 	dryRun            bool
 	output            string
 }
@@ -39,6 +39,7 @@ func deployCommand() *cobra.Command {
 			"Exits with 1 if that fails, times out or needs an approval or a confirmation, and with 3 if only unavailable clusters are left.",
 		Example: "  wheel deploy shop ./overlays/prod -n shop --cluster-selector env=prod\n" +
 			"  wheel deploy shop --git https://git.example.com/shop.git --path deploy -n shop --cluster-selector env=dev\n" +
+			"  wheel deploy fleet --git https://git.example.com/platform.git --path fleet -n fleet --hub\n" +
 			"  wheel deploy podinfo --chart podinfo --repo https://charts.example.com --version 6.7.0 -f values.yaml -n shop --clusters a,b",
 		Args: cobra.RangeArgs(1, 2),
 		RunE: o.run,
@@ -48,7 +49,7 @@ func deployCommand() *cobra.Command {
 	flags.StringVar(&o.context, "context", "", "context of the hub in the kubeconfig")
 	flags.StringSliceVar(&o.clusters, "clusters", nil, "clusters to deploy to; default: those of the last run")
 	flags.StringVar(&o.selector, "cluster-selector", "", "labels of the clusters to deploy to, such as env=prod")
-	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount on the clusters to deploy with; default: that of the last run")
+	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount to deploy with, on the clusters or with --hub on the hub; default: that of the last run")
 	flags.StringSliceVar(&o.deployment.Secrets, "secret", nil, `Secrets of the namespace on the hub to copy to the clusters, or "" for none; default: those of the last run`)
 	flags.StringVar(&o.deployment.Repository, "package-repository", "", `Repository of a new package; default: the namespace's Repository that requires approval, or else "default"`)
 	flags.BoolVar(&o.protect, "deletion-protection", true, "keep bound volumes, and wait for confirmation before many clusters are emptied; an existing Space keeps its setting by default")
@@ -56,6 +57,7 @@ func deployCommand() *cobra.Command {
 	addChartFlags(flags, &o.source.Chart, &o.source.Release)
 	addGitFlags(command, &o.git)
 	command.MarkFlagsMutuallyExclusive("clusters", "cluster-selector")
+	o.addHub(command)
 	o.addDryRun(command)
 	return command
 }
@@ -83,6 +85,9 @@ func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
 		o.source.Path = args[1]
 	}
 	if o.deployment.Target, err = parseTarget(o.clusters, o.selector); err != nil {
+		return err
+	}
+	if err := o.useHub(); err != nil {
 		return err
 	}
 	if err := o.useGit(command); err != nil {

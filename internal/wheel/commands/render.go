@@ -23,6 +23,7 @@ func renderCommand() *cobra.Command {
 	var release deploy.Release
 	var files renderFiles
 	var output, live, cluster string
+	var hub bool
 	command := &cobra.Command{
 		Use:     "render [-f] PATH [--definitions DIR]",
 		Short:   "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
@@ -44,6 +45,9 @@ func renderCommand() *cobra.Command {
 			return cobra.NoArgs(command, args)
 		},
 		RunE: func(command *cobra.Command, args []string) error {
+			if hub {
+				return renderHub(command, options, files, output)
+			}
 			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
 			defer bench.Close()
 			if !reflect.ValueOf(release).IsZero() || cluster != "" || !isComponent(command.Context(), options.Component) {
@@ -82,6 +86,7 @@ func renderCommand() *cobra.Command {
 	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the Kubernetes version and the values of fromCluster and context.cluster")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
 	command.Flags().Lookup("status").NoOptDefVal = fromContext
+	command.Flags().BoolVar(&hub, "hub", false, "check and print the objects as a Space with target.hub applies them, in that order")
 	command.Flags().StringVarP(&output, "output", "o", "yaml", "yaml or json")
 	return command
 }

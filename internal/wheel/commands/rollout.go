@@ -134,14 +134,17 @@ func rolloutRefresh() *cobra.Command {
 }
 
 func rolloutConfirm() *cobra.Command {
-	var clusters []string
+	var clusters, objects []string
 	var dryRun bool
-	command := rolloutVerb("confirm", "Allow the removal from the clusters that wait for confirmation, once",
+	command := rolloutVerb("confirm", "Allow the removal from the clusters, or of the objects on the hub, that wait for confirmation, once",
 		func(command *cobra.Command, hubClient client.WithWatch, key client.ObjectKey) error {
 			if command.Flags().Changed("clusters") && len(clusters) == 0 {
 				return errors.New("--clusters must not be empty")
 			}
-			confirmation := rollouts.Confirmation{OfSpace: command.Flags().Arg(0) == "space", Key: key, Clusters: clusters, DryRun: dryRun}
+			if command.Flags().Changed("objects") && len(objects) == 0 {
+				return errors.New("--objects must not be empty")
+			}
+			confirmation := rollouts.Confirmation{OfSpace: command.Flags().Arg(0) == "space", Key: key, Clusters: clusters, Objects: objects, DryRun: dryRun}
 			return confirmation.Run(command.Context(), terminal.Printable(command.OutOrStdout()), hubClient)
 		})
 	command.Use = "confirm (application | space) NAME"
@@ -161,6 +164,7 @@ func rolloutConfirm() *cobra.Command {
 		return completeNames(kinds.Application, "application")(command, args, begun)
 	}
 	command.Flags().StringSliceVar(&clusters, "clusters", nil, "clusters to confirm; default: all that wait now")
+	command.Flags().StringSliceVar(&objects, "objects", nil, "for a Space that targets the hub, objects to confirm, such as Space/shop/web; default: all that wait now")
 	command.Flags().BoolVar(&dryRun, "dry-run", false, "print the field to commit with GitOps, without changing anything")
 	return command
 }

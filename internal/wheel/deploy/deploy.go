@@ -70,6 +70,9 @@ func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
 		d.reportf("Space %s has no target. To deliver the change to its variants, use %s changeorder create", d.Name, terminal.Program)
 		return rollouts.Healthy, nil
 	}
+	if space.desired.TargetsHub() {
+		return d.awaitFleet(ctx, space.desired)
+	}
 	return d.await(ctx, space.desired, revision)
 }
 

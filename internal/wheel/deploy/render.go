@@ -46,6 +46,7 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.
 	for _, line := range manifestset.Summary(append(folder.Notices, set.Notices...)) {
 		r.Warn("not delivered: " + line)
 	}
+	r.warnOfHubKinds(set)
 	var found documents
 	for _, object := range set.Objects {
 		if err := found.add(object, r.emitPlain); err != nil {

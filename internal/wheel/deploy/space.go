@@ -42,11 +42,18 @@ func (d *Deployment) prepare(ctx context.Context) (*spaceChange, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := d.planHub(space); err != nil {
+		return nil, err
+	}
 	if err := d.planSource(ctx, space.desired); err != nil {
 		return nil, err
 	}
 	d.planVald(ctx, space.desired)
-	if space.desired.Spec.Target != nil {
+	if space.desired.TargetsHub() {
+		if err := d.bootstrap(ctx, space); err != nil {
+			return nil, err
+		}
+	} else if space.desired.Spec.Target != nil {
 		if err := checkBinding(ctx, d.Hub.Client, release.Namespace(space.desired)); err != nil {
 			return nil, err
 		}

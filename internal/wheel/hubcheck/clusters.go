@@ -117,7 +117,7 @@ func (h *hub) deliveringNamespaces(ctx context.Context) (sets.Set[string], error
 	spaces := &changev1alpha1.SpaceList{}
 	err := h.listOptional(ctx, spaces)
 	for _, space := range spaces.Items {
-		if space.Spec.Target != nil {
+		if space.Spec.Target != nil && !space.TargetsHub() {
 			namespaces.Insert(cmp.Or(space.Spec.TargetNamespace, space.Namespace))
 		}
 	}

@@ -1,0 +1,89 @@
+// Package hubtarget reconciles the Spaces with target.hub: it applies their packages to the hub itself, as their ServiceAccounts.
+//
+// The controller decides from live reads, and uses the cache only for events. Objects carry the mark of their Space, so nothing is lost with
+// a status. Such a Space has no finalizer: deleting it leaves its objects in place.
+package hubtarget
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"wheelwright.dev/wheelwright/internal/packages/hubset"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
+	"wheelwright.dev/wheelwright/shared/requests"
+)
+
+// Setup adds the controller to the hub's manager. It has one worker, so that two Spaces never claim an object at the same time.
+func Setup(mgr ctrl.Manager) error {
+	r := &reconciler{
+		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), memories: map[client.ObjectKey]*memory{}, now: time.Now,
+		connect: func(account hubset.Account) (client.Client, error) { return impersonate(mgr, account) },
+	}
+	targetsHub := predicate.NewPredicateFuncs(func(object client.Object) bool { return object.(*changev1alpha1.Space).TargetsHub() })
+	edited := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})
+	controller := ctrl.NewControllerManagedBy(mgr).
+		Named("hubtarget").
+		For(&changev1alpha1.Space{}, builder.WithPredicates(targetsHub, predicate.Or(edited, sourceChanged()))).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.everyHubSpace), builder.WithPredicates(targetsHub, letsGo()))
+	for _, kind := range hubset.Kinds {
+		controller = controller.Watches(watched(kind), handler.EnqueueRequestsFromMapFunc(ofMarked), builder.WithPredicates(edited))
+	}
+	if err := controller.Complete(r); err != nil {
+		return fmt.Errorf("setting up the controller of Spaces that target the hub: %w", err)
+	}
+	return nil
+}
+
+// watched shares the informers of Wheelwright's kinds with the other controllers.
+func watched(kind hubset.Kind) client.Object {
+	if kind.New != nil {
+		return kind.New()
+	}
+	object := &metav1.PartialObjectMetadata{}
+	object.SetGroupVersionKind(kind.GroupVersionKind)
+	return object
+}
+
+// sourceChanged passes what the controller of sources writes to the status.
+func sourceChanged() predicate.Predicate {
+	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		before, after := e.ObjectOld.(*changev1alpha1.Space).Status, e.ObjectNew.(*changev1alpha1.Space).Status
+		return !equality.Semantic.DeepEqual(before.Git, after.Git) ||
+			!equality.Semantic.DeepEqual(meta.FindStatusCondition(before.Conditions, condition.SourceReady), meta.FindStatusCondition(after.Conditions, condition.SourceReady))
+	}}
+}
+
+// letsGo passes the events after which another Space may take objects over from this one.
+func letsGo() predicate.Predicate {
+	return predicate.Funcs{
+		CreateFunc: func(event.CreateEvent) bool { return false },
+		UpdateFunc: func(e event.UpdateEvent) bool {
+			return !equality.Semantic.DeepEqual(e.ObjectOld.(*changev1alpha1.Space).Status.PendingRemovals, e.ObjectNew.(*changev1alpha1.Space).Status.PendingRemovals)
+		},
+	}
+}
+
+func (r *reconciler) everyHubSpace(ctx context.Context, _ client.Object) []reconcile.Request {
+	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, (*changev1alpha1.Space).TargetsHub)
+}
+
+// ofMarked returns the Space that an object names. An update maps the old object too, so removing the mark is noticed.
+func ofMarked(_ context.Context, object client.Object) []reconcile.Request {
+	if key, found := namedSpace(object); found {
+		return []reconcile.Request{{NamespacedName: key}}
+	}
+	return nil
+}
