@@ -189,6 +189,9 @@ func unheard(name string, source Source) (Reading, bool) {
 	return Reading{}, false
 }
 
+// Unavailable returns the reading of anything on a cluster that is not heard of. It uses only the Cluster and the Addon of the source.
+func Unavailable(cluster string, source Source) (Reading, bool) { return unheard(cluster, source) }
+
 func notEnabled(cluster string) string {
 	return fmt.Sprintf("cluster %s has no agent: run clusteradm addon enable --names %s --clusters %s", cluster, AddonName, cluster)
 }

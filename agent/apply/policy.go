@@ -43,7 +43,7 @@ var accepted = []struct {
 	{corev1alpha1.RecreateAnnotation, []string{"true", "false"}},
 }
 
-// policyOf reads the annotations of a rendered object. The error is a *PolicyError.
+// policyOf reads the annotations of a rendered object. Retain is only that of Wheelwright's own annotation. The error is a *PolicyError.
 func policyOf(annotations map[string]string) (Policy, error) {
 	for _, one := range accepted {
 		if value, ok := annotations[one.annotation]; ok && !slices.Contains(one.values, value) {

@@ -15,6 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/internal/jobrun"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/internal/component/ignore"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
@@ -89,6 +90,7 @@ func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Objec
 	}
 	encodeStringData(output.Object)
 	policy, err := policyOf(output.Object.GetAnnotations())
+	policy.Retain = policy.Retain || retain.Is(output.Object)
 	if err != nil {
 		return Object{}, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"wheelwright.dev/wheelwright/agent/apply"
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -45,7 +46,7 @@ func (d *Delivery) recovered(ctx context.Context, resources []corev1alpha1.Track
 			resource := object.Tracked(live)
 			resource.SpecHash = "" // that it is there does not say that it was rendered so
 			resource.Step = live.GetLabels()[corev1alpha1.StepLabel]
-			resource.Retain = live.GetAnnotations()[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain
+			resource.Retain = retain.Is(live)
 			resource.After = resource.Step == "" // else what a post trait added would go until the Component is healthy
 			resources = append(resources, resource)
 		}

@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -317,6 +318,8 @@ func (o *operation) checkDeletion(guard *custody.Guard, one *resource.Info, isHo
 		return &custody.RetainedError{Why: "(it has the annotation " + corev1alpha1.GCStrategyAnnotation + ": retain)"}
 	case isHook: // it is about to be created again, so no successor is waited for
 		return guard.CheckCascade(o.ctx, key, contentOf(one))
+	case retain.Is(contentOf(one)):
+		return &custody.RetainedError{Why: "(it has " + retain.Why(contentOf(one)) + ")"}
 	}
 	if err := guard.Check(o.ctx, key, contentOf(one), false); err != nil || contentOf(one).GetDeletionTimestamp() != nil {
 		return err

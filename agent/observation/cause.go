@@ -55,8 +55,8 @@ func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName
 		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
 	}
 	found := verdict{cannotApply: cannotApply(component)}
-	if job := blamedJob(component); job != "" {
-		message, found.recheck = message+" "+r.explainJob(ctx, component.Namespace, job), podsRecheck
+	if job := blamedJob(component); job.Name != "" {
+		message, found.recheck = message+" "+r.explainJob(ctx, job.Namespace, job.Name), podsRecheck
 	}
 	found.cause = diagnosis.Bound(diagnosis.Redact(message))
 	return found, nil
@@ -117,14 +117,14 @@ func blamedSteps(component *corev1alpha1.Component) []workflow.StepStatus {
 	})
 }
 
-// blamedJob returns the name of the Job that a Component's workflow waits for or has failed with, or "".
-func blamedJob(component *corev1alpha1.Component) string {
+// blamedJob returns the key of the Job that a Component's workflow waits for or has failed with, or an empty one.
+func blamedJob(component *corev1alpha1.Component) types.NamespacedName {
 	for _, step := range blamedSteps(component) {
 		if step.Type == workflow.TypeRunJob {
-			return workflow.Component{Namespace: component.Namespace, Name: component.Name, UID: component.UID}.ObjectName(step.ID)
+			return workflow.Component{Namespace: component.Namespace, Name: component.Name, UID: component.UID}.JobKey(step.JobID())
 		}
 	}
-	return ""
+	return types.NamespacedName{}
 }
 
 // waitsForOutputs reports whether a Component is not ready because of the objects that it has applied.

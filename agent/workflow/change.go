@@ -38,6 +38,14 @@ func (c Component) ObjectName(id string) string {
 	return name + "-" + id
 }
 
+// JobKey returns the key of the Job with a StepStatus.JobID.
+func (c Component) JobKey(id string) types.NamespacedName {
+	if namespace, step, isElsewhere := strings.Cut(id, "/"); isElsewhere {
+		return types.NamespacedName{Namespace: namespace, Name: c.ObjectName(step)}
+	}
+	return types.NamespacedName{Namespace: c.Namespace, Name: c.ObjectName(id)}
+}
+
 // Context is what the KEP's context table lists, beside what the run itself knows.
 type Context struct {
 	ParamsChanged     bool

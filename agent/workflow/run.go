@@ -2,6 +2,7 @@ package workflow
 
 import (
 	"maps"
+	"path"
 	"slices"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -108,6 +109,8 @@ type StepStatus struct {
 	Element int32 `json:"element"`
 	// ID is the hash of the step's identity. Things that the step makes are named after it.
 	ID string `json:"id"`
+	// JobNamespace is the namespace of the step's Job, if it is not the Component's.
+	JobNamespace string `json:"jobNamespace,omitempty"`
 	// Phase says how far the step has come; Reason and Message say why.
 	Phase   StepPhase `json:"phase"`
 	Reason  string    `json:"reason,omitempty"`
@@ -161,6 +164,9 @@ func (s *StepStatus) Finished() bool {
 	return s.Phase == StepSucceeded || s.Phase == StepFailed || s.Phase == StepSkipped
 }
 
+// JobID identifies the Job of a step: by the step's ID, or by NAMESPACE/ID in another namespace.
+func (s *StepStatus) JobID() string { return path.Join(s.JobNamespace, s.ID) }
+
 // GivenUp are the IDs of the steps among steps whose Job may still run though nobody waits for it any more.
 func GivenUp(steps []StepStatus) []string {
 	var ids []string
@@ -168,7 +174,7 @@ func GivenUp(steps []StepStatus) []string {
 		step := &steps[i]
 		ended := step.Finished() && step.Reason != ReasonTimeout && step.Reason != ReasonTerminate
 		if step.Type == TypeRunJob && step.StartedAt != nil && !ended {
-			ids = append(ids, step.ID)
+			ids = append(ids, step.JobID())
 		}
 	}
 	return ids

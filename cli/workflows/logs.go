@@ -2,6 +2,7 @@ package workflows
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,7 +48,7 @@ func printRun(ctx context.Context, out io.Writer, spoke kubernetes.Interface, ow
 		if status.Type != workflow.TypeRunJob {
 			continue
 		}
-		if err := printJob(ctx, out, spoke, owned, status.ID); err != nil {
+		if err := printJob(ctx, out, spoke, jobsOf{cmp.Or(status.JobNamespace, owned.namespace), owned.labels}, status.ID); err != nil {
 			return err
 		}
 	}

@@ -69,7 +69,11 @@ func (r *Reconciler) accept(
 		if err != nil {
 			return accepted{}, nil, err
 		}
-		problems = append(problems, wrong...)
+		cycle, err := r.checkCycle(ctx, app)
+		if err != nil {
+			return accepted{}, nil, err
+		}
+		problems = slices.Concat(problems, wrong, cycle)
 	}
 	if len(problems) > 0 {
 		return accepted{}, problems, nil

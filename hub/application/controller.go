@@ -13,6 +13,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
+	dependencygraph "wheelwright.dev/wheelwright/hub/internal/dependencies"
 	"wheelwright.dev/wheelwright/hub/internal/variants"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
@@ -28,6 +29,7 @@ type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	engine    *rollout.Engine
+	graph     *dependencygraph.Graph
 	checker   Checker
 	recorder  record.EventRecorder
 	writer    *owner.Writer[*corev1alpha1.Application]
@@ -156,7 +158,10 @@ func (r *Reconciler) deliver(
 	if err := r.place(ctx, app, named, given, &plan, works); err != nil {
 		return nil, err
 	}
-	if all.rollback.active != nil {
+	if err := r.addPrerequisites(ctx, app, &plan); err != nil {
+		return nil, err
+	}
+	if plan.RollsBack = all.rollback.active != nil; plan.RollsBack {
 		hurry(&plan, works, given.revision)
 	}
 	progress, failure := r.engine.Roll(ctx, plan, works)
@@ -190,12 +195,20 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 	if err := r.announceWanted(ctx, app, nil, nil); err != nil {
 		return ctrl.Result{}, err
 	}
-	left, err := r.engine.Teardown(ctx, ownerOf(app), fleet, dependencies(app))
+	works, err := r.engine.Works(ctx, ownerOf(app))
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	held, err := r.heldByDependents(ctx, app, works, fleet.Joined)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	left, err := r.engine.TeardownExcept(ctx, ownerOf(app), fleet, dependencies(app), works, held)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	if len(left) > 0 {
-		after, err := r.writeStatus(ctx, app, deletingStatus(app, left), false)
+		after, err := r.writeStatus(ctx, app, withDependents(deletingStatus(app, left), held), false)
 		if err != nil {
 			return owner.RequeueOnConflict(err)
 		}

@@ -61,7 +61,7 @@ func (r *Reconciler) keepAll(ctx context.Context, app *corev1alpha1.Application)
 func (r *Reconciler) remove(
 	ctx context.Context, app *corev1alpha1.Application, fleet rollout.Fleet, works rollout.Works, progress rollout.Progress,
 ) (rollout.Left, error) {
-	return r.engine.Remove(ctx, r.newRemoval(app, fleet, works, progress))
+	return r.removeInOrder(ctx, app, r.newRemoval(app, fleet, works, progress))
 }
 
 func (r *Reconciler) newRemoval(app *corev1alpha1.Application, fleet rollout.Fleet, works rollout.Works, progress rollout.Progress) rollout.Removal {

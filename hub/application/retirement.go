@@ -45,7 +45,7 @@ func (r *Reconciler) retire(ctx context.Context, app *corev1alpha1.Application) 
 	removal := r.newRemoval(app, fleet, works, progress)
 	removal.Retirement = &rollout.Retirement{Turns: turns, Final: len(app.Spec.Retirement.After) == 0}
 	removal.Policy.Held = cmp.Or(removal.Policy.Held, held)
-	left, err := r.engine.Remove(ctx, removal)
+	left, err := r.removeInOrder(ctx, app, removal)
 	return &outcome{retiring: true, left: left, deadline: nextDeadline(progress, left)}, errors.Join(failure, err)
 }
 

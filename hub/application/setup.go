@@ -26,6 +26,7 @@ import (
 
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
+	dependencygraph "wheelwright.dev/wheelwright/hub/internal/dependencies"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/platform/capability"
@@ -71,6 +72,10 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.Application{}, spaceIndex, spaceUID); err != nil {
 		return fmt.Errorf("indexing Applications by Space: %w", err)
 	}
+	var err error
+	if r.graph, err = dependencygraph.New(context.Background(), mgr.GetFieldIndexer(), mgr.GetClient()); err != nil {
+		return err
+	}
 	every, concerned := handler.EnqueueRequestsFromMapFunc(r.everyApplication), handler.EnqueueRequestsFromMapFunc(r.concerned)
 	relabelled := predicate.LabelChangedPredicate{} // or joined, or gone: any Application may select the cluster now
 	applications := ctrl.NewControllerManagedBy(mgr).
@@ -92,6 +97,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		WatchesRawSource(r.engine.HandoverSource()).
 		WatchesRawSource(source.Channel(options.KeyChanges, every)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers})
+	r.watchDependencies(applications)
 	if options.Secrets != nil {
 		applications.WatchesRawSource(options.Secrets)
 	}
@@ -120,7 +126,9 @@ func (r *Reconciler) ownerOfWork(ctx context.Context, work client.Object) []reco
 	}
 	requests := owner.OfWork(ownerKind, work)
 	for _, request := range requests {
-		r.engine.Notice(request.NamespacedName, rollout.Change{Cluster: work.GetNamespace(), Work: work.GetName()})
+		change := rollout.Change{Cluster: work.GetNamespace(), Work: work.GetName()}
+		r.engine.Notice(request.NamespacedName, change)
+		r.engine.NoticeWorkOf(request.NamespacedName, change)
 	}
 	return requests
 }

@@ -87,7 +87,7 @@ func scheme() *runtime.Scheme {
 
 // start installs the chart, runs the whole hub manager with the rights of its ServiceAccount, and joins clusters that are healthy with all they get.
 func start(ctx context.Context) (stop func() error, err error) {
-	if err := hubchart.Install(ctx, hubConfig, hubNamespace, "namespace.yaml", "rbac.yaml", "packages.yaml", "change.yaml", "enforcement.yaml", "roles.yaml", "source.yaml", "hubtarget.yaml", "addon.yaml"); err != nil {
+	if err := hubchart.Install(ctx, hubConfig, hubNamespace, "namespace.yaml", "rbac.yaml", "packages.yaml", "change.yaml", "enforcement.yaml", "dependencies.yaml", "roles.yaml", "source.yaml", "hubtarget.yaml", "addon.yaml"); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)

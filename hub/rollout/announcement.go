@@ -66,10 +66,11 @@ type announcements struct {
 	watched  map[types.NamespacedName][]subject
 }
 
-// subject is the announcement of an owner, or a work.
+// subject is the announcement of an owner, a work, or the works of an owner on one cluster.
 type subject struct {
-	key    types.NamespacedName
-	isWork bool
+	key     types.NamespacedName
+	isWork  bool
+	cluster string
 }
 
 // Announce must come before Roll, Remove and Teardown in a reconcile. Without it, no objects are handed over.

@@ -42,6 +42,9 @@ type cluster struct {
 	statement *handover.Statement
 	// definitions counts those of all objects, once one is written.
 	definitions dispatch.DefinitionCount
+	// awaiting is set once the prerequisites are found not to be healthy, and passedGate once they are found to be.
+	awaiting   *dispatch.Reading
+	passedGate bool
 }
 
 func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
@@ -90,6 +93,15 @@ func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, e
 	if err != nil || (reading.Reason != dispatch.ReasonNotDispatched && reading.Reason != condition.ReasonClaimed) {
 		return standing, err
 	}
+	if len(c.prerequisites) > 0 && !c.has(object) {
+		awaiting, err := c.awaitPrerequisites(ctx)
+		if err != nil {
+			return undelivered(err, standing)
+		}
+		if awaiting != nil {
+			return Standing{Reading: waiting(reading, awaiting.Reason, awaiting.Message), awaitsPrerequisite: true}, nil
+		}
+	}
 	if len(object.DependsOn) > 0 && !c.has(object) {
 		missing, err := c.missing(ctx, object)
 		if err != nil {
@@ -107,7 +119,9 @@ func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, e
 	if err := c.dispatcher.Deliver(ctx, delivery); err != nil {
 		return undelivered(err, standing)
 	}
-	c.stopAsking(object)
+	if c.stopAsking(object); c.passedGate {
+		c.stopAsking(prerequisitesGate)
+	}
 	written := Standing{Reading: waiting(dispatch.Reading{}, dispatch.ReasonNotApplied, "just dispatched"), Written: true}
 	if c.hasFailedWith(object) {
 		written.Reading = waiting(dispatch.Reading{}, condition.ReasonProgressDeadlineExceeded, "just written again; it was not healthy in time before")
@@ -155,8 +169,10 @@ func (c *cluster) missing(ctx context.Context, object Object) (string, error) {
 	if alive, err := c.isAlive(ctx, object); err != nil || alive {
 		return "", err
 	}
-	return "waiting for the cluster to confirm that its dependencies are still healthy", nil
+	return unconfirmedDependencies, nil
 }
+
+const unconfirmedDependencies = "waiting for the cluster to confirm that its dependencies are still healthy"
 
 // isOpen decides a gate from the hub's API itself, but asks it only when the cache says that it may open.
 func (c *cluster) isOpen(ctx context.Context, upstream done) (bool, error) {

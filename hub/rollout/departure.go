@@ -50,6 +50,8 @@ type leaver struct {
 	withdrawn bool
 	// unprotected: some of its works do not have deletion protection yet.
 	unprotected bool
+	// dependents is set while other owners have to leave first.
+	dependents *Problem
 	// settle is how long it must have been out.
 	settle time.Duration
 	turn   Turn
@@ -107,6 +109,8 @@ func (p Policy) depart(before departures, leavers []leaver, populated int, unuse
 			leaving.Problem = Problem{condition.ReasonWaitingForRollout, "waiting for the new release to arrive there"}
 		case one.unprotected:
 			leaving.Problem = Problem{condition.ReasonWaiting, "waiting for deletion protection to be applied there, which needs an agent that supports it"}
+		case one.dependents != nil:
+			leaving.Problem = *one.dependents
 		case next.begun.Has(one.cluster), one.turn == SuccessorArrived:
 			leaving.Problem = deleting
 		case free > 0:

@@ -72,6 +72,8 @@ type Target struct {
 	// history is that of the cluster, and gapDeadline is the strategy's progressDeadline.
 	history     clusterHistory
 	gapDeadline time.Duration
+	// prerequisites must be healthy before anything new is written.
+	prerequisites []Prerequisite
 }
 
 // Standing is how one object stands on one cluster.
@@ -86,6 +88,8 @@ type Standing struct {
 	Blocked bool
 	// WasHealthy: the object is not healthy now, but has been at this revision.
 	WasHealthy bool
+	// awaitsPrerequisite: the object is not written, since the cluster waits for another owner.
+	awaitsPrerequisite bool
 	// retryAt is set if re-signing the object was postponed.
 	retryAt time.Time
 }

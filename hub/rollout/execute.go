@@ -43,6 +43,7 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]Standing, error) {
 	for i := range targets {
 		targets[i].history, targets[i].gapDeadline = p.history.on(targets[i].Cluster), p.gapDeadline
+		targets[i].prerequisites = p.plan.prerequisitesFor(targets[i], p.works[targets[i].Cluster])
 	}
 	return p.deliverAll(ctx, p.plan.Owner, targets, p.works)
 }
@@ -101,7 +102,7 @@ func (c *clusterState) keptWorks(works []dispatch.Work) []dispatch.Work {
 	var kept []dispatch.Work
 	withheld := sets.New[string]()
 	for _, standing := range c.standings {
-		if reason := standing.Reading.Reason; reason == condition.ReasonWaitingForDependency || reason == dispatch.ReasonAgentOutdated {
+		if reason := standing.Reading.Reason; reason == condition.ReasonWaitingForDependency || reason == dispatch.ReasonAgentOutdated || standing.awaitsPrerequisite {
 			withheld.Insert(standing.Object)
 		}
 	}

@@ -22,7 +22,11 @@ type Plan struct {
 	Strategy clusterv1alpha1.RolloutStrategy
 	// Paused: no cluster gets anything new.
 	Paused bool
-	Fleet  Fleet
+	// Prerequisites must be healthy on a cluster before the revision starts there. The owner must have announced itself.
+	Prerequisites []Prerequisite
+	// RollsBack exempts the clusters that have works from the prerequisites, which may be what has failed.
+	RollsBack bool
+	Fleet     Fleet
 	// LastStatus is used by the first Roll after a restart.
 	LastStatus LastStatus
 	// Former returns the content of earlier revisions. It is called at most once, and only if a cluster keeps such content. If it is nil,

@@ -36,6 +36,8 @@ type Removal struct {
 	Policy     Policy
 	// Unprotected is that of the Progress.
 	Unprotected sets.Set[string]
+	// Dependents is the result of HeldByDependents.
+	Dependents map[string]Problem
 	// Retirement is set if the owner leaves all of its clusters. Nothing is wanted then, and SelectLive is not used.
 	Retirement *Retirement
 }
@@ -132,6 +134,9 @@ func (r Removal) leavers(settle time.Duration) (found []leaver, populated, retai
 				one.retained = !r.Fleet.mayLose(cluster)
 			}
 		}
+		if problem, isHeld := r.Dependents[cluster]; isHeld && one.turn != SuccessorArrived { // a successor may be waiting for the objects
+			one.dependents = &problem
+		}
 		if one.retained {
 			retained += len(works)
 		}
@@ -147,7 +152,7 @@ func (r Removal) obsolete() []dispatch.Work {
 	var healthy sets.Set[[2]string]
 	withheld := sets.New[string]() // what is withheld from these clusters may be the replacement
 	for _, standing := range r.Standings {
-		if standing.Reading.Reason == dispatch.ReasonAgentOutdated {
+		if standing.Reading.Reason == dispatch.ReasonAgentOutdated || standing.awaitsPrerequisite {
 			withheld.Insert(standing.Cluster)
 		}
 	}

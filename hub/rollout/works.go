@@ -146,10 +146,23 @@ func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet
 	if err != nil {
 		return nil, err
 	}
+	return e.TeardownExcept(ctx, owner, fleet, inSpec, works, nil)
+}
+
+// TeardownExcept is Teardown of these works. Those on the clusters that HeldByDependents has returned stay as they are.
+func (e *Engine) TeardownExcept(
+	ctx context.Context, owner dispatch.Owner, fleet Fleet, inSpec map[string][]string, all Works, held map[string]Problem,
+) ([]dispatch.Work, error) {
 	var left, next []dispatch.Work
-	for cluster, there := range works {
-		if fleet.Joined(cluster) {
-			left = append(left, there...)
+	works := maps.Clone(all)
+	for cluster, there := range all {
+		if !fleet.Joined(cluster) {
+			continue
+		}
+		left = append(left, there...)
+		if _, isHeld := held[cluster]; isHeld {
+			delete(works, cluster)
+		} else {
 			next = append(next, teardown.All(there, inSpec)...)
 		}
 	}

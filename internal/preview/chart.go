@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/lifecycle"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/agent/workflow/engine"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -133,6 +134,8 @@ func newReleased(rendered *unstructured.Unstructured, release helm.PlannedReleas
 		made.retained, made.chartVersion = "the CRDs of a chart are never deleted", chart.Version
 	case rendered.GetAnnotations()[kube.ResourcePolicyAnno] == kube.KeepPolicy:
 		made.retained = "it has the annotation " + kube.ResourcePolicyAnno
+	case retain.Is(rendered):
+		made.retained = "it has " + retain.Why(rendered)
 	}
 	if document.Template != "" && (chart.Lenient || slices.Contains(chart.Lookups, document.Template)) {
 		made.unknown = []string{"fields that depend on lookup"}

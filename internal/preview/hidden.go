@@ -61,6 +61,7 @@ func (r *run) assumeReleased(ctx context.Context, space *changev1alpha1.Space, s
 	if err != nil {
 		return err
 	}
+	stored.Unordered = !space.Status.Release.Ordered
 	current, err := release.Of(ctx, space, stored, selected)
 	if err != nil {
 		r.report.Unknown = append(r.report.Unknown, fmt.Sprintf("Space %s: its current release cannot be built, so all objects show as new: %v", space.Name, err))

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/component/ignore"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	"wheelwright.dev/wheelwright/internal/packages/mask"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -46,6 +47,8 @@ func newOutput(rendered *unstructured.Unstructured) *object {
 	}
 	if annotations[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain {
 		made.retained = "it has the annotation " + corev1alpha1.GCStrategyAnnotation
+	} else if retain.Is(rendered) {
+		made.retained = "it has " + retain.Why(rendered)
 	}
 	return made
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -101,6 +102,9 @@ func (r *run) diffSpace(ctx context.Context, space *changev1alpha1.Space, stored
 	if err != nil {
 		return err
 	}
+	if stored.Unordered, err = r.isUnordered(ctx, space, stored); err != nil {
+		return err
+	}
 	made, err := release.Of(ctx, space, stored, selected.Clusters)
 	if err == nil && len(made.Applications)+len(made.Valds) == 0 {
 		err = errors.New("its package has nothing to deliver")
@@ -118,6 +122,15 @@ func (r *run) diffSpace(ctx context.Context, space *changev1alpha1.Space, stored
 		return err
 	}
 	return r.diffEdits(ctx, edits, origin)
+}
+
+// isUnordered reports whether contents are those that an older hub released. They need no new revision, so they stay as they are.
+func (r *run) isUnordered(ctx context.Context, space *changev1alpha1.Space, next contentstore.Contents) (bool, error) {
+	if space.Status.Release == nil || space.Status.Release.Ordered {
+		return false, nil
+	}
+	released, err := contentstore.Read(ctx, r.hub, client.ObjectKey{Namespace: space.Namespace, Name: space.Status.Release.Contents})
+	return err == nil && maps.Equal(released.Files, next.Files), client.IgnoreNotFound(err)
 }
 
 // editsOf pairs the Applications of a release with those that the Space has. It returns none if the hub would refuse the release.
@@ -178,6 +191,7 @@ func (r *run) diffValds(ctx context.Context, space *changev1alpha1.Space, next [
 		if err != nil {
 			return err
 		}
+		stored.Unordered = !space.Status.Release.Ordered
 		if made, err := release.Of(ctx, space, stored, selected); err == nil { // otherwise they all show as new
 			present = made.Valds
 		}

@@ -13,6 +13,7 @@ resources:
   - deployment.yaml
   - addon.yaml
   - change.yaml
+  - dependencies.yaml
   - enforcement.yaml
   - packages.yaml
   - source.yaml

@@ -65,6 +65,13 @@ rules:
   - apiGroups: [package.wheelwright.dev]
     resources: [packagerevisions/approval]
     verbs: [update]
+  # Dependents in other namespaces may block the removal of these.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [applications]
+    verbs: [depend]
+  - apiGroups: [change.wheelwright.dev]
+    resources: [spaces]
+    verbs: [depend]
   # Editing a Repository could turn off its approval policy.
   - apiGroups: [package.wheelwright.dev]
     resources: [repositories]
@@ -141,6 +148,13 @@ rules:
   - apiGroups: [package.wheelwright.dev]
     resources: [packagerevisions/approval]
     verbs: [update]
+  # Dependents in other namespaces may block the removal of these.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [applications]
+    verbs: [depend]
+  - apiGroups: [change.wheelwright.dev]
+    resources: [spaces]
+    verbs: [depend]
   # Editing a Repository could turn off its approval policy.
   - apiGroups: [package.wheelwright.dev]
     resources: [repositories]

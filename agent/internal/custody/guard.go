@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -351,9 +352,7 @@ func isToDelete(live metav1.Object) bool {
 }
 
 func isToRetain(live metav1.Object) bool {
-	annotations := live.GetAnnotations()
-	return annotations[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain || annotations["helm.sh/resource-policy"] == "keep" ||
-		live.GetLabels()[RetainedLabel] != ""
+	return retain.Is(live) || live.GetAnnotations()["helm.sh/resource-policy"] == "keep" || live.GetLabels()[RetainedLabel] != ""
 }
 
 func claimKey(namespace, name string) object.Key {

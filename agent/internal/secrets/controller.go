@@ -51,9 +51,13 @@ func Setup(mgr ctrl.Manager, seed []byte, accounts *identity.Accounts, hub *trus
 		return err
 	}
 	r := &reconciler{spokeClient: mgr.GetClient(), spokeReader: mgr.GetAPIReader(), key: key, accounts: accounts, trust: hub}
+	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &corev1alpha1.EncryptedSecret{}, byCopy, copyKeys); err != nil {
+		return fmt.Errorf("indexing EncryptedSecrets by their copies: %w", err)
+	}
 	builder := ctrl.NewControllerManagedBy(mgr).Named("encrypted-secret").
 		For(&corev1alpha1.EncryptedSecret{}).
-		WatchesMetadata(&corev1.Secret{}, &handler.EnqueueRequestForObject{})
+		WatchesMetadata(&corev1.Secret{}, &handler.EnqueueRequestForObject{}).
+		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.originsOf))
 	if hub != nil {
 		builder.WatchesRawSource(source.Channel(hub.Changes(), handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request {
 			return requests.ForList[*corev1alpha1.EncryptedSecret](ctx, r.spokeClient, &corev1alpha1.EncryptedSecretList{}, nil)
@@ -121,11 +125,10 @@ func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.Encrypted
 		return nil, err
 	}
 	key := spec.target.Secret
-	if _, renderer, err := r.ownSecret(ctx, key); err != nil {
+	if _, renderer, err := r.ownSecret(ctx, key, ""); err != nil {
 		return nil, err
 	} else if renderer != "" {
-		return &outcome{reason: condition.ReasonSecretConflict, retry: true, message: fmt.Sprintf(
-			"Component %s renders Secret %s too: remove it from that component, or from spec.secrets", renderer, key)}, nil
+		return rendered(key, renderer), nil
 	}
 	err = r.asAccount(key.Namespace, spec.ServiceAccountNames, func(accountClient client.Client) error {
 		return write(ctx, accountClient, key, content, spec.RestartWorkloads)
@@ -133,12 +136,24 @@ func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.Encrypted
 	if err != nil {
 		return failed(key, content, err)
 	}
+	obstacle, err := r.syncCopies(ctx, encrypted, spec, content)
+	if obstacle != nil { // a Component may have to create the namespace, or the permissions there
+		obstacle.usable = true
+	}
+	if obstacle != nil || err != nil {
+		return obstacle, err
+	}
 	return &outcome{reason: condition.ReasonSecretsWritten, message: "The Secret has the value from the hub", usable: true, current: true}, nil
+}
+
+func rendered(key types.NamespacedName, renderer string) *outcome {
+	return &outcome{reason: condition.ReasonSecretConflict, retry: true, message: fmt.Sprintf(
+		"Component %s renders Secret %s too: remove it from that component, or from spec.secrets", renderer, key)}
 }
 
 // keep is the outcome for content that cannot be used. Components continue with a Secret that was written before.
 func (r *reconciler) keep(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, reason, message string) (*outcome, error) {
-	secret, _, err := r.ownSecret(ctx, client.ObjectKeyFromObject(encrypted))
+	secret, _, err := r.ownSecret(ctx, client.ObjectKeyFromObject(encrypted), "")
 	return &outcome{reason: reason, message: message, usable: secret != nil}, err
 }
 
@@ -147,8 +162,11 @@ func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.Encrypt
 	if !controllerutil.ContainsFinalizer(encrypted, corev1alpha1.EncryptedSecretFinalizer) {
 		return nil, nil
 	}
+	if obstacle, err := r.pruneCopies(ctx, encrypted, nil); obstacle != nil || err != nil {
+		return obstacle, err
+	}
 	key := client.ObjectKeyFromObject(encrypted)
-	secret, _, err := r.ownSecret(ctx, key)
+	secret, _, err := r.ownSecret(ctx, key, "")
 	if err != nil {
 		return nil, err
 	}
@@ -194,7 +212,8 @@ func (r *reconciler) verify(ctx context.Context, encrypted *corev1alpha1.Encrypt
 
 // ownSecret returns the metadata of a Secret that came from the hub, or nil. Once a Component has applied it, it belongs to that
 // Component, which is returned instead: otherwise the two would overwrite each other, and the removal would delete what it renders.
-func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName) (secret *metav1.PartialObjectMetadata, renderer string, err error) {
+// The origin is that of writeFrom.
+func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName, origin string) (secret *metav1.PartialObjectMetadata, renderer string, err error) {
 	secret = &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
 	if err := r.spokeReader.Get(ctx, key, secret); client.IgnoreNotFound(err) != nil {
@@ -209,7 +228,7 @@ func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName) (s
 			return nil, name.String(), nil
 		}
 	}
-	if !isFromHub(secret) {
+	if !isFromHub(secret) || secret.Labels[copyOfLabel] != origin {
 		return nil, "", nil
 	}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret")) // reading may clear it

@@ -30,22 +30,35 @@ const (
 	restartAnnotation = "core.wheelwright.dev/restart-pending"
 )
 
-var errForeign = errors.New("the Secret did not come from the hub")
+var (
+	errForeign     = errors.New("the Secret did not come from the hub")
+	errOtherOrigin = errors.New("the Secret did not come from this namespace of the hub")
+)
 
 func isFromHub(secret metav1.Object) bool { return secret.GetLabels()[fromHubLabel] == "true" }
 
 // write makes a Secret have the content. It keeps the metadata that others have added.
 func write(ctx context.Context, accountClient client.Client, key types.NamespacedName, content encryption.Content, restart bool) error {
-	secret := &corev1.Secret{}
+	return writeFrom(ctx, accountClient, key, "", content, restart)
+}
+
+// writeFrom is write for a copy from another namespace. An empty origin stands for the Secret's own.
+func writeFrom(ctx context.Context, accountClient client.Client, key types.NamespacedName, origin string, content encryption.Content, restart bool) error {
+	secret, labels := &corev1.Secret{}, map[string]string{fromHubLabel: "true"}
+	if origin != "" {
+		labels[copyOfLabel] = origin
+	}
 	err := accountClient.Get(ctx, key, secret)
 	switch {
 	case apierrors.IsNotFound(err):
 		return accountClient.Create(ctx, &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{fromHubLabel: "true"}},
+			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels},
 			Type:       content.Type, Data: content.Data,
 		})
 	case err != nil:
 		return err
+	case secret.Labels[copyOfLabel] != origin:
+		return errOtherOrigin
 	case !isFromHub(secret):
 		return errForeign
 	}
@@ -95,6 +108,9 @@ func failed(key types.NamespacedName, content encryption.Content, err error) (*o
 	case errors.Is(err, errForeign):
 		return &outcome{reason: condition.ReasonSecretConflict, message: fmt.Sprintf("Secret %s exists and did not come from the hub: delete it, or let the "+
 			"hub overwrite and later delete it with kubectl label secret %s -n %s %s=true", key, key.Name, key.Namespace, fromHubLabel)}, nil
+	case errors.Is(err, errOtherOrigin):
+		return &outcome{reason: condition.ReasonSecretConflict, message: fmt.Sprintf(
+			"Secret %s exists and did not come from this namespace of the hub: delete it, or stop delivering one of the two", key)}, nil
 	case apierrors.IsForbidden(err):
 		return &outcome{reason: condition.ReasonSecretForbidden, retry: true, message: fmt.Sprintf(
 			"Secret %s: %s; grant the Application's ServiceAccount the permission", key, redact(err.Error(), content))}, nil

@@ -38,7 +38,10 @@ func runJob(ctx context.Context, p *pass, _ place, step Step) (outcome, error) {
 	if err := decodeProperties(step, properties); err != nil {
 		return outcome{}, err
 	}
-	job, err := p.findJob(ctx, p.run.Step(step.Name).ID)
+	if err := p.useManifest(step, properties); err != nil {
+		return outcome{}, err
+	}
+	job, err := p.findJob(ctx, p.run.Step(step.Name).JobID())
 	if apierrors.IsNotFound(err) {
 		var wanted *batchv1.Job
 		if wanted, err = p.newJob(step, properties); err != nil {
@@ -72,13 +75,13 @@ func isOutage(err error) bool {
 	return !errors.As(err, &answer) || answer.Status().Code >= http.StatusInternalServerError || apierrors.IsTooManyRequests(err)
 }
 
-// findJob reads the Job of a step. One of the same name that is another's is in the way, and stays so.
+// findJob reads the Job with a JobID. One of the same name that is another's is in the way, and stays so.
 func (p *pass) findJob(ctx context.Context, id string) (*batchv1.Job, error) {
 	if p.change.Client == nil {
 		return nil, failed(workflow.ReasonAction, "no client was given to run Jobs with")
 	}
 	job := &batchv1.Job{}
-	key := client.ObjectKey{Namespace: p.change.Component.Namespace, Name: p.change.Component.ObjectName(id)}
+	key := p.change.Component.JobKey(id)
 	if err := p.change.Client.Get(ctx, key, job); err != nil {
 		return nil, err
 	}
@@ -129,7 +132,11 @@ func waitsForJob(job *batchv1.Job) outcome {
 // expireSeen leaves it to a later pass when it fails: that the Job has ended is known, and that counts.
 func (p *pass) expireSeen(ctx context.Context, job *batchv1.Job, properties *jobProperties) {
 	if err := p.expire(ctx, job, ptr.Deref(properties.TTLSecondsAfterFinished, jobTTL)); err != nil {
-		p.run.Leftover = append(p.run.Leftover, strings.TrimPrefix(job.Name, p.change.Component.ObjectName("")))
+		step := workflow.StepStatus{ID: strings.TrimPrefix(job.Name, p.change.Component.ObjectName(""))}
+		if job.Namespace != p.change.Component.Namespace {
+			step.JobNamespace = job.Namespace
+		}
+		p.run.Leftover = append(p.run.Leftover, step.JobID())
 	}
 }
 
@@ -170,6 +177,9 @@ func (p *pass) retire(ctx context.Context) {
 
 // jobProperties are the properties of run-job.
 type jobProperties struct {
+	// Manifest is a whole Job, instead of all other properties. Its name is replaced.
+	Manifest *batchv1.Job `json:"manifest"`
+
 	Image              string                        `json:"image"`
 	Command            []string                      `json:"command"`
 	Args               []string                      `json:"args"`
@@ -191,21 +201,22 @@ type jobProperties struct {
 }
 
 func (p *pass) newJob(step Step, properties *jobProperties) (*batchv1.Job, error) {
-	if properties.Image == "" {
+	if properties.Image == "" && properties.Manifest == nil {
 		return nil, failed(workflow.ReasonInput, "properties.image is needed: the image of the container that the Job runs")
 	}
 	deadline, err := deadlineOf(step, properties)
 	if err != nil {
 		return nil, err
 	}
-	component := p.change.Component
+	key := p.change.Component.JobKey(p.run.Step(step.Name).JobID())
 	labels, owners := p.jobOwner()
 	annotations := map[string]string{workflow.StepAnnotation: step.Name}
+	metadata := metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels, Annotations: annotations, OwnerReferences: owners}
+	if properties.Manifest != nil {
+		return jobOfManifest(properties.Manifest, metadata, deadline), nil
+	}
 	return &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: component.Namespace, Name: component.ObjectName(p.run.Step(step.Name).ID), Labels: labels, Annotations: annotations,
-			OwnerReferences: owners,
-		},
+		ObjectMeta: metadata,
 		Spec: batchv1.JobSpec{
 			BackoffLimit: &properties.BackoffLimit, ActiveDeadlineSeconds: deadline,
 			Template: corev1.PodTemplateSpec{

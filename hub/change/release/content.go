@@ -23,9 +23,9 @@ func (b *builder) attach(app *corev1alpha1.Application, format corev1alpha1.Cont
 	return reference, nil
 }
 
-// storeObjects moves the objects of the wrapper Application into chunks. Those with from* directives or overrides stay in its
+// storeObjects moves the objects of a wrapper's component into chunks. Those with from* directives or overrides stay in its
 // properties, where they are resolved as in a small package.
-func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.RawMessage) error {
+func (b *builder) storeObjects(app *corev1alpha1.Application, component *corev1alpha1.ApplicationComponent, entries []json.RawMessage) error {
 	var stored, inline []json.RawMessage
 	for _, entry := range entries {
 		if hasDirective(entry) || b.isOverridden(entry) {
@@ -37,7 +37,7 @@ func (b *builder) storeObjects(app *corev1alpha1.Application, entries []json.Raw
 	if len(stored) == 0 {
 		return nil // the Application is refused with its size
 	}
-	content, component := rawmanifests.Encode(stored), &app.Spec.Components[0]
+	content := rawmanifests.Encode(stored)
 	var err error
 	if component.Content, err = b.attach(app, corev1alpha1.ContentObjects, content); err != nil {
 		return err

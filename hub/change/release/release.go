@@ -20,6 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
+	"wheelwright.dev/wheelwright/internal/packages/syncorder"
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -48,6 +49,11 @@ type builder struct {
 	made        Objects
 	definitions corev1alpha1.OwnDefinitions
 	manifests   []*content.Resource
+	// ordered is false for a revision that an older hub released.
+	ordered bool
+	// steps has the manifests in their order, and digest identifies the package for its hooks.
+	steps  []syncorder.Step
+	digest string
 	// names that are taken, and by what. All kinds that the hub knows itself are released to one namespace.
 	names map[string]string
 }
@@ -66,7 +72,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 	if err != nil {
 		return nil, err
 	}
-	b := &builder{space: space, clusters: sets.New(clusters...), names: map[string]string{
+	b := &builder{space: space, clusters: sets.New(clusters...), ordered: !stored.Legacy && !stored.Unordered, names: map[string]string{
 		"Application " + manifestsName(space): "the Application that the hub makes of all other objects",
 	}}
 	var problems []error
@@ -75,7 +81,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 			problems = append(problems, fmt.Errorf("%s: %s: %w", resource.Place(), resource.Identity(), err))
 		}
 	}
-	if err := errors.Join(problems...); err != nil {
+	if err := errors.Join(append(problems, b.planSteps(set.Objects))...); err != nil {
 		return nil, oneLine(err)
 	}
 	if !stored.Legacy {
@@ -178,12 +184,11 @@ func (b *builder) finish() (*Objects, error) {
 			app.Spec.Definitions = b.definitions.DeepCopy()
 		}
 	}
-	if len(b.manifests) > 0 {
-		app, err := b.wrap()
-		if err != nil {
-			return nil, err
-		}
-		b.made.Applications = append(b.made.Applications, app)
+	if err := b.addSteps(); err != nil {
+		return nil, err
+	}
+	if err := b.addDependencies(); err != nil {
+		return nil, err
 	}
 	if err := b.addOverrides(); err != nil {
 		return nil, err

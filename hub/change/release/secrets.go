@@ -23,6 +23,15 @@ func (b *builder) addSecrets() error {
 				return fmt.Errorf("the Application %s lists Secret %s, which Space %s does not: add it to spec.secrets of the Space", app.Name, secret.Name, b.space.Name)
 			}
 			app.Spec.Secrets[i].RestartWorkloads = secret.RestartWorkloads || allowed[at].RestartWorkloads
+			if secret.Namespaces == nil {
+				app.Spec.Secrets[i].Namespaces = allowed[at].Namespaces
+			}
+			for _, namespace := range ptr.Deref(secret.Namespaces, nil) {
+				if !slices.Contains(ptr.Deref(allowed[at].Namespaces, nil), namespace) {
+					return fmt.Errorf("the Application %s copies Secret %s to namespace %s, which Space %s does not: add it to spec.secrets of the Space",
+						app.Name, secret.Name, namespace, b.space.Name)
+				}
+			}
 		}
 	}
 	return nil

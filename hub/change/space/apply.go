@@ -83,6 +83,7 @@ func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, rev
 	if err != nil {
 		return nil, err
 	}
+	stored.Unordered = isUnordered(space, revision)
 	made, err := release.Of(ctx, space, stored, selected.Clusters)
 	if err != nil && !function.IsTemporary(err) && ctx.Err() == nil {
 		return nil, &refusal{err}

@@ -116,13 +116,18 @@ func (r *Reconciler) deliver(
 		plan.stopped = "retrying after an error"
 		return err
 	}
+	dependencies, err := r.dependenciesOf(ctx, space)
+	if err != nil {
+		plan.stopped = "retrying after an error"
+		return err
+	}
 	var failure error
 	switch objects := present(space, there); {
 	case wanted == nil:
 		plan.stopped, failure = kept, r.pause(ctx, space, objects)
-	case isDue(space, wanted, objects):
+	case isDue(space, wanted, objects), !equality.Semantic.DeepEqual(dependencies, space.Status.DependsOn):
 		var written []*unstructured.Unstructured
-		written, failure = r.release(ctx, space, wanted)
+		written, failure = r.releaseWith(ctx, space, wanted, dependencies)
 		plan.successors = withNewContent(written, there)
 	}
 	reason := condition.ReasonPaused
@@ -150,7 +155,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 	}
 	significant := owner.Differ(before.Status.Conditions, next.Status.Conditions) || !equality.Semantic.DeepEqual(before.Status.Release, next.Status.Release) ||
 		!equality.Semantic.DeepEqual(before.Status.Objects, next.Status.Objects) || !equality.Semantic.DeepEqual(before.Status.HealthGaps, next.Status.HealthGaps) ||
-		before.Status.CannotApply != next.Status.CannotApply ||
+		before.Status.CannotApply != next.Status.CannotApply || !equality.Semantic.DeepEqual(before.Status.DependsOn, next.Status.DependsOn) ||
 		!equality.Semantic.DeepEqual(before.Status.Protection, next.Status.Protection) || !slices.Equal(before.Status.ClosedWindows, next.Status.ClosedWindows)
 	return r.writer.WriteStatus(ctx, before, next, significant)
 }
@@ -164,8 +169,11 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.
 		return ctrl.Result{}, err
 	}
 	left, err := r.removeAll(ctx, space)
-	if err != nil || left > 0 {
-		return ctrl.Result{}, err // their end is an event
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	if left > 0 {
+		return r.reportDeletion(ctx, space) // their end is an event
 	}
 	unheard, err := owned(ctx, r.hubReader, space) // the cache may not have heard of the last release yet
 	if err != nil || len(unheard) > 0 {

@@ -277,6 +277,7 @@ const noTargetMessage = "the Space has no target, so its package is not delivere
 // describeUnreleased is for a Space that delivers nothing.
 func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
 	space.Status.Release, space.Status.Objects, space.Status.Clusters = nil, nil, changev1alpha1.ClusterCounts{}
+	space.Status.DependsOn = nil
 	space.Status.HealthGaps, space.Status.PendingRevision, space.Status.UnhealthyApplication, space.Status.CannotApply = nil, 0, "", false
 	for _, typ := range []string{condition.Synced, condition.Succeeded, condition.Healthy} {
 		meta.RemoveStatusCondition(&space.Status.Conditions, typ)

@@ -52,7 +52,7 @@ func (r *Reconciler) record(ctx context.Context, space *changev1alpha1.Space, en
 func protectedFields(space *changev1alpha1.Space, isGated bool) map[string]string {
 	spec := space.Spec
 	if !isGated {
-		spec = changev1alpha1.SpaceSpec{Upstream: spec.Upstream, Workflow: spec.Workflow, EnforceWorkflow: spec.EnforceWorkflow}
+		spec = changev1alpha1.SpaceSpec{Upstream: spec.Upstream, Workflow: spec.Workflow, EnforceWorkflow: spec.EnforceWorkflow, DependsOn: spec.DependsOn}
 	}
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(toJSON(spec), &fields) // it is an object

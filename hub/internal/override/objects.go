@@ -43,7 +43,7 @@ func HasObject(component corev1alpha1.ApplicationComponent, change corev1alpha1.
 
 // selected returns the output names of the objects that an override names.
 func selected(component corev1alpha1.ApplicationComponent, change corev1alpha1.ObjectOverride) []string {
-	if component.Type != rawmanifests.Type {
+	if component.Type != rawmanifests.Type && component.Type != rawmanifests.HooksType {
 		return nil
 	}
 	var names []string

@@ -48,6 +48,7 @@ func check(secret *corev1.Secret) string {
 func specOf(source *corev1.Secret, p plan) corev1alpha1.EncryptedSecretSpec {
 	return corev1alpha1.EncryptedSecretSpec{
 		Source: string(source.UID) + "/" + source.ResourceVersion, Recipient: p.recipient, ServiceAccountNames: p.accounts, RestartWorkloads: p.restart,
+		Copies: p.copies,
 	}
 }
 
@@ -73,6 +74,9 @@ func newContent(key types.NamespacedName, applications string, spec corev1alpha1
 	content, err := dispatch.NewEncryptedContent(object, resource, "ciphertext")
 	if err != nil {
 		return nil, err
+	}
+	if len(spec.Copies) > 0 {
+		content = content.Requiring(capability.SecretCopies)
 	}
 	return content.Requiring(capability.Secrets), nil
 }

@@ -91,9 +91,10 @@ func (r *reconciler) observe(ctx context.Context, key types.NamespacedName) (sta
 			return found, err
 		}
 		found.fleet = fleet
+		entry, namespaces := entryOf(app, key.Name)
 		found.listers[app.Name] = lister{
 			selects: sets.New(selection.Clusters...), leaving: !app.DeletionTimestamp.IsZero() || app.Spec.Retirement != nil,
-			restart: slices.Contains(app.Spec.Secrets, corev1alpha1.SecretReference{Name: key.Name, RestartWorkloads: true}),
+			restart: entry.RestartWorkloads, namespaces: namespaces,
 			account: app.Spec.ServiceAccountName,
 		}
 	}

@@ -36,6 +36,8 @@ type lister struct {
 	// leaving is set while it is deleted or retired.
 	leaving bool
 	restart bool
+	// namespaces get copies.
+	namespaces []string
 	// account is the one that its spec names, if any.
 	account string
 }
@@ -58,6 +60,7 @@ type plan struct {
 	applications []string
 	accounts     []string
 	restart      bool
+	copies       []corev1alpha1.SecretCopy
 	recipient    string
 	// unverified are the accounts that only an annotation names, each with a work that has it.
 	unverified map[string]*workv1.ManifestWork
@@ -115,7 +118,7 @@ func decide(s state) []plan {
 				if accounts.Insert(account); account == "" || account != app.account {
 					p.unverified[account] = u.work
 				}
-				p.restart = p.restart || app.restart
+				p.restart, p.copies = p.restart || app.restart, withCopies(p.copies, app, account)
 			}
 		}
 		p.receivers, p.applications, p.accounts = sets.List(receivers), sets.List(applications), sets.List(accounts)

@@ -4,6 +4,7 @@ package requirements
 import (
 	"slices"
 
+	"wheelwright.dev/wheelwright/internal/component/rawmanifests"
 	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/directive"
@@ -29,6 +30,9 @@ func Of(spec *corev1alpha1.ComponentSpec) []string {
 	}
 	if directive.HasTypedSource(corev1alpha1.Raw(spec.Properties)) || slices.ContainsFunc(spec.Traits, isTyped) {
 		required = append(required, capability.TypedSources)
+	}
+	if spec.DefinitionSnapshot != nil && spec.DefinitionSnapshot.Files["template.cue"] == rawmanifests.HooksTemplate {
+		required = append(required, capability.JobManifests)
 	}
 	if len(spec.Secrets) > 0 {
 		required = append(required, capability.Secrets)

@@ -52,6 +52,9 @@ func (r *Resource) PlaceOf(value *yaml.Node) string {
 // Identity names the object as a cluster knows it, without the version: two objects of the same identity would be one there.
 func (r *Resource) Identity() string {
 	name := r.GetName()
+	if name == "" && r.IsUnnamedHook() {
+		name = r.GeneratedName() + "* (" + r.hook() + ")"
+	}
 	if namespace := r.GetNamespace(); namespace != "" {
 		name = namespace + "/" + name
 	}
@@ -153,7 +156,9 @@ func objectsOf(file string, documents []document, added *int, lastKeyWins bool) 
 		return nil, nil
 	}
 	for _, resource := range resources {
-		if missing := missingField(resource); missing != "" {
+		if missing := missingField(resource); missing == "metadata.name" && resource.GeneratedName() != "" {
+			return nil, fmt.Errorf("%s: %s: %w", resource.Place(), resource.GetKind(), ErrGenerateName)
+		} else if missing != "" {
 			return nil, fmt.Errorf("%s: %s is missing: every document of a file with Kubernetes objects must be one; if the file is not a manifest, list it in %s",
 				resource.Place(), missing, IgnoreFile)
 		}
@@ -178,7 +183,7 @@ func missingField(resource *Resource) string {
 	case resource.GetKind() == "":
 		return "kind"
 	case resource.GetName() == "" && resource.GetKind() != "Kustomization" && resource.Group() != kustomizeGroup &&
-		!strings.HasSuffix(resource.GetKind(), "List") && !resource.IsLocal():
+		!strings.HasSuffix(resource.GetKind(), "List") && !resource.IsLocal() && !resource.IsUnnamedHook():
 		return "metadata.name"
 	default:
 		return ""

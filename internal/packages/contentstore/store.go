@@ -39,6 +39,8 @@ type Contents struct {
 	Files content.Files
 	// Legacy is set if an older hub stored them. They must be delivered as that hub did.
 	Legacy bool
+	// Unordered is set by the caller if an older hub released them, without sync waves and hooks.
+	Unordered bool
 }
 
 // CorruptError says that stored contents cannot be decoded, so that reading them again does not help.

@@ -137,7 +137,7 @@ func (s *Set) add(objects []*content.Resource, files content.Files, layout *cont
 			}
 		case !layout.InEntry(object.File) && object.Group() != corev1alpha1.GroupVersion.Group:
 			s.Notices = append(s.Notices, Notice{object.Place(), reasonOutside})
-		case object.GetName() == "":
+		case object.GetName() == "" && !object.IsUnnamedHook():
 			return fmt.Errorf("%s: the %s has no metadata.name: to build it, name the file kustomization.yaml; otherwise list it in %s",
 				object.Place(), object.GetKind(), content.IgnoreFile)
 		case repeated && !layout.Explicit:

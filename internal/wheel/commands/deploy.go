@@ -51,6 +51,7 @@ func deployCommand() *cobra.Command {
 	flags.StringVar(&o.selector, "cluster-selector", "", "labels of the clusters to deploy to, such as env=prod")
 	flags.StringVar(&o.deployment.ServiceAccount, "service-account", "", "ServiceAccount to deploy with, on the clusters or with --hub on the hub; default: that of the last run")
 	flags.StringSliceVar(&o.deployment.Secrets, "secret", nil, `Secrets of the namespace on the hub to copy to the clusters, or "" for none; default: those of the last run`)
+	flags.StringSliceVar(&o.deployment.DependsOn, "depends-on", nil, `Spaces that must be healthy on a cluster first, as NAME or NAMESPACE/NAME, or "" for none; default: those of the last run`)
 	flags.StringVar(&o.deployment.Repository, "package-repository", "", `Repository of a new package; default: the namespace's Repository that requires approval, or else "default"`)
 	flags.BoolVar(&o.protect, "deletion-protection", true, "keep bound volumes, and wait for confirmation before many clusters are emptied; an existing Space keeps its setting by default")
 	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long to wait; 0 waits until the rollout ends")

@@ -35,6 +35,8 @@ type Deployment struct {
 	ServiceAccount string
 	// Secrets replace those that the Space lists, unless they are nil.
 	Secrets []string
+	// DependsOn replaces the dependencies of the Space, unless it is nil. Each is a Space, as NAME or NAMESPACE/NAME.
+	DependsOn []string
 	// DeletionProtection is on for a new Space if it is not set.
 	DeletionProtection *bool
 }
@@ -49,8 +51,11 @@ func (d *Deployment) Load(ctx context.Context, source Source, name string) (notD
 	if err := folder.Trim(ctx); err != nil {
 		return nil, nil, fmt.Errorf("reading %s: %w", source.Path, err)
 	}
+	if warnings, err = checkOrder(ctx, folder); err != nil {
+		return nil, nil, fmt.Errorf("reading %s: %w", source.Path, err)
+	}
 	d.Files, d.ReleaseName = folder.Files, source.Release.Name
-	return manifestset.Summary(folder.Notices), Warnings(folder, source.Path), nil
+	return manifestset.Summary(folder.Notices), append(Warnings(folder, source.Path), warnings...), nil
 }
 
 // Run publishes the files if they changed, and follows the rollout to its end.

@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
+	"wheelwright.dev/wheelwright/internal/packages/syncorder"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -47,6 +48,12 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.
 		r.Warn("not delivered: " + line)
 	}
 	r.warnOfHubKinds(set)
+	if _, err := syncorder.Steps(set.Objects); err != nil {
+		return err
+	}
+	for _, warning := range syncorder.Warnings(set.Objects) {
+		r.Warn(warning)
+	}
 	var found documents
 	for _, object := range set.Objects {
 		if err := found.add(object, r.emitPlain); err != nil {
@@ -207,8 +214,17 @@ func (r *Renderer) renderChart(files content.Files, namespace string, properties
 		r.Warn(fmt.Sprintf("chart %s: its hooks and tests (%d) are not shown", chart.Name, hooks))
 	}
 	objects, err := resource.NewLocalBuilder().Unstructured().Stream(manifest, "chart "+chart.Name).Flatten().Do().Infos()
+	var unordered []string
 	for _, info := range objects {
-		r.Emit("chart: "+chart.Name, info.Object.(*unstructured.Unstructured))
+		object := info.Object.(*unstructured.Unstructured)
+		if annotations := object.GetAnnotations(); annotations[syncorder.HookAnnotation]+annotations[syncorder.WaveAnnotation] != "" {
+			unordered = append(unordered, object.GetKind()+" "+object.GetName())
+		}
+		r.Emit("chart: "+chart.Name, object)
+	}
+	if len(unordered) > 0 {
+		r.Warn(fmt.Sprintf("chart %s: Helm ignores Argo CD's hooks and sync waves, and applies these with its other objects: %s. Use Helm's hooks instead",
+			chart.Name, manifestset.Enumerate(unordered)))
 	}
 	return err
 }

@@ -18,8 +18,10 @@ func withSecrets(listed *[]corev1alpha1.SecretReference, names []string) *[]core
 	}
 	secrets := make([]corev1alpha1.SecretReference, len(names))
 	for i, name := range names {
-		restart := slices.Contains(ptr.Deref(listed, nil), corev1alpha1.SecretReference{Name: name, RestartWorkloads: true})
-		secrets[i] = corev1alpha1.SecretReference{Name: name, RestartWorkloads: restart}
+		secrets[i].Name = name
+		if at := slices.IndexFunc(ptr.Deref(listed, nil), func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); at >= 0 {
+			secrets[i] = (*listed)[at]
+		}
 	}
 	return &secrets
 }

@@ -98,7 +98,7 @@ func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha
 		}
 	}
 	spec.ServiceAccountName = cmp.Or(d.ServiceAccount, spec.ServiceAccountName)
-	spec.Secrets = withSecrets(spec.Secrets, d.Secrets)
+	spec.Secrets, spec.DependsOn = withSecrets(spec.Secrets, d.Secrets), withDependencies(spec.DependsOn, d.DependsOn)
 	if space.current == nil { // an existing Space keeps what it has, or a new wheel would change its workloads
 		spec.DeletionProtection = ptr.To(true)
 	}

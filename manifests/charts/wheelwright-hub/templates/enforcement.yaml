@@ -60,14 +60,14 @@ spec:
       expression: "oldObject.metadata.?annotations.orValue({})"
     - name: after
       expression: "object.metadata.?annotations.orValue({})"
-    # These decide the stage of any Space, and which Spaces have to prove a change.
+    # These decide the stage of any Space, and which Spaces have to prove a change. Variants inherit dependsOn.
     - name: moves
       expression: >-
         object.metadata.?labels.orValue({}) != oldObject.metadata.?labels.orValue({}) ||
         variables.after.exists(a, !(a in variables.harmless) && variables.after[?a] != variables.before[?a]) ||
         variables.before.exists(a, !(a in variables.harmless) && !(a in variables.after)) ||
         object.spec.?upstream != oldObject.spec.?upstream || object.spec.?workflow != oldObject.spec.?workflow ||
-        object.spec.?enforceWorkflow != oldObject.spec.?enforceWorkflow
+        object.spec.?enforceWorkflow != oldObject.spec.?enforceWorkflow || object.spec.?dependsOn != oldObject.spec.?dependsOn
     # The garbage collector would delete it for an owner, and without the finalizer a deletion is not recorded.
     - name: loosens
       expression: >-

@@ -34,6 +34,13 @@
   - apiGroups: [package.wheelwright.dev]
     resources: [packagerevisions/approval]
     verbs: [update]
+  # Dependents in other namespaces may block the removal of these.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [applications]
+    verbs: [depend]
+  - apiGroups: [change.wheelwright.dev]
+    resources: [spaces]
+    verbs: [depend]
   # Editing a Repository could turn off its approval policy.
   - apiGroups: [package.wheelwright.dev]
     resources: [repositories]

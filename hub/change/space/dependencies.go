@@ -1,0 +1,101 @@
+package space
+
+import (
+	"context"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	ctrl "sigs.k8s.io/controller-runtime"
+
+	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/hub/owner"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+	"wheelwright.dev/wheelwright/shared/condition"
+)
+
+// dependenciesOf returns the entries of a Space and of its upstreams. While an upstream is missing, those of the release stay: a base that is
+// deleted before its variants must not end their order.
+func (r *Reconciler) dependenciesOf(ctx context.Context, space *changev1alpha1.Space) ([]corev1alpha1.ApplicationDependency, error) {
+	related := map[string]*changev1alpha1.Space{space.Name: space}
+	if err := r.addUpstreams(ctx, space, related); err != nil {
+		return nil, err
+	}
+	var entries []corev1alpha1.ApplicationDependency
+	for name := space.Name; name != ""; {
+		next, known := related[name]
+		if !known {
+			return release.MergeDependencies(entries, space.Status.DependsOn), nil
+		}
+		if next == nil { // upstreams can form a cycle
+			break
+		}
+		entries, related[name], name = release.MergeDependencies(entries, release.DependenciesOf(next)), nil, next.Spec.Upstream
+	}
+	return entries, nil
+}
+
+// releaseWith is release with the inherited dependencies in place of the Space's own.
+func (r *Reconciler) releaseWith(
+	ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, dependencies []corev1alpha1.ApplicationDependency,
+) ([]*unstructured.Unstructured, error) {
+	inheriting := space.DeepCopy()
+	inheriting.Spec.DependsOn = &dependencies
+	written, err := r.release(ctx, inheriting, revision)
+	if err == nil {
+		inheriting.Status.Release.Ordered, inheriting.Status.DependsOn = !isUnordered(space, revision), dependencies
+		space.Status = inheriting.Status
+	}
+	return written, err
+}
+
+// isUnordered reports whether an older hub has released a revision, without waves and hooks. It stays that way, since an upgrade of the hub
+// must change no workload.
+func isUnordered(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) bool {
+	present := space.Status.Release
+	return present != nil && !present.Ordered && (present.UID == revision.UID || present.PackageRevision == revision.Name && present.Revision == revision.Status.Revision)
+}
+
+// describeDeletion reports the Applications of a deleted Space that wait for their dependents. It returns false if there are none, and
+// there were none.
+func describeDeletion(space *changev1alpha1.Space, there []released) bool {
+	var messages []string
+	for _, object := range sortedByName(there) {
+		if app, isApplication := object.Object.(*corev1alpha1.Application); isApplication && isHeldByDependents(app.Status.Conditions) {
+			messages = append(messages, "Application "+app.Name+": "+object.ready.Message)
+		}
+	}
+	reason, message := condition.ReasonWaitingForDependents, strings.Join(messages, ". ")
+	if len(messages) == 0 && !isHeldByDependents(space.Status.Conditions) {
+		return false
+	} else if len(messages) == 0 {
+		reason, message = condition.ReasonDeleting, "the removal is in progress"
+	}
+	space.Status.ObservedGeneration, space.Status.UnhealthyApplication = space.Generation, ""
+	set := setter(space)
+	set(condition.Removing, metav1.ConditionTrue, reason, message)
+	set(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, "it is being deleted; "+message)
+	return true
+}
+
+func isHeldByDependents(conditions []metav1.Condition) bool {
+	removing := meta.FindStatusCondition(conditions, condition.Removing)
+	return removing != nil && removing.Reason == condition.ReasonWaitingForDependents
+}
+
+// reportDeletion writes the status of a deleted Space whose objects are not gone yet.
+func (r *Reconciler) reportDeletion(ctx context.Context, space *changev1alpha1.Space) (ctrl.Result, error) {
+	there, err := owned(ctx, r.hubClient, space)
+	next := space.DeepCopy()
+	if err != nil || !describeDeletion(next, there) {
+		return ctrl.Result{}, err
+	}
+	after, err := r.writeStatus(ctx, space, next)
+	if err != nil {
+		return owner.RequeueOnConflict(err)
+	}
+	return ctrl.Result{RequeueAfter: after}, nil
+}
