@@ -40,9 +40,10 @@ func (r *Reconciler) watchDependencies(controller *builder.Builder) {
 	controller.Watches(&corev1alpha1.Application{}, enqueue(r.graph.Providers), builder.WithPredicates(dependencygraph.EntriesChanged()))
 }
 
-// checkCycle refuses the spec that closes a cycle. The other members keep theirs, and wait.
+// checkCycle refuses the spec that closes a cycle. The other members keep theirs, and wait. A dry run has no graph, since its user may
+// not read the other Applications.
 func (r *Reconciler) checkCycle(ctx context.Context, app *corev1alpha1.Application) ([]problem, error) {
-	if len(app.Spec.DependsOn) == 0 {
+	if len(app.Spec.DependsOn) == 0 || r.graph == nil {
 		return nil, nil
 	}
 	cycle, err := r.graph.Cycle(ctx, app)
