@@ -40,6 +40,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/vet"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/hub/vald"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -60,6 +61,8 @@ type Options struct {
 	AnswerHolds time.Duration
 	// HealthRules are those of application.Options.
 	HealthRules *[]corev1alpha1.HealthRule
+	// DependencyHosts are those that the dependencies of packages may be downloaded from. Nil allows none.
+	DependencyHosts *dependency.Hosts
 	// Keys sign what is dispatched.
 	Keys *keys.Keeper
 	// Vald is what the hub decides for all ValdOperatorReleases.
@@ -165,7 +168,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := setupPackages(ctx, mgr, evaluator, remotes, options); err != nil {
 		return err
 	}
-	sources, err := source.Setup(mgr, remotes, options.Workers)
+	sources, err := source.Setup(mgr, remotes, options.DependencyHosts, options.Workers)
 	if err != nil {
 		return err
 	}

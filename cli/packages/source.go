@@ -82,25 +82,13 @@ func (s sources) Revision(ctx context.Context, _ string, reference v1alpha1.Pack
 	return &task.Package{Files: files, Name: filepath.ToSlash(path), Published: true}, nil
 }
 
-// Git implements task.Source. Where the server asks for credentials or has a private CA, git's own configuration is asked for them.
+// Git implements task.Source.
 func (s sources) Git(ctx context.Context, _ string, reference v1alpha1.GitPackage) (*task.Package, error) {
-	ca := ""
-	found, err := s.read(ctx, reference, git.Credentials{})
-	if errors.As(err, new(x509.UnknownAuthorityError)) {
-		var unreadable error
-		if ca, unreadable = configuredCA(ctx, reference.Repo); unreadable != nil {
-			return nil, unreadable
-		}
-		if ca != "" {
-			found, err = s.read(ctx, reference, git.Credentials{CA: ca})
-		}
-	}
-	if errors.Is(err, git.ErrCredentials) && strings.HasPrefix(reference.Repo, "http") {
-		if credentials, asked := askGit(ctx, reference.Repo); asked == nil {
-			credentials.CA = ca
-			found, err = s.read(ctx, reference, credentials)
-		}
-	}
+	var found *git.Found
+	err := AsCaller(ctx, s.remotes, reference.Repo, func(remote *git.Remote) (err error) {
+		found, err = remote.Read(ctx, reference.Ref, reference.Directory)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -108,12 +96,34 @@ func (s sources) Git(ctx context.Context, _ string, reference v1alpha1.GitPackag
 	return &task.Package{Files: found.Files, Published: true, Lock: lock}, nil
 }
 
-func (s sources) read(ctx context.Context, reference v1alpha1.GitPackage, credentials git.Credentials) (*git.Found, error) {
-	remote, err := s.remotes.Get(reference.Repo, credentials)
-	if err != nil {
-		return nil, err
+// AsCaller uses a git repository. Where the server asks for credentials or has a private CA, git's own configuration is asked for them, and
+// use is called again.
+func AsCaller(ctx context.Context, remotes *git.Remotes, address string, use func(*git.Remote) error) error {
+	try := func(credentials git.Credentials) error {
+		remote, err := remotes.Get(address, credentials)
+		if err != nil {
+			return err
+		}
+		return use(remote)
 	}
-	return remote.Read(ctx, reference.Ref, reference.Directory)
+	ca := ""
+	err := try(git.Credentials{})
+	if errors.As(err, new(x509.UnknownAuthorityError)) {
+		var unreadable error
+		if ca, unreadable = configuredCA(ctx, address); unreadable != nil {
+			return unreadable
+		}
+		if ca != "" {
+			err = try(git.Credentials{CA: ca})
+		}
+	}
+	if errors.Is(err, git.ErrCredentials) && strings.HasPrefix(address, "http") {
+		if credentials, asked := askGit(ctx, address); asked == nil {
+			credentials.CA = ca
+			err = try(credentials)
+		}
+	}
+	return err
 }
 
 // configuredCA returns the CA bundle that git uses for an address, or "" if none is configured.

@@ -19,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/vald"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/platform/program"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
@@ -37,7 +38,7 @@ func main() {
 }
 
 func run(ctx context.Context, args []string) error {
-	own, limit := hub.Options{Prometheus: &promquery.Servers{}}, ""
+	own, limit := hub.Options{Prometheus: &promquery.Servers{}, DependencyHosts: &dependency.Hosts{}}, ""
 	common := program.Options{Name: "hub", Lease: "wheelwright-hub"}
 	err := common.Parse(args, func(set *flag.FlagSet) {
 		set.StringVar(&own.AgentImage, "agent-image", "wheelwright/wheelwright:dev", "Image that the addon installs on clusters.")
@@ -58,6 +59,7 @@ func run(ctx context.Context, args []string) error {
 			return err
 		})
 		set.Var(own.Prometheus, "prometheus-server", "Prometheus server that checks may query, as `NAME=URL`. Can be repeated.")
+		set.Var(own.DependencyHosts, "dependency-host", "`Host` that charts, remote bases and files may be downloaded from, such as charts.example.com. Can be repeated.")
 		set.StringVar(&own.GitDir, "git-dir", "", "Folder for copies of the git repositories of packages, which is emptied at the start. Default: a temporary one.")
 		set.StringVar(&own.FunctionRunner, "function-runner", "", "Address of a function runner, such as Porch's, for functions of packages that are not built in.")
 		set.BoolVar(&own.InsecureGit, "insecure-git", false, "Allow git repositories without TLS, for demonstrations.")

@@ -38,6 +38,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/vald"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -130,6 +131,10 @@ func newManager(ctx context.Context) (ctrl.Manager, error) {
 	}
 	options.Prometheus = &promquery.Servers{}
 	if err := options.Prometheus.Set("main=" + prometheus.URL); err != nil {
+		return nil, err
+	}
+	options.DependencyHosts = &dependency.Hosts{}
+	if err := options.DependencyHosts.Set("http://127.0.0.1:*"); err != nil {
 		return nil, err
 	}
 	if options.Vald, err = vald.ReadConfig(func(string) string { return "" }); err != nil {

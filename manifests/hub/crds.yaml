@@ -1771,7 +1771,7 @@ spec:
                           - secretRef
                           - url
                           type: object
-                        maxItems: 32
+                        maxItems: 16
                         type: array
                         x-kubernetes-list-map-keys:
                         - url
@@ -1927,7 +1927,9 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       version:
-                        description: version of the chart.
+                        description: version of the chart, or a range such as 1.x.
+                          The hub checks a range at every poll, and publishes a revision
+                          for each new match.
                         maxLength: 255
                         type: string
                     type: object

@@ -17,6 +17,9 @@ spec:
         (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
         object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
         object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+  variables:
+    - name: credentials
+      expression: "object.spec.?git.?dependencies.?credentials.orValue([])"
   validations:
     - expression: >-
         authorizer.group('package.wheelwright.dev').resource('packagerevisions').subresource('approval').namespace(request.namespace).check('update').allowed()
@@ -32,6 +35,87 @@ spec:
         authorizer.group('').resource('secrets').namespace(request.namespace).name(object.spec.git.secretRef.name).check('get').allowed()
       reason: Forbidden
       messageExpression: "request.userInfo.username + ' cannot use the Secret ' + object.spec.git.secretRef.name + ': that needs the permission to get it'"
+    # One validation for each of the 16 possible entries: the cost limit of an expression allows only two authorization checks.
+    - expression: >-
+        size(variables.credentials) <= 0 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[0].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[0].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 1 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[1].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[1].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 2 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[2].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[2].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 3 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[3].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[3].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 4 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[4].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[4].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 5 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[5].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[5].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 6 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[6].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[6].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 7 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[7].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[7].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 8 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[8].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[8].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 9 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[9].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[9].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 10 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[10].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[10].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 11 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[11].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[11].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 12 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[12].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[12].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 13 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[13].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[13].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 14 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[14].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[14].secretRef.name) + ': that needs the permission to get it'"
+    - expression: >-
+        size(variables.credentials) <= 15 ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[15].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[15].secretRef.name) + ': that needs the permission to get it'"
     - expression: "!has(object.spec.git) || !object.spec.git.repo.matches('://[^/@]*:[^/]*@')"
       message: "spec.git.repo must not contain a password: put it into a Secret, and name that in spec.git.secretRef"
 ---

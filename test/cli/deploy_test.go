@@ -69,7 +69,8 @@ func (f deployFleet) chart(t *testing.T) {
 	defer server.Close()
 
 	remote := "deploy hello -n demo --clusters dev-eu --release-name hi --chart hello --repo " + server.URL
-	expect(t, remote+" --version ^0.1", 1, "exact version")
+	expect(t, remote+" --version latest", 1, "exact version")
+	expect(t, remote+" --version ^0.2", 1, "not in its repository")
 	expect(t, remote+" --version 0.2.0", 1, "not found")
 	expect(t, remote+" --version 0.1.0 --digest sha256:00", 1, "has the digest")
 	expect(t, remote+" --version 0.1.0 -f "+tempFile(t, `podAnnotations: {example.com/greeting: null, country: "NO"}`), 0, "healthy on 1 of 1")

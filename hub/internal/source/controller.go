@@ -17,6 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -38,6 +39,9 @@ type Reconciler struct {
 	hubReader client.Reader // reads live
 	spaces    spaceindex.Index
 	remotes   *git.Remotes
+	// hosts are those that dependencies may come from.
+	hosts     *dependency.Hosts
+	downloads *dependency.Cache
 	memories  memories
 }
 
@@ -125,7 +129,11 @@ func (r *Reconciler) advance(ctx context.Context, f *facts) (outcome, time.Durat
 	}
 	if f.space.Spec.Git != nil {
 		result, err := r.follow(ctx, f)
-		return result, f.memory.untilPoll(Interval(f.space.Spec.Git)), err
+		wait := f.memory.untilPoll(Interval(f.space.Spec.Git))
+		if result.reason == condition.ReasonDependencyFailed {
+			wait = min(wait, 2*retryWaiting)
+		}
+		return result, wait, err
 	}
 	result, err := r.clone(ctx, f)
 	if result.reason == condition.ReasonPublished {

@@ -14,10 +14,12 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
+	"wheelwright.dev/wheelwright/shared/worker"
 )
 
 // Interval is the time between two checks for new commits.
@@ -35,6 +37,8 @@ type reading struct {
 	parts   string
 	commit  packagev1alpha1.Commit
 	skipped []string
+	// dependencies are the downloads that it needed.
+	dependencies []dependency.Record
 	// invalid is why it is no package.
 	invalid error
 }
@@ -61,12 +65,16 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	status.LastHandledFetch = f.memory.handled
 	var files content.Files
 	read := cmp.Or(f.memory.read, readingInStatus(f.space, followed))
-	if err == nil && (read == nil || read.commit.ID != at.commit || read.generation != f.space.Generation || read.parts != manifestset.HashParts(f.parts())) {
+	isOutdated := read == nil || read.commit.ID != at.commit || read.generation != f.space.Generation || read.parts != manifestset.HashParts(f.parts())
+	if err == nil && !isOutdated {
+		isOutdated, err = r.fetcher(f).HasMoved(ctx, read.dependencies)
+	}
+	if err == nil && isOutdated {
 		files, err = r.read(ctx, f, at)
 		read = f.memory.read
 	}
 	if err != nil {
-		return failedFetch(err, latest)
+		return failedFetch(err, at, latest)
 	}
 	f.memory.fetched.Store(ptr.To(f.memory.listed))
 	status.Ref, status.Commit, status.PackageRevision, status.Skipped = at.ref, at.commit, "", read.skipped
@@ -78,6 +86,7 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	if invalid := cmp.Or(loop, read.invalid); invalid != nil {
 		return outcomef(condition.ReasonInvalidSource, "%s: %v%s", at, invalid, stays(latest)), nil
 	}
+	status.Dependencies = read.dependencies
 
 	// 2. Stop if its content is published.
 	wanted := revisionFor(f.space, read.commit, latest)
@@ -94,12 +103,20 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	// 3. Publish it.
 	status.PackageRevision = wanted.Name
 	result, err := r.publish(ctx, f, wanted, func() (content.Files, error) {
-		if files != nil {
-			return files, nil
+		if files == nil {
+			var err error
+			if files, err = r.read(ctx, f, at); err != nil || f.memory.read.invalid != nil {
+				return nil, cmp.Or(err, f.memory.read.invalid)
+			}
+			if f.memory.read.commit.ContentHash != read.commit.ContentHash { // a dependency has moved since the first reading
+				return nil, errBusy
+			}
 		}
-		files, err := r.read(ctx, f, at)
-		return files, cmp.Or(err, f.memory.read.invalid)
+		return files, r.keepRendered(ctx, files, followed)
 	})
+	if errors.As(err, new(*dependency.Error)) {
+		return failedFetch(err, at, latest)
+	}
 	if result.message = fmt.Sprintf("%s: %s", at, result.message); result.reason == condition.ReasonInvalidSource {
 		result.message += stays(latest)
 	}
@@ -114,7 +131,7 @@ func readingInStatus(space *changev1alpha1.Space, followed *packagev1alpha1.Pack
 		return nil
 	}
 	read := &reading{generation: ready.ObservedGeneration, parts: space.Status.Git.Parts, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
-	read.commit.ID = space.Status.Git.Commit
+	read.commit.ID, read.dependencies = space.Status.Git.Commit, space.Status.Git.Dependencies
 	return read
 }
 
@@ -127,9 +144,12 @@ func isDone(wanted, latest, followed *packagev1alpha1.PackageRevision, before ch
 	return followed == latest || before.Commit != "" && before.PackageRevision != wanted.Name
 }
 
-func failedFetch(err error, latest *packagev1alpha1.PackageRevision) (outcome, error) {
-	if errors.Is(err, git.ErrBusy) || errors.Is(err, errBusy) {
+func failedFetch(err error, at head, latest *packagev1alpha1.PackageRevision) (outcome, error) {
+	if errors.Is(err, git.ErrBusy) || errors.Is(err, errBusy) || errors.Is(err, worker.ErrBusy) {
 		return outcome{}, errBusy
+	}
+	if errors.As(err, new(*dependency.Error)) {
+		return outcomef(condition.ReasonDependencyFailed, "%s: %v%s", at, err, stays(latest)), nil
 	}
 	return outcomef(condition.ReasonGitFailed, "%v%s", err, stays(latest)), nil
 }

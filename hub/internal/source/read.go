@@ -18,6 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/kptfile"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -38,18 +39,22 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	}
 	read := &reading{generation: f.space.Generation, parts: manifestset.HashParts(parts), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
 	var folder *manifestset.Folder
+	fetcher := r.fetcher(f)
 	snapshot, err := at.remote.Snapshot(ctx, at.commit, selection)
 	if err == nil {
-		folder, err = r.packageOf(ctx, f.space, snapshot.Files, parts...)
+		folder, err = r.packageOf(ctx, fetcher, f.space, snapshot.Files, parts...)
 	}
+	read.dependencies = fetcher.Records()
 	switch {
+	case errors.As(err, new(*dependency.Error)):
+		return nil, err
 	case errors.As(err, new(git.ContentError)), errors.As(err, new(invalidError)):
 		f.memory.read, read.invalid = read, err
 		return nil, nil
 	case err != nil:
 		return nil, err
 	}
-	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author), oneLine(snapshot.Subject), folder.Files.Hash()
+	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author), oneLine(snapshot.Subject), folder.Files.SourceHash()
 	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
 		read.commit.Time = &metav1.Time{Time: snapshot.Time}
 	}
@@ -74,7 +79,9 @@ func selectionOf(spec *changev1alpha1.GitSource) git.Selection {
 }
 
 // packageOf reads the Space's directory as wheel deploy does, from a checkout that has only regular files.
-func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space, repository content.Files, parts ...manifestset.Part) (*manifestset.Folder, error) {
+func (r *Reconciler) packageOf(
+	ctx context.Context, fetcher *dependency.Fetcher, space *changev1alpha1.Space, repository content.Files, parts ...manifestset.Part,
+) (*manifestset.Folder, error) {
 	root, err := r.remotes.TempDir()
 	if err != nil {
 		return nil, fmt.Errorf("checking out the commit: %w", err)
@@ -83,16 +90,24 @@ func (r *Reconciler) packageOf(ctx context.Context, space *changev1alpha1.Space,
 	if root, err = checkOut(root, repository); err != nil {
 		return nil, err
 	}
-	folder, err := readCheckout(ctx, root, space, repository, parts)
+	folder, err := readCheckout(ctx, manifestset.Reader{Within: root, Fetcher: fetcher}, space, repository, parts)
+	if err == nil {
+		err = folder.Complete(ctx, fetcher)
+	}
+	if err == nil && parts == nil && !folder.IsChart {
+		err = checkNotEmpty(ctx, folder.Files, inRepository(space.Spec.Git.Directory))
+	}
 	if err == nil {
 		err = folder.CheckParts(ctx)
 	}
 	if err == nil {
 		err = content.Check(folder.Files)
 	}
-	switch {
+	switch failed := (*dependency.Error)(nil); {
 	case err == nil:
 		return folder, nil
+	case errors.As(err, &failed):
+		return nil, failed // without the context, which names the temporary directory
 	case function.IsTemporary(err) || ctx.Err() != nil:
 		return nil, errBusy
 	}
@@ -134,8 +149,10 @@ func checkOut(dir string, files content.Files) (string, error) {
 	return root, nil
 }
 
-func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space, repository content.Files, parts []manifestset.Part) (*manifestset.Folder, error) {
-	spec, name := space.Spec.Git, path.Base(space.Spec.Package.Name)
+func readCheckout(
+	ctx context.Context, reader manifestset.Reader, space *changev1alpha1.Space, repository content.Files, parts []manifestset.Part,
+) (*manifestset.Folder, error) {
+	root, spec, name := reader.Within, space.Spec.Git, path.Base(space.Spec.Package.Name)
 	directory := inRepository(spec.Directory)
 	has := func(file string) bool {
 		_, found := repository[path.Join(directory, file)]
@@ -151,14 +168,12 @@ func readCheckout(ctx context.Context, root string, space *changev1alpha1.Space,
 	case spec.Helm != nil:
 		return nil, fmt.Errorf("spec.git.helm applies only to charts, and %s is not one, or has a Kptfile", directory)
 	}
-	folder, err := manifestset.ReadWithin(ctx, root, filepath.Join(root, directory), name)
+	folder, err := reader.Read(ctx, filepath.Join(root, directory), name)
 	if err != nil {
 		return nil, err
 	}
-	if folder.Parts = parts; parts != nil {
-		return folder, nil
-	}
-	return folder, checkNotEmpty(ctx, folder.Files, directory)
+	folder.Parts = parts
+	return folder, nil
 }
 
 // checkNotEmpty refuses a directory without objects, which is usually a wrong path or a move, and would delete every workload.

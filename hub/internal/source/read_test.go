@@ -21,6 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/gitserver"
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -148,10 +149,10 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 		"module":        {"lib", "submodule", "submodule"},
 		"relative-base": {"kustomization.yaml", "resources: [" + upwards + "]", "outside the repository"},
 		"absolute-file": {"kustomization.yaml", "configMapGenerator: [{name: a, files: [" + private + "/settings.yaml]}]", "outside the repository"},
-		"remote-base":   {"kustomization.yaml", "resources: ['" + other.URL + "/a.yaml']", "remote references are not supported"},
+		"remote-base":   {"kustomization.yaml", "resources: ['" + other.URL + "/a.yaml']", "may not contact"},
 		"empty":         {"README.md", "moved", "nothing to deliver"},
 		"broken":        {"a.yaml", "kind: [", "a.yaml"},
-		"dependency":    {"Chart.yaml", "{apiVersion: v2, name: a, version: 1.0.0, dependencies: [{name: b, repository: '" + other.URL + "'}]}", "dependency b is missing"},
+		"dependency":    {"Chart.yaml", "{apiVersion: v2, name: a, version: 1.0.0, dependencies: [{name: b, repository: '" + other.URL + "'}]}", "may not contact"},
 		"missing":       {"", "", "not found"},
 		upwards:         {"", "", "outside the repository"},
 	}
@@ -165,8 +166,11 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 	for _, directory := range slices.Sorted(maps.Keys(rows)) {
 		f := following(changev1alpha1.GitSource{Directory: directory})
 		_, err := r.read(t.Context(), f, at)
-		testkit.Must(t, err)
-		if got := fmt.Sprint(f.memory.read.invalid); !strings.Contains(got, rows[directory].want) || strings.Contains(got, "checkout-") {
+		if !errors.As(err, new(*dependency.Error)) {
+			testkit.Must(t, err)
+			err = f.memory.read.invalid
+		}
+		if got := fmt.Sprint(err); !strings.Contains(got, rows[directory].want) || strings.Contains(got, "checkout-") {
 			t.Errorf("%s: got %s, want %q and no temporary path", directory, got, rows[directory].want)
 		}
 	}

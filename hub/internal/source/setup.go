@@ -18,6 +18,7 @@ import (
 
 	"wheelwright.dev/wheelwright/hub/internal/spaceindex"
 	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/requests"
@@ -27,7 +28,7 @@ import (
 const waitingIndex = "waitsForUpstream"
 
 // Setup adds the controller to the hub's manager, which must have that of packages too.
-func Setup(mgr ctrl.Manager, remotes *git.Remotes, workers int) (*Reconciler, error) {
+func Setup(mgr ctrl.Manager, remotes *git.Remotes, hosts *dependency.Hosts, workers int) (*Reconciler, error) {
 	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "source")
 	if err != nil {
 		return nil, err
@@ -35,7 +36,7 @@ func Setup(mgr ctrl.Manager, remotes *git.Remotes, workers int) (*Reconciler, er
 	if err := mgr.GetFieldIndexer().IndexField(context.Background(), &changev1alpha1.Space{}, waitingIndex, waitsForUpstream); err != nil {
 		return nil, fmt.Errorf("indexing Spaces that wait for their upstream: %w", err)
 	}
-	r := &Reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, remotes: remotes}
+	r := &Reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), spaces: spaces, remotes: remotes, hosts: hosts, downloads: dependency.NewCache()}
 	edited := builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("source").

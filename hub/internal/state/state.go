@@ -42,6 +42,7 @@ type State struct {
 func (s State) IsWarning() bool {
 	return slices.Contains([]string{
 		Blocked, Failed, RolledBack, Degraded, Unknown, condition.Removing, condition.ReasonInvalidSource, condition.ReasonGitFailed,
+		condition.ReasonDependencyFailed,
 	}, s.Name)
 }
 

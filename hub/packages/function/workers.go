@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -59,6 +60,7 @@ func (w *Workers) Close() { w.pool.Close() }
 // Unlike the other functions of this name, it leaves the evaluator to a later call, such as evaluate.ServeIfWorkerWith.
 func ServeIfWorker() {
 	workers.ServeKind(kustomize.WorkerKind)
+	workers.ServeKind(dependency.WorkerKind)
 	workers.ServeKind(workerKind)
 }
 

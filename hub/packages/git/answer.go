@@ -14,6 +14,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 	"github.com/go-git/go-git/v5/plumbing/transport/client"
 	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
+
+	"wheelwright.dev/wheelwright/internal/platform/outbound"
 )
 
 const (
@@ -40,6 +42,9 @@ type bounded struct{}
 
 // RoundTrip implements http.RoundTripper.
 func (bounded) RoundTrip(request *http.Request) (*http.Response, error) {
+	if err := outbound.Check(request); err != nil {
+		return nil, err
+	}
 	next, limit := http.DefaultTransport, int64(maxAnswer)
 	if remote := called(request.Context()); remote != nil {
 		next, limit = remote.http, remote.all.maxAnswer

@@ -31,7 +31,7 @@ type Role int
 
 // The roles of files. Only manifests and sources are parsed.
 const (
-	// RoleData is a file that is neither YAML nor JSON, or that a kustomization puts into a ConfigMap or Secret.
+	// RoleData is a file that is neither YAML nor JSON, that a kustomization puts into a ConfigMap or Secret, or a download.
 	RoleData Role = iota
 	// RoleIgnored is a file that is listed in an IgnoreFile.
 	RoleIgnored
@@ -96,6 +96,8 @@ func (f Files) Layout() *Layout {
 	}
 	for _, name := range paths {
 		switch {
+		case IsDependency(name):
+			l.Roles[name] = RoleData
 		case isIgnored(name):
 			l.Roles[name] = RoleIgnored
 		case path.Base(name) == KptfileName || name == ContextFile:

@@ -1,4 +1,5 @@
-// Package kustomize builds kustomizations in worker processes with bounded time and memory, without remote bases and plugins.
+// Package kustomize builds kustomizations in worker processes with bounded time and memory, without plugins.
+// A build uses neither the network nor git or helm: remote bases, remote files and the objects of charts are stored in the package.
 package kustomize
 
 import (
@@ -6,14 +7,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"path"
 	"strings"
 	"time"
 
 	"sigs.k8s.io/kustomize/api/krusty"
+	"sigs.k8s.io/kustomize/api/resmap"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 	"wheelwright.dev/wheelwright/shared/worker"
@@ -46,17 +50,26 @@ type request struct {
 	OnDisk bool
 	// Within is a directory on disk that the build must not leave. It may be empty.
 	Within string
+	// Completes allows the build to ask for downloads, of which it has those in Have, and to render charts.
+	Completes bool
+	Have      map[dependency.Request]dependency.Download
 }
 
 type response struct {
 	Output Output
 	// Root is the innermost directory that no reference leaves.
-	Root  string
-	Error string
+	Root string
+	// Downloads are those that the build used. It must run again if some are Missing.
+	Downloads    content.Files
+	Missing      []dependency.Request
+	Error        string
+	IsIncomplete bool
 }
 
 // Build builds the kustomization in a directory of a package. The program must call workers.Serve first thing in main.
 func Build(ctx context.Context, files content.Files, dir string) (Output, error) {
+	files = maps.Clone(files)
+	delete(files, content.LockFile) // it is written after the first build
 	key := files.Hash() + dir
 	if output, ok := builds.Get(key); ok {
 		return output, nil
@@ -74,12 +87,49 @@ func Build(ctx context.Context, files content.Files, dir string) (Output, error)
 	return output, nil
 }
 
-// Inputs returns the files that the kustomization in a directory on disk needs, and the innermost directory that no reference leaves.
-// All paths are absolute. Unless within is empty, nothing outside it is read; it must contain no links.
-func Inputs(ctx context.Context, within, dir string) (root string, files map[string]bool, err error) {
-	answer, err := call(ctx, dir, request{Dir: dir, OnDisk: true, Within: within})
-	return answer.Root, answer.Output.Used, err
+// Complete returns the files that a package needs in addition, so that Build succeeds.
+func Complete(ctx context.Context, fetcher *dependency.Fetcher, files content.Files, dir string) (content.Files, error) {
+	answer, err := resolve(ctx, fetcher, files.Hash()+dir, request{Files: files, Dir: path.Join(mountPoint, dir)})
+	return answer.Downloads, err
 }
+
+// Gathered is what a kustomization on disk needs.
+type Gathered struct {
+	// Files are absolute paths, and Root is the innermost directory that no reference leaves.
+	Root  string
+	Files map[string]bool
+	// Downloads are named by their paths in the package.
+	Downloads content.Files
+}
+
+// Inputs returns what the kustomization in a directory on disk needs. Unless within is empty, nothing outside it is read; it must contain
+// no links.
+func Inputs(ctx context.Context, fetcher *dependency.Fetcher, within, dir string) (Gathered, error) {
+	answer, err := resolve(ctx, fetcher, dir, request{Dir: dir, OnDisk: true, Within: within})
+	maps.DeleteFunc(answer.Output.Used, func(name string, _ bool) bool { return isStored(name) })
+	return Gathered{Root: answer.Root, Files: answer.Output.Used, Downloads: answer.Downloads}, err
+}
+
+// resolve builds until no download is missing.
+func resolve(ctx context.Context, fetcher *dependency.Fetcher, key string, asked request) (answer response, err error) {
+	asked.Completes = true
+	err = fetcher.Resolve(ctx, func(have map[dependency.Request]dependency.Download) ([]dependency.Request, error) {
+		asked.Have = have
+		answer, err = call(ctx, key, asked)
+		return answer.Missing, err
+	})
+	return answer, err
+}
+
+// buildError is the message of a worker.
+type buildError struct {
+	message      string
+	isIncomplete bool
+}
+
+func (e buildError) Error() string { return e.message }
+
+func (e buildError) Is(target error) bool { return e.isIncomplete && target == ErrIncomplete }
 
 func call(ctx context.Context, key string, asked request) (response, error) {
 	answer, err := pool.Call(ctx, key, asked)
@@ -87,30 +137,45 @@ func call(ctx context.Context, key string, asked request) (response, error) {
 	case errors.As(err, new(*worker.Exceeded)):
 		err = fmt.Errorf("kustomize %w", err)
 	case err == nil && answer.Error != "":
-		err = errors.New(answer.Error)
+		err = buildError{answer.Error, answer.IsIncomplete}
 	}
 	return answer, err
 }
 
-func init() {
-	answer := func(asked request) response {
-		// kustomize has no option against downloads. It uses the default transport, and git, which a worker has no PATH to find.
-		http.DefaultTransport = offline{}
-		files := newFileSystem(asked)
-		objects, err := build(files, asked)
-		if err = cmp.Or(files.refusal, err); err != nil {
-			return response{Error: explain(err, asked)}
-		}
-		return response{Output: Output{Objects: objects, Used: files.used}, Root: files.root}
+func init() { workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, serve) }) }
+
+func serve(asked request) response {
+	files := newFileSystem(asked)
+	// kustomize has no option against downloads. It uses the default transport, and git, which a worker has no PATH to find.
+	http.DefaultTransport = files
+	objects, err := build(files, asked)
+	if err != nil && files.refusal == nil && len(files.downloads.Missing) == 0 && files.hasChartGenerator {
+		// Not at first, because each further build resets kustomize's OpenAPI schema.
+		files.buildsGenerators = true
+		objects, err = build(files, asked)
 	}
-	workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, answer) })
+	if missing := files.downloads.Missing; len(missing) > 0 {
+		return response{Missing: missing}
+	}
+	if err = cmp.Or(files.refusal, err); err != nil {
+		return response{Error: explain(err), IsIncomplete: errors.Is(err, ErrIncomplete)}
+	}
+	answer := response{Output: Output{Objects: objects, Used: files.used}, Root: files.root}
+	if asked.Completes {
+		answer.Downloads = files.usedDownloads()
+	}
+	return answer
+}
+
+func run(files *fileSystem, dir string) (resmap.ResMap, error) {
+	options := krusty.MakeDefaultOptions()            // built-in generators and transformers only
+	options.Reorder = krusty.ReorderOptionUnspecified // as kubectl
+	return krusty.MakeKustomizer(options).Run(files, dir)
 }
 
 func build(files *fileSystem, asked request) (string, error) {
-	options := krusty.MakeDefaultOptions()            // built-in generators and transformers only
-	options.Reorder = krusty.ReorderOptionUnspecified // as kubectl
-	built, err := krusty.MakeKustomizer(options).Run(files, asked.Dir)
-	if err != nil || asked.OnDisk {
+	built, err := run(files, asked.Dir)
+	if err != nil || asked.Completes {
 		return "", err
 	}
 	var objects strings.Builder
@@ -127,19 +192,10 @@ func build(files *fileSystem, asked request) (string, error) {
 	return objects.String(), nil
 }
 
-func explain(err error, asked request) string {
+func explain(err error) string {
 	message := strings.Join(strings.Fields(err.Error()), " ")
 	if strings.Contains(message, "external plugins disabled") {
 		message = "kustomize plugins are not supported: deliver the output of kustomize build instead (" + message + ")"
 	}
-	if asked.OnDisk {
-		return message
-	}
 	return strings.NewReplacer(mountPoint+"/", "", mountPoint, ".").Replace(message)
 }
-
-var errRemote = errors.New("remote references are not supported: copy the files into the folder, for example with kustomize localize")
-
-type offline struct{}
-
-func (offline) RoundTrip(*http.Request) (*http.Response, error) { return nil, errRemote }

@@ -1,19 +1,21 @@
 package kustomize
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/kustomize/api/konfig"
-	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 )
 
 // mountPoint is where a build sees the package. At the root, a path that leaves the package would lead back into it.
@@ -35,6 +37,12 @@ type fileSystem struct {
 	// kustomizations are the directories on disk, with links resolved, whose kustomization was read.
 	kustomizations []string
 
+	downloads *dependency.Downloads
+	// aliases are files that rewrite has added to kustomizations, with their paths in the package.
+	aliases map[string]string
+	// hasChartGenerator is set once a file mentions one. buildsGenerators makes rewrite look for them in the directories among the generators.
+	hasChartGenerator, buildsGenerators bool
+
 	used map[string]bool
 	root string
 	// refusal is kept because kustomize reports an unreadable kustomization as a missing one.
@@ -43,14 +51,28 @@ type fileSystem struct {
 }
 
 func newFileSystem(asked request) *fileSystem {
-	f := &fileSystem{FileSystem: filesys.MakeFsInMemory(), request: asked, directories: map[string]bool{}, used: map[string]bool{}, root: asked.Dir}
-	for name := range asked.Files {
-		for dir := path.Dir(path.Join(mountPoint, name)); dir != "/"; dir = path.Dir(dir) {
-			f.directories[dir] = true
-		}
+	f := &fileSystem{
+		FileSystem: filesys.MakeFsInMemory(), request: asked, directories: map[string]bool{}, used: map[string]bool{}, root: asked.Dir,
+		downloads: &dependency.Downloads{Have: asked.Have}, aliases: map[string]string{},
+	}
+	f.Files = content.Files{}
+	for name, data := range asked.Files {
+		f.store(name, data)
 	}
 	return f
 }
+
+// store adds a file to the package.
+func (f *fileSystem) store(name, data string) {
+	f.Files[name] = data
+	for dir := path.Dir(mounted(name)); dir != "/"; dir = path.Dir(dir) {
+		f.directories[dir] = true
+	}
+}
+
+func (f *fileSystem) isOnDisk(name string) bool { return f.OnDisk && !isStored(name) }
+
+func (f *fileSystem) refuse(err error) { f.refusal = cmp.Or(f.refusal, err) }
 
 // CleanedAbs does not resolve links, so that files are recorded under the paths by which they are referenced.
 func (f *fileSystem) CleanedAbs(name string) (filesys.ConfirmedDir, string, error) {
@@ -63,10 +85,11 @@ func (f *fileSystem) CleanedAbs(name string) (filesys.ConfirmedDir, string, erro
 }
 
 func (f *fileSystem) stat(name string) (isDir bool, err error) {
-	if f.Within != "" && !contains(f.Within, name) {
+	name = cmp.Or(f.aliases[name], name)
+	if f.Within != "" && !isStored(name) && !contains(f.Within, name) {
 		return false, errOutside
 	}
-	if f.OnDisk {
+	if f.isOnDisk(name) {
 		info, err := os.Stat(name)
 		return err == nil && info.IsDir(), err
 	}
@@ -78,23 +101,27 @@ func (f *fileSystem) stat(name string) (isDir bool, err error) {
 }
 
 func (f *fileSystem) ReadFile(name string) ([]byte, error) {
+	name = cmp.Or(f.aliases[name], name)
 	if _, err := f.stat(name); err != nil {
 		return nil, err
 	}
 	isKustomization := slices.Contains(konfig.RecognizedKustomizationFileNames(), filepath.Base(name))
 	data := []byte(f.Files[packagePath(name)])
-	if f.OnDisk {
+	if f.isOnDisk(name) {
 		var err error
 		if data, err = f.readDisk(name, isKustomization); err != nil {
-			f.refusal = cmp.Or(f.refusal, err)
+			f.refuse(err)
 		}
 	}
 	if f.refusal == nil {
 		f.refusal = f.limits.check(name, data)
 	}
 	if isKustomization && f.refusal == nil {
-		f.refusal = f.inspect(name, data)
+		var err error
+		data, err = f.rewrite(name, data)
+		f.refuse(err)
 	}
+	f.hasChartGenerator = f.hasChartGenerator || bytes.Contains(data, []byte(dependency.ChartGenerator))
 	f.used[name] = true
 	f.include(filepath.Dir(name))
 	return data, f.refusal
@@ -119,41 +146,9 @@ func (f *fileSystem) readDisk(name string, isKustomization bool) ([]byte, error)
 	return os.ReadFile(target)
 }
 
-var (
-	remote  = regexp.MustCompile(`(?i)^(git::)?([a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
-	upwards = regexp.MustCompile(`^(\.\./)*`)
-)
-
-// inspect refuses unsupported features with a clearer message than kustomize's, and records how far up references lead.
-func (f *fileSystem) inspect(name string, data []byte) error {
-	var k types.Kustomization
-	if k.Unmarshal(data) != nil { // kustomize reports it
-		return nil
-	}
-	k.FixKustomization()
-	if len(k.HelmCharts) > 0 {
-		return fmt.Errorf("%s: helmCharts is not supported: deliver the chart with a component of type helm", name)
-	}
-	dir := filepath.Dir(name)
-	for _, reference := range slices.Concat(k.Resources, k.Components, k.Generators, k.Transformers, k.Validators) {
-		target := filepath.Join(dir, reference)
-		if _, err := f.stat(target); err != nil && remote.MatchString(reference) {
-			return fmt.Errorf("%s: %s: %w", name, reference, errRemote)
-		}
-		if f.Within != "" && (filepath.IsAbs(reference) || !contains(f.Within, target)) {
-			return fmt.Errorf("%s: %s: %w", name, reference, errOutside)
-		}
-		if !f.OnDisk && !contains(mountPoint, target) {
-			return fmt.Errorf("%s: %s is outside the package: make a common parent directory the package, or use wheel deploy", name, reference)
-		}
-		f.include(filepath.Join(dir, upwards.FindString(path.Clean(reference))))
-	}
-	return nil
-}
-
 // include moves the root up until it contains a directory.
 func (f *fileSystem) include(dir string) {
-	for !contains(f.root, dir) && f.root != filepath.Dir(f.root) {
+	for !isStored(dir) && !contains(f.root, dir) && f.root != filepath.Dir(f.root) {
 		f.root = filepath.Dir(f.root)
 	}
 }

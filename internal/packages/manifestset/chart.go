@@ -1,20 +1,18 @@
 package manifestset
 
 import (
-	"archive/tar"
-	"bytes"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/ignore"
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/helmchart"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
-	"wheelwright.dev/wheelwright/shared/gzipped"
 )
 
 // Chart returns the archive of a chart in a package, which is a directory or a .tgz file. Equal charts give equal bytes.
@@ -26,43 +24,12 @@ func Chart(files content.Files, dir string) ([]byte, error) {
 	if _, ok := files[path.Join(dir, content.ChartFile)]; !ok {
 		return nil, fmt.Errorf("the package has no %s: name a chart's directory or .tgz file, relative to the package's root", path.Join(dir, content.ChartFile))
 	}
-	rules, err := helmRules(files, dir)
+	chart, err := helmchart.FromPackage(files, dir)
 	if err != nil {
 		return nil, err
 	}
-	chart := content.Files{}
-	for name, data := range files {
-		relative, inside := strings.CutPrefix(name, dir+"/")
-		isOurs := isPackageMetadata(relative) && path.Dir(relative) == "."
-		if (inside || dir == ".") && !isOurs && !isHelmIgnored(rules, relative) {
-			chart["chart/"+relative] = data // Helm drops the first directory
-		}
-	}
-	var archive bytes.Buffer
-	if err := chart.WriteTar(&archive); err != nil {
-		return nil, err
-	}
-	return gzipped.Encode(archive.Bytes()), nil
-}
-
-// helmRules returns the ignore rules of the chart in a directory.
-func helmRules(files content.Files, dir string) (*ignore.Rules, error) {
-	rules, err := ignore.Parse(strings.NewReader(files[path.Join(dir, ignore.HelmIgnore)]))
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path.Join(dir, ignore.HelmIgnore), err)
-	}
-	rules.AddDefaults()
-	return rules, nil
-}
-
-// isHelmIgnored reports whether the rules exclude a file, or a directory that it is in.
-func isHelmIgnored(rules *ignore.Rules, name string) bool {
-	for kind := byte(tar.TypeReg); name != path.Dir(name); name, kind = path.Dir(name), tar.TypeDir {
-		if rules.Ignore(name, (&tar.Header{Name: name, Typeflag: kind}).FileInfo()) {
-			return true
-		}
-	}
-	return false
+	maps.DeleteFunc(chart, func(name, _ string) bool { return isPackageMetadata(name) && path.Dir(name) == "." })
+	return helmchart.Pack(chart)
 }
 
 // charts returns the paths of the charts that are delivered: those that Applications name, or without Applications the entry point.

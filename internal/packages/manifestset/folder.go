@@ -4,17 +4,18 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chart/loader"
 	"helm.sh/helm/v3/pkg/ignore"
 	"sigs.k8s.io/kustomize/api/konfig"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 )
 
@@ -44,7 +45,10 @@ type Folder struct {
 	// Parts are set if Spaces select parts of the package.
 	Parts []Part
 
-	within string
+	// Origin is where file:// dependencies are found. Without it, they are in Files.
+	Origin Origin
+
+	fetcher *dependency.Fetcher
 }
 
 // NewFolder returns a package that has only a Kptfile.
@@ -60,7 +64,18 @@ func ReadFolder(ctx context.Context, location, packageName string) (*Folder, err
 
 // ReadWithin is ReadFolder for untrusted files: a kustomization can read nothing outside root, which must be absolute and contain no links.
 func ReadWithin(ctx context.Context, root, location, packageName string) (*Folder, error) {
-	f := &Folder{Files: content.Files{}, Entry: ".", within: root}
+	return Reader{Within: root}.Read(ctx, location, packageName)
+}
+
+// Reader reads folders as ReadWithin does, and downloads what their kustomizations refer to. Folder.Complete downloads the rest.
+type Reader struct {
+	Within  string
+	Fetcher *dependency.Fetcher
+}
+
+// Read reads a folder or a file.
+func (r Reader) Read(ctx context.Context, location, packageName string) (*Folder, error) {
+	f := &Folder{Files: content.Files{}, Entry: ".", Origin: Origin{Within: r.Within}, fetcher: r.Fetcher}
 	if err := f.read(ctx, location); err != nil {
 		return nil, fmt.Errorf("reading %s: %w", location, err)
 	}
@@ -120,6 +135,7 @@ func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string
 	case found[content.KptfileName] != "":
 		return f.readManifests(dir, true)
 	case len(layout.Charts) > 0:
+		f.Origin.Dir, f.Origin.OnDisk = chartDir, dir
 		if err := f.readChart(dir); err != nil {
 			return err
 		}
@@ -139,6 +155,7 @@ func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string
 // readManifests follows links to manifests, as kubectl does. Unless the folder is a package, other hidden files stay on disk: they often
 // hold credentials.
 func (f *Folder) readManifests(dir string, isPackage bool) error {
+	f.Origin.Dir, f.Origin.OnDisk = ".", dir
 	paths := map[string]string{}
 	err := walk(dir, func(name string, entry fs.DirEntry) error {
 		isHidden := strings.Contains("/"+name, "/.") && entry.Name() != content.IgnoreFile && entry.Name() != ignore.HelmIgnore
@@ -163,16 +180,19 @@ func (f *Folder) readManifests(dir string, isPackage bool) error {
 }
 
 func (f *Folder) readKustomization(ctx context.Context, dir string) error {
-	root, inputs, err := kustomize.Inputs(ctx, f.within, dir)
+	inputs, err := kustomize.Inputs(ctx, f.fetcher, f.Origin.Within, dir)
 	if err != nil {
 		return err
 	}
-	relative := func(name string) string { return filepath.ToSlash(filepath.Join(".", strings.TrimPrefix(name, root))) }
+	relative := func(name string) string {
+		return filepath.ToSlash(filepath.Join(".", strings.TrimPrefix(name, inputs.Root)))
+	}
 	paths := map[string]string{}
-	for name := range inputs {
+	for name := range inputs.Files {
 		paths[relative(name)] = name
 	}
 	f.Entry = relative(dir)
+	maps.Copy(f.Files, inputs.Downloads)
 	return f.load(paths)
 }
 
@@ -180,11 +200,6 @@ func (f *Folder) readChart(location string) error {
 	loaded, err := loader.Load(location)
 	if err != nil {
 		return err
-	}
-	for _, dependency := range loaded.Metadata.Dependencies {
-		if !slices.ContainsFunc(loaded.Dependencies(), func(sub *chart.Chart) bool { return sub.Name() == dependency.Name }) {
-			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
-		}
 	}
 	f.Entry, f.IsChart = chartDir, true
 	for _, file := range loaded.Raw {

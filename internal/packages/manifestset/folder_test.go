@@ -62,10 +62,14 @@ func TestReadFolderRefuses(t *testing.T) {
 	testkit.Must(t, os.Truncate(filepath.Join(dir, "large/a.yaml"), 40<<20))
 	testkit.Must(t, os.Symlink("../private.yaml", filepath.Join(dir, "link/a.yaml")))
 	for location, want := range map[string]string{
-		"large": "40.0 MiB (41943040 bytes), and the limit is 32 MiB", "link": "outside the kustomization", "web": "helm dependency build",
+		"large": "40.0 MiB (41943040 bytes), and the limit is 32 MiB", "link": "outside the kustomization", "web": "missing in charts/",
 		"web/Chart.yaml": "pass the directory",
 	} {
-		if _, err := ReadFolder(t.Context(), filepath.Join(dir, location), "web"); err == nil || !strings.Contains(err.Error(), want) {
+		folder, err := ReadFolder(t.Context(), filepath.Join(dir, location), "web")
+		if err == nil {
+			err = folder.Complete(t.Context(), nil)
+		}
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", location, err, want)
 		}
 	}

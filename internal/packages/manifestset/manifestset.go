@@ -55,6 +55,9 @@ func Of(ctx context.Context, files content.Files) (*Set, error) {
 	if err := set.add(objects, files, layout); err != nil {
 		return nil, err
 	}
+	if err := set.applyVersions(files); err != nil {
+		return nil, err
+	}
 	set.schemas, set.used = schema.New(objects), used
 	for _, object := range set.Objects {
 		set.schemas.Normalize(object, layout.Explicit && object.Group() != corev1alpha1.GroupVersion.Group)

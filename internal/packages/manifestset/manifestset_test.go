@@ -114,17 +114,17 @@ func TestUndeliverablePackagesOpenAndAreRefused(t *testing.T) {
 	onDisk := write(t, content.Files{"a.yaml": object("a")})
 	const file = "kustomization.yaml"
 	for want, files := range map[string]content.Files{
-		"a.json:1: invalid JSON":             {"a.json": object("a")[:30]},
-		"a.yaml:1: metadata.name is missing": {"a.yaml": list(object(""))},
-		"needs a list of items":              {"a.yaml": "{apiVersion: v1, kind: List, item: []}"},
-		"twice, at a.json:1 and at b.yaml:1": {"a.json": object("a"), "b.yaml": list(object("a"))},
-		"not a directory of the package":     {"Kptfile": entry("../x")},
-		"kustomizations in base, prod":       {"base/" + file: kustomization, "prod/" + file: kustomization},
-		"../base is outside the package":     {file: "resources: [../base]", "base/" + file: kustomization},
-		"a.yaml is not in the package":       {file: "resources: [" + onDisk + "/a.yaml]"},
-		"?ref=v1: remote references":         {file: "resources:\n- " + server.URL + "/a/b.git//c?ref=v1"},
-		`patch.yaml": remote references`:     {file: "patches:\n- path: " + server.URL + "/patch.yaml"},
-		"helmCharts is not supported":        {file: "helmCharts: [{name: a}]"},
+		"a.json:1: invalid JSON":                  {"a.json": object("a")[:30]},
+		"a.yaml:1: metadata.name is missing":      {"a.yaml": list(object(""))},
+		"needs a list of items":                   {"a.yaml": "{apiVersion: v1, kind: List, item: []}"},
+		"twice, at a.json:1 and at b.yaml:1":      {"a.json": object("a"), "b.yaml": list(object("a"))},
+		"not a directory of the package":          {"Kptfile": entry("../x")},
+		"kustomizations in base, prod":            {"base/" + file: kustomization, "prod/" + file: kustomization},
+		"../base is outside the package":          {file: "resources: [../base]", "base/" + file: kustomization},
+		"a.yaml is not in the package":            {file: "resources: [" + onDisk + "/a.yaml]"},
+		"?ref=v1: the package is not complete":    {file: "resources:\n- " + server.URL + "/a/b.git//c?ref=v1"},
+		"patch.yaml: the package is not complete": {file: "patches:\n- path: " + server.URL + "/patch.yaml"},
+		"chart a: the package is not complete":    {file: "helmCharts: [{name: a, repo: '" + server.URL + "'}]"},
 		"plugins are not supported": {file: "generators: [a.yaml]", "a.yaml": "apiVersion: example.com/v1\nkind: A\n" +
 			"metadata: {name: a, annotations: {config.kubernetes.io/function: 'exec: {path: ./plugin}'}}"},
 	} {

@@ -63,7 +63,7 @@ func (s *Set) noteUnused(files content.Files, layout *content.Layout, used map[s
 	charts := s.charts()
 	for _, name := range files.Paths() {
 		inChart := func(chart string) bool { return chart == "." || strings.HasPrefix(name+"/", chart+"/") }
-		if used[name] || isPackageMetadata(name) || slices.ContainsFunc(charts, inChart) {
+		if used[name] || content.IsDependency(name) || isPackageMetadata(name) || slices.ContainsFunc(charts, inChart) {
 			continue
 		}
 		notice := Notice{name, reasonNoObjects}

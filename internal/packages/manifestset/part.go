@@ -122,6 +122,9 @@ func Select(ctx context.Context, files content.Files, part Part) (*Selection, er
 	if s.Files, err = narrow(files, layout, part.Path, s.values); err != nil {
 		return nil, err
 	}
+	if versions, found := files[versionsFile]; found {
+		s.Files[versionsFile] = versions
+	}
 	// Publishing has checked only the parts that were selected at the time.
 	if err := CheckEncryption(ctx, s.Files); err != nil {
 		return nil, err
@@ -154,7 +157,7 @@ func narrow(all content.Files, layout *content.Layout, dir string, own []values)
 	}
 	var choices []string
 	for _, other := range slices.Concat(slices.Collect(maps.Keys(layout.Kustomizations)), slices.Collect(maps.Keys(layout.Charts))) {
-		if relative, isInside := relativeTo(layout.Entry, other); isInside && layout.ChartOf(other) == "" {
+		if relative, isInside := relativeTo(layout.Entry, other); isInside && layout.ChartOf(other) == "" && !content.IsDependency(other) {
 			choices = append(choices, relative)
 		}
 	}
@@ -183,7 +186,7 @@ func subtree(files content.Files, layout *content.Layout, from, to string) conte
 	for name, data := range files {
 		relative, isInside := relativeTo(from, name)
 		isIgnored := layout.Roles[name] == content.RoleIgnored && layout.ChartOf(name) == "" && from != settingsDir
-		if isInside && !isIgnored && relative != content.KptfileName && !isBelow(relative, settingsDir) {
+		if isInside && !isIgnored && relative != content.KptfileName && !isBelow(relative, settingsDir) && !content.IsDependency(name) {
 			moved[path.Join(to, relative)] = data
 		}
 	}

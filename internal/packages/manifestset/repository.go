@@ -15,7 +15,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
-	"wheelwright.dev/wheelwright/internal/packages/kustomize"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
+	"wheelwright.dev/wheelwright/internal/packages/helmchart"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -31,7 +32,7 @@ type Repository struct {
 }
 
 // References returns the paths outside its directory that a file needs.
-func References(name, data string) []string { return kustomize.References(name, data) }
+func References(name, data string) []string { return dependency.References(name, data) }
 
 // Paths returns the files and directories that the parts name. Read needs those that exist, the Directory, and all their References.
 func (r Repository) Paths() []string {
@@ -197,7 +198,7 @@ func deliverable(files content.Files, layout *content.Layout, names map[string]b
 	for name := range names {
 		if chart := layout.ChartOf(name); chart != "" && rules[chart] == nil {
 			var err error
-			if rules[chart], err = helmRules(files, chart); err != nil {
+			if rules[chart], err = helmchart.Rules(files, chart); err != nil {
 				return nil, err
 			}
 		}
@@ -214,7 +215,7 @@ func deliverable(files content.Files, layout *content.Layout, names map[string]b
 		isMentioned := func(dir string) bool { return strings.Contains(mentions[dir], path.Base(name)) }
 		switch extension := path.Ext(name); {
 		case isMarker(name), path.Base(name) == ignore.HelmIgnore, slices.ContainsFunc(kustomizationsAbove(layout, name), isMentioned):
-		case chart != "" && !isHelmIgnored(rules[chart], inChart):
+		case chart != "" && !helmchart.IsIgnored(rules[chart], inChart):
 		case layout.Roles[name] == content.RoleIgnored:
 			continue
 		case extension == ".yaml", extension == ".yml", extension == ".tgz", extension == ".json" && manifestKey.MatchString(files[name]):
@@ -262,14 +263,14 @@ func (f *Folder) checkPart(ctx context.Context, part Part) error {
 
 // checkChart does what reading a chart's directory does, without unpacking its archives.
 func (f *Folder) checkChart(selected *Selection) error {
-	rules, err := helmRules(selected.Files, selected.Chart)
+	rules, err := helmchart.Rules(selected.Files, selected.Chart)
 	if err != nil {
 		return err
 	}
 	chart := &Folder{Files: maps.Clone(selected.Files), Entry: selected.Chart}
 	maps.DeleteFunc(chart.Files, func(name, _ string) bool {
 		relative, isInside := relativeTo(selected.Chart, name)
-		return !isInside || isHelmIgnored(rules, relative)
+		return !isInside || helmchart.IsIgnored(rules, relative)
 	})
 	if err := chart.checkChartFolder(); err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"helm.sh/helm/v3/pkg/ignore"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/helmchart"
 )
 
 // Trim removes the files that contribute nothing from a folder of manifests, and adds a notice for each. A chart and a kustomization are read
@@ -29,7 +30,7 @@ func (f *Folder) Trim(ctx context.Context) error {
 	charts := set.charts()
 	rules := map[string]*ignore.Rules{}
 	for _, chart := range charts {
-		if rules[chart], err = helmRules(f.Files, chart); err != nil {
+		if rules[chart], err = helmchart.Rules(f.Files, chart); err != nil {
 			return err
 		}
 	}
@@ -57,7 +58,7 @@ func isExcludedFromCharts(rules map[string]*ignore.Rules, name string) bool {
 	isExcluded := false
 	for dir, of := range rules {
 		if relative, isInside := strings.CutPrefix(name, dir+"/"); isInside {
-			if isExcluded = isHelmIgnored(of, relative); !isExcluded {
+			if isExcluded = helmchart.IsIgnored(of, relative); !isExcluded {
 				return false
 			}
 		}

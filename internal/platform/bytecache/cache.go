@@ -26,14 +26,26 @@ type entry[V any] struct {
 
 // New returns a cache that holds up to limit bytes.
 func New[K comparable, V any](limit int) *Cache[K, V] {
-	c := &Cache[K, V]{limit: limit}
-	c.entries = lru.NewWithEvictionFunc(0, func(_ lru.Key, evicted any) { c.size -= evicted.(entry[V]).size })
+	c := NewLasting[K, V](limit)
 	c.idle = time.AfterFunc(idleAfter, func() {
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
 		c.entries.Clear()
 	})
 	return c
+}
+
+// NewLasting returns a cache that keeps its entries while it is unused.
+func NewLasting[K comparable, V any](limit int) *Cache[K, V] {
+	c := &Cache[K, V]{limit: limit}
+	c.entries = lru.NewWithEvictionFunc(0, func(_ lru.Key, evicted any) { c.size -= evicted.(entry[V]).size })
+	return c
+}
+
+func (c *Cache[K, V]) touch() {
+	if c.idle != nil {
+		c.idle.Reset(idleAfter)
+	}
 }
 
 // Get returns the value of a key. Callers share it, and must not change it.
@@ -44,7 +56,7 @@ func (c *Cache[K, V]) Get(key K) (value V, ok bool) {
 	if !ok {
 		return value, false
 	}
-	c.idle.Reset(idleAfter)
+	c.touch()
 	return found.(entry[V]).value, true
 }
 
@@ -60,6 +72,6 @@ func (c *Cache[K, V]) Add(key K, value V, size int) bool {
 	for c.size += size; c.size > c.limit; {
 		c.entries.RemoveOldest()
 	}
-	c.idle.Reset(idleAfter)
+	c.touch()
 	return true
 }

@@ -66,7 +66,7 @@ func deployCommand() *cobra.Command {
 func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *deploy.Release) {
 	flags.StringVar(&chart.Name, "chart", "", "remote chart: a name in --repo, an oci:// reference, or REPO/NAME of your Helm configuration")
 	flags.StringVar(&chart.Repository, "repo", "", "URL of the chart repository")
-	flags.StringVar(&chart.Version, "version", "", "exact version of the remote chart")
+	flags.StringVar(&chart.Version, "version", "", "version of the remote chart, or a range such as 1.x")
 	flags.StringVar(&chart.Digest, "digest", "", "expected digest of the chart archive, as sha256:HEX")
 	flags.StringVar(&chart.Access.Username, "username", "", "user name for the chart repository or registry")
 	flags.StringVar(&chart.Access.Password, "password", "", "password for the chart repository or registry")
@@ -148,6 +148,9 @@ func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rol
 // load reads the files of a deployment, and reports what is left out and what is exposed.
 func load(ctx context.Context, d *deploy.Deployment, source deploy.Source, name string) error {
 	notDelivered, warnings, err := d.Load(ctx, source, name)
+	for _, line := range deploy.Resolutions(d.Files) {
+		d.Report(line)
+	}
 	for _, line := range notDelivered {
 		d.Report("Not delivered: " + line)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // gitFlags are the names of the flags that addGitFlags adds.
-var gitFlags = []string{"git", "path", "branch", "semver", "tag-prefix", "git-secret", "git-values", "poll"}
+var gitFlags = []string{"git", "path", "branch", "semver", "tag-prefix", "git-secret", "dependency-secret", "git-values", "poll"}
 
 func addGitFlags(command *cobra.Command, git *deploy.Git) {
 	flags := command.Flags()
@@ -20,6 +20,7 @@ func addGitFlags(command *cobra.Command, git *deploy.Git) {
 	flags.StringVar(&git.Semver, "semver", "", "with --git, follow the highest tag in a range such as 1.x")
 	flags.StringVar(&git.TagPrefix, "tag-prefix", "", "with --semver, text before the version in each tag, such as shop/")
 	flags.StringVar(&git.Secret, "git-secret", "", "with --git, Secret on the hub with read-only credentials")
+	flags.StringArrayVar(&git.DependencySecrets, "dependency-secret", nil, `with --git, Secret on the hub for the charts and bases at or below an address, as URL=SECRET, or "" for none`)
 	flags.StringSliceVar(&git.ValuesFiles, "git-values", nil, "with --git, values file for a chart, relative to the root of the repository")
 	flags.DurationVar(&git.Poll, "poll", 0, "with --git, interval between checks for new commits; default: 1m")
 	command.MarkFlagsMutuallyExclusive("branch", "semver")

@@ -249,6 +249,7 @@ func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error 
 	if err != nil {
 		return err
 	}
+	printResolutions(command, d.Files)
 	if d.Hub.Client, err = clusterClient(o.context); err != nil {
 		return err
 	}

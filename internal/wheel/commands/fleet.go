@@ -32,6 +32,7 @@ type fleetFlags struct {
 	poll    bool
 
 	agentClusterAdmin bool
+	dependencyHosts   []string
 }
 
 func (f *fleetFlags) add(command *cobra.Command, dir string) {
@@ -39,6 +40,7 @@ func (f *fleetFlags) add(command *cobra.Command, dir string) {
 	command.Flags().IntVar(&f.hubPort, "hub-port", 0, "port of the hub's API server; 0 picks a free one")
 	command.Flags().BoolVar(&f.poll, "poll", false, "let the work agents poll for feedback, as those of older OCM releases do")
 	command.Flags().BoolVar(&f.agentClusterAdmin, "agent-cluster-admin", false, "grant the agent cluster-admin on all clusters, which most cluster add-ons need")
+	command.Flags().StringSliceVar(&f.dependencyHosts, "dependency-host", nil, "host that the hub may download charts and remote bases from, as in the chart value dependencyHosts")
 }
 
 func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
@@ -48,6 +50,9 @@ func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
 	}
 	if f.agentClusterAdmin {
 		options.HubFlags = []string{"--agent-cluster-admin"}
+	}
+	for _, host := range f.dependencyHosts {
+		options.HubFlags = append(options.HubFlags, "--dependency-host="+host)
 	}
 	return options
 }
@@ -144,6 +149,9 @@ func up(ctx context.Context, out io.Writer, flags fleetFlags) error {
 	defer steps.Close()
 	args := []string{runFleet, "--dir", flags.dir, fmt.Sprintf("--hub-port=%d", flags.hubPort), fmt.Sprintf("--poll=%t", flags.poll),
 		fmt.Sprintf("--agent-cluster-admin=%t", flags.agentClusterAdmin)}
+	for _, host := range flags.dependencyHosts {
+		args = append(args, "--dependency-host="+host)
+	}
 	if err := local.Background(ctx, folder, steps, args...); err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
@@ -35,6 +36,13 @@ func newRenderer(command *cobra.Command, bench *offline.Workbench, options offli
 			*objects = append(*objects, rendered{from, object.Object})
 		},
 		Warn: func(warning string) { fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", warning) },
+	}
+}
+
+// printResolutions says what ranges, tags and branches resolved to. It keeps them out of the standard output.
+func printResolutions(command *cobra.Command, files content.Files) {
+	for _, line := range deploy.Resolutions(files) {
+		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), line)
 	}
 }
 
@@ -63,6 +71,7 @@ func renderSource(
 	if err != nil {
 		return err
 	}
+	printResolutions(command, folder.Files)
 	var objects []rendered
 	renderer := newRenderer(command, bench, options, &objects)
 	if cluster != "" {

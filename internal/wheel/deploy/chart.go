@@ -50,7 +50,7 @@ func (c RemoteChart) resolve(ctx context.Context, files content.Files) (helmProp
 	case c.Repository == "" && (!strings.Contains(c.Name, "/") || strings.HasPrefix(c.Name, ".") || filepath.IsAbs(c.Name)):
 		return helmProperties{}, errors.New("set --repo, or pass the path of a local chart after NAME, without --chart")
 	case !exactVersion.MatchString(c.Version):
-		return helmProperties{}, fmt.Errorf("--version must be an exact version such as 1.2.3, got %q", c.Version)
+		return helmProperties{}, fmt.Errorf("--version must be an exact version such as 1.2.3, or a range such as 1.x, got %q", c.Version)
 	case c.PullOnClusters && c.Access != Access{}:
 		return helmProperties{}, errors.New("with --pull-on-clusters, use --credentials-secret and --ca-secret instead of --username, --password, --ca-file and --plain-http")
 	case c.PullOnClusters:

@@ -95,6 +95,9 @@ func (d *Deployment) publish(ctx context.Context, space *spaceChange) (*packagev
 		d.reportf("Package %s is unchanged at revision %d", latest.Spec.PackageName, latest.Status.Revision)
 		return latest, nil
 	}
+	if err := d.keepRendered(ctx, latest); err != nil {
+		return nil, err
+	}
 	user, err := d.Hub.User(ctx)
 	if err != nil {
 		return nil, err

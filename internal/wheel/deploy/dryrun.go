@@ -2,6 +2,7 @@ package deploy
 
 import (
 	"context"
+	"errors"
 
 	"k8s.io/apimachinery/pkg/watch"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -19,7 +20,7 @@ func (d *Deployment) DryRun(ctx context.Context) (*v1alpha1.Space, error) {
 	}
 	latest, err := dry.latest(ctx, space.desired.Spec.Package)
 	if err == nil && latest != nil {
-		err = d.checkReleaseName(latest)
+		err = errors.Join(d.checkReleaseName(latest), d.keepRendered(ctx, latest))
 	}
 	return space.desired, err
 }

@@ -30,6 +30,8 @@ type Git struct {
 	Branch, Semver, TagPrefix string
 	Secret                    string
 	Poll                      time.Duration
+	// DependencySecrets have the form URL=SECRET.
+	DependencySecrets []string
 	// ValuesFiles are in the repository, whereas those of Release are local.
 	ValuesFiles []string
 	Release     Release
@@ -53,6 +55,9 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 	}
 	if g.Poll != 0 {
 		source.Poll = &metav1.Duration{Duration: g.Poll}
+	}
+	if err := g.applyDependencySecrets(source); err != nil {
+		return nil, err
 	}
 	helm := ptr.Deref(source.Helm, v1alpha1.GitHelm{})
 	helm.ReleaseName, helm.TakeOver = cmp.Or(g.Release.Name, helm.ReleaseName), g.Release.TakeOver || helm.TakeOver
@@ -123,6 +128,9 @@ func (d *Deployment) fetch(ctx context.Context, change *spaceChange) (*packagev1
 		return nil, err
 	}
 	change.current = space.DeepCopy()
+	for _, line := range resolutions(space.Status.Git.Dependencies) {
+		d.Report(line)
+	}
 	for _, line := range space.Status.Git.Skipped {
 		d.Report("Not delivered: " + line)
 	}

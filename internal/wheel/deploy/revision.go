@@ -28,7 +28,7 @@ func sourceOf(hash string, revision *v1alpha1.PackageRevision) string {
 // isIn reports whether a revision was made from the same files, and not edited since.
 func (d *Deployment) isIn(revision *v1alpha1.PackageRevision) bool {
 	recorded := revision.Annotations[sourceAnnotation]
-	return recorded == sourceOf(d.Files.Hash(), revision) || d.UntrimmedHash != "" && recorded == sourceOf(d.UntrimmedHash, revision)
+	return recorded == sourceOf(d.Files.SourceHash(), revision) || d.UntrimmedHash != "" && recorded == sourceOf(d.UntrimmedHash, revision)
 }
 
 // latest returns the newest published revision of a package, or nil.
@@ -50,7 +50,7 @@ func (d *Deployment) propose(ctx context.Context, of changev1alpha1.SpacePackage
 				latest.Status.Revision, d.command("pkg pull "+latest.Name+" DIR"))
 		}
 	}
-	workspace := fmt.Sprintf("deploy-%d-%.8s", number, d.Files.Hash())
+	workspace := fmt.Sprintf("deploy-%d-%.8s", number, d.Files.SourceHash())
 	key := client.ObjectKey{Namespace: d.Hub.Namespace, Name: of.Repository + "." + strings.ReplaceAll(of.Name, "/", ".") + "." + workspace}
 	draft := &v1alpha1.PackageRevision{}
 	switch err := d.Hub.Client.Get(ctx, key, draft); {
@@ -87,7 +87,7 @@ func (d *Deployment) create(ctx context.Context, spec v1alpha1.PackageRevisionSp
 	pushed, err := d.Hub.Push(ctx, draft, d.Files)
 	if err == nil {
 		before := pushed.DeepCopy()
-		metav1.SetMetaDataAnnotation(&pushed.ObjectMeta, sourceAnnotation, sourceOf(d.Files.Hash(), pushed))
+		metav1.SetMetaDataAnnotation(&pushed.ObjectMeta, sourceAnnotation, sourceOf(d.Files.SourceHash(), pushed))
 		if d.ReleaseName != "" {
 			pushed.Annotations[releaseNameAnnotation] = d.ReleaseName
 		}

@@ -11,6 +11,7 @@ import (
 	"helm.sh/helm/v3/pkg/cli/values"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 )
@@ -33,11 +34,29 @@ type Release struct {
 
 type helmProperties = manifestset.HelmProperties
 
-// Read makes a package of the source. A chart gets an Application with one component of type helm.
+// Read makes a complete package of the source. A chart gets an Application with one component of type helm.
 func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, error) {
+	access := &caller{chart: s.Chart}
+	defer access.close()
+	fetcher := access.fetcher()
+	folder, err := s.read(ctx, fetcher, name)
+	if err == nil {
+		err = folder.Complete(ctx, fetcher)
+	}
+	if err == nil {
+		err = manifestset.CheckEncryption(ctx, folder.Files)
+	}
+	return folder, err
+}
+
+func (s Source) read(ctx context.Context, fetcher *dependency.Fetcher, name string) (*manifestset.Folder, error) {
 	if s.Path == "" {
 		folder := manifestset.NewFolder(name)
-		properties, err := s.Chart.resolve(ctx, folder.Files)
+		chart, err := s.Chart.pin(ctx, fetcher)
+		if err != nil {
+			return nil, err
+		}
+		properties, err := chart.resolve(ctx, folder.Files)
 		if err != nil {
 			return nil, fmt.Errorf("chart %s: %w", s.Chart.Name, err)
 		}
@@ -46,10 +65,7 @@ func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, err
 	if s.Chart != (RemoteChart{}) {
 		return nil, errors.New("a local path cannot be combined with --chart and its flags, such as --repo and --version")
 	}
-	folder, err := manifestset.ReadFolder(ctx, s.Path, name)
-	if err == nil {
-		err = manifestset.CheckEncryption(ctx, folder.Files)
-	}
+	folder, err := manifestset.Reader{Fetcher: fetcher}.Read(ctx, s.Path, name)
 	switch {
 	case err != nil:
 		return nil, err

@@ -46,6 +46,10 @@ answerHolds: 10s
 # The Prometheus servers that checks may query, by name. Open their ports in networkPolicy.egress. See docs/checks.md.
 prometheusServers: {} # main: http://prometheus.monitoring:9090
 
+# The hosts that the hub may download chart dependencies, remote kustomize bases and files from, also after a redirect. Open their ports in
+# networkPolicy.egress. See docs/dependencies.md.
+dependencyHosts: [] # [github.com, "*.githubusercontent.com", "registry.example.com:5000"]
+
 # Health rules for all components, after their own. A component adopts an edit when it changes, or with `wheel rollout refresh`. See
 # docs/health.md.
 healthRules: [] # - {group: example.com, kind: Database, current: "status.phase == 'Running'"}

@@ -45,7 +45,7 @@ groups:
         expr: |
           time() - max by (namespace, name) (max_over_time(wheelwright_source_last_fetch_timestamp_seconds[2m]))
             > 3 * max by (namespace, name) (max_over_time(wheelwright_source_poll_interval_seconds[2m]))
-          or max by (namespace, name) (max_over_time(wheelwright_source_state{state=~"GitFailed|InvalidSource"}[2m]))
+          or max by (namespace, name) (max_over_time(wheelwright_source_state{state=~"GitFailed|InvalidSource|DependencyFailed"}[2m]))
         for: 10m
         labels: {severity: warning}
         annotations:

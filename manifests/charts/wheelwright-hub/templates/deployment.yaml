@@ -77,6 +77,9 @@ spec:
             {{- with .Values.defaultServiceAccount }}
             - --default-service-account={{ . }}
             {{- end }}
+            {{- range .Values.dependencyHosts }}
+            - {{ printf "--dependency-host=%s" . | quote }}
+            {{- end }}
             {{- range $name, $url := .Values.prometheusServers }}
             - {{ printf "--prometheus-server=%s=%s" $name $url | quote }}
             {{- end }}

@@ -16,6 +16,9 @@ spec:
         (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
         object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
         object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+  variables:
+    - name: credentials
+      expression: "object.spec.?git.?dependencies.?credentials.orValue([])"
   validations:
     - expression: >-
         authorizer.group('package.wheelwright.dev').resource('packagerevisions').subresource('approval').namespace(request.namespace).check('update').allowed()
@@ -31,6 +34,14 @@ spec:
         authorizer.group('').resource('secrets').namespace(request.namespace).name(object.spec.git.secretRef.name).check('get').allowed()
       reason: Forbidden
       messageExpression: "request.userInfo.username + ' cannot use the Secret ' + object.spec.git.secretRef.name + ': that needs the permission to get it'"
+    # One validation for each of the 16 possible entries: the cost limit of an expression allows only two authorization checks.
+    {{- range until 16 }}
+    - expression: >-
+        size(variables.credentials) <= {{ . }} ||
+        authorizer.group('').resource('secrets').namespace(request.namespace).name(variables.credentials[{{ . }}].secretRef.name).check('get').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot use the Secret ' + string(variables.credentials[{{ . }}].secretRef.name) + ': that needs the permission to get it'"
+    {{- end }}
     - expression: "!has(object.spec.git) || !object.spec.git.repo.matches('://[^/@]*:[^/]*@')"
       message: "spec.git.repo must not contain a password: put it into a Secret, and name that in spec.git.secretRef"
 ---

@@ -7,7 +7,7 @@ type DependencyAccess struct {
 	// credentials are matched by address. The longest matching url wins.
 	// +listType=map
 	// +listMapKey=url
-	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:MaxItems=16
 	// +optional
 	Credentials []DependencyCredentials `json:"credentials,omitempty"`
 	// repositories has the URL of each chart repository that a Chart.yaml refers to as @name or alias:name, by name.

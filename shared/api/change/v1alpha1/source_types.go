@@ -78,7 +78,7 @@ type GitHelm struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Repository string `json:"repository,omitempty"`
-	// version of the chart.
+	// version of the chart, or a range such as 1.x. The hub checks a range at every poll, and publishes a revision for each new match.
 	// +kubebuilder:validation:MaxLength=255
 	// +optional
 	Version string `json:"version,omitempty"`

@@ -1,0 +1,107 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/packages/git"
+	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/dependency"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
+)
+
+// fetcher returns what downloads the dependencies of a Space. Its lists of versions and branches are as recent as the last poll.
+func (r *Reconciler) fetcher(f *facts) *dependency.Fetcher {
+	return &dependency.Fetcher{
+		Access: &access{r: r, namespace: f.space.Namespace, spec: f.space.Spec.Git, secrets: map[string]git.Credentials{}},
+		Cache:  r.downloads, Since: f.memory.listed, Published: ptr.Deref(f.space.Status.Git, changev1alpha1.GitSourceStatus{}).Dependencies,
+	}
+}
+
+// keepRendered keeps the objects of the charts whose inputs are the same as in an earlier revision, which may be nil.
+func (r *Reconciler) keepRendered(ctx context.Context, files content.Files, earlier *packagev1alpha1.PackageRevision) error {
+	if earlier == nil || !files.HasRendered() {
+		return nil
+	}
+	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: earlier.Namespace, Name: earlier.Status.Resources})
+	if err != nil {
+		return client.IgnoreNotFound(err)
+	}
+	files.KeepRendered(stored.Files)
+	return nil
+}
+
+// access lets a Space download from the hosts that the hub lists, with the Secrets that the Space names.
+type access struct {
+	r         *Reconciler
+	namespace string
+	spec      *changev1alpha1.GitSource
+	secrets   map[string]git.Credentials
+}
+
+func (a *access) Check(address *url.URL) error { return a.r.hosts.Check(address) }
+
+func (a *access) IsPlain(_ context.Context, host string) bool { return a.r.hosts.IsPlain(host) }
+
+func (a *access) settings() changev1alpha1.DependencyAccess {
+	return ptr.Deref(a.spec.Dependencies, changev1alpha1.DependencyAccess{})
+}
+
+func (a *access) Repository(name string) (string, error) {
+	if address := a.settings().Repositories[name]; address != "" {
+		return address, nil
+	}
+	return "", fmt.Errorf("the chart repository %s is unknown: add its URL to spec.git.dependencies.repositories", name)
+}
+
+// secretFor returns the name of the Secret for an address, or "". That of the followed repository serves no other: whoever can commit
+// could otherwise read everything that its token can.
+func (a *access) secretFor(address *url.URL) string {
+	var prefixes, names []string
+	for _, credentials := range a.settings().Credentials {
+		prefixes, names = append(prefixes, credentials.URL), append(names, credentials.SecretRef.Name)
+	}
+	if a.spec.SecretRef != nil {
+		prefixes, names = append(prefixes, a.spec.Repo), append(names, a.spec.SecretRef.Name)
+	}
+	if i := dependency.Longest(prefixes, address); i >= 0 {
+		return names[i]
+	}
+	return ""
+}
+
+func (a *access) Credentials(ctx context.Context, address *url.URL) (dependency.Credentials, error) {
+	name := a.secretFor(address)
+	if _, isRead := a.secrets[name]; name != "" && !isRead {
+		secret := &corev1.Secret{}
+		err := a.r.hubReader.Get(ctx, client.ObjectKey{Namespace: a.namespace, Name: name}, secret)
+		if apierrors.IsForbidden(err) {
+			err = fmt.Errorf("the hub may not read it: give its ServiceAccount the permission to get this Secret (%w)", err)
+		}
+		if err != nil {
+			return dependency.Credentials{}, fmt.Errorf("reading the Secret %s: %w", name, err)
+		}
+		a.secrets[name] = git.FromSecret(secret.Data)
+	}
+	return dependency.Credentials(a.secrets[name]), nil
+}
+
+func (a *access) Git(ctx context.Context, repository string) (dependency.GitRepository, error) {
+	address, err := dependency.ParseAddress(repository)
+	if err != nil {
+		return nil, err
+	}
+	credentials, err := a.Credentials(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	return a.r.remotes.Get(repository, git.Credentials(credentials))
+}
