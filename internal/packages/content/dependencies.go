@@ -27,25 +27,26 @@ func IsDependency(name string) bool { return strings.HasPrefix(name, Dependencie
 func (f Files) SourceHash() string {
 	sources := maps.Clone(f)
 	maps.DeleteFunc(sources, func(name, _ string) bool {
-		return name == LockFile || isRendered(name)
+		return name == LockFile || IsRendered(name)
 	})
 	return sources.Hash()
 }
 
 // HasRendered reports whether a package has the objects of a kustomization's chart.
-func (f Files) HasRendered() bool { return slices.ContainsFunc(f.Paths(), isRendered) }
+func (f Files) HasRendered() bool { return slices.ContainsFunc(f.Paths(), IsRendered) }
 
 // KeepRendered takes the objects of each chart from an earlier revision, if that has rendered the same chart with the same values. A password
 // or certificate that a chart generates thus changes only with that chart.
 func (f Files) KeepRendered(earlier Files) {
 	for name, objects := range earlier {
 		source := path.Join(path.Dir(name), SourceFile)
-		if hash, found := f[source]; found && isRendered(name) && hash == earlier[source] {
+		if hash, found := f[source]; found && IsRendered(name) && hash == earlier[source] {
 			f[name] = objects
 		}
 	}
 }
 
-func isRendered(name string) bool {
+// IsRendered reports whether a file has the objects of a kustomization's chart.
+func IsRendered(name string) bool {
 	return path.Base(name) == RenderedFile && strings.HasPrefix(name, ChartsDir+"/")
 }

@@ -27,6 +27,8 @@ type Resource struct {
 	Index int
 	// OverriddenLine is the line of a key that was dropped because its mapping sets it again, or 0.
 	OverriddenLine int
+	// IsChartHook is set for a Helm hook that the chart of a kustomization has rendered.
+	IsChartHook bool
 
 	// source is the text of the document that the object was read from, if there is one.
 	source string

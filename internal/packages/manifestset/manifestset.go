@@ -110,7 +110,7 @@ func build(ctx context.Context, files content.Files, kustomization string) ([]*c
 		object.File = kustomization
 		clearLines(object.YNode())
 	}
-	return objects, output.Used, nil
+	return objects, output.Used, markChartHooks(objects, files, output.Used)
 }
 
 // clearLines keeps errors from pointing at lines of an output that the user never sees.

@@ -43,7 +43,12 @@ func isJob(object *content.Resource) bool { return kindOf(object) == "Job.batch"
 func phasesOf(object *content.Resource) ([]Phase, error) {
 	annotations := object.GetAnnotations()
 	hooks, isHook := annotations[content.ArgoHookAnnotation]
-	if !isHook {
+	if helm := annotations[content.HelmHookAnnotation]; !isHook && object.IsChartHook && helm != "crd-install" {
+		var err error
+		if hooks, err = fromChart(helm); err != nil {
+			return nil, err
+		}
+	} else if !isHook {
 		// Helm 3 and Argo CD ignore the hook by which Helm 2 installed CRDs.
 		if hooks, isHook = annotations[content.HelmHookAnnotation]; isHook && hooks != "crd-install" {
 			return nil, fmt.Errorf("the annotation %s: %s works only in a chart: deliver the chart itself, leave the object out, or give a Job %s: PreSync or PostSync",
@@ -77,6 +82,10 @@ func unsupported(hook, advice string) error {
 
 func waveOf(object *content.Resource) (int32, error) {
 	text, isSet := object.GetAnnotations()[WaveAnnotation]
+	if !isSet && object.IsChartHook {
+		weight, _ := strconv.ParseInt(object.GetAnnotations()[helmWeightAnnotation], 10, 32) // Helm takes an invalid one for 0
+		return int32(weight), nil
+	}
 	if !isSet {
 		return 0, nil
 	}

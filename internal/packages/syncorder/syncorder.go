@@ -174,7 +174,7 @@ func Warnings(objects []*content.Resource) []string {
 		switch {
 		case !isPlain(object) && annotations[WaveAnnotation] != "":
 			warning = "sync waves order only plain objects, so use spec.dependsOn for "
-		case !isJob(object) && annotations[content.ArgoHookAnnotation] != "":
+		case !isJob(object) && (annotations[content.ArgoHookAnnotation] != "" || object.IsChartHook):
 			warning = "these objects are applied before their hook Jobs, and stay afterwards: "
 		default:
 			continue
