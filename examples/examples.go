@@ -33,7 +33,7 @@ var Packages embed.FS
 //go:embed change
 var Change embed.FS
 
-// GitOps is the file gitops/shop.yaml: a base that follows git, three stages, and automatic orders.
+// GitOps is the file gitops/shop.yaml: one Space that follows git, with three stages and automatic orders.
 //
 //go:embed gitops/shop.yaml
 var GitOps []byte

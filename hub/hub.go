@@ -33,6 +33,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/internal/monitor"
 	"wheelwright.dev/wheelwright/hub/internal/secrets"
 	"wheelwright.dev/wheelwright/hub/internal/source"
+	"wheelwright.dev/wheelwright/hub/internal/stages"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/function"
@@ -170,6 +171,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	}
 	sources, err := source.Setup(mgr, remotes, options.DependencyHosts, options.Workers)
 	if err != nil {
+		return err
+	}
+	if err := stages.Setup(mgr, options.Workers); err != nil {
 		return err
 	}
 	spaces := space.Options{

@@ -111,7 +111,7 @@ func RunGitOps(ctx context.Context, f fleet.Fleet, steps *terminal.Steps) (err e
 }
 
 func (d *gitDemo) setUp(ctx context.Context, first shopVersion) error {
-	d.steps.Printf("\nApplying examples/gitops/shop.yaml: a base that follows a git branch, and the stages dev, staging and prod.\n")
+	d.steps.Printf("\nApplying examples/gitops/shop.yaml: one Space that follows a git branch, with an overlay for each of dev, staging and prod.\n")
 	url, err := d.git.Create(ctx, shop)
 	if err != nil {
 		return err
@@ -122,12 +122,26 @@ func (d *gitDemo) setUp(ctx context.Context, first shopVersion) error {
 	if d.user, err = d.hub.User(ctx); err != nil {
 		return err
 	}
-	setup := strings.NewReplacer("https://git.example.com/shop.git", url, "author: admin", "author: "+d.user).Replace(string(examples.GitOps))
-	return apply.Stream(ctx, d.fleet.Hub().Config, strings.NewReader(setup))
+	return apply.Stream(ctx, d.fleet.Hub().Config, strings.NewReader(GitOpsSetup(url, d.user)))
+}
+
+// GitOpsSetup returns examples/gitops/shop.yaml for a repository and a user, on the GitOpsSpokes.
+func GitOpsSetup(url, user string) string {
+	const staging = "overlays/staging, target: {clusterSelector: {matchLabels: {env: "
+	return strings.NewReplacer("http://127.0.0.1:8418/shop.git", url, "author: admin", "author: "+user, staging+"dev", staging+"staging").Replace(string(examples.GitOps))
+}
+
+// GitOpsFiles returns a repository for GitOpsSetup with one named Deployment, of which the stages run one, two and three replicas.
+func GitOpsFiles(name, deployment string) map[string]string {
+	files := map[string]string{"deploy/base/kustomization.yaml": "resources: [deployment.yaml]\n", "deploy/base/deployment.yaml": deployment}
+	for i, stage := range stages {
+		files["deploy/overlays/"+stage.name+"/kustomization.yaml"] = fmt.Sprintf("resources: [../../base]\nreplicas: [{name: %s, count: %d}]\n", name, i+1)
+	}
+	return files
 }
 
 func (d *gitDemo) commit(ctx context.Context, subject string, version shopVersion) (string, error) {
-	hash, err := d.git.Commit(ctx, shop, subject, map[string]string{"deploy/shop.yaml": fmt.Sprintf(shopDeployment, version.image, version.memory)})
+	hash, err := d.git.Commit(ctx, shop, subject, GitOpsFiles(shop, fmt.Sprintf(shopDeployment, version.image, version.memory)))
 	if err == nil {
 		d.commits++
 		d.steps.Printf("  commit %.7s %s\n", hash, subject)
@@ -135,10 +149,10 @@ func (d *gitDemo) commit(ctx context.Context, subject string, version shopVersio
 	return hash, err
 }
 
-func (d *gitDemo) patchSpace(ctx context.Context, name, patch string) error {
-	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: shop, Name: name}}
-	if err := d.hub.Client.Patch(ctx, space, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
-		return fmt.Errorf("patching Space %s: %w", name, err)
+func (d *gitDemo) patchSpace(ctx context.Context, typ types.PatchType, patch string) error {
+	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: shop, Name: shop}}
+	if err := d.hub.Client.Patch(ctx, space, client.RawPatch(typ, []byte(patch))); err != nil {
+		return fmt.Errorf("patching Space %s: %w", shop, err)
 	}
 	return nil
 }
@@ -150,7 +164,7 @@ func (d *gitDemo) deliver(ctx context.Context, subject string, version shopVersi
 		return err
 	}
 	// As a webhook would, so as not to wait for the next poll.
-	if err := d.patchSpace(ctx, shop, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, changev1alpha1.FetchAnnotation, hash)); err != nil {
+	if err := d.patchSpace(ctx, types.MergePatchType, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, changev1alpha1.FetchAnnotation, hash)); err != nil {
 		return err
 	}
 	return d.follow(ctx, reason)
@@ -201,17 +215,20 @@ func (d *gitDemo) fail(ctx context.Context, version shopVersion) error {
 	if err := limitMemory(ctx, d.fleet.Spokes()[1], shop); err != nil {
 		return err
 	}
-	setStrategy := func(strategy string) error {
-		return d.patchSpace(ctx, "shop-staging", fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}, "spec": {"target": {"rolloutStrategy": %s}}}`,
-			changev1alpha1.ChangedByAnnotation, d.user, strategy))
+	setStrategy := func(operation string) error {
+		err := d.patchSpace(ctx, types.MergePatchType, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`, changev1alpha1.ChangedByAnnotation, d.user))
+		if err != nil {
+			return err
+		}
+		return d.patchSpace(ctx, types.JSONPatchType, fmt.Sprintf(`[{"path": "/spec/workflow/stages/1/target/rolloutStrategy", %s}]`, operation))
 	}
-	if err := setStrategy(`{"type": "All", "all": {"progressDeadline": "10s"}}`); err != nil {
+	if err := setStrategy(`"op": "add", "value": {"type": "All", "all": {"progressDeadline": "10s"}}`); err != nil {
 		return err
 	}
 	if err := d.deliver(ctx, "Use 2 GiB", version, condition.ReasonRolledBack); err != nil {
 		return err
 	}
-	return setStrategy("null")
+	return setStrategy(`"op": "remove"`)
 }
 
 // expect waits until each stage runs its version and is healthy.

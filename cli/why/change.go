@@ -86,6 +86,10 @@ func ExplainSpace(space *changev1alpha1.Space) HubAnswer {
 		answer.Because = fmt.Sprintf("The source of Space %s is not published: %s. %s", space.Name, detail(source.Message), answer.Because)
 		answer.Healthy = false
 	}
+	if variants := meta.FindStatusCondition(space.Status.Conditions, condition.VariantsReady); variants != nil && variants.Status != metav1.ConditionTrue {
+		answer.Because += "\n  Stages: " + terminal.Clean(variants.Message) + "."
+		answer.Healthy = false
+	}
 	if orders := space.Status.AutomaticOrders; orders != nil && orders.Message != "" {
 		answer.Because += "\n  Automatic orders: " + terminal.Clean(orders.Message) + "."
 	}

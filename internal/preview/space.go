@@ -32,7 +32,7 @@ func (d *Differ) Files(ctx context.Context, hubClient client.Client, space *chan
 		r.failed(space, err)
 		return r.end(ctx, nil)
 	}
-	return r.end(ctx, r.diffSpace(ctx, space, contentstore.Contents{Files: rendered}, ""))
+	return r.end(ctx, r.diffFamily(ctx, space, contentstore.Contents{Files: rendered}))
 }
 
 // Revision predicts the effect of releasing a package revision in all Spaces of its package.

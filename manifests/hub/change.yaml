@@ -90,22 +90,36 @@ spec:
   variables:
     - name: into
       expression: "object.spec.?targetNamespace.orValue(request.namespace)"
+    # The hub creates a variant for each stage with a target, which needs no other check than this one.
+    - name: delivers
+      expression: "has(object.spec.target) || object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target))"
+    - name: selects
+      expression: >-
+        request.operation == 'CREATE' ? has(object.spec.path) || has(object.spec.valuesFiles)
+        : object.spec.?path != oldObject.spec.?path || object.spec.?valuesFiles != oldObject.spec.?valuesFiles ||
+        ((has(object.spec.path) || has(object.spec.valuesFiles)) && object.spec.?upstream != oldObject.spec.?upstream)
     - name: allowsVald
       expression: "object.metadata.?annotations[?'change.wheelwright.dev/allow-vald'].orValue('') == 'true'"
     - name: needsVald
       expression: >-
         request.operation == 'CREATE' ? variables.allowsVald :
         (variables.allowsVald && oldObject.metadata.?annotations[?'change.wheelwright.dev/allow-vald'].orValue('') != 'true') ||
-        (has(object.spec.target) && object.spec != oldObject.spec &&
+        (variables.delivers && object.spec != oldObject.spec &&
         (variables.allowsVald || oldObject.?status.?objects.orValue([]).exists(o, o.kind == 'ValdOperatorRelease')))
   validations:
     - expression: >-
-        !has(object.spec.target) || (request.operation == 'UPDATE' && object.spec == oldObject.spec) ||
+        !variables.delivers || (request.operation == 'UPDATE' && object.spec == oldObject.spec) ||
         authorizer.group('core.wheelwright.dev').resource('applications').namespace(variables.into).check('create').allowed()
       reason: Forbidden
       messageExpression: >-
         request.userInfo.username + ' cannot create a Space that delivers to namespace ' + variables.into +
         ': that requires the permission to create Applications there'
+    # These decide which files of the repository are published and delivered.
+    - expression: >-
+        !variables.selects || authorizer.group('package.wheelwright.dev').resource('packagerevisions')
+        .subresource('approval').namespace(request.namespace).check('update').allowed()
+      reason: Forbidden
+      messageExpression: "request.userInfo.username + ' cannot change spec.path or spec.valuesFiles: that requires the permission to update packagerevisions/approval'"
     - expression: "!variables.needsVald || authorizer.group('vald.vdaas.org').resource('valdoperatorreleases').namespace(variables.into).check('create').allowed()"
       reason: Forbidden
       messageExpression: >-
@@ -137,6 +151,8 @@ spec:
       expression: >-
         has(object.spec.automaticOrders) &&
         (request.operation == 'CREATE' || !has(oldObject.spec.automaticOrders) || object.spec.automaticOrders != oldObject.spec.automaticOrders)
+    - name: stages
+      expression: "object.spec.?workflow.?stages.orValue([])"
     - name: changesWorkflow
       expression: "request.operation == 'CREATE' ? has(object.spec.workflow) : object.spec.?workflow != oldObject.spec.?workflow"
   validations:
@@ -147,6 +163,14 @@ spec:
     # Whoever can publish a package could change a workflow document in it.
     - expression: "!object.spec.?enforceWorkflow.orValue(false) || has(object.spec.workflow)"
       message: "spec.enforceWorkflow needs spec.workflow: a ChangeWorkflow in a package cannot be enforced"
+    - expression: "!variables.changesWorkflow || variables.stages.all(s, has(s.target) != has(s.whereSpace))"
+      message: "each stage takes either whereSpace or target"
+    - expression: "variables.stages.all(s, has(s.target) || !(has(s.path) || has(s.valuesFiles) || has(s.overrides)))"
+      message: "the path, valuesFiles and overrides of a stage need its target"
+    - expression: "variables.stages.all(s, !has(s.target)) || object.spec.?upstream.orValue('') == ''"
+      message: "only the stages of a base Space, which has no spec.upstream, can have a target"
+    - expression: "variables.stages.all(s, !has(s.target) || (s.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$') && size(object.metadata.name) + size(s.name) < 45))"
+      message: "a stage with a target makes the Space BASE-STAGE: its name takes lower-case letters, digits and '-', and both at most 45 characters"
     - expression: >-
         !(variables.automates || variables.changesWorkflow) || authorizer.group('package.wheelwright.dev').resource('packagerevisions')
         .subresource('approval').namespace(request.namespace).check('update').allowed()
@@ -162,6 +186,53 @@ metadata:
   name: wheelwright-automatic-orders
 spec:
   policyName: wheelwright-automatic-orders
+  validationActions: [Deny]
+---
+# The hub would undo these edits, but they would reach the clusters first.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: wheelwright-owned-variants
+spec:
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [change.wheelwright.dev]
+        apiVersions: ["*"]
+        resources: [spaces]
+        operations: [UPDATE]
+  matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != 'system:serviceaccount:wheelwright-system:wheelwright-hub'"
+    - name: stays-owned
+      expression: >-
+        has(oldObject.spec.upstream) && oldObject.metadata.?annotations[?'change.wheelwright.dev/owned-by'] == oldObject.spec.?upstream &&
+        object.metadata.?annotations[?'change.wheelwright.dev/owned-by'] == oldObject.spec.?upstream
+  variables:
+    - name: spec
+      expression: "dyn(object.spec)"
+    - name: before
+      expression: "dyn(oldObject.spec)"
+    - name: labels
+      expression: "object.metadata.?labels.orValue({})"
+    - name: labelsBefore
+      expression: "oldObject.metadata.?labels.orValue({})"
+  validations:
+    - expression: >-
+        variables.spec.all(field, field == 'confirmedRemovals' || (field in variables.before && variables.spec[field] == variables.before[field])) &&
+        variables.before.all(field, field == 'confirmedRemovals' || field in variables.spec) &&
+        variables.labels.all(key, key.contains('/') || variables.labels[?key] == variables.labelsBefore[?key]) &&
+        variables.labelsBefore.all(key, key.contains('/') || key in variables.labels) &&
+        ['change.wheelwright.dev/allow-vald', 'change.wheelwright.dev/application-suffix'].all(a, object.metadata.annotations[?a] == oldObject.metadata.annotations[?a])
+      reason: Forbidden
+      messageExpression: >-
+        'Space ' + string(oldObject.spec.upstream) + ' owns this variant: edit that Space or its stage, or first remove the annotation change.wheelwright.dev/owned-by'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: wheelwright-owned-variants
+spec:
+  policyName: wheelwright-owned-variants
   validationActions: [Deny]
 ---
 # Only the hub writes the log of ChangeOrders.

@@ -43,10 +43,18 @@ spec:
       expression: >-
         object.metadata.?ownerReferences != oldObject.metadata.?ownerReferences ||
         ('change.wheelwright.dev/space' in oldObject.metadata.?finalizers.orValue([]) && !('change.wheelwright.dev/space' in object.metadata.?finalizers.orValue([])))
+    # The variants of stages with a target have all other fields from their base.
+    - name: own
+      expression: "['git', 'automaticOrders', 'proposedBy', 'confirmedRemovals']"
+    - name: editsVariants
+      expression: >-
+        oldObject.spec.?workflow.?stages.orValue([]).exists(s, has(s.target)) &&
+        (dyn(object.spec).exists(f, !(f in variables.own) && (!(f in dyn(oldObject.spec)) || dyn(object.spec)[f] != dyn(oldObject.spec)[f])) ||
+        dyn(oldObject.spec).exists(f, !(f in variables.own) && !(f in dyn(object.spec))))
     - name: protected
       expression: >-
         !has(namespaceObject.metadata.deletionTimestamp) && (request.operation == 'DELETE' ? variables.kept
-        : variables.moves || (variables.gated && object.spec != oldObject.spec) || (variables.kept && variables.loosens))
+        : variables.moves || variables.editsVariants || (variables.gated && object.spec != oldObject.spec) || (variables.kept && variables.loosens))
     - name: stages
       expression: "variables.protected ? oldObject.status.protection.stages : []"
     - name: action

@@ -12,11 +12,16 @@ spec:
         resources: [spaces]
         operations: [CREATE, UPDATE]
   matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != 'system:serviceaccount:wheelwright-system:wheelwright-hub'"
     - name: changes-the-source
       expression: >-
-        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
+        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false) || object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target))) &&
+        (request.operation == 'CREATE' ||
         object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
-        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy ||
+        object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target) &&
+        !oldObject.spec.?workflow.?stages.orValue([]).exists(old, has(old.target) && old.name == s.name)))
   variables:
     - name: credentials
       expression: "object.spec.?git.?dependencies.?credentials.orValue([])"
@@ -25,7 +30,7 @@ spec:
         authorizer.group('package.wheelwright.dev').resource('packagerevisions').subresource('approval').namespace(request.namespace).check('update').allowed()
       reason: Forbidden
       messageExpression: >-
-        request.userInfo.username + ' cannot set spec.git or spec.cloneUpstream, which publish packages: that needs the permission to update packagerevisions/approval'
+        request.userInfo.username + ' cannot set spec.git or spec.cloneUpstream, or add a stage with a target, which publish packages: that needs the permission to update packagerevisions/approval'
     - expression: "object.spec.?proposedBy.orValue(request.userInfo.username) == request.userInfo.username"
       reason: Forbidden
       messageExpression: "'spec.proposedBy must be the user who sets the source: ' + request.userInfo.username"
@@ -143,11 +148,16 @@ spec:
         resources: [spaces]
         operations: [CREATE, UPDATE]
   matchConditions:
+    - name: not-the-hub
+      expression: "request.userInfo.username != 'system:serviceaccount:wheelwright-system:wheelwright-hub'"
     - name: changes-the-source
       expression: >-
-        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
+        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false) || object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target))) &&
+        (request.operation == 'CREATE' ||
         object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
-        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy ||
+        object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target) &&
+        !oldObject.spec.?workflow.?stages.orValue([]).exists(old, has(old.target) && old.name == s.name)))
   validations:
     - expression: >-
         has(object.spec.proposedBy) || params.metadata.name != object.spec['package'].repository || params.spec.?approvalPolicy.orValue('') != 'SecondPerson'

@@ -22,7 +22,6 @@ import (
 	"wheelwright.dev/wheelwright/cli/demo"
 	"wheelwright.dev/wheelwright/cli/packages"
 	"wheelwright.dev/wheelwright/cli/terminal"
-	"wheelwright.dev/wheelwright/examples"
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/apply"
 	"wheelwright.dev/wheelwright/fleet/gitserver"
@@ -147,19 +146,18 @@ func setUpStore(t *testing.T) (commit func(image string)) {
 	url, err := git.Create(t.Context(), store)
 	testkit.Must(t, err)
 	commit = func(image string) {
-		_, err := git.Commit(t.Context(), store, "Use "+image, map[string]string{"deploy/store.yaml": fmt.Sprintf(deployment, image)})
+		_, err := git.Commit(t.Context(), store, "Use "+image, demo.GitOpsFiles(store, fmt.Sprintf(deployment, image)))
 		testkit.Must(t, err)
 	}
 	commit("web:1")
 	user, err := packages.Hub{Client: shared.clients["hub"]}.User(t.Context())
 	testkit.Must(t, err)
-	setup := strings.NewReplacer(`"https://git.example.com/shop.git"`, fmt.Sprintf("%q, poll: 1s", url), "shop", store,
-		"author: admin", "author: "+user, "{name: prod,", "{name: prod, "+checks).Replace(string(examples.GitOps))
+	setup := strings.NewReplacer("directory: deploy", "directory: deploy, poll: 1s", "shop", store, "{name: prod,", "{name: prod, "+checks).Replace(demo.GitOpsSetup(url, user))
 	testkit.Must(t, apply.Stream(t.Context(), shared.fleet.Hub().Config, strings.NewReader(setup)))
 	return commit
 }
 
-// awaitImages waits until dev, staging and prod run these images, with the replicas of their overrides, and are healthy.
+// awaitImages waits until dev, staging and prod run these images, with the replicas of their overlays, and are healthy.
 func awaitImages(t *testing.T, images ...string) {
 	t.Helper()
 	for i, spoke := range shared.fleet.Spokes() {

@@ -52,12 +52,12 @@ func Automate(facts Facts, base *changev1alpha1.Space, contents string) Automati
 	}
 	last := noteResult(status, orders)
 	isLacking, uncloned := readVariants(facts, base, newest)
-	running := slices.IndexFunc(orders, isRunning)
+	running, isMissed := slices.IndexFunc(orders, isRunning), hasMissedAVariant(facts, last)
 	switch {
 	case slices.Contains(status.FailedContents, contents):
 		status.Message = fmt.Sprintf("the contents of revision %d were aborted or rolled back, and are not tried again: publish a fix, or create an order by hand", newest.Status.Revision)
-	case !isLacking, status.PackageRevisionUID == newest.UID && !isDisplaced(facts, last):
-	case status.Contents == contents && (last == nil || last.Status.Phase != changev1alpha1.PhaseSuperseded && !isWithdrawn(last)):
+	case !isLacking, status.PackageRevisionUID == newest.UID && !isDisplaced(facts, last) && !isMissed:
+	case status.Contents == contents && !isMissed && (last == nil || last.Status.Phase != changev1alpha1.PhaseSuperseded && !isWithdrawn(last)):
 		status.Message = fmt.Sprintf("revision %d has the same contents as that of ChangeOrder %s", newest.Status.Revision, status.Order)
 	case uncloned != "":
 		status.Message = fmt.Sprintf("revision %d waits until Space %s is cloned", newest.Status.Revision, uncloned)
@@ -74,7 +74,7 @@ func checkDeclared(base *changev1alpha1.Space) string {
 	if base.Spec.Workflow == nil || base.Spec.AutomaticOrders.Workflow != nil {
 		return ""
 	}
-	declared := changev1alpha1.PinnedWorkflow{WorkflowSpec: changev1alpha1.WorkflowSpec(*base.Spec.Workflow)}
+	declared := changev1alpha1.PinnedWorkflow{WorkflowSpec: workflow.Declared(base)}
 	problems := workflow.Check(declared.WorkflowSpec)
 	if to := base.Spec.AutomaticOrders.PromoteTo; !hasStage(declared, to) {
 		problems = append(problems, "it has no stage "+to+", which promoteTo names")
@@ -182,5 +182,5 @@ func readVariants(facts Facts, base *changev1alpha1.Space, revision *packagev1al
 			uncloned = cmp.Or(uncloned, name)
 		}
 	}
-	return isLacking, uncloned
+	return isLacking, cmp.Or(uncloned, uncreated(facts, base))
 }

@@ -300,7 +300,7 @@ func (l *look) complete() {
 	for _, of := range last {
 		l.made.Evidence = append(l.made.Evidence, evidence(of)...)
 		l.proving = of
-		found := l.soaked(of, changev1alpha1.WorkflowStage{Prerequisites: final, Soak: l.workflow.Final.Soak, Checks: l.workflow.Final.Checks}, "it can complete")
+		found := l.soaked(of, nil, changev1alpha1.WorkflowStage{Prerequisites: final, Soak: l.workflow.Final.Soak, Checks: l.workflow.Final.Checks}, "it can complete")
 		if found.overtaken != nil {
 			l.supersede(found.overtaken)
 			return

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/change/where"
+	"wheelwright.dev/wheelwright/hub/change/workflow"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
@@ -39,20 +40,20 @@ func BaseOf(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space
 // variant, all Spaces that take changes from it. byDefault is the hub's default of spec.enforceWorkflow.
 func Protect(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space, byDefault bool) *changev1alpha1.SpaceProtection {
 	base := BaseOf(space, spaces)
-	if base == nil && space.IsEnforced() { // losing the base must not open the gates
+	if space.IsEnforced() && (base == nil || hasLostItsStage(space, base)) { // losing the base or the stage must not open the gates
 		return space.Status.Protection.DeepCopy()
 	}
 	if base == nil || base.Spec.Workflow == nil || !isOfComponent(space, base) {
 		return nil
 	}
-	workflow := changev1alpha1.WorkflowSpec(*base.Spec.Workflow)
-	gated := GatedStages(workflow)
+	declared := workflow.Declared(base)
+	gated := GatedStages(declared)
 	if len(gated) == 0 {
 		return nil
 	}
 	protection := &changev1alpha1.SpaceProtection{Base: base.Name, Enforced: ptr.Deref(base.Spec.EnforceWorkflow, byDefault)}
 	running := runningFrom(space, base, spaces)
-	for _, stage := range workflow.Stages {
+	for _, stage := range declared.Stages {
 		selector, err := where.Parse(stage.WhereSpace)
 		selects := func(one *changev1alpha1.Space) bool { // a selector that cannot be read must not leave its Spaces unprotected
 			return err != nil || selector.Matches(Attributes(one, spaces))
@@ -72,7 +73,7 @@ func Protect(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Spac
 
 func isOfComponent(space, base *changev1alpha1.Space) bool {
 	component := base.Labels[changev1alpha1.ComponentLabel]
-	return component == "" || space.Labels[changev1alpha1.ComponentLabel] == component
+	return component == "" || space.Owner() == base.Name || space.Labels[changev1alpha1.ComponentLabel] == component
 }
 
 // runningFrom returns the Spaces that get a Space's revisions without an approval of these contents. An order pins the revision of the

@@ -102,21 +102,23 @@ func (l *look) entry(i int) verdict {
 	if before == nil { // which leaves nothing to prove, but something to approve
 		return l.approved(next)
 	}
-	if found := l.soaked(before, next.WorkflowStage, "stage "+next.Name+" can begin"); !found.open {
+	if found := l.soaked(before, next, next.WorkflowStage, "stage "+next.Name+" can begin"); !found.open {
 		return found
 	}
 	return l.approved(next)
 }
 
-// soaked checks the prerequisites, the soak and the checks that a gate asks of a stage. then says what follows the soak.
-func (l *look) soaked(of *stage, gate changev1alpha1.WorkflowStage, then string) verdict {
-	checked := l.measure(of, gate.Soak, gate.Checks) // each Space is measured as soon as it is healthy
+// soaked checks the prerequisites, the soak and the checks that a gate asks of a stage. then says what follows the soak, and next is nil
+// after the last stage.
+func (l *look) soaked(of, next *stage, gate changev1alpha1.WorkflowStage, then string) verdict {
+	soaking := l.withoutUnchanged(of, next)
+	checked := l.measure(soaking, gate.Soak, gate.Checks) // each Space is measured as soon as it is healthy
 	checked.isMeasuring = !checked.open
 	if found := l.proven(of, gate.Prerequisites, gate.Soak != nil); !found.open {
 		return found
 	}
 	var end time.Time
-	for _, one := range of.members {
+	for _, one := range soaking.members {
 		if start, paused := one.soak(); gate.Soak != nil && !one.failed && start.Add(paused+gate.Soak.Duration).After(end) {
 			end = start.Add(paused + gate.Soak.Duration)
 		}

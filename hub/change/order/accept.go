@@ -73,7 +73,7 @@ func Pin(ctx context.Context, hubReader client.Reader, facts gate.Facts) (change
 
 // pinDeclared reads the workflow in the spec of a Space. It has the name of the Space.
 func pinDeclared(space *changev1alpha1.Space, name string) (changev1alpha1.PinnedWorkflow, error) {
-	spec := changev1alpha1.WorkflowSpec(*space.Spec.Workflow.DeepCopy())
+	spec := workflow.Declared(space)
 	if name != "" && name != space.Name {
 		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names ChangeWorkflow %s, but Space %s declares its workflow in its spec: omit the name", name, space.Name)
 	}
@@ -87,22 +87,24 @@ func pinDeclared(space *changev1alpha1.Space, name string) (changev1alpha1.Pinne
 func (r *Reconciler) accept(ctx context.Context, facts gate.Facts) (ctrl.Result, error) {
 	order := facts.Order
 	pinned, err := Pin(ctx, r.hubReader, facts)
-	if errors.As(err, new(passingError)) {
-		return ctrl.Result{}, err
-	}
-	next := (*changev1alpha1.ChangeOrder)(nil)
+	var status *changev1alpha1.ChangeOrderStatus
 	if err == nil {
-		var status *changev1alpha1.ChangeOrderStatus
-		if status, err = gate.Accept(facts, pinned); err == nil {
-			next = order.DeepCopy()
-			next.Status = *status
-			if err := r.recordPlan(ctx, facts, next); err != nil {
-				return ctrl.Result{}, err
-			}
-		}
+		status, err = gate.Accept(facts, pinned)
 	}
-	if err != nil {
+	if err == nil {
+		err = r.buildVariants(ctx, facts, status)
+	}
+	next := order.DeepCopy()
+	switch {
+	case errors.As(err, new(passingError)):
+		return ctrl.Result{}, err
+	case err != nil:
 		next = refuse(order, err)
+	default:
+		next.Status = *status
+		if err := r.recordPlan(ctx, facts, next); err != nil {
+			return ctrl.Result{}, err
+		}
 	}
 	if _, err := r.writeStatus(ctx, order, next); err != nil {
 		return owner.RequeueOnConflict(err)

@@ -46,8 +46,6 @@ func (b *builder) addApplication(resource *content.Resource) error {
 	}
 	if app.Annotations[manifestset.NameFromSpaceAnnotation] == "true" {
 		app.Name = b.space.Name
-	} else {
-		b.addSuffix(app)
 	}
 	placement, target, account := &app.Spec.Placement, b.space.Spec.Target, b.space.Spec.ServiceAccountName
 	if placement.ClusterSelector != nil || placement.PlacementRef != nil {

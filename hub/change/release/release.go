@@ -84,6 +84,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 	if err := errors.Join(append(problems, b.planSteps(set.Objects))...); err != nil {
 		return nil, oneLine(err)
 	}
+	b.addSuffix()
 	if !stored.Legacy {
 		if err := b.addCharts(set.Files, set.Chart); err != nil {
 			return nil, err

@@ -1,6 +1,11 @@
 package release
 
 import (
+	"cmp"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -8,7 +13,20 @@ import (
 // namespace of the hub. The hub sets it on the variants that it creates.
 const SuffixAnnotation = "change.wheelwright.dev/application-suffix"
 
-// addSuffix renames an Application of the package.
-func (b *builder) addSuffix(app *corev1alpha1.Application) {
-	app.Name += b.space.Annotations[SuffixAnnotation]
+// addSuffix renames the Applications of the package, also where they depend on each other.
+func (b *builder) addSuffix() {
+	suffix, renamed := b.space.Annotations[SuffixAnnotation], sets.New[string]()
+	for _, app := range b.made.Applications {
+		if app.Annotations[manifestset.NameFromSpaceAnnotation] != "true" {
+			renamed.Insert(app.Name)
+			app.Name += suffix
+		}
+	}
+	for _, app := range b.made.Applications {
+		for i, entry := range app.Spec.DependsOn {
+			if renamed.Has(entry.Name) && entry.Kind != corev1alpha1.DependencySpace && cmp.Or(entry.Namespace, Namespace(b.space)) == Namespace(b.space) {
+				app.Spec.DependsOn[i].Name += suffix
+			}
+		}
+	}
 }

@@ -32,16 +32,12 @@ func TestEachClusterGetsOnlyItsValuesFiles(t *testing.T) {
 		"regions/eu.yaml": "{c: eu, d: eu}", "clusters/eu-1.yaml": "{d: eu-1, e: eu-1}", "clusters/us-1.yaml": "{d: us-1}",
 	}
 	space := prod()
-	space.Annotations = map[string]string{release.SuffixAnnotation: "-prod"}
 	space.Spec.ValuesFiles = &[]string{"prod.yaml", "optional:none.yaml", "optional:regions/${labels.region}.yaml", "clusters/${name}.yaml", "last.yaml"}
 	space.Spec.Overrides = &[]corev1alpha1.Override{{Components: []corev1alpha1.ComponentOverride{
 		{Name: "web", Properties: &runtime.RawExtension{Raw: []byte(`{"values": {"f": "override"}}`)}},
 	}}}
 	made, err := release.Build(space, files, nil)
 	testkit.Must(t, err)
-	if name := made.Applications[0].Name; name != "web-prod" {
-		t.Errorf("the Application is named %s", name)
-	}
 	for name, want := range map[string]string{
 		"eu-1": `{"a":"package","b":"prod","c":"eu","d":"eu-1","e":"last","f":"override","gone":null}`,
 		"us-1": `{"a":"package","b":"prod","c":"prod","d":"us-1","e":"last","f":"override","gone":null}`,
@@ -69,5 +65,17 @@ func TestValuesFilesNeedExactlyOneChart(t *testing.T) {
 		if _, err := release.Build(space, content.Files{"a.yaml": manifest, "prod.yaml": "a: 1"}, nil); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
+	}
+}
+
+func TestASuffixKeepsTheOrderOfApplications(t *testing.T) {
+	space := prod()
+	space.Annotations = map[string]string{release.SuffixAnnotation: "-prod"}
+	later := strings.Replace(remoteChart, "{name: web}", "{name: later}", 1) + "  dependsOn: [{name: web}, {name: other}]\n"
+	made, err := release.Build(space, content.Files{"a.yaml": remoteChart, "b.yaml": later}, nil)
+	testkit.Must(t, err)
+	web, entries := made.Applications[0], made.Applications[1].Spec.DependsOn
+	if web.Name != "web-prod" || entries[0].Name != "web-prod" || entries[1].Name != "other" {
+		t.Errorf("the Application is named %s, and the other depends on %+v", web.Name, entries)
 	}
 }

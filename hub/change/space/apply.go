@@ -39,7 +39,7 @@ func (r *refusal) Unwrap() error { return r.error }
 
 // release writes and returns the objects of a revision, all or none: the API server is asked first whether it takes each of them.
 func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) ([]*unstructured.Unstructured, error) {
-	made, err := r.build(ctx, space, revision)
+	made, hash, err := r.build(ctx, space, revision)
 	if err != nil {
 		return nil, err
 	}
@@ -67,33 +67,40 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 	if err := r.writeAll(ctx, space, objects, made.Chunks); err != nil {
 		return nil, err
 	}
+	before := space.Status.Release
 	note(space, revision, objects, metav1.NewTime(r.now()))
+	noteHash(space.Status.Release, before, hash)
 	return objects, nil
 }
 
-func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, error) {
+// build returns the objects of a revision, and their hashOf.
+func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, string, error) {
 	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources})
 	if errors.As(err, new(contentstore.CorruptError)) {
-		return nil, &refusal{err}
+		return nil, "", &refusal{err}
 	}
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	_, selected, err := rollout.Select(ctx, r.hubClient, release.Namespace(space), *space.Spec.Target)
+	fleet, selected, err := rollout.Select(ctx, r.hubClient, release.Namespace(space), *space.Spec.Target)
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	stored.Unordered = isUnordered(space, revision)
 	made, err := release.Of(ctx, space, stored, selected.Clusters)
 	if err != nil && !function.IsTemporary(err) && ctx.Err() == nil {
-		return nil, &refusal{err}
+		return nil, "", &refusal{err}
 	}
-	if err == nil && revision.Labels[changev1alpha1.RollbackLabel] != "" {
+	if err != nil {
+		return nil, "", err
+	}
+	hash, err := hashOf(made, fleet, selected.Clusters)
+	if revision.Labels[changev1alpha1.RollbackLabel] != "" {
 		for _, app := range made.Applications {
 			app.Spec.OnFailure = "" // its stable revision can be the one that is being rolled back
 		}
 	}
-	return made, err
+	return made, hash, err
 }
 
 // claim refuses an object that is there already and that this Space has not released. To one that it has, it adds the labels and annotations of

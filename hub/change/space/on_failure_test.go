@@ -30,7 +30,7 @@ spec: {onFailure: Rollback, components: [{name: web, type: worker}]}
 	for _, order := range []string{"", "broken"} {
 		revision := &packagev1alpha1.PackageRevision{}
 		revision.Labels, revision.Status.Resources = map[string]string{changev1alpha1.RollbackLabel: order}, stored.Name
-		made, err := (&Reconciler{hubClient: hub, hubReader: hub}).build(t.Context(), space, revision)
+		made, _, err := (&Reconciler{hubClient: hub, hubReader: hub}).build(t.Context(), space, revision)
 		if err != nil || len(made.Applications) != 1 {
 			t.Fatalf("got %+v, %v", made, err)
 		}

@@ -51,7 +51,11 @@ func (r *Reconciler) record(ctx context.Context, space *changev1alpha1.Space, en
 // protectedFields hashes what only approvers can edit under an enforced workflow. The policy wheelwright-enforced-spaces has the same list.
 func protectedFields(space *changev1alpha1.Space, isGated bool) map[string]string {
 	spec := space.Spec
-	if !isGated {
+	switch {
+	case isGated:
+	case len(space.TargetedStages()) > 0: // its variants have all other fields from it
+		spec.Git, spec.AutomaticOrders, spec.ProposedBy, spec.ConfirmedRemovals = nil, nil, "", nil
+	default:
 		spec = changev1alpha1.SpaceSpec{Upstream: spec.Upstream, Workflow: spec.Workflow, EnforceWorkflow: spec.EnforceWorkflow, DependsOn: spec.DependsOn}
 	}
 	var fields map[string]json.RawMessage

@@ -131,7 +131,9 @@ func Check(spec v1alpha1.WorkflowSpec) []string {
 
 func checkStage(stage v1alpha1.WorkflowStage) []string {
 	problems := append(checkPrerequisites(stage.Prerequisites), checkChecks(stage.Checks, stage.Soak)...)
-	if selector, err := where.Parse(stage.WhereSpace); err != nil {
+	if describesVariant(stage) {
+		problems = append(problems, "path, valuesFiles and overrides need a target, which only the spec.workflow of a base Space can have")
+	} else if selector, err := where.Parse(stage.WhereSpace); err != nil {
 		problems = append(problems, "whereSpace: "+err.Error())
 	} else if slices.Contains(selector.Attributes(), "Labels."+v1alpha1.ComponentLabel) {
 		problems = append(problems, "whereSpace must not name Labels.Component: a stage only has Spaces of the component that the change is made in")

@@ -41,6 +41,8 @@ func checkEndpoint(url string, endpoint *transport.Endpoint, insecure bool) erro
 	switch isPlain := protocol == "http" || protocol == "git" || protocol == "file"; {
 	case url == "" || url != strings.TrimSpace(url) || strings.ContainsFunc(url, unicode.IsControl):
 		return errors.New("it is empty, or has white space around it or control characters in it")
+	case protocol == "http" && !insecure && endpoint.Host == "127.0.0.1":
+		return errors.New("its protocol is http: use https or ssh, or serve it to a local fleet with wheel up --git DIR")
 	case protocol != "https" && protocol != "ssh" && !(isPlain && insecure):
 		return fmt.Errorf("its protocol is %s: use https or ssh", protocol)
 	case protocol == "file":

@@ -16,7 +16,7 @@ import (
 // without such files. A package or subpackage stays whole, since its functions and its clones may need any file.
 func (f *Folder) Trim(ctx context.Context) error {
 	layout := f.Files.Layout()
-	if f.IsPackage || f.IsChart || layout.Kustomizations[f.Entry] != "" {
+	if f.IsPackage || f.IsChart || layout.HasParts || layout.Kustomizations[f.Entry] != "" {
 		return nil
 	}
 	set, err := Of(ctx, f.Files)

@@ -133,14 +133,15 @@ func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rol
 	d := &o.deployment
 	d.ReleaseName = o.source.Release.Name
 	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
+	var noHub error // mistakes in the files come first
+	d.Hub.Client, noHub = clusterClient(o.context)
 	if d.Git == nil {
 		if err := load(ctx, d, o.source, d.Name); err != nil {
 			return "", err
 		}
 	}
-	var err error
-	if d.Hub.Client, err = clusterClient(o.context); err != nil {
-		return "", err
+	if noHub != nil {
+		return "", noHub
 	}
 	return d.Run(ctx)
 }

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -245,14 +246,13 @@ func (o *deployOptions) addDryRun(command *cobra.Command) {
 // diff is wheel deploy --dry-run.
 func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error {
 	d := &o.deployment
+	var noHub error // mistakes in the files come first
+	d.Hub.Client, noHub = clusterClient(o.context)
 	notDelivered, warnings, err := d.Load(ctx, o.source, d.Name)
-	if err != nil {
+	if err = cmp.Or(err, noHub); err != nil {
 		return err
 	}
 	printResolutions(command, d.Files)
-	if d.Hub.Client, err = clusterClient(o.context); err != nil {
-		return err
-	}
 	space, err := d.DryRun(ctx)
 	if err != nil {
 		return err

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/fleet"
 	"wheelwright.dev/wheelwright/fleet/build"
+	"wheelwright.dev/wheelwright/fleet/gitserver"
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
 	"wheelwright.dev/wheelwright/internal/platform/installation"
 	"wheelwright.dev/wheelwright/internal/platform/posix"
@@ -33,6 +35,14 @@ type fleetFlags struct {
 
 	agentClusterAdmin bool
 	dependencyHosts   []string
+	// git is a repository to serve to the hub, on gitPort.
+	git     string
+	gitPort int
+}
+
+func (f *fleetFlags) addGit(command *cobra.Command) {
+	command.Flags().StringVar(&f.git, "git", "", "local git repository to serve to the hub, read-only, as http://127.0.0.1:PORT/FOLDER.git; lets the hub use git without TLS")
+	command.Flags().IntVar(&f.gitPort, "git-port", 8418, "with --git, the port to serve it on")
 }
 
 func (f *fleetFlags) add(command *cobra.Command, dir string) {
@@ -53,6 +63,9 @@ func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
 	}
 	for _, host := range f.dependencyHosts {
 		options.HubFlags = append(options.HubFlags, "--dependency-host="+host)
+	}
+	if f.git != "" {
+		insecureGit(&options)
 	}
 	return options
 }
@@ -134,6 +147,9 @@ func upCommand() *cobra.Command {
 		Short: "Start a hub and two clusters and keep them running",
 		Args:  cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
+			if command.Flags().Changed("git-port") && (flags.git == "" || flags.gitPort <= 0) {
+				return errors.New("--git-port takes a port above 0, and needs --git")
+			}
 			if _, err := build.ControlPlane(command.Context(), command.ErrOrStderr()); err != nil {
 				return err
 			}
@@ -141,6 +157,7 @@ func upCommand() *cobra.Command {
 		},
 	}
 	flags.add(command, fleetFolder)
+	flags.addGit(command)
 	return command
 }
 
@@ -148,7 +165,7 @@ func up(ctx context.Context, out io.Writer, flags fleetFlags) error {
 	folder, steps := local.At(flags.dir), terminal.NewSteps(out)
 	defer steps.Close()
 	args := []string{runFleet, "--dir", flags.dir, fmt.Sprintf("--hub-port=%d", flags.hubPort), fmt.Sprintf("--poll=%t", flags.poll),
-		fmt.Sprintf("--agent-cluster-admin=%t", flags.agentClusterAdmin)}
+		fmt.Sprintf("--agent-cluster-admin=%t", flags.agentClusterAdmin), "--git=" + flags.git, fmt.Sprintf("--git-port=%d", flags.gitPort)}
 	for _, host := range flags.dependencyHosts {
 		args = append(args, "--dependency-host="+host)
 	}
@@ -167,7 +184,14 @@ The fleet is up. What to do with it:
   %[4]s get application shop -n shop
   %[4]s down --dir %[5]s         end it
 `, state.Kubeconfig, strings.Join(append([]string{state.Hub}, state.Spokes...), ", "), state.Hub, terminal.Program, flags.dir, quickstartFiles())
-	return nil
+	if flags.git == "" {
+		return nil
+	}
+	url, err := gitserver.LocalURL(flags.git, flags.gitPort)
+	if err == nil {
+		steps.Printf("\nThe hub can follow the commits in %s as %s\n", flags.git, url)
+	}
+	return err
 }
 
 func downCommand() *cobra.Command {
@@ -216,6 +240,14 @@ func runFleetCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if flags.git != "" {
+				server, err := gitserver.Serve(ctx, flags.git, flags.gitPort)
+				if err != nil {
+					reporter.Failed(err)
+					return err
+				}
+				defer func() { _ = server.Stop() }() // the process ends
+			}
 			err = local.Run(ctx, local.At(flags.dir), flags.options(reporter.Progress), os.Stderr,
 				func(ctx context.Context, _ *fleet.Embedded) error {
 					if err := reporter.Ready(); err != nil {
@@ -231,5 +263,6 @@ func runFleetCommand() *cobra.Command {
 		},
 	}
 	flags.add(command, fleetFolder)
+	flags.addGit(command)
 	return command
 }

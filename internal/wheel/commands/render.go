@@ -11,6 +11,7 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
@@ -22,12 +23,13 @@ func renderCommand() *cobra.Command {
 	var options offline.Options
 	var release deploy.Release
 	var files renderFiles
+	var part manifestset.Part
 	var output, live, cluster string
 	var hub bool
 	command := &cobra.Command{
 		Use:     "render [-f] PATH [--definitions DIR]",
 		Short:   "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
-		Example: "  wheel render application.yaml\n  wheel render ./chart -f values.yaml -f prod.yaml --set replicaCount=3",
+		Example: "  wheel render application.yaml\n  wheel render ./chart -f values.yaml -f prod.yaml --set replicaCount=3\n  wheel render deploy --path overlays/prod",
 		Args: func(command *cobra.Command, args []string) (err error) {
 			if isStatusFile := live == fromContext && files.hasFilename(); len(args) > 0 && !isStatusFile {
 				if _, err := os.Stat(args[0]); err != nil && files.hasFilename() { // it may be a stray word after -f PATH
@@ -50,8 +52,8 @@ func renderCommand() *cobra.Command {
 			}
 			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
 			defer bench.Close()
-			if !reflect.ValueOf(release).IsZero() || cluster != "" || !isComponent(command.Context(), options.Component) {
-				return renderSource(command, bench, options, release, files, cluster, output)
+			if !reflect.ValueOf(release).IsZero() || !reflect.ValueOf(part).IsZero() || cluster != "" || !isComponent(command.Context(), options.Component) {
+				return renderSource(command, bench, options, release, part, files, cluster, output)
 			}
 			var err error
 			if options.Context, err = files.context(); err != nil {
@@ -82,6 +84,8 @@ func renderCommand() *cobra.Command {
 	command.Flags().StringVar(&release.Name, "release-name", "", "name of the Helm release, if the path is a chart")
 	command.Flags().StringVar(&options.Definitions, "definitions", "", "folder of definitions: component/<name>/*.cue, trait/<name>/*.cue, or files in KubeVela's form")
 	command.Flags().Var(renderFilesFlag{&files, false}, "values", "file with values that override the definition's context: appName, clusterVersion, status, outputs, workflow, ...; and applicationParameters, sources and dependencies for from* directives. If the path is a chart, its values; later files win")
+	command.Flags().StringVar(&part.Path, "path", "", "directory to render, relative to PATH, as in spec.path of a Space")
+	command.Flags().StringArrayVar(&part.ValuesFiles, "values-file", nil, "entry of spec.valuesFiles of a Space, relative to PATH, such as 'optional:clusters/${name}.yaml'")
 	addSetFlags(command.Flags(), &release.Values)
 	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the Kubernetes version and the values of fromCluster and context.cluster")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"reflect"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/offline"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/wheel/deploy"
 )
 
@@ -48,7 +50,8 @@ func printResolutions(command *cobra.Command, files content.Files) {
 
 // renderSource prints the objects of an Application, or of anything that wheel deploy accepts.
 func renderSource(
-	command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, files renderFiles, cluster, output string,
+	command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, part manifestset.Part, files renderFiles,
+	cluster, output string,
 ) error {
 	if command.Flags().Changed("status") {
 		if cluster != "" {
@@ -57,16 +60,21 @@ func renderSource(
 		return fmt.Errorf("--status needs a file with one Component, which %s is not", options.Component)
 	}
 	const name = "release-name" // as in helm template
-	folder, err := deploy.Source{Path: options.Component}.Read(command.Context(), name)
+	source := deploy.Source{Path: options.Component}
+	if !reflect.ValueOf(part).IsZero() {
+		source.Parts = []manifestset.Part{part}
+	}
+	folder, err := source.Read(command.Context(), name)
 	switch {
 	case err != nil:
-	case folder.IsChart:
+	case folder.IsChart, source.Parts != nil && folder.Files.Layout().Charts[path.Join(folder.Entry, part.Path)] != "":
 		release.Values.ValueFiles = files.chartValues()
 	default:
 		options.Context, err = files.context()
 	}
 	if err == nil && !reflect.ValueOf(release).IsZero() {
-		folder, err = deploy.Source{Path: options.Component, Release: release}.Read(command.Context(), name)
+		source.Release = release
+		folder, err = source.Read(command.Context(), name)
 	}
 	if err != nil {
 		return err
@@ -74,7 +82,7 @@ func renderSource(
 	printResolutions(command, folder.Files)
 	var objects []rendered
 	renderer := newRenderer(command, bench, options, &objects)
-	if cluster != "" {
+	if renderer.Part = part; cluster != "" {
 		if renderer.Cluster, err = deploy.ReadCluster(command.Context(), cluster); err != nil {
 			return err
 		}

@@ -39,11 +39,13 @@ type Deployment struct {
 	DependsOn []string
 	// DeletionProtection is on for a new Space if it is not set.
 	DeletionProtection *bool
+
+	isDryRun bool
 }
 
 // Load reads the source as the files to publish. It returns what the user must know before they are: what is left out, and what is exposed.
 func (d *Deployment) Load(ctx context.Context, source Source, name string) (notDelivered, warnings []string, err error) {
-	folder, err := source.Read(ctx, name)
+	folder, err := d.withParts(ctx, source).Read(ctx, name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -71,7 +73,10 @@ func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
 	if err := d.save(ctx, space); err != nil {
 		return "", err
 	}
-	if space.desired.Spec.Target == nil {
+	if spec := space.desired.Spec; spec.Target == nil && spec.AutomaticOrders != nil {
+		d.reportf("Space %s delivers to its variants through automatic orders. To follow them: %s", d.Name, d.command("get changeorders"))
+		return rollouts.Healthy, nil
+	} else if spec.Target == nil {
 		d.reportf("Space %s has no target. To deliver the change to its variants, use %s changeorder create", d.Name, terminal.Program)
 		return rollouts.Healthy, nil
 	}

@@ -13,6 +13,7 @@ import (
 // DryRun returns the Space as Run would leave it, and writes nothing.
 func (d *Deployment) DryRun(ctx context.Context) (*v1alpha1.Space, error) {
 	dry := *d
+	dry.isDryRun = true
 	dry.Hub.Client, dry.Report = dryRunClient{client.NewDryRunClient(d.Hub.Client), d.Hub.Client}, func(string) {}
 	space, err := dry.prepare(ctx)
 	if err != nil {

@@ -83,7 +83,7 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 // planSource sets the source of the Space. Whoever changes it becomes the proposer of its commits.
 func (d *Deployment) planSource(ctx context.Context, space *v1alpha1.Space) error {
 	if d.Git == nil {
-		if space.Spec.Git != nil {
+		if space.Spec.Git != nil && !d.isDryRun { // a dry run can preview a checkout
 			return fmt.Errorf("the Space %s follows %s: push a commit there, or remove its spec.git", d.Name, space.Spec.Git.Repo)
 		}
 		return nil

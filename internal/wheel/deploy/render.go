@@ -33,6 +33,8 @@ type Renderer struct {
 	Options offline.Options
 	// Cluster is the one to render for. It may be nil.
 	Cluster *clusterv1.ManagedCluster
+	// Part is what to render of the package.
+	Part manifestset.Part
 	// Emit receives each object, and where it comes from.
 	Emit func(from string, object *unstructured.Unstructured)
 	Warn func(string)
@@ -40,14 +42,18 @@ type Renderer struct {
 
 // Render emits plain objects as they are, and the outputs of Applications and Components.
 func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.Folder) error {
-	set, err := manifestset.Of(ctx, folder.Files)
+	set, err := manifestset.Select(ctx, folder.Files, r.Part)
 	if err != nil {
 		return err
 	}
-	for _, line := range manifestset.Summary(append(folder.Notices, set.Notices...)) {
+	notices := folder.Notices
+	if r.Part.Path == "" && r.Part.ValuesFiles == nil { // otherwise, other parts use the other files
+		notices = append(notices, set.Notices...)
+	}
+	for _, line := range manifestset.Summary(notices) {
 		r.Warn("not delivered: " + line)
 	}
-	r.warnOfHubKinds(set)
+	r.warnOfHubKinds(set.Set)
 	if _, err := syncorder.Steps(set.Objects); err != nil {
 		return err
 	}
@@ -60,15 +66,18 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.
 			return fmt.Errorf("%s: %w", object.Place(), err)
 		}
 	}
+	if err := set.AddValues(found.applications); err != nil {
+		return err
+	}
 	for _, app := range found.applications {
 		app.Namespace, app.Spec.Definitions = cmp.Or(app.Namespace, r.Options.Namespace, "default"), cmp.Or(found.definitions, app.Spec.Definitions)
-		if err := r.renderApplication(ctx, app, folder.Files); err != nil {
+		if err := r.renderApplication(ctx, app, set.Files); err != nil {
 			return fmt.Errorf("rendering Application %s: %w", app.Name, err)
 		}
 	}
 	for _, component := range found.components {
 		component.Namespace = cmp.Or(component.Namespace, r.Options.Namespace, "default")
-		if err := r.renderComponent(ctx, component, found.definitions, folder.Files); err != nil {
+		if err := r.renderComponent(ctx, component, found.definitions, set.Files); err != nil {
 			return fmt.Errorf("rendering Component %s: %w", component.Name, err)
 		}
 	}
@@ -76,7 +85,7 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.
 		return errors.New("--values needs a Component, an Application or a chart without a Kptfile, and there is none")
 	}
 	if set.Chart != "" && len(found.applications) == 0 {
-		return r.renderChart(folder.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
+		return r.renderChart(set.Files, cmp.Or(r.Options.Namespace, "default"), helmProperties{Chart: "./" + set.Chart, ReleaseName: name})
 	}
 	return nil
 }

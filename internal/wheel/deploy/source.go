@@ -14,6 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/dependency"
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
 const chartFile = "chart.tgz"
@@ -23,6 +24,11 @@ type Source struct {
 	Path    string
 	Chart   RemoteChart
 	Release Release
+	// Parts are what Spaces select of Path. Without any, it is delivered as a whole.
+	Parts []manifestset.Part
+
+	// helm is the spec.git.helm of a Space that follows the repository of Path.
+	helm *changev1alpha1.GitHelm
 }
 
 // Release has the settings of a chart, whether it is local or remote.
@@ -44,6 +50,9 @@ func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, err
 		err = folder.Complete(ctx, fetcher)
 	}
 	if err == nil {
+		err = folder.CheckParts(ctx)
+	}
+	if err == nil && folder.Parts == nil {
 		err = manifestset.CheckEncryption(ctx, folder.Files)
 	}
 	return folder, err
@@ -64,6 +73,9 @@ func (s Source) read(ctx context.Context, fetcher *dependency.Fetcher, name stri
 	}
 	if s.Chart != (RemoteChart{}) {
 		return nil, errors.New("a local path cannot be combined with --chart and its flags, such as --repo and --version")
+	}
+	if s.Parts != nil {
+		return s.readParts(ctx, name)
 	}
 	folder, err := manifestset.Reader{Fetcher: fetcher}.Read(ctx, s.Path, name)
 	switch {

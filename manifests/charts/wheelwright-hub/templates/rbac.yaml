@@ -42,6 +42,13 @@ rules:
   - apiGroups: [change.wheelwright.dev]
     resources: [spaces, changeorders]
     verbs: [get, list, watch, patch]
+  # The variants of stages that have a target, and their Repository.
+  - apiGroups: [change.wheelwright.dev]
+    resources: [spaces]
+    verbs: [create, update, delete]
+  - apiGroups: [package.wheelwright.dev]
+    resources: [repositories]
+    verbs: [create]
   - apiGroups: [change.wheelwright.dev]
     resources: [spaces/status, changeorders/status]
     verbs: [patch]

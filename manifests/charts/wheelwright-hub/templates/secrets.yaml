@@ -27,11 +27,9 @@ spec:
   matchConditions:
     - name: lists-secrets
       expression: "has(dyn(object.spec).secrets)"
-    # The hub limits the Applications of a package to the Secrets of their Space.
-    - name: not-released-by-the-hub
-      expression: >-
-        request.resource.resource != 'applications' ||
-        request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:wheelwright-hub'
+    # The hub limits the Applications of a package to the Secrets of their Space, and the variants of stages to those of their base.
+    - name: not-the-hub
+      expression: "request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:wheelwright-hub'"
   variables:
     - name: spec
       expression: "dyn(object.spec)"

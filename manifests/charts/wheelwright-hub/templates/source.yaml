@@ -1,3 +1,16 @@
+{{- /* A new stage with a target becomes a variant with spec.cloneUpstream and the spec.proposedBy of its base. */}}
+{{- define "wheelwright-hub.changes-the-source" }}
+    - name: not-the-hub
+      expression: "request.userInfo.username != 'system:serviceaccount:{{ .Release.Namespace }}:wheelwright-hub'"
+    - name: changes-the-source
+      expression: >-
+        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false) || object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target))) &&
+        (request.operation == 'CREATE' ||
+        object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
+        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy ||
+        object.spec.?workflow.?stages.orValue([]).exists(s, has(s.target) &&
+        !oldObject.spec.?workflow.?stages.orValue([]).exists(old, has(old.target) && old.name == s.name)))
+{{- end -}}
 # With spec.git or spec.cloneUpstream, the hub publishes revisions on behalf of whoever sets the field.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -11,11 +24,7 @@ spec:
         resources: [spaces]
         operations: [CREATE, UPDATE]
   matchConditions:
-    - name: changes-the-source
-      expression: >-
-        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
-        object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
-        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+    {{- template "wheelwright-hub.changes-the-source" . }}
   variables:
     - name: credentials
       expression: "object.spec.?git.?dependencies.?credentials.orValue([])"
@@ -24,7 +33,7 @@ spec:
         authorizer.group('package.wheelwright.dev').resource('packagerevisions').subresource('approval').namespace(request.namespace).check('update').allowed()
       reason: Forbidden
       messageExpression: >-
-        request.userInfo.username + ' cannot set spec.git or spec.cloneUpstream, which publish packages: that needs the permission to update packagerevisions/approval'
+        request.userInfo.username + ' cannot set spec.git or spec.cloneUpstream, or add a stage with a target, which publish packages: that needs the permission to update packagerevisions/approval'
     - expression: "object.spec.?proposedBy.orValue(request.userInfo.username) == request.userInfo.username"
       reason: Forbidden
       messageExpression: "'spec.proposedBy must be the user who sets the source: ' + request.userInfo.username"
@@ -69,11 +78,7 @@ spec:
         resources: [spaces]
         operations: [CREATE, UPDATE]
   matchConditions:
-    - name: changes-the-source
-      expression: >-
-        (has(object.spec.git) || object.spec.?cloneUpstream.orValue(false)) && (request.operation == 'CREATE' ||
-        object.spec.?git != oldObject.spec.?git || object.spec.?cloneUpstream != oldObject.spec.?cloneUpstream ||
-        object.spec.?upstream != oldObject.spec.?upstream || object.spec.?proposedBy != oldObject.spec.?proposedBy)
+    {{- template "wheelwright-hub.changes-the-source" . }}
   validations:
     - expression: >-
         has(object.spec.proposedBy) || params.metadata.name != object.spec['package'].repository || params.spec.?approvalPolicy.orValue('') != 'SecondPerson'

@@ -1,0 +1,3 @@
+resources: [../../base]
+labels: [{pairs: {stage: prod}, includeSelectors: true}]
+replicas: [{name: shop, count: 3}]

@@ -1,0 +1,4 @@
+resources: [../../base]
+nameSuffix: -staging
+labels: [{pairs: {stage: staging}, includeSelectors: true}]
+replicas: [{name: shop, count: 2}]

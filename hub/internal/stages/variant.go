@@ -1,0 +1,68 @@
+package stages
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/hub/change/workflow"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+)
+
+// updated returns an existing variant as its stage describes it. Its confirmations stay, and so do the labels and annotations of others.
+func updated(existing, wanted *changev1alpha1.Space) *changev1alpha1.Space {
+	next := existing.DeepCopy()
+	next.Spec = wanted.Spec
+	next.Spec.ConfirmedRemovals, next.Spec.ProposedBy = existing.Spec.ConfirmedRemovals, existing.Spec.ProposedBy
+	maps.DeleteFunc(next.Labels, func(key, _ string) bool { return !strings.Contains(key, "/") })
+	next.Labels = labels.Merge(next.Labels, wanted.Labels)
+	if delete(next.Annotations, changev1alpha1.AllowValdAnnotation); wanted.AllowsVald() {
+		next.Annotations[changev1alpha1.AllowValdAnnotation] = "true"
+	}
+	return next
+}
+
+// created returns a new variant for a stage.
+func created(base *changev1alpha1.Space, stage changev1alpha1.WorkflowStage) (*changev1alpha1.Space, error) {
+	variant, err := workflow.Variant(base, stage)
+	if err == nil {
+		variant.Annotations[release.SuffixAnnotation] = "-" + stage.Name
+	}
+	return variant, err
+}
+
+// signed names the last editor of the base on a variant, so that the ChangeRecord of the hub's edit has that user.
+func signed(variant, base *changev1alpha1.Space) *changev1alpha1.Space {
+	for _, key := range []string{changev1alpha1.ChangedByAnnotation, changev1alpha1.ChangedAtAnnotation} {
+		if delete(variant.Annotations, key); base.Annotations[key] != "" {
+			metav1.SetMetaDataAnnotation(&variant.ObjectMeta, key, base.Annotations[key])
+		}
+	}
+	return variant
+}
+
+// conflict says why a stage cannot have the variant that it describes, or returns "". existing may be nil.
+func conflict(wanted, existing *changev1alpha1.Space, spaces []changev1alpha1.Space) string {
+	base := wanted.Spec.Upstream
+	if existing == nil {
+		for _, other := range spaces {
+			if other.Spec.Package == wanted.Spec.Package {
+				return fmt.Sprintf("Space %s has the package %s, which Space %s needs: rename the stage, or delete that Space", other.Name, other.Spec.Package.Name, wanted.Name)
+			}
+		}
+		return ""
+	}
+	moves := existing.Owner() != base && release.Namespace(existing) != release.Namespace(wanted)
+	switch {
+	case existing.Spec.Upstream != base || existing.Spec.Package != wanted.Spec.Package || moves:
+		return fmt.Sprintf("Space %s exists with another upstream, package or target namespace, and is left as it is: rename the stage, or delete that Space", existing.Name)
+	case existing.Owner() != base:
+		return fmt.Sprintf("Space %[1]s exists, and is left as it is: rename the stage, or have it replace the spec with kubectl annotate space %[1]s -n %[2]s %[3]s=%[4]s",
+			existing.Name, existing.Namespace, changev1alpha1.OwnedByAnnotation, base)
+	}
+	return ""
+}
