@@ -74,7 +74,7 @@ func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
 		return "", err
 	}
 	if spec := space.desired.Spec; spec.Target == nil && spec.AutomaticOrders != nil {
-		d.reportf("Space %s delivers to its variants through automatic orders. To follow them: %s", d.Name, d.command("get changeorders"))
+		d.reportf("Space %s delivers to its variants through automatic orders. To follow them: %s", d.Name, d.command("get changeorder"))
 		return rollouts.Healthy, nil
 	} else if spec.Target == nil {
 		d.reportf("Space %s has no target. To deliver the change to its variants, use %s changeorder create", d.Name, terminal.Program)
