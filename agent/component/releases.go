@@ -1,6 +1,7 @@
 package component
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -88,7 +89,9 @@ func (r *Reconciler) listReleases(ctx context.Context, pass *pass) {
 }
 
 func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool) (*helm.Assessment, error) {
+	run := cmp.Or(pass.lifecycle.current(), &workflow.Run{})
 	assessment, err := r.releases.Assess(ctx, helm.Subject{
+		ChangeID: run.ChangeID, Attempt: run.Attempt,
 		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(),
 		HealthRules: pass.component.Spec.HealthRules, Runs: pass.delivery.Runs,
 		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on

@@ -94,28 +94,33 @@ func (h *Helm) action(
 		if err != nil {
 			return workflow.Outcome{}, &workflow.FailureError{Err: err}
 		}
-		subject := request.Identity.Component.Namespace + "/" + parameters.Release
 		planned := operation{helm: h, request: request, parameters: parameters, journal: &journal{}, trace: &trace{}}
-		work := background.Work{
-			Identity: request.Identity, Name: fmt.Sprintf("%s of release %s", name, subject), Subject: subject,
-			// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
-			Limit: h.preparation + 4*parameters.timeout, Doing: planned.journal.read,
-			Finished: func() { h.monitor.recordsChanged(request.Identity.Component) },
-			Do: func(ctx context.Context) (map[string]any, error) {
-				op, err := planned.bind(ctx)
-				if err != nil {
-					return nil, err
-				}
-				returns, err := op.run(do)
-				return returns, op.classify(err)
-			},
-		}
+		work := h.work(name, &planned, do)
 		return h.advancePaced(request, func() (workflow.Outcome, error) {
 			return h.advanceUnblocked(planned, name == Install || name == Upgrade, func(version int64) (workflow.Outcome, error) {
 				planned.version = version // before the operation starts: a later reconcile has its own copy
 				return h.pool.Advance(work)
 			})
 		})
+	}
+}
+
+// work is an operation for the pool. It reads planned when it starts.
+func (h *Helm) work(name string, planned *operation, do func(*operation) (map[string]any, error)) background.Work {
+	identity := planned.request.Identity
+	return background.Work{
+		Identity: identity, Name: fmt.Sprintf("%s of release %s", name, planned.name()), Subject: planned.name(),
+		// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
+		Limit: h.preparation + 4*planned.parameters.timeout, Doing: planned.journal.read,
+		Finished: func() { h.monitor.recordsChanged(identity.Component) },
+		Do: func(ctx context.Context) (map[string]any, error) {
+			op, err := planned.bind(ctx)
+			if err != nil {
+				return nil, err
+			}
+			returns, err := op.run(do)
+			return returns, op.classify(err)
+		},
 	}
 }
 

@@ -25,7 +25,7 @@ type Assessment struct {
 	Workloads []health.Workload
 	// Unassessed is that of health.Verdict.
 	Unassessed []object.Key
-	// RecheckAfter is when a delayed repair is due, or 0.
+	// RecheckAfter is when a delayed repair or test is due, or 0.
 	RecheckAfter time.Duration
 }
 
@@ -54,6 +54,19 @@ func (a *Assessment) needsDeploy(name, why string) {
 	a.Problems = append(a.Problems, Problem{Release: name, Verdict: verdict, NeedsDeploy: true})
 }
 
+func (a *Assessment) addTests(problem *Problem, recheckAfter time.Duration) {
+	if problem != nil {
+		a.Problems = append(a.Problems, *problem)
+	}
+	a.recheckIn(recheckAfter)
+}
+
+func (a *Assessment) recheckIn(delay time.Duration) {
+	if delay > 0 && (a.RecheckAfter == 0 || delay < a.RecheckAfter) {
+		a.RecheckAfter = delay
+	}
+}
+
 func (a *Assessment) add(one *monitoredRelease) {
 	var first *health.Verdict
 	var objects []health.Object
@@ -72,9 +85,7 @@ func (a *Assessment) add(one *monitoredRelease) {
 		if member.repaired {
 			a.Repaired = append(a.Repaired, object.KeyOf(member.stub))
 		}
-		if result.recheckAfter > 0 && (a.RecheckAfter == 0 || result.recheckAfter < a.RecheckAfter) {
-			a.RecheckAfter = result.recheckAfter
-		}
+		a.recheckIn(result.recheckAfter)
 	}
 	unsigned := ""
 	if !one.trusted {

@@ -170,40 +170,64 @@ func (o *operation) checkNotInherited() error {
 	return nil
 }
 
-// adopter is a Helm post-renderer that changes nothing. It runs between rendering and Helm's check of ownership.
+// adopter is Helm's post-renderer. It runs between rendering and Helm's check of ownership.
 type adopter struct {
 	*operation
 	// last is the revision to build on, or nil.
 	last *release.Release
 }
 
-// Run announces the objects of the new revision, and adopts those that other Components have released.
-func (a adopter) Run(manifest *bytes.Buffer) (*bytes.Buffer, error) {
-	a.rendered = manifest.String()
-	if a.helm.board == nil {
-		return manifest, nil
+// Run patches the objects of the new revision, announces them, and adopts those that other Components have released.
+func (a adopter) Run(manifest *bytes.Buffer) (_ *bytes.Buffer, err error) {
+	if a.rendered, err = a.patchManifest(manifest.String()); err != nil {
+		return nil, err
 	}
+	manifest = bytes.NewBufferString(a.rendered)
 	objects, err := a.build(&release.Release{Manifest: a.rendered})
 	if err != nil {
 		return manifest, nil // Helm reports it
 	}
 	a.announce(objects)
-	if a.last != nil && a.last.Info.Status == release.StatusDeployed {
-		if before, err := a.build(a.last); err == nil {
-			had := keysOf(before)
-			objects = objects.Filter(func(one *resource.Info) bool { return !had.Has(keyOf(one)) })
-		}
+	added := a.withoutDeployed(objects)
+	if !a.parameters.TakeOver { // Helm checks no others
+		objects = added
 	}
 	existing, err := a.present(cloneAll(objects))
 	if err != nil {
 		return nil, err
 	}
-	for _, one := range existing {
-		if err := a.adoptObject(one); err != nil {
+	isAdded := keysOf(added).Has
+	for _, live := range existing {
+		if a.helm.board != nil && isAdded(keyOf(live)) {
+			err = a.adoptObject(live)
+		}
+		if err == nil {
+			err = a.claim(live)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
-	return manifest, a.freeNodePorts(objects)
+	if a.last != nil {
+		err = a.claimTakenOver(a.last)
+	}
+	if err != nil || a.helm.board == nil {
+		return manifest, err
+	}
+	return manifest, a.freeNodePorts(added)
+}
+
+// withoutDeployed returns the objects that the last revision does not have, or all of them if it is not deployed.
+func (a adopter) withoutDeployed(objects kube.ResourceList) kube.ResourceList {
+	if a.last == nil || a.last.Info.Status != release.StatusDeployed {
+		return objects
+	}
+	before, err := a.build(a.last)
+	if err != nil {
+		return objects
+	}
+	had := keysOf(before)
+	return objects.Filter(func(object *resource.Info) bool { return !had.Has(keyOf(object)) })
 }
 
 func (a adopter) freeNodePorts(objects kube.ResourceList) error {
@@ -249,7 +273,7 @@ func (a adopter) adoptObject(one *resource.Info) error {
 			delete(labels, label)
 		}
 		adopted.SetLabels(labels)
-		markOwned(adopted, a.owner().Namespace, a.parameters.Release)
+		a.ref().mark(adopted)
 	})
 }
 
@@ -261,6 +285,7 @@ func (o *operation) relabel(one *resource.Info, change func(client.Object)) erro
 	if err := o.request.Client.Patch(o.ctx, changed, patch); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("changing the owner of %s: %w", keyOf(one), err)
 	}
+	one.Object = changed
 	return nil
 }
 
@@ -311,7 +336,7 @@ func (o *operation) checkDeletion(guard *custody.Guard, one *resource.Info, isHo
 	key := keyOf(one)
 	switch isData := key.Group == "" && (key.Kind == "PersistentVolumeClaim" || key.Kind == "PersistentVolume" || key.Kind == "Namespace"); {
 	case isData && o.renamed:
-		return &custody.RetainedError{Why: "(its release was replaced by one with another name)"}
+		return &custody.RetainedError{Why: "(its release was replaced by one with another name or namespace)"}
 	case isCRD(one) && o.protectsCRDs():
 		return &custody.RetainedError{Why: "(the CRDs of a chart are never deleted)"}
 	case annotationsOf(one)[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain:

@@ -33,6 +33,9 @@ func (o *operation) deploy() (map[string]any, error) {
 	if done, err := o.adopt(history); done != nil || err != nil {
 		return done, err
 	}
+	if err := o.checkPatches(); err != nil {
+		return nil, err
+	}
 	// What an earlier try left is known by its record alone, which stays until there is a chart to make another one from.
 	if o.source, err = o.chart(len(history) == 0); err != nil {
 		return nil, err
@@ -42,12 +45,18 @@ func (o *operation) deploy() (map[string]any, error) {
 	}
 	o.updateCache(o.source.downloads)
 	o.source.isDowngrade = o.source.isOlderThanAny(history)
+	if history, err = o.leaveFormerTarget(history); err != nil {
+		return nil, err
+	}
 	last, err := o.settle(history)
 	if err != nil {
 		return nil, err
 	}
 	if install := o.parameters.Install; last == nil && install != nil && !*install {
 		return nil, refused("release %s does not exist: use helm-install, or leave out install: false", o.name())
+	}
+	if err := o.createTarget(); err != nil {
+		return nil, err
 	}
 	if err := o.upgradeCRDs(); err != nil {
 		return nil, err
@@ -57,7 +66,7 @@ func (o *operation) deploy() (map[string]any, error) {
 		err = fmt.Errorf("%w; to adopt existing objects, set takeOver: true", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("release %s: %w", o.name(), err)
+		return nil, fmt.Errorf("release %s: %w", o.name(), o.explainMissingTarget(err))
 	}
 	return o.finish(deployed, history)
 }
@@ -66,6 +75,7 @@ func (o *operation) deploy() (map[string]any, error) {
 // with the last one that was deployed.
 func (o *operation) finish(deployed *release.Release, earlier []*release.Release) (map[string]any, error) {
 	if len(earlier) > 0 {
+		o.cleanUpTests(earlier)
 		objects, err := o.build(deployed)
 		if err != nil {
 			return nil, err
@@ -162,9 +172,8 @@ func (o *operation) settle(history []*release.Release) (*release.Release, error)
 			return last, err
 		}
 		return last, o.clearHooks(last, o.goesBeforeUpgrade)
-	case status == release.StatusUninstalling:
-		_, err := o.uninstall()
-		return nil, err
+	case status == release.StatusUninstalling: // for a managed release, a move may have been reverted, which must not cost its data
+		return nil, o.uninstallOther(o.parameters.Release, o.parameters.Managed)
 	case status == release.StatusSuperseded && !last.Info.Deleted.IsZero(): // by an install that was taken back
 		last.SetStatus(release.StatusUninstalled, "Its replacement was not finished.")
 		if err := o.config.Releases.Update(last); err != nil {
@@ -214,7 +223,7 @@ func (o *operation) apply(last *release.Release, history []*release.Release) (*r
 		}
 	}
 	upgrade := action.NewUpgrade(o.config)
-	upgrade.Namespace = o.request.Identity.Component.Namespace
+	upgrade.Namespace = o.target()
 	upgrade.Timeout, upgrade.Wait = o.parameters.timeout, o.parameters.Wait
 	upgrade.Atomic, upgrade.CleanupOnFail = o.parameters.RollbackOnFailure, o.parameters.RollbackOnFailure
 	upgrade.DisableHooks, upgrade.MaxHistory = o.parameters.DisableHooks, *o.parameters.MaxHistory
@@ -227,18 +236,24 @@ func (o *operation) apply(last *release.Release, history []*release.Release) (*r
 }
 
 func (o *operation) install(replace bool) (*release.Release, error) {
+	install := o.newInstall()
+	install.Replace = replace
+	return install.Run(o.source.Chart, o.values())
+}
+
+func (o *operation) newInstall() *action.Install {
 	install := action.NewInstall(o.config)
-	install.ReleaseName, install.Namespace = o.parameters.Release, o.request.Identity.Component.Namespace
+	install.ReleaseName, install.Namespace = o.parameters.Release, o.target()
 	o.config.Releases.MaxHistory = *o.parameters.MaxHistory
 	install.Timeout, install.Wait = o.parameters.timeout, o.parameters.Wait
-	install.Atomic, install.Replace = o.parameters.RollbackOnFailure, replace
+	install.Atomic = o.parameters.RollbackOnFailure
 	install.DisableHooks, install.SkipCRDs = o.parameters.DisableHooks, o.parameters.SkipCRDs || o.source.crdsApplied
 	install.Labels, install.Description = o.labels(), o.description()
 	install.TakeOwnership = o.parameters.TakeOver
 	install.DisableOpenAPIValidation = leaveValidationToTheServer
 	install.SkipSchemaValidation = validatedByWorker
 	install.PostRenderer = adopter{operation: o}
-	return install.Run(o.source.Chart, o.values())
+	return install
 }
 
 // values are never nil, since Helm writes into them.

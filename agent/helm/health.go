@@ -106,7 +106,7 @@ func (c *releaseCheck) assess(ctx context.Context, member *monitoredObject) (obj
 	if live != nil {
 		// Anyone who can write Secrets can forge an unsigned record, which must not reveal other objects.
 		owner := releaseOf(live.GetAnnotations())
-		if own := owner == c.release.namespace+"/"+c.release.record.release; !own && !c.release.trusted {
+		if own := owner == c.release.ref.String(); !own && !c.release.trusted {
 			live = nil
 		} else if !own && owner != "" {
 			return unhealthy(member, 0, "was taken over by Helm release %s", owner), nil

@@ -148,7 +148,15 @@ func (c *kubeClient) WatchUntilReady(objects kube.ResourceList, timeout time.Dur
 	if objects = objects.Difference(c.skippedHooks); len(objects) == 0 {
 		return nil
 	}
-	return c.Client.WatchUntilReady(objects, timeout)
+	if c.operation.testDeadline.IsZero() {
+		return c.Client.WatchUntilReady(objects, timeout)
+	}
+	for _, test := range objects {
+		if err := c.operation.awaitTest(test); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (o *operation) skipHook(why error) {

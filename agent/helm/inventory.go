@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,8 +37,10 @@ const (
 
 // monitoredRelease is the latest revision of a release.
 type monitoredRelease struct {
-	record    recordInfo
-	namespace string
+	record recordInfo
+	ref    releaseRef
+	// description says why the tests have failed, if they have.
+	description string
 	// trusted is false if the Component has the agent's permissions and the record is not signed.
 	trusted bool
 	objects []*monitoredObject
@@ -75,14 +78,17 @@ func (m *Monitor) load(ctx context.Context, subject Subject, record recordInfo) 
 	if err := m.agent.Client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: record.secret}, secret); err != nil {
 		return nil, err
 	}
-	documents, err := m.workers.Objects(ctx, string(subject.Component.UID), secret.Data["release"])
+	stored, err := m.workers.Release(ctx, string(subject.Component.UID), secret.Data["release"], record.exact)
 	if err != nil {
 		return nil, err
 	}
 	signed := helmrecord.IsSigned(m.hasher, secret) && secret.ResourceVersion == record.resourceVersion
-	loaded := &monitoredRelease{record: record, namespace: namespace, trusted: signed || subject.Actor.Config.Impersonate.UserName != ""}
+	loaded := &monitoredRelease{
+		record: record, ref: releaseRef{storage: namespace, target: cmp.Or(stored.Namespace, namespace), name: record.release},
+		description: stored.Description, trusted: signed || subject.Actor.Config.Impersonate.UserName != "",
+	}
 	size := 0
-	for _, document := range documents {
+	for _, document := range stored.Objects {
 		if size += len(document); size > maxManifestBytes {
 			return nil, fmt.Errorf("its manifest exceeds %d bytes: split the chart", maxManifestBytes)
 		}
@@ -110,7 +116,7 @@ func (r *monitoredRelease) add(desired *unstructured.Unstructured) error {
 		return fmt.Errorf("it has more than %d objects: split the chart", maxObjects)
 	}
 	if desired.GetNamespace() == "" {
-		desired.SetNamespace(r.namespace) // removed again if the kind turns out to be cluster-scoped
+		desired.SetNamespace(r.ref.target) // removed again if the kind turns out to be cluster-scoped
 	}
 	added := &monitoredObject{stub: &unstructured.Unstructured{}}
 	if jobrun.IsJob(object.KeyOf(desired)) {
@@ -129,7 +135,7 @@ func (r *monitoredRelease) add(desired *unstructured.Unstructured) error {
 	if desired.GetKind() == "HorizontalPodAutoscaler" {
 		r.autoscalers = append(r.autoscalers, desired)
 	}
-	markOwned(desired, r.namespace, r.record.release)
+	r.ref.mark(desired)
 	var err error
 	added.manifest, err = desired.MarshalJSON()
 	return err
@@ -146,6 +152,12 @@ func (r *monitoredRelease) dropDuplicates() {
 
 func (r *monitoredRelease) correctsDrift() bool {
 	return r.record.correctDrift && r.trusted && r.record.byStep && r.record.status == release.StatusDeployed
+}
+
+// isReadyForTests reports whether the latest assessment found everything but the tests healthy.
+func (r *monitoredRelease) isReadyForTests() bool {
+	return r.record.status == release.StatusDeployed &&
+		!slices.ContainsFunc(r.objects, func(member *monitoredObject) bool { return member.err != nil || member.result.problem != nil })
 }
 
 func (r *monitoredRelease) close() {
@@ -182,18 +194,12 @@ func (r *monitoredRelease) summary(limit int) corev1alpha1.HelmRelease {
 	return summary
 }
 
-// markOwned adds the metadata that Helm sets when it applies a manifest.
-func markOwned(owned client.Object, namespace, name string) {
-	owned.SetLabels(withEntry(owned.GetLabels(), managedByLabel, "Helm"))
-	owned.SetAnnotations(withEntry(withEntry(owned.GetAnnotations(), releaseNameAnnotation, name), releaseNamespaceAnnotation, namespace))
-}
-
-// releaseOf returns the release that owns an object as namespace/name, or "".
+// releaseOf returns the release that owns an object as namespace/name, or "". The namespace is that of its records.
 func releaseOf(annotations map[string]string) string {
 	if annotations[releaseNameAnnotation] == "" {
 		return ""
 	}
-	return annotations[releaseNamespaceAnnotation] + "/" + annotations[releaseNameAnnotation]
+	return cmp.Or(annotations[helmrecord.StorageAnnotation], annotations[releaseNamespaceAnnotation]) + "/" + annotations[releaseNameAnnotation]
 }
 
 func withEntry(entries map[string]string, key, value string) map[string]string {

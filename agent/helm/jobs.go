@@ -112,7 +112,7 @@ func (c *kubeClient) updateJob(previous, job *resource.Info, live *unstructured.
 		before = ignored.Preserve(contentOf(previous), live)
 	}
 	after = ignored.Preserve(after, live).DeepCopy()
-	markOwned(after, o.owner().Namespace, o.parameters.Release)
+	o.ref().mark(after)
 	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch(mutablePart(before), mutablePart(after), mutablePart(live))
 	if err != nil || string(patch) == "{}" {
 		return err

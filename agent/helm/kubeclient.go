@@ -18,7 +18,7 @@ import (
 )
 
 // kubeClient adjusts what Helm writes to the cluster. Unlike a post-renderer, it also covers rollbacks and uninstalls, and the
-// stored manifest stays as the chart rendered it.
+// stored manifest stays as it was rendered and patched.
 type kubeClient struct {
 	*kube.Client
 	operation *operation
@@ -30,10 +30,11 @@ type kubeClient struct {
 
 func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 	if len(objects) == 0 && c.operation.uninstalling {
-		c.operation.skipHook(errors.New("it has no name, or the cluster does not serve its kind"))
+		c.operation.skipHook(errors.New("it has no name, its target namespace is gone, or the cluster does not serve its kind"))
 		return &kube.Result{}, nil
 	}
 	c.annotateCRDs(objects)
+	c.markStorage(objects)
 	if len(objects) > 0 { // a hook that was spared instead of deleted is there already
 		var err error
 		objects, err = c.withoutStartedJobs(nil, objects.Filter(func(object *resource.Info) bool { return !c.operation.isSpared(object) }))
@@ -64,6 +65,7 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	isRollback := c.updated || o.source == nil
 	c.updated = true
 	c.annotateCRDs(target)
+	c.markStorage(target)
 	dropped := original.Difference(target)
 	target, err := c.withoutNewerCRDs(target, isRollback)
 	if err == nil {
@@ -188,7 +190,7 @@ func (c *kubeClient) withoutNewerCRDs(target kube.ResourceList, isRollback bool)
 		newer.Append(crd)
 		if c.operation.parameters.TakeOver {
 			patch := client.MergeFrom(live.DeepCopy())
-			markOwned(live, c.operation.request.Identity.Component.Namespace, c.operation.parameters.Release)
+			c.operation.ref().mark(live)
 			if err := c.operation.request.Client.Patch(c.operation.ctx, live, patch); err != nil {
 				return nil, fmt.Errorf("taking over CustomResourceDefinition %s: %w", crd.Name, err)
 			}

@@ -109,15 +109,20 @@ func (o *operation) uninstallOwned(replacement string) error {
 		if record.release == replacement {
 			continue
 		}
-		parameters := *o.parameters
-		parameters.Release = record.release
-		other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, trace: o.trace, renamed: replacement != "", version: o.version}.bind(o.ctx)
-		if err == nil {
-			_, err = other.uninstall()
-		}
-		if err != nil {
+		if err := o.uninstallOther(record.release, replacement != ""); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// uninstallOther uninstalls a release in an operation of its own. One that is replaced leaves its data behind.
+func (o *operation) uninstallOther(name string, isReplaced bool) error {
+	parameters := *o.parameters
+	parameters.Release = name
+	other, err := operation{helm: o.helm, request: o.request, parameters: &parameters, journal: o.journal, trace: o.trace, renamed: isReplaced, version: o.version}.bind(o.ctx)
+	if err == nil {
+		_, err = other.uninstall()
+	}
+	return err
 }

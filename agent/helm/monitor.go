@@ -40,6 +40,7 @@ const (
 // once per revision and after each watch event, so a result is never older than Helm's last write, and an idle release costs no
 // requests. It is safe for concurrent use, but calls for one Component must not overlap.
 type Monitor struct {
+	helm      *Helm
 	workers   reader.Workers
 	hasher    keyedhash.Hasher
 	agent     identity.Actor
@@ -72,14 +73,17 @@ type Subject struct {
 	Ignored ignore.Fields
 	// HealthRules are the user's rules for the objects of the releases.
 	HealthRules []corev1alpha1.HealthRule
-	// Repair allows drift correction for the releases that request it.
+	// Repair allows drift correction and tests for the releases that request them.
 	Repair bool
+	// ChangeID and Attempt are those of the Component's current workflow, if it has one.
+	ChangeID string
+	Attempt  int32
 }
 
 // NewMonitor returns the Monitor for the releases of h. It must be called before the first action runs.
 func (h *Helm) NewMonitor(agent identity.Actor, processes reader.Processes) *Monitor {
 	h.monitor = &Monitor{
-		workers: reader.Workers{Processes: processes}, hasher: h.hasher,
+		helm: h, workers: reader.Workers{Processes: processes}, hasher: h.hasher,
 		agent: agent, mapper: agent.Client.RESTMapper(), watcher: objectwatch.New(agent.Config),
 		inspector: health.NewInspector(agent.Client, agent.Client.RESTMapper()), components: map[types.UID]*monitoredComponent{},
 	}
@@ -120,6 +124,9 @@ func (m *Monitor) Forget(component types.UID) {
 func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, error) {
 	ctx, cancel := context.WithTimeout(ctx, assessTimeout)
 	defer cancel()
+	if !subject.Repair { // a successor must not have to wait for them
+		m.helm.stopTests(subject.Component)
+	}
 	state := m.stateOf(subject.Component.UID)
 	if !state.current.Swap(true) || state.user != subject.Actor.Config.Impersonate.UserName {
 		if err := m.reload(ctx, subject, state); err != nil {
@@ -151,6 +158,9 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 	assessment := &Assessment{}
 	for _, one := range state.releases {
 		assessment.add(one)
+		if one.isReadyForTests() {
+			assessment.addTests(m.helm.testProblem(subject, one))
+		}
 		for _, member := range one.objects {
 			err = cmp.Or(err, member.err) // in manifest order, because a changing message would cause endless status updates
 		}

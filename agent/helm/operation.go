@@ -17,6 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/internal/inuse"
 	"wheelwright.dev/wheelwright/agent/object"
 	"wheelwright.dev/wheelwright/agent/workflow"
+	"wheelwright.dev/wheelwright/internal/component/chartpatch"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -45,7 +47,7 @@ type operation struct {
 	source *fetchedChart
 	// failed is the last revision, if it failed and its changes are to be reverted.
 	failed *release.Release
-	// renamed is set while a release is uninstalled because one with another name replaces it.
+	// renamed is set while a release is uninstalled because one with another name or target namespace replaces it.
 	renamed bool
 	// version is that of the Board when the operation began.
 	version int64
@@ -55,6 +57,12 @@ type operation struct {
 	// stored are the manifests of the existing revisions, and rendered is that of the new one.
 	stored   []string
 	rendered string
+	// patched is set from the rendering of a revision until its hooks are patched too.
+	patched *chartpatch.Result
+	// isTargetGone is set if the release that is uninstalled has lost its target namespace.
+	isTargetGone bool
+	// testDeadline is set while tests run.
+	testDeadline time.Time
 	// uninstalling is set while Helm uninstalls the release. It then reads only stored objects, and creates only hooks.
 	uninstalling bool
 	// deleteError is why the latest deletion failed.
@@ -69,7 +77,7 @@ func (o operation) bind(ctx context.Context) (*operation, error) {
 	}
 	o.ctx, o.config, o.spared = ctx, config, &spared{objects: map[object.Key]sparedObject{}}
 	o.kube = &kubeClient{Client: config.KubeClient.(*kube.Client), operation: &o}
-	config.KubeClient = o.kube
+	o.kube.Namespace, config.KubeClient = o.target(), o.kube
 	o.openRecords(secrets)
 	return &o, nil
 }
@@ -171,7 +179,10 @@ func (o *operation) ours(record *release.Release) bool {
 }
 
 func (o *operation) labels() map[string]string {
-	component := o.request.Identity.Component
+	component, testTimeout := o.request.Identity.Component, ""
+	if o.parameters.Test {
+		testTimeout = o.parameters.testTimeout.String()
+	}
 	return map[string]string{
 		corev1alpha1.ComponentUIDLabel: string(component.UID),
 		// For people. A name may be longer than a label's value; it is the UID that counts.
@@ -179,6 +190,9 @@ func (o *operation) labels() map[string]string {
 		corev1alpha1.StepLabel:          o.request.Identity.Hash(),
 		correctDriftLabel:               strconv.FormatBool(o.parameters.CorrectDrift),
 		chartLabel:                      o.chartID(),
+		exactLabel:                      "true",
+		helmrecord.TestTimeoutLabel:     testTimeout,
+		helmrecord.TestResultLabel:      "", // Helm would copy that of the last revision
 	}
 }
 

@@ -12,9 +12,11 @@ import (
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 const (
@@ -29,12 +31,20 @@ type parameters struct {
 	Release string `json:"release"`
 	// Namespace can only be the Component's.
 	Namespace string `json:"namespace"`
+	// TargetNamespace is where the chart is installed. Empty means the Component's.
+	TargetNamespace string `json:"targetNamespace"`
+	CreateNamespace bool   `json:"createNamespace"`
 	chartReference
 	// Values are kept apart, since a whole number must stay one.
 	Values map[string]any `json:"-"`
 	// FloatValues makes the numbers in Values floats, as in a values file, except those at the pointers in IntegerValues.
 	FloatValues   bool     `json:"floatValues"`
 	IntegerValues []string `json:"integerValues"`
+	// Patches change what the chart renders.
+	Patches []corev1alpha1.HelmPatch `json:"patches"`
+	// Test makes the chart's tests a part of health. TestTimeout bounds them together.
+	Test        bool   `json:"test"`
+	TestTimeout string `json:"testTimeout"`
 	// Timeout bounds each part of the operation, as it does in Helm.
 	Timeout string `json:"timeout"`
 	// Wait waits until Helm finds the objects ready. Wheelwright judges health by itself, after dispatch.
@@ -59,7 +69,7 @@ type parameters struct {
 	ToVersion   string         `json:"toVersion"`
 	ToParams    map[string]any `json:"toParams"`
 
-	timeout time.Duration
+	timeout, testTimeout time.Duration
 }
 
 // chartReference says where a chart comes from.
@@ -90,6 +100,7 @@ var (
 	deployFields = []string{
 		"values", "wait", "rollbackOnFailure", "skipCRDs", "disableHooks", "maxHistory", "takeOver",
 		"correctDrift", "upgradeCRDs", "skipSchemaValidation", "managed", "floatValues", "integerValues",
+		"patches", "targetNamespace", "createNamespace", "test", "testTimeout",
 	}
 	upgradeFields   = []string{"install"}
 	uninstallFields = []string{"keepHistory", "takeOver", "disableHooks", "managed"}
@@ -193,19 +204,21 @@ func (p *parameters) complete(component workflow.Component) error {
 		return fmt.Errorf("release %q is not a valid release name: %w", p.Release, err)
 	}
 	if p.Namespace != "" && p.Namespace != component.Namespace {
-		return fmt.Errorf("namespace %s is not the Component's: releases live in the Component's namespace, %s",
+		return fmt.Errorf("namespace %s is not the Component's: releases live in the Component's namespace, %s; to install elsewhere, set targetNamespace",
 			p.Namespace, component.Namespace)
 	}
-	p.timeout = defaultTimeout
-	if p.Timeout != "" {
-		timeout, err := time.ParseDuration(p.Timeout)
-		if err != nil || timeout <= 0 {
-			return fmt.Errorf("timeout %q is not a duration such as 10m", p.Timeout)
-		}
-		if timeout > maxTimeout {
-			return fmt.Errorf("timeout %s is too long: set at most 1h", p.Timeout)
-		}
-		p.timeout = timeout
+	if p.TargetNamespace != "" && len(validation.IsDNS1123Label(p.TargetNamespace)) > 0 {
+		return fmt.Errorf("targetNamespace %q is not a valid name of a namespace", p.TargetNamespace)
+	}
+	var err error
+	if p.timeout, err = parseTimeout("timeout", p.Timeout); err != nil {
+		return err
+	}
+	if p.testTimeout, err = parseTimeout("testTimeout", p.TestTimeout); err != nil {
+		return err
+	}
+	if p.testTimeout < time.Second {
+		return fmt.Errorf("testTimeout %s is too short: set at least 1s", p.TestTimeout)
 	}
 	if p.MaxHistory == nil {
 		history := defaultMaxHistory
@@ -215,4 +228,18 @@ func (p *parameters) complete(component workflow.Component) error {
 		return errors.New("maxHistory must be at least 1")
 	}
 	return nil
+}
+
+func parseTimeout(name, text string) (time.Duration, error) {
+	if text == "" {
+		return defaultTimeout, nil
+	}
+	timeout, err := time.ParseDuration(text)
+	if err != nil || timeout <= 0 {
+		return 0, fmt.Errorf("%s %q is not a duration such as 10m", name, text)
+	}
+	if timeout > maxTimeout {
+		return 0, fmt.Errorf("%s %s is too long: set at most 1h", name, text)
+	}
+	return timeout, nil
 }

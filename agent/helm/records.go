@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/release"
@@ -24,6 +25,10 @@ import (
 // correctDriftLabel is "true" on the record of a revision whose objects are repaired.
 const correctDriftLabel = helmrecord.CorrectDriftLabel
 
+// exactLabel is on the revisions whose manifest is read as Helm's client reads it. Earlier agents dropped a document's final newline and
+// repaired objects to match, and an upgrade of the agent must not change those back.
+const exactLabel = "workflow.wheelwright.dev/exact-manifest"
+
 // recordInfo is the metadata of the Secret in which Helm stores a revision.
 type recordInfo struct {
 	secret, resourceVersion string
@@ -33,6 +38,10 @@ type recordInfo struct {
 	correctDrift            bool
 	// byStep is false for a revision that a user made. Helm copies the labels of the previous one to it.
 	byStep bool
+	exact  bool
+	// testTimeout is 0 unless the revision is to be tested.
+	testTimeout time.Duration
+	testResult  testResult
 }
 
 // latestRecords returns the latest revision of each release that a Component owns, sorted by release.
@@ -51,12 +60,17 @@ func latestRecords(ctx context.Context, reader client.Reader, component workflow
 			delete(latest, name)
 			continue
 		}
-		latest[name] = recordInfo{
+		record := recordInfo{
 			secret: secret.Name, resourceVersion: secret.ResourceVersion,
 			release: name, revision: revisionOf(secret), status: release.Status(secret.Labels["status"]),
 			correctDrift: secret.Labels[correctDriftLabel] == "true" || owner == "" && latest[name].correctDrift,
 			byStep:       secret.Labels[cleanLabel] == secret.Labels["version"],
+			exact:        secret.Labels[exactLabel] == "true", testResult: testResultOf(secret.Labels, revisionOf(secret)),
 		}
+		if timeout, err := time.ParseDuration(secret.Labels[helmrecord.TestTimeoutLabel]); err == nil && record.byStep {
+			record.testTimeout = min(timeout, maxTimeout)
+		}
+		latest[name] = record
 	}
 	return slices.SortedFunc(maps.Values(latest), func(a, b recordInfo) int { return cmp.Compare(a.release, b.release) }), nil
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -16,6 +18,7 @@ import (
 	"golang.org/x/crypto/bcrypt"
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/registry"
+	"helm.sh/helm/v3/pkg/repo"
 	"oras.land/oras-go/v2/registry/remote/auth"
 
 	"wheelwright.dev/wheelwright/agent/helm"
@@ -93,4 +96,40 @@ func TestARegistryIsGivenCredentials(t *testing.T) {
 	s.secret("credentials", map[string]string{"username": "reader", "password": "p4ssw0rd"})
 	parameters["credentialsSecretRef"] = map[string]any{"name": "credentials"}
 	s.must(helm.Install, "create", parameters)
+}
+
+func TestAnIndexRefersToARegistry(t *testing.T) {
+	t.Parallel()
+	s, public, private := newSpoke(t), newRegistry(t, "", ""), newRegistry(t, "reader", "p4ssw0rd")
+	made := newChart("1.0.0+build")
+	public.push(t, made)
+	private.push(t, made)
+	s.secret("credentials", map[string]string{"username": "reader", "password": "p4ssw0rd"})
+	repository := newServer(t, false)
+	home := repository.Listener.Addr().String()
+	repository.handler = func(w http.ResponseWriter, request *http.Request) bool { // the repository's host is a registry too
+		if strings.HasPrefix(request.URL.Path, "/v2/") {
+			httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: private.host}).ServeHTTP(w, request)
+		}
+		return strings.HasPrefix(request.URL.Path, "/v2/")
+	}
+	s.withPlainHTTP(home, public.host, private.host)
+	for _, test := range []struct{ name, url, digest, failure string }{
+		{name: "a tag", url: public.chart + ":1.0.0_build"},
+		{name: "no tag", url: public.chart},
+		{name: "the repository's host", url: "oci://" + home + "/charts/shop:1.0.0+build"},
+		{name: "another host gets no credentials", url: private.chart, failure: "refers to " + private.chart},
+		{name: "another digest", url: public.chart, digest: digest(nil), failure: "does not match"},
+		{name: "no reference", url: "oci://" + public.host, failure: "invalid oci:// URL"},
+	} {
+		repository.index(t, &repo.IndexFile{APIVersion: "v1", Entries: map[string]repo.ChartVersions{
+			"shop": {{Metadata: made.Metadata, URLs: []string{test.url}, Digest: test.digest}},
+		}})
+		_, err := s.finish(helm.Install, test.name, map[string]any{
+			"chart": "shop", "repository": repository.URL, "credentialsSecretRef": map[string]any{"name": "credentials"},
+		})
+		if (err == nil) != (test.failure == "") || err != nil && !strings.Contains(err.Error(), test.failure) {
+			t.Errorf("%s: got %v, want %q", test.name, err, test.failure)
+		}
+	}
 }

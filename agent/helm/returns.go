@@ -85,7 +85,7 @@ func (o *operation) namespaceOf(mapper meta.RESTMapper, object *unstructured.Uns
 		return ""
 	}
 	if object.GetNamespace() == "" {
-		return o.request.Identity.Component.Namespace
+		return o.target()
 	}
 	return object.GetNamespace()
 }

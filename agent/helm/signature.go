@@ -34,7 +34,7 @@ func (o *operation) openRecords(secrets typedcorev1.SecretInterface) {
 	}
 	records := driver.NewSecrets(secrets)
 	records.Log = o.journal.log
-	o.config.Releases = storage.Init(&compactingDriver{Driver: records})
+	o.config.Releases = storage.Init(&completingDriver{Driver: &compactingDriver{Driver: records}, complete: o.completeRendering})
 }
 
 // checkSignatures refuses a release with a record that is not signed. A step that takes the release over signs all records as they are.

@@ -100,7 +100,7 @@ func (o *operation) chart(installOnly bool) (*fetchedChart, error) {
 	source.client.Transport = observer{source.client.Transport, o.trace.noteRetryAfter}
 	source.downloads = o.readCache(o.ctx)
 	fetched, err := source.load(o.ctx, reader.Trial{
-		Release: o.parameters.Release, Namespace: o.request.Identity.Component.Namespace, Values: o.values(),
+		Release: o.parameters.Release, Namespace: o.target(), Values: o.values(),
 		InstallOnly: installOnly, Validate: !o.parameters.SkipSchemaValidation, FetchSchema: source.schema,
 	})
 	if errors.Is(err, outbound.ErrTooLarge) || errors.Is(err, reader.ErrSchema) {

@@ -79,6 +79,9 @@ func (c *kubeClient) buildStored(manifest string) (kube.ResourceList, error) {
 			object.Source = convertedSource
 		}
 	}
+	if c.operation.isTargetGone {
+		objects = objects.Filter(func(object *resource.Info) bool { return keyOf(object).Namespace != c.Namespace })
+	}
 	return objects, nil
 }
 

@@ -44,6 +44,10 @@ func (o *operation) uninstall() (map[string]any, error) {
 	if err := o.checkNotInherited(); err != nil {
 		return nil, err
 	}
+	if err := o.useTargetOf(last); err != nil {
+		return nil, err
+	}
+	o.cleanUpTests(history)
 	defer o.nameLeft(history)
 	if last.Info.Status != release.StatusUninstalled {
 		if err := o.clearHooks(last, runsAt(release.HookPreDelete, release.HookPostDelete)); err != nil {

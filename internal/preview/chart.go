@@ -1,6 +1,7 @@
 package preview
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -11,6 +12,7 @@ import (
 	"github.com/Masterminds/semver/v3"
 	"helm.sh/helm/v3/pkg/kube"
 	"helm.sh/helm/v3/pkg/registry"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 
@@ -36,13 +38,26 @@ func (r *run) renderChart(ctx context.Context, of subject, step engine.Step, eve
 	if of.given && isFloating(release) {
 		made.unknown = append(made.unknown, "chart "+release.Chart+" has no exact version, so the cluster may run an earlier one than was compared")
 	}
-	isUpgrade := event == corev1alpha1.ChangeUpgrade
-	made.varies, made.releases[release.Name] = true, release.Managed
+	movesFrom, uninstall := r.formerTarget(ctx, of, release)
+	if movesFrom != "" && !release.Managed {
+		return fmt.Errorf("release %s is installed in namespace %s, not in %s", release.Name, movesFrom, release.Namespace)
+	}
+	isUpgrade := event == corev1alpha1.ChangeUpgrade && movesFrom == ""
+	made.varies, made.releases[release.Name], made.targets[release.Name] = true, release.Managed, release.Namespace
+	made.steps = append(made.steps, uninstall...)
 	chart, err := reader.Workers{Processes: r.evaluator}.Preview(ctx, of.Namespace+"/"+of.Name, reader.Chart{Archive: archive},
-		reader.Trial{Release: release.Name, Namespace: of.Namespace, Values: release.Values, Validate: !release.SkipSchemaValidation},
+		reader.Trial{
+			Release: release.Name, Namespace: release.Namespace, Values: release.Values, Validate: !release.SkipSchemaValidation,
+			Patches: release.Patches, Test: release.Test,
+		},
 		reader.Assumptions{KubeVersion: of.place.version, IsUpgrade: isUpgrade, Alternative: assumed.variant == 1})
 	if err != nil {
 		return fmt.Errorf("chart %s: %w", release.Chart, err)
+	}
+	if chart.Unmet != "" && len(chart.Lookups) == 0 {
+		return fmt.Errorf("chart %s: %s", release.Chart, chart.Unmet)
+	} else if chart.Unmet != "" {
+		made.unknown = append(made.unknown, "unless lookup changes what the chart renders, "+chart.Unmet)
 	}
 	for _, template := range chart.Lookups {
 		made.unknown = append(made.unknown, "template "+template+" uses lookup")
@@ -54,11 +69,14 @@ func (r *run) renderChart(ctx context.Context, of subject, step engine.Step, eve
 		}
 		for _, rendered := range objects {
 			switch {
-			case document.Hooks != nil && release.DisableHooks, document.Template == "" && release.SkipCRDs:
+			case document.Template == "" && release.SkipCRDs:
 			case document.Hooks != nil:
-				made.addHook(of, event, rendered, document.Hooks)
+				if r.scopeOf(rendered.GroupVersionKind().GroupKind()) == meta.RESTScopeNameNamespace {
+					rendered.SetNamespace(cmp.Or(rendered.GetNamespace(), release.Namespace))
+				}
+				made.addHook(Step{Component: of.Name, Event: event}, isUpgrade, release, document, rendered)
 			default:
-				r.add(made, of.instance, newReleased(rendered, release, chart, document))
+				r.addIn(release.Namespace, made, of.instance, newReleased(rendered, release, chart, document))
 			}
 		}
 	}
@@ -143,15 +161,21 @@ func newReleased(rendered *unstructured.Unstructured, release helm.PlannedReleas
 	return made
 }
 
-func (m *rendering) addHook(of subject, event string, hook *unstructured.Unstructured, events []string) {
-	for _, at := range events {
-		step := Step{Component: of.Name, Event: event, Name: hook.GetKind() + " " + hook.GetName(), Type: "Helm hook " + at}
-		switch _, phase, _ := strings.Cut(at, "-"); {
-		case phase == "delete":
-			step.Event = phase
-			m.removal = append(m.removal, step)
-		case phase == event, phase == "install" && event == corev1alpha1.ChangeCreate:
-			m.steps = append(m.steps, step)
+// formerTarget returns the namespace that a change moves a release out of, or "", and the steps of its uninstall there.
+func (r *run) formerTarget(ctx context.Context, of subject, release helm.PlannedRelease) (namespace string, steps []Step) {
+	if of.former == nil {
+		return "", nil
+	}
+	former := r.render(ctx, subject{instance: of.former, place: of.place, given: true})
+	if namespace = former.targets[release.Name]; namespace == "" || namespace == release.Namespace {
+		return "", nil
+	}
+	steps = []Step{{Component: of.Name, Event: corev1alpha1.ChangeUpgrade, Name: "the uninstall of release " + release.Name + " from namespace " + namespace, Type: helm.Uninstall}}
+	for _, step := range former.removal {
+		if strings.HasPrefix(step.Type, hookStep) {
+			step.Event = corev1alpha1.ChangeUpgrade
+			steps = append(steps, step)
 		}
 	}
+	return namespace, steps
 }

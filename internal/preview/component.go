@@ -81,7 +81,10 @@ type rendering struct {
 	steps, removal []Step
 	// releases tells for each Helm release whether it replaces the Component's others.
 	releases map[string]bool
-	unknown  []string
+	// targets are the namespaces of the releases, and hooks those of their hooks that can run.
+	targets map[string]string
+	hooks   map[string]*object
+	unknown []string
 	// err is why nothing else is known.
 	err error
 
@@ -130,25 +133,30 @@ func merge(first, second *rendering) *rendering {
 		}
 		return first
 	}
-	for id, one := range first.objects {
-		if other := second.objects[id]; other != nil {
+	mergeObjects(first.objects, second.objects)
+	mergeObjects(first.hooks, second.hooks)
+	return first
+}
+
+func mergeObjects(first, second map[string]*object) {
+	for id, one := range first {
+		if other := second[id]; other != nil {
 			blur(one.Object, other.Object, "", &one.unknown)
 		} else {
 			one.unknown = append(one.unknown, unknownExistence)
 		}
 	}
-	for id, other := range second.objects {
-		if first.objects[id] == nil {
-			first.objects[id], other.unknown = other, append(other.unknown, unknownExistence)
+	for id, other := range second {
+		if first[id] == nil {
+			first[id], other.unknown = other, append(other.unknown, unknownExistence)
 		}
 	}
-	return first
 }
 
 const unknownExistence = "whether it exists"
 
 func (r *run) renderAssuming(ctx context.Context, of subject, assumed assumption) *rendering {
-	made := &rendering{objects: map[string]*object{}, releases: map[string]bool{}}
+	made := &rendering{objects: map[string]*object{}, releases: map[string]bool{}, targets: map[string]string{}, hooks: map[string]*object{}}
 	work, open, err := workOf(of.instance, of.place, assumed)
 	made.open, made.varies = open, len(open) > 0 || of.given && of.reads.history() || hasAny(of.reads.template, "clusterVersion")
 	var change changeContext
@@ -270,7 +278,11 @@ func (r *run) renderOutputs(ctx context.Context, of subject, work evaluate.Work,
 
 // add completes the namespace of an object if the hub knows the scope of its kind.
 func (r *run) add(to *rendering, owner *instance, one *object) *object {
-	namespace := owner.Namespace
+	return r.addIn(owner.Namespace, to, owner, one)
+}
+
+// addIn is add with another default namespace than the owner's.
+func (r *run) addIn(namespace string, to *rendering, owner *instance, one *object) *object {
 	switch r.scopeOf(one.GroupVersionKind().GroupKind()) {
 	case meta.RESTScopeNameNamespace:
 		one.SetNamespace(cmp.Or(one.GetNamespace(), namespace))

@@ -135,6 +135,9 @@ func (r *run) addPair(ctx context.Context, c *comparison, p pair, at place) (opa
 		c.Unknown = append(c.Unknown, fmt.Sprintf("%s, as the cluster has it: %v", name, before.err))
 	default:
 		maps.Copy(c.before, replaced(before, after, p.after == nil))
+		if p.after != nil { // the steps of a deletion name its hooks
+			c.Hooks = append(c.Hooks, compareHooks(ctx, before.hooks, after.hooks)...)
+		}
 	}
 	for _, text := range slices.Concat(before.unknown, after.unknown) {
 		c.Unknown = append(c.Unknown, name+": "+text)
@@ -160,7 +163,10 @@ func replaced(before, after *rendering, isDeleted bool) map[string]*object {
 	objects := maps.Clone(before.objects)
 	for id, one := range objects {
 		_, deployed := after.releases[one.release]
+		isReplaced := isManaged && one.release != "" && after.targets[one.release] != before.targets[one.release]
 		switch copied := *one; {
+		case isReplaced && slices.Contains([]string{"PersistentVolumeClaim", "PersistentVolume", "Namespace"}, one.GroupVersionKind().GroupKind().String()):
+			copied.retained, objects[id] = "its release is replaced by one with another name or namespace", &copied
 		case one.release == "" || deployed || isManaged || isDeleted && uninstalls:
 		case isDeleted:
 			copied.retained, objects[id] = "no step uninstalls its Helm release", &copied

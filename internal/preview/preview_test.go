@@ -235,6 +235,34 @@ func TestARemoteChart(t *testing.T) {
 	h.want(report, "its objects are unknown: the clusters download chart sample", "+    version: '*** (after)'", "!delete")
 }
 
+func TestPatchesHooksAndTargetsOfAChart(t *testing.T) {
+	remote["3.0.0"] = content.Files{
+		"chart/Chart.yaml":           "apiVersion: v2\nname: sample\nversion: 3.0.0",
+		"chart/templates/plain.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: plain}, data: {in: {{ .Release.Namespace }} }}",
+		"chart/templates/claim.yaml": "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}}",
+		"chart/templates/hooks.yaml": `{apiVersion: batch/v1, kind: Job, metadata: {name: "migrate-{{ .Release.Revision }}", annotations: {helm.sh/hook: pre-upgrade}}, spec: {backoffLimit: {{ .Values.tries | default 1 }} }}
+---
+{apiVersion: v1, kind: Secret, metadata: {name: key, annotations: {helm.sh/hook: "pre-install,pre-delete"}}, stringData: {a: hunter{{ .Values.tries }} }}
+---
+{apiVersion: v1, kind: Pod, metadata: {name: probe, annotations: {helm.sh/hook: test}}}`,
+	}
+	spec := func(more string) string {
+		return "components: [{name: chart, type: helm, properties: {chart: sample, repository: 'https://example.com', version: 3.0.0, " + more + "}}]"
+	}
+	h := newHub(t)
+	h.given(spec(""))
+	diff := func(more string) *preview.Report { return h.diff(shop(spec(more))) }
+	h.want(diff("values: {tries: 2}"), "(Helm hook pre-upgrade)", "# change Job simulation/", "-  backoffLimit: 1\n+  backoffLimit: 2",
+		"# change Secret simulation/key (Helm hook pre-install, pre-delete)", "2 changed hooks", "!hunter", "!probe", "!Deletions")
+	h.want(diff("maxHistory: 3"), "!changed hook")
+	h.want(diff("test: true"), "runs Pod probe (Helm hook test)", "# create Pod simulation/probe (Helm hook test)")
+	h.want(diff(`patches: [{target: {kind: "Job|ConfigMap"}, patch: "- {op: add, path: /metadata/labels, value: {a: b}}"}, {patch: "{apiVersion: v1, kind: Secret, metadata: {name: key}, $patch: delete}"}]`),
+		"# change ConfigMap simulation/plain", "+    a: b", "# change Job", "+    a: b", "# delete Secret simulation/key", "no longer runs", "!Deletions")
+	h.want(diff(`patches: [{target: {kind: Service}, patch: "- {op: remove, path: /spec}"}]`), "Errors:", "matches no object")
+	h.want(diff("targetNamespace: other"), "Deletions:", "ConfigMap simulation/plain", "the uninstall of release shop-chart from namespace simulation",
+		"(Helm hook pre-delete)", "(Helm hook pre-install)", "# retain PersistentVolumeClaim simulation/data", "# create ConfigMap other/plain", "+  in: other", "!runs Job")
+}
+
 func TestAPackagedChart(t *testing.T) {
 	h := newHub(t)
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop", UID: "shop"}}

@@ -17,7 +17,7 @@ func (r *Report) Text() string {
 		out.WriteString("\n")
 	}
 	for _, group := range r.Groups {
-		if len(group.Objects) > 0 {
+		if len(group.diffs()) > 0 {
 			fmt.Fprintf(&out, "=== %s\n%s\n", group.Title(), group.Diffs())
 		}
 	}
@@ -50,10 +50,10 @@ func (r *Report) Summary() string {
 	return summary
 }
 
-// Diffs has the heading and the diff of each object.
+// Diffs has the heading and the diff of each object and hook.
 func (g *Group) Diffs() string {
 	var out strings.Builder
-	for _, object := range g.Objects {
+	for _, object := range g.diffs() {
 		fmt.Fprintf(&out, "# %s\n%s", oneLine(object.Heading()), object.Diff)
 	}
 	return out.String()
@@ -94,10 +94,10 @@ func (r *Report) Markdown() string {
 	}
 	list("Summary", summary)
 	for _, group := range r.Groups {
-		if len(group.Objects) > 0 {
+		if len(group.diffs()) > 0 {
 			add("### " + escape(group.Title()) + "\n\n")
 		}
-		for _, object := range group.Objects {
+		for _, object := range group.diffs() {
 			if object.Diff == "" || !add(details(object)) {
 				add(escape(object.Heading()) + "\n\n")
 			}

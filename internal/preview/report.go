@@ -57,6 +57,8 @@ type Effect struct {
 	Unknown []string `json:"unknown,omitempty"`
 	Steps   []Step   `json:"steps,omitempty"`
 	Objects []Object `json:"objects,omitempty"`
+	// Hooks are the Helm hooks that are added to a release, changed, or dropped from it. Steps says which of them run.
+	Hooks []Object `json:"hooks,omitempty"`
 }
 
 // Step is a workflow step or a Helm hook that would run.
@@ -105,7 +107,12 @@ func (o Object) String() string {
 	return o.Kind + " " + strings.TrimPrefix(o.Namespace+"/"+o.Name, "/")
 }
 
-func (e Effect) isEmpty() bool { return len(e.Errors)+len(e.Unknown)+len(e.Steps)+len(e.Objects) == 0 }
+func (e Effect) isEmpty() bool {
+	return len(e.Errors)+len(e.Unknown)+len(e.Steps)+len(e.Objects)+len(e.Hooks) == 0
+}
+
+// diffs are the objects, and then the hooks.
+func (e Effect) diffs() []Object { return slices.Concat(e.Objects, e.Hooks) }
 
 // Differs reports whether anything changes, or may change. What a cluster gets when it stops waiting is unknown.
 func (r *Report) Differs() bool {
@@ -185,6 +192,7 @@ func (g *Group) Summary() string {
 		add(counts[action] > 0, fmt.Sprintf("%d to %s", counts[action], action))
 	}
 	add(counts[Unknown]+len(g.Unknown) > 0, fmt.Sprintf("%d unknown", counts[Unknown]+len(g.Unknown)))
+	add(len(g.Hooks) > 0, condition.Count(len(g.Hooks), "changed hook"))
 	add(len(g.Steps) > 0, condition.Count(len(g.Steps), "step")+" to run")
 	add(len(g.Errors) > 0, condition.Count(len(g.Errors), "error"))
 	add(len(g.Waiting) > 0, "waiting")

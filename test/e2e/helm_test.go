@@ -16,6 +16,7 @@ import (
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/cli/values"
 	"helm.sh/helm/v3/pkg/repo"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -221,4 +222,30 @@ func TestAChartOutlastsARateLimitAndIsDownloadedOnce(t *testing.T) {
 	isOpen.Store(false)
 	edit(t, app, setProperties("chart", with("second")))
 	awaitReady(t, app)
+}
+
+func TestAChartIsPatchedAndTestedInATargetNamespace(t *testing.T) {
+	t.Parallel()
+	p := newPlatform(t)
+	target, patches := p.hub.Namespace+"-target", filepath.Join(t.TempDir(), "patches.yaml")
+	testkit.Must(t, os.WriteFile(patches, []byte(textConfig("web", "patched")), 0o600))
+	const test = "{apiVersion: batch/v1, kind: Job, metadata: {name: probe, annotations: {helm.sh/hook: test}},\n" +
+		"spec: {template: {spec: {restartPolicy: Never, containers: [{name: probe, image: 'busybox:1.36'}]}}}}"
+	await := func(namespace string) {
+		t.Helper()
+		testkit.Retry(t, patience, func(ctx context.Context) error {
+			if got, err := spokeConfig(ctx, leaving, namespace, "web", "text"); got != "patched" {
+				return fmt.Errorf("namespace %s has %q (%v)", namespace, got, err)
+			}
+			return shared.spokeClients[leaving].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "probe"}, &batchv1.Job{})
+		})
+	}
+	p.release("first", p.deployed(chartOf(textConfig("web", "plain"), test),
+		deploy.Release{PatchFiles: []string{patches}, TargetNamespace: target, CreateNamespace: true, Test: true}))
+	await(target)
+	testkit.Must(t, shared.hubClient.Patch(t.Context(), p.space, client.RawPatch(types.JSONPatchType, []byte(
+		`[{"op":"add","path":"/spec/overrides","value":[{"components":[{"name":"chart","properties":{"targetNamespace":null}}]}]}]`))))
+	await(p.hub.Namespace)
+	p.uninstall()
+	p.wantText("web", "")
 }

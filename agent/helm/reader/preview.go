@@ -42,6 +42,8 @@ type Preview struct {
 	Lenient bool
 	// InvalidCRDs is why a file of a crds directory cannot be read, or "". It does not matter to a release that skips CRDs.
 	InvalidCRDs string
+	// Unmet is why the agent would reject these documents, or "": a patch matches none of them, or none is a test.
+	Unmet string
 }
 
 // Document is one object of a chart.
@@ -89,6 +91,9 @@ func (q question) preview() (Preview, error) {
 	}
 	maps.DeleteFunc(rendered, func(name, _ string) bool { return isNotes(name) })
 	hooks, manifests, err := releaseutil.SortManifests(rendered, nil, releaseutil.InstallOrder)
+	if err == nil {
+		hooks, err = q.patchPreview(manifests, hooks, &made)
+	}
 	for _, crd := range loaded.CRDObjects() {
 		if err := made.add(string(crd.File.Data), "", nil); err != nil {
 			made.InvalidCRDs = fmt.Sprintf("reading %s: %v", crd.Filename, err)

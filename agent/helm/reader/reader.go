@@ -10,9 +10,11 @@ import (
 	"errors"
 	"fmt"
 
+	"wheelwright.dev/wheelwright/internal/component/chartpatch"
 	"wheelwright.dev/wheelwright/internal/platform/chartrepo"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	"wheelwright.dev/wheelwright/internal/platform/workers"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // Processes are worker processes that answer by Answer. What takes too much is an *evaluate.LimitError. Key says who asks.
@@ -43,12 +45,19 @@ type question struct {
 	Integers []string
 	// Assumed asks for a Preview.
 	Assumed *Assumptions
+	// Patches are for the Preview, or else for Documents.
+	Patches   []corev1alpha1.HelmPatch
+	Documents []string
+	Test      bool
+	// Exact is the argument of Workers.Release.
+	Exact bool
 }
 
 type answer struct {
 	Version Version
 	Record  Record
 	Preview Preview
+	Patched chartpatch.Result
 	Failure string
 	// MissingSchema is the URL of a document that validation needs, and Invalid is why validation failed.
 	MissingSchema, Invalid string
@@ -79,6 +88,9 @@ type Trial struct {
 	// Validate checks Values against the schemas of the chart. FetchSchema downloads the documents that they refer to.
 	Validate    bool
 	FetchSchema func(ctx context.Context, url string) ([]byte, error)
+	// Patches and Test, which requires the chart to have tests, apply only to a preview.
+	Patches []corev1alpha1.HelmPatch
+	Test    bool
 }
 
 func (t Trial) question(chart Chart, assumed *Assumptions) (question, error) {
@@ -89,6 +101,7 @@ func (t Trial) question(chart Chart, assumed *Assumptions) (question, error) {
 	return question{
 		Chart: chart, Release: t.Release, Namespace: t.Namespace, Values: values, Integers: helmvalues.Integers(t.Values),
 		InstallOnly: t.InstallOnly, Validate: t.Validate, Schemas: map[string][]byte{}, Assumed: assumed,
+		Patches: t.Patches, Test: t.Test,
 	}, nil
 }
 
@@ -119,8 +132,15 @@ func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial
 
 // Objects returns the objects in the record of a release as JSON, in Helm's install order and without hooks.
 func (w Workers) Objects(ctx context.Context, key string, record []byte) ([][]byte, error) {
-	got, err := w.ask(ctx, key, recordName, question{Record: record, WantObjects: true})
-	return got.Record.Objects, err
+	read, err := w.Release(ctx, key, record, true)
+	return read.Objects, err
+}
+
+// Release reads the record of a release. Without exact, a block scalar at the end of a document loses its final newline, as it did for
+// earlier agents.
+func (w Workers) Release(ctx context.Context, key string, record []byte, exact bool) (Record, error) {
+	got, err := w.ask(ctx, key, recordName, question{Record: record, WantObjects: true, Exact: exact})
+	return got.Record, err
 }
 
 // TryRecord makes sure that the record of a release, as it is in its Secret, can be read.
@@ -184,8 +204,10 @@ func Answer(encoded []byte) ([]byte, bool) {
 		got.Preview, err = asked.preview()
 	case asked.Chart.Archive != nil || asked.Chart.Files != nil:
 		got = asked.try()
+	case asked.Patches != nil:
+		got, err = asked.patch()
 	case asked.Values != nil || asked.WantObjects:
-		got.Record, err = read(asked.Record, asked.Values)
+		got.Record, err = read(asked.Record, asked.Values, asked.Exact)
 	default:
 		err = tryRecord(asked.Record)
 	}

@@ -10,19 +10,21 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"sort"
+	"strings"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/release"
-	"helm.sh/helm/v3/pkg/releaseutil"
 	"sigs.k8s.io/yaml"
 
+	"wheelwright.dev/wheelwright/internal/component/chartpatch"
 	"wheelwright.dev/wheelwright/shared/spechash"
 )
 
 // Record is what is known of a release by its record.
 type Record struct {
 	Status release.Status
+	// Namespace is the target namespace, and Description is what helm history shows.
+	Namespace, Description string
 	// Objects are those that the chart rendered, but for hooks, as JSON.
 	Objects [][]byte
 	// Carries tells whether it was made from the spec that was given.
@@ -50,20 +52,20 @@ func tryRecord(record []byte) error {
 	return nil
 }
 
-func read(record, spec []byte) (Record, error) {
+func read(record, spec []byte, exact bool) (Record, error) {
 	stored, err := decode(record)
 	if err != nil {
 		return Record{}, err
 	}
-	found := Record{Status: release.StatusUnknown}
+	found := Record{Status: release.StatusUnknown, Namespace: stored.Namespace}
 	if stored.Info != nil {
-		found.Status = stored.Info.Status
+		found.Status, found.Description = stored.Info.Status, stored.Info.Description
 	}
-	manifests := releaseutil.SplitManifests(stored.Manifest)
-	names := slices.Collect(maps.Keys(manifests))
-	sort.Sort(releaseutil.BySplitManifestsOrder(names))
-	for _, name := range names {
-		object, err := yaml.YAMLToJSON([]byte(manifests[name]))
+	for _, document := range chartpatch.Split(stored.Manifest) {
+		if !exact {
+			document = strings.TrimSuffix(document, "\n")
+		}
+		object, err := yaml.YAMLToJSON([]byte(document))
 		if err != nil {
 			return Record{}, fmt.Errorf("reading its objects: %w", err)
 		}

@@ -1,6 +1,7 @@
 package custody
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/agent/object"
+	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
 const releaseAnnotation = "meta.helm.sh/release-name"
@@ -21,7 +23,8 @@ func (b *Board) OwnerOf(ctx context.Context, asker object.Owner, live metav1.Obj
 	if owner, owned = object.OwnerOf(live.GetLabels()); owned {
 		return owner, true
 	}
-	release, namespace := live.GetAnnotations()[releaseAnnotation], live.GetAnnotations()["meta.helm.sh/release-namespace"]
+	annotations := live.GetAnnotations()
+	release, namespace := annotations[releaseAnnotation], cmp.Or(annotations[helmrecord.StorageAnnotation], annotations["meta.helm.sh/release-namespace"])
 	b.look(ctx, asker, func(v view) bool {
 		if in := v.namespaces[namespace]; in != nil {
 			for _, one := range in.entries {

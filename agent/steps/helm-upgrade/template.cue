@@ -21,6 +21,25 @@ parameters: {
 	floatValues?: bool
 	// With floatValues, JSON pointers of the numbers in values that stay integers, as with --set.
 	integerValues?: [...=~"^/"]
+	// Changes to the objects and hooks that the chart renders, as in the patches of a kustomization.
+	patches?: [...{
+		// A strategic merge patch or a JSON 6902 patch, as YAML or JSON.
+		patch: string & !=""
+		// The objects to patch. All fields but the selectors are regular expressions. Defaults to the object that the patch names.
+		target?: {group?: string, version?: string, kind?: string, name?: string, namespace?: string, labelSelector?: string, annotationSelector?: string}
+		// What a strategic merge patch may change of its target.
+		options?: {allowNameChange?: bool, allowKindChange?: bool}
+		// Allow the patch to match nothing.
+		optional?: bool
+	}]
+	// Namespace to install the chart into. Defaults to that of the Component, which keeps the records of the release in any case.
+	targetNamespace?: =~"^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$"
+	// Create targetNamespace if it is missing. It is never deleted.
+	createNamespace?: bool
+	// Run the chart's tests once for each revision, when its objects are healthy. The release is healthy only after they have passed.
+	test?: bool
+	// Time limit for all tests together. Defaults to 5m.
+	testTimeout?: string
 	// Name of the release. Default: the Component's.
 	release?: string
 	// Bounds each part of the operation: hooks, waiting, and rolling back.

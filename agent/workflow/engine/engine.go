@@ -70,7 +70,8 @@ func (e *Engine) Run(ctx context.Context, change Change) (Result, error) {
 // Leave ends what the actions of a change's run still do, and lets go of its Jobs, since nobody will go on with it. It gives the run as it
 // is to be kept.
 func (e *Engine) Leave(ctx context.Context, change Change) workflow.Run {
-	e.options.GiveUp(func(step workflow.Identity) bool { return step.Component.UID == change.Component.UID })
+	// An operation without a step, such as the tests of a Helm release, outlasts the run.
+	e.options.GiveUp(func(step workflow.Identity) bool { return step.Component.UID == change.Component.UID && step.Step != "" })
 	run, err := workflow.Terminate(change.Run.Copy(), metav1.NewTime(e.options.Clock.Now()))
 	if err == nil { // else it has finished, and may have left Jobs all the same
 		run.Message = "Ended by the agent."

@@ -43,7 +43,7 @@ func (b *builder) checkOverride(whole corev1alpha1.Override) error {
 	}
 	for _, change := range whole.Objects {
 		if !slices.ContainsFunc(b.made.Applications, func(app *corev1alpha1.Application) bool { return hasObject(app, change) }) {
-			return fmt.Errorf("the package has no plain object %s: correct the name, or remove the entry; the objects of a chart are changed through its values",
+			return fmt.Errorf("the package has no plain object %s: correct the name, or remove the entry; the objects of a chart are changed through its values or its property patches",
 				override.Describe(change))
 		}
 	}

@@ -151,7 +151,7 @@ func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
 func TestReleasedDefinitionsDoNotChange(t *testing.T) {
 	released := map[string]string{
 		"cron-task":          "d1-51af343ee744ef48be62ba28d55e1f2b",
-		"helm":               "d1-fe0876e6de2a819c17198e8829f48aba",
+		"helm":               "d1-b1508082c2455fc4956351b98d82cbb2",
 		"kubernetes-objects": "d1-816f6029b979d3a9fce62294cbd6a319",
 		"webservice":         "d1-3dd8e426c676cd24c64407abb3fde895",
 		"worker":             "d1-e9c44035a74f912a71d331afc09a8d31",

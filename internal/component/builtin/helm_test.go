@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/runtime"
+
 	"wheelwright.dev/wheelwright/internal/component/builtin"
 	"wheelwright.dev/wheelwright/internal/component/requirements"
 	"wheelwright.dev/wheelwright/internal/platform/capability"
@@ -14,14 +16,19 @@ import (
 func TestHelmProperties(t *testing.T) {
 	for properties, want := range map[string]string{
 		`chart: ./chart`: "",
-		`chart: web, repository: "https://example.com", version: v1.2.3-rc.1+a`: "",
-		`chart: "oci://example.com/web", version: 1.2.3, values: {a: null}`:     "",
-		`chart: web, repository: "https://example.com"`:                         "version",
-		`chart: web, repository: "https://example.com", version: ^1.2.3`:        "version",
-		`chart: "oci://example.com/web"`:                                        "version",
-		`chart: ./chart, digest: abc`:                                           "digest",
-		`chart: ./chart, value: {}`:                                             "value",
-		`version: 1.2.3`:                                                        "chart",
+		`chart: web, repository: "https://example.com", version: v1.2.3-rc.1+a`:                     "",
+		`chart: "oci://example.com/web", version: 1.2.3, values: {a: null}`:                         "",
+		`chart: web, repository: "https://example.com"`:                                             "version",
+		`chart: web, repository: "https://example.com", version: ^1.2.3`:                            "version",
+		`chart: "oci://example.com/web"`:                                                            "version",
+		`chart: ./chart, digest: abc`:                                                               "digest",
+		`chart: ./chart, value: {}`:                                                                 "value",
+		`chart: ./chart, targetNamespace: shop, createNamespace: true, test: true, testTimeout: 1m`: "",
+		`chart: ./chart, patches: [{patch: a, target: {kind: Job}, optional: true}]`:                "",
+		`chart: ./chart, patches: [{patch: a, target: {kinds: Job}}]`:                               "kinds",
+		`chart: ./chart, patches: [{path: a.yaml}]`:                                                 "path",
+		`chart: ./chart, targetNamespace: Shop`:                                                     "targetNamespace",
+		`version: 1.2.3`:                                                                            "chart",
 	} {
 		_, err := renderSpec(t, "type: helm, properties: {"+properties+"}")
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
@@ -36,6 +43,16 @@ func TestHelmRequiresACapability(t *testing.T) {
 	if required := requirements.Of(spec); !slices.Contains(required, capability.Helm) {
 		t.Errorf("the built-in type requires %q", required)
 	}
+	for properties, want := range map[string]string{
+		`{"chart":"./chart","values":{"test":true}}`: "", `{"patches":[]}`: capability.HelmPatches, `{"test":false}`: capability.HelmTests,
+		`{"targetNamespace":"a","createNamespace":true}`: capability.HelmTargetNamespace,
+	} {
+		spec.Properties = &runtime.RawExtension{Raw: []byte(properties)}
+		if required := requirements.Of(spec); strings.Join(required[1:], " ") != want {
+			t.Errorf("%s requires %q, want %q too", properties, required, want)
+		}
+	}
+	spec.Properties.Raw = []byte(`{"test":true}`)
 	spec.DefinitionSnapshot.Files = map[string]string{"workflow.cue": `workflow: create: [{type: "helm-install"}]`}
 	if required := requirements.Of(spec); len(required) > 0 {
 		t.Errorf("a user's definition of the same name requires %q", required)

@@ -20,6 +20,13 @@ const (
 	CleanLabel = "workflow.wheelwright.dev/clean-revision"
 	// CorrectDriftLabel is "true" on the records of a release whose objects the agent repairs.
 	CorrectDriftLabel = "workflow.wheelwright.dev/correct-drift"
+	// TestTimeoutLabel is the time limit for the tests of a revision. It is empty if they are not to run.
+	TestTimeoutLabel = "workflow.wheelwright.dev/test-timeout"
+	// TestResultLabel is how the tests of a revision have ended.
+	TestResultLabel = "workflow.wheelwright.dev/test-result"
+
+	// StorageAnnotation is on the objects of a release whose records are not in its target namespace, and names the namespace that has them.
+	StorageAnnotation = "workflow.wheelwright.dev/release-storage-namespace"
 
 	// KeySecret in the agent's namespace holds the signing key, in KeyEntry.
 	KeySecret = "wheelwright-agent-hash-key"
@@ -42,6 +49,9 @@ func Signature(hasher Hasher, namespace string, record *corev1.Secret) string {
 	}
 	if record.Labels[CorrectDriftLabel] == "true" { // only if set, so that records without the label keep their signature
 		parts = append(parts, []byte(CorrectDriftLabel))
+	}
+	if timeout := record.Labels[TestTimeoutLabel]; timeout != "" {
+		parts = append(parts, []byte(TestTimeoutLabel), []byte(timeout), []byte(record.Labels[TestResultLabel]))
 	}
 	return hasher.Hash(parts...)
 }

@@ -1,8 +1,15 @@
 package requirements
 
 import (
+	"encoding/json"
+	"maps"
 	"regexp"
+	"slices"
+	"strings"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"wheelwright.dev/wheelwright/internal/platform/capability"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
@@ -12,6 +19,34 @@ var (
 	helmStep      = regexp.MustCompile(`"helm-(install|upgrade)"`)
 	helmParameter = regexp.MustCompile(`\bcorrectDrift:`)
 )
+
+// helmPropertiesMarker is in a definition that passes its properties on to a Helm step. In another one, they can mean anything.
+const helmPropertiesMarker = "// +wheelwright:helm-properties"
+
+var helmProperties = map[string]string{
+	"patches":         capability.HelmPatches,
+	"targetNamespace": capability.HelmTargetNamespace,
+	"createNamespace": capability.HelmTargetNamespace,
+	"test":            capability.HelmTests,
+	"testTimeout":     capability.HelmTests,
+}
+
+// requiredByHelmProperties counts a property whatever its value, because an older agent rejects its name.
+func requiredByHelmProperties(spec *corev1alpha1.ComponentSpec) []string {
+	isMarked := func(source string) bool { return strings.Contains(source, helmPropertiesMarker) }
+	if spec.DefinitionSnapshot == nil || !slices.ContainsFunc(slices.Collect(maps.Values(spec.DefinitionSnapshot.Files)), isMarked) {
+		return nil
+	}
+	var properties map[string]json.RawMessage
+	_ = json.Unmarshal(corev1alpha1.Raw(spec.Properties), &properties) // the definition rejects what is no object
+	required := sets.New[string]()
+	for name := range properties {
+		if needed, ok := helmProperties[name]; ok {
+			required.Insert(needed)
+		}
+	}
+	return sets.List(required)
+}
 
 func needsHelm(snapshot *corev1alpha1.DefinitionSnapshot) bool {
 	if snapshot == nil {

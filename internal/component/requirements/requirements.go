@@ -19,6 +19,7 @@ func Of(spec *corev1alpha1.ComponentSpec) []string {
 	if needsHelm(spec.DefinitionSnapshot) {
 		required = append(required, capability.Helm)
 	}
+	required = append(required, requiredByHelmProperties(spec)...)
 	if len(spec.IgnoreFields) > 0 && !slices.Contains(required, capability.IgnoreFields) {
 		required = append(required, capability.IgnoreFields)
 	}

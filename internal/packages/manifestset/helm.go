@@ -5,9 +5,12 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"wheelwright.dev/wheelwright/internal/packages/content"
+	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
 // NameFromSpaceAnnotation gives an Application the name of the Space that releases it, so that the variants of a package can share a
@@ -29,6 +32,23 @@ type HelmProperties struct {
 	SkipCRDs             bool                         `json:"skipCRDs,omitempty"`
 	Values               map[string]any               `json:"values,omitempty"`
 	IntegerValues        []string                     `json:"integerValues,omitempty"`
+	HelmOptions
+}
+
+// HelmOptions are the properties that say where a chart is installed, and what is done around that.
+type HelmOptions struct {
+	Patches         []corev1alpha1.HelmPatch `json:"patches,omitempty"`
+	TargetNamespace string                   `json:"targetNamespace,omitempty"`
+	CreateNamespace bool                     `json:"createNamespace,omitempty"`
+	Test            bool                     `json:"test,omitempty"`
+	TestTimeout     *metav1.Duration         `json:"testTimeout,omitempty"`
+}
+
+// HelmOptionsOf returns the options that a Space sets.
+func HelmOptionsOf(helm changev1alpha1.GitHelm) HelmOptions {
+	return HelmOptions{
+		Patches: helm.Patches, TargetNamespace: helm.TargetNamespace, CreateNamespace: helm.CreateNamespace, Test: helm.Test, TestTimeout: helm.TestTimeout,
+	}
 }
 
 // AddHelmApplication adds an Application with one component of type helm to a package. Each Space releases it under its own name.

@@ -146,6 +146,7 @@ func PropertiesOf(settings *changev1alpha1.GitHelm, space string, read func(name
 	properties := HelmProperties{
 		Chart: cmp.Or(helm.Chart, "./"+chartDir), Repository: helm.Repository, Version: helm.Version,
 		ReleaseName: cmp.Or(helm.ReleaseName, space), TakeOver: helm.TakeOver, IntegerValues: helm.IntegerValues,
+		HelmOptions: HelmOptionsOf(helm),
 	}
 	if err := chartutil.ValidateReleaseName(properties.ReleaseName); err != nil {
 		return properties, fmt.Errorf("release %q: %w", properties.ReleaseName, err)

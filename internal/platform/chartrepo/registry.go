@@ -46,8 +46,7 @@ func (c *Client) FromRegistry(ctx context.Context, chart, version string) (archi
 	if err != nil {
 		return nil, nil, err
 	}
-	// A tag cannot have the + of a version, so Helm writes it as _.
-	layer, manifests, err := findChartLayer(ctx, repository, strings.ReplaceAll(version, "+", "_"))
+	layer, manifests, err := findChartLayer(ctx, repository, tagOf(version))
 	if err != nil {
 		return nil, nil, err
 	}

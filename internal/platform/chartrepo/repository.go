@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"helm.sh/helm/v3/pkg/repo"
@@ -27,12 +28,18 @@ func (c *Client) FromRepository(ctx context.Context, repository string, entry Ve
 	if err != nil {
 		return nil, errors.New("the index of its repository has an invalid URL")
 	}
-	packed, err := c.Get(ctx, repository, address, c.MaxChartSize)
+	var packed []byte
+	var manifests []string
+	if strings.HasPrefix(address, OCIPrefix) {
+		packed, manifests, err = c.fromListedRegistry(ctx, repository, address, entry.Version)
+	} else {
+		packed, err = c.Get(ctx, repository, address, c.MaxChartSize)
+	}
 	if err != nil {
 		return nil, err
 	}
 	sum := sha256.Sum256(packed)
-	if want := strings.TrimPrefix(entry.Digest, "sha256:"); want != "" && want != hex.EncodeToString(sum[:]) {
+	if want := strings.TrimPrefix(entry.Digest, "sha256:"); want != "" && want != hex.EncodeToString(sum[:]) && !slices.Contains(manifests, "sha256:"+want) {
 		return nil, fmt.Errorf("the download does not match its repository's index: its digest is %x, not %s", sum, want)
 	}
 	return packed, nil

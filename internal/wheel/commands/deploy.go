@@ -64,6 +64,27 @@ func deployCommand() *cobra.Command {
 }
 
 func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *deploy.Release) {
+	addDownloadFlags(flags, chart)
+	flags.BoolVar(&chart.PullOnClusters, "pull-on-clusters", false, "let each cluster download the chart, instead of adding it to the package")
+	flags.StringVar(&chart.CredentialsSecret, "credentials-secret", "", "with --pull-on-clusters, Secret on the clusters with username and password")
+	flags.StringVar(&chart.CASecret, "ca-secret", "", "with --pull-on-clusters, Secret on the clusters with ca.crt")
+	flags.StringSliceVarP(&release.Values.ValueFiles, "values", "f", nil, "file with values for the chart; later files win")
+	addSetFlags(flags, &release.Values)
+	flags.StringVar(&release.Name, "release-name", "", "name of the Helm release; default: NAME")
+	flags.BoolVar(&release.TakeOver, "take-over", false, "adopt an existing Helm release of that name")
+	addRenderingFlags(flags, release)
+	flags.BoolVar(&release.CreateNamespace, "create-namespace", false, "create the namespace of --target-namespace if it is missing")
+	flags.BoolVar(&release.Test, "test", false, "run the chart's tests on each cluster, which is healthy only after they have passed")
+	flags.DurationVar(&release.TestTimeout, "test-timeout", 0, "with --test, time limit for all tests together; default: 5m")
+}
+
+// addRenderingFlags adds the flags, other than those for values, that change the objects of a chart.
+func addRenderingFlags(flags *pflag.FlagSet, release *deploy.Release) {
+	flags.StringArrayVar(&release.PatchFiles, "patches", nil, "file with patches for the chart's objects and hooks: a strategic merge patch, or the patches of a kustomization")
+	flags.StringVar(&release.TargetNamespace, "target-namespace", "", "namespace on the clusters to install the chart into; default: that of -n")
+}
+
+func addDownloadFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart) {
 	flags.StringVar(&chart.Name, "chart", "", "remote chart: a name in --repo, an oci:// reference, or REPO/NAME of your Helm configuration")
 	flags.StringVar(&chart.Repository, "repo", "", "URL of the chart repository")
 	flags.StringVar(&chart.Version, "version", "", "version of the remote chart, or a range such as 1.x")
@@ -72,13 +93,6 @@ func addChartFlags(flags *pflag.FlagSet, chart *deploy.RemoteChart, release *dep
 	flags.StringVar(&chart.Access.Password, "password", "", "password for the chart repository or registry")
 	flags.StringVar(&chart.Access.CAFile, "ca-file", "", "CA bundle that verifies the chart repository or registry")
 	flags.BoolVar(&chart.Access.PlainHTTP, "plain-http", false, "connect to the registry without TLS")
-	flags.BoolVar(&chart.PullOnClusters, "pull-on-clusters", false, "let each cluster download the chart, instead of adding it to the package")
-	flags.StringVar(&chart.CredentialsSecret, "credentials-secret", "", "with --pull-on-clusters, Secret on the clusters with username and password")
-	flags.StringVar(&chart.CASecret, "ca-secret", "", "with --pull-on-clusters, Secret on the clusters with ca.crt")
-	flags.StringSliceVarP(&release.Values.ValueFiles, "values", "f", nil, "file with values for the chart; later files win")
-	addSetFlags(flags, &release.Values)
-	flags.StringVar(&release.Name, "release-name", "", "name of the Helm release; default: NAME")
-	flags.BoolVar(&release.TakeOver, "take-over", false, "adopt an existing Helm release of that name")
 }
 
 func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {

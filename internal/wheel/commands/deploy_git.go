@@ -39,6 +39,6 @@ func (o *deployOptions) useGit(command *cobra.Command) error {
 	if o.source.Path != "" || o.source.Chart != (deploy.RemoteChart{}) {
 		return errors.New("--git cannot be combined with a local path or --chart and its flags: name the directory with --path, and credentials with --git-secret")
 	}
-	o.git.Release, o.deployment.Git = o.source.Release, &o.git
+	o.git.Release, o.git.Changed, o.deployment.Git = o.source.Release, command.Flags().Changed, &o.git
 	return nil
 }

@@ -2,6 +2,7 @@ package commands
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"reflect"
@@ -22,15 +23,23 @@ const fromContext = "context"
 func renderCommand() *cobra.Command {
 	var options offline.Options
 	var release deploy.Release
+	var chart deploy.RemoteChart
 	var files renderFiles
 	var part manifestset.Part
 	var output, live, cluster string
 	var hub bool
 	command := &cobra.Command{
-		Use:     "render [-f] PATH [--definitions DIR]",
-		Short:   "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
-		Example: "  wheel render application.yaml\n  wheel render ./chart -f values.yaml -f prod.yaml --set replicaCount=3\n  wheel render deploy --path overlays/prod",
+		Use:   "render [-f] PATH [--definitions DIR]",
+		Short: "Print the objects of a Component, an Application, manifests, a kustomization or a chart, without a cluster",
+		Example: "  wheel render application.yaml\n  wheel render ./chart -f values.yaml -f prod.yaml --set replicaCount=3\n  wheel render deploy --path overlays/prod\n" +
+			"  wheel render --chart podinfo --repo https://charts.example.com --version 6.7.0 --patches patches.yaml",
 		Args: func(command *cobra.Command, args []string) (err error) {
+			if chart != (deploy.RemoteChart{}) {
+				if chart.Name == "" || len(args) > 0 || !reflect.ValueOf(part).IsZero() {
+					return errors.New("--repo, --version and the other flags of a download need --chart, and no path, --path or --values-file")
+				}
+				return nil
+			}
 			if isStatusFile := live == fromContext && files.hasFilename(); len(args) > 0 && !isStatusFile {
 				if _, err := os.Stat(args[0]); err != nil && files.hasFilename() { // it may be a stray word after -f PATH
 					return fmt.Errorf("%w, and not a path to render: %w", cobra.NoArgs(command, args), err)
@@ -52,8 +61,12 @@ func renderCommand() *cobra.Command {
 			}
 			bench := offline.NewWorkbench(evaluate.Options{Size: 1})
 			defer bench.Close()
-			if !reflect.ValueOf(release).IsZero() || !reflect.ValueOf(part).IsZero() || cluster != "" || !isComponent(command.Context(), options.Component) {
-				return renderSource(command, bench, options, release, part, files, cluster, output)
+			source := deploy.Source{Path: options.Component, Chart: chart, Release: release}
+			if !reflect.ValueOf(part).IsZero() {
+				source.Parts = []manifestset.Part{part}
+			}
+			if chart.Name != "" || !reflect.ValueOf(release).IsZero() || source.Parts != nil || cluster != "" || !isComponent(command.Context(), options.Component) {
+				return renderSource(command, bench, options, source, files, cluster, output)
 			}
 			var err error
 			if options.Context, err = files.context(); err != nil {
@@ -87,6 +100,8 @@ func renderCommand() *cobra.Command {
 	command.Flags().StringVar(&part.Path, "path", "", "directory to render, relative to PATH, as in spec.path of a Space")
 	command.Flags().StringArrayVar(&part.ValuesFiles, "values-file", nil, "entry of spec.valuesFiles of a Space, relative to PATH, such as 'optional:clusters/${name}.yaml'")
 	addSetFlags(command.Flags(), &release.Values)
+	addRenderingFlags(command.Flags(), &release)
+	addDownloadFlags(command.Flags(), &chart)
 	command.Flags().StringVar(&cluster, "managed-cluster", "", "file with the ManagedCluster to render for: it selects overrides, and has the Kubernetes version and the values of fromCluster and context.cluster")
 	command.Flags().StringVar(&live, "status", "", "print isHealthy, message and exports instead, over the live objects in a file, by output name; without a file, over those in the context")
 	command.Flags().Lookup("status").NoOptDefVal = fromContext

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -50,30 +51,29 @@ func printResolutions(command *cobra.Command, files content.Files) {
 
 // renderSource prints the objects of an Application, or of anything that wheel deploy accepts.
 func renderSource(
-	command *cobra.Command, bench *offline.Workbench, options offline.Options, release deploy.Release, part manifestset.Part, files renderFiles,
-	cluster, output string,
+	command *cobra.Command, bench *offline.Workbench, options offline.Options, source deploy.Source, files renderFiles, cluster, output string,
 ) error {
+	what := cmp.Or(source.Path, source.Chart.Name)
 	if command.Flags().Changed("status") {
 		if cluster != "" {
 			return errors.New("--status cannot be used with --managed-cluster: set cluster in the file of --values")
 		}
-		return fmt.Errorf("--status needs a file with one Component, which %s is not", options.Component)
+		return fmt.Errorf("--status needs a file with one Component, which %s is not", what)
 	}
 	const name = "release-name" // as in helm template
-	source := deploy.Source{Path: options.Component}
-	if !reflect.ValueOf(part).IsZero() {
-		source.Parts = []manifestset.Part{part}
+	var folder *manifestset.Folder
+	var err error
+	if source.Chart.Name == "" {
+		folder, err = deploy.Source{Path: source.Path, Parts: source.Parts}.Read(command.Context(), name)
 	}
-	folder, err := source.Read(command.Context(), name)
 	switch {
 	case err != nil:
-	case folder.IsChart, source.Parts != nil && folder.Files.Layout().Charts[path.Join(folder.Entry, part.Path)] != "":
-		release.Values.ValueFiles = files.chartValues()
+	case folder == nil, folder.IsChart, source.Parts != nil && folder.Files.Layout().Charts[path.Join(folder.Entry, source.Parts[0].Path)] != "":
+		source.Release.Values.ValueFiles = files.chartValues()
 	default:
 		options.Context, err = files.context()
 	}
-	if err == nil && !reflect.ValueOf(release).IsZero() {
-		source.Release = release
+	if err == nil && (folder == nil || !reflect.ValueOf(source.Release).IsZero()) {
 		folder, err = source.Read(command.Context(), name)
 	}
 	if err != nil {
@@ -82,7 +82,10 @@ func renderSource(
 	printResolutions(command, folder.Files)
 	var objects []rendered
 	renderer := newRenderer(command, bench, options, &objects)
-	if renderer.Part = part; cluster != "" {
+	if source.Parts != nil {
+		renderer.Part = source.Parts[0]
+	}
+	if cluster != "" {
 		if renderer.Cluster, err = deploy.ReadCluster(command.Context(), cluster); err != nil {
 			return err
 		}
@@ -91,7 +94,7 @@ func renderSource(
 		return err
 	}
 	if len(objects) == 0 {
-		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", options.Component, "renders no objects")
+		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", what, "renders no objects")
 	}
 	return printObjects(command, objects, output)
 }

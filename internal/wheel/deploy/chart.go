@@ -5,19 +5,14 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/action"
 	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/cli"
 	"helm.sh/helm/v3/pkg/registry"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/transport"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
@@ -104,36 +99,4 @@ func (c RemoteChart) download(ctx context.Context) ([]byte, error) {
 		return nil, fmt.Errorf("the download is not a valid chart: %w", err)
 	}
 	return os.ReadFile(file)
-}
-
-func (c RemoteChart) pull(dir string) error {
-	settings := cli.New()
-	transport, err := c.Access.transport()
-	if err != nil {
-		return err
-	}
-	options := []registry.ClientOption{
-		registry.ClientOptCredentialsFile(settings.RegistryConfig), registry.ClientOptBasicAuth(c.Access.Username, c.Access.Password),
-		registry.ClientOptHTTPClient(&http.Client{Transport: transport}), registry.ClientOptWriter(io.Discard),
-	}
-	if c.Access.PlainHTTP {
-		options = append(options, registry.ClientOptPlainHTTP())
-	}
-	registries, err := registry.NewClient(options...)
-	if err != nil {
-		return err
-	}
-	pull := action.NewPullWithOpts(action.WithConfig(&action.Configuration{RegistryClient: registries}))
-	pull.Settings, pull.DestDir, pull.RepoURL, pull.Version = settings, dir, c.Repository, c.Version
-	pull.Username, pull.Password, pull.CaFile, pull.PlainHTTP = c.Access.Username, c.Access.Password, c.Access.CAFile, c.Access.PlainHTTP
-	_, err = pull.Run(c.Name)
-	return err
-}
-
-func (a Access) transport() (http.RoundTripper, error) {
-	made, err := transport.New(&transport.Config{TLS: transport.TLSConfig{CAFile: a.CAFile}})
-	if err != nil {
-		return nil, fmt.Errorf("reading --ca-file: %w", err)
-	}
-	return made, nil
 }

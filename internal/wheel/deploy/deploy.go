@@ -27,6 +27,8 @@ type Deployment struct {
 	Git *Git
 	// ReleaseName is the name of the Helm release in Files, if the user chose it.
 	ReleaseName string
+	// TargetNamespace is the namespace of that release, if the user chose it.
+	TargetNamespace string
 	// Report receives progress, one line at a time.
 	Report func(string)
 
@@ -56,7 +58,7 @@ func (d *Deployment) Load(ctx context.Context, source Source, name string) (notD
 	if warnings, err = checkOrder(ctx, folder); err != nil {
 		return nil, nil, fmt.Errorf("reading %s: %w", source.Path, err)
 	}
-	d.Files, d.ReleaseName = folder.Files, source.Release.Name
+	d.Files, d.ReleaseName, d.TargetNamespace = folder.Files, source.Release.Name, source.Release.TargetNamespace
 	return manifestset.Summary(folder.Notices), append(Warnings(folder, source.Path), warnings...), nil
 }
 

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/packages/mask"
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
@@ -35,6 +36,35 @@ type Git struct {
 	// ValuesFiles are in the repository, whereas those of Release are local.
 	ValuesFiles []string
 	Release     Release
+	// Changed reports whether a flag was set. That tells an option of Release that is turned off from one that is left out. It may be nil.
+	Changed func(flag string) bool
+}
+
+// applyOptions sets the options of the release that the user has named.
+func (g *Git) applyOptions(helm *v1alpha1.GitHelm) error {
+	options, err := g.Release.options()
+	if err != nil {
+		return err
+	}
+	changed := func(flag string) bool { return g.Changed != nil && g.Changed(flag) }
+	if options.Patches != nil || changed("patches") {
+		helm.Patches = options.Patches
+	}
+	if options.TargetNamespace != "" || changed("target-namespace") {
+		helm.TargetNamespace, helm.CreateNamespace = options.TargetNamespace, helm.CreateNamespace && options.TargetNamespace != ""
+	}
+	if options.CreateNamespace || changed("create-namespace") {
+		helm.CreateNamespace = options.CreateNamespace
+	}
+	if options.Test || changed("test") {
+		if helm.Test = options.Test; !helm.Test {
+			helm.TestTimeout = nil
+		}
+	}
+	if options.TestTimeout != nil || changed("test-timeout") {
+		helm.TestTimeout = options.TestTimeout
+	}
+	return checkOptions(manifestset.HelmOptionsOf(*helm))
 }
 
 // applyTo returns the source that a Space should have.
@@ -64,6 +94,9 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 	if g.ValuesFiles != nil {
 		helm.ValuesFiles = g.ValuesFiles
 	}
+	if err := g.applyOptions(&helm); err != nil {
+		return nil, err
+	}
 	values, err := g.Release.Values.MergeValues(nil)
 	if err != nil {
 		return nil, fmt.Errorf("reading the values: %w", err)
@@ -74,7 +107,7 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 			return nil, fmt.Errorf("encoding the values: %w", err)
 		}
 	}
-	if !equality.Semantic.DeepEqual(helm, v1alpha1.GitHelm{}) {
+	if source.Helm != nil || !equality.Semantic.DeepEqual(helm, v1alpha1.GitHelm{}) {
 		source.Helm = &helm
 	}
 	return source, nil

@@ -52,7 +52,7 @@ func (d *Deployment) withParts(ctx context.Context, source Source) Source {
 func (s Source) readParts(ctx context.Context, name string) (folder *manifestset.Folder, err error) {
 	if _, statErr := os.Stat(filepath.Join(s.Path, content.KptfileName)); statErr == nil {
 		if !reflect.ValueOf(s.Release).IsZero() {
-			return nil, errors.New("--values, --set, --release-name and --take-over do not apply to a folder with a Kptfile")
+			return nil, errors.New("--values, --set, --release-name, --take-over and the other flags for charts do not apply to a folder with a Kptfile")
 		}
 		folder, err = manifestset.ReadFolder(ctx, s.Path, name)
 	} else {

@@ -203,10 +203,16 @@ func (r *Renderer) renderChart(files content.Files, namespace string, properties
 		return fmt.Errorf("release name %q: %w", properties.ReleaseName, err)
 	}
 	chart, err := reader.Chart{Archive: archive}.Preview(
-		reader.Trial{Release: properties.ReleaseName, Namespace: namespace, Values: helmvalues.WithTypes(properties.Values, properties.IntegerValues)},
+		reader.Trial{
+			Release: properties.ReleaseName, Namespace: cmp.Or(properties.TargetNamespace, namespace),
+			Values: helmvalues.WithTypes(properties.Values, properties.IntegerValues), Patches: properties.Patches, Test: properties.Test,
+		},
 		reader.Assumptions{KubeVersion: r.kubernetesVersion(), Strict: true})
 	if err == nil && chart.InvalidCRDs != "" && !properties.SkipCRDs {
 		err = errors.New(chart.InvalidCRDs)
+	}
+	if err == nil && chart.Unmet != "" {
+		err = errors.New(chart.Unmet)
 	}
 	if err != nil {
 		return fmt.Errorf("rendering chart %s: %w", cmp.Or(chart.Name, properties.Chart), err)
@@ -223,13 +229,17 @@ func (r *Renderer) renderChart(files content.Files, namespace string, properties
 		r.Warn(fmt.Sprintf("chart %s: its hooks and tests (%d) are not shown", chart.Name, hooks))
 	}
 	objects, err := resource.NewLocalBuilder().Unstructured().Stream(manifest, "chart "+chart.Name).Flatten().Do().Infos()
+	from := "chart: " + chart.Name
+	if properties.TargetNamespace != "" {
+		from += ", target namespace: " + properties.TargetNamespace
+	}
 	var unordered []string
 	for _, info := range objects {
 		object := info.Object.(*unstructured.Unstructured)
 		if annotations := object.GetAnnotations(); annotations[syncorder.HookAnnotation]+annotations[syncorder.WaveAnnotation] != "" {
 			unordered = append(unordered, object.GetKind()+" "+object.GetName())
 		}
-		r.Emit("chart: "+chart.Name, object)
+		r.Emit(from, object)
 	}
 	if len(unordered) > 0 {
 		r.Warn(fmt.Sprintf("chart %s: Helm ignores Argo CD's hooks and sync waves, and applies these with its other objects: %s. Use Helm's hooks instead",

@@ -21,6 +21,9 @@ const sourceAnnotation = "package.wheelwright.dev/source"
 // releaseNameAnnotation records --release-name, because forgetting the flag in a later run would replace the release.
 const releaseNameAnnotation = "package.wheelwright.dev/release-name"
 
+// targetNamespaceAnnotation records --target-namespace for the same reason.
+const targetNamespaceAnnotation = "package.wheelwright.dev/target-namespace"
+
 func sourceOf(hash string, revision *v1alpha1.PackageRevision) string {
 	return fmt.Sprintf("%s/%s/%d", hash, revision.Spec.Resources, len(revision.Spec.Tasks))
 }
@@ -75,6 +78,9 @@ func (d *Deployment) checkReleaseName(latest *v1alpha1.PackageRevision) error {
 	if name := latest.Annotations[releaseNameAnnotation]; d.ReleaseName == "" && name != "" && name != d.Name {
 		return fmt.Errorf("the Helm release is named %[1]s: pass --release-name %[1]s to keep it, or another name to replace it", name)
 	}
+	if namespace := latest.Annotations[targetNamespaceAnnotation]; d.TargetNamespace == "" && namespace != "" && namespace != d.Hub.Namespace {
+		return fmt.Errorf("the Helm release is in namespace %[1]s: pass --target-namespace %[1]s to keep it there, or another namespace to move it", namespace)
+	}
 	return nil
 }
 
@@ -90,6 +96,9 @@ func (d *Deployment) create(ctx context.Context, spec v1alpha1.PackageRevisionSp
 		metav1.SetMetaDataAnnotation(&pushed.ObjectMeta, sourceAnnotation, sourceOf(d.Files.SourceHash(), pushed))
 		if d.ReleaseName != "" {
 			pushed.Annotations[releaseNameAnnotation] = d.ReleaseName
+		}
+		if d.TargetNamespace != "" {
+			pushed.Annotations[targetNamespaceAnnotation] = d.TargetNamespace
 		}
 		err = d.Hub.Client.Patch(ctx, pushed, client.MergeFrom(before))
 	}

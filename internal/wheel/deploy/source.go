@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
 
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/cli/values"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/packages/dependency"
@@ -36,6 +39,37 @@ type Release struct {
 	Name     string
 	Values   values.Options
 	TakeOver bool
+
+	PatchFiles            []string
+	TargetNamespace       string
+	CreateNamespace, Test bool
+	TestTimeout           time.Duration
+}
+
+// options reads and checks the settings that have no effect on the values.
+func (r Release) options() (options manifestset.HelmOptions, err error) {
+	options = manifestset.HelmOptions{TargetNamespace: r.TargetNamespace, CreateNamespace: r.CreateNamespace, Test: r.Test}
+	switch {
+	case r.TargetNamespace != "" && len(validation.IsDNS1123Label(r.TargetNamespace)) > 0:
+		return options, fmt.Errorf("--target-namespace %q is not a valid name of a namespace", r.TargetNamespace)
+	case r.TestTimeout != 0 && (r.TestTimeout < time.Second || r.TestTimeout > time.Hour):
+		return options, fmt.Errorf("--test-timeout must be from 1s to 1h, got %s", r.TestTimeout)
+	case r.TestTimeout != 0:
+		options.TestTimeout = &metav1.Duration{Duration: r.TestTimeout}
+	}
+	options.Patches, err = readPatches(r.PatchFiles)
+	return options, err
+}
+
+// checkOptions rejects a flag that would have no effect.
+func checkOptions(options manifestset.HelmOptions) error {
+	switch {
+	case options.CreateNamespace && options.TargetNamespace == "":
+		return errors.New("--create-namespace needs --target-namespace")
+	case options.TestTimeout != nil && !options.Test:
+		return errors.New("--test-timeout needs --test")
+	}
+	return nil
 }
 
 type helmProperties = manifestset.HelmProperties
@@ -86,7 +120,7 @@ func (s Source) read(ctx context.Context, fetcher *dependency.Fetcher, name stri
 	case folder.IsChart:
 		return folder, s.Release.addApplication(folder.Files, name, helmProperties{Chart: "./" + folder.Entry})
 	case !reflect.ValueOf(s.Release).IsZero():
-		return nil, fmt.Errorf("--values, --set, --release-name and --take-over apply only to charts, and %s is not one, or has a Kptfile", s.Path)
+		return nil, fmt.Errorf("--values, --set, --release-name, --take-over, --patches, --target-namespace and --test apply only to charts, and %s is not one, or has a Kptfile", s.Path)
 	}
 	return folder, nil
 }
@@ -100,6 +134,12 @@ func (r Release) addApplication(files content.Files, name string, properties hel
 		return fmt.Errorf("reading the values: %w", err)
 	}
 	if err := manifestset.CheckValues("a values file", properties.Values); err != nil {
+		return err
+	}
+	if properties.HelmOptions, err = r.options(); err != nil {
+		return err
+	}
+	if err := checkOptions(properties.HelmOptions); err != nil {
 		return err
 	}
 	properties.IntegerValues = helmvalues.Integers(properties.Values)

@@ -1,4 +1,5 @@
 // +wheelwright:keep-null-values
+// +wheelwright:helm-properties
 
 workflow: {
 	create: [{

@@ -1,0 +1,145 @@
+package helm_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"strings"
+	"testing"
+
+	"helm.sh/helm/v3/pkg/action"
+	"helm.sh/helm/v3/pkg/chart"
+	"helm.sh/helm/v3/pkg/kube"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"wheelwright.dev/wheelwright/agent/helm"
+	"wheelwright.dev/wheelwright/internal/platform/testkit"
+)
+
+// in is a view of another namespace, for reading.
+func (s *spoke) in(namespace string) *spoke {
+	other := *s
+	other.component.Namespace = namespace
+	return &other
+}
+
+func (s *spoke) targeting(namespace string, made *chart.Chart, more ...string) map[string]any {
+	parameters := s.packaged(made, map[string]any{"targetNamespace": namespace, "correctDrift": true})
+	for _, flag := range more {
+		parameters[flag] = true
+	}
+	return parameters
+}
+
+func TestAReleaseMovesBetweenTargetNamespaces(t *testing.T) {
+	t.Parallel()
+	s := newSpoke(t)
+	first, second, role := s.component.Namespace+"-a", s.component.Namespace+"-b", strings.ToLower(rand.Text())
+	made := newChart("1.0.0",
+		templateFile("where", "{apiVersion: v1, kind: ConfigMap, metadata: {name: where}, data: {namespace: {{ .Release.Namespace }} }}"),
+		templateFile("hook", "{apiVersion: v1, kind: ConfigMap, metadata: {name: hook, annotations: {helm.sh/hook: pre-install}}}"),
+		templateFile("last", "{apiVersion: v1, kind: ConfigMap, metadata: {name: last, annotations: {helm.sh/hook: pre-delete}}}"),
+		templateFile("role", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: "+role+", annotations: {helm.sh/resource-policy: keep}}}"),
+		templateFile("claim", "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"))
+	s.retries(helm.Upgrade, "missing", s.targeting(first+"-typo", made), "set createNamespace: true") // its delete hook has no place
+	returns := s.must(helm.Upgrade, "install", s.targeting(first, made, "createNamespace"))
+	if returns["namespace"] != first || s.in(first).configMap("where")["namespace"] != first || s.configMap("where") != nil || s.in(first).history("db") != nil {
+		t.Errorf("the release is not in %s with its records in %s: %v", first, s.component.Namespace, returns)
+	}
+	s.must(helm.Upgrade, "prune", s.targeting(first, withoutExtra("2.0.0", made.Templates[3:]...)))
+	if s.in(first).configMap("db-extra") != nil {
+		t.Error("an object is not pruned")
+	}
+
+	s.retries(helm.Upgrade, "typo", s.targeting(second, made), "stays in namespace "+first)
+	s.refuses(helm.Upgrade, "unmanaged", map[string]any{"chart": "./chart"}, "set targetNamespace: "+first)
+	if s.in(first).configMap("where") == nil {
+		t.Fatal("a move that cannot succeed has uninstalled the release")
+	}
+	s.must(helm.Upgrade, "move", s.targeting(second, made, "createNamespace"))
+	s.wantRecords("db", "1 deployed")
+	claim, kept := &corev1.PersistentVolumeClaim{}, &rbacv1.ClusterRole{}
+	testkit.Must(t, spokeClient.Get(t.Context(), client.ObjectKey{Namespace: first, Name: "data"}, claim), spokeClient.Get(t.Context(), client.ObjectKey{Name: role}, kept))
+	if s.in(first).configMap("where") != nil || s.in(second).configMap("hook") == nil || claim.DeletionTimestamp != nil ||
+		kept.Annotations["meta.helm.sh/release-namespace"] != second {
+		t.Errorf("the release has not moved, or has lost its data: %v %v", claim, kept)
+	}
+
+	s.must(helm.Uninstall, "delete", map[string]any{"managed": true})
+	namespace := &corev1.Namespace{}
+	testkit.Must(t, spokeClient.Get(t.Context(), client.ObjectKey{Name: second}, namespace))
+	if s.in(second).configMap("where") != nil || namespace.DeletionTimestamp != nil {
+		t.Error("the uninstall has left an object, or has deleted the namespace")
+	}
+}
+
+func TestATargetNamespaceNeedsTheComponentsPermissions(t *testing.T) {
+	t.Parallel()
+	s, tenant := newSpoke(t), newSpoke(t)
+	target, made := tenant.component.Namespace, newChart("1.0.0")
+	s.allow("*", "*")
+	await := func(event string, parameters map[string]any, want string) { // a new permission takes a moment
+		testkit.Until(t, patience, event+" gives "+want, func() string {
+			if _, err := s.finish(helm.Upgrade, event, parameters); !strings.Contains(fmt.Sprint(err), want) {
+				return fmt.Sprint(err)
+			}
+			return ""
+		})
+	}
+	const success = "<nil>"
+	await("install", s.packaged(made, nil), success)
+	s.retries(helm.Upgrade, "create", s.targeting(target+"-new", made, "createNamespace"), "cannot create resource")
+	tenant.allow("configmaps", "get")
+	await("move", s.targeting(target, made), "may not create it")
+	if s.configMap("db-settings") == nil || tenant.configMap("db-settings") != nil {
+		t.Fatal("the release has moved without the permission")
+	}
+	tenant.allow("configmaps", "*")
+	await("granted", s.targeting(target, made, "createNamespace"), success) // it exists, so it needs no permission for namespaces
+	if s.configMap("db-settings") != nil || tenant.configMap("db-settings") == nil {
+		t.Error("the release has not moved")
+	}
+}
+
+// To Helm, these are all the same release.
+func TestReleasesWithOneNameAndTargetLeaveEachOtherAlone(t *testing.T) {
+	t.Parallel()
+	first, second, home := newSpoke(t), newSpoke(t), newSpoke(t)
+	target, made := home.component.Namespace, newChart("1.0.0")
+	first.must(helm.Upgrade, "install", first.targeting(target, made))
+	for _, other := range []*spoke{second, home} {
+		other.retries(helm.Upgrade, "install", other.targeting(target, made), "belongs to release "+first.component.Namespace+"/db")
+		other.wantRecords("db")
+	}
+	home.must(helm.Upgrade, "take", home.targeting(target, made, "takeOver"))
+	second.retries(helm.Upgrade, "again", second.targeting(target, made), "belongs to release "+target+"/db")
+	first.newMonitor().await("was taken over by Helm release " + target + "/db")
+	first.must(helm.Uninstall, "delete", map[string]any{"managed": true})
+	if home.configMap("db-settings") == nil {
+		t.Error("the uninstall has deleted an object of the release that took it over")
+	}
+	home.must(helm.Uninstall, "delete", map[string]any{"managed": true})
+	second.must(helm.Upgrade, "free", second.targeting(target, made))
+}
+
+// Flux stores a release in the namespace of its HelmRelease, whatever its target.
+func TestAReleaseThatIsStoredApartFromItsTargetIsTakenOver(t *testing.T) {
+	t.Parallel()
+	s, target := newSpoke(t), newSpoke(t)
+	config, err := helm.Configuration(t.Context(), spokeConfig, s.component.Namespace)
+	testkit.Must(t, err)
+	config.KubeClient.(*kube.Client).Namespace = target.component.Namespace
+	install := action.NewInstall(config)
+	install.ReleaseName, install.Namespace, install.DisableOpenAPIValidation = "db", target.component.Namespace, true
+	_, err = install.Run(newChart("1.0.0"), nil)
+	testkit.Must(t, err)
+
+	s.retries(helm.Upgrade, "elsewhere", s.packaged(newChart("1.0.0"), map[string]any{"takeOver": true}), "set targetNamespace: "+target.component.Namespace)
+	s.must(helm.Upgrade, "take", s.targeting(target.component.Namespace, withoutExtra("2.0.0"), "takeOver"))
+	s.wantRecords("db", "1 superseded", "2 deployed")
+	if target.configMap("db-settings")["kind"] != "upgrade" || target.configMap("db-extra") != nil {
+		t.Error("the release is not upgraded in place and pruned")
+	}
+	s.newMonitor().await("")
+}
