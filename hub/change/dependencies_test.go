@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/why"
+	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -96,4 +97,32 @@ func TestBlockingARemovalInAnotherNamespaceTakesAPermission(test *testing.T) {
 	testkit.Must(t, create(t.alice.Client, corev1alpha1.ApplicationDependency{Namespace: "platform", Name: "operator", BlocksRemoval: new(false)}))
 	testkit.Must(t, create(t.alice.Client, corev1alpha1.ApplicationDependency{Namespace: t.namespace, Name: "operator"}))
 	testkit.Must(t, create(t.admin.Client, corev1alpha1.ApplicationDependency{Namespace: "platform", Name: "operator"}))
+}
+
+func TestACommitThatChangesBothReachesTheDependencyFirst(t *testing.T) {
+	f := newFollowed(t)
+	both := func(greeting string) content.Files {
+		files := greet(greeting)
+		files["operator/settings.yaml"] = files["deploy/settings.yaml"]
+		return files
+	}
+	f.commit("Add both", both("hello"))
+	operator, prod, shop := f.base(), f.variant("operator-prod"), f.base()
+	operator.Name, operator.Spec.Package.Name, operator.Spec.Git.Directory, prod.Spec.Upstream = "operator", "operator", "operator", "operator"
+	shop.Spec.Target, shop.Spec.DependsOn = prod.Spec.Target, &[]corev1alpha1.ApplicationDependency{{Name: "operator"}}
+	for _, space := range []*changev1alpha1.Space{operator, prod, shop} {
+		testkit.Must(f, f.bob.Client.Create(t.Context(), space))
+	}
+	f.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
+
+	commit := f.commit("Change both", both("hi"))
+	f.fetch("is published as revision 2") // the dependency polls only once an hour
+	f.awaitSpace("shop", condition.Ready, fmt.Sprintf("commit %.7s changes both, and Space operator-prod does not have it yet", commit))
+	f.awaitSpace("operator", condition.SourceReady, "is published as revision 2")
+	f.patchSpaceSpec("operator", `{"workflow":{"stages":[{"name":"prod","whereSpace":"Slug = 'operator-prod'"}]}}`)
+	_, err := f.bob.Create(t.Context(), &changev1alpha1.ChangeOrder{ObjectMeta: f.named("upgrade"), Spec: changev1alpha1.ChangeOrderSpec{
+		Space: "operator", Workflow: changev1alpha1.WorkflowReference{Space: "operator"}, Author: "bob", PromoteTo: "prod", PromotedBy: "bob",
+	}})
+	testkit.Must(f, err)
+	f.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
 }

@@ -43,6 +43,7 @@ type Reconciler struct {
 	hosts     *dependency.Hosts
 	downloads *dependency.Cache
 	memories  memories
+	waker     waker
 }
 
 // facts are a Space and what surrounds it. All but the Space belong to the cache.
@@ -86,7 +87,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	// 2. Take one step.
+	wanted := f.memory.turn.wantedSince()
 	result, wait, failure := r.advance(ctx, f)
+	if failure == nil {
+		r.waker.wake(f.memory.turn.take(later(wanted, f.memory.listed))...)
+	}
 	switch {
 	case errors.Is(failure, errBusy):
 		return ctrl.Result{RequeueAfter: retryBusy}, nil

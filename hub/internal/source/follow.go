@@ -173,6 +173,7 @@ func (r *Reconciler) findHead(ctx context.Context, f *facts, followed *packagev1
 	if since.Before(f.memory.listed) { // other credentials have a listing of their own, which must not take the Space back in time
 		since = f.memory.listed
 	}
+	since = later(since, f.memory.turn.wantedSince())
 	remote, err := packages.OpenRemote(ctx, r.hubReader, r.remotes, f.space.Namespace, spec.Repo, spec.SecretRef)
 	if err != nil {
 		f.memory.listed, f.memory.handled = time.Now(), requested

@@ -11,7 +11,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// memory saves work between the reconciles of one Space. Losing it costs one fetch. Only fetched is read outside the reconcile.
+// memory saves work between the reconciles of one Space. Losing it costs one fetch. Only fetched and turn are used outside the reconcile.
 type memory struct {
 	uid types.UID
 	// listed is the time of the last listing that was used, and handled the value of the fetch annotation at that time.
@@ -22,6 +22,10 @@ type memory struct {
 	read *reading
 	// approved is when the hub last approved a revision.
 	approved time.Time
+	// draft is the last revision that was ready to be proposed, and drafted the value of listed at that time.
+	draft   types.UID
+	drafted time.Time
+	turn    turn
 }
 
 // untilPoll is the delay until the last listing expires, so that Spaces which share a repository wake together.

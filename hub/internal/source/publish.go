@@ -77,6 +77,11 @@ func (r *Reconciler) publish(ctx context.Context, f *facts, wanted *packagev1alp
 	if err := r.deleteSuperseded(ctx, f, revision.Name, revision.Spec.Lifecycle != packagev1alpha1.Draft); err != nil || lifecycle == "" {
 		return result, err
 	}
+	if lifecycle == packagev1alpha1.Proposed {
+		if awaited, err := r.awaitedDependency(ctx, f, revision.UID); awaited != "" || err != nil {
+			return outcomef(condition.ReasonProgressing, "waiting for the dependency %s to read it too", awaited), err
+		}
+	}
 	next, user := revision.DeepCopy(), cmp.Or(f.space.Spec.ProposedBy, hubUser)
 	if next.Spec.Lifecycle = lifecycle; lifecycle == packagev1alpha1.Proposed {
 		next.Spec.ProposedBy = user

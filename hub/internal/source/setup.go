@@ -45,6 +45,7 @@ func Setup(mgr ctrl.Manager, remotes *git.Remotes, hosts *dependency.Hosts, work
 		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.waitingClones), builder.WithPredicates(readingChanged())).
 		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision)).
 		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.ofRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		WatchesRawSource(&r.waker).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
