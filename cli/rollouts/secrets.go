@@ -10,8 +10,11 @@ import (
 func restoredSecrets(listed []corev1alpha1.SecretReference, names []string) []corev1alpha1.SecretReference {
 	var restored []corev1alpha1.SecretReference
 	for _, name := range names {
-		restart := slices.Contains(listed, corev1alpha1.SecretReference{Name: name, RestartWorkloads: true})
-		restored = append(restored, corev1alpha1.SecretReference{Name: name, RestartWorkloads: restart})
+		entry := corev1alpha1.SecretReference{Name: name}
+		if at := slices.IndexFunc(listed, func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); at >= 0 {
+			entry = listed[at]
+		}
+		restored = append(restored, entry)
 	}
 	return restored
 }

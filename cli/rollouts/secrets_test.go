@@ -8,8 +8,9 @@ import (
 )
 
 func TestUndoRestoresTheListOfSecrets(t *testing.T) {
-	listed := []corev1alpha1.SecretReference{{Name: "new"}, {Name: "kept", RestartWorkloads: true}}
-	want := []corev1alpha1.SecretReference{{Name: "kept", RestartWorkloads: true}, {Name: "old"}}
+	copies := &[]string{"jobs"}
+	listed := []corev1alpha1.SecretReference{{Name: "new"}, {Name: "kept", RestartWorkloads: true, Namespaces: copies}}
+	want := []corev1alpha1.SecretReference{{Name: "kept", RestartWorkloads: true, Namespaces: copies}, {Name: "old"}}
 	if got := restoredSecrets(listed, []string{"kept", "old"}); !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}

@@ -38,6 +38,9 @@ func (r *Reconciler) watchDependencies(controller *builder.Builder) {
 		controller.Watches(kind, enqueue(r.graph.Affected), builder.WithPredicates(dependencygraph.Changed()))
 	}
 	controller.Watches(&corev1alpha1.Application{}, enqueue(r.graph.Providers), builder.WithPredicates(dependencygraph.EntriesChanged()))
+	controller.Watches(&corev1alpha1.Application{}, enqueue(func(_ context.Context, app client.Object) []reconcile.Request {
+		return []reconcile.Request{{NamespacedName: client.ObjectKeyFromObject(app)}}
+	}), builder.WithPredicates(dependencygraph.ReleaseChanged()))
 }
 
 // checkCycle refuses the spec that closes a cycle. The other members keep theirs, and wait. A dry run has no graph, since its user may
@@ -92,7 +95,11 @@ func withDependents(status corev1alpha1.ApplicationStatus, held map[string]rollo
 func (r *Reconciler) heldByDependents(
 	ctx context.Context, app *corev1alpha1.Application, works rollout.Works, leaves func(cluster string) bool,
 ) (map[string]rollout.Problem, error) {
-	if r.graph == nil || !slices.ContainsFunc(slices.Collect(maps.Keys(works)), leaves) {
+	isLeavingSome := false
+	for cluster := range works {
+		isLeavingSome = isLeavingSome || leaves(cluster)
+	}
+	if r.graph == nil || !isLeavingSome {
 		return nil, nil
 	}
 	dependents, err := r.graph.Dependents(ctx, app)

@@ -126,3 +126,24 @@ func TestACommitThatChangesBothReachesTheDependencyFirst(t *testing.T) {
 	testkit.Must(f, err)
 	f.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
 }
+
+func TestADeletedApplicationReturnsAlthoughItsSiblingDependsOnIt(test *testing.T) {
+	t := newTeam(test)
+	files := settings("shop", "hello")
+	files["early.yaml"] = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: early, annotations: {argocd.argoproj.io/sync-wave: \"-1\"}}\n"
+	files["app.yaml"] = "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: own}\n" +
+		"spec: {components: [{name: a, type: kubernetes-objects, properties: {objects: [{apiVersion: v1, kind: ConfigMap, metadata: {name: own}}]}}]}\n"
+	t.space("shop", "", "Base", files)
+	t.patchSpaceSpec("shop", fmt.Sprintf(`{"target":{"clusters":[%q]}}`, simulated.Names(1)[0]))
+	t.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
+	deleted, key := &corev1alpha1.Application{}, client.ObjectKey{Namespace: t.namespace, Name: "shop-before"}
+	testkit.Must(t, t.admin.Client.Get(t.Context(), key, deleted))
+	testkit.Must(t, t.admin.Client.Delete(t.Context(), deleted))
+	testkit.Eventually(t, patience, func() string {
+		app := &corev1alpha1.Application{}
+		if err := t.admin.Client.Get(t.Context(), key, app); err != nil || app.UID == deleted.UID {
+			return fmt.Sprintf("it is not created again: %+v (%v)", app.Status.Conditions, err)
+		}
+		return ""
+	})
+}

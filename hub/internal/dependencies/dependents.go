@@ -19,6 +19,12 @@ func (g *Graph) Dependents(ctx context.Context, app *corev1alpha1.Application) (
 	if err != nil {
 		return nil, err
 	}
+	space, err := g.spaceOf(ctx, app)
+	if err != nil {
+		return nil, err
+	}
+	// A Space creates an Application again that a user has deleted. Its other Applications would block that forever.
+	returns := space != nil && space.DeletionTimestamp == nil && app.DeletionTimestamp != nil
 	var dependents []rollout.Dependent
 	for _, to := range references {
 		blockers, err := g.blockers(ctx, app, to)
@@ -33,6 +39,9 @@ func (g *Graph) Dependents(ctx context.Context, app *corev1alpha1.Application) (
 			return nil, err
 		}
 		for _, blocker := range blockers {
+			if returns && blocker.Labels[changev1alpha1.SpaceUIDLabel] == string(space.UID) {
+				continue
+			}
 			name := referenceTo(blocker).String()
 			if space := blocker.Annotations[changev1alpha1.SpaceAnnotation]; space != "" {
 				name += " of Space " + space

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -45,6 +46,17 @@ func EntriesChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		return !equality.Semantic.DeepEqual(e.ObjectOld.(*corev1alpha1.Application).Spec.DependsOn, e.ObjectNew.(*corev1alpha1.Application).Spec.DependsOn)
 	}}
+}
+
+// ReleaseChanged passes that a dependent is released with other generations of its siblings, which does not change its own. They go back to 1
+// for a sibling that is created again.
+func ReleaseChanged() predicate.Predicate {
+	changed := predicate.NewPredicateFuncs(func(client.Object) bool { return false })
+	changed.UpdateFunc = func(e event.UpdateEvent) bool {
+		return len(e.ObjectNew.(*corev1alpha1.Application).Spec.DependsOn) > 0 &&
+			e.ObjectOld.GetAnnotations()[handover.ReleaseAnnotation] != e.ObjectNew.GetAnnotations()[handover.ReleaseAnnotation]
+	}
+	return changed
 }
 
 // Affected returns the Applications whose order can depend on an Application, a Space or a PackageRevision. For an object of another kind,

@@ -28,6 +28,9 @@ type state struct {
 	of        *object
 }
 
+// bareName is the name without the namespace. A hook may have only a generateName.
+func (s *state) bareName() string { return cmp.Or(s.GetName(), s.GeneratedName()) }
+
 // object has the three states of one object. Each may be nil.
 type object struct{ base, ours, theirs *state }
 
@@ -56,8 +59,8 @@ var byOrigin = []rule{
 	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.origin} }, certain: true},
 	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.origin} }, certain: true},
 	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.name} }, certain: true},
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.GetName()} }},  // another namespace
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.GetName()} }}, // and another file
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.bareName()} }},  // another namespace
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.bareName()} }}, // and another file
 	{key: func(s *state) [4]string { return inAnyPackage(s, s.origin) }},
 	{key: func(s *state) [4]string { return inAnyPackage(s, s.name) }},
 }

@@ -140,6 +140,9 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 		return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: " + name + "\ndata:\n  key: " + value + "\n"
 	}
 	both := object("a", "1") + "---\n" + object("b", "1")
+	hook := func(prefix, limit string) string {
+		return "apiVersion: batch/v1\nkind: Job\nmetadata:\n  generateName: " + prefix + "\n  annotations:\n    argocd.argoproj.io/hook: PreSync\nspec:\n  backoffLimit: " + limit + "\n"
+	}
 	for _, test := range []struct {
 		name               string
 		base, ours, theirs content.Files
@@ -158,6 +161,8 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 			content.Files{"a.yaml": strings.Replace(object("mine", "1"), "metadata:", "metadata: # kpt-merge: /a", 1)},
 			content.Files{"a.yaml": object("a", "2")},
 			content.Files{"a.yaml": strings.Replace(object("mine", "2"), "metadata:", "metadata: # kpt-merge: /a", 1)}},
+		{"a hook without a name added before one that is changed here", content.Files{"a.yaml": hook("a-", "1")}, content.Files{"a.yaml": hook("a-", "2")},
+			content.Files{"a.yaml": hook("b-", "1") + "---\n" + hook("a-", "1")}, content.Files{"a.yaml": hook("b-", "1") + "---\n" + hook("a-", "2")}},
 		{"a text changed upstream", content.Files{"a.md": "1"}, content.Files{"a.md": "1"}, content.Files{"a.md": "2"}, content.Files{"a.md": "2"}},
 		{"nothing anywhere", content.Files{}, content.Files{}, content.Files{}, content.Files{}},
 	} {

@@ -19,7 +19,7 @@ var pattern = regexp.MustCompile(`(?:#\s*)?` + prefix + `\s*([^\s/]*/\S+)`)
 
 // Name returns the object's own namespace and name, in the format of an origin.
 func Name(resource *content.Resource) string {
-	return resource.GetNamespace() + "/" + resource.GetName()
+	return resource.GetNamespace() + "/" + cmp.Or(resource.GetName(), resource.GeneratedName())
 }
 
 // Strip returns a comment without the origin in it.
