@@ -23,6 +23,7 @@ import (
 	dependencygraph "wheelwright.dev/wheelwright/hub/internal/dependencies"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
+	"wheelwright.dev/wheelwright/internal/protocol/handover"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -244,6 +245,19 @@ func TestAnOptionalDependencyCountsWhereItIsDelivered(t *testing.T) {
 	s.expect("strict", "+a/strict-front")
 	s.expect("strict", "")
 	s.expectCondition("strict", condition.Ready, condition.ReasonProgressing, "on b: waiting for Application shop/operator, which is not delivered to this cluster")
+}
+
+func TestASiblingOfTheSameReleaseIsNeverAbsent(t *testing.T) {
+	s := newStack(t, "a")
+	s.create("store", dependsOn(corev1alpha1.ApplicationDependency{Name: "operator", Optional: true}), func(app *corev1alpha1.Application) {
+		app.Annotations = map[string]string{handover.ReleaseAnnotation: `{"operator":1}`}
+	})
+	s.expect("store", "")
+	s.create("operator", func(app *corev1alpha1.Application) { app.Generation = 1 })
+	s.by.Sick["operator-front"] = true
+	s.expect("operator", "+a/operator-front")
+	testkit.Must(t, s.hubClient.Delete(t.Context(), s.get("operator"))) // a Space deletes its Applications one by one
+	s.expect("store", "")
 }
 
 func TestTheHealthOfADependencyWakesOnlyItsClusterOfADependent(t *testing.T) {

@@ -89,7 +89,8 @@ func (g *Graph) resolveApplication(ctx context.Context, to reference, generation
 	switch {
 	case err != nil:
 		return resolution{}, err
-	case generation > 0 && (app == nil || app.Generation < generation): // it is not known yet which clusters it selects
+	// A sibling is never absent: it is about to be written, or its Space is about to remove the dependent too.
+	case generation > 0 && (app == nil || app.Generation < generation || isLeaving(app)):
 		everywhere := make(sets.Set[string], len(members))
 		for _, member := range members {
 			everywhere.Insert(member.Cluster)
