@@ -299,6 +299,9 @@ func TestTheSpecThatClosesACycleIsRefused(t *testing.T) {
 	if woken := s.graph.Affected(t.Context(), s.get("store")); !slices.Contains(woken, ctrl.Request{NamespacedName: keyInShop("operator")}) {
 		t.Errorf("an edit that ends the cycle wakes only %v", woken)
 	}
+	if planned, err := DryRun(t.Context(), client.NewDryRunClient(s.hubClient), s.checker, s.get("store")); err != nil || len(planned.Members) != 1 {
+		t.Errorf("the preview of a dependent is %+v (%v)", planned, err)
+	}
 	t.Log("a cycle does not block the removal of its members")
 	testkit.Must(t, s.hubClient.Delete(t.Context(), s.get("operator")))
 	s.expect("operator", "-a/operator-front")

@@ -8,11 +8,13 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/utils/ptr"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
+	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/packages/syncorder"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -166,6 +168,24 @@ func (b *builder) addDependencies() error {
 			}
 		}
 		app.Spec.DependsOn = MergeDependencies(app.Spec.DependsOn, entries)
+	}
+	return b.checkCycle()
+}
+
+// checkCycle refuses a cycle among the Applications of the release, before it is published.
+func (b *builder) checkCycle() error {
+	nodes := make([]rollout.Object, len(b.made.Applications))
+	for i, app := range b.made.Applications {
+		nodes[i].Name = app.Name
+		for _, entry := range app.Spec.DependsOn {
+			if entry.Kind != corev1alpha1.DependencySpace && cmp.Or(entry.Namespace, Namespace(b.space)) == Namespace(b.space) {
+				nodes[i].DependsOn = append(nodes[i].DependsOn, entry.Name)
+			}
+		}
+	}
+	if _, cycle := rollout.Order(nodes); cycle != nil {
+		return fmt.Errorf("its Applications depend on each other, %s: remove an entry of spec.dependsOn; a plain object that a chart needs takes a negative sync wave",
+			strings.Join(cycle, " -> "))
 	}
 	return nil
 }

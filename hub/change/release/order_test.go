@@ -166,6 +166,7 @@ func TestApplicationsGetTheDependenciesAndCopiesOfTheirSpaceOnly(t *testing.T) {
 	}
 	for field, want := range map[string]string{
 		"dependsOn: [{name: db, namespace: data}]":     "move the entry to spec.dependsOn of the Space",
+		"dependsOn: [{name: shop}]":                    "depend on each other, shop -> shop",
 		"secrets: [{name: pull, namespaces: [other]}]": "copies Secret pull to namespace other",
 	} {
 		if _, err := build(field); err == nil || !strings.Contains(err.Error(), want) {
