@@ -19,16 +19,25 @@ func NewCauseQuery(namespace string, about corev1alpha1.ObservedComponent) (*Con
 		corev1alpha1.ObservationSpec{Question: corev1alpha1.QuestionCause, Component: &about})
 }
 
-// feedback are the values that the work of this content returns: one boolean, or the answer to a diagnostic query.
+// feedback are the values that the work of this content returns: one boolean, or the answer to a query. The work of a Component also
+// returns a reason while that waits for a user's action.
 func (c *Content) feedback(revision string) []any {
-	if c.asksCause {
+	switch c.question {
+	case corev1alpha1.QuestionRequest:
+		return requestFeedback(revision)
+	case corev1alpha1.QuestionCause:
 		answer := `.status.causes[?(@.revision=="` + revision + `")]`
 		return []any{
 			map[string]any{"name": causeName(revision), "path": answer + ".message"},
 			map[string]any{"name": cannotApplyName(revision), "path": answer + ".cannotApply"},
+			map[string]any{"name": awaitsName(revision), "path": answer + ".awaitedAction"},
 		}
 	}
-	return []any{map[string]any{"name": FeedbackName(revision), "path": FeedbackPath(revision)}}
+	values := []any{map[string]any{"name": FeedbackName(revision), "path": FeedbackPath(revision)}}
+	if c.object.GetKind() == "Component" {
+		values = append(values, map[string]any{"name": awaitsName(revision), "path": `.status.awaitedActions[?(@.revision=="` + revision + `")].reason`})
+	}
+	return values
 }
 
 func causeName(revision string) string       { return "cause-" + revision }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )
 
@@ -45,8 +46,8 @@ type Content struct {
 	workName string
 	// observation speaks for an object that cannot speak for itself, and is nil for all others.
 	observation *Content
-	// asksCause marks a diagnostic query.
-	asksCause bool
+	// question is set for a query.
+	question corev1alpha1.Question
 	// requires are the capabilities that the agent needs.
 	requires []string
 	// chunks are the digests of the chunks that travel in works of their own.

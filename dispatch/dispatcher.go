@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -56,9 +57,14 @@ type Work struct {
 	Deleting bool
 	// Healthy is the result of IsHealthy.
 	Healthy bool
+	// AwaitedAction is the result of the function of that name.
+	AwaitedAction string
 	// Annotations are all that the work has, those of the Delivery among them. They must not be changed.
 	Annotations map[string]string
 }
+
+// ObjectName is the name of the work's object, if that is in a namespace.
+func (w Work) ObjectName() string { return w.Object[strings.LastIndexByte(w.Object, '/')+1:] }
 
 // ClaimedError says that another owner delivers the same object to the same cluster.
 type ClaimedError struct {

@@ -30,7 +30,8 @@ func TestPack(t *testing.T) {
 				"updateStrategy": map[string]any{"type": "ServerSideApply", "serverSideApply": map[string]any{
 					"force": true, "fieldManager": "work-agent-wheelwright"}},
 				"feedbackRules": []any{map[string]any{"type": "JSONPaths", "jsonPaths": []any{map[string]any{
-					"name": "isHealthy-" + r, "path": `.status.health[?(@.revision=="` + r + `")].isHealthy`}}}},
+					"name": "isHealthy-" + r, "path": `.status.health[?(@.revision=="` + r + `")].isHealthy`}, map[string]any{
+					"name": "awaits-" + r, "path": `.status.awaitedActions[?(@.revision=="` + r + `")].reason`}}}},
 			}
 			if watch {
 				config["feedbackScrapeType"] = "Watch"

@@ -23,6 +23,6 @@ func NewQuery(namespace, name string, spec corev1alpha1.ObservationSpec) (*Conte
 	if err != nil {
 		return nil, err
 	}
-	content.asksCause = spec.Question == corev1alpha1.QuestionCause
+	content.question = spec.Question
 	return content, nil
 }

@@ -34,6 +34,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/internal/secrets"
 	"wheelwright.dev/wheelwright/hub/internal/source"
 	"wheelwright.dev/wheelwright/hub/internal/stages"
+	"wheelwright.dev/wheelwright/hub/internal/workflowrequest"
 	"wheelwright.dev/wheelwright/hub/keys"
 	"wheelwright.dev/wheelwright/hub/packages"
 	"wheelwright.dev/wheelwright/hub/packages/function"
@@ -153,6 +154,9 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		HealthRules: options.HealthRules,
 	})
 	if err != nil {
+		return err
+	}
+	if err := workflowrequest.Setup(mgr, dispatcher, options.Keys.Changes(), options.Workers); err != nil {
 		return err
 	}
 	err = vald.Setup(mgr, vald.Options{

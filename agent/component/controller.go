@@ -1,6 +1,7 @@
 package component
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -94,18 +95,23 @@ func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (re
 	if err := r.migrateStatus(ctx, component); err != nil {
 		return reconcile.Result{}, err
 	}
-	if !component.DeletionTimestamp.IsZero() {
-		return r.remove(ctx, component)
+	request, err := r.dueRequest(ctx, component)
+	if err != nil {
+		return reconcile.Result{}, err
 	}
-	if r.isSettled(ctx, component) {
+	if !component.DeletionTimestamp.IsZero() {
+		return r.remove(ctx, component, request)
+	}
+	if request == nil && r.isSettled(ctx, component) {
 		return reconcile.Result{}, nil
 	}
 	if err := r.ensureFinalizer(ctx, component); err != nil {
 		return reconcile.Result{}, err
 	}
 	pass := newPass(component, r.clock.Now())
+	pass.cluster, pass.hubRequest = r.clusterName, request
 	if pass.halt = r.advance(ctx, pass); pass.halt.isSuperseded() {
-		return reconcile.Result{}, errSuperseded
+		return reconcile.Result{}, cmp.Or(pass.halt.err, errSuperseded)
 	}
 	r.endIntent(ctx, pass)
 	r.publish(component, noticesOf(pass))
@@ -124,6 +130,7 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 	for _, next := range []step{
 		r.verify, // 1
 		r.identify,
+		r.applyHubRequest,
 		r.beginIntent,
 		checkIgnoreFields,
 		compileHealthRules,

@@ -26,7 +26,7 @@ type halt struct {
 	// recheck is when to look again though no event comes, or 0.
 	recheck time.Duration
 	// superseded is set when somebody wrote to the Component meanwhile. Their event brings it back, and nothing is said of this
-	// pass.
+	// pass. With err, it is that error which brings it back.
 	superseded bool
 }
 

@@ -159,8 +159,8 @@ func holdForConfirmation(pass *pass, run *workflow.Run) {
 		return
 	}
 	run.Suspended, run.AwaitsConfirmation, run.Phase = true, true, workflow.PhaseSuspended
-	run.Message = fmt.Sprintf("Waiting for confirmation, because %s: to run the delete workflow anyway, run wheel workflow resume component %s -n %s; %s.",
-		claim, pass.component.Name, pass.component.Namespace, howToTerminate(pass.component))
+	run.Message = fmt.Sprintf("Waiting for confirmation, because %s: to run the delete workflow anyway, %s; %s.",
+		claim, pass.howTo(corev1alpha1.ActionResume), howToTerminate(pass))
 }
 
 func awaitsConfirmation(run *workflow.Run) bool {

@@ -29,6 +29,12 @@ type pass struct {
 	metadata metav1.ObjectMeta
 	// now is when the pass began, to the second, as conditions have it.
 	now time.Time
+	// began is now with its full precision.
+	began time.Time
+	// cluster is the name that the hub knows this cluster by, or "".
+	cluster string
+	// hubRequest is a request that the hub has signed for the state that the pass began in, or nil.
+	hubRequest *corev1alpha1.ObservedRequest
 	// read are the versions of what was read beside what the Component owns.
 	read versions.Read
 
@@ -39,6 +45,8 @@ type pass struct {
 	succession custody.Succession
 	// retained describes the objects that were kept instead of deleted.
 	retained []string
+	// isBlocked: the delete workflow cannot run, because the Component is not verified.
+	isBlocked bool
 	// awaitsHandover: the deletion waits for other Components.
 	awaitsHandover bool
 	// content is what spec.content refers to, once loadContent has verified it.
@@ -79,7 +87,7 @@ type step func(ctx context.Context, pass *pass) *halt
 // newPass begins a pass over component.
 func newPass(component *corev1alpha1.Component, now time.Time) *pass {
 	return &pass{
-		component: component, metadata: component.ObjectMeta, now: now.Truncate(time.Second), read: versions.Read{},
+		component: component, metadata: component.ObjectMeta, now: now.Truncate(time.Second), began: now, read: versions.Read{},
 		resolved: &directive.Resolved{}, lifecycle: lifecycleState{request: component.Status.WorkflowRequest},
 		releases: component.Status.HelmReleases,
 	}

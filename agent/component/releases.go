@@ -109,7 +109,7 @@ func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool
 func (r *Reconciler) explainRelease(ctx context.Context, pass *pass, problem helm.Problem) health.Verdict {
 	verdict := problem.Verdict
 	if problem.NeedsDeploy {
-		verdict.Message = fmt.Sprintf("%s; to deploy it again, %s.", strings.TrimSuffix(verdict.Message, "."), howToRestart(pass.component))
+		verdict.Message = fmt.Sprintf("%s; to deploy it again, %s.", strings.TrimSuffix(verdict.Message, "."), pass.howTo(corev1alpha1.ActionRestart))
 	}
 	r.explainByPods(ctx, pass, problem.Objects, &verdict)
 	verdict.Message = pass.resolved.Text(verdict.Message)

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/agent/internal/hubrequest"
 	"wheelwright.dev/wheelwright/agent/object"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -28,11 +29,15 @@ import (
 //
 // Where there is no workflow that could be run, c and d are all of it, and the tracker is all that they need: a definition that
 // is broken or gone is in nobody's way.
-func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Component) (reconcile.Result, error) {
+func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Component, request *corev1alpha1.ObservedRequest) (reconcile.Result, error) {
 	if !controllerutil.ContainsFinalizer(component, corev1alpha1.ComponentFinalizer) {
 		return reconcile.Result{}, nil
 	}
 	pass := newPass(component, r.clock.Now())
+	pass.cluster, pass.hubRequest = r.clusterName, request
+	if err := r.storeHubRequest(ctx, pass); err != nil {
+		return reconcile.Result{}, err
+	}
 	if component.Status.Health != nil || component.Status.IsHealthy != nil {
 		// The event of this write brings the Component back, for the rest.
 		return reconcile.Result{}, r.writeStatus(ctx, component, statusOfRemoval(pass, "All objects that it owns are being deleted."))
@@ -132,5 +137,10 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 		status.SkippedConditions = slices.DeleteFunc(status.SkippedConditions, func(typ string) bool { return typ == one.Type })
 	}
 	deleting.set(&status, pass)
+	blocked := ""
+	if pass.isBlocked {
+		blocked = condition.ReasonDeletionBlocked
+	}
+	status.AwaitedActions = hubrequest.Awaited(pass.component, status, blocked, pass.began)
 	return status
 }

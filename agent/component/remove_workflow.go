@@ -100,7 +100,7 @@ func (r *Reconciler) removeByWorkflow(ctx context.Context, pass *pass) (string, 
 	})
 	if halted := exceeded(condition.Workflow, err); halted != nil {
 		pass.recheckIn(halted.recheck)
-		return fmt.Sprintf("%s; %s.", strings.TrimSuffix(pass.resolved.Text(halted.message), "."), howToTerminate(pass.component)), nil
+		return fmt.Sprintf("%s; %s.", strings.TrimSuffix(pass.resolved.Text(halted.message), "."), howToTerminate(pass)), nil
 	}
 	if err != nil {
 		return "", err
@@ -145,20 +145,20 @@ func removalCondition(pass *pass) metav1.Condition {
 	case made.Phase == workflow.PhaseFailed:
 		reached.Status, reached.Reason = metav1.ConditionFalse, condition.ReasonWorkflowFailed
 		reached.Message = fmt.Sprintf("In the delete workflow, %s; to try again, %s; %s.",
-			detail, howToRestart(pass.component), howToTerminate(pass.component))
+			detail, pass.howTo(corev1alpha1.ActionRetry), howToTerminate(pass))
 	case awaitsConfirmation(made):
 		reached.Reason, reached.Message = condition.ReasonConfirmationRequired, made.Message
 	case made.Suspended || made.Phase == workflow.PhaseSuspended:
 		reached.Reason = condition.ReasonWorkflowSuspended
 	case isFailing && left <= 0:
 		reached.Status, reached.Reason = metav1.ConditionFalse, condition.ReasonWorkflowFailed
-		reached.Message = fmt.Sprintf("In the delete workflow, %s; the agent keeps retrying; %s.", detail, howToTerminate(pass.component))
+		reached.Message = fmt.Sprintf("In the delete workflow, %s; the agent keeps retrying; %s.", detail, howToTerminate(pass))
 	}
 	return reached
 }
 
-func howToTerminate(component *corev1alpha1.Component) string {
-	return fmt.Sprintf("to delete without its workflow, run wheel workflow terminate component %s -n %s", component.Name, component.Namespace)
+func howToTerminate(pass *pass) string {
+	return "to delete without its workflow, " + pass.howTo(corev1alpha1.ActionTerminate)
 }
 
 // removeActions are what the built-in steps of a deletion stand for.

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"wheelwright.dev/wheelwright/agent/delivery"
+	"wheelwright.dev/wheelwright/agent/internal/hubrequest"
 	"wheelwright.dev/wheelwright/agent/lifecycle"
 	agentrender "wheelwright.dev/wheelwright/agent/render"
 	"wheelwright.dev/wheelwright/internal/component/steptype"
@@ -63,18 +64,30 @@ func (r *Reconciler) awaitDecision(ctx context.Context, pass *pass, tracked *del
 	// Only a request that was made after the question is an answer to it.
 	answered := request != "" && request != component.Status.WorkflowRequest &&
 		conditionOf(component.Status, condition.Workflow).Reason == condition.ReasonStatusLost
-	if answered && (verb == "restart" || verb == "skip") {
+	decide := func(id string, skips bool) error {
 		status.Lifecycle, status.WorkflowRun = r.nextChange(pass, status.Lifecycle), nil
-		status.Lifecycle.ID, status.Lifecycle.Completed = lifecycle.ID(status.Lifecycle.ID, request), verb == "skip"
-		return pass.notRestored(r.resume(ctx, pass, tracked, status))
+		status.Lifecycle.ID, status.Lifecycle.Completed = lifecycle.ID(status.Lifecycle.ID, id), skips
+		return r.resume(ctx, pass, tracked, status)
+	}
+	if answered && (verb == "restart" || verb == "skip") {
+		return pass.notRestored(decide(request, verb == "skip"))
+	}
+	if asked := pass.hubRequest; asked != nil && hubrequest.Reason(component) == condition.ReasonStatusLost &&
+		(asked.Action == corev1alpha1.ActionRestart || asked.Action == corev1alpha1.ActionSkip) {
+		status = hubrequest.Recorded(component, status, *asked, pass.now)
+		err := decide(asked.ID, asked.Action == corev1alpha1.ActionSkip)
+		if err == nil {
+			r.publishHubRequest(pass)
+		}
+		return pass.notRestored(err)
 	}
 	if answered {
 		r.publish(component, []notice{{corev1.EventTypeWarning, reasonRequest, fmt.Sprintf("Request %q cannot be applied: use restart or skip.", request)}})
 	}
 	pass.lifecycle.request = request
 	halted := stop(condition.Workflow, condition.ReasonStatusLost, "The Component has no record of a completed workflow, but %s, so nothing is "+
-		"changed. To run the workflow, %s; to continue without it, run wheel workflow skip component %s -n %s",
-		why, howToRestart(component), component.Name, component.Namespace)
+		"changed. To run the workflow, %s; to continue without it, %s",
+		why, pass.howTo(corev1alpha1.ActionRestart), pass.howTo(corev1alpha1.ActionSkip))
 	halted.recheck = lostRecheck
 	return halted
 }

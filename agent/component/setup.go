@@ -118,6 +118,11 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 			return fmt.Errorf("indexing Components by %s: %w", field, err)
 		}
 	}
+	for _, kind := range []client.Object{&corev1alpha1.Component{}, &corev1alpha1.Observation{}} {
+		if err := mgr.GetFieldIndexer().IndexField(ctx, kind, byRequestKey, requestKeys); err != nil {
+			return fmt.Errorf("indexing the requests from the hub: %w", err)
+		}
+	}
 	var wrapped reconcile.Reconciler = reconciler
 	if parts.Wrap != nil {
 		wrapped = parts.Wrap(reconciler)
@@ -134,6 +139,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		WatchesMetadata(&corev1.Secret{}, reconciler.enqueueUsers(directive.Secret)).
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(reconciler.usersOfChunk)).
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
+		Watches(&corev1alpha1.Observation{}, handler.EnqueueRequestsFromMapFunc(reconciler.requested)).
 		WatchesRawSource(scalers.Source()).
 		WatchesRawSource(parts.Board).
 		WatchesRawSource(parts.Jobs.Source()).

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"wheelwright.dev/wheelwright/agent/apply"
+	"wheelwright.dev/wheelwright/agent/internal/hubrequest"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/component/dispatchertrait"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -63,6 +64,7 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 	setPruning(&status, pass)
 	setRetained(&status, pass)
 	setSpecWarnings(&status, pass)
+	status.AwaitedActions = hubrequest.Awaited(component, status, pass.awaitedReason(), pass.began)
 	return status
 }
 
@@ -114,7 +116,7 @@ func setCondition(status *corev1alpha1.ComponentStatus, pass *pass, one metav1.C
 func keepLifecycle(pass *pass, status *corev1alpha1.ComponentStatus) {
 	before := pass.component.Status
 	status.Lifecycle, status.Workflow, status.WorkflowRun = before.Lifecycle, before.Workflow, before.WorkflowRun
-	status.WorkflowRequest, status.HelmReleases = pass.lifecycle.request, pass.releases
+	status.WorkflowRequest, status.HubRequest, status.HelmReleases = pass.lifecycle.request, before.HubRequest, pass.releases
 	if pass.lifecycle.change != nil {
 		status.Lifecycle = pass.lifecycle.change
 	}

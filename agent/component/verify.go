@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/hubrequest"
 	"wheelwright.dev/wheelwright/agent/trust"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -101,7 +102,8 @@ func (r *Reconciler) identifyForRemoval(ctx context.Context, pass *pass) error {
 		return nil
 	}
 	if refused != nil && found.Dispatched && pass.component.Status.WorkflowRun != nil && !asksToTerminate(pass.component) {
-		return fmt.Errorf("%s; %s", strings.TrimSuffix(refused.message, "."), howToTerminate(pass.component)) // it may begin with a backup
+		pass.isBlocked = true
+		return fmt.Errorf("%s; %s", strings.TrimSuffix(refused.message, "."), howToTerminate(pass)) // it may begin with a backup
 	}
 	pass.identity, err = r.identities.Act(pass.component, found)
 	return err
@@ -110,7 +112,7 @@ func (r *Reconciler) identifyForRemoval(ctx context.Context, pass *pass) error {
 // asksToTerminate tells whether a person wants the Component to be deleted without its workflow, which nothing is known of.
 func asksToTerminate(component *corev1alpha1.Component) bool {
 	asked := component.Annotations[corev1alpha1.WorkflowRequestAnnotation]
-	return strings.HasPrefix(asked, "terminate") && asked != component.Status.WorkflowRequest
+	return strings.HasPrefix(asked, "terminate") && asked != component.Status.WorkflowRequest || hubrequest.IsDeletionTerminated(component)
 }
 
 func (r *Reconciler) isTerminating(ctx context.Context, name string) (bool, error) {

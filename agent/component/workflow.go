@@ -8,6 +8,9 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"wheelwright.dev/wheelwright/agent/delivery"
 	"wheelwright.dev/wheelwright/agent/lifecycle"
 	"wheelwright.dev/wheelwright/agent/workflow"
@@ -128,6 +131,10 @@ func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Cha
 	change.Loader = deliveredSteps{snapshot: pass.component.Spec.DefinitionSnapshot, cluster: r}
 	change.Client, change.Config = pass.identity.Actor.Client, pass.identity.Actor.Config
 	change.Ignored = pass.delivery.Ignored()
+	subject := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: pass.component.Namespace, Name: pass.component.Name, UID: pass.component.UID}}
+	change.Warn = func(reason, message string) {
+		r.publish(subject, []notice{{corev1.EventTypeWarning, reason, condition.Message(message)}})
+	}
 	if archive := pass.content; pass.hasContent(corev1alpha1.ContentChart) {
 		change.Chart = func(context.Context) ([]byte, error) { return archive, nil }
 	}
@@ -177,10 +184,10 @@ func (p *pass) workflowHalt() *halt {
 	switch {
 	case made.Phase == workflow.PhaseFailed:
 		return stop(condition.Workflow, condition.ReasonWorkflowFailed, "In %s, %s; change the Component, or %s",
-			what, detail, howToRestart(p.component))
+			what, detail, p.howTo(corev1alpha1.ActionRetry))
 	case made.Phase == workflow.PhaseTerminated:
 		return stop(condition.Workflow, condition.ReasonWorkflowTerminated, "In %s: %s; change the Component, or %s",
-			what, detail, howToRestart(p.component))
+			what, detail, p.howTo(corev1alpha1.ActionRetry))
 	case made.Suspended || made.Phase == workflow.PhaseSuspended:
 		return stop(condition.Workflow, condition.ReasonWorkflowSuspended, "In %s: %s", what, detail).waiting()
 	}
@@ -210,10 +217,6 @@ func stepDetail(run *workflow.Run) string {
 		return "the next step is starting"
 	}
 	return lowerFirst(strings.TrimSuffix(run.Message, "."))
-}
-
-func howToRestart(component *corev1alpha1.Component) string {
-	return fmt.Sprintf("run wheel workflow restart component %s -n %s", component.Name, component.Namespace)
 }
 
 func workflowOwner(component *corev1alpha1.Component) workflow.Component {

@@ -68,7 +68,7 @@ func (r *Reconciler) catchUp(ctx context.Context, component, next *corev1alpha1.
 		done := next.Status
 		next.Status = live.Status
 		next.Status.Lifecycle, next.Status.Workflow = done.Lifecycle, done.Workflow
-		next.Status.WorkflowRun, next.Status.WorkflowRequest = done.WorkflowRun, done.WorkflowRequest
+		next.Status.WorkflowRun, next.Status.WorkflowRequest, next.Status.HubRequest = done.WorkflowRun, done.WorkflowRequest, done.HubRequest
 	}
 	next.ObjectMeta = live.ObjectMeta
 	return nil

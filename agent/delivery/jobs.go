@@ -83,3 +83,8 @@ func (d *Delivery) PruneRuns(ctx context.Context) error {
 		return isNeeded
 	})
 }
+
+// HasFailedJobs reports whether a Job has failed, and is not about to run again.
+func (d *Delivery) HasFailedJobs() bool {
+	return slices.ContainsFunc(d.ledger.Jobs(), func(run corev1alpha1.JobRun) bool { return run.Result == corev1alpha1.JobFailed && !run.Retry })
+}

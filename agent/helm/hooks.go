@@ -161,6 +161,9 @@ func (c *kubeClient) WatchUntilReady(objects kube.ResourceList, timeout time.Dur
 
 func (o *operation) skipHook(why error) {
 	ctrl.Log.WithName("helm").Error(why, "Skipping a delete hook that cannot be created", "release", o.name())
+	if o.request.Warn != nil {
+		o.request.Warn("HookSkipped", fmt.Sprintf("A delete hook of release %s was skipped: %v.", o.name(), why))
+	}
 }
 
 // isRejected reports whether the API server refused a request without acting on it.

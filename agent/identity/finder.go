@@ -25,6 +25,8 @@ const defaultAccount = "default"
 type Identity struct {
 	// Dispatched is set where the hub sent it, or sent the Component that it is part of.
 	Dispatched bool
+	// Root is the Component that the hub sent, if Dispatched is set.
+	Root types.NamespacedName
 	// Parent is the Component that it is part of, or nil.
 	Parent *object.Owner
 	// Altered is set where it is of the hub's making, and it, or one that it is part of, has another spec than was rendered for it.
@@ -55,7 +57,9 @@ func (f *Finder) Find(ctx context.Context, component *corev1alpha1.Component, re
 	for {
 		fromHub, err := f.isFromHub(ctx, component)
 		if fromHub || err != nil {
-			found.Dispatched = fromHub
+			if found.Dispatched = fromHub; fromHub {
+				found.Root = client.ObjectKeyFromObject(component)
+			}
 			return found, err
 		}
 		if passed[component.UID] {

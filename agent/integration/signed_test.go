@@ -129,7 +129,7 @@ func TestDeletionAwaitsAWorkflowThatIsNotTrusted(t *testing.T) {
 	testkit.Must(h.t, h.client.Delete(t.Context(), h.get("db")))
 	testkit.Until(h.t, patience, "it says what to do", func() string {
 		said := h.awaitReason("db", condition.Ready, condition.ReasonDeleting).Message
-		if !strings.Contains(said, "run wheel workflow terminate") {
+		if !strings.Contains(said, "run wheel rollout workflow terminate component/db -n "+h.ns+" --clusters "+clusterName+" on the hub") {
 			return said
 		}
 		return ""

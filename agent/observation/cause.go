@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"wheelwright.dev/wheelwright/agent/internal/hubrequest"
 	"wheelwright.dev/wheelwright/agent/versions"
 	"wheelwright.dev/wheelwright/agent/workflow"
 	"wheelwright.dev/wheelwright/internal/protocol/diagnosis"
@@ -54,7 +55,7 @@ func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName
 		}
 		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
 	}
-	found := verdict{cannotApply: cannotApply(component)}
+	found := verdict{cannotApply: cannotApply(component), awaitedAction: hubrequest.Reason(component)}
 	if job := blamedJob(component); job.Name != "" {
 		message, found.recheck = message+" "+r.explainJob(ctx, job.Namespace, job.Name), podsRecheck
 	}

@@ -1,5 +1,5 @@
 // Package observation answers what the hub asks about its cluster, under the same contract as a Component: a revision, and one boolean.
-// A diagnostic query gets one message instead.
+// A diagnostic query gets one message instead, and a request its result.
 package observation
 
 import (
@@ -116,7 +116,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	found, err := r.answer(ctx, request.NamespacedName, asked)
+	found, err := r.answer(ctx, observation, asked)
 	if errors.Is(err, worker.ErrBusy) {
 		return reconcile.Result{RequeueAfter: soon}, nil
 	}
@@ -131,8 +131,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 }
 
 // answer is the one boolean that the hub gets, if it gets any.
-func (r *Reconciler) answer(ctx context.Context, observation types.NamespacedName, asked *corev1alpha1.ObservationSpec) (verdict, error) {
+func (r *Reconciler) answer(ctx context.Context, question *corev1alpha1.Observation, asked *corev1alpha1.ObservationSpec) (verdict, error) {
+	observation := client.ObjectKeyFromObject(question)
 	switch asked.Question {
+	case corev1alpha1.QuestionRequest:
+		return r.request(ctx, question, asked)
 	case corev1alpha1.QuestionDeployed:
 		return r.isDeployed(ctx, observation, asked.Object)
 	case corev1alpha1.QuestionCause:
@@ -175,6 +178,10 @@ func answered(observation *corev1alpha1.Observation, found verdict) corev1alpha1
 	})
 	if found.cause != "" {
 		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: found.cause, CannotApply: found.cannotApply}}
+		status.Causes[0].AwaitedAction = found.awaitedAction
+	}
+	if found.request.Result != "" { // an earlier answer stays, since its revision says which question it is for
+		status.Requests = []corev1alpha1.RequestAnswer{found.request}
 	}
 	value := metav1.ConditionUnknown
 	if found.answer != nil {

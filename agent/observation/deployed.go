@@ -39,6 +39,10 @@ type verdict struct {
 	cause string
 	// cannotApply is part of that answer.
 	cannotApply bool
+	// awaitedAction is part of it too.
+	awaitedAction string
+	// request is the answer to a request.
+	request corev1alpha1.RequestAnswer
 	// recheck is when it may be another one though nothing tells so, or 0.
 	recheck time.Duration
 }

@@ -32,6 +32,8 @@ type Request struct {
 	Chart func(context.Context) ([]byte, error)
 	// Ignored are the fields of objects that actions leave to others.
 	Ignored ignore.Fields
+	// Warn, if any, publishes a Warning Event about the Component. It may be called after the action has returned.
+	Warn func(reason, message string)
 	// HasRetryLimit is set if the step has its own retries. The action must then not return a *RetryError.
 	HasRetryLimit bool
 }

@@ -1,6 +1,7 @@
 package workflow
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -41,6 +42,11 @@ func Resume(run Run, now metav1.Time) (Run, error) {
 	return next, nil
 }
 
+// AwaitsResume reports whether a step is suspended without a time at which it continues by itself.
+func AwaitsResume(step StepStatus) bool {
+	return step.Phase == StepSuspending && step.Type != TypeStepGroup && !step.Timed && step.Notes[step.ID+".resumeTimeStamp"] == ""
+}
+
 // resume ends a step that does nothing but suspend, and lets one go on whose template suspended it.
 func (s *StepStatus) resume(now metav1.Time) {
 	s.Reason, s.Message = "", ""
@@ -75,17 +81,46 @@ func RestartFrom(run Run, name string) (Run, error) {
 	if group := next.Steps[index].Group; group != "" {
 		return run, fmt.Errorf("step %q is in group %q: restart from the group", name, group)
 	}
+	return restartedAt(next, index), nil
+}
+
+// Retry continues a run that has failed or was terminated, at the first step that failed. The error says that it has not.
+func Retry(run Run) (Run, error) {
+	if run.Phase != PhaseFailed && run.Phase != PhaseTerminated {
+		return run, fmt.Errorf("the workflow is %s: there is nothing to retry", run.Phase)
+	}
+	failed := func(step StepStatus) bool { return step.Phase == StepFailed || !step.Finished() }
+	if !slices.ContainsFunc(run.Steps, failed) { // it ended between two steps
+		return restartedAt(run.Copy(), len(run.Steps)), nil
+	}
+	return RestartAt(run, failed)
+}
+
+// RestartAt is RestartFrom for the first step that matches, or its group. If none matches, all steps run again.
+func RestartAt(run Run, matches func(StepStatus) bool) (Run, error) {
+	if len(run.Steps) == 0 {
+		return restartedAt(run.Copy(), 0), nil
+	}
+	step := run.Steps[max(slices.IndexFunc(run.Steps, matches), 0)]
+	return RestartFrom(run, cmp.Or(step.Group, step.Name))
+}
+
+// restartedAt drops the steps from index on. next must be a copy.
+func restartedAt(next Run, index int) Run {
 	for _, step := range next.Steps[index:] {
 		for _, variable := range step.Outputs {
 			delete(next.Variables, variable)
 		}
 	}
 	next.Leftover = append(next.Leftover, GivenUp(next.Steps[index:])...)
-	next.Element, next.Steps = next.Steps[index].Element, next.Steps[:index]
+	if index < len(next.Steps) {
+		next.Element = next.Steps[index].Element
+	}
+	next.Steps = next.Steps[:index]
 	next.Attempt++
 	next.Phase, next.Message, next.FinishedAt, next.Suspended = PhaseRunning, "", nil, false
 	next.AwaitsConfirmation = false
-	return next, nil
+	return next
 }
 
 // Terminate ends a run for good. What is under way on the cluster is left as it is. The error says that the run has finished.

@@ -121,6 +121,8 @@ type StepStatus struct {
 	LastError string `json:"lastError,omitempty"`
 	// FailingSince is when the step first failed with an error that is retried without a limit.
 	FailingSince *metav1.Time `json:"failingSince,omitempty"`
+	// Timed is set for a suspend step that has a duration.
+	Timed bool `json:"timed,omitempty"`
 	// StartedAt is when the step first ran. Its timeout counts from here.
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// RetryAt is when a step that failed is tried again.

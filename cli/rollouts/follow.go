@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/action"
 	"wheelwright.dev/wheelwright/internal/component/class"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -97,7 +98,7 @@ func Await(ctx context.Context, hubClient client.WithWatch, key client.ObjectKey
 	return ended, err
 }
 
-// causesOf returns a line for each distinct cause that clusters report for the current generation.
+// causesOf returns a line for each distinct cause that clusters report for the current generation, and for each wait for an action.
 func causesOf(app *corev1alpha1.Application) []string {
 	if app.Status.AcceptedGeneration != app.Generation {
 		return nil
@@ -109,6 +110,9 @@ func causesOf(app *corev1alpha1.Application) []string {
 			seen[key] = true
 			lines = append(lines, terminal.Clean(fmt.Sprintf("%s on %s: %s", reading.Component, reading.Cluster, reading.Cause)))
 		}
+	}
+	for _, waiting := range app.Status.AwaitingAction {
+		lines = append(lines, terminal.Clean(action.Describe(waiting)))
 	}
 	return lines
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -18,6 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/dispatch"
 	hubapplication "wheelwright.dev/wheelwright/hub/application"
+	"wheelwright.dev/wheelwright/internal/component/action"
 	"wheelwright.dev/wheelwright/internal/component/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -107,6 +109,9 @@ func FromHub(app *corev1alpha1.Application) ApplicationAnswer {
 			answer.Because = fmt.Sprintf("Application %s is being deleted: %s.", key, detail(ready.Message))
 		}
 		answer.Next = fmt.Sprintf("see what is left of it: %s tree application %s -n %s%s", terminal.Program, app.Name, app.Namespace, terminal.Context)
+		if waiting := app.Status.AwaitingAction; len(waiting) > 0 {
+			answer.Next = terminal.Clean(action.Describe(waiting[0]))
+		}
 	case app.Status.ObservedGeneration != app.Generation || ready == nil:
 		answer.Because = fmt.Sprintf("Application %s was changed, and the hub has not processed it yet.", key)
 		answer.Next = "check again in a few seconds, and then check that the hub's manager is running: kubectl" + terminal.Context + " get deployment -A -l app.kubernetes.io/name=wheelwright-hub"
@@ -177,9 +182,14 @@ func causeOf(ctx context.Context, app *corev1alpha1.Application, reading corev1a
 	}
 	if err != nil && reading.Cause != "" {
 		cause.Because, cause.Reported = terminal.Clean(reading.Cause), true
+		cause.Next = awaitedAdvice(app, key.Name, reading.Cluster)
 		if permission.Parse(reading.Cause).Agent {
-			cause.Next = grantAgent
+			cause.Next = strings.TrimSuffix(grantAgent+"; "+cause.Next, "; ")
 		}
+		return cause
+	}
+	if advice := awaitedAdvice(app, key.Name, reading.Cluster); err != nil && advice != "" {
+		cause.Because, cause.Next, cause.Reported = "It does not continue without an action.", advice, true
 		return cause
 	}
 	if err != nil {
@@ -189,6 +199,16 @@ func causeOf(ctx context.Context, app *corev1alpha1.Application, reading corev1a
 	}
 	cause.Reason, cause.Because, cause.Next = answer.Reason, answer.Because, answer.Next
 	return cause
+}
+
+// awaitedAdvice says how to end the wait of a Component on a cluster, if the hub knows of one.
+func awaitedAdvice(app *corev1alpha1.Application, component, cluster string) string {
+	for _, waiting := range app.Status.AwaitingAction {
+		if waiting.FullName == component && slices.Contains(waiting.Clusters, cluster) {
+			return terminal.Clean(waiting.Message)
+		}
+	}
+	return ""
 }
 
 func ask(ctx context.Context, key client.ObjectKey, cluster string, reach live.Reach) (Answer, error) {

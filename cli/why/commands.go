@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/internal/component/action"
 	"wheelwright.dev/wheelwright/internal/component/permission"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
@@ -33,6 +35,22 @@ func (s *subject) wheel(verb string) string {
 		command += " --context " + s.Context
 	}
 	return command
+}
+
+// act is the command for an action on the Component's workflow. It is the hub's if that delivered the Component, and the agent is new
+// enough to report the wait.
+func (s *subject) act(asked corev1alpha1.WorkflowAction) string {
+	if s.Component.Spec.Revision != "" && len(s.Component.Status.AwaitedActions) > 0 {
+		cluster := "CLUSTER"
+		if change := s.Component.Status.Lifecycle; change != nil {
+			cluster = cmp.Or(change.Cluster, cluster)
+		}
+		return action.Command(asked, client.ObjectKeyFromObject(s.Component), cluster) + " on the hub"
+	}
+	if asked == corev1alpha1.ActionRetry {
+		asked = corev1alpha1.ActionRestart
+	}
+	return s.wheel("workflow " + action.Word(asked))
 }
 
 // describe shows all that is known of an object.

@@ -12,6 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/live"
 	"wheelwright.dev/wheelwright/cli/terminal"
 	"wheelwright.dev/wheelwright/internal/component/permission"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
@@ -97,19 +98,19 @@ func (s *subject) workflowStopped() *finding {
 	switch said.Reason {
 	case condition.ReasonWorkflowSuspended:
 		found.because = "has a suspended workflow: " + text
-		found.next = s.wheel("workflow resume")
+		found.next = s.act(corev1alpha1.ActionResume)
 	case condition.ReasonWorkflowFailed:
 		found.because = "has a workflow that failed: " + text
-		found.next = fmt.Sprintf("%s shows what its steps wrote; after you fix that, %s", s.wheel("workflow logs"), s.wheel("workflow restart"))
+		found.next = fmt.Sprintf("%s shows what its steps wrote; after you fix that, %s", s.wheel("workflow logs"), s.act(corev1alpha1.ActionRetry))
 		if grant := s.grant(said.Message); grant != "" {
-			found.next = grant + "; then " + s.wheel("workflow restart")
+			found.next = grant + "; then " + s.act(corev1alpha1.ActionRetry)
 		}
 	case condition.ReasonStatusLost:
 		found.because = "has lost its status, so it is unknown whether its workflow completed"
-		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.wheel("workflow skip"), s.wheel("workflow restart"))
+		found.next = fmt.Sprintf("%s if it did, or %s to run it again", s.act(corev1alpha1.ActionSkip), s.act(corev1alpha1.ActionRestart))
 	case condition.ReasonWorkflowTerminated:
 		found.because = "has a terminated workflow: " + text
-		found.next = s.wheel("workflow restart")
+		found.next = s.act(corev1alpha1.ActionRetry)
 	default:
 		if found.next = s.grant(said.Message); found.next != "" {
 			return found

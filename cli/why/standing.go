@@ -65,7 +65,7 @@ func (s *subject) deleting() *finding {
 	}
 	if ready := s.condition(condition.Ready); ready.Reason == condition.ReasonConfirmationRequired {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message,
-			next: fmt.Sprintf("%s to keep the data, or %s", s.wheel("workflow terminate"), s.wheel("workflow resume"))}
+			next: fmt.Sprintf("%s to keep the data, or %s", s.act(corev1alpha1.ActionTerminate), s.act(corev1alpha1.ActionResume))}
 	} else if s.deletionStage() == corev1alpha1.DeletionHandover {
 		return &finding{reason: ready.Reason, because: "is being deleted. " + ready.Message, next: "fix or remove that Component, if this lasts"}
 	}
@@ -73,7 +73,7 @@ func (s *subject) deleting() *finding {
 		if found := s.workflowStopped(); found != nil {
 			found.because = "is being deleted; it " + found.because
 			if said.Reason == condition.ReasonWorkflowFailed {
-				found.next += fmt.Sprintf(", or %s to delete without it", s.wheel("workflow terminate"))
+				found.next += fmt.Sprintf(", or %s to delete without it", s.act(corev1alpha1.ActionTerminate))
 			}
 			return found
 		}

@@ -19,6 +19,7 @@ const (
 // indexes of works, by name.
 var indexes = map[string]client.IndexerFunc{
 	askerIndex:     askerKeys,
+	requestIndex:   func(work client.Object) []string { return indexed(work.GetAnnotations()[requestAnnotation]) },
 	parentIndex:    func(work client.Object) []string { return indexed(work.GetAnnotations()[dispatch.ParentAnnotation]) },
 	ownerIndex:     func(work client.Object) []string { return indexed(work.GetAnnotations()[dispatch.OwnerAnnotation]) },
 	namespaceIndex: func(work client.Object) []string { return []string{work.GetLabels()[dispatch.NamespaceLabel]} },

@@ -76,6 +76,8 @@ type Diagnosis struct {
 	Cause string
 	// CannotApply is set if the agent has failed to render or apply the revision.
 	CannotApply bool
+	// AwaitedAction is the reason why the Component, or one that is nested in it, waits for a user. It is not validated.
+	AwaitedAction string
 }
 
 // Diagnose is AskCause with the whole answer.
@@ -102,5 +104,9 @@ func (p *Dispatcher) Diagnose(ctx context.Context, asker types.NamespacedName, q
 		return Diagnosis{}, err
 	}
 	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: query.Cluster, Name: content.WorkName()})
-	return Diagnosis{Cause: dispatch.ReadCause(content, work), CannotApply: dispatch.ReadCannotApply(content, work)}, err
+	found := Diagnosis{Cause: dispatch.ReadCause(content, work), CannotApply: dispatch.ReadCannotApply(content, work)}
+	if found.Cause != "" { // so the work is that of this query
+		found.AwaitedAction = dispatch.AwaitedAction(work)
+	}
+	return found, err
 }

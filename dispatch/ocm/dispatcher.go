@@ -346,7 +346,7 @@ func workOf(item *workv1.ManifestWork) dispatch.Work {
 	return dispatch.Work{
 		Cluster: item.Namespace, Name: item.Name, Object: item.Annotations[dispatch.ObjectAnnotation], Owner: owner,
 		Namespace: item.Labels[dispatch.NamespaceLabel], Deleting: !item.DeletionTimestamp.IsZero(), UID: item.UID,
-		Healthy: dispatch.IsHealthy(item), Annotations: item.Annotations,
+		Healthy: dispatch.IsHealthy(item), AwaitedAction: dispatch.AwaitedAction(item), Annotations: item.Annotations,
 	}
 }
 

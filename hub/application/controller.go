@@ -188,6 +188,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 	if !r.writer.IsKept(app) {
 		return ctrl.Result{}, nil
 	}
+	r.memory.Of(app.UID).causes = nil // its queries are withdrawn
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, app.Namespace)
 	if err != nil {
 		return ctrl.Result{}, err

@@ -2,7 +2,6 @@ package application
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"wheelwright.dev/wheelwright/dispatch"
@@ -36,12 +35,13 @@ func (r *Reconciler) setDeliveries(ctx context.Context, app *corev1alpha1.Applic
 			all = append(all, deliveries.Work{
 				Cluster: cluster, Hash: work.Annotations[dispatch.ContentHashAnnotation], Healthy: work.Healthy, Written: work.WrittenAt(),
 				Source: deliveries.Source{
-					FullName: work.Object[strings.LastIndexByte(work.Object, '/')+1:], Deleting: work.Deleting,
+					FullName: work.ObjectName(), Deleting: work.Deleting,
 					Revision: revisions.RevisionOf(work), ClusterValues: revisions.RecordOf(work), DefaultAccount: work.Annotations[defaultAccountAnnotation],
 				},
 			})
 		}
 	}
 	next.Deliveries = deliveries.Summarize(all)
+	next.AwaitingAction = awaitingAction(app.Namespace, works, r.memory.Of(app.UID).causes)
 	return nil
 }

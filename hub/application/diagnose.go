@@ -62,6 +62,7 @@ func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application
 		readings = nil // they are not updated while the spec is invalid
 	}
 	causes, next, err := r.askCauses(ctx, app, readings)
+	r.memory.Of(app.UID).causes = causes
 	if err != nil {
 		r.recorder.Eventf(app, corev1.EventTypeWarning, "DiagnosisFailed", "Cannot ask clusters why components are not healthy: %v", err)
 		next = rollout.Earlier(next, r.now().Add(diagnoseRetry))

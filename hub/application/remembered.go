@@ -27,6 +27,8 @@ type remembered struct {
 	siblings []rollout.Peer
 	// queriesDue is when each unhealthy component has been so for long enough to ask its cluster.
 	queriesDue map[ocm.CauseQuery]time.Time
+	// causes are the latest answers to the open queries.
+	causes map[ocm.CauseQuery]ocm.Diagnosis
 }
 
 // build is what an Application was last accepted as. An Application is looked at for every answer of every cluster, and what it wants changes

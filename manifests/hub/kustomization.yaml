@@ -16,4 +16,5 @@ resources:
   - dependencies.yaml
   - enforcement.yaml
   - packages.yaml
+  - requests.yaml
   - source.yaml

@@ -6,7 +6,7 @@ metadata:
   name: wheelwright-viewer
 rules:
   - apiGroups: [core.wheelwright.dev]
-    resources: [applications]
+    resources: [applications, workflowrequests]
     verbs: [get, list, watch]
   - apiGroups: [vald.vdaas.org]
     resources: [valdoperatorreleases]
@@ -33,7 +33,7 @@ metadata:
   name: wheelwright-deployer
 rules:
   - apiGroups: [core.wheelwright.dev]
-    resources: [applications]
+    resources: [applications, workflowrequests]
     verbs: [get, list, watch]
   - apiGroups: [vald.vdaas.org]
     resources: [valdoperatorreleases]
@@ -56,6 +56,10 @@ rules:
   - apiGroups: [core.wheelwright.dev]
     resources: [applications]
     verbs: [create, update, patch, delete]
+  # Deleting a request withdraws it from the clusters that have not applied it.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [workflowrequests]
+    verbs: [create, delete]
   - apiGroups: [change.wheelwright.dev]
     resources: [spaces, changeorders]
     verbs: [create, update, patch, delete]
@@ -83,7 +87,7 @@ metadata:
   name: wheelwright-approver
 rules:
   - apiGroups: [core.wheelwright.dev]
-    resources: [applications]
+    resources: [applications, workflowrequests]
     verbs: [get, list, watch]
   - apiGroups: [vald.vdaas.org]
     resources: [valdoperatorreleases]
@@ -116,7 +120,7 @@ metadata:
   name: wheelwright-admin
 rules:
   - apiGroups: [core.wheelwright.dev]
-    resources: [applications]
+    resources: [applications, workflowrequests]
     verbs: [get, list, watch]
   - apiGroups: [vald.vdaas.org]
     resources: [valdoperatorreleases]
@@ -139,6 +143,10 @@ rules:
   - apiGroups: [core.wheelwright.dev]
     resources: [applications]
     verbs: [create, update, patch, delete]
+  # Deleting a request withdraws it from the clusters that have not applied it.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [workflowrequests]
+    verbs: [create, delete]
   - apiGroups: [change.wheelwright.dev]
     resources: [spaces, changeorders]
     verbs: [create, update, patch, delete]

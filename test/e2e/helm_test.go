@@ -57,12 +57,7 @@ func (p *platform) awaitCause(text string) {
 
 // deployed returns the package that wheel deploy makes of a chart.
 func (p *platform) deployed(files content.Files, release deploy.Release) content.Files {
-	dir := p.TempDir()
-	for name, text := range files {
-		testkit.Must(p, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
-		testkit.Must(p, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
-	}
-	folder, err := deploy.Source{Path: dir, Release: release}.Read(p.Context(), p.space.Name)
+	folder, err := deploy.Source{Path: writeFolder(p.T, files), Release: release}.Read(p.Context(), p.space.Name)
 	testkit.Must(p, err)
 	return folder.Files
 }
@@ -171,6 +166,7 @@ func TestAChartRecoversFromInvalidHooksAndImmutableFields(t *testing.T) {
 	p.wantText("web", "second")
 	p.uninstall()
 	p.wantText("web", "")
+	awaitEvent(t, shared.spokeClients[leaving], p.hub.Namespace, "HookSkipped", "without-pods")
 }
 
 func TestAChartGetsItsValuesAsFromHelm(t *testing.T) {

@@ -67,7 +67,8 @@ func (r Run) ended(result corev1alpha1.JobResult, status map[string]any) Run {
 }
 
 func (r Run) failed(reason, message string, owner object.Owner) Run {
-	message = fmt.Sprintf("%s; to run it again, change its spec, or run wheel workflow restart component %s -n %s", message, owner.Name, owner.Namespace)
+	message = fmt.Sprintf("%s; to run it again, change its spec, or run wheel rollout retry on the hub, or wheel workflow restart component %s -n %s on the cluster",
+		message, owner.Name, owner.Namespace)
 	return r.ended(corev1alpha1.JobFailed, statusWith(corev1alpha1.JobFailed, reason, message))
 }
 

@@ -125,7 +125,8 @@ func suspend(_ context.Context, p *pass, _ place, step Step) (outcome, error) {
 	if err != nil {
 		return outcome{}, failed(workflow.ReasonInput, "properties.duration %q is not a duration such as 30s: %w", properties.Duration, err)
 	}
-	waits.Recheck = p.run.Step(step.Name).StartedAt.Add(duration).Sub(p.now.Time)
+	status := p.run.Step(step.Name)
+	status.Timed, waits.Recheck = true, status.StartedAt.Add(duration).Sub(p.now.Time)
 	if waits.Recheck <= 0 {
 		return done(""), nil
 	}

@@ -42,6 +42,8 @@ type Change struct {
 	Chart func(context.Context) ([]byte, error)
 	// Ignored are the fields of objects that actions leave to others.
 	Ignored ignore.Fields
+	// Warn is that of workflow.Request.
+	Warn func(reason, message string)
 	// Save, if any, stores the run in the middle of a pass: right after a step that acts outside of the Component has
 	// finished. Without it, a process that ends before the pass does has such a step run once more. An error ends the pass.
 	Save func(ctx context.Context, run workflow.Run) error

@@ -144,7 +144,7 @@ func (c *caller) act(ctx context.Context, call Call) Answered {
 	identity.Call = call.Path
 	outcome, err := c.pass.engine.options.Actions[call.Name](ctx, workflow.Request{
 		Identity: identity, Parameters: parameters, Client: c.pass.change.Client, Config: c.pass.change.Config,
-		Chart: c.pass.change.Chart, Ignored: c.pass.change.Ignored, HasRetryLimit: c.attempt.Step.Retries != nil,
+		Chart: c.pass.change.Chart, Ignored: c.pass.change.Ignored, Warn: c.pass.change.Warn, HasRetryLimit: c.attempt.Step.Retries != nil,
 	})
 	if err != nil || !outcome.Done {
 		return Answered{Failure: newFailure(err), Wait: true, Message: outcome.Message, Recheck: outcome.RecheckAfter}

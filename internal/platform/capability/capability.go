@@ -46,6 +46,8 @@ const (
 	HealthRules = "health-rules"
 	// CrashDetection: a Component stays unhealthy between the restarts of a crashing container. No content requires it.
 	CrashDetection = "crash-detection"
+	// Requests: the agent applies WorkflowRequests from the hub. No content requires it.
+	Requests = "requests"
 	// HelmValueTypes: the Helm steps have floatValues and integerValues. No content requires it: the helm type looks in context.capabilities.
 	HelmValueTypes = "helm-value-types"
 	// HelmPatches: the Helm steps have patches.
@@ -74,6 +76,7 @@ var supported = []string{
 	TypedSources,
 	HealthRules,
 	CrashDetection,
+	Requests,
 	HelmValueTypes,
 	HelmPatches,
 	HelmTargetNamespace,

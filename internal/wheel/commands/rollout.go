@@ -22,7 +22,8 @@ type applicationFlags struct{ namespace, context string }
 
 func rolloutCommand() *cobra.Command {
 	command := &cobra.Command{Use: "rollout", Short: "Watch and control the rollout of an Application"}
-	command.AddCommand(rolloutStatus(), rolloutHistory(), rolloutUndo(), rolloutPause("pause", true), rolloutPause("resume", false), rolloutRefresh(), rolloutConfirm())
+	command.AddCommand(rolloutStatus(), rolloutHistory(), rolloutUndo(), rolloutPause("pause", true), rolloutPause("resume", false), rolloutRefresh(), rolloutConfirm(),
+		rolloutRetry(), rolloutWorkflow())
 	return command
 }
 

@@ -31,6 +31,7 @@ func (f *spokeFlags) add(command *cobra.Command) {
 
 func workflowCommand() *cobra.Command {
 	command := &cobra.Command{Use: "workflow", Short: "Suspend, resume and restart the workflow of a Component or a WorkflowRun, on its cluster"}
+	command.Long = command.Short + ".\nFrom the hub, use " + terminal.Program + " rollout retry and " + terminal.Program + " rollout workflow."
 	for verb, short := range map[string]string{
 		"suspend":   "Suspend the workflow: running Jobs continue, and no further step starts",
 		"resume":    "Resume a suspended workflow",

@@ -85,6 +85,9 @@ func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
 	if space.desired.TargetsHub() {
 		return d.awaitFleet(ctx, space.desired)
 	}
+	if err := d.checkRetry(ctx, space.desired, revision); err != nil {
+		return "", err
+	}
 	return d.await(ctx, space.desired, revision)
 }
 

@@ -114,6 +114,7 @@ func administrative(space *changev1alpha1.Space) []permission {
 		{verbs: []string{"delete"}, resource: "changerecords.change.wheelwright.dev", namespace: space.Namespace},
 		{verbs: []string{"delete"}, resource: "namespaces", namespace: target, name: target},
 		{verbs: edit, resource: applications + "/status", namespace: target},
+		{verbs: edit, resource: "workflowrequests" + core + "/status", namespace: target},
 		{verbs: write, resource: "controllerrevisions.apps", namespace: target},
 		{verbs: write, resource: "managedclustersetbindings" + ocm, namespace: target},
 		{verbs: write, resource: "managedclustersetbindings" + ocm, namespace: space.Namespace},

@@ -1,6 +1,6 @@
 {{- define "wheelwright.viewerRules" }}
   - apiGroups: [core.wheelwright.dev]
-    resources: [applications]
+    resources: [applications, workflowrequests]
     verbs: [get, list, watch]
   - apiGroups: [vald.vdaas.org]
     resources: [valdoperatorreleases]
@@ -25,6 +25,10 @@
   - apiGroups: [core.wheelwright.dev]
     resources: [applications]
     verbs: [create, update, patch, delete]
+  # Deleting a request withdraws it from the clusters that have not applied it.
+  - apiGroups: [core.wheelwright.dev]
+    resources: [workflowrequests]
+    verbs: [create, delete]
   - apiGroups: [change.wheelwright.dev]
     resources: [spaces, changeorders]
     verbs: [create, update, patch, delete]

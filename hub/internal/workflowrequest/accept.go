@@ -1,0 +1,110 @@
+package workflowrequest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"wheelwright.dev/wheelwright/dispatch"
+	"wheelwright.dev/wheelwright/internal/component/action"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
+)
+
+func expiry(request *corev1alpha1.WorkflowRequest) time.Time {
+	return request.CreationTimestamp.Add(time.Duration(request.Spec.TimeoutSeconds) * time.Second)
+}
+
+// check returns why a request is refused. app is nil if there is none.
+func check(request *corev1alpha1.WorkflowRequest, app *corev1alpha1.Application, now time.Time) error {
+	spec := request.Spec
+	switch {
+	case app == nil:
+		return fmt.Errorf("there is no Application %s in namespace %s", spec.Application, request.Namespace)
+	case app.UID != spec.ApplicationUID:
+		return fmt.Errorf("the request is for an earlier Application %s: spec.applicationUID is not %s", app.Name, app.UID)
+	case !now.Before(expiry(request)):
+		return fmt.Errorf("the request expired at %s, before the hub saw it: make another one", expiry(request).UTC().Format(time.RFC3339))
+	}
+	required, claimed := action.RequiredStages(app, spec.Action), spec.AuthorizedStages
+	if required != nil && (claimed == nil || claimed.Namespace != required.Namespace || !sets.New(claimed.Names...).HasAll(required.Names...)) {
+		return fmt.Errorf("a protected Space released Application %s: spec.authorizedStages must list %s of namespace %s, which requires the verb approve or force",
+			app.Name, strings.Join(required.Names, ", "), required.Namespace)
+	}
+	return nil
+}
+
+// chooseTargets returns the Components to ask, sorted. A named cluster on which there is none gets a target that says so.
+func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work) ([]corev1alpha1.WorkflowRequestTarget, error) {
+	clusters, components := sets.New(spec.Clusters...), sets.New(spec.Components...)
+	foundClusters, foundComponents, asked := sets.New[string](), sets.New[string](), sets.New[string]()
+	restartsAny := spec.Action == corev1alpha1.ActionRestart && len(clusters) > 0
+	var targets, healthy []corev1alpha1.WorkflowRequestTarget
+	for _, work := range works {
+		target := corev1alpha1.WorkflowRequestTarget{Cluster: work.Cluster, Component: work.ObjectName(), Result: corev1alpha1.RequestPending}
+		if !strings.HasPrefix(work.Object, "Component ") ||
+			len(clusters) > 0 && !clusters.Has(target.Cluster) || len(components) > 0 && !components.Has(target.Component) {
+			continue
+		}
+		foundClusters.Insert(target.Cluster)
+		foundComponents.Insert(target.Component)
+		if !work.Deleting {
+			target.Revision = work.Annotations[dispatch.RevisionAnnotation]
+		}
+		if work.Healthy && !restartsAny {
+			target.Result, target.Message = corev1alpha1.RequestNotApplicable, "the cluster last reported it healthy"
+			healthy = append(healthy, target)
+			continue
+		}
+		targets = append(targets, target)
+		asked.Insert(target.Cluster)
+	}
+	if unknown := components.Difference(foundComponents); len(unknown) > 0 {
+		return nil, fmt.Errorf("the chosen clusters have no Component %s of Application %s", strings.Join(sets.List(unknown), ", "), spec.Application)
+	}
+	if unknown := clusters.Difference(foundClusters); len(unknown) > 0 {
+		return nil, fmt.Errorf("nothing of Application %s that the request is for is on %s", spec.Application, strings.Join(sets.List(unknown), ", "))
+	}
+	slices.SortFunc(healthy, compareTargets)
+	for _, target := range healthy {
+		if clusters.Has(target.Cluster) && !asked.Has(target.Cluster) {
+			targets = append(targets, target)
+			asked.Insert(target.Cluster)
+		}
+	}
+	if len(targets) > corev1alpha1.MaxRequestTargets {
+		return nil, fmt.Errorf("the request is for %d Components on clusters, and the limit is %d: name fewer clusters or components", len(targets), corev1alpha1.MaxRequestTargets)
+	}
+	slices.SortFunc(targets, compareTargets)
+	return targets, nil
+}
+
+func compareTargets(a, b corev1alpha1.WorkflowRequestTarget) int {
+	return cmp.Or(strings.Compare(a.Cluster, b.Cluster), strings.Compare(a.Component, b.Component))
+}
+
+// describe is what Events and records say of a request.
+func describe(request *corev1alpha1.WorkflowRequest) string {
+	spec, what, where := request.Spec, "Application "+request.Spec.Application, "its clusters"
+	if len(spec.Components) > 0 {
+		what = abbreviate(spec.Components) + " of " + what
+	}
+	if spec.Step != "" {
+		what += " from step " + spec.Step
+	}
+	if len(spec.Clusters) > 0 {
+		where = abbreviate(spec.Clusters)
+	}
+	return fmt.Sprintf("%s asked to %s the workflows of %s on %s (WorkflowRequest %s)", spec.RequestedBy, action.Word(spec.Action), what, where, request.Name)
+}
+
+func abbreviate(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	}
+	return strings.Join(names, ", ")
+}
