@@ -126,6 +126,12 @@ func (s *Set) read(resource *content.Resource, account Account) (*unstructured.U
 	if err != nil {
 		return nil, err
 	}
+	if declared.Name == "" { // hooks on clusters can have a generateName
+		return nil, errors.New("it has no metadata.name")
+	}
+	if declared.Annotations[changev1alpha1.OwnedByAnnotation] != "" {
+		return nil, errors.New("it is the variant of a stage, which the hub creates from the base: remove it from git")
+	}
 	object := &unstructured.Unstructured{}
 	object.SetGroupVersionKind(kind.GroupVersionKind)
 	object.SetName(declared.Name)
@@ -185,7 +191,7 @@ func (s *Set) nameAccount(space *unstructured.Unstructured, spec map[string]any,
 		}
 		in[key] = account.User()
 	}
-	if spec["git"] != nil || spec["cloneUpstream"] == true || spec["proposedBy"] != nil {
+	if spec["git"] != nil || spec["cloneUpstream"] == true || spec["workflow"] != nil || spec["proposedBy"] != nil { // stages can clone
 		name(spec, "proposedBy", "spec.proposedBy")
 	}
 	if orders, isSet := spec["automaticOrders"].(map[string]any); isSet {

@@ -42,6 +42,7 @@ func TestObjectsAreOrderedAndCompleted(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	for text, want := range map[string]string{
 		"# nothing": "nothing to apply",
+		space("a, annotations: {change.wheelwright.dev/owned-by: b}", "upstream: b"):                "the variant of a stage",
 		"{apiVersion: v1, kind: Secret, metadata: {name: a}}":                                       "a.yaml:1: Secret a: this kind cannot be applied",
 		"{apiVersion: example.com/v1, kind: Space, metadata: {name: a}}":                            "Space a: this kind cannot be applied",
 		"{apiVersion: cluster.open-cluster-management.io/v1, kind: Placement, metadata: {name: a}}": "must be cluster.open-cluster-management.io/v1beta1",

@@ -143,7 +143,7 @@ func readMember(space *v1alpha1.Space) (rollouts.Outcome, string) {
 	ready, variants := meta.FindStatusCondition(space.Status.Conditions, condition.Ready), meta.FindStatusCondition(space.Status.Conditions, condition.VariantsReady)
 	hasVariants := space.Spec.Workflow != nil && slices.ContainsFunc(space.Spec.Workflow.Stages, func(stage v1alpha1.WorkflowStage) bool { return stage.Target != nil })
 	switch {
-	case ready == nil || space.Status.ObservedGeneration != space.Generation, hasVariants && (variants == nil || variants.ObservedGeneration != space.Generation):
+	case ready == nil || space.Status.ObservedGeneration != space.Generation, hasVariants && (variants == nil || variants.ObservedGeneration != space.Generation || variants.Reason == condition.ReasonProgressing):
 		return "", ""
 	case hasVariants && variants.Status != metav1.ConditionTrue:
 		return rollouts.Failed, variants.Message

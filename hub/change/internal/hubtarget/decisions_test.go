@@ -39,7 +39,7 @@ func listed(id string) *metav1.PartialObjectMetadata {
 }
 
 func TestPlanRemoval(t *testing.T) {
-	for name, row := range map[string]struct{ dropped, deleting, confirmed, pendingSince, due, unconfirmed, kept string }{
+	for name, row := range map[string]struct{ dropped, deleting, retained, confirmed, pendingSince, due, unconfirmed, kept string }{
 		"what deletes no workload goes at once": {dropped: "ChangeWindow/freeze TraitDefinition/a", due: "ChangeWindow/freeze TraitDefinition/a"},
 		"the rest waits": {
 			dropped:     "ManagedClusterSetBinding/a/b Namespace/a Placement/a/b Repository/a/b Space/a/b",
@@ -51,6 +51,7 @@ func TestPlanRemoval(t *testing.T) {
 		},
 		"never its parent":             {dropped: "Namespace/root Repository/root/default Space/root/fleet", kept: "Namespace/root Repository/root/default Space/root/fleet"},
 		"never what git still uses":    {dropped: "Namespace/shop Repository/shop/apps", kept: "Namespace/shop Repository/shop/apps"},
+		"never what is retained":       {dropped: "Namespace/a Space/a/b", retained: "Space/a/b", confirmed: "Namespace/a-7", kept: "Namespace/a Space/a/b"},
 		"Spaces go first":              {dropped: "Namespace/a Placement/a/b Space/a/b", confirmed: "Namespace/a-7 Placement/a/b-7 Space/a/b-7", due: "Space/a/b"},
 		"others wait until they left":  {dropped: "Placement/a/b", deleting: "Space/a/b", confirmed: "Placement/a/b-7"},
 		"and then go":                  {dropped: "Namespace/a Placement/a/b", confirmed: "Namespace/a-7 Placement/a/b-7", due: "Namespace/a Placement/a/b"},
@@ -76,6 +77,9 @@ func TestPlanRemoval(t *testing.T) {
 			object := listed(id)
 			if id == row.deleting {
 				object.DeletionTimestamp = &metav1.Time{}
+			}
+			if id == row.retained {
+				object.Annotations = map[string]string{"kustomize.toolkit.fluxcd.io/prune": "disabled"}
 			}
 			marked[hubset.ID(object)] = object
 		}
@@ -119,6 +123,7 @@ func TestMergeKeepsOnlyWhatOthersOwn(t *testing.T) {
 func TestForeignManagers(t *testing.T) {
 	for metadata, want := range map[string]string{
 		"labels: {app: a}": "",
+		"annotations: {change.wheelwright.dev/owned-by: base}":           "variant of a stage of Space base",
 		"annotations: {argocd.argoproj.io/tracking-id: a}":               "Argo CD",
 		"labels: {kustomize.toolkit.fluxcd.io/name: a}":                  "Flux",
 		"ownerReferences: [{kind: Space, name: base, controller: true}]": "controlled by Space base",

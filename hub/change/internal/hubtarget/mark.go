@@ -62,6 +62,9 @@ func foreignManager(object client.Object) string {
 	if owner := metav1.GetControllerOf(object); owner != nil {
 		return fmt.Sprintf("%s is controlled by %s %s: remove it from git", hubset.ID(object), owner.Kind, owner.Name)
 	}
+	if base := object.GetAnnotations()[changev1alpha1.OwnedByAnnotation]; base != "" {
+		return fmt.Sprintf("%s is the variant of a stage of Space %s: remove it from git, or remove the stage and the annotation %s", hubset.ID(object), base, changev1alpha1.OwnedByAnnotation)
+	}
 	ours, _ := keysOf(object)
 	for _, mark := range toolMarks {
 		isSet := object.GetLabels()[mark.key] != "" || object.GetAnnotations()[mark.key] != ""

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
+	"wheelwright.dev/wheelwright/internal/component/retain"
 	"wheelwright.dev/wheelwright/internal/packages/hubset"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
@@ -30,7 +31,7 @@ type removal struct {
 	due []*metav1.PartialObjectMetadata
 	// leaving are due, are being deleted, or wait for such objects.
 	leaving []string
-	// kept are never deleted, since the Space or its objects need them.
+	// kept are never deleted, since they are annotated so, or the Space or its objects need them.
 	kept []string
 }
 
@@ -39,6 +40,11 @@ func planRemoval(lineage []*changev1alpha1.Space, revision int64, build *hubset.
 	space, needed, dropped := lineage[0], neededBy(lineage, build), maps.Clone(marked)
 	for _, object := range build.Objects {
 		delete(dropped, hubset.ID(object))
+	}
+	for id, object := range dropped {
+		if retain.Is(object) {
+			needed.Insert(id, changev1alpha1.HubObject{Kind: hubset.KindNamespace, Name: id.Namespace})
+		}
 	}
 	var plan removal
 	var allowed []*metav1.PartialObjectMetadata

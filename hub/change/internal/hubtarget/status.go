@@ -58,7 +58,7 @@ func describeRelease(space *changev1alpha1.Space, result outcome) {
 		set(space, condition.Succeeded, false, condition.ReasonProgressing, fmt.Sprintf("revision %d has not been applied completely yet", result.release.Revision))
 	}
 	if kept := result.removal.kept; len(kept) > 0 {
-		message += "; no longer in git, but still needed and kept: " + manifestset.Enumerate(kept)
+		message += "; no longer in git, but needed or retained, and kept: " + manifestset.Enumerate(kept)
 	}
 	if removing := describeRemoval(space, result.removal); removing != "" {
 		message += "; " + removing
