@@ -107,6 +107,9 @@ var wholeFleet = content.Files{
   package: {repository: apps, name: dev}, upstream: shop, cloneUpstream: true, target: {clusters: [CLUSTER]}}}`,
 	"fleet/apps/b-prod.yaml": `{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: prod, namespace: HOME-apps, labels: {Stage: prod}}, spec: {
   package: {repository: apps, name: prod}, upstream: shop, cloneUpstream: true, target: {clusters: [CLUSTER]}, removalLimit: 1}}`,
+	"fleet/apps/c-after.yaml": `{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: after, namespace: HOME-apps}, spec: {
+  package: {repository: apps, name: after}, git: {repo: "URL", directory: after, poll: 1h}, dependsOn: [{name: shop}], target: {clusters: [CLUSTER]}}}`,
+	"after/after.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: after}}",
 	"fleet/apps/z-namespace.yaml": `{apiVersion: package.wheelwright.dev/v1alpha1, kind: Repository, metadata: {name: apps, namespace: HOME-apps}}
 ---
 {apiVersion: cluster.open-cluster-management.io/v1beta1, kind: Placement, metadata: {name: some, namespace: HOME-apps}, spec: {numberOfClusters: 1}}
@@ -142,7 +145,7 @@ func TestTheFleetIsAppliedFromGit(t *testing.T) {
 		t.Fatal("a refused commit was applied in part")
 	}
 	f.push(wholeFleet)
-	f.deploy("", rollouts.Healthy, "is applied to the hub: 11 objects", "Space dev: healthy on 1 cluster", "Of 3 Spaces, 1 wait")
+	f.deploy("", rollouts.Healthy, "is applied to the hub: 12 objects", "Space dev: healthy on 1 cluster", "Space after: it waits for Space "+apps+"/prod", "2 of 4 Spaces not delivered yet")
 	if base := space("shop"); !f.exists(base) || base.Spec.AutomaticOrders.Author != account || base.Spec.ProposedBy != account {
 		t.Errorf("the base does not name the account: %+v", base.Spec)
 	}
@@ -187,7 +190,7 @@ func TestTheFleetIsAppliedFromGit(t *testing.T) {
 	for _, removal := range f.awaitSpace("fleet", condition.Removing, "not deleted until").Status.PendingRemovals {
 		pending = append(pending, strings.Replace(removal.Object, apps, "apps", 1))
 	}
-	want := "ManagedClusterSetBinding/apps/default Namespace/apps Placement/apps/some Repository/apps/apps Space/apps/dev Space/apps/prod Space/apps/shop"
+	want := "ManagedClusterSetBinding/apps/default Namespace/apps Placement/apps/some Repository/apps/apps Space/apps/after Space/apps/dev Space/apps/prod Space/apps/shop"
 	if strings.Join(pending, " ") != want || f.exists(trait()) || !f.exists(space("prod")) || !f.exists(placement()) {
 		t.Errorf("these wait for confirmation: %v, and only the definition must be gone", pending)
 	}

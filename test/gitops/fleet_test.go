@@ -47,7 +47,7 @@ func TestDeployTheFleetExample(t *testing.T) {
 
 	deploy := "deploy fleet --git " + url + " --path fleet --hub -n notes-fleet --timeout 2m"
 	commit()
-	expect(deploy, 0, "ServiceAccount fleet is created", "revision 1 is applied to the hub: 4 objects", "Space notes-dev: healthy on", "Of 3 Spaces, 1 wait")
+	expect(deploy, 0, "ServiceAccount fleet is created", "revision 1 is applied to the hub: 4 objects", "Space notes-dev: healthy on", "1 of 3 Spaces not delivered yet")
 	expect("get spaces -n notes-fleet", 0, " hub ", "Applied")
 
 	delete(files, "fleet/notes.yaml")

@@ -1,10 +1,12 @@
 package deploy
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -12,13 +14,20 @@ import (
 
 	"wheelwright.dev/wheelwright/cli/rollouts"
 	"wheelwright.dev/wheelwright/cli/terminal"
+	"wheelwright.dev/wheelwright/hub/change/release"
+	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/packages/hubset"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
+	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// held is the outcome of a Space that waits for a gate, a window or a person. Waiting for it could take days.
-const held rollouts.Outcome = "Held"
+const (
+	// held is the outcome of a Space that waits for a gate, a window or a person, or for a dependency that does. That could take days.
+	held rollouts.Outcome = "Held"
+	// dependent is a Space in progress whose dependencies decide whether waiting for it ends.
+	dependent rollouts.Outcome = "Dependent"
+)
 
 // awaitFleet waits until a Space has applied its newest commit to the hub, and until each Space of that commit is ready, held or failing.
 func (d *Deployment) awaitFleet(ctx context.Context, fleet *v1alpha1.Space) (rollouts.Outcome, error) {
@@ -26,40 +35,109 @@ func (d *Deployment) awaitFleet(ctx context.Context, fleet *v1alpha1.Space) (rol
 	if err != nil || outcome != rollouts.Healthy {
 		return outcome, err
 	}
-	var failed []client.ObjectKey
-	seen, waiting := sets.New(client.ObjectKeyFromObject(fleet)), 0
-	queue, err := d.membersOf(ctx, fleet)
-	for ; err == nil && len(queue) > 0; queue = queue[1:] {
-		key := queue[0]
-		if seen.Has(key) {
+	w := &walk{Deployment: d, unready: map[client.ObjectKey][]*v1alpha1.Space{client.ObjectKeyFromObject(fleet): nil}, results: map[rollouts.Outcome][]*v1alpha1.Space{}}
+	if _, err := w.visitMembers(ctx, fleet); err != nil {
+		return "", err
+	}
+	all := condition.Count(len(w.unready)-1, "Space")
+	if failed := w.results[rollouts.Failed]; len(failed) > 0 {
+		return "", fmt.Errorf("the commit is applied to the hub, but %d of %s failed. Next: %s why space %s -n %s%s",
+			len(failed), all, terminal.Program, failed[0].Name, failed[0].Namespace, terminal.Context)
+	}
+	if waiting := len(w.results[held]); waiting > 0 {
+		d.reportf("%d of %s not delivered yet, because of a gate, a window, an approval or a dependency: %s get spaces -A%s", waiting, all, terminal.Program, terminal.Context)
+	}
+	if len(w.results[rollouts.Offline]) > 0 {
+		return rollouts.Offline, nil
+	}
+	return rollouts.Healthy, nil
+}
+
+// walk waits for each Space of a fleet once.
+type walk struct {
+	*Deployment
+	// unready has an entry for each visited Space: those of it and its members that did not become ready.
+	unready map[client.ObjectKey][]*v1alpha1.Space
+	results map[rollouts.Outcome][]*v1alpha1.Space
+}
+
+// visit waits for a Space and then for its members, and returns those that did not become ready.
+func (w *walk) visit(ctx context.Context, key client.ObjectKey) (unready []*v1alpha1.Space, err error) {
+	if known, isVisited := w.unready[key]; isVisited {
+		return known, nil
+	}
+	w.unready[key] = nil
+	space := &v1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
+	outcome, err := w.follow(ctx, space, func() (rollouts.Outcome, string) { return readMember(space, true) })
+	if outcome == dependent {
+		outcome, err = w.awaitDependent(ctx, space)
+	}
+	if err != nil {
+		return nil, err
+	}
+	w.results[outcome], unready = append(w.results[outcome], space), []*v1alpha1.Space{space}
+	if outcome == rollouts.Healthy {
+		unready, err = w.visitMembers(ctx, space)
+	}
+	w.unready[key] = unready
+	return unready, err
+}
+
+func (w *walk) visitMembers(ctx context.Context, space *v1alpha1.Space) (unready []*v1alpha1.Space, err error) {
+	members, err := w.membersOf(ctx, space)
+	for _, key := range members {
+		found, err := w.visit(ctx, key)
+		if err != nil {
+			return nil, err
+		}
+		unready = append(unready, found...)
+	}
+	return unready, err
+}
+
+// awaitDependent waits for the Spaces that one depends on, and then for that one, unless they hold it up.
+func (w *walk) awaitDependent(ctx context.Context, space *v1alpha1.Space) (rollouts.Outcome, error) {
+	for _, dependency := range space.Status.DependsOn {
+		key := client.ObjectKey{Namespace: cmp.Or(dependency.Namespace, space.Namespace), Name: dependency.Name}
+		if dependency.Kind == corev1alpha1.DependencyApplication {
 			continue
 		}
-		seen.Insert(key)
-		var result rollouts.Outcome
-		space := &v1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
-		switch result, err = d.follow(ctx, space, func() (rollouts.Outcome, string) { return readMember(space) }); result {
-		case rollouts.Failed:
-			failed = append(failed, key)
-		case held:
-			waiting++
-		case rollouts.Offline:
-			outcome = result
-		case rollouts.Healthy:
-			var members []client.ObjectKey
-			members, err = d.membersOf(ctx, space)
-			queue = append(queue, members...)
+		err := w.Hub.Client.Get(ctx, key, &v1alpha1.Space{})
+		switch {
+		case apierrors.IsNotFound(err) && !dependency.Optional:
+			w.reportf("Space %s: it depends on Space %s, which does not exist", space.Name, key)
+			return rollouts.Failed, nil
+		case apierrors.IsNotFound(err), apierrors.IsForbidden(err):
+			continue
+		case err != nil:
+			return "", fmt.Errorf("reading Space %s: %w", key, err)
+		}
+		unready, err := w.visit(ctx, key)
+		if err != nil {
+			return "", err
+		}
+		if at := slices.IndexFunc(unready, func(other *v1alpha1.Space) bool { return w.shareClusters(ctx, space, other) }); at >= 0 {
+			w.reportf("Space %s: it waits for Space %s", space.Name, client.ObjectKeyFromObject(unready[at]))
+			return held, nil
 		}
 	}
-	switch {
-	case err != nil:
-		return "", err
-	case len(failed) > 0:
-		return "", fmt.Errorf("the commit is applied to the hub, but %d of its %s failed. Next: %s why space %s -n %s%s",
-			len(failed), condition.Count(len(seen)-1, "Space"), terminal.Program, failed[0].Name, failed[0].Namespace, terminal.Context)
-	case waiting > 0:
-		d.reportf("Of %s, %d wait for a gate, a window or a person: %s get spaces -A%s shows them", condition.Count(len(seen)-1, "Space"), waiting, terminal.Program, terminal.Context)
+	return w.follow(ctx, space, func() (rollouts.Outcome, string) { return readMember(space, false) })
+}
+
+// shareClusters is true unless two Spaces are known to have no cluster in common.
+func (w *walk) shareClusters(ctx context.Context, a, b *v1alpha1.Space) bool {
+	var clusters [2][]string
+	for i, space := range []*v1alpha1.Space{a, b} {
+		if space.Spec.Target == nil { // its variants are unknown
+			return true
+		}
+		_, selected, err := rollout.Select(ctx, w.Hub.Client, release.Namespace(space), *space.Spec.Target)
+		if err != nil {
+			return true
+		}
+		clusters[i] = selected.Clusters
 	}
-	return outcome, nil
+	return sets.New(clusters[0]...).HasAny(clusters[1]...)
 }
 
 // membersOf returns the Spaces that can become ready once this one is: the bases that it applies, and its variants.
@@ -133,7 +211,7 @@ func readSource(space *v1alpha1.Space) (isPublished bool, outcome rollouts.Outco
 }
 
 // readMember returns the outcome of a Space of the fleet, once more time would not change it.
-func readMember(space *v1alpha1.Space) (rollouts.Outcome, string) {
+func readMember(space *v1alpha1.Space, stopIfDependent bool) (rollouts.Outcome, string) {
 	if space.TargetsHub() {
 		return readApplied(space)
 	}
@@ -151,6 +229,8 @@ func readMember(space *v1alpha1.Space) (rollouts.Outcome, string) {
 		return rollouts.Healthy, ready.Message
 	case ready.Reason == condition.ReasonClustersOffline:
 		return rollouts.Offline, ready.Message
+	case ready.Reason == condition.ReasonProgressing && stopIfDependent && len(space.Status.DependsOn) > 0:
+		return dependent, ""
 	case ready.Reason == condition.ReasonProgressing, ready.Reason == condition.ReasonNotPublished && (space.Spec.Git != nil || space.Spec.CloneUpstream):
 		return "", ""
 	case ready.Reason == condition.ReasonPaused, ready.Reason == condition.ReasonNotPublished:
