@@ -108,7 +108,7 @@ func (p *pass) awaitedReason() string {
 	switch {
 	case p.halt != nil && p.halt.reason == condition.ReasonStatusLost:
 		return condition.ReasonStatusLost
-	case p.awaitsHealth() && p.delivery.HasFailedJobs():
+	case p.awaitsHealth() && (p.delivery.HasFailedJobs() || p.hasFailedTests):
 		return condition.ReasonJobFailed
 	case p.rendering == nil && hubrequest.Reason(p.component) == condition.ReasonJobFailed: // this pass did not get to the Jobs
 		return condition.ReasonJobFailed

@@ -67,6 +67,8 @@ type pass struct {
 	judged  []health.Object
 	// releases are the Helm releases for the status.
 	releases []corev1alpha1.HelmRelease
+	// hasFailedTests is set if one of them has failed its tests.
+	hasFailedTests bool
 	// releaseWorkloads are the healthy workloads of those releases.
 	releaseWorkloads []health.Workload
 	// afterError is why traits could not add what they add to a healthy Component.

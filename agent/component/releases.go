@@ -100,6 +100,7 @@ func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool
 		return nil, err
 	}
 	pass.recheckIn(assessment.RecheckAfter)
+	pass.hasFailedTests = slices.ContainsFunc(assessment.Problems, func(problem helm.Problem) bool { return problem.TestsFailed })
 	for _, key := range assessment.Repaired[:min(len(assessment.Repaired), maxNamed)] {
 		r.recorder.Eventf(pass.component, corev1.EventTypeNormal, condition.ReasonApplied, "Restored %s from its Helm release.", key)
 	}
@@ -109,7 +110,11 @@ func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool
 func (r *Reconciler) explainRelease(ctx context.Context, pass *pass, problem helm.Problem) health.Verdict {
 	verdict := problem.Verdict
 	if problem.NeedsDeploy {
-		verdict.Message = fmt.Sprintf("%s; to deploy it again, %s.", strings.TrimSuffix(verdict.Message, "."), pass.howTo(corev1alpha1.ActionRestart))
+		action := corev1alpha1.ActionRestart
+		if problem.TestsFailed {
+			action = corev1alpha1.ActionRetry
+		}
+		verdict.Message = fmt.Sprintf("%s; to deploy it again, %s.", strings.TrimSuffix(verdict.Message, "."), pass.howTo(action))
 	}
 	r.explainByPods(ctx, pass, problem.Objects, &verdict)
 	verdict.Message = pass.resolved.Text(verdict.Message)

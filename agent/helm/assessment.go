@@ -35,6 +35,8 @@ type Problem struct {
 	Verdict health.Verdict
 	// NeedsDeploy is set if only a Helm step can fix it.
 	NeedsDeploy bool
+	// TestsFailed is set, with NeedsDeploy, if a test of the revision has failed.
+	TestsFailed bool
 	// Objects are the live objects that are not healthy.
 	Objects []health.Object
 }

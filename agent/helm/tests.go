@@ -74,7 +74,7 @@ func (h *Helm) testProblem(subject Subject, monitored *monitoredRelease) (_ *Pro
 		return nil, 0
 	case record.testResult != "":
 		failed := problem(condition.ReasonUnhealthy, "failed its tests at revision %d: %s", record.revision, monitored.description)
-		failed.NeedsDeploy = true
+		failed.NeedsDeploy, failed.TestsFailed = true, true
 		return failed, 0
 	case !subject.Repair:
 		return problem(condition.ReasonProgressing, "has not passed its tests yet"), 0

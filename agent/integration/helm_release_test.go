@@ -327,3 +327,56 @@ func TestAStandaloneHelmComponentKeepsItsDefinitionUntilItIsEdited(t *testing.T)
 	s.awaitHealth("web", "r3", true)
 	s.wantRevisions("1 superseded", "2 deployed")
 }
+
+func TestHelmPatchesAndTestsInATargetNamespace(t *testing.T) {
+	s := newHelmSpoke(t)
+	target := &spoke{t: t, client: s.client, ns: s.ns + "-target"}
+	const options = `"values":{"test":true},"test":true,"testTimeout":"1h",
+"patches":[{"target":{"kind":"Deployment"},"patch":"- {op: add, path: /spec/revisionHistoryLimit, value: 7}"}]`
+	var last types.UID
+	awaitTest := func(in *spoke) {
+		t.Helper()
+		testkit.Until(t, patience, "a test starts", func() string {
+			pod := in.object("v1", "Pod", "web-test")
+			if pod == nil || pod.GetUID() == last {
+				return pretty(s.get("web").Status.Conditions)
+			}
+			last = pod.GetUID()
+			return ""
+		})
+		s.awaitNotReady("is running its tests")
+	}
+	end := func(in *spoke, phase string) {
+		patch := client.RawPatch(types.MergePatchType, []byte(`{"status":{"phase":"`+phase+`"}}`))
+		testkit.Must(t, s.client.Status().Patch(t.Context(), in.object("v1", "Pod", "web-test"), patch))
+	}
+	s.create(s.web(options + `,"createNamespace":true,"targetNamespace":"` + target.ns + `"`))
+	awaitTest(target)
+	end(target, "Failed")
+	s.awaitNotReady("failed its tests at revision 1")
+	testkit.UntilTrue(t, patience, "the hub can retry it", func() bool {
+		return slices.ContainsFunc(s.get("web").Status.AwaitedActions, func(awaited corev1alpha1.AwaitedAction) bool { return awaited.Reason == condition.ReasonJobFailed })
+	})
+	s.ask("web", "restart/1")
+	awaitTest(target)
+	end(target, "Succeeded")
+	s.awaitHealth("web", "r1", true)
+
+	target.patch("apps/v1", "Deployment", "web", `{"spec":{"revisionHistoryLimit":1}}`)
+	testkit.UntilTrue(t, patience, "the patched field is restored", func() bool {
+		limit, _, _ := unstructured.NestedInt64(target.object("apps/v1", "Deployment", "web").Object, "spec", "revisionHistoryLimit")
+		return limit == 7
+	})
+	s.wantRevisions("1 superseded", "2 deployed")
+
+	s.dispatch("web", "r2", s.properties("1.0.0", options))
+	awaitTest(s.spoke)
+	if s.deployment() == nil || target.object("apps/v1", "Deployment", "web") != nil || target.object("v1", "Pod", "web-test") != nil {
+		t.Error("the release has not moved to the Component's namespace")
+	}
+	s.deleteComponent("web") // the test would run for an hour
+	s.awaitGone("web")
+	if s.deployment() != nil || s.object("v1", "Pod", "web-test") != nil {
+		t.Error("the uninstall has left objects")
+	}
+}

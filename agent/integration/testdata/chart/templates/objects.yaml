@@ -61,3 +61,15 @@ spec:
   maxReplicas: 9
   scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ .Release.Name }}}
 {{- end }}
+{{- if .Values.test }}
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: {{ .Release.Name }}-test
+  annotations: {helm.sh/hook: test}
+spec:
+  schedulerName: none
+  restartPolicy: Never
+  containers: [{name: test, image: test}]
+{{- end }}
