@@ -71,7 +71,9 @@ func (e *Engine) Run(ctx context.Context, change Change) (Result, error) {
 // is to be kept.
 func (e *Engine) Leave(ctx context.Context, change Change) workflow.Run {
 	// An operation without a step, such as the tests of a Helm release, outlasts the run.
-	e.options.GiveUp(func(step workflow.Identity) bool { return step.Component.UID == change.Component.UID && step.Step != "" })
+	e.options.GiveUp(func(step workflow.Identity) bool {
+		return step.Component.UID == change.Component.UID && step.Step != ""
+	})
 	run, err := workflow.Terminate(change.Run.Copy(), metav1.NewTime(e.options.Clock.Now()))
 	if err == nil { // else it has finished, and may have left Jobs all the same
 		run.Message = "Ended by the agent."
