@@ -283,6 +283,41 @@ func newHeldDefinition(t *testing.T) string {
 	})
 }
 
+func TestSuspensionsLostStatusesAndConfirmationsAreDecidedFromTheHub(t *testing.T) {
+	t.Parallel()
+	namespace, typ := newNamespace(t), newHeldDefinition(t)
+	deployer := newHubUser(t, namespace, "deployer")
+	app := newApplication(t, namespace, "shop", component("db", typ, map[string]any{"config": "data"}))
+	awaitAction(t, namespace, "shop", condition.ReasonWorkflowSuspended, "dev-eu", "prod-eu")
+	deployer.wheel("rollout retry shop", 1, "WorkflowSuspended", "nothing to retry")
+	deployer.wheel("rollout workflow resume shop --clusters dev-eu", 0, "shop-db on dev-eu: done")
+	awaitAction(t, namespace, "shop", condition.ReasonWorkflowSuspended, "prod-eu")
+
+	loseStatus := func() {
+		t.Helper()
+		delivered := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop-db"}}
+		testkit.Must(t, shared.spokeClients["prod-eu"].Status().Patch(t.Context(), delivered, client.RawPatch(types.JSONPatchType, []byte(`[{"op":"remove","path":"/status"}]`))))
+		awaitAction(t, namespace, "shop", condition.ReasonStatusLost, "prod-eu")
+	}
+	loseStatus()
+	deployer.wheel("rollout workflow restart application/shop", 0, "shop-db on prod-eu: done", "is suspended now")
+	awaitAction(t, namespace, "shop", condition.ReasonWorkflowSuspended, "prod-eu")
+	loseStatus()
+	deployer.wheel("rollout workflow skip component/shop-db --clusters prod-eu", 0, "shop-db on prod-eu: done")
+	awaitReady(t, app)
+
+	edit(t, app, func(app *corev1alpha1.Application) { app.Spec.Components[0].Name = "database" })
+	awaitAction(t, namespace, "shop", condition.ReasonConfirmationRequired, "dev-eu", "prod-eu")
+	deployer.wheel("rollout workflow resume component/shop-db --clusters dev-eu", 0, "done: the Component is deleted")
+	deployer.wheel("rollout workflow terminate shop", 0, "shop-db on prod-eu: done: the Component is deleted")
+	awaitReady(t, app)
+	for cluster := range shared.spokeClients {
+		if got, err := spokeConfig(t.Context(), cluster, namespace, "data", "text"); got != "applied" {
+			t.Errorf("the ConfigMap that moved has %q on %s (%v)", got, cluster, err)
+		}
+	}
+}
+
 func TestAFailedDeletionIsEndedFromTheHub(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newHeldDefinition(t)
