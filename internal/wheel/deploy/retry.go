@@ -11,6 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/application"
 	"wheelwright.dev/wheelwright/hub/change/release"
 	"wheelwright.dev/wheelwright/internal/component/action"
+	"wheelwright.dev/wheelwright/internal/component/class"
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -48,7 +49,7 @@ func failuresOf(app *corev1alpha1.Application) []corev1alpha1.AwaitingClusters {
 	return slices.DeleteFunc(slices.Clone(status.AwaitingAction), func(waiting corev1alpha1.AwaitingClusters) bool {
 		// A cluster that the rollout has not reached may still have the failure of an earlier revision.
 		return !action.IsFailure(waiting.Reason) || waiting.Deleting || !slices.ContainsFunc(status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-			return (reading.Reason == condition.ReasonProgressing || reading.Reason == condition.ReasonProgressDeadlineExceeded) &&
+			return class.Of(reading.Reason) != class.Waiting &&
 				application.ComponentName(app, reading.Component) == waiting.FullName && slices.Contains(waiting.Clusters, reading.Cluster)
 		})
 	})
