@@ -50,7 +50,7 @@ func run(ctx context.Context) error {
 		{"vald-hub", "a ValdOperatorRelease of many clusters on a hub", valdOnHub},
 	})
 	taken.failures = append(taken.failures, onFleets(ctx, taken, []group{
-		{[]string{"memory", "edit", "spoke", "packages", "follow", "manifests", "helm"}, fleet.Options{Spokes: fleet.DefaultSpokes()[:1], HubFlags: []string{"--insecure-git"}}, onSpoke},
+		{[]string{"memory", "edit", "spoke", "packages", "follow", "manifests", "helm", "monorepo"}, fleet.Options{Spokes: fleet.DefaultSpokes()[:1], HubFlags: []string{"--insecure-git"}}, onSpoke},
 		{[]string{"hub", "values", "peer", "rollout", "change", "changes", "diff", "dashboard", "flap"}, fleet.Options{}, onLargeHub},
 	}), onFreshHubs(ctx, taken, root))
 	if isShort() {
@@ -175,6 +175,7 @@ func onSpoke(ctx context.Context, b *bench, taken *results) (err error) {
 		{"follow", "100 Spaces that follow one git repository", b.followGit},
 		{"manifests", "5 MiB of manifests by wheel deploy, and by server-side apply", b.largeManifests},
 		{"helm", "a chart of 100 objects, by the agent and by the Helm SDK", b.helmChart},
+		{"monorepo", "commits to a repository of 50 applications in three stages", b.monorepoCommits},
 	})
 	return nil
 }

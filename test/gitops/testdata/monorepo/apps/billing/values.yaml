@@ -1,0 +1,2 @@
+image: billing:1
+replicas: 1

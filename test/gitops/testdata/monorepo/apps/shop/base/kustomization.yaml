@@ -1,0 +1,2 @@
+resources: [deployment.yaml, migration.yaml]
+images: [{name: shop, newTag: "1"}]

@@ -1,0 +1,3 @@
+resources: [../../base]
+labels: [{pairs: {env: prod}}]
+replicas: [{name: shop, count: 2}]

@@ -1,0 +1,4 @@
+apiVersion: v2
+name: operator
+version: 1.0.0
+dependencies: [{name: common, version: 1.0.0, repository: "file://../lib/common"}]

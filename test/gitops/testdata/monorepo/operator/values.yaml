@@ -1,0 +1,2 @@
+image: operator:1
+replicas: 1
