@@ -24,6 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -72,6 +73,11 @@ func (g Guard) Check(ctx context.Context, revision *packagev1alpha1.PackageRevis
 	spaces, err := g.spacesOf(ctx, revision)
 	if err != nil {
 		return "", err
+	}
+	if len(spaces) > 0 && !files.Layout().HasParts { // each part is checked when it is selected
+		if err := manifestset.CheckEncryption(ctx, files); errors.As(err, new(manifestset.EncryptedError)) {
+			return err.Error(), nil
+		}
 	}
 	for _, one := range spaces {
 		if one.TargetsHub() {

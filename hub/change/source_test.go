@@ -137,6 +137,8 @@ func TestASpaceFollowsABranch(t *testing.T) {
 	f.fetch("revision 1 stays")
 	f.commit("Break the schema", content.Files{"deploy/settings.yaml": "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: many}}"})
 	f.fetch("spec.replicas")
+	f.commit("Encrypt it", content.Files{"deploy/settings.yaml": "{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: 'ENC[AES256_GCM,data:AAAA,type:str]'}}"})
+	f.fetch("settings.yaml:1 is encrypted with SOPS")
 	f.commit("Fix it", greet("hi"))
 	space = f.fetch("is published as revision 2")
 	f.awaitRevisions("1Published 2Published")

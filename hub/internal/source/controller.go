@@ -101,7 +101,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		result = outcomef(condition.ReasonWaiting, "retrying after an error: %v", failure)
 	}
 	// 3. Write the status.
-	setCondition(next, result)
+	if setCondition(next, result); isOnlyNewCommit(space, next, f.memory.read) {
+		space.Status.DeepCopyInto(&next.Status)
+	}
 	if err := errors.Join(failure, r.writeStatus(ctx, space, next)); err != nil {
 		return owner.RequeueOnConflict(err)
 	}

@@ -15,7 +15,6 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/internal/packages/dependency"
-	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 	"wheelwright.dev/wheelwright/shared/condition"
@@ -41,6 +40,9 @@ type reading struct {
 	dependencies []dependency.Record
 	// invalid is why it is no package.
 	invalid error
+	// inputs is the hash of the files that it was built from, if this process knows them. isRepeated is set if an earlier commit had them too.
+	inputs     string
+	isRepeated bool
 }
 
 // head is the commit to follow.
@@ -64,12 +66,11 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	at, err := r.findHead(ctx, f, followed)
 	status.LastHandledFetch = f.memory.handled
 	var files content.Files
-	read := cmp.Or(f.memory.read, readingInStatus(f.space, followed))
-	isOutdated := read == nil || read.commit.ID != at.commit || read.generation != f.space.Generation || read.parts != manifestset.HashParts(f.parts())
-	if err == nil && !isOutdated {
-		isOutdated, err = r.fetcher(f).HasMoved(ctx, read.dependencies)
+	var read *reading
+	if err == nil {
+		read, err = r.lastReading(ctx, f, at, cmp.Or(f.memory.read, readingInStatus(f.space, followed)))
 	}
-	if err == nil && isOutdated {
+	if err == nil && read == nil {
 		files, err = r.read(ctx, f, at)
 		read = f.memory.read
 	}
@@ -123,7 +124,7 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	return result, err
 }
 
-// readingInStatus returns what an earlier process has read and published, or nil. A restart thus clones nothing, and an upgrade cannot read
+// readingInStatus returns what an earlier process has read and published, or nil. A restart thus builds nothing, and an upgrade cannot read
 // an old commit differently and publish that.
 func readingInStatus(space *changev1alpha1.Space, followed *packagev1alpha1.PackageRevision) *reading {
 	ready := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady)

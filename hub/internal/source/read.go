@@ -13,6 +13,7 @@ import (
 	"unicode"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/function"
@@ -33,16 +34,19 @@ type invalidError struct{ error }
 
 // read turns a commit into the files of a package, and remembers the result. An invalid commit is such a result, and no error.
 func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files, error) {
-	parts, selection := f.parts(), selectionOf(f.space.Spec.Git)
-	if parts != nil {
-		selection.Optional = repositoryOf(f.space, parts).Paths()
-	}
+	ctrl.LoggerFrom(ctx).Info("building commit", "commit", at.commit)
+	parts := f.parts()
 	read := &reading{generation: f.space.Generation, parts: manifestset.HashParts(parts), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
 	var folder *manifestset.Folder
 	fetcher := r.fetcher(f)
-	snapshot, err := at.remote.Snapshot(ctx, at.commit, selection)
+	snapshot, err := at.remote.Snapshot(ctx, at.commit, f.selection())
 	if err == nil {
+		read.inputs = snapshot.Files.Hash()
+		read.describe(at.commit, snapshot)
 		folder, err = r.packageOf(ctx, fetcher, f.space, snapshot.Files, parts...)
+	}
+	if err == nil && parts == nil && !f.hasPublished(folder.Files) { // earlier releases published the files that are not delivered
+		err = folder.Trim(ctx)
 	}
 	read.dependencies = fetcher.Records()
 	switch {
@@ -54,15 +58,34 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	case err != nil:
 		return nil, err
 	}
-	read.commit.Author, read.commit.Subject, read.commit.ContentHash = oneLine(snapshot.Author), oneLine(snapshot.Subject), folder.Files.SourceHash()
-	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
-		read.commit.Time = &metav1.Time{Time: snapshot.Time}
-	}
+	read.commit.ContentHash = folder.Files.SourceHash()
 	for _, line := range manifestset.Summary(folder.Notices) {
 		read.skipped = append(read.skipped, diagnosis.Bound(line))
 	}
 	f.memory.read = read
 	return folder.Files, nil
+}
+
+func (r *reading) describe(commit string, snapshot *git.Snapshot) {
+	r.commit.ID, r.commit.Author, r.commit.Subject, r.commit.Time = commit, oneLine(snapshot.Author), oneLine(snapshot.Subject), nil
+	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
+		r.commit.Time = &metav1.Time{Time: snapshot.Time}
+	}
+}
+
+// hasPublished reports whether the newest revision from git has these files.
+func (f *facts) hasPublished(files content.Files) bool {
+	followed := newest(f.revisions, isFromCommit)
+	return followed != nil && followed.Spec.Commit.ContentHash == files.SourceHash()
+}
+
+// selection names all that the package is built from.
+func (f *facts) selection() git.Selection {
+	selection := selectionOf(f.space.Spec.Git)
+	if parts := f.parts(); parts != nil {
+		selection.Optional = repositoryOf(f.space, parts).Paths()
+	}
+	return selection
 }
 
 // inRepository cleans a path of the spec. A leading slash is the root of the repository.

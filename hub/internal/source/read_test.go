@@ -106,8 +106,8 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 		spec          changev1alpha1.GitSource
 		want, skipped string
 	}{
-		{changev1alpha1.GitSource{Directory: "/plain/"}, "Kptfile README.md settings.yaml", ""},
-		{changev1alpha1.GitSource{Directory: "./current"}, "Kptfile README.md settings.yaml", ""},
+		{changev1alpha1.GitSource{Directory: "/plain/"}, "Kptfile settings.yaml", "README.md (not a .yaml, .yml or .json file)"},
+		{changev1alpha1.GitSource{Directory: "./current"}, "Kptfile settings.yaml", "README.md (not a .yaml, .yml or .json file)"},
 		{changev1alpha1.GitSource{Directory: "base"}, "Kptfile kustomization.yaml settings.yaml", "notes.txt (not referenced by the kustomization)"},
 		{changev1alpha1.GitSource{Directory: "envs/prod"}, "Kptfile base/kustomization.yaml base/settings.yaml envs/prod/kustomization.yaml", ""},
 		{changev1alpha1.GitSource{Directory: "chart", Helm: helm}, "Kptfile application.yaml chart/Chart.yaml chart/templates/settings.yaml", "old.yaml (excluded by Helm's ignore rules)"},

@@ -3,6 +3,7 @@ package source
 import (
 	"crypto/sha256"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,6 +13,7 @@ import (
 	"github.com/distribution/distribution/v3/configuration"
 	"github.com/distribution/distribution/v3/registry/handlers"
 	_ "github.com/distribution/distribution/v3/registry/storage/driver/inmemory"
+	"github.com/sirupsen/logrus"
 	"helm.sh/helm/v3/pkg/registry"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
@@ -113,6 +115,7 @@ func (s *site) publish(t *testing.T, name, version string, files content.Files) 
 
 // newRegistry returns the host of a real OCI registry, with some versions of the chart charts/cache.
 func newRegistry(t *testing.T, versions ...string) string {
+	logrus.SetOutput(io.Discard) // the registry's
 	config := &configuration.Configuration{Storage: configuration.Storage{"inmemory": configuration.Parameters{}}}
 	config.Log.AccessLog.Disabled = true
 	app := handlers.NewApp(t.Context(), config)
