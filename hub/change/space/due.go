@@ -63,8 +63,8 @@ func (r *Reconciler) keptBy(ctx context.Context, space *changev1alpha1.Space, ne
 	if packages.IsUnread(newest) {
 		return fmt.Sprintf("the hub has not read it from git yet, see PackageRevision %s", newest.Name), nil
 	}
-	if why := notCleared(space, newest); why != "" {
-		return why, nil
+	if !gate.IsCleared(space, newest) {
+		return r.describeGate(ctx, space)
 	}
 	name := newest.Labels[changev1alpha1.OrderLabel]
 	if name == "" {

@@ -128,12 +128,15 @@ func withGatedStages(space *changev1alpha1.Space, annotations map[string]string)
 	return labels.Merge(annotations, labels.Set{changev1alpha1.GatedStagesAnnotation: strings.Join(space.Status.Protection.Stages, ",")})
 }
 
-// notCleared says why a protected Space does not release a revision, or returns "".
-func notCleared(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
-	if gate.IsCleared(space, revision) {
-		return ""
+// describeGate says why a protected Space does not release a revision, and what brings it there.
+func (r *Reconciler) describeGate(ctx context.Context, space *changev1alpha1.Space) (string, error) {
+	protection, base := space.Status.Protection, &changev1alpha1.Space{}
+	if err := r.hubClient.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: protection.Base}, base); client.IgnoreNotFound(err) != nil {
+		return "", fmt.Errorf("reading Space %s: %w", protection.Base, err)
 	}
-	protection := space.Status.Protection
-	return fmt.Sprintf("it has not passed the gate of %s: wheel changeorder create ORDER --space %s --to %s -n %s",
-		gate.NameStages(protection.Stages), protection.Base, cmp.Or(protection.Stage, protection.Stages[0]), space.Namespace)
+	advice := fmt.Sprintf("wheel changeorder create ORDER --space %s --to %s -n %s", protection.Base, cmp.Or(protection.Stage, protection.Stages[0]), space.Namespace)
+	if base.Spec.AutomaticOrders != nil && space.Owner() != "" { // other variants that are added later get no order
+		advice = fmt.Sprintf("see the orders of Space %s with wheel get changeorder -n %s", protection.Base, space.Namespace)
+	}
+	return fmt.Sprintf("it has not passed the gate of %s: %s", gate.NameStages(protection.Stages), advice), nil
 }

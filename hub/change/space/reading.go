@@ -292,5 +292,9 @@ func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
 		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, fmt.Sprintf("package %s of repository %s has no published revision: %s", of.Name, of.Repository, hint))
 		return
 	}
-	set(condition.Ready, metav1.ConditionTrue, condition.ReasonNoTarget, noTargetMessage)
+	message := noTargetMessage
+	if len(space.TargetedStages()) > 0 {
+		message = "the variants of its stages deliver its package"
+	}
+	set(condition.Ready, metav1.ConditionTrue, condition.ReasonNoTarget, message)
 }
