@@ -167,7 +167,7 @@ func (o *operation) awaitTest(test *resource.Info) error {
 		return fmt.Errorf("%s is left from an earlier run: delete it", key)
 	}
 	// The watch starts at the creation, so it also sees the end of a Job that is cleaned up at once.
-	watcher := &cache.ListWatch{WatchFunc: func(options metav1.ListOptions) (watch.Interface, error) {
+	watcher := &cache.ListWatch{WatchFuncWithContext: func(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
 		return resource.NewHelper(test.Client, test.Mapping).WatchSingle(test.Namespace, test.Name, options.ResourceVersion)
 	}}
 	_, err := watchtools.Until(ctx, test.ResourceVersion, watcher, func(event watch.Event) (bool, error) {
