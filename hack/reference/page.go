@@ -43,7 +43,7 @@ func (p *page) table(header []string, rows [][]string) {
 	}
 }
 
-var markup = strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`)
+var markup = strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`, "](", `]\(`)
 
 // cell puts plain text on one line, and escapes what Markdown would interpret.
 func cell(text string) string { return markup.Replace(strings.Join(strings.Fields(text), " ")) }
