@@ -19,23 +19,35 @@ import (
 
 // compare notes what depends on other revisions: how many need this one, and whether it is the latest of its package.
 func (r *Reconciler) compare(ctx context.Context, revision *v1alpha1.PackageRevision) error {
-	needed := 0
+	needed, fresh := 0, 0
 	for _, name := range []string{revision.Name, publishedName(revision)} {
 		found, err := list(ctx, r.hubClient, revision.Namespace, byUpstream, name)
 		if err != nil {
 			return err
 		}
 		needed += len(found)
+		for i := range found {
+			if found[i].Status.Lifecycle == "" {
+				fresh++
+			}
+		}
 	}
-	revision.Status.Downstreams = int32(needed)
 	siblings, err := list(ctx, r.hubClient, revision.Namespace, byPackage, packageOf(revision))
 	if err != nil {
 		return err
 	}
 	delete(revision.Labels, v1alpha1.LatestRevisionLabel)
-	if revision.Status.PublishTimestamp != nil && revision.Status.Revision >= highestPublished(siblings) {
+	isLatest := revision.Status.PublishTimestamp != nil && revision.Status.Revision >= highestPublished(siblings)
+	if isLatest {
 		metav1.SetMetaDataLabel(&revision.ObjectMeta, v1alpha1.LatestRevisionLabel, "true")
 	}
+	// A new draft usually needs its sources only until its first status, and counting it would cost each source two writes. It can wait
+	// until then if nothing can delete the source: users must propose that first, and the hub collects neither the latest revision nor one
+	// with other downstreams.
+	if revision.Status.Lifecycle == v1alpha1.Published && (isLatest || needed > fresh) {
+		needed -= fresh
+	}
+	revision.Status.Downstreams = int32(needed)
 	return nil
 }
 
