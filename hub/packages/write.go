@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/internal/packages/approval"
@@ -105,7 +106,7 @@ func (r *Reconciler) wait(revision *v1alpha1.PackageRevision) time.Duration {
 func (r *Reconciler) removeOld(ctx context.Context, before, next *v1alpha1.PackageRevision) error {
 	kept := contentsOf(next)
 	var failed error
-	for _, name := range contentsOf(before) {
+	for _, name := range sets.List(sets.New(contentsOf(before)...)) { // the history also names the present contents
 		if slices.Contains(kept, name) {
 			continue
 		}

@@ -49,3 +49,15 @@ func TestANewDraftIsCountedAtOnceIfItsSourceCouldBeDeleted(t *testing.T) {
 		})
 	}
 }
+
+func TestOldContentsAreDeletedOnce(t *testing.T) {
+	draft := &v1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "blueprints.web.main"}}
+	published := draft.DeepCopy()
+	draft.Status = v1alpha1.PackageRevisionStatus{Resources: "present", History: []v1alpha1.Change{{Resources: "present"}, {Resources: "earlier"}}}
+	published.Status.Resources = "blueprints.web.v1"
+	hub := &mortal{WithWatch: newHub(t)}
+	testkit.Must(t, newProcess(t, hub.client()).removeOld(t.Context(), draft, published))
+	if hub.writes != 2 {
+		t.Errorf("two contents are deleted with %d requests", hub.writes)
+	}
+}
