@@ -13,12 +13,14 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/internal/packages/contentstore"
+	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -28,14 +30,44 @@ const maxResults = 64 << 10
 // hashLength is what is left of the 253 characters of a name after the longest one of a revision, which has 230, and a dot. Each has 5 bits.
 const hashLength = 22
 
-// contents keeps the files of packages in PackageRevisionResources. They are never in a cache: there may be gigabytes of them.
+// maxRecent bounds the contents that are kept in memory, in bytes.
+const maxRecent = 8 << 20
+
+// recentKey identifies files that never change. The name of a draft's contents is a hash, so it needs no revision. That of published
+// contents can be used again after their revision is deleted.
+type recentKey struct {
+	client.ObjectKey
+	revision types.UID
+}
+
+// contents keeps the files of packages in PackageRevisionResources. They are never in the manager's cache: there may be gigabytes of them.
 type contents struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
+	// recent has the drafts without chunks that were just stored, and the published contents that tasks have just read. It may be nil.
+	recent *bytecache.Cache[recentKey, content.Files]
 
 	mutex sync.Mutex
 	// used is when contents were last asked for, new or old. A status is about to name them.
 	used map[client.ObjectKey]time.Time
+}
+
+// remember keeps a copy of files, since callers change them.
+func (c *contents) remember(key recentKey, files content.Files) {
+	if c.recent == nil {
+		return
+	}
+	const overhead = 256 // of the entry, and of each file with its path
+	c.recent.Add(key, maps.Clone(files), files.Size()+overhead*(len(files)+1))
+}
+
+// recall returns a copy of the files that were remembered.
+func (c *contents) recall(key recentKey) (content.Files, bool) {
+	if c.recent == nil {
+		return nil, false
+	}
+	files, found := c.recent.Get(key)
+	return maps.Clone(files), found
 }
 
 // store creates the chunks of the files, if they need any, and then their head.
@@ -86,11 +118,28 @@ func (c *contents) deleteUnneeded(ctx context.Context, one *metav1.PartialObject
 
 // Get implements engine.Store.
 func (c *contents) Get(ctx context.Context, namespace, name string) (content.Files, error) {
-	found, err := contentstore.Read(ctx, c.hubReader, client.ObjectKey{Namespace: namespace, Name: name})
+	key := client.ObjectKey{Namespace: namespace, Name: name}
+	if files, isRecent := c.recall(recentKey{ObjectKey: key}); isRecent {
+		return files, nil
+	}
+	found, err := contentstore.Read(ctx, c.hubReader, key)
 	if errors.As(err, new(contentstore.CorruptError)) {
 		return nil, err
 	}
 	return found.Files, task.Retriable(err)
+}
+
+// getPublished returns the files of a published revision. An order merges the same two into each of its Spaces.
+func (c *contents) getPublished(ctx context.Context, revision *v1alpha1.PackageRevision) (content.Files, error) {
+	key := recentKey{ObjectKey: client.ObjectKey{Namespace: revision.Namespace, Name: revision.Status.Resources}, revision: revision.UID}
+	if files, isRecent := c.recall(key); isRecent {
+		return files, nil
+	}
+	files, err := c.Get(ctx, key.Namespace, key.Name)
+	if err == nil {
+		c.remember(key, files)
+	}
+	return files, err
 }
 
 // Put implements engine.Store. The name contains the revision's UID, so that what is left of a deleted revision with the same name is not
@@ -101,8 +150,12 @@ func (c *contents) Put(ctx context.Context, revision *v1alpha1.PackageRevision, 
 	if status != nil {
 		made.Spec.RenderStatus = shorten(status, maxResults)
 	}
-	if err := c.store(ctx, made, files); err != nil && !apierrors.IsAlreadyExists(err) {
+	err := c.store(ctx, made, files)
+	if err != nil && !apierrors.IsAlreadyExists(err) {
 		return "", err
+	}
+	if err == nil && made.Spec.Chunks == nil {
+		c.remember(recentKey{ObjectKey: client.ObjectKeyFromObject(made)}, files)
 	}
 	return made.Name, nil
 }
@@ -144,6 +197,9 @@ func (c *contents) Delete(ctx context.Context, namespace, name string) error {
 
 // chunksOf returns the names of the chunks of contents. Contents that do not exist have none.
 func (c *contents) chunksOf(ctx context.Context, key client.ObjectKey) ([]string, error) {
+	if _, isRecent := c.recall(recentKey{ObjectKey: key}); isRecent {
+		return nil, nil
+	}
 	head := &v1alpha1.PackageRevisionResources{}
 	if err := client.IgnoreNotFound(c.hubReader.Get(ctx, key, head)); err != nil {
 		return nil, fmt.Errorf("reading the contents %s: %w", key.Name, err)

@@ -18,10 +18,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"wheelwright.dev/wheelwright/fleet/gitserver"
+	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/task"
+	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -69,7 +71,7 @@ func newProcess(t *testing.T, hubClient client.Client) *Reconciler {
 	if err != nil {
 		t.Fatal(err)
 	}
-	stored := &contents{hubClient: hubClient, hubReader: hubClient}
+	stored := &contents{hubClient: hubClient, hubReader: hubClient, recent: bytecache.NewLasting[recentKey, content.Files](maxRecent)}
 	inGit := &gitPackages{hubClient: hubClient, hubReader: hubClient, remotes: remotes, now: time.Now}
 	handles := task.Handler{Source: &source{hubClient: hubClient, contents: stored, git: inGit}, Runtime: function.Builtin{}}
 	return &Reconciler{hubClient: hubClient, engine: &engine.Engine{Tasks: handles, Store: stored, Git: inGit}, git: inGit, now: time.Now}

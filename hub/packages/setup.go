@@ -14,12 +14,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"wheelwright.dev/wheelwright/hub/packages/content"
 	"wheelwright.dev/wheelwright/hub/packages/engine"
 	"wheelwright.dev/wheelwright/hub/packages/function"
 	"wheelwright.dev/wheelwright/hub/packages/git"
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 	"wheelwright.dev/wheelwright/hub/packages/task"
 	"wheelwright.dev/wheelwright/internal/packages/packagerevision"
+	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
@@ -44,7 +46,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 	if err := addIndexes(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
-	stored := &contents{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader()}
+	stored := &contents{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), recent: bytecache.New[recentKey, content.Files](maxRecent)}
 	remotes, err := options.Remotes, error(nil)
 	if remotes == nil {
 		if remotes, err = git.NewRemotes(options.GitDir, options.InsecureGit); err != nil {

@@ -38,7 +38,7 @@ func (s *source) Revision(ctx context.Context, namespace string, reference v1alp
 	found.Taken = func(ctx context.Context) (task.Taken, error) {
 		return history.Of(ctx, s.find, revision)
 	}
-	found.Files, err = s.contents.Get(ctx, namespace, revision.Status.Resources)
+	found.Files, err = s.contents.getPublished(ctx, revision)
 	return found, err
 }
 
