@@ -134,11 +134,14 @@ func (r *Reconciler) claim(ctx context.Context, space *changev1alpha1.Space, obj
 
 // writeAll asks the API server first. It can still refuse one later, such as when a quota has room for another one only.
 func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, objects []*unstructured.Unstructured, chunks map[string][]chunk.Chunk) error {
-	dryRuns := make([]*unstructured.Unstructured, len(objects))
-	for i, object := range objects {
-		dryRuns[i] = object.DeepCopy()
-		if err := r.write(ctx, dryRuns[i], []string{metav1.DryRunAll}); err != nil {
-			return err
+	var dryRuns []*unstructured.Unstructured
+	if len(objects) > 1 || len(chunks) > 0 { // a single write is atomic without a dry run
+		for _, object := range objects {
+			dryRun := object.DeepCopy()
+			if err := r.write(ctx, dryRun, []string{metav1.DryRunAll}); err != nil {
+				return err
+			}
+			dryRuns = append(dryRuns, dryRun)
 		}
 	}
 	introduce(objects, dryRuns)
