@@ -81,6 +81,8 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	} else {
 		original = original.Intersect(target)
 	}
+	o.reads.start(o.ctx, target.Intersect(original))
+	defer o.reads.stop()
 	if err = c.keepGenerations(original, target); err == nil && !isRollback {
 		err = c.revertFailed(target)
 	}

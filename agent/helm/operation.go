@@ -44,6 +44,7 @@ type operation struct {
 	signed  *signedSecrets
 	journal *journal
 	trace   *trace
+	reads   *sharedReads
 	// source is the chart that is deployed. It is nil until it is fetched.
 	source *fetchedChart
 	// failed is the last revision, if it failed and its changes are to be reverted.
@@ -74,7 +75,8 @@ type operation struct {
 
 // bind sets Helm up so that its way to the cluster ends with ctx.
 func (o operation) bind(ctx context.Context) (*operation, error) {
-	config, secrets, err := configuration(ctx, o.trace.observe(o.request.Config), o.request.Identity.Component.Namespace, o.journal.log)
+	o.reads = &sharedReads{}
+	config, secrets, err := configuration(ctx, o.reads.wrap(o.trace.observe(o.request.Config)), o.request.Identity.Component.Namespace, o.journal.log)
 	if err != nil {
 		return nil, err
 	}

@@ -15,6 +15,7 @@ func (c *kubeClient) recreating(update updateFunc, isRollback bool) updateFunc {
 	return func(original, target kube.ResourceList, force bool) (*kube.Result, error) {
 		desired := cloneAll(target) // an update replaces the objects in its list with the live ones
 		first, err := update(original, target, force)
+		c.operation.reads.stop() // what follows deletes objects, and waits for them
 		rejected := desired.Filter(c.operation.trace.takeImmutable)
 		if err == nil || len(rejected) == 0 {
 			return first, err
