@@ -94,6 +94,7 @@ func (c *releaseCheck) repairs() bool {
 }
 
 func (c *releaseCheck) assess(ctx context.Context, member *monitoredObject) (objectResult, error) {
+	member.resourceVersion = ""
 	err := c.watch(ctx, member)
 	if meta.IsNoMatchError(err) || apierrors.IsNotFound(err) {
 		return unhealthy(member, unservedRecheck, "is missing, because the cluster does not serve its kind"), nil
@@ -106,6 +107,7 @@ func (c *releaseCheck) assess(ctx context.Context, member *monitoredObject) (obj
 		return objectResult{}, err
 	}
 	if live != nil {
+		member.resourceVersion = live.GetResourceVersion()
 		// Anyone who can write Secrets can forge an unsigned record, which must not reveal other objects.
 		owner := releaseOf(live)
 		if own := owner == c.release.ref.String(); !own && !c.release.trusted {

@@ -65,6 +65,8 @@ type monitoredObject struct {
 	ignored ignore.Paths
 	// compared is set if result includes a check for drift.
 	compared bool
+	// resourceVersion is that of the live object that result is for, or "".
+	resourceVersion string
 
 	repairs repairHistory
 	// repaired is set if the latest assessment wrote the object.

@@ -40,6 +40,8 @@ const (
 // Monitor assesses the health of the releases that Components own, and corrects their drift. It reads an object from the API server
 // once per revision and after each watch event, so a result is never older than Helm's last write, and an idle release costs no
 // requests. It is safe for concurrent use, but calls for one Component must not overlap.
+//
+// For the objects that a revision leaves unchanged, one list of their kind can take the place of these reads.
 type Monitor struct {
 	helm      *Helm
 	workers   reader.Workers
@@ -216,6 +218,11 @@ func (m *Monitor) reload(ctx context.Context, subject Subject, state *monitoredC
 	}
 	for _, previous := range state.releases {
 		if !slices.Contains(releases, previous) {
+			for _, next := range releases {
+				if user == state.user {
+					next.keepUnchanged(ctx, subject.Actor.Client, previous)
+				}
+			}
 			previous.close()
 		}
 	}

@@ -30,8 +30,10 @@ func (s *spoke) newMonitor() monitored {
 
 // problem is "" if the releases are healthy.
 func (m monitored) problem() string {
+	reader, err := client.New(m.config, client.Options{Mapper: spokeClient.RESTMapper()})
+	testkit.Must(m.t, err)
 	assessment, err := m.monitor.Assess(m.t.Context(), helm.Subject{
-		Component: m.component, Actor: identity.Actor{Client: spokeClient, Config: m.config}, Repair: true,
+		Component: m.component, Actor: identity.Actor{Client: reader, Config: m.config}, Repair: true,
 	})
 	switch {
 	case err != nil:
