@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -239,17 +240,57 @@ func (r *Reconciler) inUse(ctx context.Context, app *corev1alpha1.Application) (
 // dropFormer deletes the revisions that are more than the limit allows and not in use, and definitions that no other one has. What the cache
 // has not heard of yet must not lose its definitions.
 func (r *Reconciler) dropFormer(ctx context.Context, app *corev1alpha1.Application) error {
+	isTidy, err := r.hasNothingToDrop(ctx, app)
+	if err != nil {
+		return err
+	}
+	if isTidy {
+		return r.collectChunks(ctx, client.ObjectKeyFromObject(app))
+	}
 	kept, err := History(ctx, r.hubReader, app)
 	if err != nil {
 		return err
 	}
+	used, err := r.usedAmong(ctx, app, kept)
+	if err != nil {
+		return err
+	}
+	return r.drop(ctx, app, used)
+}
+
+// hasNothingToDrop reports whether the cache has the accepted revision, and only ControllerRevisions that are used. That saves a live list,
+// during which the rollout would wait.
+func (r *Reconciler) hasNothingToDrop(ctx context.Context, app *corev1alpha1.Application) (bool, error) {
+	kept, err := History(ctx, r.hubClient, app)
+	if err != nil || len(kept) == 0 || kept[len(kept)-1].Revision != app.Status.Rollout.Revision {
+		return false, err
+	}
+	used, err := r.usedAmong(ctx, app, kept)
+	if err != nil {
+		return false, err
+	}
+	all := &appsv1.ControllerRevisionList{}
+	if err := r.hubClient.List(ctx, all, client.InNamespace(app.Namespace), client.MatchingLabels{ApplicationUIDLabel: string(app.UID)}); err != nil {
+		return false, fmt.Errorf("listing the ControllerRevisions of Application %s/%s: %w", app.Namespace, app.Name, err)
+	}
+	numbers := sets.New[string]() // cluster values stay as long as their revision does
+	for i := range kept {
+		numbers.Insert(kept[i].Labels[RevisionLabel])
+	}
+	return !slices.ContainsFunc(all.Items, func(one appsv1.ControllerRevision) bool {
+		return !used.Has(one.Name) && !numbers.Has(one.Labels[revisions.ValuesLabel])
+	}), nil
+}
+
+// usedAmong returns what must stay of an Application that has these revisions.
+func (r *Reconciler) usedAmong(ctx context.Context, app *corev1alpha1.Application, kept []appsv1.ControllerRevision) (sets.Set[string], error) {
 	limit := defaultHistoryLimit
 	if app.Spec.RevisionHistoryLimit != nil {
 		limit = int(*app.Spec.RevisionHistoryLimit)
 	}
 	inUse, err := r.inUse(ctx, app)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	used := sets.New[string]()
 	for _, lock := range locksOf(app.Status).all() {
@@ -261,14 +302,14 @@ func (r *Reconciler) dropFormer(ctx context.Context, app *corev1alpha1.Applicati
 		}
 		content, err := ReadRevision(&kept[i])
 		if err != nil {
-			return err
+			return nil, err
 		}
 		used.Insert(revisions.Names(&kept[i])...)
 		for _, lock := range locksOfRevision(content).all() {
 			used.Insert(lock.RevisionName)
 		}
 	}
-	return r.drop(ctx, app, used)
+	return used, nil
 }
 
 // drop deletes the ControllerRevisions of an Application that are not used, and the chunks that only these referred to.
