@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -56,11 +57,10 @@ func (d *Delivery) wasApplied(key object.Key) bool {
 	})
 }
 
-// checkReadable refuses what the Component's account may not read, since the agent watches it with rights of its own. What it may read
-// once it may read until the agent ends, or the Component does.
+// checkReadable rejects an object that the Component's account may not read, because the agent watches it with its own permissions.
 func (d *Delivery) checkReadable(ctx context.Context, rendered *unstructured.Unstructured) error {
 	account, key := d.identity.Account, object.KeyOf(rendered)
-	if account.Name == "" || d.readable.has(account, key) {
+	if account.Name == "" || d.readable.has(account, key, time.Now()) {
 		return nil
 	}
 	there := &metav1.PartialObjectMetadata{}
@@ -69,12 +69,15 @@ func (d *Delivery) checkReadable(ctx context.Context, rendered *unstructured.Uns
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("reading it: %w", err)
 	}
-	d.readable.add(account, key)
+	d.readable.add(account, key, time.Now())
 	return nil
 }
 
 // maxReadable bounds what is remembered of what accounts may read.
 const maxReadable = 4096
+
+// readableTTL bounds how long a revoked permission goes unnoticed.
+const readableTTL = 5 * time.Minute
 
 // readable are objects that accounts may read. The zero value is ready for use.
 type readable struct {
@@ -92,11 +95,11 @@ func (r *readable) known() *lru.Cache {
 	return r.cache
 }
 
-func (r *readable) has(account types.NamespacedName, key object.Key) bool {
-	_, ok := r.known().Get(permission{account, key})
-	return ok
+func (r *readable) has(account types.NamespacedName, key object.Key, now time.Time) bool {
+	checked, ok := r.known().Get(permission{account, key})
+	return ok && now.Sub(checked.(time.Time)) < readableTTL
 }
 
-func (r *readable) add(account types.NamespacedName, key object.Key) {
-	r.known().Add(permission{account, key}, true)
+func (r *readable) add(account types.NamespacedName, key object.Key, now time.Time) {
+	r.known().Add(permission{account, key}, now)
 }
