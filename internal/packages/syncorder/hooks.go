@@ -95,3 +95,16 @@ func waveOf(object *content.Resource) (int32, error) {
 	}
 	return int32(wave), nil
 }
+
+const (
+	argoDeletePolicyAnnotation = "argocd.argoproj.io/hook-delete-policy"
+	helmDeletePolicyAnnotation = "helm.sh/hook-delete-policy"
+)
+
+// deletesHookAfterRun reports whether a deletion policy of Argo CD or Helm asks for more than their default, which only frees the Job's
+// name for the next run. Here, each run has a new name.
+func deletesHookAfterRun(policies string) bool {
+	return slices.ContainsFunc(strings.Split(policies, ","), func(policy string) bool {
+		return !slices.Contains([]string{"", "BeforeHookCreation", "before-hook-creation"}, strings.TrimSpace(policy))
+	})
+}

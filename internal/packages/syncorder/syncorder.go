@@ -176,6 +176,8 @@ func Warnings(objects []*content.Resource) []string {
 			warning = "sync waves order only plain objects, so use spec.dependsOn for "
 		case !isJob(object) && (annotations[content.ArgoHookAnnotation] != "" || object.IsChartHook):
 			warning = "these objects are applied before their hook Jobs, and stay afterwards: "
+		case isJob(object) && (deletesHookAfterRun(annotations[argoDeletePolicyAnnotation]) || deletesHookAfterRun(annotations[helmDeletePolicyAnnotation])):
+			warning = "hook-delete-policy has no effect, so set ttlSecondsAfterFinished to delete these Jobs in less than a day: "
 		default:
 			continue
 		}

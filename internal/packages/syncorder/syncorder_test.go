@@ -104,3 +104,18 @@ func TestAnnotationsThatDoLessAreWarnedOf(t *testing.T) {
 		t.Errorf("got %q (%v)", got, err)
 	}
 }
+
+func TestHookDeletePolicyWarning(t *testing.T) {
+	for annotation, want := range map[string]int{
+		argoDeletePolicyAnnotation + ": HookSucceeded":                    1,
+		argoDeletePolicyAnnotation + `: "BeforeHookCreation, HookFailed"`: 1,
+		helmDeletePolicyAnnotation + ": hook-succeeded":                   1,
+		argoDeletePolicyAnnotation + ": BeforeHookCreation":               0,
+		helmDeletePolicyAnnotation + ": before-hook-creation":             0,
+	} {
+		objects, err := content.Parse("job.yaml", object("Job", "name: a", hook("PreSync")+", "+annotation))
+		if got := Warnings(objects); err != nil || len(got) != want {
+			t.Errorf("%s: got %q (%v), want %d warnings", annotation, got, err, want)
+		}
+	}
+}
