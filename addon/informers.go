@@ -6,8 +6,6 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/dynamic/dynamicinformer"
 	kubeinformers "k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -46,14 +44,12 @@ func (m *Manager) startFramework(ctx context.Context) error {
 	works, workErr := workclient.NewForConfig(m.config)
 	addons, addonErr := addonclient.NewForConfig(m.config)
 	clusters, clusterErr := clusterclient.NewForConfig(m.config)
-	configs, configErr := dynamic.NewForConfig(m.config)
-	if err := errors.Join(kubeErr, workErr, addonErr, clusterErr, configErr); err != nil {
+	if err := errors.Join(kubeErr, workErr, addonErr, clusterErr); err != nil {
 		return err
 	}
 	kubeInformers := kubeinformers.NewSharedInformerFactoryWithOptions(kube, resync, kubeinformers.WithTweakListOptions(selectAddon))
 	addonInformers := addoninformers.NewSharedInformerFactoryWithOptions(addons, resync, addoninformers.WithTransform(cache.TransformStripManagedFields()))
 	clusterInformers := clusterinformers.NewSharedInformerFactoryWithOptions(clusters, resync, clusterinformers.WithTransform(cache.TransformStripManagedFields()))
-	configInformers := dynamicinformer.NewDynamicSharedInformerFactory(configs, resync)
 	workInformers := workinformers.NewSharedInformerFactoryWithOptions(works, resync, workinformers.WithTransform(m.short.transform))
 	workInformers.InformerFor(&workv1.ManifestWork{}, func(workclient.Interface, time.Duration) toolscache.SharedIndexInformer {
 		return toolscache.NewSharedIndexInformer(agentWorks(works.WorkV1().RESTClient(), m.short.transform), &workv1.ManifestWork{}, resync, toolscache.Indexers{
@@ -75,7 +71,7 @@ func (m *Manager) startFramework(ctx context.Context) error {
 		return err
 	}
 	err = m.framework.StartWithInformers(ctx, expandingClient{works, m.short}, workInformers.Work().V1().ManifestWorks(),
-		kubeInformers, addonInformers, clusterInformers, configInformers)
+		kubeInformers, addonInformers, clusterInformers, m.configInformers)
 	if err != nil {
 		return err
 	}
@@ -83,6 +79,6 @@ func (m *Manager) startFramework(ctx context.Context) error {
 	workInformers.Start(ctx.Done())
 	addonInformers.Start(ctx.Done())
 	clusterInformers.Start(ctx.Done())
-	configInformers.Start(ctx.Done())
+	m.configInformers.Start(ctx.Done())
 	return nil
 }

@@ -36,6 +36,7 @@ func newInstaller(options Options, configs utils.AddOnDeploymentConfigGetter) (*
 		WithConfigGVRs(utils.AddOnDeploymentConfigGVR).
 		// Otherwise the first rendering does not know its configuration yet, and leaves an agent in the wrong namespace.
 		WithConfigCheckEnabledOption().
+		WithAgentDeployTriggerClusterFilter(affectsManifests).
 		WithAgentHealthProber(&agent.HealthProber{Type: agent.HealthProberTypeLease}).
 		WithAgentInstallNamespace(utils.AgentInstallNamespaceFromDeploymentConfigFunc(configs)).
 		WithGetValuesFuncs(

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/dynamic/dynamicinformer"
 	"k8s.io/client-go/rest"
 	"open-cluster-management.io/addon-framework/pkg/addonmanager"
 	"open-cluster-management.io/addon-framework/pkg/utils"
@@ -30,6 +32,8 @@ type Manager struct {
 	hubReader client.Reader
 	changes   <-chan event.GenericEvent
 	updates   *keyUpdates
+
+	configInformers dynamicinformer.DynamicSharedInformerFactory
 }
 
 // Options of NewManager.
@@ -56,7 +60,14 @@ func NewManager(options Options) (*Manager, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making a client for addons: %w", err)
 	}
-	installer, err := newInstaller(options, utils.NewAddOnDeploymentConfigGetter(addons))
+	dynamicClient, err := dynamic.NewForConfig(options.Config)
+	if err != nil {
+		return nil, fmt.Errorf("creating a client for addon configurations: %w", err)
+	}
+	configInformers := dynamicinformer.NewDynamicSharedInformerFactory(dynamicClient, resync)
+	installer, err := newInstaller(options, cachedConfigs{
+		lister: configInformers.ForResource(utils.AddOnDeploymentConfigGVR).Lister(), live: utils.NewAddOnDeploymentConfigGetter(addons),
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +77,8 @@ func NewManager(options Options) (*Manager, error) {
 	}
 	return &Manager{
 		framework: framework, config: options.Config, short: short, hubReader: options.HubReader, changes: options.Keys.Changes(),
-		updates: &keyUpdates{keys: options.Keys, budget: options.Budget, trigger: func(cluster string) { framework.Trigger(cluster, dispatch.AddonName) }},
+		configInformers: configInformers,
+		updates:         &keyUpdates{keys: options.Keys, budget: options.Budget, trigger: func(cluster string) { framework.Trigger(cluster, dispatch.AddonName) }},
 	}, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"open-cluster-management.io/addon-framework/pkg/agent"
@@ -38,7 +39,7 @@ type installer struct {
 // inputs are all that a rendering depends on.
 type inputs struct {
 	keys *sign.Ring
-	// config is the resource version of the AddOnDeploymentConfig, which is read live.
+	// config is the resource version of the AddOnDeploymentConfig.
 	config string
 	// objects are the cluster and the addon, as the chart gets to see them.
 	objects string
@@ -86,6 +87,15 @@ func visible(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClus
 			Spec:       addon.Spec,
 			Status:     addonv1alpha1.ManagedClusterAddOnStatus{Namespace: addon.Status.Namespace, ConfigReferences: addon.Status.ConfigReferences},
 		}
+}
+
+// affectsManifests reports whether an update of a cluster changes an input of the chart. By default, addon-framework ignores clusters, and
+// would patch the agent's work only at its next resync or restart.
+func affectsManifests(before, after *clusterv1.ManagedCluster) bool {
+	addon := &addonv1alpha1.ManagedClusterAddOn{}
+	before, _ = visible(before, addon)
+	after, _ = visible(after, addon)
+	return !equality.Semantic.DeepEqual(before, after)
 }
 
 // named are manifests with the cluster's name in the place of anyCluster.

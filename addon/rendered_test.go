@@ -165,3 +165,26 @@ func TestWhatDiffersIsRenderedAnew(t *testing.T) {
 		last = now
 	}
 }
+
+func TestClusterUpdateTriggersRenderingOnlyForChartInputs(t *testing.T) {
+	tested, _ := newTestInstaller(t, &testKeys{sign.NewRing()}, &testConfigs{})
+	triggers := tested.GetAgentAddonOptions().AgentDeployTriggerClusterFilter
+	for name, tc := range map[string]struct {
+		update func(*clusterv1.ManagedCluster)
+		want   bool
+	}{
+		"version": {func(c *clusterv1.ManagedCluster) { c.Status.Version.Kubernetes = "v1.34.0" }, true},
+		"registries": {func(c *clusterv1.ManagedCluster) {
+			c.Annotations = map[string]string{clusterv1.ClusterImageRegistriesAnnotationKey: `{"registries":[{"mirror":"mirror.example"}]}`}
+		}, true},
+		"labels":     {func(c *clusterv1.ManagedCluster) { c.Labels = map[string]string{"env": "prod"} }, false},
+		"conditions": {func(c *clusterv1.ManagedCluster) { c.Status.Conditions = []metav1.Condition{{Type: "Available"}} }, false},
+	} {
+		before, _ := enabledOn("dev")
+		after := before.DeepCopy()
+		tc.update(after)
+		if got := triggers(before, after); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
+}
