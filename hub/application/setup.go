@@ -27,6 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 	dependencygraph "wheelwright.dev/wheelwright/hub/internal/dependencies"
+	"wheelwright.dev/wheelwright/hub/internal/startup"
 	"wheelwright.dev/wheelwright/hub/owner"
 	"wheelwright.dev/wheelwright/hub/rollout"
 	"wheelwright.dev/wheelwright/internal/platform/capability"
@@ -84,7 +85,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(r.retiringAfter)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ownerOfWork)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.freedByWork), builder.WithPredicates(owner.OnlyDeletes())).
-		Watches(&clusterv1.ManagedCluster{}, every, builder.WithPredicates(relabelled)).
+		Watches(&clusterv1.ManagedCluster{}, every, builder.WithPredicates(relabelled, startup.SkipInitialList())).
 		Watches(&clusterv1.ManagedCluster{}, concerned, builder.WithPredicates(owner.ClusterChanged(capability.ClaimOf), predicate.Not[client.Object](relabelled))).
 		Watches(&clusterv1.ManagedCluster{}, handler.EnqueueRequestsFromMapFunc(r.readersOfClaims), builder.WithPredicates(claimsChanged())).
 		Watches(&addonv1alpha1.ManagedClusterAddOn{}, concerned, builder.WithPredicates(owner.AddonChanged())).

@@ -25,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"wheelwright.dev/wheelwright/hub/internal/apierror"
+	"wheelwright.dev/wheelwright/hub/internal/startup"
 	"wheelwright.dev/wheelwright/hub/owner"
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
@@ -47,11 +48,11 @@ type reconciler struct {
 // Setup adds the controller to the hub's manager.
 func Setup(mgr ctrl.Manager, workers int) error {
 	r := &reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader()}
-	edited := builder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{}))
+	edited := predicate.Or(predicate.GenerationChangedPredicate{}, predicate.LabelChangedPredicate{}, predicate.AnnotationChangedPredicate{})
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("stages").
-		For(&changev1alpha1.Space{}, edited).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofVariant), edited).
+		For(&changev1alpha1.Space{}, builder.WithPredicates(edited)).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofVariant), builder.WithPredicates(edited, startup.SkipInitialList())).
 		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.ofRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
