@@ -153,7 +153,7 @@ func eachDocument(text string, mask func(string) string) string {
 
 // maskDocument writes a document anew if it has something to mask. Patching its text could leave a part of a value behind.
 func (m *masker) maskDocument(file, text string, base level) string {
-	if base == shown && !mayHaveSecrets.MatchString(text) {
+	if base == shown && !slices.ContainsFunc(ruleKeywords, func(word string) bool { return strings.Contains(text, word) }) {
 		return text
 	}
 	document := parse(text)

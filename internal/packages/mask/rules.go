@@ -82,10 +82,10 @@ var fieldScopes = map[role]map[string]scope{
 }
 
 var (
-	// mayHaveSecrets spares most documents from being parsed. Every rule needs one of these words.
-	mayHaveSecrets = regexp.MustCompile(`Secret|secretGenerator|Component|last-applied-configuration|values`)
-	credentialKey  = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|token|secret|(api|access|secret|private)[-_]?key|credential)s?$`)
-	harmlessKeys   = []string{"image", "registry", "repository", "tag", "digest", "version", "pullPolicy", "cpu", "memory"}
+	// ruleKeywords spare most documents from being parsed: every rule needs one of them. A regular expression would be slower than parsing.
+	ruleKeywords  = []string{"Secret", "secretGenerator", "Component", "last-applied-configuration", "values"}
+	credentialKey = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|token|secret|(api|access|secret|private)[-_]?key|credential)s?$`)
+	harmlessKeys  = []string{"image", "registry", "repository", "tag", "digest", "version", "pullPolicy", "cpu", "memory"}
 )
 
 // roleOf returns the role that a mapping has by its own fields.

@@ -2,8 +2,8 @@ package deploy
 
 import (
 	"context"
-	"regexp"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -11,13 +11,13 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 )
 
-var peerGroup = regexp.MustCompile(`toolkit\.fluxcd\.io/v|argoproj\.io/v|fleet\.cattle\.io/v`)
+var peerGroups = []string{"toolkit.fluxcd.io/v", "argoproj.io/v", "fleet.cattle.io/v"}
 
 // peerWarnings points to wheel import if a folder delivers objects that only Flux, Argo CD or Fleet acts on.
 func peerWarnings(ctx context.Context, folder *manifestset.Folder) []string {
 	peers, layout, isMentioned := manifestset.PeerWarnings{}, folder.Files.Layout(), false
 	for _, name := range folder.Files.Paths() {
-		if !peerGroup.MatchString(folder.Files[name]) {
+		if !slices.ContainsFunc(peerGroups, func(group string) bool { return strings.Contains(folder.Files[name], group) }) {
 			continue
 		}
 		if isMentioned = true; layout.Roles[name] == content.RoleChart {
