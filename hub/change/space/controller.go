@@ -160,7 +160,15 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 		!equality.Semantic.DeepEqual(before.Status.Pause, next.Status.Pause) || !equality.Semantic.DeepEqual(before.Status.DriftPause, next.Status.DriftPause) ||
 		before.Status.CannotApply != next.Status.CannotApply || !equality.Semantic.DeepEqual(before.Status.DependsOn, next.Status.DependsOn) ||
 		!equality.Semantic.DeepEqual(before.Status.Protection, next.Status.Protection) || !slices.Equal(before.Status.ClosedWindows, next.Status.ClosedWindows)
-	return r.writer.WriteStatus(ctx, before, next, significant)
+	wait, err := r.writer.WriteStatus(ctx, before, next, significant)
+	if apierrors.IsConflict(err) && !equality.Semantic.DeepEqual(before.Status.Release, next.Status.Release) {
+		// The source controller reacts to the same publication. Without this status, the next reconcile would repeat the whole release.
+		live := &changev1alpha1.Space{}
+		if r.hubReader.Get(ctx, client.ObjectKeyFromObject(before), live) == nil && differsOnlyInSource(before, live) {
+			return r.writer.WriteStatus(ctx, live, withSourceStatus(next, live), significant)
+		}
+	}
+	return wait, err
 }
 
 // reconcileDelete deletes what was released, and lets the Space go when all of it is gone from the clusters.
