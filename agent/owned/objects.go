@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/selection"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	toolscache "k8s.io/client-go/tools/cache"
@@ -33,6 +34,10 @@ import (
 // syncTimeout bounds how long reconciles wait for the first list of a kind. Longer than that means that the list is refused or
 // the API server is gone, and the reconcile is tried again later.
 const syncTimeout = 10 * time.Second
+
+// syncCheckInterval is how often an informer is checked, since it has no signal for its first list. The 100 ms of WaitForCacheSync would
+// delay every delivery that starts a watch.
+const syncCheckInterval = 5 * time.Millisecond
 
 // Objects is the watch over owned objects. It is a manager's Runnable, and safe for concurrent use.
 type Objects struct {
@@ -116,7 +121,9 @@ func awaitList(ctx context.Context, handler toolscache.ResourceEventHandlerRegis
 	}
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
-	toolscache.WaitForCacheSync(ctx.Done(), func() bool { return handler.HasSynced() || refused.err() != nil })
+	_ = wait.PollUntilContextCancel(ctx, syncCheckInterval, true, func(context.Context) (bool, error) { // a timeout is reported below
+		return handler.HasSynced() || refused.err() != nil, nil
+	})
 	if handler.HasSynced() {
 		return nil
 	}

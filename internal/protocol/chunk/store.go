@@ -104,6 +104,15 @@ func (s Store) Get(ctx context.Context, app types.NamespacedName, digest string)
 
 // Missing returns the digests whose chunks are not stored for the Application.
 func (s Store) Missing(ctx context.Context, app types.NamespacedName, digests []string) ([]string, error) {
+	// A consistent list waits up to 100 ms for the API server's watch cache. Most charts have one chunk, which a get finds at once.
+	if len(digests) == 1 {
+		revision := &metav1.PartialObjectMetadata{}
+		revision.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("ControllerRevision"))
+		err := s.HubReader.Get(ctx, types.NamespacedName{Namespace: app.Namespace, Name: storedName(app.Name, digests[0])}, revision)
+		if err == nil && revision.Labels[ApplicationLabel] == app.Name {
+			return nil, nil
+		}
+	}
 	present, err := s.names(ctx, app)
 	return slices.DeleteFunc(slices.Clone(digests), func(digest string) bool { return present.Has(storedName(app.Name, digest)) }), err
 }
