@@ -14,14 +14,14 @@ import (
 )
 
 var (
-	pageCommand = regexp.MustCompile(`(?m)^    \$ (.*)\n((?:    (?:[^$].*|)\n)*)`)
-	age         = regexp.MustCompile(`\b\d+m?\d*s\b`)
-	underWay    = regexp.MustCompile(`(?m)^ *… .* so far\)\n|^ *[✓✗] waiting for .*\n`)
+	pageCommand  = regexp.MustCompile(`(?m)^    \$ (.*)\n((?:    (?:[^$].*|)\n)*)`)
+	age          = regexp.MustCompile(`\b\d+m?\d*s\b`)
+	progressLine = regexp.MustCompile(`(?m)^ *… .* so far\)\n|^ *[✓✗] waiting for .*\n`)
 )
 
-// pageOnChanges checks that every command of the page on changes does on the fleet in a folder what the page says. A line with … stands for
-// any lines.
-func pageOnChanges(t *testing.T, folder string) {
+// testChangeGuide runs every command of docs/change.md against the fleet in folder, and compares its output with the
+// documented output.
+func testChangeGuide(t *testing.T, folder string) {
 	t.Helper()
 	page, err := os.ReadFile("../../docs/change.md")
 	if err != nil {
@@ -33,14 +33,14 @@ func pageOnChanges(t *testing.T, folder string) {
 	}
 	kubeconfig := inNamespace(t, filepath.Join(folder, "kubeconfig"), "team")
 	shell := func(command string) string {
-		if file, isApply := strings.CutPrefix(command, "kubectl apply -f "); isApply { // which not every machine has
+		if file, isApply := strings.CutPrefix(command, "kubectl apply -f "); isApply { // kubectl may not be installed
 			applyFile(t, kubeconfig, filepath.Join(dir, file))
 			return ""
 		}
-		ran := exec.CommandContext(life, "sh", "-c", command)
-		ran.Dir = dir
-		ran.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+programs+":"+os.Getenv("PATH"))
-		out, err := ran.CombinedOutput()
+		cmd := exec.CommandContext(suiteCtx, "sh", "-c", command)
+		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig, "PATH="+binDir+":"+os.Getenv("PATH"))
+		out, err := cmd.CombinedOutput()
 		if err != nil {
 			return string(out) + err.Error()
 		}
@@ -52,15 +52,16 @@ func pageOnChanges(t *testing.T, folder string) {
 	}
 	for _, command := range commands {
 		want := strings.ReplaceAll(strings.TrimSpace(regexp.MustCompile(`(?m)^    `).ReplaceAllString(command[2], "")), "\n\n", "\n")
-		got := age.ReplaceAllString(strings.TrimSpace(underWay.ReplaceAllString(shell(command[1]), "")), "1s")
-		if !isLike(got, want) {
+		got := age.ReplaceAllString(strings.TrimSpace(progressLine.ReplaceAllString(shell(command[1]), "")), "1s")
+		if !matchesOutput(got, want) {
 			t.Fatalf("$ %s\ngot:\n%s\nwant:\n%s", command[1], got, want)
 		}
 	}
 }
 
-// isLike compares an output with one in which … stands for any lines, or none: a change may be complete before anybody watches it.
-func isLike(got, want string) bool {
+// matchesOutput reports whether got matches want, in which a … line matches zero or more lines. The number of
+// progress lines varies, because a change can complete before the watch starts.
+func matchesOutput(got, want string) bool {
 	pattern := "^"
 	for line := range strings.Lines(want + "\n") {
 		if line == "…\n" {
@@ -72,10 +73,10 @@ func isLike(got, want string) bool {
 	return regexp.MustCompile(pattern + "$").MatchString(got + "\n")
 }
 
-func TestIsLike(t *testing.T) {
+func TestMatchesOutput(t *testing.T) {
 	for name, c := range map[string]struct {
 		got, want string
-		like      bool
+		matches   bool
 	}{
 		"Equal":       {"a\nb", "a\nb", true},
 		"Nothing":     {"", "", true},
@@ -86,14 +87,14 @@ func TestIsLike(t *testing.T) {
 		"PartOfALine": {"xa", "…\na", false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if isLike(c.got, c.want) != c.like {
-				t.Errorf("%q is like %q: %v, want %v", c.got, c.want, !c.like, c.like)
+			if matchesOutput(c.got, c.want) != c.matches {
+				t.Errorf("matchesOutput(%q, %q) = %v, want %v", c.got, c.want, !c.matches, c.matches)
 			}
 		})
 	}
 }
 
-// inNamespace copies a kubeconfig whose contexts are in a namespace.
+// inNamespace copies a kubeconfig, sets the namespace of all its contexts, and returns the path of the copy.
 func inNamespace(t *testing.T, file, namespace string) string {
 	t.Helper()
 	config, err := clientcmd.LoadFromFile(file)
@@ -103,11 +104,11 @@ func inNamespace(t *testing.T, file, namespace string) string {
 	for _, context := range config.Contexts {
 		context.Namespace = namespace
 	}
-	made := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := clientcmd.WriteToFile(*config, made); err != nil {
+	path := filepath.Join(t.TempDir(), "kubeconfig")
+	if err := clientcmd.WriteToFile(*config, path); err != nil {
 		t.Fatal(err)
 	}
-	return made
+	return path
 }
 
 func applyFile(t *testing.T, kubeconfig, file string) {

@@ -26,7 +26,7 @@ import (
 
 const deployExamples = "../../examples/deploy/"
 
-// deployFleet is a running fleet, by the file of its kubeconfig.
+// deployFleet is the kubeconfig path of a running fleet.
 type deployFleet string
 
 func testDeploy(t *testing.T, kubeconfig string) {
@@ -54,8 +54,8 @@ func (f deployFleet) kustomization(t *testing.T) {
 	expect(t, "deploy web -n demo "+t.TempDir(), 1, "nothing to deliver")
 	expect(t, "deploy web -n demo "+tempFile(t, "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: many}}"), 1, "spec.replicas")
 	expect(t, "deploy web -n demo "+deployExamples+"overlays/prod", 0, "unchanged at revision 2")
-	if now := f.deployment(t, "web"); now.UID != first.UID || now.Status.ReadyReplicas != 2 {
-		t.Errorf("the Deployment has UID %s and %d ready pods, want %s and 2", now.UID, now.Status.ReadyReplicas, first.UID)
+	if current := f.deployment(t, "web"); current.UID != first.UID || current.Status.ReadyReplicas != 2 {
+		t.Errorf("the Deployment has UID %s and %d ready pods, want %s and 2", current.UID, current.Status.ReadyReplicas, first.UID)
 	}
 	expect(t, "deploy lost -n demo --clusters mars "+deployExamples+"base", 1, "mars")
 }
@@ -87,8 +87,8 @@ func (f deployFleet) chart(t *testing.T) {
 	expect(t, local, 1, "--release-name hi")
 	expect(t, "diff "+local+" --release-name hi --set-json replicas=2", 1, "replicas: 2")
 	expect(t, local+" --release-name hi --set replicas=2", 0, "published as revision 2")
-	if now := f.deployment(t, "hi"); now.UID != first.UID || now.Status.ReadyReplicas != 2 {
-		t.Errorf("the Deployment has UID %s and %d ready pods, want %s and 2", now.UID, now.Status.ReadyReplicas, first.UID)
+	if current := f.deployment(t, "hi"); current.UID != first.UID || current.Status.ReadyReplicas != 2 {
+		t.Errorf("the Deployment has UID %s and %d ready pods, want %s and 2", current.UID, current.Status.ReadyReplicas, first.UID)
 	}
 	expectLine(t, local+" --release-name hi --set nodeSelector.pool=none", "node affinity/selector")
 	expect(t, local+" --release-name hi --set nodeSelector.pool=none --timeout 2s", 1, "timed out")
@@ -152,7 +152,7 @@ func (f deployFleet) deployment(t *testing.T, name string) *appsv1.Deployment {
 
 // startWheel prepares wheel with a deadline, so that a rollout that hangs fails the test with its output.
 func startWheel(t *testing.T, arguments string) *exec.Cmd {
-	ctx, cancel := context.WithTimeout(life, 2*time.Minute)
+	ctx, cancel := context.WithTimeout(suiteCtx, 2*time.Minute)
 	t.Cleanup(cancel)
 	return exec.CommandContext(ctx, wheel, strings.Fields(arguments)...)
 }
@@ -164,7 +164,7 @@ func expect(t *testing.T, arguments string, code int, parts ...string) string {
 	return string(output)
 }
 
-// expectLine runs wheel until it prints a text.
+// expectLine runs wheel until it prints a line that contains text.
 func expectLine(t *testing.T, arguments, text string) {
 	t.Helper()
 	command := startWheel(t, arguments)

@@ -29,19 +29,19 @@ var (
 	subcommand = regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
 )
 
-// foreign are flags of kubectl, and fields of other kinds, that the manuals name.
-var foreign = []string{"--server-side", "status.phase", "status.observedGeneration", "status.details", "spec.phase", "status.version.kubernetes"}
+// externalNames lists the kubectl flags and the fields of third-party kinds that the docs mention.
+var externalNames = []string{"--server-side", "status.phase", "status.observedGeneration", "status.details", "spec.phase", "status.version.kubernetes"}
 
-// TestTheManualsNameOnlyWhatExists looks up each command and flag in what the programs say of themselves, each field in the CRDs, and
-// decodes each object.
-func TestTheManualsNameOnlyWhatExists(t *testing.T) {
-	manuals, err := filepath.Glob("../../docs/*.md")
-	if err != nil || len(manuals) == 0 {
-		t.Fatal(manuals, err)
+// TestDocsMatchCommandsAndCRDs checks each documented command and flag against the help output and each field against
+// the CRDs, and strictly decodes each example object.
+func TestDocsMatchCommandsAndCRDs(t *testing.T) {
+	pages, err := filepath.Glob("../../docs/*.md")
+	if err != nil || len(pages) == 0 {
+		t.Fatal(pages, err)
 	}
-	usage := usageOf(t)
-	fields := fieldsOfCRDs(t)
-	for _, name := range append(manuals, "../../README.md") {
+	usage := collectUsage(t)
+	fields := crdFields(t)
+	for _, name := range append(pages, "../../README.md") {
 		content, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
@@ -61,7 +61,7 @@ func TestTheManualsNameOnlyWhatExists(t *testing.T) {
 			code := span[1]
 			checkCommand(t, name, usage, code)
 			switch {
-			case slices.Contains(foreign, code):
+			case slices.Contains(externalNames, code):
 			case fieldPath.MatchString(code) && !fields[code]:
 				t.Errorf("%s: no kind has the field %s", name, code)
 			case strings.HasPrefix(code, "--") && !hasFlag(usage, longFlag.FindString(code)):
@@ -71,30 +71,31 @@ func TestTheManualsNameOnlyWhatExists(t *testing.T) {
 	}
 }
 
-// checkCommand looks for a wheel command in a line of code.
-func checkCommand(t *testing.T, manual string, usage map[string]string, line string) {
+// checkCommand verifies that the wheel command in line, if any, and its flags exist.
+func checkCommand(t *testing.T, page string, usage map[string]string, line string) {
 	t.Helper()
 	line, _, _ = strings.Cut(line, " #")
 	line, _, _ = strings.Cut(line, " | ")
-	_, arguments, found := strings.Cut(" "+strings.ReplaceAll(strings.TrimSpace(line), "bin/wheel ", "wheel "), " wheel ")
-	if !found {
+	_, arguments, ok := strings.Cut(" "+strings.ReplaceAll(strings.TrimSpace(line), "bin/wheel ", "wheel "), " wheel ")
+	if !ok {
 		return
 	}
-	for _, command := range commandsOf(usage, "wheel", strings.Fields(arguments)) {
+	for _, command := range resolveCommands(usage, "wheel", strings.Fields(arguments)) {
 		if usage[command] == "" {
-			t.Errorf("%s: there is no command %q", manual, command)
+			t.Errorf("%s: there is no command %q", page, command)
 			continue
 		}
 		for _, flag := range longFlag.FindAllString(arguments, -1) {
 			if !hasFlag(map[string]string{command: usage[command]}, flag) {
-				t.Errorf("%s: %s has no flag %s", manual, command, flag)
+				t.Errorf("%s: %s has no flag %s", page, command, flag)
 			}
 		}
 	}
 }
 
-// commandsOf are the commands that words name below one: more than one where they have alternatives, such as pause|resume.
-func commandsOf(usage map[string]string, command string, words []string) []string {
+// resolveCommands returns the subcommands of command that words select. Alternatives such as pause|resume yield
+// several.
+func resolveCommands(usage map[string]string, command string, words []string) []string {
 	if len(words) == 0 || strings.HasPrefix(words[0], "-") || !subcommand.MatchString(usage[command]) {
 		return []string{command}
 	}
@@ -102,45 +103,45 @@ func commandsOf(usage map[string]string, command string, words []string) []strin
 	if isLast && usage[command+" "+words[0]] == "" && strings.Contains(usage[command], "]NAME [flags]") { // such as wheel why shop
 		return []string{command}
 	}
-	var named []string
+	var commands []string
 	for _, word := range strings.Split(words[0], "|") {
-		named = append(named, commandsOf(usage, command+" "+word, words[1:])...)
+		commands = append(commands, resolveCommands(usage, command+" "+word, words[1:])...)
 	}
-	return named
+	return commands
 }
 
 func hasFlag(usage map[string]string, flag string) bool {
-	named := regexp.MustCompile(`(?m)^  .*-` + strings.TrimPrefix(flag, "--") + `( |$)`)
+	pattern := regexp.MustCompile(`(?m)^  .*-` + strings.TrimPrefix(flag, "--") + `( |$)`)
 	for _, text := range usage {
-		if named.MatchString(text) {
+		if pattern.MatchString(text) {
 			return true
 		}
 	}
 	return false
 }
 
-// usageOf is what the programs, and all commands of wheel, say of themselves.
-func usageOf(t *testing.T) map[string]string {
+// collectUsage returns the help output of each program and subcommand.
+func collectUsage(t *testing.T) map[string]string {
 	t.Helper()
 	usage := map[string]string{}
-	var ask func(command ...string)
-	ask = func(command ...string) {
+	var visit func(command ...string)
+	visit = func(command ...string) {
 		text, _ := runProgram(t, command[0], append(slices.Clone(command[1:]), "--help")...)
 		usage[strings.Join(command, " ")] = text
 		_, list, _ := strings.Cut(text, "Commands:\n")
 		list, _, _ = strings.Cut(list, "\nFlags:")
-		for _, found := range subcommand.FindAllStringSubmatch(list, -1) {
-			ask(append(slices.Clone(command), found[1])...)
+		for _, match := range subcommand.FindAllStringSubmatch(list, -1) {
+			visit(append(slices.Clone(command), match[1])...)
 		}
 	}
-	ask("wheel")
-	ask("hub")
-	ask("agent")
+	visit("wheel")
+	visit("hub")
+	visit("agent")
 	return usage
 }
 
-// checkObjects decodes the objects of this project in a block.
-func checkObjects(t *testing.T, manual, block string) {
+// checkObjects strictly decodes the Wheelwright objects in a code block.
+func checkObjects(t *testing.T, page, block string) {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := corev1alpha1.AddToScheme(scheme); err != nil {
@@ -159,13 +160,13 @@ func checkObjects(t *testing.T, manual, block string) {
 			continue
 		}
 		if _, _, err := decoder.Decode([]byte(document), nil, nil); err != nil {
-			t.Errorf("%s: %v in\n%s", manual, err, document)
+			t.Errorf("%s: %v in\n%s", page, err, document)
 		}
 	}
 }
 
-// fieldsOfCRDs are the paths of all fields under spec and status, without the brackets of lists.
-func fieldsOfCRDs(t *testing.T) map[string]bool {
+// crdFields returns the paths of all CRD fields, without list indexes.
+func crdFields(t *testing.T) map[string]bool {
 	t.Helper()
 	files, err := filepath.Glob("../../manifests/crds/*.yaml")
 	if err != nil || len(files) == 0 {

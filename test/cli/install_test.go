@@ -12,25 +12,25 @@ import (
 // installation needs no checkout, cache or Go toolchain, and works after a move and through a link.
 type installation struct{ prefix, link, dir string }
 
-// install makes one that ends up in prefix, and runs its commands in dir.
+// install runs make install and moves the result to prefix. The installation's commands run in dir.
 func install(t *testing.T, prefix, dir string) installation {
 	t.Helper()
-	elsewhere := t.TempDir()
-	first, link := filepath.Join(elsewhere, "a prefix"), filepath.Join(elsewhere, "wheel")
+	tmp := t.TempDir()
+	originalPrefix, link := filepath.Join(tmp, "a prefix"), filepath.Join(tmp, "wheel")
 	// The suite has built the programs, and other tests are running them.
-	command := exec.CommandContext(life, "make", "-C", "../..", "--old-file=build", "install", "PREFIX="+first)
+	command := exec.CommandContext(suiteCtx, "make", "-C", "../..", "--old-file=build", "install", "PREFIX="+originalPrefix)
 	command.Env = append(os.Environ(), "MAKEFLAGS=", "MAKELEVEL=")
 	if output, err := command.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	testkit.Must(t, os.Rename(first, prefix), os.Symlink(filepath.Join(prefix, "bin", "wheel"), link))
+	testkit.Must(t, os.Rename(originalPrefix, prefix), os.Symlink(filepath.Join(prefix, "bin", "wheel"), link))
 	return installation{prefix: prefix, link: link, dir: dir}
 }
 
 // run runs wheel through the link, without a PATH.
 func (i installation) run(t *testing.T, args ...string) (output string, code int) {
 	t.Helper()
-	command := exec.CommandContext(life, i.link, args...)
+	command := exec.CommandContext(suiteCtx, i.link, args...)
 	command.Dir, command.Env = i.dir, []string{"HOME=" + i.dir, "KUBECONFIG=.wheelwright/fleet/kubeconfig"}
 	content, err := command.CombinedOutput()
 	return string(content), exitCode(t, err)

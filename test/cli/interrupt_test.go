@@ -13,11 +13,11 @@ import (
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
-// Interrupted or killed while it comes up, a fleet leaves nothing behind.
+// A fleet that is interrupted or killed during startup must leave no processes behind.
 func TestAnInterruptedFleetLeavesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		command string
-		moment  string // what it has printed
+		trigger string // the output that triggers the signal
 		signal  syscall.Signal
 	}{
 		"DemoIsInterrupted": {"demo", "Starting a hub", syscall.SIGINT},
@@ -27,41 +27,41 @@ func TestAnInterruptedFleetLeavesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "fleet")
-			process := exec.CommandContext(life, wheel, c.command, "--dir", dir)
-			output := interrupt(t, process, c.moment, func(pid int) error { return syscall.Kill(pid, c.signal) })
+			process := exec.CommandContext(suiteCtx, wheel, c.command, "--dir", dir)
+			output := interrupt(t, process, c.trigger, func(pid int) error { return syscall.Kill(pid, c.signal) })
 			if c.signal == syscall.SIGINT {
 				want(t, output, process.ProcessState.ExitCode(), 130, "interrupted")
 			}
-			nothingRuns(t, dir)
+			expectNoProcesses(t, dir)
 		})
 	}
 }
 
-// Whoever ends a suite on a fleet finds nothing of it left, neither processes nor files. Ctrl-C sends a signal to all that runs in the
-// terminal; other programs send it to make alone, or do both.
+// An interrupted fleet suite must leave no processes or files behind. Ctrl-C signals the whole process group; other
+// programs signal only make, or both.
 func TestAnInterruptedSuiteLeavesNothing(t *testing.T) {
 	toMake := func(pid int, signal syscall.Signal) error { return syscall.Kill(pid, signal) }
-	toAll := func(pid int, signal syscall.Signal) error { return syscall.Kill(-pid, signal) }
+	toGroup := func(pid int, signal syscall.Signal) error { return syscall.Kill(-pid, signal) }
 	toBoth := func(pid int, signal syscall.Signal) error {
-		return errors.Join(toMake(pid, signal), toAll(pid, signal))
+		return errors.Join(toMake(pid, signal), toGroup(pid, signal))
 	}
 	for name, c := range map[string]struct {
-		moment string // what the suite has printed
-		signal syscall.Signal
-		send   func(int, syscall.Signal) error
+		trigger string // the output that triggers the signal
+		signal  syscall.Signal
+		send    func(int, syscall.Signal) error
 	}{
-		"CtrlCAtTheStart":  {"✓ control plane", syscall.SIGINT, toAll},
-		"CtrlCInTheTests":  {"=== RUN", syscall.SIGINT, toAll},
-		"MakeIsEnded":      {"✓ control plane", syscall.SIGTERM, toMake},
-		"MakeAndAllOfThem": {"✓ control plane", syscall.SIGTERM, toBoth},
+		"CtrlCAtTheStart":       {"✓ control plane", syscall.SIGINT, toGroup},
+		"CtrlCInTheTests":       {"=== RUN", syscall.SIGINT, toGroup},
+		"TerminateMake":         {"✓ control plane", syscall.SIGTERM, toMake},
+		"TerminateMakeAndGroup": {"✓ control plane", syscall.SIGTERM, toBoth},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
-			suite := exec.CommandContext(life, "make", "-C", "../..", "e2e-fleet", "FLEET=embedded")
+			suite := exec.CommandContext(suiteCtx, "make", "-C", "../..", "e2e-fleet", "FLEET=embedded")
 			suite.Env = append(os.Environ(), "TMPDIR="+dir, "MAKEFLAGS=", "MAKELEVEL=")
 			suite.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-			suite.Cancel = func() error { return toAll(suite.Process.Pid, syscall.SIGKILL) }
-			interrupt(t, suite, c.moment, func(pid int) error { return c.send(pid, c.signal) })
+			suite.Cancel = func() error { return toGroup(suite.Process.Pid, syscall.SIGKILL) }
+			interrupt(t, suite, c.trigger, func(pid int) error { return c.send(pid, c.signal) })
 			if left := resident.Processes(dir); len(left) > 0 {
 				t.Errorf("still running: %v", left)
 			}
@@ -72,8 +72,8 @@ func TestAnInterruptedSuiteLeavesNothing(t *testing.T) {
 	}
 }
 
-// interrupt runs a command to its end, and signals it when it has printed moment. It returns all that was printed.
-func interrupt(t *testing.T, command *exec.Cmd, moment string, signal func(pid int) error) string {
+// interrupt runs command, signals it once it prints trigger, and returns its output after it exits.
+func interrupt(t *testing.T, command *exec.Cmd, trigger string, signal func(pid int) error) string {
 	t.Helper()
 	output, err := command.StdoutPipe()
 	if err != nil {
@@ -83,11 +83,11 @@ func interrupt(t *testing.T, command *exec.Cmd, moment string, signal func(pid i
 	if err := command.Start(); err != nil {
 		t.Fatal(err)
 	}
-	var said strings.Builder
+	var printed strings.Builder
 	waiting := true
 	for lines := bufio.NewScanner(output); lines.Scan(); {
-		said.WriteString(lines.Text() + "\n")
-		if !waiting || !strings.Contains(lines.Text(), moment) {
+		printed.WriteString(lines.Text() + "\n")
+		if !waiting || !strings.Contains(lines.Text(), trigger) {
 			continue
 		}
 		waiting = false
@@ -96,7 +96,7 @@ func interrupt(t *testing.T, command *exec.Cmd, moment string, signal func(pid i
 		}
 	}
 	if err := command.Wait(); err == nil || waiting {
-		t.Errorf("it was not interrupted (%v):\n%s", err, said.String())
+		t.Errorf("the command was not interrupted (%v):\n%s", err, printed.String())
 	}
-	return said.String()
+	return printed.String()
 }

@@ -15,17 +15,17 @@ var (
 	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	notAnchor = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
-	// pagePath is how messages, comments and chart values refer to the manual.
+	// pagePath matches references to the docs in messages, comments and chart values.
 	pagePath = regexp.MustCompile(`\bdocs/[a-z0-9/-]+\.md(#[a-z0-9-]+)?`)
 )
 
-func TestLinksOfTheManualLeadSomewhere(t *testing.T) {
+func TestDocLinks(t *testing.T) {
 	readme := readFile(t, "../../README.md")
 	for _, page := range glob(t, "*.md", "docs/*.md", "docs/*/*.md", "examples/*/README.md") {
 		prose := inlineCode.ReplaceAllString(codeBlock.ReplaceAllString(readFile(t, page), ""), "")
-		for _, found := range link.FindAllStringSubmatch(prose, -1) {
-			if !strings.Contains(found[1], "://") {
-				checkLink(t, page, filepath.Dir(page), found[1])
+		for _, match := range link.FindAllStringSubmatch(prose, -1) {
+			if !strings.Contains(match[1], "://") {
+				checkLink(t, page, filepath.Dir(page), match[1])
 			}
 		}
 		if name := strings.TrimPrefix(page, "../../"); filepath.Dir(name) == "docs" && !strings.Contains(readme, "("+name+")") {
@@ -56,10 +56,10 @@ func checkLink(t *testing.T, from, base, target string) {
 	}
 }
 
-// anchors are those that GitHub gives the headings of a page.
+// anchors returns the anchors that GitHub generates for the headings of a page.
 func anchors(page string) (all []string) {
-	for _, found := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
-		all = append(all, strings.ReplaceAll(notAnchor.ReplaceAllString(strings.ToLower(found[1]), ""), " ", "-"))
+	for _, match := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(page, ""), -1) {
+		all = append(all, strings.ReplaceAll(notAnchor.ReplaceAllString(strings.ToLower(match[1]), ""), " ", "-"))
 	}
 	return all
 }
@@ -67,11 +67,11 @@ func anchors(page string) (all []string) {
 func glob(t *testing.T, patterns ...string) (files []string) {
 	t.Helper()
 	for _, pattern := range patterns {
-		some, err := filepath.Glob("../../" + pattern)
-		if err != nil || len(some) == 0 {
+		matches, err := filepath.Glob("../../" + pattern)
+		if err != nil || len(matches) == 0 {
 			t.Fatalf("no file matches %s: %v", pattern, err)
 		}
-		files = append(files, some...)
+		files = append(files, matches...)
 	}
 	return files
 }

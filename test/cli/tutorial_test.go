@@ -69,11 +69,12 @@ func (u *tutorial) step(t *testing.T, command string, expected []string) {
 	if repeat {
 		testkit.Retry(t, time.Minute, try)
 	} else {
-		testkit.Must(t, try(life))
+		testkit.Must(t, try(suiteCtx))
 	}
 }
 
-// run starts and ends the fleet in an empty environment, so that the tutorial's fleet also tests the installation.
+// run runs a tutorial command. It starts and stops the fleet in an empty environment, which also tests the
+// installation.
 func (u *tutorial) run(t *testing.T, command string) (output string, code int) {
 	switch command {
 	case "wheel up":
@@ -86,14 +87,14 @@ func (u *tutorial) run(t *testing.T, command string) (output string, code int) {
 }
 
 func (u *tutorial) shell(t *testing.T, line string) (output string, code int) {
-	command := exec.CommandContext(life, "sh", "-c", line)
+	command := exec.CommandContext(suiteCtx, "sh", "-c", line)
 	command.Dir = u.dir
 	command.Env = []string{"HOME=" + u.home, "KUBECONFIG=" + u.kubeconfig, "PATH=" + filepath.Join(u.home, ".local/bin") + ":/usr/bin:/bin"}
 	content, err := command.CombinedOutput()
 	return string(content), exitCode(t, err)
 }
 
-func TestTutorialOnAMovedInstallation(t *testing.T) {
+func TestTutorialOnMovedInstallation(t *testing.T) {
 	user := &tutorial{home: t.TempDir(), dir: t.TempDir()}
 	user.installed = install(t, filepath.Join(user.home, ".local"), user.dir)
 	t.Cleanup(func() {
@@ -105,5 +106,5 @@ func TestTutorialOnAMovedInstallation(t *testing.T) {
 	if !user.started {
 		t.Error("the tutorial has no step 'wheel up', so the installation was not checked")
 	}
-	nothingRuns(t, user.dir)
+	expectNoProcesses(t, user.dir)
 }

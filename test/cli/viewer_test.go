@@ -28,8 +28,8 @@ import (
 )
 
 const (
-	viewerPatience = 2 * time.Minute
-	// oneAtATime stalls on dev-eu with a workload that cannot be scheduled, so that prod-eu keeps the former revision.
+	viewerTimeout = 2 * time.Minute
+	// oneAtATime stalls on dev-eu with a workload that cannot be scheduled, so that prod-eu keeps the previous revision.
 	oneAtATime = "{clusters: [dev-eu, prod-eu], rolloutStrategy: {type: Progressive, progressive: {maxConcurrency: 1}}}"
 	// ownPassword is in a Secret manifest of the viewer's own namespace, and foreignPassword in one of another team.
 	ownPassword, foreignPassword = "own-password", "foreign-password"
@@ -38,7 +38,7 @@ const (
 // viewerFleet has the kubeconfigs of an administrator, and of a user who has the chart's viewer roles and no context for any cluster.
 type viewerFleet struct{ admin, viewer string }
 
-func TestTheViewerRoleIsEnough(t *testing.T) {
+func TestViewerRole(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "fleet")
 	t.Cleanup(func() { _ = exec.Command(wheel, "down", "--dir", dir).Run() }) // it may not be up
 	if output, code := run(t, "up", "--dir", dir); code != 0 {
@@ -53,7 +53,7 @@ func TestTheViewerRoleIsEnough(t *testing.T) {
 		`{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application, metadata: {namespace: other, name: vault}, spec: {placement: {clusters: [dev-eu]},
 		  components: [{name: db, type: kubernetes-objects, properties: {objects: [`+secretManifest(foreignPassword)+`]}}]}}`,
 		plainApplication("one", "{}"))
-	f.stallAnOrder(t)
+	f.stallOrder(t)
 	f.awaitRollout(t, "team", "shop", 1, 2)
 	f.apply(t, plainApplication("two", "{pool: none}"))
 	f.awaitRollout(t, "team", "shop", 2, 0)
@@ -76,21 +76,21 @@ func (f viewerFleet) application(t *testing.T) {
 	f.asViewer(t, "get application vault -n other", 1, "forbidden")
 	f.asViewer(t, "get application shop -n team -o json", 0, `"deliveries"`)
 	for name, component := range map[string]string{"shop": "web", "site-dev-manifests": "objects"} {
-		of := " application " + name + " -n team"
-		f.sameStates(t, "get"+of)
-		f.asViewer(t, "get"+of, 0, "WaitingForRollout", "only in ManifestWorks, which you may not read")
-		f.asViewer(t, "tree"+of, 0, "ManagedCluster dev-eu", "ManagedCluster prod-eu", "Component "+name+"-"+component, "WaitingForRollout", "as reported to the hub")
-		f.asViewer(t, "why"+of, 1, "is not healthy", component+" on dev-eu")
-		f.asViewer(t, "rollout history"+of, 0, "REVISION", "\n2 ")
-		f.asViewer(t, "rollout history --revision 1"+of, 0, "name: "+component)
-		f.asViewer(t, "rollout refresh --dry-run"+of, 0, "as they are")
+		target := " application " + name + " -n team"
+		f.sameStates(t, "get"+target)
+		f.asViewer(t, "get"+target, 0, "WaitingForRollout", "only in ManifestWorks, which you may not read")
+		f.asViewer(t, "tree"+target, 0, "ManagedCluster dev-eu", "ManagedCluster prod-eu", "Component "+name+"-"+component, "WaitingForRollout", "as reported to the hub")
+		f.asViewer(t, "why"+target, 1, "is not healthy", component+" on dev-eu")
+		f.asViewer(t, "rollout history"+target, 0, "REVISION", "\n2 ")
+		f.asViewer(t, "rollout history --revision 1"+target, 0, "name: "+component)
+		f.asViewer(t, "rollout refresh --dry-run"+target, 0, "as they are")
 		t.Setenv("KUBECONFIG", f.viewer)
-		expectLine(t, "rollout status"+of, "revision 2 is healthy on 0 of 2 clusters")
+		expectLine(t, "rollout status"+target, "revision 2 is healthy on 0 of 2 clusters")
 	}
 	f.asViewer(t, "why cluster prod-eu -n team", 0, "Applications in namespace team are healthy: 3 objects", "only in ManifestWorks")
 	f.asViewer(t, "why cluster dev-eu -n team", 1, "of Application team/shop", "why application shop -n team")
 
-	// Each cluster is compared with the revision, the override and the label that it has.
+	// Each cluster is compared using its own revision, override and label.
 	diff := "diff -f " + tempFile(t, plainApplication("three", "{pool: none}"))
 	f.asViewer(t, diff, 1, "(dev-eu)", "-  version: two", "   env: dev", "(prod-eu)", "-  version: one", "   env: prod", "+        pool: none")
 	f.sameGroups(t, diff)
@@ -129,7 +129,7 @@ func (f viewerFleet) dashboard(t *testing.T) {
 
 		"/do/changeorder/team/fix/approve?stage=prod": append([]string{"Approve to prod"}, changes...),
 	} {
-		testkit.Retry(t, viewerPatience, func(context.Context) error { // the page of an order does not wait for its diff
+		testkit.Retry(t, viewerTimeout, func(context.Context) error { // the page of an order does not wait for its diff
 			page := get(path)
 			for _, unwanted := range []string{"cannot be shown", "forbidden", "other/vault", foreignPassword} {
 				if strings.Contains(page, unwanted) {
@@ -146,11 +146,11 @@ func (f viewerFleet) dashboard(t *testing.T) {
 	}
 }
 
-// With the role in the target namespace too, the diff of an order is the administrator's in every detail.
+// A viewer who also has the role in the target namespace sees the same diff of an order as the administrator.
 func (f viewerFleet) targetNamespace(t *testing.T) {
 	f.apply(t, viewerBinding("team-prod"))
 	const diff = "diff changeorder fix -n team -o json"
-	testkit.Retry(t, viewerPatience, func(context.Context) error {
+	testkit.Retry(t, viewerTimeout, func(context.Context) error {
 		if got, wanted := stdoutAs(t, f.viewer, diff), stdoutAs(t, f.admin, diff); got != wanted || !strings.Contains(got, "pool: none") {
 			return fmt.Errorf("the viewer sees:\n%s\nand the administrator:\n%s", got, wanted)
 		}
@@ -158,8 +158,8 @@ func (f viewerFleet) targetNamespace(t *testing.T) {
 	})
 }
 
-// stallAnOrder leaves the order fix in the middle of the rollout of stage dev, and before the approval of stage prod.
-func (f viewerFleet) stallAnOrder(t *testing.T) {
+// stallOrder creates the ChangeOrder "fix" and leaves it mid-rollout in stage dev, with stage prod awaiting approval.
+func (f viewerFleet) stallOrder(t *testing.T) {
 	f.apply(t, "{apiVersion: package.wheelwright.dev/v1alpha1, kind: Repository, metadata: {namespace: team, name: site}}")
 	publish := func(revision, nodeSelector string) {
 		dir := filepath.Join(t.TempDir(), "site")
@@ -183,19 +183,20 @@ func (f viewerFleet) stallAnOrder(t *testing.T) {
 	publish("site.site.draft-2", "{pool: none}")
 	expect(t, "changeorder create fix --space site --to prod -n team", 0)
 	f.awaitRollout(t, "team", "site-dev-manifests", 2, 0)
-	testkit.Retry(t, viewerPatience, func(context.Context) error {
-		if answer := stdoutAs(t, f.admin, "why changeorder fix -n team"); !strings.Contains(answer, "changeorder approve") {
-			return fmt.Errorf("the order does not wait for an approval: %s", answer)
+	testkit.Retry(t, viewerTimeout, func(context.Context) error {
+		if output := stdoutAs(t, f.admin, "why changeorder fix -n team"); !strings.Contains(output, "changeorder approve") {
+			return fmt.Errorf("the order does not wait for an approval: %s", output)
 		}
 		return nil
 	})
 }
 
-// awaitRollout waits until a revision is healthy on some clusters, and every cluster that has it has reported on all of its components.
+// awaitRollout waits until a revision is healthy on the given number of clusters, and every cluster that received it
+// has reported on all components.
 func (f viewerFleet) awaitRollout(t *testing.T, namespace, name string, revision int64, healthy int32) {
 	t.Helper()
 	hubClient := connect(t, f.admin)
-	testkit.Retry(t, viewerPatience, func(ctx context.Context) error {
+	testkit.Retry(t, viewerTimeout, func(ctx context.Context) error {
 		app := &corev1alpha1.Application{}
 		if err := hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, app); err != nil {
 			return err
@@ -238,7 +239,7 @@ func (f viewerFleet) sameStates(t *testing.T, arguments string) {
 	}
 }
 
-// sameGroups compares two diffs without their notes, which differ by what each user may do.
+// sameGroups compares the viewer's diff with the administrator's, ignoring the notes, which depend on permissions.
 func (f viewerFleet) sameGroups(t *testing.T, arguments string) {
 	t.Helper()
 	_, got, _ := strings.Cut(stdoutAs(t, f.viewer, arguments+" -o json"), `"groups"`)
@@ -279,12 +280,12 @@ func openDashboard(t *testing.T, namespace string) func(path string) string {
 	jar, err := cookiejar.New(nil)
 	testkit.Must(t, err)
 	get := func(path string) string {
-		answer, err := (&http.Client{Jar: jar}).Get("http://" + link.Host + path)
+		resp, err := (&http.Client{Jar: jar}).Get("http://" + link.Host + path)
 		testkit.Must(t, err)
-		defer answer.Body.Close()
-		body, err := io.ReadAll(answer.Body)
-		if err != nil || answer.StatusCode != http.StatusOK {
-			t.Fatalf("%s: %s, %v:\n%s", path, answer.Status, err, body)
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
+		if err != nil || resp.StatusCode != http.StatusOK {
+			t.Fatalf("%s: %s, %v:\n%s", path, resp.Status, err, body)
 		}
 		return html.UnescapeString(string(body))
 	}
@@ -292,7 +293,7 @@ func openDashboard(t *testing.T, namespace string) func(path string) string {
 	return get
 }
 
-// hubOnlyAs copies the hub's context of a kubeconfig, for another user.
+// hubOnlyAs writes a kubeconfig that has only the hub context and impersonates user, and returns its path.
 func hubOnlyAs(t *testing.T, kubeconfig, user string) string {
 	t.Helper()
 	config, err := clientcmd.LoadFromFile(kubeconfig)

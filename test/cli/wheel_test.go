@@ -1,5 +1,5 @@
-// Package cli runs the wheel command as people do: fleets that come up, stay, are interrupted and end, and never leave a
-// process behind.
+// Package cli tests the wheel binary against local fleets, and checks that stopped or interrupted fleets leave no
+// processes behind. Start with TestUpAndDown.
 package cli
 
 import (
@@ -23,10 +23,10 @@ import (
 
 var (
 	wheel string
-	// programs is the folder of all of them.
-	programs string
-	// life ends when the tests are interrupted.
-	life context.Context
+	// binDir contains the built binaries.
+	binDir string
+	// suiteCtx is canceled when the tests are interrupted.
+	suiteCtx context.Context
 )
 
 func TestMain(m *testing.M) { os.Exit(testplane.Main(m, "cli", suite)) }
@@ -39,21 +39,21 @@ func suite(ctx context.Context, dir string, tests func() (int, error)) (int, err
 	if _, err := build.ControlPlane(ctx, os.Stderr); err != nil {
 		return 1, err
 	}
-	programs, wheel, life = binaries, filepath.Join(binaries, "wheel"), ctx
+	binDir, wheel, suiteCtx = binaries, filepath.Join(binaries, "wheel"), ctx
 	code, err := tests()
-	for ctx.Err() != nil { // fleets in the background would go on
+	for ctx.Err() != nil { // background fleets would keep running
 		left := resident.Processes(dir)
 		if len(left) == 0 {
 			break
 		}
 		for pid := range left {
-			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
+			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have exited
 		}
 	}
 	return code, err
 }
 
-// run runs wheel to its end and returns what it printed and its exit code.
+// run runs wheel and returns its combined output and exit code.
 func run(t *testing.T, args ...string) (output string, code int) {
 	t.Helper()
 	return runProgram(t, "wheel", args...)
@@ -61,7 +61,7 @@ func run(t *testing.T, args ...string) (output string, code int) {
 
 func runProgram(t *testing.T, name string, args ...string) (output string, code int) {
 	t.Helper()
-	content, err := exec.CommandContext(life, filepath.Join(programs, name), args...).CombinedOutput()
+	content, err := exec.CommandContext(suiteCtx, filepath.Join(binDir, name), args...).CombinedOutput()
 	return string(content), exitCode(t, err)
 }
 
@@ -109,21 +109,21 @@ func TestUpAndDown(t *testing.T) {
 	want(t, output, code, 1, "Application shop/shop is not on this cluster")
 	output, code = run(t, "get", "application", "shop", "-n", "shop", "--context", "mars")
 	want(t, output, code, 1, "mars")
-	definitions(t)
-	kindsAndVersions(t)
-	plugin(t)
-	pageOnChanges(t, dir)
+	testDefinitions(t)
+	testKindsAndVersions(t)
+	testPlugin(t)
+	testChangeGuide(t, dir)
 	t.Run("Deploy", func(t *testing.T) { testDeploy(t, filepath.Join(dir, "kubeconfig")) })
 
 	output, code = run(t, "down", "--dir", dir)
 	want(t, output, code, 0, "ending the fleet")
-	nothingRuns(t, dir)
+	expectNoProcesses(t, dir)
 	output, code = run(t, "down", "--dir", dir)
 	want(t, output, code, 1, "no fleet is running in "+dir)
 }
 
-// definitions brings those of the examples to the hub and to a spoke.
-func definitions(t *testing.T) {
+// testDefinitions applies the example definitions to the hub and to a spoke.
+func testDefinitions(t *testing.T) {
 	t.Helper()
 	const examples = "../../examples/definitions"
 	output, code := run(t, "def", "diff", examples)
@@ -138,8 +138,8 @@ func definitions(t *testing.T) {
 	want(t, output, code, 2, "mars")
 }
 
-// kindsAndVersions asks the hub and a spoke for what they have.
-func kindsAndVersions(t *testing.T) {
+// testKindsAndVersions checks wheel get and wheel version against the hub and a spoke.
+func testKindsAndVersions(t *testing.T) {
 	t.Helper()
 	output, code := run(t, "get", "-A", "--context", "hub")
 	want(t, output, code, 0, "Nothing found on this cluster.")
@@ -153,8 +153,8 @@ func kindsAndVersions(t *testing.T) {
 	want(t, output, code, 0, "client    dev", "hub       dev", "agent     dev       2: dev-eu, prod-eu")
 }
 
-// plugin installs wheel as kubectl finds its plugins.
-func plugin(t *testing.T) {
+// testPlugin runs wheel under its kubectl plugin names.
+func testPlugin(t *testing.T) {
 	t.Helper()
 	folder := t.TempDir()
 	for name, args := range map[string][]string{"kubectl-wheel": {"get", "application", "--help"}, "kubectl_complete-wheel": {"get", "--context", ""}} {
@@ -162,13 +162,13 @@ func plugin(t *testing.T) {
 		if err := os.Symlink(wheel, file); err != nil {
 			t.Fatal(err)
 		}
-		output, err := exec.CommandContext(life, file, args...).CombinedOutput()
+		output, err := exec.CommandContext(suiteCtx, file, args...).CombinedOutput()
 		part := map[string]string{"kubectl-wheel": "  kubectl wheel get application [NAME] [flags]\n", "kubectl_complete-wheel": "dev-eu\nhub\nprod-eu\n:4\n"}[name]
 		want(t, string(output), exitCode(t, err), 0, part)
 	}
 }
 
-func TestATakenPortIsNamed(t *testing.T) {
+func TestPortInUse(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -179,13 +179,13 @@ func TestATakenPortIsNamed(t *testing.T) {
 		dir := filepath.Join(t.TempDir(), "fleet")
 		output, code := run(t, command, "--dir", dir, "--hub-port", port)
 		want(t, output, code, 1, port, "taken")
-		nothingRuns(t, dir)
+		expectNoProcesses(t, dir)
 	}
 }
 
-// nothingRuns waits until no process names the folder. Children of a killed process are ended by the kernel at once, but
-// take a moment to be gone.
-func nothingRuns(t *testing.T, dir string) {
+// expectNoProcesses waits until no process refers to dir. The kernel kills the children of a killed process
+// immediately, but they take a moment to exit.
+func expectNoProcesses(t *testing.T, dir string) {
 	t.Helper()
 	left := testkit.Await(20*time.Second, func() string {
 		if running := resident.Processes(dir); len(running) > 0 {
