@@ -38,7 +38,7 @@ func (r *report) values(where string, old, current map[string]any) {
 
 var valueReference = regexp.MustCompile(`\.Values(\.\w+)`)
 
-// usedValues are the top-level values that a chart's templates refer to. An unreadable template refers to none.
+// usedValues returns the top-level values that a chart's templates refer to. It skips unreadable templates.
 func usedValues(root, chart string) sets.Set[string] {
 	used, files := sets.New[string](), os.DirFS(root)
 	templates, _ := fs.Glob(files, chart+"/templates/*")

@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// helpFunc returns what a program prints for some arguments and --help. Help is the one description of its commands that every release has.
+// helpFunc returns a program's output for args plus --help. Help is the only description of the commands that every
+// release provides.
 type helpFunc func(args ...string) (string, error)
 
 func helpOf(ctx context.Context, dir string, program ...string) helpFunc {
@@ -62,14 +63,14 @@ func (r *report) command(path []string, old, current helpFunc) error {
 	for _, alias := range missing(before.names, after.names) {
 		r.addf(where, "alias %s removed", alias)
 	}
-	for name, was := range before.flags {
-		is, listed := after.flags[name]
+	for name, oldFlag := range before.flags {
+		newFlag, listed := after.flags[name]
 		if !listed { // it may be hidden
 			if text, err := current(append(slices.Clone(args), "--"+name+"=0")...); err != nil && !strings.Contains(text, "invalid argument") {
 				r.addf(where, "flag --%s removed", name)
 			}
-		} else if was.Type != is.Type || was.Default != is.Default || was.Short != "" && was.Short != is.Short {
-			r.addf(where, "flag --%s changed from %+v to %+v", name, was, is)
+		} else if oldFlag.Type != newFlag.Type || oldFlag.Default != newFlag.Default || oldFlag.Short != "" && oldFlag.Short != newFlag.Short {
+			r.addf(where, "flag --%s changed from %+v to %+v", name, oldFlag, newFlag)
 		}
 	}
 	for _, name := range before.subcommands {

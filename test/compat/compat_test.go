@@ -12,14 +12,14 @@ import (
 )
 
 // expect checks that there is exactly one finding for each text.
-func expect(t *testing.T, found report, err error, want ...string) {
+func expect(t *testing.T, findings report, err error, want ...string) {
 	t.Helper()
-	if err != nil || len(found) != len(want) {
-		t.Fatalf("got %q, %v, want %q", found, err, want)
+	if err != nil || len(findings) != len(want) {
+		t.Fatalf("got %q, %v, want %q", findings, err, want)
 	}
 	for _, text := range want {
-		if !slices.ContainsFunc(found, func(finding string) bool { return strings.Contains(finding, text) }) {
-			t.Errorf("got %q, want %q", found, text)
+		if !slices.ContainsFunc(findings, func(finding string) bool { return strings.Contains(finding, text) }) {
+			t.Errorf("got %q, want %q", findings, text)
 		}
 	}
 }
@@ -65,22 +65,22 @@ func TestCRDs(t *testing.T) {
 		{"properties: {a: {properties: {b: {}}}}", nested, "new rule"},
 		{"properties: {a: {}}", guarded, "new rule"},
 	} {
-		var found report
-		err := found.crds(with(c[0]), with(c[1]))
-		expect(t, found, err, c[2:]...)
+		var findings report
+		err := findings.crds(with(c[0]), with(c[1]))
+		expect(t, findings, err, c[2:]...)
 	}
-	var found report
-	err := found.crds(with(""), t.TempDir())
-	expect(t, found, err, "a_b.yaml: removed")
+	var findings report
+	err := findings.crds(with(""), t.TempDir())
+	expect(t, findings, err, "a_b.yaml: removed")
 }
 
 func TestCharts(t *testing.T) {
 	with := func(values, template string) string {
 		return tree(t, map[string]string{"manifests/charts/c/values.yaml": values, "manifests/charts/c/templates/t.yaml": template})
 	}
-	var found report
-	err := found.charts(with("{a: {b: 1, c: 1}, d: [], e: 1}", ".Values.a .Values.e"), with("{a: {b: 1, new: 1}, d: {}, e: 1}", ".Values.a"))
-	expect(t, found, err, ".a.c: removed", ".d: default changed", ".e: no template")
+	var findings report
+	err := findings.charts(with("{a: {b: 1, c: 1}, d: [], e: 1}", ".Values.a .Values.e"), with("{a: {b: 1, new: 1}, d: {}, e: 1}", ".Values.a"))
+	expect(t, findings, err, ".a.c: removed", ".d: default changed", ".e: no template")
 }
 
 func TestCommands(t *testing.T) {
@@ -102,9 +102,9 @@ func TestCommands(t *testing.T) {
 	}
 	check := func(change func(*cobra.Command), want ...string) {
 		t.Helper()
-		var found report
-		err := found.command([]string{"wheel"}, with(func(*cobra.Command) {}), with(change))
-		expect(t, found, err, want...)
+		var findings report
+		err := findings.command([]string{"wheel"}, with(func(*cobra.Command) {}), with(change))
+		expect(t, findings, err, want...)
 	}
 	check(func(c *cobra.Command) { c.Flag("output").Hidden = true })
 	check(func(c *cobra.Command) { c.Use, c.Aliases = "new", []string{"sign", "s"} })
@@ -123,9 +123,9 @@ func TestGoAPI(t *testing.T) {
 	with := func(source string) string {
 		return tree(t, map[string]string{"go.mod": "module example.com/m", "p/p.go": "package p;" + source, "internal/p.go": "package p;" + source})
 	}
-	var found report
-	err := found.goAPI(t.Context(), with("func A() {}; func B() {}; func C() {}"), with("func A() {}; func B(int) {}; func D() {}"))
-	expect(t, found, err, "B: changed", "C: removed")
+	var findings report
+	err := findings.goAPI(t.Context(), with("func A() {}; func B() {}; func C() {}"), with("func A() {}; func B(int) {}; func D() {}"))
+	expect(t, findings, err, "B: changed", "C: removed")
 }
 
 func TestGoAPIFollowsInternalPackages(t *testing.T) {
@@ -152,22 +152,22 @@ func TestGoAPIFollowsInternalPackages(t *testing.T) {
 		"a nested type":                {"internal/b", "B int", "B int; X []int", []string{"N: old is comparable, new is not"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var found report
-			err := found.goAPI(t.Context(), old, with(c.pkg, strings.Replace(types, c.from, c.to, 1), api))
-			expect(t, found, err, c.want...)
+			var findings report
+			err := findings.goAPI(t.Context(), old, with(c.pkg, strings.Replace(types, c.from, c.to, 1), api))
+			expect(t, findings, err, c.want...)
 		})
 	}
 	t.Run("another type", func(t *testing.T) {
-		var found report
-		err := found.goAPI(t.Context(), old, with("internal/b", types, "func F(map[string]*q.N) {}"))
-		expect(t, found, err, "F: changed")
+		var findings report
+		err := findings.goAPI(t.Context(), old, with("internal/b", types, "func F(map[string]*q.N) {}"))
+		expect(t, findings, err, "F: changed")
 	})
 	t.Run("an exported type that leaves an alias", func(t *testing.T) {
 		exported := tree(t, map[string]string{"go.mod": "module example.com/m\ngo 1.26", "p/p.go": "package p; type T struct{ A int }; func F(T) {}"})
 		for source, want := range map[string][]string{"type T struct{ A int }": nil, "type T struct{}": {"T.A: removed"}} {
-			var found report
-			err := found.goAPI(t.Context(), exported, with("internal/p", source, "type T = q.T; func F(T) {}"))
-			expect(t, found, err, want...)
+			var findings report
+			err := findings.goAPI(t.Context(), exported, with("internal/p", source, "type T = q.T; func F(T) {}"))
+			expect(t, findings, err, want...)
 		}
 	})
 }

@@ -139,7 +139,7 @@ func lowered[T cmp.Ordered](old, current *T) bool {
 	return current != nil && (old == nil || *current < *old)
 }
 
-// elements is the schema of a list's items or a map's values, or nil.
+// elements returns the schema of a list's items or a map's values, or nil.
 func elements(s *schema) *schema {
 	switch {
 	case s.Items != nil:
@@ -178,7 +178,7 @@ func guardsNewField(rule string, old, current *schema) bool {
 	return false
 }
 
-// missing returns the elements of want that have lacks.
+// missing returns the elements of want that are not in have.
 func missing[T any](want, have []T) []T {
 	return slices.DeleteFunc(slices.Clone(want), func(a T) bool {
 		return slices.ContainsFunc(have, func(b T) bool { return reflect.DeepEqual(a, b) })

@@ -22,7 +22,7 @@ type internalTypes struct {
 
 func pairInternalTypes(before, after *apidiff.Module) *internalTypes {
 	current := map[string]*types.Package{}
-	found := &internalTypes{module: after.Path, public: current, seen: map[[2]*types.Named]bool{}}
+	paired := &internalTypes{module: after.Path, public: current, seen: map[[2]*types.Named]bool{}}
 	for _, pkg := range after.Packages {
 		current[pkg.Path()] = pkg
 	}
@@ -31,13 +31,13 @@ func pairInternalTypes(before, after *apidiff.Module) *internalTypes {
 			continue
 		}
 		for _, name := range pkg.Scope().Names() {
-			found.objects(pkg.Scope().Lookup(name), current[pkg.Path()].Scope().Lookup(name))
+			paired.objects(pkg.Scope().Lookup(name), current[pkg.Path()].Scope().Lookup(name))
 		}
 	}
-	return found
+	return paired
 }
 
-// oldPaths maps the paths of internal packages to those that their types had before.
+// oldPaths maps the current paths of internal packages to their paths in the release.
 func (t *internalTypes) oldPaths() map[string]string {
 	paths := map[string]string{}
 	for _, pair := range t.pairs {

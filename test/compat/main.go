@@ -1,4 +1,3 @@
-// Command compat fails if the checkout breaks an interface of a release: CRDs, chart values, commands and flags, or the exported Go API.
 package main
 
 import (
@@ -45,13 +44,13 @@ func run(ctx context.Context, from string) error {
 	if _, err := build.Wheelwright(ctx, os.Stderr); err != nil {
 		return err
 	}
-	var found report
-	err = errors.Join(found.crds(old, current), found.charts(old, current), found.programs(ctx, old, current), found.goAPI(ctx, old, current))
-	slices.Sort(found)
-	for _, change := range found {
+	var findings report
+	err = errors.Join(findings.crds(old, current), findings.charts(old, current), findings.programs(ctx, old, current), findings.goAPI(ctx, old, current))
+	slices.Sort(findings)
+	for _, change := range findings {
 		fmt.Println(change)
 	}
-	if len(found) > 0 {
+	if len(findings) > 0 {
 		return errors.Join(err, fmt.Errorf("these changes break users of release %s: keep the old form beside the new one", from))
 	}
 	if err == nil {
