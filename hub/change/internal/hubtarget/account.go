@@ -33,7 +33,8 @@ func impersonate(mgr ctrl.Manager, account hubset.Account) (client.Client, error
 	return client.WithFieldValidation(client.WithFieldOwner(accountClient, fieldManager), metav1.FieldValidationStrict), nil
 }
 
-// checkImpersonation tells the hub's own missing permission from those of the account, which the API server reports alike.
+// checkImpersonation verifies that the hub may impersonate the account. The API server's errors do not distinguish this
+// from a permission that the account lacks.
 func checkImpersonation(ctx context.Context, hubClient client.Client, space *changev1alpha1.Space) error {
 	account := hubset.AccountOf(space)
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
@@ -49,7 +50,7 @@ func checkImpersonation(ctx context.Context, hubClient client.Client, space *cha
 	return nil
 }
 
-// actor makes all writes of a Space, as its account.
+// actor performs all writes of a Space as its ServiceAccount.
 type actor struct {
 	accountClient client.Client
 	user          string
@@ -66,8 +67,8 @@ func (a actor) get(ctx context.Context, object client.Object) (*unstructured.Uns
 	return live, nil
 }
 
-// tryCreate asks the API server whether it accepts a new object. It cannot answer for a namespace that does not exist yet, so kube-public
-// stands in: it always exists, and like in a new namespace, only cluster-wide permissions apply there.
+// tryCreate dry-runs the creation of an object. A dry run needs an existing namespace, so kube-public stands in for a
+// new one: it always exists, and only cluster-wide permissions apply there too.
 func (a actor) tryCreate(ctx context.Context, object *unstructured.Unstructured, inNewNamespace bool) error {
 	trial := object.DeepCopy()
 	if !inNewNamespace {
@@ -80,7 +81,7 @@ func (a actor) tryCreate(ctx context.Context, object *unstructured.Unstructured,
 	return nil
 }
 
-// tryUpdate reports whether an update would change the object, once the API server has added its defaults. It signs next where the
+// tryUpdate reports whether an update would change the object after server-side defaulting. It signs next if the
 // ChangeRecord of the edit needs the account's name.
 func (a actor) tryUpdate(ctx context.Context, live, next *unstructured.Unstructured) (bool, error) {
 	if isSame(live, next) {
@@ -88,7 +89,7 @@ func (a actor) tryUpdate(ctx context.Context, live, next *unstructured.Unstructu
 	}
 	protection, result := protectionOf(live), next.DeepCopy()
 	err := a.accountClient.Update(ctx, result, client.DryRunAll)
-	if protection != nil && protection.Enforced && apierrors.IsForbidden(err) { // signing is itself a protected edit, so it is left to the edits that need it
+	if protection != nil && protection.Enforced && apierrors.IsForbidden(err) { // signing is itself a protected edit, so sign only when required
 		a.sign(next)
 		result = next.DeepCopy()
 		err = a.accountClient.Update(ctx, result, client.DryRunAll)
@@ -108,7 +109,7 @@ func (a actor) remove(ctx context.Context, listed *metav1.PartialObjectMetadata)
 	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		live, err := a.get(ctx, listed)
 		if live == nil || fingerprint(live) != expected {
-			return err // the edit is an event
+			return err // the edit triggers another reconcile
 		}
 		protection := protectionOf(live)
 		isRecorded := protection != nil && (protection.Gated || protection.Base == live.GetName())

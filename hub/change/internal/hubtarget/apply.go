@@ -20,7 +20,7 @@ import (
 
 // progress lists the objects that do not match their files, each with the reason.
 type progress struct {
-	// refused by the API server.
+	// refused objects were rejected by the API server.
 	refused []string
 	// foreign objects have another manager.
 	foreign []string
@@ -30,24 +30,25 @@ type progress struct {
 
 // applier makes one pass over the objects of a revision.
 type applier struct {
-	*memory
+	*spaceState
 	hubReader client.Reader
 	key       client.ObjectKey
 	dryRun    bool
-	// newNamespaces are those that a dry run has not created.
+	// newNamespaces are the namespaces that were only created in a dry run.
 	newNamespaces sets.Set[string]
 	progress
 }
 
-// apply brings the objects to what the revision declares, or only asks whether it could. A refused object does not stop the others.
+// apply creates or updates the objects of a revision, optionally as a dry run. A rejected object does not stop the
+// others.
 func (r *reconciler) apply(ctx context.Context, f *facts, build *hubset.Set, dryRun bool) (progress, error) {
-	a := &applier{memory: f.memory, hubReader: r.hubReader, key: client.ObjectKeyFromObject(f.space), dryRun: dryRun, newNamespaces: sets.New[string]()}
-	isRaced := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
+	a := &applier{spaceState: f.state, hubReader: r.hubReader, key: client.ObjectKeyFromObject(f.space), dryRun: dryRun, newNamespaces: sets.New[string]()}
+	isRace := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
 	for _, object := range build.Objects {
 		if a.isCurrent(object.Unstructured, f.marked[hubset.ID(object)]) {
 			continue
 		}
-		switch err := retry.OnError(retry.DefaultRetry, isRaced, func() error { return a.put(ctx, object.Unstructured) }); {
+		switch err := retry.OnError(retry.DefaultRetry, isRace, func() error { return a.put(ctx, object.Unstructured) }); {
 		case apierror.IsRefusal(err):
 			a.refused = append(a.refused, fmt.Sprintf("%s in %s: %v", hubset.ID(object), object.File, err))
 		case err != nil:
@@ -74,7 +75,7 @@ func (a *applier) put(ctx context.Context, desired *unstructured.Unstructured) e
 	}
 	switch {
 	case !differs:
-		a.note(desired, live, false, a.actor.now())
+		a.recordSynced(desired, live, false, a.actor.now())
 		return nil
 	case a.isContested(desired, a.actor.now()):
 		a.foreign = append(a.foreign, fmt.Sprintf("%s keeps being changed back, so its repairs are slowed down: find the other writer in its metadata.managedFields", hubset.ID(desired)))
@@ -92,12 +93,13 @@ func (a *applier) put(ctx context.Context, desired *unstructured.Unstructured) e
 		err = a.actor.accountClient.Update(ctx, next)
 	}
 	if err == nil {
-		a.note(desired, next, true, a.actor.now())
+		a.recordSynced(desired, next, true, a.actor.now())
 	}
 	return err
 }
 
-// claim reports whether the Space may write an existing object, and records why not. It adopts what was made by hand.
+// claim reports whether the Space may write an existing object, and records the reason if not. Unmanaged objects are
+// adopted.
 func (a *applier) claim(ctx context.Context, live *unstructured.Unstructured) (bool, error) {
 	id := hubset.ID(live)
 	if live.GetDeletionTimestamp() != nil {
@@ -114,7 +116,7 @@ func (a *applier) claim(ctx context.Context, live *unstructured.Unstructured) (b
 	}
 	other := &changev1alpha1.Space{}
 	if err := a.hubReader.Get(ctx, key, other); client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("reading Space %s: %v", key, err) // not wrapped, since it is no refusal of the account
+		return false, fmt.Errorf("reading Space %s: %v", key, err) // not wrapped, so that it is not mistaken for a denial of the account
 	}
 	isDropped := slices.ContainsFunc(other.Status.PendingRemovals, func(removal corev1alpha1.ClusterRemoval) bool { return removal.Object == id.String() })
 	if other.TargetsHub() && !isDropped {

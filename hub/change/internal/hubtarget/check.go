@@ -11,7 +11,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Check says why a Space with target.hub would not apply a draft of its package, or returns "".
+// Check returns the reason why a Space with target.hub would reject a draft of its package, or "".
 func Check(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, files content.Files) (string, error) {
 	if revision.Spec.Commit == nil {
 		return fmt.Sprintf("Space %s applies this package to the hub, and takes only commits: push the change to its git repository", space.Name), nil

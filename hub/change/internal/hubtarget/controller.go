@@ -23,35 +23,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// retryRefused is the delay for obstacles whose end causes no event here, such as a missing permission.
+// retryRefused is the requeue delay for problems whose fix triggers no watch event, such as a missing permission.
 const retryRefused = 30 * time.Second
 
 type reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	connect   func(hubset.Account) (client.Client, error)
-	memories  map[client.ObjectKey]*memory
+	states    map[client.ObjectKey]*spaceState
 	now       func() time.Time
 }
 
 // refusal is an error that a commit, an edit of the Space or a permission has to fix.
 type refusal struct{ error }
 
-// facts are a Space and what surrounds it.
+// facts holds the observed state of a Space.
 type facts struct {
-	space  *changev1alpha1.Space
-	memory *memory
+	space *changev1alpha1.Space
+	state *spaceState
 	// wanted is the revision with the newest commit, or nil if the source is not ready.
 	wanted *changev1alpha1.Release
 	marked map[changev1alpha1.HubObject]*metav1.PartialObjectMetadata
 }
 
-// outcome is what a reconcile has achieved.
-type outcome struct {
+// syncResult is the result of one reconcile.
+type syncResult struct {
 	// release is the revision that the hub has now, and build is its content. Both are nil if nothing was applied.
 	release *changev1alpha1.Release
 	build   *hubset.Set
-	// refusal is why the wanted revision is not that one.
+	// refusal is the reason why the wanted revision was not applied.
 	refusal error
 	progress
 	removal removal
@@ -63,19 +63,19 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.hubReader.Get(ctx, request.NamespacedName, space); client.IgnoreNotFound(err) != nil {
 		return ctrl.Result{}, err
 	} else if err != nil || !space.TargetsHub() || !space.DeletionTimestamp.IsZero() {
-		delete(r.memories, request.NamespacedName)
+		delete(r.states, request.NamespacedName)
 		return ctrl.Result{}, nil
 	}
-	if isReading(space) {
-		return ctrl.Result{}, nil // the next SourceReady is an event
+	if isSourcePending(space) {
+		return ctrl.Result{}, nil // the next SourceReady update triggers a reconcile
 	}
 	next := space.DeepCopy()
 	result, failure := r.reconcile(ctx, space)
 	if refused := (refusal{}); errors.As(failure, &refused) {
-		result, failure = outcome{refusal: refused}, nil
+		result, failure = syncResult{refusal: refused}, nil
 	}
-	describe(next, result, failure)
-	if err := errors.Join(failure, r.describeVersion(ctx, next), r.writeStatus(ctx, space, next)); err != nil {
+	setStatus(next, result, failure)
+	if err := errors.Join(failure, r.recordVersion(ctx, next), r.writeStatus(ctx, space, next)); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	if result.refusal != nil || len(result.refused)+len(result.foreign)+len(result.waiting) > 0 {
@@ -84,37 +84,37 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	return ctrl.Result{}, nil
 }
 
-// isReading reports whether the source is about to say what the Space should have. A repair could otherwise undo an edit of spec.git before
-// it is read, if the Space applies its own manifest.
-func isReading(space *changev1alpha1.Space) bool {
+// isSourcePending reports whether the source controller has yet to process the current spec. If the Space applies its
+// own manifest, drift repair could otherwise revert an edit of spec.git before it takes effect.
+func isSourcePending(space *changev1alpha1.Space) bool {
 	source := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady)
 	return space.Spec.Git != nil && (source == nil || source.ObservedGeneration != space.Generation || source.Reason == condition.ReasonProgressing)
 }
 
-func (r *reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space) (result outcome, err error) {
+func (r *reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space) (result syncResult, err error) {
 	// 1. Observe.
 	f, err := r.gather(ctx, space)
 	if err != nil {
 		return result, err
 	}
-	defer func() { f.memory.trim(f.wanted, f.memory.release) }()
+	defer func() { f.state.trim(f.wanted, f.state.release) }()
 
-	// 2. Move on to the wanted revision if the API server accepts all of it. Otherwise the present one stays, and is still repaired.
-	if present := f.memory.release; f.wanted != nil && (present == nil || present.UID != f.wanted.UID) {
+	// 2. Advance to the wanted revision if the API server accepts all of it. Otherwise keep repairing the current one.
+	if current := f.state.release; f.wanted != nil && (current == nil || current.UID != f.wanted.UID) {
 		if err := r.admit(ctx, f); errors.As(err, new(refusal)) {
 			result.refusal = err
 		} else if err != nil {
 			return result, err
 		} else {
-			f.memory.release = f.wanted
+			f.state.release = f.wanted
 		}
 	}
-	if f.memory.release == nil {
+	if f.state.release == nil {
 		return result, nil
 	}
 
 	// 3. Apply it.
-	result.release = f.memory.release
+	result.release = f.state.release
 	if result.build, err = r.build(ctx, f, result.release); err != nil {
 		return result, err
 	}
@@ -129,7 +129,7 @@ func (r *reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space)
 	}
 	result.removal = planRemoval(lineage, result.release.Revision, result.build, f.marked)
 	if f.wanted != nil && result.refusal == nil && len(result.refused) == 0 {
-		result.refused, err = prune(ctx, f.memory.actor, result.removal.due)
+		result.refused, err = prune(ctx, f.state.actor, result.removal.due)
 	}
 	return result, err
 }
@@ -142,35 +142,36 @@ func (r *reconciler) gather(ctx context.Context, space *changev1alpha1.Space) (f
 		return nil, err
 	}
 	f = &facts{space: space}
-	if f.memory, err = r.memoryOf(space); err != nil {
+	if f.state, err = r.stateFor(space); err != nil {
 		return nil, err
 	}
-	if f.wanted, err = r.wantedBy(ctx, space); err != nil {
+	if f.wanted, err = r.wantedRelease(ctx, space); err != nil {
 		return nil, err
 	}
 	f.marked, err = listMarked(ctx, r.hubReader, client.ObjectKeyFromObject(space))
 	return f, err
 }
 
-func (r *reconciler) memoryOf(space *changev1alpha1.Space) (*memory, error) {
+func (r *reconciler) stateFor(space *changev1alpha1.Space) (*spaceState, error) {
 	key, account := client.ObjectKeyFromObject(space), hubset.AccountOf(space)
-	if known := r.memories[key]; known != nil && known.space == space.UID && known.account == account {
-		return known, nil
+	if cached := r.states[key]; cached != nil && cached.space == space.UID && cached.account == account {
+		return cached, nil
 	}
 	accountClient, err := r.connect(account)
 	if err != nil {
 		return nil, err
 	}
-	r.memories[key] = &memory{
+	r.states[key] = &spaceState{
 		space: space.UID, account: account, actor: actor{accountClient: accountClient, user: account.User(), now: r.now}, release: space.Status.Release.DeepCopy(),
 		builds: map[types.UID]*hubset.Set{}, objects: map[changev1alpha1.HubObject]*record{},
 	}
-	return r.memories[key], nil
+	return r.states[key], nil
 }
 
-// wantedBy returns the revision that the hub itself made of the Space's newest commit. Any other revision of the package may be from a user
-// who cannot act as the account: one published before the Space existed, by another Space, or as a tag of a git Repository.
-func (r *reconciler) wantedBy(ctx context.Context, space *changev1alpha1.Space) (*changev1alpha1.Release, error) {
+// wantedRelease returns the revision that the hub itself published for the Space's newest commit. Any other revision
+// may come from a user who cannot act as the account: it may have been published before the Space existed, by another
+// Space, or as a tag of a git Repository.
+func (r *reconciler) wantedRelease(ctx context.Context, space *changev1alpha1.Space) (*changev1alpha1.Release, error) {
 	if !meta.IsStatusConditionTrue(space.Status.Conditions, condition.SourceReady) || space.Status.Git == nil {
 		return nil, nil
 	}
@@ -200,8 +201,8 @@ func (r *reconciler) admit(ctx context.Context, f *facts) error {
 }
 
 func (r *reconciler) build(ctx context.Context, f *facts, release *changev1alpha1.Release) (*hubset.Set, error) {
-	if known := f.memory.builds[release.UID]; known != nil {
-		return known, nil
+	if cached := f.state.builds[release.UID]; cached != nil {
+		return cached, nil
 	}
 	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: f.space.Namespace, Name: release.Contents})
 	if errors.As(err, new(contentstore.CorruptError)) {
@@ -209,18 +210,18 @@ func (r *reconciler) build(ctx context.Context, f *facts, release *changev1alpha
 	} else if err != nil {
 		return nil, err
 	}
-	build, err := hubset.Of(ctx, stored.Files, f.memory.account)
+	build, err := hubset.Of(ctx, stored.Files, f.state.account)
 	if err != nil && !function.IsTemporary(err) && ctx.Err() == nil {
 		return nil, refusal{err}
 	} else if err != nil {
 		return nil, err
 	}
-	f.memory.builds[release.UID] = build
+	f.state.builds[release.UID] = build
 	return build, nil
 }
 
-// describeVersion records the commit of the release. The cache has its revision, since the source has seen it published there.
-func (r *reconciler) describeVersion(ctx context.Context, space *changev1alpha1.Space) error {
+// recordVersion records the commit of the release. The cache has its revision, since the source has seen it published there.
+func (r *reconciler) recordVersion(ctx context.Context, space *changev1alpha1.Space) error {
 	if space.Status.Release == nil || space.ReleasedVersion() != nil {
 		return nil
 	}

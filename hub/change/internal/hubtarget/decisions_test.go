@@ -39,25 +39,25 @@ func listed(id string) *metav1.PartialObjectMetadata {
 }
 
 func TestPlanRemoval(t *testing.T) {
-	for name, row := range map[string]struct{ dropped, deleting, retained, confirmed, pendingSince, due, unconfirmed, kept string }{
-		"what deletes no workload goes at once": {dropped: "ChangeWindow/freeze TraitDefinition/a", due: "ChangeWindow/freeze TraitDefinition/a"},
-		"the rest waits": {
+	for name, tc := range map[string]struct{ dropped, deleting, retained, confirmed, pendingSince, due, unconfirmed, kept string }{
+		"kinds without workloads need no confirmation": {dropped: "ChangeWindow/freeze TraitDefinition/a", due: "ChangeWindow/freeze TraitDefinition/a"},
+		"other kinds need confirmation": {
 			dropped:     "ManagedClusterSetBinding/a/b Namespace/a Placement/a/b Repository/a/b Space/a/b",
 			unconfirmed: "ManagedClusterSetBinding/a/b Namespace/a Placement/a/b Repository/a/b Space/a/b",
 		},
-		"never itself": {
+		"keeps itself": {
 			dropped: "Namespace/home Repository/home/default Space/home/fleet", confirmed: "Space/home/fleet-7 Namespace/home-7",
 			kept: "Namespace/home Repository/home/default Space/home/fleet",
 		},
-		"never its parent":             {dropped: "Namespace/root Repository/root/default Space/root/fleet", kept: "Namespace/root Repository/root/default Space/root/fleet"},
-		"never what git still uses":    {dropped: "Namespace/shop Repository/shop/apps", kept: "Namespace/shop Repository/shop/apps"},
-		"never what is retained":       {dropped: "Namespace/a Space/a/b", retained: "Space/a/b", confirmed: "Namespace/a-7", kept: "Namespace/a Space/a/b"},
-		"Spaces go first":              {dropped: "Namespace/a Placement/a/b Space/a/b", confirmed: "Namespace/a-7 Placement/a/b-7 Space/a/b-7", due: "Space/a/b"},
-		"others wait until they left":  {dropped: "Placement/a/b", deleting: "Space/a/b", confirmed: "Placement/a/b-7"},
-		"and then go":                  {dropped: "Namespace/a Placement/a/b", confirmed: "Namespace/a-7 Placement/a/b-7", due: "Namespace/a Placement/a/b"},
-		"a Namespace is no back door":  {dropped: "Namespace/a Space/a/b", confirmed: "Namespace/a-7", unconfirmed: "Space/a/b"},
-		"an earlier confirmation ends": {dropped: "Space/a/b", confirmed: "Space/a/b-3", unconfirmed: "Space/a/b"},
-		"an open one outlasts commits": {dropped: "Space/a/b", confirmed: "Space/a/b-3", pendingSince: "Space/a/b-3", due: "Space/a/b"},
+		"keeps its parent":             {dropped: "Namespace/root Repository/root/default Space/root/fleet", kept: "Namespace/root Repository/root/default Space/root/fleet"},
+		"keeps objects in use":         {dropped: "Namespace/shop Repository/shop/apps", kept: "Namespace/shop Repository/shop/apps"},
+		"keeps retained objects":       {dropped: "Namespace/a Space/a/b", retained: "Space/a/b", confirmed: "Namespace/a-7", kept: "Namespace/a Space/a/b"},
+		"deletes Spaces first":         {dropped: "Namespace/a Placement/a/b Space/a/b", confirmed: "Namespace/a-7 Placement/a/b-7 Space/a/b-7", due: "Space/a/b"},
+		"waits for terminating Spaces": {dropped: "Placement/a/b", deleting: "Space/a/b", confirmed: "Placement/a/b-7"},
+		"deletes the rest afterwards":  {dropped: "Namespace/a Placement/a/b", confirmed: "Namespace/a-7 Placement/a/b-7", due: "Namespace/a Placement/a/b"},
+		"no cascade from a Namespace":  {dropped: "Namespace/a Space/a/b", confirmed: "Namespace/a-7", unconfirmed: "Space/a/b"},
+		"stale confirmation":           {dropped: "Space/a/b", confirmed: "Space/a/b-3", unconfirmed: "Space/a/b"},
+		"pending ID survives commits":  {dropped: "Space/a/b", confirmed: "Space/a/b-3", pendingSince: "Space/a/b-3", due: "Space/a/b"},
 	} {
 		var lineage []*changev1alpha1.Space
 		for _, namespace := range []string{"home", "root"} {
@@ -71,14 +71,14 @@ func TestPlanRemoval(t *testing.T) {
 			}
 			return all
 		}
-		lineage[0].Spec.ConfirmedRemovals, lineage[0].Status.PendingRemovals = ptr.To(removals(row.confirmed)), removals(row.pendingSince)
+		lineage[0].Spec.ConfirmedRemovals, lineage[0].Status.PendingRemovals = ptr.To(removals(tc.confirmed)), removals(tc.pendingSince)
 		marked := map[changev1alpha1.HubObject]*metav1.PartialObjectMetadata{}
-		for _, id := range strings.Fields("Space/shop/web " + row.dropped + " " + row.deleting) {
+		for _, id := range strings.Fields("Space/shop/web " + tc.dropped + " " + tc.deleting) {
 			object := listed(id)
-			if id == row.deleting {
+			if id == tc.deleting {
 				object.DeletionTimestamp = &metav1.Time{}
 			}
-			if id == row.retained {
+			if id == tc.retained {
 				object.Annotations = map[string]string{"kustomize.toolkit.fluxcd.io/prune": "disabled"}
 			}
 			marked[hubset.ID(object)] = object
@@ -90,13 +90,13 @@ func TestPlanRemoval(t *testing.T) {
 			due = append(due, hubset.ID(object).String())
 		}
 		got := []string{strings.Join(due, " "), strings.Join(plan.unconfirmed, " "), strings.Join(plan.kept, " ")}
-		if diff := cmp.Diff([]string{row.due, row.unconfirmed, row.kept}, got); diff != "" {
+		if diff := cmp.Diff([]string{tc.due, tc.unconfirmed, tc.kept}, got); diff != "" {
 			t.Errorf("%s: due, unconfirmed and kept differ:\n%s", name, diff)
 		}
 	}
 }
 
-func TestMergeKeepsOnlyWhatOthersOwn(t *testing.T) {
+func TestMergePreservesForeignFields(t *testing.T) {
 	live := merge(nil, parse(t, "{apiVersion: v1, kind: Space, metadata: {name: a, labels: {old: x}, annotations: {old: x}}, spec: {upstream: b}}"), fleet)
 	live.Object["spec"] = parse(t, "{spec: {upstream: b, byHand: x, confirmedRemovals: [{id: hub}, {id: both}]}}").Object["spec"]
 	testkit.Must(t, unstructured.SetNestedField(live.Object, "x", "metadata", "labels", "theirs"))
@@ -138,17 +138,17 @@ func TestForeignManagers(t *testing.T) {
 	}
 }
 
-func TestRepairsSlowDownInAFight(t *testing.T) {
-	m, start := &memory{objects: map[changev1alpha1.HubObject]*record{}}, time.Unix(0, 0)
+func TestContestedRepairsAreThrottled(t *testing.T) {
+	m, start := &spaceState{objects: map[changev1alpha1.HubObject]*record{}}, time.Unix(0, 0)
 	desired := parse(t, "{apiVersion: v1, kind: Space, metadata: {name: a}}")
-	for i := range maxRepairs + 1 { // the first write is no repair
+	for i := range maxRepairs + 1 { // the first write is not a repair
 		if m.isContested(desired, start) {
-			t.Fatalf("it gives up after %d writes", i)
+			t.Fatalf("contested after only %d writes", i)
 		}
-		m.note(desired, desired, true, start)
+		m.recordSynced(desired, desired, true, start)
 	}
 	edited := parse(t, "{apiVersion: v1, kind: Space, metadata: {name: a}, spec: {upstream: b}}")
 	if !m.isContested(desired, start) || m.isContested(desired, start.Add(repairPeriod)) || m.isContested(edited, start) {
-		t.Error("a fight must hold back repairs for a while, and no commit")
+		t.Error("contention must delay repairs for repairPeriod, but not new commits")
 	}
 }

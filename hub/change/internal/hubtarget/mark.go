@@ -19,14 +19,14 @@ import (
 
 // appliedKeys is the value of changev1alpha1.AppliedKeysAnnotation.
 type appliedKeys struct {
-	// Object tells the object from a copy that was made with its annotations.
+	// Object distinguishes the object from a copy that carries its annotations.
 	Object      string   `json:"object"`
 	Labels      []string `json:"labels,omitempty"`
 	Annotations []string `json:"annotations,omitempty"`
 	hubset.Pause
 }
 
-// keysOf returns nothing for an object without a valid mark.
+// keysOf parses the mark of an object, and reports whether it is valid.
 func keysOf(object client.Object) (appliedKeys, bool) {
 	var keys appliedKeys
 	if json.Unmarshal([]byte(object.GetAnnotations()[changev1alpha1.AppliedKeysAnnotation]), &keys) != nil || keys.Object != hubset.ID(object).String() {
@@ -41,7 +41,7 @@ func namedSpace(object client.Object) (client.ObjectKey, bool) {
 	return client.ObjectKey{Namespace: namespace, Name: name}, len(validation.IsDNS1123Label(namespace))+len(validation.IsDNS1123Subdomain(name)) == 0
 }
 
-// appliedBy returns the Space that has applied an object, if one has.
+// appliedBy returns the Space that applied an object, if any.
 func appliedBy(object client.Object) (client.ObjectKey, bool) {
 	key, isNamed := namedSpace(object)
 	_, isValid := keysOf(object)
@@ -58,7 +58,8 @@ var toolMarks = []struct{ tool, key string }{
 	{"Helm", "meta.helm.sh/release-name"},
 }
 
-// foreignManager says what else manages an object, or returns "". A mark that came from git says nothing.
+// foreignManager describes the other manager of an object, or returns "". Tool marks that are declared in git are
+// ignored.
 func foreignManager(object client.Object) string {
 	if owner := metav1.GetControllerOf(object); owner != nil {
 		return fmt.Sprintf("%s is controlled by %s %s: remove it from git", hubset.ID(object), owner.Kind, owner.Name)
@@ -76,8 +77,8 @@ func foreignManager(object client.Object) string {
 	return ""
 }
 
-// merge returns what a live object must become, or the object to create if live is nil. The spec is replaced as a whole, so that neither a
-// former manager's fields nor those added by hand stay. Labels and annotations of others do.
+// merge returns the updated live object, or the object to create if live is nil. The spec is replaced as a whole, which
+// drops fields set by hand or by a former manager. Labels and annotations of other writers are preserved.
 func merge(live, desired *unstructured.Unstructured, space client.ObjectKey) *unstructured.Unstructured {
 	next, before := desired.DeepCopy(), appliedKeys{}
 	_, declaresPause, _ := unstructured.NestedFieldNoCopy(desired.Object, "spec", "paused")
@@ -92,7 +93,7 @@ func merge(live, desired *unstructured.Unstructured, space client.ObjectKey) *un
 			next.Object["spec"] = withConfirmations(spec, live)
 		}
 	}
-	keys, _ := json.Marshal(appliedKeys{ // it has only plain types
+	keys, _ := json.Marshal(appliedKeys{ // cannot fail for plain types
 		Object: hubset.ID(desired).String(), Labels: slices.Sorted(maps.Keys(desired.GetLabels())), Annotations: slices.Sorted(maps.Keys(desired.GetAnnotations())),
 		Pause: hubset.Pause{DeclaresPause: declaresPause},
 	})

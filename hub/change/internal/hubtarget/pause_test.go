@@ -10,9 +10,9 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestAPauseBelongsToUsersUnlessGitSetsIt(t *testing.T) {
+func TestMergePreservesUserPause(t *testing.T) {
 	var live *unstructured.Unstructured
-	apply := func(what string, spec map[string]any, wantPaused, wantDeclared bool) {
+	apply := func(step string, spec map[string]any, wantPaused, wantDeclared bool) {
 		desired := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 		desired.SetGroupVersionKind(changev1alpha1.GroupVersion.WithKind("Space"))
 		desired.SetName("shop")
@@ -20,7 +20,7 @@ func TestAPauseBelongsToUsersUnlessGitSetsIt(t *testing.T) {
 		space := &changev1alpha1.Space{}
 		space.Annotations = live.GetAnnotations()
 		if paused, _, _ := unstructured.NestedBool(live.Object, "spec", "paused"); paused != wantPaused || hubset.DeclaresPause(space) != wantDeclared {
-			t.Errorf("%s: got %v", what, live.Object)
+			t.Errorf("%s: got %v", step, live.Object)
 		}
 	}
 	apply("created", map[string]any{}, false, false)

@@ -21,21 +21,21 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// removal is what becomes of the objects that a Space has applied and that its release does not have.
+// removal is the plan for the applied objects that are no longer in the Space's release.
 type removal struct {
 	// pending need a confirmation. They stay listed until they are deleted, which keeps their IDs.
 	pending []corev1alpha1.ClusterRemoval
-	// unconfirmed are those of pending that do not have it.
+	// unconfirmed is the subset of pending that is not confirmed yet.
 	unconfirmed []string
 	// due can be deleted now.
 	due []*metav1.PartialObjectMetadata
 	// leaving are due, are being deleted, or wait for such objects.
 	leaving []string
-	// kept are never deleted, since they are annotated so, or the Space or its objects need them.
+	// kept are never deleted: they have a retain annotation, or the Space or its objects need them.
 	kept []string
 }
 
-// planRemoval decides about each dropped object. lineage is the Space and those that apply it, directly or not.
+// planRemoval classifies each dropped object. lineage is the result of lineageOf.
 func planRemoval(lineage []*changev1alpha1.Space, revision int64, build *hubset.Set, marked map[changev1alpha1.HubObject]*metav1.PartialObjectMetadata) removal {
 	space, needed, dropped := lineage[0], neededBy(lineage, build), maps.Clone(marked)
 	for _, object := range build.Objects {
@@ -73,7 +73,8 @@ func planRemoval(lineage []*changev1alpha1.Space, revision int64, build *hubset.
 		plan.leaving, spacesLeave = append(plan.leaving, id.String()), spacesLeave || id.Kind == hubset.KindSpace
 	}
 	for _, object := range allowed {
-		// Spaces go first, and take their workloads off the clusters in order. A Namespace would take unconfirmed objects with it.
+		// Delete Spaces first, so that their workloads are removed in order. Deleting a Namespace would cascade to
+		// unconfirmed objects.
 		isBlocked := object.Kind == hubset.KindNamespace && blockedNamespaces.Has(object.Name)
 		if object.Kind == hubset.KindSpace || !spacesLeave && !isBlocked {
 			plan.due = append(plan.due, object)
@@ -86,8 +87,8 @@ func needsConfirmation(id changev1alpha1.HubObject) bool {
 	return slices.ContainsFunc(hubset.Kinds, func(kind hubset.Kind) bool { return kind.Kind == id.Kind && kind.NeedsConfirmation })
 }
 
-// neededBy returns the Spaces of the lineage, and the Namespaces and Repositories of these and of the declared objects. Accounts and their
-// permissions are of kinds that no Space applies.
+// neededBy returns the Spaces of the lineage, and the Namespaces and Repositories that they and the declared objects
+// use. ServiceAccounts and RBAC objects are omitted because Spaces cannot apply them.
 func neededBy(lineage []*changev1alpha1.Space, build *hubset.Set) sets.Set[changev1alpha1.HubObject] {
 	needed := sets.New[changev1alpha1.HubObject]()
 	add := func(namespace, repository string) {
@@ -114,7 +115,7 @@ func removalID(space *changev1alpha1.Space, object *metav1.PartialObjectMetadata
 	return fmt.Sprintf("%s-%d", object.UID, revision)
 }
 
-// lineageOf returns a Space, the one that applies it, and so on.
+// lineageOf returns a Space followed by the chain of Spaces that apply it.
 func lineageOf(ctx context.Context, hubReader client.Reader, space *changev1alpha1.Space) ([]*changev1alpha1.Space, error) {
 	lineage, seen := []*changev1alpha1.Space{space}, sets.New(client.ObjectKeyFromObject(space))
 	for {
@@ -132,9 +133,9 @@ func lineageOf(ctx context.Context, hubReader client.Reader, space *changev1alph
 }
 
 // prune deletes the objects that are due, and returns the refusals.
-func prune(ctx context.Context, as actor, due []*metav1.PartialObjectMetadata) (refused []string, err error) {
+func prune(ctx context.Context, account actor, due []*metav1.PartialObjectMetadata) (refused []string, err error) {
 	for _, object := range due {
-		switch err := as.remove(ctx, object); {
+		switch err := account.remove(ctx, object); {
 		case apierror.IsRefusal(err):
 			refused = append(refused, fmt.Sprintf("deleting %s: %v", hubset.ID(object), err))
 		case err != nil:

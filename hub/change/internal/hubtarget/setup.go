@@ -1,7 +1,3 @@
-// Package hubtarget reconciles the Spaces with target.hub: it applies their packages to the hub itself, as their ServiceAccounts.
-//
-// The controller decides from live reads, and uses the cache only for events. Objects carry the mark of their Space, so nothing is lost with
-// a status. Such a Space has no finalizer: deleting it leaves its objects in place.
 package hubtarget
 
 import (
@@ -29,7 +25,7 @@ import (
 // Setup adds the controller to the hub's manager. It has one worker, so that two Spaces never claim an object at the same time.
 func Setup(mgr ctrl.Manager) error {
 	r := &reconciler{
-		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), memories: map[client.ObjectKey]*memory{}, now: time.Now,
+		hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), states: map[client.ObjectKey]*spaceState{}, now: time.Now,
 		connect: func(account hubset.Account) (client.Client, error) { return impersonate(mgr, account) },
 	}
 	targetsHub := predicate.NewPredicateFuncs(func(object client.Object) bool { return object.(*changev1alpha1.Space).TargetsHub() })
@@ -37,9 +33,9 @@ func Setup(mgr ctrl.Manager) error {
 	controller := ctrl.NewControllerManagedBy(mgr).
 		Named("hubtarget").
 		For(&changev1alpha1.Space{}, builder.WithPredicates(targetsHub, predicate.Or(edited, sourceChanged()))).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.everyHubSpace), builder.WithPredicates(targetsHub, letsGo()))
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForHubSpaces), builder.WithPredicates(targetsHub, objectsReleased()))
 	for _, kind := range hubset.Kinds {
-		controller = controller.Watches(watched(kind), handler.EnqueueRequestsFromMapFunc(ofMarked), builder.WithPredicates(edited))
+		controller = controller.Watches(watched(kind), handler.EnqueueRequestsFromMapFunc(requestsForMarked), builder.WithPredicates(edited))
 	}
 	if err := controller.Complete(r); err != nil {
 		return fmt.Errorf("setting up the controller of Spaces that target the hub: %w", err)
@@ -57,7 +53,7 @@ func watched(kind hubset.Kind) client.Object {
 	return object
 }
 
-// sourceChanged passes what the controller of sources writes to the status.
+// sourceChanged passes status updates from the source controller.
 func sourceChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*changev1alpha1.Space).Status, e.ObjectNew.(*changev1alpha1.Space).Status
@@ -66,8 +62,8 @@ func sourceChanged() predicate.Predicate {
 	}}
 }
 
-// letsGo passes the events after which another Space may take objects over from this one.
-func letsGo() predicate.Predicate {
+// objectsReleased passes the events after which another Space may adopt this Space's objects.
+func objectsReleased() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },
 		UpdateFunc: func(e event.UpdateEvent) bool {
@@ -76,12 +72,13 @@ func letsGo() predicate.Predicate {
 	}
 }
 
-func (r *reconciler) everyHubSpace(ctx context.Context, _ client.Object) []reconcile.Request {
+func (r *reconciler) requestsForHubSpaces(ctx context.Context, _ client.Object) []reconcile.Request {
 	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, (*changev1alpha1.Space).TargetsHub)
 }
 
-// ofMarked returns the Space that an object names. An update maps the old object too, so removing the mark is noticed.
-func ofMarked(_ context.Context, object client.Object) []reconcile.Request {
+// requestsForMarked maps an object to the Space in its mark. An update maps the old object too, so removal of the mark
+// is detected.
+func requestsForMarked(_ context.Context, object client.Object) []reconcile.Request {
 	if key, found := namedSpace(object); found {
 		return []reconcile.Request{{NamespacedName: key}}
 	}
