@@ -1,4 +1,5 @@
-// Package placeholder inserts the attributes of a Space into a PromQL query.
+// Package placeholder inserts the attributes of a Space into a PromQL query. Check validates a query, and Expand fills
+// it in.
 package placeholder
 
 import (
@@ -14,11 +15,11 @@ import (
 )
 
 var (
-	// token matches the parts of PromQL in which other syntax has no meaning: comments and the three kinds of strings. It also matches the
-	// operators that make the next string a regular expression, and what is out of place: a placeholder, or a quote that is not closed.
+	// token matches PromQL comments, the three kinds of string literals, and the regex match operators. It also matches
+	// two errors: a placeholder outside a string, and an unclosed quote.
 	token       = regexp.MustCompile("#.*|[=!]~|\"(?:[^\"\\\\\n]|\\\\.)*\"|'(?:[^'\\\\\n]|\\\\.)*'|`[^`]*`|\\{\\{|[\"'`]")
 	placeholder = regexp.MustCompile(`\\.|\{\{.*?\}\}|\{\{`)
-	// intervalPlaceholder is a duration that the hub formats itself, so that it can be anywhere.
+	// intervalPlaceholder is allowed anywhere, because the hub formats the duration itself.
 	intervalPlaceholder = regexp.MustCompile(`\{\{ *interval *\}\}`)
 )
 

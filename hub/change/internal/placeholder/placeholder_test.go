@@ -9,7 +9,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestValuesStayText(t *testing.T) {
+func TestExpandEscapesValues(t *testing.T) {
 	space := &changev1alpha1.Space{}
 	space.Name, space.Namespace, space.Labels = "shop.eu", "team", map[string]string{"odd": `a"b\{{ space }}`, "example.com/tier": "web"}
 	for query, want := range map[string]string{
@@ -28,7 +28,7 @@ func TestValuesStayText(t *testing.T) {
 	}
 }
 
-func TestPlaceholdersThatCannotBeEscapedAreRefused(t *testing.T) {
+func TestCheckRejectsInvalidPlaceholders(t *testing.T) {
 	for query, want := range map[string]string{
 		`{{ space }}_errors`:       "inside a double-quoted string",
 		`up{a='{{ space }}'}`:      "inside a double-quoted string",
