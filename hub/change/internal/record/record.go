@@ -1,4 +1,4 @@
-// Package record writes ChangeRecords.
+// Package record writes ChangeRecords, the audit log of ChangeOrders and Spaces. Write is its only function.
 package record
 
 import (
@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Write adds an entry to the log of an order or a Space. Its name follows from the subject, the type and about, so that a hub that is
-// killed writes it once.
-func Write(ctx context.Context, hubClient client.Writer, subject client.Object, about string, entry changev1alpha1.ChangeRecordSpec) error {
+// Write adds an entry to the log of an order or a Space. The record's name is derived from the subject, the type and
+// key, so the write is idempotent across restarts.
+func Write(ctx context.Context, hubClient client.Writer, subject client.Object, key string, entry changev1alpha1.ChangeRecordSpec) error {
 	entry.Message = condition.Message(entry.Message)
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%s", subject.GetUID(), entry.Type, about))
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%s", subject.GetUID(), entry.Type, key))
 	err := hubClient.Create(ctx, &changev1alpha1.ChangeRecord{
 		ObjectMeta: metav1.ObjectMeta{Namespace: subject.GetNamespace(), Name: fmt.Sprintf("%s-%x", subject.GetName(), sum[:8])}, Spec: entry,
 	})
