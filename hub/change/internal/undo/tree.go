@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
-// digest identifies a value. It is zero for one that does not exist.
+// digest identifies a value. It is zero for a missing value.
 type digest [sha256.Size]byte
 
 // node is a value in a file: a document, a field, a list item or a line.
@@ -63,7 +63,7 @@ func (c *collection) node(isRenamable bool) *node {
 	return &node{digest: digest(hash.Sum(nil)), children: c.children, isRenamable: isRenamable}
 }
 
-// parseFile reads YAML and JSON by their structure, so that formatting does not count, and other text by its lines.
+// parseFile parses YAML and JSON structurally, to ignore formatting, and other text line by line.
 func parseFile(name, text string) *node {
 	switch {
 	case content.IsBinary(text):

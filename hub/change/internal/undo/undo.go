@@ -1,5 +1,3 @@
-// Package undo finds out whether later revisions of a package take back what an earlier one changes. It compares values and not commits,
-// so a revert, a force push and an edit by hand are all the same, and unrelated changes do not hide them.
 package undo
 
 import (
@@ -8,33 +6,34 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// History is the revisions of a package around one that is being delivered.
+// History holds the revisions of a package before and after the revision being delivered.
 type History struct {
-	// Carried is that revision, and Earlier are those before it, the oldest first.
+	// Carried is the revision being delivered. Earlier are its predecessors, oldest first.
 	Earlier []content.Files
 	Carried content.Files
-	// Later are those after it, the newest last.
+	// Later are its successors, oldest first.
 	Later []content.Files
-	// Replaced are the revisions that Carried replaces where it is delivered. What they all have already is no part of its change.
+	// Replaced are the revisions that Carried replaces in its targets. A value that all of them already have is not
+	// part of its change.
 	Replaced []content.Files
 }
 
-// Finding is what the newest revision takes back. It is zero if that is nothing.
+// Finding describes a revert. The zero value means that nothing is reverted.
 type Finding struct {
-	// File has a value that is taken back.
+	// File contains a reverted value.
 	File string
-	// IsWhole is set if all that one revision changed is taken back.
+	// IsWhole is set if all changes of one revision are reverted.
 	IsWhole bool
 }
 
-// Find looks for a value that Carried changes, that a later revision returns to an earlier state, and that the newest does not change back.
+// Find looks for a value that Carried changes, a later revision reverts, and the newest revision does not restore.
 func Find(history History) Finding {
 	carried, later, replaced := newRevision(history.Carried), newRevisions(history.Later), newRevisions(history.Replaced)
 	if len(later) == 0 {
 		return Finding{}
 	}
 	newest := later[len(later)-1]
-	isAtStake := func(e edit) bool {
+	isRelevant := func(e edit) bool {
 		value := carried.at(e.path)
 		return newest.at(e.path) != value && slices.ContainsFunc(replaced, func(r *revision) bool { return r.at(e.path) != value })
 	}
@@ -44,11 +43,11 @@ func Find(history History) Finding {
 		before := newRevision(files)
 		edits := before.editsTo(after)
 		after = before
-		atStake := slices.DeleteFunc(slices.Clone(edits), func(e edit) bool { return !isAtStake(e) })
+		relevant := slices.DeleteFunc(slices.Clone(edits), func(e edit) bool { return !isRelevant(e) })
 		for _, candidate := range later {
 			isKept := func(e edit) bool { return candidate.at(e.path) != e.before }
-			isWhole := len(atStake) > 0 && !slices.ContainsFunc(edits, isKept)
-			for _, e := range atStake {
+			isWhole := len(relevant) > 0 && !slices.ContainsFunc(edits, isKept)
+			for _, e := range relevant {
 				switch {
 				case isWhole && carried.at(e.path) == e.after:
 					return Finding{File: e.path[0], IsWhole: true}
@@ -61,7 +60,7 @@ func Find(history History) Finding {
 	return found
 }
 
-// revision parses its files when they are needed.
+// revision parses its files lazily.
 type revision struct {
 	files  content.Files
 	parsed map[string]*node
