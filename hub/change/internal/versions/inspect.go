@@ -32,23 +32,24 @@ const (
 // Subject is an Application to inspect.
 type Subject struct {
 	*corev1alpha1.Application
-	// Clusters are those that it selects.
+	// Clusters are the clusters that the Application selects.
 	Clusters []*clusterv1.ManagedCluster
 	// Read returns the stored content of one of its components.
 	Read func(context.Context, *corev1alpha1.ContentReference) ([]byte, error)
 }
 
-// finding is what one component has.
+// finding lists the charts and images of one component.
 type finding struct {
 	Charts     []changev1alpha1.ChartVersion
 	Images     []string
 	Incomplete string
 }
 
-// findings saves reading and rendering the same content for each stage, and again after a conflict.
+// findings caches results, so that the same content is not rendered again for each stage or after a conflict.
 var findings = bytecache.New[[sha256.Size]byte, finding](1 << 20)
 
-// Inspect sets the charts and images of a version. What is wrong with the content ends up in version.Incomplete, and an error is temporary.
+// Inspect sets the charts and images of a version. Problems with the content are recorded in version.Incomplete.
+// Returned errors are transient.
 func Inspect(ctx context.Context, subjects []Subject, version *changev1alpha1.ReleaseVersion) error {
 	var all finding
 	for _, subject := range subjects {
@@ -75,7 +76,7 @@ func Inspect(ctx context.Context, subjects []Subject, version *changev1alpha1.Re
 	return nil
 }
 
-// configuration is an Application as some of its clusters get it.
+// configuration is an Application resolved for a group of its clusters.
 type configuration struct {
 	components  []corev1alpha1.ApplicationComponent
 	kubeVersion string
@@ -151,7 +152,7 @@ func inspectObjects(content, properties []byte) finding {
 	return found
 }
 
-// bounded sorts a finding, and cuts it to the size that a status has room for.
+// bounded sorts a finding and truncates it to fit in a status.
 func bounded(found finding) finding {
 	for i, chart := range found.Charts {
 		found.Charts[i] = changev1alpha1.ChartVersion{Name: shorten(chart.Name), Version: shorten(chart.Version), AppVersion: shorten(chart.AppVersion)}

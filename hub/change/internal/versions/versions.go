@@ -1,4 +1,3 @@
-// Package versions computes status.versions of a Space: the base revision, the commit, the charts and the images of its releases.
 package versions
 
 import (
@@ -18,17 +17,17 @@ import (
 
 const (
 	maxVersions = 8
-	// maxUpstreams ends a cycle of upstreams.
+	// maxUpstreams guards against upstream cycles.
 	maxUpstreams = 32
 )
 
-// New returns the version of a release, without what Trace and Inspect add.
+// New returns the version of a release. Trace and Inspect fill in the remaining fields.
 func New(release *changev1alpha1.Release) changev1alpha1.ReleaseVersion {
 	return changev1alpha1.ReleaseVersion{Revision: release.Revision, UID: release.UID, Hash: release.Hash}
 }
 
-// Trace sets the base revision and the commit of a version of a Space. They stay unset if a revision or a Space on the way is gone. The
-// reader must have the indexes of the controller of packages.
+// Trace sets the base revision and the commit of a Space's version. They stay unset if an upstream revision or Space is
+// gone. The reader must have the package controller's indexes.
 func Trace(ctx context.Context, hubReader client.Reader, space *changev1alpha1.Space, version *changev1alpha1.ReleaseVersion) error {
 	if space.Spec.Upstream == "" {
 		version.BaseRevision = version.Revision
@@ -56,7 +55,7 @@ func Trace(ctx context.Context, hubReader client.Reader, space *changev1alpha1.S
 	return nil
 }
 
-// commitOf returns the commit of one of a package's published revisions, or of the earlier one that it is an unchanged copy of.
+// commitOf returns the commit of published[at]. An unchanged copy of an earlier revision has that revision's commit.
 func commitOf(published []packagev1alpha1.PackageRevision, at int) packagev1alpha1.Commit {
 	revision := &published[at]
 	if tasks := revision.Spec.Tasks; revision.Spec.Commit == nil && len(tasks) == 1 && tasks[0].Edit != nil && revision.Status.Pushed == "" {

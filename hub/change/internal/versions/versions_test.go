@@ -43,7 +43,7 @@ var shopChart = content.Files{
 	"charts/cache/templates/cache.yaml": pod("cache", "cache:1"),
 }
 
-// subjectOf returns an Application whose first component has content, unless that is nil.
+// subjectOf returns an Application whose first component has the stored content, if any.
 func subjectOf(t *testing.T, spec string, format corev1alpha1.ContentFormat, stored []byte, clusters int) Subject {
 	subject := Subject{Application: &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "shop"}}}
 	testkit.Must(t, yaml.UnmarshalStrict([]byte(spec), &subject.Spec))
@@ -83,7 +83,7 @@ func TestInspectRendersCharts(t *testing.T) {
 	}
 }
 
-func TestInspectStaysWithinItsLimits(t *testing.T) {
+func TestInspectLimits(t *testing.T) {
 	var entries []string
 	for i := range maxImages + 1 {
 		entries = append(entries, fmt.Sprintf(`{"name": "p%d", "value": {"kind": "Pod", "spec": {"containers": [{"image": "web:%[1]d%s"}]}}}`, i, strings.Repeat("x", maxText)))
@@ -107,7 +107,7 @@ func TestInspectStaysWithinItsLimits(t *testing.T) {
 	}
 }
 
-func TestContentThatCannotBeReadIsTriedAgain(t *testing.T) {
+func TestInspectReturnsReadErrors(t *testing.T) {
 	subject := subjectOf(t, "{components: [{name: web, type: helm}]}", corev1alpha1.ContentChart, []byte("unread"), 1)
 	subject.Read = func(context.Context, *corev1alpha1.ContentReference) ([]byte, error) { return nil, chunk.ErrMissing }
 	if err := Inspect(t.Context(), []Subject{subject}, &changev1alpha1.ReleaseVersion{}); !errors.Is(err, chunk.ErrMissing) {
@@ -115,7 +115,7 @@ func TestContentThatCannotBeReadIsTriedAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyAnUnchangedCopyHasTheCommitOfItsSource(t *testing.T) {
+func TestCommitOfUnchangedCopy(t *testing.T) {
 	copyOf := func(name, source, pushed string) (revision packagev1alpha1.PackageRevision) {
 		revision.Name, revision.Status.Pushed = name, pushed
 		revision.Spec.Tasks = []packagev1alpha1.Task{{Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: source}}}}
@@ -130,7 +130,7 @@ func TestOnlyAnUnchangedCopyHasTheCommitOfItsSource(t *testing.T) {
 	}
 }
 
-func TestPushKeepsWhatClustersMayRun(t *testing.T) {
+func TestPushKeepsRunningVersions(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 	app.Status.Rollout = &corev1alpha1.ApplicationRollout{StableRevision: 4}
 	app.Status.Deliveries = &corev1alpha1.ApplicationDeliveries{Components: []corev1alpha1.DeliveredComponent{{Revision: 2}}}
