@@ -1,4 +1,4 @@
-// Package fields finds the fields of a YAML document that decoding would drop.
+// Package fields finds the fields of a YAML document that decoding would drop. Unknown is the entry point.
 package fields
 
 import (
@@ -12,12 +12,12 @@ import (
 
 // Field is a key of a mapping.
 type Field struct {
-	// Path is such as pipeline.mutators[0].image.
+	// Path locates the field, for example pipeline.mutators[0].image.
 	Path string
 	Key  *yaml.Node
 }
 
-// Unknown returns the fields of node that T has no place for. Maps and yaml.Node accept everything. Values of the wrong type are left to the decoder.
+// Unknown returns the fields of node that T does not declare. Maps and yaml.Node accept everything. Values of the wrong type are left to the decoder.
 func Unknown[T any](node *yaml.Node) []Field { return unknown(node, reflect.TypeFor[T](), "") }
 
 func unknown(node *yaml.Node, target reflect.Type, path string) (found []Field) {
@@ -32,16 +32,16 @@ func unknown(node *yaml.Node, target reflect.Type, path string) (found []Field) 
 	case target.Kind() == reflect.Struct && target != reflect.TypeFor[yaml.Node]() && node.Kind == yaml.MappingNode:
 		for i := 0; i+1 < len(node.Content); i += 2 {
 			key, value := node.Content[i], node.Content[i+1]
-			below := strings.TrimPrefix(path+"."+key.Value, ".")
+			fieldPath := strings.TrimPrefix(path+"."+key.Value, ".")
 			switch field := typeOf(target, key.Value); {
 			case key.Tag == yaml.MergeTag && value.Kind == yaml.SequenceNode:
 				found = append(found, unknown(value, reflect.SliceOf(target), path)...)
 			case key.Tag == yaml.MergeTag:
 				found = append(found, unknown(value, target, path)...)
 			case field == nil:
-				found = append(found, Field{Path: below, Key: key})
+				found = append(found, Field{Path: fieldPath, Key: key})
 			default:
-				found = append(found, unknown(value, field, below)...)
+				found = append(found, unknown(value, field, fieldPath)...)
 			}
 		}
 	}
