@@ -1,5 +1,5 @@
-// Package origin reads and writes the comments that say what an object is called upstream, in kpt's format. With them, an upgrade
-// finds objects that were renamed in the clone.
+// Package origin reads and writes the kpt-merge comments that record an object's upstream name. Upgrades use them to
+// match objects that were renamed in the clone. Start with Read and Set.
 package origin
 
 import (
@@ -34,7 +34,7 @@ func Strip(comment string) string {
 	return comment
 }
 
-func read(comment string) string {
+func parse(comment string) string {
 	if !strings.Contains(comment, prefix) {
 		return ""
 	}
@@ -44,13 +44,13 @@ func read(comment string) string {
 	return ""
 }
 
-// Read returns the origin of each object, or "" where it has none, and moves misplaced comments to where they belong. For metadata in
-// braces, earlier releases wrote the comment on the next field, which can be the first one of the next document.
+// Read returns the origin of each object, or "" if it has none, and relocates misplaced comments. For flow-style
+// metadata, earlier releases wrote the comment on the next field, which can be the first field of the next document.
 func Read(resources []*content.Resource) []string {
 	origins := make([]string, len(resources))
 	pending := -1 // the last object whose comment can still follow
 	for i, resource := range resources {
-		own, earlier := take(resource)
+		own, earlier := extract(resource)
 		if origins[i] = own; own != "" {
 			Set(resource, own)
 		}
@@ -67,16 +67,17 @@ func Read(resources []*content.Resource) []string {
 	return origins
 }
 
-// take returns the origins on or after the metadata of an object, and before it. It removes those that are misplaced.
-func take(resource *content.Resource) (own, earlier string) {
-	root, home := resource.YNode(), place(resource)
-	if home != nil {
-		own = read(*home)
+// extract returns the origin found on or after the object's metadata, and the origin found before it. It removes
+// misplaced comments.
+func extract(resource *content.Resource) (own, earlier string) {
+	root, slot := resource.YNode(), commentSlot(resource)
+	if slot != nil {
+		own = parse(*slot)
 	}
 	found := &earlier
 	visit := func(comment *string) {
-		if name := read(*comment); name != "" && comment != home {
-			if *found = cmp.Or(*found, name); home != nil {
+		if name := parse(*comment); name != "" && comment != slot {
+			if *found = cmp.Or(*found, name); slot != nil {
 				*comment = Strip(*comment)
 			}
 		}
@@ -95,8 +96,8 @@ func take(resource *content.Resource) (own, earlier string) {
 	return own, earlier
 }
 
-// place returns the comment that ends the line of the metadata, or nil if the object takes no origin.
-func place(resource *content.Resource) *string {
+// commentSlot returns the line comment of the metadata, or nil if the object cannot carry an origin.
+func commentSlot(resource *content.Resource) *string {
 	root := resource.YNode()
 	key, value := yamltext.Lookup(root, "metadata")
 	switch {
@@ -111,17 +112,17 @@ func place(resource *content.Resource) *string {
 	}
 }
 
-// Set gives an object this origin, beside any other comment.
+// Set records the origin of an object, preserving any other comment.
 func Set(resource *content.Resource, name string) {
-	home := place(resource)
-	if home == nil {
+	slot := commentSlot(resource)
+	if slot == nil {
 		return
 	}
-	switch present := read(*home); present {
+	switch present := parse(*slot); present {
 	case name:
 	case "":
-		*home = strings.TrimSpace(*home + " # " + prefix + " " + name)
+		*slot = strings.TrimSpace(*slot + " # " + prefix + " " + name)
 	default:
-		*home = strings.TrimSpace(Strip(*home) + " # " + prefix + " " + name)
+		*slot = strings.TrimSpace(Strip(*slot) + " # " + prefix + " " + name)
 	}
 }
