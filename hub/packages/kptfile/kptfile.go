@@ -1,5 +1,3 @@
-// Package kptfile reads and edits Kptfiles: the file of a package that says what it is, where it came from and which functions
-// configure it.
 package kptfile
 
 import (
@@ -13,10 +11,11 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/internal/fields"
 )
 
-// Kptfile is what is read of a Kptfile. Its fields are kpt's. They are read as YAML and not as JSON, so that a number can stand for a string.
+// Kptfile is the subset of kpt's Kptfile that the hub uses. It is decoded as YAML rather than JSON, so that string
+// fields accept numbers.
 type Kptfile struct {
 	Upstream struct {
-		// UpdateStrategy is the strategy of upgrades that name none.
+		// UpdateStrategy is the default strategy for upgrades.
 		UpdateStrategy string `yaml:"updateStrategy"`
 	} `yaml:"upstream"`
 	UpstreamLock struct {
@@ -31,7 +30,7 @@ type Kptfile struct {
 	Status   Status   `yaml:"status"`
 }
 
-// Info is what a package says about itself.
+// Info is descriptive package metadata.
 type Info struct {
 	// ReadinessGates are conditions that must be True before the package is ready for use.
 	ReadinessGates []struct {
@@ -39,7 +38,7 @@ type Info struct {
 	} `yaml:"readinessGates"`
 }
 
-// Status has the conditions that functions and people note in a package.
+// Status holds the conditions that functions and users set on a package.
 type Status struct {
 	Conditions []struct {
 		Type   string `yaml:"type"`
@@ -62,7 +61,7 @@ func (k *Kptfile) UnmetGates() []string {
 	return unmet
 }
 
-// Pipeline is the functions of a package. Validators run after all mutators, and change nothing.
+// Pipeline lists the functions of a package. Validators are read-only and run after all mutators.
 type Pipeline struct {
 	Mutators   []Function `yaml:"mutators"`
 	Validators []Function `yaml:"validators"`
@@ -72,18 +71,18 @@ type Pipeline struct {
 type Function struct {
 	Image string `yaml:"image"`
 	Exec  string `yaml:"exec"`
-	// Name tells functions with the same image apart, and Tag sets or overrides the version of the image.
+	// Name distinguishes functions with the same image. Tag sets or overrides the image version.
 	Name string `yaml:"name"`
 	Tag  string `yaml:"tag"`
-	// ConfigPath is a file of the package with the function's configuration, and ConfigMap the configuration itself.
+	// ConfigPath names a package file with the function's configuration. ConfigMap is the inline alternative.
 	ConfigPath string            `yaml:"configPath"`
 	ConfigMap  map[string]string `yaml:"configMap"`
-	// Selectors choose the objects that the function sees, and Exclude takes some of them out. Without Selectors it sees all.
+	// Selectors and Exclude filter the function's input. Empty Selectors match all objects.
 	Selectors []Selector `yaml:"selectors"`
 	Exclude   []Selector `yaml:"exclude"`
 }
 
-// Selector matches objects for which all of its fields hold.
+// Selector matches objects that satisfy all of its fields.
 type Selector struct {
 	APIVersion  string            `yaml:"apiVersion"`
 	Kind        string            `yaml:"kind"`
@@ -93,7 +92,7 @@ type Selector struct {
 	Annotations map[string]string `yaml:"annotations"`
 }
 
-// Matches reports whether the selector chooses the object.
+// Matches reports whether the selector matches the object.
 func (s Selector) Matches(resource *content.Resource) bool {
 	return matches(s.APIVersion, resource.GetApiVersion()) && matches(s.Kind, resource.GetKind()) &&
 		matches(s.Name, resource.GetName()) && matches(s.Namespace, resource.GetNamespace()) &&
@@ -111,10 +110,11 @@ func includes(all, wanted map[string]string) bool {
 	return true
 }
 
-// Decode reads a Kptfile. A field of the pipeline that does not exist is an error, for without it the package would be another one.
+// Decode decodes a Kptfile. An unknown pipeline field is an error, because ignoring it would render a different
+// package.
 func Decode(resource *content.Resource) (*Kptfile, error) {
-	var read Kptfile
-	if err := resource.YNode().Decode(&read); err != nil {
+	var decoded Kptfile
+	if err := resource.YNode().Decode(&decoded); err != nil {
 		return nil, fmt.Errorf("%s: the Kptfile cannot be read: %w", resource.Place(), err)
 	}
 	if pipeline := resource.Field("pipeline"); pipeline != nil {
@@ -122,12 +122,12 @@ func Decode(resource *content.Resource) (*Kptfile, error) {
 			return nil, fmt.Errorf("%s: unknown field pipeline.%s: fix or remove it", resource.PlaceOf(unknown[0].Key), unknown[0].Path)
 		}
 	}
-	for _, function := range slices.Concat(read.Pipeline.Mutators, read.Pipeline.Validators) {
+	for _, function := range slices.Concat(decoded.Pipeline.Mutators, decoded.Pipeline.Validators) {
 		if function.ConfigPath != "" && len(function.ConfigMap) > 0 {
 			return nil, fmt.Errorf("%s: function %s has both configPath and configMap: remove one of them", resource.Place(), function.Image)
 		}
 	}
-	return &read, nil
+	return &decoded, nil
 }
 
 // Read reads the Kptfile of a package.
@@ -139,7 +139,7 @@ func Read(files content.Files) (*Kptfile, error) {
 	return Decode(resources[0])
 }
 
-// Edit changes the Kptfile of the package in the folder. Comments and the order of fields stay.
+// Edit applies edits to the Kptfile in folder, preserving comments and field order.
 func Edit(files content.Files, folder string, edits ...yaml.Filter) error {
 	name := path.Join(folder, content.KptfileName)
 	resources, err := content.Parse(name, files[name])

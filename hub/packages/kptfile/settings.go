@@ -15,7 +15,7 @@ const (
 	saveOnFailureAnnotation = "kpt.dev/save-on-render-failure"
 )
 
-// RendersTopDown reports whether the Kptfile asks that packages are rendered before their subpackages.
+// RendersTopDown reports whether the Kptfile requests rendering packages before their subpackages.
 func RendersTopDown(resource *content.Resource) bool {
 	return strings.EqualFold(resource.GetAnnotations()[topDownAnnotation], "true")
 }
@@ -41,7 +41,7 @@ type document struct {
 	}
 }
 
-// Warnings names the fields of a Kptfile that have no effect.
+// Warnings returns a warning for each Kptfile field that has no effect.
 func Warnings(resource *content.Resource) []string {
 	var warnings []string
 	for _, field := range fields.Unknown[document](resource.YNode()) {
