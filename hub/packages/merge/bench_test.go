@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/merge"
 )
 
-// BenchmarkUpgrade merges a package of 1,000 objects of which both sides changed some.
+// BenchmarkUpgrade merges a package of 1,000 objects, some of them changed on both sides.
 func BenchmarkUpgrade(b *testing.B) {
 	for _, changed := range []int{50, 1000} {
 		b.Run(fmt.Sprint(changed, "_changed"), func(b *testing.B) {

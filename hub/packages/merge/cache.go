@@ -12,40 +12,41 @@ import (
 
 const (
 	cachedMerges = 64
-	// cachedSize is the size of the largest merge that is kept, in bytes, so that all of them have at most 32 MiB.
+	// cachedSize is the maximum size of a cached merge in bytes. It bounds the cache to 32 MiB.
 	cachedSize = 512 << 10
 )
 
-// Cache keeps what came of merges, for upgrades of many copies of a package that were changed in the same way. It is safe for concurrent use.
+// Cache memoizes merges, which speeds up upgrading many clones with identical local edits. It is safe for concurrent
+// use.
 type Cache struct{ merges *lru.Cache }
 
-// NewCache makes a Cache.
+// NewCache returns an empty Cache.
 func NewCache() *Cache { return &Cache{merges: lru.New(cachedMerges)} }
 
-// outcome is what came of the changed files of an upgrade, of which some can be gone.
-type outcome struct {
+// mergeResult is the result of merging the changed files. Deleted files are absent.
+type mergeResult struct {
 	files     content.Files
 	decisions *decisions
 }
 
-// merge merges the changed files, or takes what came of it before.
-func (c *Cache) merge(changes changes, decisions *decisions) (*outcome, error) {
+// merge merges the changed files, or returns the cached result.
+func (c *Cache) merge(changes changes, decisions *decisions) (*mergeResult, error) {
 	if c == nil {
 		return mergeChanges(changes, decisions)
 	}
-	key, err := keyOf(changes, decisions)
+	key, err := cacheKey(changes, decisions)
 	if err != nil {
 		return nil, err
 	}
 	if found, ok := c.merges.Get(key); ok {
-		return found.(*outcome), nil
+		return found.(*mergeResult), nil
 	}
 	merged, err := mergeChanges(changes, decisions)
 	if err != nil {
 		return nil, err
 	}
 	size := merged.files.Size()
-	for _, conflict := range decisions.open {
+	for _, conflict := range decisions.unresolved {
 		size += len(conflict.Path) + len(conflict.Base) + len(conflict.Ours) + len(conflict.Theirs)
 	}
 	for _, warning := range decisions.warnings {
@@ -58,15 +59,15 @@ func (c *Cache) merge(changes changes, decisions *decisions) (*outcome, error) {
 	return merged, nil
 }
 
-// keyOf names all that the merge of the changed files depends on.
-func keyOf(changes changes, decisions *decisions) ([sha256.Size]byte, error) {
+// cacheKey hashes all inputs of the merge.
+func cacheKey(changes changes, decisions *decisions) ([sha256.Size]byte, error) {
 	parts := []any{decisions.action, decisions.resolve, decisions.names, changes.names, changes.deleted}
 	for _, side := range changes.all() {
 		layout := side.Layout()
 		parts = append(parts, changes.toParse(side, layout).Hash(), layout.Roles, layout.Explicit)
 	}
 	for _, name := range changes.Theirs.Paths() {
-		if text := changes.Theirs[name]; strings.Contains(text, "CustomResourceDefinition") { // which say how lists are merged
+		if text := changes.Theirs[name]; strings.Contains(text, "CustomResourceDefinition") { // CRDs define list merge keys
 			parts = append(parts, name, text)
 		}
 	}

@@ -34,14 +34,14 @@ func TestEqualUpgradesAreMergedOnce(t *testing.T) {
 		}
 	}
 	if got := cache.merges.Len(); got != 1 {
-		t.Errorf("there were %d merges", got)
+		t.Errorf("got %d merges, want 1", got)
 	}
 	sides := Sides{Base: copyOf("web", "red", "1"), Ours: copyOf("shop", "blue", "1"), Theirs: copyOf("web", "green", "1")}
 	for _, action := range []v1alpha1.ConflictAction{"", "", v1alpha1.ConflictTheirs, v1alpha1.ConflictOurs} {
 		merged, conflicts, err := Upgrade(sides, Options{Conflict: action, Cache: cache})
 		color := map[v1alpha1.ConflictAction]string{v1alpha1.ConflictTheirs: "green", v1alpha1.ConflictOurs: "blue"}[action]
 		if err != nil || (action == "") != (len(conflicts) == 1) || !strings.Contains(merged["a.yaml"], color) {
-			t.Errorf("%q gives %v, conflicts %v: %v", action, merged, conflicts, err)
+			t.Errorf("%q: got %v, conflicts %v: %v", action, merged, conflicts, err)
 		}
 	}
 }

@@ -9,35 +9,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// decisions says which side a conflict takes, and collects the conflicts that nobody has decided.
+// decisions resolves conflicts according to the Options, and collects the unresolved ones.
 type decisions struct {
-	action  v1alpha1.ConflictAction
-	resolve []v1alpha1.ConflictResolution
-	used    []bool
-	open    []v1alpha1.Conflict
-	// samePackage is that of Options.
+	action     v1alpha1.ConflictAction
+	resolve    []v1alpha1.ConflictResolution
+	used       []bool
+	unresolved []v1alpha1.Conflict
+	// samePackage is Options.SamePackage.
 	samePackage bool
 	purpose     purpose
 	warnings    []Warning
-	// names has the rendered identities of objects, by their file and their identity before rendering. Users know only the former.
+	// names maps a file and an unrendered identity to the rendered identity, which is the only one that users see.
 	names map[string]string
 }
 
-// purpose says what a merge is for.
+// purpose distinguishes an upgrade from a merge that undoes rendering.
 type purpose int
 
 const (
 	upgrade purpose = iota
-	// unrender has a rendered package as base and its source as theirs.
+	// unrender uses a rendered package as base and its source as theirs.
 	unrender
 )
 
-// Warning is about a change of one side that is not in the result, and that needs no decision.
+// Warning reports a change that was dropped from the result without causing a conflict.
 type Warning struct{ File, Message string }
 
 func (d *decisions) warn(file, resource, path, message string) {
-	if place := strings.TrimSpace(d.nameOf(file, resource) + " " + path); place != "" {
-		message = place + ": " + message
+	if location := strings.TrimSpace(d.nameOf(file, resource) + " " + path); location != "" {
+		message = location + ": " + message
 	}
 	d.warnings = append(d.warnings, Warning{File: file, Message: message})
 }
@@ -46,11 +46,11 @@ func (d *decisions) nameOf(file, resource string) string {
 	return cmp.Or(d.names[file+" "+resource], resource)
 }
 
-// part returns the same decisions for a part of the package, with nothing decided yet.
-func (d *decisions) part() *decisions {
-	part := *d
-	part.used, part.open, part.warnings = make([]bool, len(d.used)), nil, nil
-	return &part
+// fork returns a copy with the same options and no results, for merging a part of the package.
+func (d *decisions) fork() *decisions {
+	fork := *d
+	fork.used, fork.unresolved, fork.warnings = make([]bool, len(d.used)), nil, nil
+	return &fork
 }
 
 func newDecisions(options Options) (*decisions, error) {
@@ -67,7 +67,8 @@ func newDecisions(options Options) (*decisions, error) {
 	return &decisions{action: options.Conflict, resolve: options.Resolve, used: make([]bool, len(options.Resolve)), samePackage: options.SamePackage}, nil
 }
 
-// takesTheirs decides a conflict. One that stays open keeps ours, so that the merge goes on and finds all others.
+// takesTheirs resolves a conflict. An unresolved conflict keeps ours, so that the merge continues and finds the
+// remaining conflicts.
 func (d *decisions) takesTheirs(conflict v1alpha1.Conflict) bool {
 	conflict.Resource = d.nameOf(conflict.File, conflict.Resource)
 	decided := slices.IndexFunc(d.resolve, func(r v1alpha1.ConflictResolution) bool {
@@ -80,21 +81,21 @@ func (d *decisions) takesTheirs(conflict v1alpha1.Conflict) bool {
 	case d.action == v1alpha1.ConflictOurs, d.action == v1alpha1.ConflictTheirs:
 		return d.action == v1alpha1.ConflictTheirs
 	default:
-		d.open = append(d.open, conflict)
+		d.unresolved = append(d.unresolved, conflict)
 		return false
 	}
 }
 
-// add takes over what was decided about a part of the package.
+// add merges in the results of a fork.
 func (d *decisions) add(part *decisions) {
-	d.open, d.warnings = append(d.open, part.open...), append(d.warnings, part.warnings...)
+	d.unresolved, d.warnings = append(d.unresolved, part.unresolved...), append(d.warnings, part.warnings...)
 	for i, used := range part.used {
 		d.used[i] = d.used[i] || used
 	}
 }
 
-// unused is an error where a resolution belongs to no conflict: it is misspelled, and what it was for is not resolved.
-func (d *decisions) unused() error {
+// checkUnused returns an error if a resolution matched no conflict, which usually means that it is misspelled.
+func (d *decisions) checkUnused() error {
 	if i := slices.Index(d.used, false); i >= 0 {
 		return fmt.Errorf("there is no conflict at %s: remove its resolution or correct it", describe(d.resolve[i]))
 	}

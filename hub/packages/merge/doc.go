@@ -1,7 +1,7 @@
-// Package merge upgrades a package: it brings what changed upstream and what changed locally together, and reports the values that
-// both sides changed.
+// Package merge upgrades a package with a three-way merge of upstream and local changes, and reports conflicts.
 //
-// strategy.go has the four strategies, output.go separates local edits from the output of the pipeline, and rendered.go puts both together
-// again. files.go decides file by file, match.go finds the three states of each object, resources.go merges and places them,
-// fields.go merges one object, and kptfile.go says what is different about Kptfiles.
+// Start with Upgrade in strategy.go, which implements the four strategies. output.go separates local edits from
+// pipeline output, and rendered.go recombines them. files.go merges file by file, match.go pairs the three states of
+// each object, resources.go merges them and assigns them to files, fields.go merges one object, and kptfile.go has the
+// special rules for Kptfiles.
 package merge

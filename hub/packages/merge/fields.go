@@ -25,7 +25,7 @@ type merger struct {
 	file, resource string
 	// secrets returns the values of the object that conflicts must not show. It may be nil.
 	secrets func() mask.Values
-	// keysAt returns what schema.ListKeys does, for objects without a schema. It may be nil.
+	// keysAt replaces schema.ListKeys for objects without a schema. It may be nil.
 	keysAt func(path string) [][]string
 }
 
@@ -33,13 +33,13 @@ type merger struct {
 type lazySchema func() *openapi.ResourceSchema
 
 // document merges an object, and the comments before and after it, such as a licence. Base may be nil.
-func (m merger) document(base, ours, theirs *content.Resource, known lazySchema) *yaml.RNode {
+func (m merger) document(base, ours, theirs *content.Resource, getSchema lazySchema) *yaml.RNode {
 	var baseNode, baseDocument *yaml.Node
 	if base != nil {
 		baseNode, baseDocument = base.YNode(), base.Document()
 	}
 	m.secrets = sync.OnceValue(func() mask.Values { return mask.ValuesOf(cmp.Or(baseNode, ours.YNode()), ours.YNode(), theirs.YNode()) })
-	node := relink(m.value("", baseNode, ours.YNode(), theirs.YNode(), known), map[string]*yaml.Node{})
+	node := relink(m.value("", baseNode, ours.YNode(), theirs.YNode(), getSchema), map[string]*yaml.Node{})
 	document := yaml.Node{}
 	if ours.Document().Kind == yaml.DocumentNode && theirs.Document().Kind == yaml.DocumentNode && (base == nil || baseDocument != baseNode) {
 		document = *m.withComments("", ours.Document(), baseDocument, ours.Document(), theirs.Document())
@@ -58,53 +58,53 @@ func (m merger) text(value *yaml.Node) string {
 }
 
 // value merges the values at a path.
-func (m merger) value(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+func (m merger) value(path string, base, ours, theirs *yaml.Node, getSchema lazySchema) *yaml.Node {
 	switch {
 	case yamltext.Identical(base, theirs) || yamltext.Identical(ours, theirs):
 		return ours
 	case yamltext.Identical(base, ours):
 		return theirs
 	case isKind(yaml.AliasNode, base) || isKind(yaml.AliasNode, ours) || isKind(yaml.AliasNode, theirs):
-		return m.alias(path, base, ours, theirs, known)
+		return m.alias(path, base, ours, theirs, getSchema)
 	case isKind(yaml.MappingNode, ours, theirs) && (base == nil || base.Kind == yaml.MappingNode):
-		return m.mapping(path, base, ours, theirs, known)
-	case m.purpose == unrender && isKind(yaml.MappingNode, base, ours) && theirs == nil: // the pipeline made the mapping, and we added to it
-		if left := m.mapping(path, base, ours, &yaml.Node{}, known); len(left.Content) > 0 {
+		return m.mapping(path, base, ours, theirs, getSchema)
+	case m.purpose == unrender && isKind(yaml.MappingNode, base, ours) && theirs == nil: // the pipeline created the mapping, and we added to it
+		if left := m.mapping(path, base, ours, &yaml.Node{}, getSchema); len(left.Content) > 0 {
 			return left
 		}
 		return nil
 	case isKind(yaml.SequenceNode, ours, theirs) && (base == nil || base.Kind == yaml.SequenceNode):
-		if merged := m.list(path, base, ours, theirs, known); merged != nil {
+		if merged := m.list(path, base, ours, theirs, getSchema); merged != nil {
 			return merged
 		}
 	}
-	taken := ours
+	chosen := ours
 	switch {
 	case yamltext.Equal(base, theirs) || yamltext.Equal(ours, theirs):
 	case yamltext.Equal(base, ours):
-		taken = theirs
+		chosen = theirs
 	case m.takesTheirs(v1alpha1.Conflict{File: m.file, Resource: m.resource, Path: path, Base: m.text(base), Ours: m.text(ours), Theirs: m.text(theirs)}):
-		taken = theirs
+		chosen = theirs
 	}
-	if taken == nil && ours != nil && base != nil && len(addedComments(base, ours)) > 0 {
+	if chosen == nil && ours != nil && base != nil && len(addedComments(base, ours)) > 0 {
 		m.warn(m.file, m.resource, path, "upstream removed the value, and your comment went with it")
 	}
-	return m.withComments(path, taken, base, ours, theirs)
+	return m.withComments(path, chosen, base, ours, theirs)
 }
 
 func isKind(kind yaml.Kind, nodes ...*yaml.Node) bool {
 	return !slices.ContainsFunc(nodes, func(node *yaml.Node) bool { return node == nil || node.Kind != kind })
 }
 
-// alias merges the values that aliases stand for, as if they were written out. relink decides whether the result can stay an alias.
-func (m merger) alias(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+// alias merges the expanded values of aliases. relink decides whether the result can remain an alias.
+func (m merger) alias(path string, base, ours, theirs *yaml.Node, getSchema lazySchema) *yaml.Node {
 	sides := []*yaml.Node{base, ours, theirs}
 	for i, side := range sides {
 		if isKind(yaml.AliasNode, side) {
 			sides[i] = expand(side)
 		}
 	}
-	merged := m.value(path, sides[0], sides[1], sides[2], known)
+	merged := m.value(path, sides[0], sides[1], sides[2], getSchema)
 	form := ours
 	if base != nil && ours != nil && base.Kind == ours.Kind && base.Value == ours.Value {
 		form = theirs
@@ -116,9 +116,9 @@ func (m merger) alias(path string, base, ours, theirs *yaml.Node, known lazySche
 }
 
 // mapping merges field by field.
-func (m merger) mapping(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+func (m merger) mapping(path string, base, ours, theirs *yaml.Node, getSchema lazySchema) *yaml.Node {
 	if inherits(base) || inherits(ours) || inherits(theirs) {
-		return m.inheriting(path, base, ours, theirs, known)
+		return m.inheriting(path, base, ours, theirs, getSchema)
 	}
 	merged := *m.withComments(path, ours, base, ours, theirs)
 	merged.Content = nil
@@ -127,9 +127,9 @@ func (m merger) mapping(path string, base, ours, theirs *yaml.Node, known lazySc
 		baseKey, baseValue := inBase(name)
 		oursKey, oursValue := inOurs(name)
 		theirsKey, theirsValue := inTheirs(name)
-		at := join(path, name)
-		if value := m.value(at, baseValue, oursValue, theirsValue, func() *openapi.ResourceSchema { return schema.Field(known(), name) }); value != nil {
-			merged.Content = append(merged.Content, m.withComments(at, cmp.Or(oursKey, theirsKey), baseKey, oursKey, theirsKey), value)
+		fieldPath := join(path, name)
+		if value := m.value(fieldPath, baseValue, oursValue, theirsValue, func() *openapi.ResourceSchema { return schema.Field(getSchema(), name) }); value != nil {
+			merged.Content = append(merged.Content, m.withComments(fieldPath, cmp.Or(oursKey, theirsKey), baseKey, oursKey, theirsKey), value)
 		}
 	}
 	return &merged
@@ -137,8 +137,9 @@ func (m merger) mapping(path string, base, ours, theirs *yaml.Node, known lazySc
 
 func inherits(mapping *yaml.Node) bool { return yamltext.Flatten(mapping) != mapping }
 
-// inheriting merges mappings with "<<" as if the inherited fields were written out, and keeps that key if it still gives the result.
-func (m merger) inheriting(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
+// inheriting merges mappings that use "<<" by expanding the inherited fields. It keeps the merge key if the result is
+// equivalent.
+func (m merger) inheriting(path string, base, ours, theirs *yaml.Node, getSchema lazySchema) *yaml.Node {
 	flatten := func(mapping *yaml.Node) *yaml.Node {
 		flat := yamltext.Flatten(mapping)
 		for i := 0; flat != mapping && i < len(flat.Content); i++ {
@@ -148,12 +149,12 @@ func (m merger) inheriting(path string, base, ours, theirs *yaml.Node, known laz
 		}
 		return flat
 	}
-	flat := m.mapping(path, flatten(base), flatten(ours), flatten(theirs), known)
+	flat := m.mapping(path, flatten(base), flatten(ours), flatten(theirs), getSchema)
 	_, inBase := yamltext.Lookup(base, "<<")
 	key, inOurs := yamltext.Lookup(ours, "<<")
 	_, inTheirs := yamltext.Lookup(theirs, "<<")
 	quiet := merger{decisions: &decisions{action: m.action}}
-	parent := quiet.value(path, inBase, inOurs, inTheirs, known)
+	parent := quiet.value(path, inBase, inOurs, inTheirs, getSchema)
 	if key == nil || parent == nil {
 		return flat
 	}
@@ -172,10 +173,10 @@ func (m merger) inheriting(path string, base, ours, theirs *yaml.Node, known laz
 	return flat
 }
 
-// list merges element by element. It returns nil where elements cannot be told apart, or each side has another order for them: such a
-// list is one value.
-func (m merger) list(path string, base, ours, theirs *yaml.Node, known lazySchema) *yaml.Node {
-	choices := schema.ListKeys(known())
+// list merges element by element. It returns nil if the elements have no unique keys or all three sides order them
+// differently. The caller then treats the list as atomic.
+func (m merger) list(path string, base, ours, theirs *yaml.Node, getSchema lazySchema) *yaml.Node {
+	choices := schema.ListKeys(getSchema())
 	if m.keysAt != nil {
 		choices = m.keysAt(path)
 	}
@@ -197,7 +198,7 @@ func (m merger) list(path string, base, ours, theirs *yaml.Node, known lazySchem
 	merged.Content = nil
 	for _, id := range mergeOrder(orders[0], orders[1], orders[2]) {
 		label := elementID(cmp.Or(indexes[1][id], indexes[0][id], indexes[2][id]), choices[chosen], true)
-		value := m.value(path+"["+label+"]", indexes[0][id], indexes[1][id], indexes[2][id], func() *openapi.ResourceSchema { return schema.Elements(known()) })
+		value := m.value(path+"["+label+"]", indexes[0][id], indexes[1][id], indexes[2][id], func() *openapi.ResourceSchema { return schema.Elements(getSchema()) })
 		if value != nil {
 			merged.Content = append(merged.Content, value)
 		}
@@ -205,7 +206,7 @@ func (m merger) list(path string, base, ours, theirs *yaml.Node, known lazySchem
 	return &merged
 }
 
-// indexElements returns the elements of a list by their keys, and nil where two have the same or one has none.
+// indexElements indexes the elements of a list by key. It returns nil if a key is missing or duplicated.
 func indexElements(list *yaml.Node, keys []string) (map[string]*yaml.Node, []string) {
 	index := map[string]*yaml.Node{}
 	var order []string
@@ -223,7 +224,8 @@ func indexElements(list *yaml.Node, keys []string) (map[string]*yaml.Node, []str
 	return index, order
 }
 
-// elementID writes the keys of an element as name=web. In a label, for paths, the image of a function is complete.
+// elementID formats the keys of an element, as in name=web. If label is set, the ID is for display in a path and
+// includes a function's full image.
 func elementID(element *yaml.Node, keys []string, label bool) string {
 	if element = yamltext.Flatten(yamltext.Resolve(element)); element.Kind != yaml.MappingNode {
 		return ""
@@ -240,7 +242,7 @@ func elementID(element *yaml.Node, keys []string, label bool) string {
 	return strings.Join(parts, ",")
 }
 
-// withComments returns the node with the comments and the anchor of the side that changed them, and ours where both did.
+// withComments returns the node with the comments and anchor of the side that changed them. Ours wins if both did.
 func (m merger) withComments(path string, node, base, ours, theirs *yaml.Node) *yaml.Node {
 	if node == nil || ours == nil || theirs == nil {
 		return node
@@ -267,7 +269,7 @@ func (m merger) withComments(path string, node, base, ours, theirs *yaml.Node) *
 	return &merged
 }
 
-// addedComments returns the comment lines that only the second value has, other than origins.
+// addedComments returns the comment lines that are in after but not in before, ignoring origins.
 func addedComments(before, after *yaml.Node) []string {
 	known := sets.New("")
 	for _, line := range yamltext.Comments(before) {
@@ -282,8 +284,8 @@ func addedComments(before, after *yaml.Node) []string {
 	return added
 }
 
-// mergeOrder returns the names of all sides. They are in the order of theirs, unless ours changed the order; names of the other side
-// only come after the name that they follow there.
+// mergeOrder returns the names of both sides in their order, or in ours if we reordered them. A name that only the
+// other side has is inserted after its predecessor on that side.
 func mergeOrder(base, ours, theirs []string) []string {
 	if slices.Equal(ours, theirs) {
 		return ours
@@ -292,14 +294,14 @@ func mergeOrder(base, ours, theirs []string) []string {
 	if sameOrder(ours, base) && !sameOrder(theirs, base) {
 		first, second = theirs, ours
 	}
-	places := make(map[string]int, len(first))
+	positions := make(map[string]int, len(first))
 	for i, name := range first {
-		places[name] = i + 1
+		positions[name] = i + 1
 	}
-	followers, after := make([][]string, len(first)+1), 0 // by the place of the name that they come after, or 0 for those before all others
+	followers, after := make([][]string, len(first)+1), 0 // indexed by the predecessor's position, or 0 if there is none
 	for _, name := range second {
-		if place, known := places[name]; known {
-			after = place
+		if position, known := positions[name]; known {
+			after = position
 		} else {
 			followers[after] = append(followers[after], name)
 		}
@@ -311,12 +313,12 @@ func mergeOrder(base, ours, theirs []string) []string {
 	return merged
 }
 
-// sameOrder reports whether the names that both have are in the same order.
+// sameOrder reports whether the names common to a and b are in the same order.
 func sameOrder(a, b []string) bool {
 	return slices.Equal(a, b) || slices.Equal(common(a, b), common(b, a))
 }
 
-// common returns the names that are among others too.
+// common returns the names that are also in others.
 func common(names, others []string) []string {
 	known := sets.New(others...)
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !known.Has(name) })

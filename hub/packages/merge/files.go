@@ -18,17 +18,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// changes are the files that a merge has to look into.
+// changes is the set of files that a merge must examine.
 type changes struct {
 	Sides
-	// names are the files that either side changed, and deleted the folders of the packages that we deleted.
+	// names lists the files that either side changed. deleted lists the folders of locally deleted subpackages.
 	names, deleted []string
-	// masked remembers the result of shown. It may be nil.
+	// masked memoizes maskedSides. It may be nil.
 	masked func() Sides
 }
 
-// shown returns the sides as conflicts show them.
-func (c changes) shown() Sides {
+// maskedSides returns the sides with secrets masked, for display in conflicts.
+func (c changes) maskedSides() Sides {
 	if c.masked != nil {
 		return c.masked()
 	}
@@ -47,41 +47,41 @@ func mergeFiles(sides Sides, cache *Cache, decisions *decisions) (content.Files,
 		sides = followRenames(sides, independent)
 	}
 	merged, changes := content.Files{}, changes{Sides: sides, deleted: append(deleted, deletedPackages(sides)...)}
-	changes.masked = sync.OnceValue(changes.shown)
+	changes.masked = sync.OnceValue(changes.maskedSides)
 	var oursChanged, theirsChanged bool
 	for _, name := range union(sides.Base, sides.Ours, sides.Theirs) {
 		base, ours, theirs := version(sides.Base, name), version(sides.Ours, name), version(sides.Theirs, name)
-		taken := ours
+		chosen := ours
 		switch {
 		case same(base, ours) && same(base, theirs) || name == content.ExecutablesFile:
 		case content.IsClutter(name, cmp.Or(sides.Ours[name], sides.Theirs[name], sides.Base[name])):
 			if same(base, ours) {
-				taken = theirs
+				chosen = theirs
 			}
 		case isBelow(name, independent):
-			if !alike(base, theirs) && !alike(ours, theirs) {
+			if !equivalent(base, theirs) && !equivalent(ours, theirs) {
 				decisions.warn(name, "", "", "upstream's change is not taken: this subpackage has its own upstream")
 			}
 		case path.Base(name) == content.KptfileName && (base != nil || !isBelow(name, changes.deleted)):
 			var err error
-			if taken, err = mergeKptfile(name, base, ours, theirs, decisions); err != nil {
+			if chosen, err = mergeKptfile(name, base, ours, theirs, decisions); err != nil {
 				return nil, err
 			}
 		case name == content.ContextFile && same(base, theirs): // so that copies with different names share a merge
 		default:
 			changes.names = append(changes.names, name)
-			oursChanged, theirsChanged = oursChanged || !alike(base, ours), theirsChanged || !alike(base, theirs)
+			oursChanged, theirsChanged = oursChanged || !equivalent(base, ours), theirsChanged || !equivalent(base, theirs)
 			continue
 		}
-		put(merged, name, taken)
+		put(merged, name, chosen)
 	}
 	if oursChanged && theirsChanged {
-		outcome, err := cache.merge(changes, decisions.part())
+		result, err := cache.merge(changes, decisions.fork())
 		if err != nil {
 			return nil, err
 		}
-		decisions.add(outcome.decisions)
-		maps.Copy(merged, outcome.files)
+		decisions.add(result.decisions)
+		maps.Copy(merged, result.files)
 	} else {
 		for _, name := range changes.names {
 			put(merged, name, changes.mergeText(name, decisions))
@@ -115,21 +115,21 @@ func (c changes) mergeText(name string, decisions *decisions) *string {
 	case base == nil && ours == nil && isBelow(name, c.deleted):
 		decisions.warn(name, "", "", inDeletedPackage)
 		return nil
-	case alike(base, ours):
+	case equivalent(base, ours):
 		return withOurLineEnds(base, ours, theirs)
-	case alike(base, theirs) || alike(ours, theirs):
+	case equivalent(base, theirs) || equivalent(ours, theirs):
 		return ours
 	case ours == nil:
 		decisions.warn(name, "", "", staysDeleted)
 		return nil
-	case decisions.takesTheirs(v1alpha1.Conflict{File: name, Base: excerpt(c.shown().Base, name), Ours: excerpt(c.shown().Ours, name), Theirs: excerpt(c.shown().Theirs, name)}):
+	case decisions.takesTheirs(v1alpha1.Conflict{File: name, Base: excerpt(c.maskedSides().Base, name), Ours: excerpt(c.maskedSides().Ours, name), Theirs: excerpt(c.maskedSides().Theirs, name)}):
 		return withOurLineEnds(base, ours, theirs)
 	default:
 		return ours
 	}
 }
 
-// withOurLineEnds returns theirs, with our line ends if we converted them.
+// withOurLineEnds returns theirs, with our line endings if we converted them.
 func withOurLineEnds(base, ours, theirs *string) *string {
 	if base == nil || ours == nil || theirs == nil || yamltext.IsCRLF(*base) == yamltext.IsCRLF(*ours) || content.IsBinary(*theirs) {
 		return theirs
@@ -138,7 +138,7 @@ func withOurLineEnds(base, ours, theirs *string) *string {
 	return &converted
 }
 
-// mergeModes makes each file executable or not, like the side that changed that.
+// mergeModes takes each file's executable bit from the side that changed it.
 func mergeModes(merged content.Files, sides Sides) {
 	base, ours, theirs := sides.Base.Executables(), sides.Ours.Executables(), sides.Theirs.Executables()
 	var executables []string
@@ -154,7 +154,7 @@ func mergeModes(merged content.Files, sides Sides) {
 	merged.SetExecutables(executables)
 }
 
-// deletedPackages returns the folders of the packages below this one of which we have no file left.
+// deletedPackages returns the folders of subpackages whose files were all deleted locally.
 func deletedPackages(sides Sides) []string {
 	var folders []string
 	for _, name := range sides.Base.Paths() {
@@ -168,7 +168,8 @@ func deletedPackages(sides Sides) []string {
 	return folders
 }
 
-// followRenames moves a file on all sides if one side renamed it without changing it. Objects need no such help.
+// followRenames moves a file on all sides if one side renamed it without changing it. Manifests are skipped, because
+// objects are matched by identity.
 func followRenames(sides Sides, independent []string) Sides {
 	sides = Sides{Base: maps.Clone(sides.Base), Ours: maps.Clone(sides.Ours), Theirs: maps.Clone(sides.Theirs)}
 	only := func(side, other content.Files) map[string][]string {
@@ -208,8 +209,8 @@ func rename(files content.Files, from, to string) {
 	delete(files, from)
 }
 
-// independentPackages returns the folders of packages below this one that were given an upstream of their own here. They are upgraded by
-// themselves.
+// independentPackages returns the folders of subpackages that were given their own upstream locally. They are upgraded
+// separately.
 func independentPackages(sides Sides) []string {
 	var folders []string
 	for name, ours := range sides.Ours {
@@ -224,7 +225,7 @@ func independentPackages(sides Sides) []string {
 	return folders
 }
 
-// upstreamOf returns the repository that the Kptfile names as upstream, and nil where there is none or the file cannot be read.
+// upstreamOf returns the Kptfile's upstream repository, or nil if it has none or cannot be parsed.
 func upstreamOf(kptfile string) *yaml.Node {
 	resource, err := parseKptfile(content.KptfileName, &kptfile)
 	if err != nil {
@@ -253,12 +254,12 @@ func same(a, b *string) bool {
 	return a == b || a != nil && b != nil && *a == *b
 }
 
-// alike reports whether two states of a file differ at most in their line ends.
-func alike(a, b *string) bool {
+// equivalent reports whether two versions of a file are equal, ignoring line endings.
+func equivalent(a, b *string) bool {
 	return same(a, b) || a != nil && b != nil && yamltext.WithLineEnds(*a, false) == yamltext.WithLineEnds(*b, false) && !content.IsBinary(*a)
 }
 
-// union returns the paths that any of the sides has, in order.
+// union returns the sorted paths of all sides.
 func union(sides ...content.Files) []string {
 	all := content.Files{}
 	for _, side := range sides {

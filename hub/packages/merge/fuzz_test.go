@@ -8,7 +8,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Whatever the files are, a merge gives a package, conflicts or an error, and what only one side changed is taken as it is.
+// For any input, a merge returns a package, conflicts or an error, and takes a one-sided change verbatim.
 func FuzzUpgrade(f *testing.F) {
 	f.Add(deployment, deployment, deployment)
 	f.Add(localKptfile, upstreamKptfile, localKptfile)
@@ -18,12 +18,12 @@ func FuzzUpgrade(f *testing.F) {
 		for _, action := range []v1alpha1.ConflictAction{v1alpha1.ConflictFail, v1alpha1.ConflictTheirs} {
 			merged, conflicts, err := merge.Upgrade(merge.Sides{Base: side(base), Ours: side(ours), Theirs: side(theirs)}, merge.Options{Conflict: action})
 			if err == nil && merged == nil && len(conflicts) == 0 {
-				t.Error("there is neither a package nor a reason")
+				t.Error("got no package, conflicts or error")
 			}
 		}
 		merged, conflicts, err := merge.Upgrade(merge.Sides{Base: side(base), Ours: side(base), Theirs: side(theirs)}, merge.Options{})
 		if err != nil || len(conflicts) > 0 || merged["a.yaml"] != theirs {
-			t.Errorf("of a change upstream alone: %q, %v, %v", merged["a.yaml"], conflicts, err)
+			t.Errorf("upstream-only change: %q, %v, %v", merged["a.yaml"], conflicts, err)
 		}
 	})
 }

@@ -12,15 +12,16 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
-// ownFields of a Kptfile say which package it is and where it came from. Where we changed one, it is no edit and upstream's is ignored.
-var ownFields = [][]string{{"metadata", "name"}, {"metadata", "namespace"}, {"upstream"}, {"upstreamLock"}, {"status"}}
+// identityFields are the Kptfile fields that identify a package and its origin. A local change to one is not an edit,
+// and overrides upstream's value.
+var identityFields = [][]string{{"metadata", "name"}, {"metadata", "namespace"}, {"upstream"}, {"upstreamLock"}, {"status"}}
 
-// mergeKptfile merges a Kptfile, with the package's own name and upstream. The texts are nil where a side does not have the file.
+// mergeKptfile merges a Kptfile, keeping the local name and upstream. A side without the file is nil.
 func mergeKptfile(name string, base, ours, theirs *string, decisions *decisions) (*string, error) {
 	switch {
 	case same(base, theirs):
 		return ours, nil
-	case alike(base, ours):
+	case equivalent(base, ours):
 		return withOurLineEnds(base, ours, theirs), nil
 	case theirs == nil && ours != nil && sameKptfile(name, *base, *ours):
 		return nil, nil
@@ -43,23 +44,23 @@ func mergeKptfile(name string, base, ours, theirs *string, decisions *decisions)
 			nodes[i] = resource.YNode()
 		}
 	}
-	for _, field := range ownFields {
+	for _, field := range identityFields {
 		if !decisions.samePackage && !yamltext.Equal(fieldAt(nodes[0], field...), fieldAt(nodes[1], field...)) {
 			copyField(nodes[0], nodes[1], field)
 			copyField(nodes[2], nodes[1], field)
 		}
 	}
 	merged, form := resources[2], *withOurLineEnds(base, ours, theirs)
-	if base == nil || !yamltext.Identical(resources[0].Document(), resources[1].Document()) || len(addedNotes(*base, *ours)) > 0 {
+	if base == nil || !yamltext.Identical(resources[0].Document(), resources[1].Document()) || len(addedCommentDocs(*base, *ours)) > 0 {
 		merge := merger{decisions: decisions, file: name, resource: content.KptfileName, keysAt: kptfileKeys}
 		merged = &content.Resource{RNode: merge.document(resources[0], resources[1], resources[2], func() *openapi.ResourceSchema { return nil }), File: name}
-		form = mergeNotes(base, *ours, theirs)
+		form = mergeCommentDocs(base, *ours, theirs)
 	}
 	written, err := new(content.Layout).WriteFile(name, form, []*content.Resource{merged})
 	return &written, err
 }
 
-// sameKptfile reports whether the Kptfiles can be read, and differ in nothing but the package's own fields.
+// sameKptfile reports whether both Kptfiles parse and differ only in identityFields.
 func sameKptfile(name, base, ours string) bool {
 	before, err := parseKptfile(name, &base)
 	if err != nil {
@@ -69,7 +70,7 @@ func sameKptfile(name, base, ours string) bool {
 	if err != nil {
 		return false
 	}
-	for _, field := range ownFields {
+	for _, field := range identityFields {
 		copyField(before.YNode(), after.YNode(), field)
 	}
 	return yamltext.Equal(before.YNode(), after.YNode())
@@ -93,7 +94,7 @@ func fieldAt(node *yaml.Node, path ...string) *yaml.Node {
 	return node
 }
 
-// copyField gives a field the same value as in another mapping, or removes it where that has none.
+// copyField copies a field between mappings. It removes the field if the source lacks it.
 func copyField(to, from *yaml.Node, path []string) {
 	last := len(path) - 1
 	if to = fieldAt(to, path[:last]...); to == nil || to.Kind != yaml.MappingNode {
@@ -111,10 +112,10 @@ func copyField(to, from *yaml.Node, path []string) {
 	}
 }
 
-// anyVersion after a key says that its value is an image, of which only the name counts.
+// anyVersion is a key suffix that marks the value as an image to compare by name only.
 const anyVersion = ":*"
 
-// kptfileKeys tells the functions of a pipeline apart by name, and where one has none by image.
+// kptfileKeys returns the merge keys of Kptfile lists. Functions are keyed by name, falling back to the image.
 func kptfileKeys(path string) [][]string {
 	switch path {
 	case "pipeline.mutators", "pipeline.validators":

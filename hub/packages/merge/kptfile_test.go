@@ -46,7 +46,7 @@ pipeline:
       namespace: shop
 `
 
-func TestKptfilesKeepTheirNameAndUpstreamWithEveryStrategy(t *testing.T) {
+func TestAllStrategiesKeepKptfileIdentity(t *testing.T) {
 	theirs := edit(t, upstreamKptfile, "A web server", "A fast web server", "set-labels:v1", "set-labels:v1 # newest", "name: blueprint", "name: renamed")
 	want := edit(t, localKptfile, "A web server", "A fast web server", "set-labels:v1", "set-labels:v1 # newest")
 	for _, strategy := range []v1alpha1.MergeStrategy{v1alpha1.ResourceMerge, v1alpha1.ForceDeleteReplace, v1alpha1.CopyMerge} {
@@ -78,7 +78,7 @@ func TestFastForwardRefusesLocalChanges(t *testing.T) {
 	}
 	merged, _, err := merge.Upgrade(sides, merge.Options{Strategy: v1alpha1.FastForward})
 	if err != nil || merged["a"] != "2" || !strings.Contains(merged["Kptfile"], "name: shop") || !strings.Contains(merged["Kptfile"], "A server") {
-		t.Errorf("row 26: only the name and the status differ: %v, %v", merged, err)
+		t.Errorf("only the name and the status differ: %v, %v", merged, err)
 	}
 	sides.Ours["a"], sides.Ours["b"] = "3", "new"
 	if _, _, err := merge.Upgrade(sides, merge.Options{Strategy: v1alpha1.FastForward}); err == nil || !strings.Contains(err.Error(), "local changes in a, b") {
@@ -86,8 +86,8 @@ func TestFastForwardRefusesLocalChanges(t *testing.T) {
 	}
 }
 
-func TestPackagesBelowWithAnUpstreamOfTheirOwnAreLeftAlone(t *testing.T) {
-	for samePackage, want := range map[bool]string{false: "1", true: "3"} { // where it is the upstream's, or what others made of the same package
+func TestIndependentSubpackagesAreSkipped(t *testing.T) {
+	for samePackage, want := range map[bool]string{false: "1", true: "3"} { // theirs is the upstream, or another revision of the same package
 		merged, conflicts, err := merge.Upgrade(merge.Sides{
 			Base:   content.Files{"db/Kptfile": upstreamKptfile, "db/a": "1", "db/b": "1"},
 			Ours:   content.Files{"db/Kptfile": localKptfile, "db/a": "1", "db/b": "2"},

@@ -17,15 +17,16 @@ import (
 type state struct {
 	*content.Resource
 	kind, name string
-	// noted is the origin in its comment, if it has one. origin is that, or its name.
-	noted, origin string
-	// scope is where its name is unique: its package, or for patches and objects for tools that share a name, its file.
+	// recorded is the origin from the object's comment, if any. origin falls back to the name.
+	recorded, origin string
+	// scope is where the name is unique: the package, or the file for patches and local config objects that share a
+	// name.
 	scope string
 	// mayRepeat is set if another file may define an object of the same name.
 	mayRepeat bool
-	// untouched is set if the file is as in the base.
+	// untouched is set if the file is unchanged from the base.
 	untouched bool
-	of        *object
+	object    *object
 }
 
 // bareName is the name without the namespace. A hook may have only a generateName.
@@ -34,7 +35,7 @@ func (s *state) bareName() string { return cmp.Or(s.GetName(), s.GeneratedName()
 // object has the three states of one object. Each may be nil.
 type object struct{ base, ours, theirs *state }
 
-// matched are the objects in the changed files.
+// matched holds the objects in the changed files.
 type matched struct {
 	objects []*object
 	// byFile has the states of each side by file, in order.
@@ -43,22 +44,22 @@ type matched struct {
 	withObjects map[string]bool
 }
 
-// rule says which states are the same object: those with the same key. A state with the zero key has no partner.
+// rule pairs states that have the same key. The zero key never matches.
 type rule struct {
 	key func(*state) [4]string
-	// certain is set if several states with one key are paired in order. Otherwise none of them is.
-	certain bool
+	// inOrder pairs several states with the same key by position. Without it, ambiguous keys are skipped.
+	inOrder bool
 	// confirm may be nil.
 	confirm func(a, b *state) bool
 }
 
-// byOrigin are the rules for states that were made of each other, the safest first.
+// byOrigin lists the rules that pair a state with its ancestor, most reliable first.
 var byOrigin = []rule{
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.origin, s.name} }, certain: true},
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.origin, s.name} }, certain: true},
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.origin} }, certain: true},
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.origin} }, certain: true},
-	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.name} }, certain: true},
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.origin, s.name} }, inOrder: true},
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.origin, s.name} }, inOrder: true},
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.origin} }, inOrder: true},
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.origin} }, inOrder: true},
+	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.name} }, inOrder: true},
 	{key: func(s *state) [4]string { return [4]string{s.kind, s.File, s.bareName()} }},  // another namespace
 	{key: func(s *state) [4]string { return [4]string{s.kind, s.scope, s.bareName()} }}, // and another file
 	{key: func(s *state) [4]string { return inAnyPackage(s, s.origin) }},
@@ -72,13 +73,13 @@ func inAnyPackage(s *state, name string) [4]string {
 	return [4]string{s.kind, name}
 }
 
-// byPlace finds renamed objects that have no origin: JSON takes no comment, and earlier releases lost some.
-func byPlace(confirm func(a, b *state) bool) rule {
-	return rule{key: func(s *state) [4]string { return [4]string{s.kind, s.File} }, certain: true, confirm: confirm}
+// byPosition matches renamed objects that have no origin: JSON has no comments, and earlier releases lost some.
+func byPosition(confirm func(a, b *state) bool) rule {
+	return rule{key: func(s *state) [4]string { return [4]string{s.kind, s.File} }, inOrder: true, confirm: confirm}
 }
 
 // byName finds objects that both sides added.
-var byName = rule{certain: true, key: func(s *state) [4]string {
+var byName = rule{inOrder: true, key: func(s *state) [4]string {
 	if s.mayRepeat {
 		return [4]string{s.kind, s.File, s.name}
 	}
@@ -94,26 +95,26 @@ func match(changes changes, purpose purpose) (*matched, error) {
 	m := &matched{withObjects: map[string]bool{}}
 	for _, base := range sides[0] {
 		m.objects = append(m.objects, &object{base: base})
-		base.of = m.objects[len(m.objects)-1]
+		base.object = m.objects[len(m.objects)-1]
 	}
 	setOurs, setTheirs := func(o *object, s *state) { o.ours = s }, func(o *object, s *state) { o.theirs = s }
-	pair(sides[0], sides[1], setOurs, append(slices.Clone(byOrigin), byPlace(wasRenamed)))
+	pair(sides[0], sides[1], setOurs, append(slices.Clone(byOrigin), byPosition(wasRenamed)))
 	rules := byOrigin
 	if purpose == unrender {
-		rules = append(slices.Clone(rules), byPlace(func(a, b *state) bool { return a.noted == "" && b.noted == "" }))
+		rules = append(slices.Clone(rules), byPosition(func(a, b *state) bool { return a.recorded == "" && b.recorded == "" }))
 	}
 	pair(sides[0], sides[2], setTheirs, rules)
 	for _, ours := range sides[1] {
-		if ours.of == nil {
-			ours.of = &object{ours: ours}
-			m.objects = append(m.objects, ours.of)
+		if ours.object == nil {
+			ours.object = &object{ours: ours}
+			m.objects = append(m.objects, ours.object)
 		}
 	}
-	pair(slices.DeleteFunc(slices.Clone(sides[1]), func(s *state) bool { return s.of.theirs != nil }), sides[2], setTheirs, []rule{byName})
+	pair(slices.DeleteFunc(slices.Clone(sides[1]), func(s *state) bool { return s.object.theirs != nil }), sides[2], setTheirs, []rule{byName})
 	for _, theirs := range sides[2] {
-		if theirs.of == nil {
-			theirs.of = &object{theirs: theirs}
-			m.objects = append(m.objects, theirs.of)
+		if theirs.object == nil {
+			theirs.object = &object{theirs: theirs}
+			m.objects = append(m.objects, theirs.object)
 		}
 	}
 	for i, side := range sides {
@@ -125,13 +126,13 @@ func match(changes changes, purpose purpose) (*matched, error) {
 	return m, nil
 }
 
-// pair adds the others that belong to no object yet to the objects of their partners among the known states.
+// pair attaches each unmatched state in others to the object of its match in known.
 func pair(known, others []*state, add func(*object, *state), rules []rule) {
 	known, others = slices.Clone(known), slices.Clone(others)
-	taken := map[*state]bool{}
+	paired := map[*state]bool{}
 	for _, rule := range rules {
-		known = slices.DeleteFunc(known, func(s *state) bool { return taken[s] })
-		others = slices.DeleteFunc(others, func(s *state) bool { return s.of != nil })
+		known = slices.DeleteFunc(known, func(s *state) bool { return paired[s] })
+		others = slices.DeleteFunc(others, func(s *state) bool { return s.object != nil })
 		if len(known) == 0 || len(others) == 0 {
 			return
 		}
@@ -146,22 +147,23 @@ func pair(known, others []*state, add func(*object, *state), rules []rule) {
 		}
 		delete(groups, [4]string{})
 		for _, group := range groups {
-			if !rule.certain && (len(group[0]) > 1 || len(group[1]) > 1) {
+			if !rule.inOrder && (len(group[0]) > 1 || len(group[1]) > 1) {
 				continue
 			}
 			for i := range min(len(group[0]), len(group[1])) {
 				if a, b := group[0][i], group[1][i]; rule.confirm == nil || rule.confirm(a, b) {
-					add(a.of, b)
-					b.of, taken[a] = a.of, true
+					add(a.object, b)
+					b.object, paired[a] = a.object, true
 				}
 			}
 		}
 	}
 }
 
-// wasRenamed tells a renamed object without an origin from a new one: it has at least half of the old values.
+// wasRenamed reports whether an object without an origin is a renamed base object, judged by whether it keeps at least
+// half of the values.
 func wasRenamed(base, ours *state) bool {
-	if metadata := fieldAt(ours.YNode(), "metadata"); ours.noted != "" || metadata == nil || ours.TakesComments() && metadata.Style&yaml.FlowStyle == 0 {
+	if metadata := fieldAt(ours.YNode(), "metadata"); ours.recorded != "" || metadata == nil || ours.TakesComments() && metadata.Style&yaml.FlowStyle == 0 {
 		return false
 	}
 	balance := 0
@@ -199,8 +201,8 @@ func (c changes) toParse(side content.Files, layout *content.Layout) content.Fil
 // mayRepeat reports whether a package may define an object more than once.
 func mayRepeat(layout *content.Layout) bool { return layout.Explicit || len(layout.Kustomizations) > 0 }
 
-// statesOf returns the objects in the changed files of each side. A file that has something else than objects on one side has objects on
-// no side, and is merged as a whole: otherwise its objects would count as deleted.
+// statesOf returns the objects in the changed files of each side. A file that is not a manifest on some side is
+// excluded on all sides and merged as text. Otherwise its objects would count as deleted.
 func statesOf(changes changes) (sides [3][]*state, err error) {
 	if len(changes.names) == 0 {
 		return sides, nil
@@ -215,12 +217,12 @@ func statesOf(changes changes) (sides [3][]*state, err error) {
 		parsed, seen := sets.New[string](), map[[3]string]*state{}
 		untouched := map[string]bool{}
 		for _, name := range changes.names {
-			untouched[name] = i > 0 && alike(version(changes.Base, name), version(side, name))
+			untouched[name] = i > 0 && equivalent(version(changes.Base, name), version(side, name))
 		}
-		for n, noted := range origin.Read(resources) {
+		for n, recorded := range origin.Read(resources) {
 			r := resources[n]
-			s := &state{Resource: r, kind: r.GetKind() + "." + r.Group(), name: origin.Name(r), noted: noted, scope: side.PackageOf(r.File), untouched: untouched[r.File]}
-			s.origin, s.mayRepeat = cmp.Or(noted, s.name), mayRepeat(layout) || r.GetName() == "" || r.IsLocal()
+			s := &state{Resource: r, kind: r.GetKind() + "." + r.Group(), name: origin.Name(r), recorded: recorded, scope: side.PackageOf(r.File), untouched: untouched[r.File]}
+			s.origin, s.mayRepeat = cmp.Or(recorded, s.name), mayRepeat(layout) || r.GetName() == "" || r.IsLocal()
 			id := [3]string{s.kind, s.scope, s.origin}
 			if other := seen[id]; other != nil && (s.mayRepeat || other.mayRepeat) {
 				shared.Insert(id)

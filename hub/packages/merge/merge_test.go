@@ -69,7 +69,7 @@ func TestObjectsMergeFieldByField(t *testing.T) {
 			want: []string{"replicas: 1 # how many", "replicas: 2 # ours"}},
 		{name: "a comment upstream and a value here", ours: []string{"replicas: 1", "replicas: 2"}, theirs: []string{"# how many", "# theirs"},
 			want: []string{"replicas: 1 # how many", "replicas: 2 # theirs"}},
-		{name: "row 19: the same field to different values", ours: []string{"web:1", "web:local"}, theirs: []string{"web:1", "web:2"},
+		{name: "the same field to different values", ours: []string{"web:1", "web:local"}, theirs: []string{"web:1", "web:2"},
 			conflicts: []v1alpha1.Conflict{{Path: "spec.template.spec.containers[name=web].image", Base: "web:1", Ours: "web:local", Theirs: "web:2"}}},
 		{name: "a list whose elements have no keys", ours: []string{"[--verbose]", "[--quiet]"}, theirs: []string{"[--verbose]", "[--verbose, --json]"},
 			conflicts: []v1alpha1.Conflict{{Path: "spec.template.spec.containers[name=web].args", Base: "[--verbose]", Ours: "[--quiet]", Theirs: "[--verbose, --json]"}}},
@@ -97,7 +97,7 @@ func TestObjectsMergeFieldByField(t *testing.T) {
 			}
 			if len(test.conflicts) > 0 {
 				if merged != nil {
-					t.Errorf("files in spite of conflicts: %v", merged)
+					t.Errorf("got files despite conflicts: %v", merged)
 				}
 				checkResolutions(t, sides, conflicts)
 				return
@@ -109,7 +109,8 @@ func TestObjectsMergeFieldByField(t *testing.T) {
 	}
 }
 
-// checkResolutions decides the conflicts in every way, and compares with the sides.
+// checkResolutions resolves the conflicts to each side, globally and individually, and compares the result with that
+// side.
 func checkResolutions(t *testing.T, sides merge.Sides, conflicts []v1alpha1.Conflict) {
 	t.Helper()
 	for _, take := range []v1alpha1.ConflictAction{v1alpha1.ConflictOurs, v1alpha1.ConflictTheirs} {
@@ -135,7 +136,7 @@ func checkResolutions(t *testing.T, sides merge.Sides, conflicts []v1alpha1.Conf
 	}
 }
 
-func TestFilesAndObjectsComeAndGo(t *testing.T) {
+func TestAddedMovedAndDeletedObjects(t *testing.T) {
 	object := func(name, value string) string {
 		return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: " + name + "\ndata:\n  key: " + value + "\n"
 	}
@@ -148,8 +149,8 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 		base, ours, theirs content.Files
 		want               content.Files
 	}{
-		{"row 18: each side adds a file", content.Files{}, content.Files{"a": "1"}, content.Files{"b": "2"}, content.Files{"a": "1", "b": "2"}},
-		{"row 21: deleted upstream, not changed here", content.Files{"a.yaml": both}, content.Files{"a.yaml": both + "---\n" + object("c", "1")},
+		{"each side adds a file", content.Files{}, content.Files{"a": "1"}, content.Files{"b": "2"}, content.Files{"a": "1", "b": "2"}},
+		{"deleted upstream, not changed here", content.Files{"a.yaml": both}, content.Files{"a.yaml": both + "---\n" + object("c", "1")},
 			content.Files{"a.yaml": object("a", "1")}, content.Files{"a.yaml": object("a", "1") + "---\n" + object("c", "1")}},
 		{"deleted here, changed upstream", content.Files{"a.yaml": both}, content.Files{"a.yaml": object("b", "1")},
 			content.Files{"a.yaml": object("a", "2") + "---\n" + object("b", "2")}, content.Files{"a.yaml": object("b", "2")}},
@@ -157,14 +158,14 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 			content.Files{"a.yaml": object("a", "1"), "b.yaml": object("b", "1")}, content.Files{"a.yaml": object("a", "1"), "b.yaml": object("b", "2")}},
 		{"moved here, changed upstream", content.Files{"a.yaml": both}, content.Files{"a.yaml": object("a", "1"), "b.yaml": object("b", "1")},
 			content.Files{"a.yaml": object("a", "1") + "---\n" + object("b", "2")}, content.Files{"a.yaml": object("a", "1"), "b.yaml": object("b", "2")}},
-		{"renamed here, with the comment that says from what", content.Files{"a.yaml": object("a", "1")},
+		{"renamed here, with an origin comment", content.Files{"a.yaml": object("a", "1")},
 			content.Files{"a.yaml": strings.Replace(object("mine", "1"), "metadata:", "metadata: # kpt-merge: /a", 1)},
 			content.Files{"a.yaml": object("a", "2")},
 			content.Files{"a.yaml": strings.Replace(object("mine", "2"), "metadata:", "metadata: # kpt-merge: /a", 1)}},
 		{"a hook without a name added before one that is changed here", content.Files{"a.yaml": hook("a-", "1")}, content.Files{"a.yaml": hook("a-", "2")},
 			content.Files{"a.yaml": hook("b-", "1") + "---\n" + hook("a-", "1")}, content.Files{"a.yaml": hook("b-", "1") + "---\n" + hook("a-", "2")}},
 		{"a text changed upstream", content.Files{"a.md": "1"}, content.Files{"a.md": "1"}, content.Files{"a.md": "2"}, content.Files{"a.md": "2"}},
-		{"nothing anywhere", content.Files{}, content.Files{}, content.Files{}, content.Files{}},
+		{"all sides empty", content.Files{}, content.Files{}, content.Files{}, content.Files{}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			merged, conflicts, err := merge.Upgrade(merge.Sides{Base: test.base, Ours: test.ours, Theirs: test.theirs}, merge.Options{})
@@ -178,7 +179,7 @@ func TestFilesAndObjectsComeAndGo(t *testing.T) {
 	}
 }
 
-func TestTextsThatBothSidesChangedAreAConflict(t *testing.T) {
+func TestTextFileConflict(t *testing.T) {
 	sides := merge.Sides{Base: content.Files{"a.md": "1"}, Ours: content.Files{"a.md": "2"}, Theirs: content.Files{"a.md": "3"}}
 	_, conflicts, err := merge.Upgrade(sides, merge.Options{})
 	want := []v1alpha1.Conflict{{File: "a.md", Base: "1", Ours: "2", Theirs: "3"}}
@@ -188,7 +189,7 @@ func TestTextsThatBothSidesChangedAreAConflict(t *testing.T) {
 	checkResolutions(t, sides, conflicts)
 }
 
-func TestAnEditedObjectThatUpstreamDeletesIsAConflict(t *testing.T) {
+func TestEditDeleteConflict(t *testing.T) {
 	sides := merge.Sides{Base: content.Files{"a.yaml": deployment}, Ours: content.Files{"a.yaml": edit(t, deployment, "web:1", "web:local")}, Theirs: content.Files{}}
 	_, conflicts, err := merge.Upgrade(sides, merge.Options{})
 	if err != nil || len(conflicts) != 1 || conflicts[0].Resource != "Deployment.apps web" || conflicts[0].Path != "" || conflicts[0].Theirs != "" {
@@ -197,7 +198,7 @@ func TestAnEditedObjectThatUpstreamDeletesIsAConflict(t *testing.T) {
 	checkResolutions(t, sides, conflicts)
 }
 
-func TestAResolutionOfNoConflictIsRefused(t *testing.T) {
+func TestUnusedResolutionIsRejected(t *testing.T) {
 	sides := merge.Sides{Ours: content.Files{"a.yaml": deployment}}
 	_, _, err := merge.Upgrade(sides, merge.Options{Resolve: []v1alpha1.ConflictResolution{{File: "a.yaml", Path: "spec.replica", Take: v1alpha1.ConflictOurs}}})
 	if err == nil || !strings.Contains(err.Error(), "no conflict at a.yaml spec.replica") {
@@ -205,7 +206,7 @@ func TestAResolutionOfNoConflictIsRefused(t *testing.T) {
 	}
 }
 
-func TestAChangeThatIsNotTakenIsReported(t *testing.T) {
+func TestDroppedChangeWarns(t *testing.T) {
 	var files []string
 	options := merge.Options{SamePackage: true, Warn: func(warning merge.Warning) { files = append(files, warning.File) }}
 	merged, _, err := merge.Upgrade(merge.Sides{Base: content.Files{"a.md": "old"}, Ours: content.Files{}, Theirs: content.Files{"a.md": "new"}}, options)

@@ -73,7 +73,8 @@ func join(path, name string) string {
 	return path + "." + name
 }
 
-// text writes a value as YAML, without its comments, and without the data of Secrets: conflicts and warnings reach statuses and pages.
+// text formats a value as YAML without comments. It masks Secret data, because conflicts and warnings appear in
+// statuses and the dashboard.
 func text(node *yaml.Node, secrets mask.Values) string {
 	if node == nil {
 		return ""

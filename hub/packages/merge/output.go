@@ -14,10 +14,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// withoutOutput returns ours without what its pipeline wrote. Each step renders once more, and runs only if our edits need it.
+// withoutOutput strips the pipeline's output from ours. Each step costs a render, so it runs only if the local edits
+// require it.
 func withoutOutput(base, ours content.Files, render Render, names map[string]string) (content.Files, error) {
-	// takeOut undoes in files what rendering does to source.
-	takeOut := func(source, files content.Files, conflict v1alpha1.ConflictAction) (content.Files, error) {
+	// strip reverts in files the changes that rendering makes to source.
+	strip := func(source, files content.Files, conflict v1alpha1.ConflictAction) (content.Files, error) {
 		rendered, err := render(source)
 		if err != nil || maps.Equal(rendered, source) {
 			return files, err
@@ -25,35 +26,35 @@ func withoutOutput(base, ours content.Files, render Render, names map[string]str
 		return mergeFiles(Sides{Base: rendered, Ours: files, Theirs: source}, nil, &decisions{purpose: unrender, action: conflict, samePackage: true, names: names})
 	}
 
-	// 1. What the clone rendered.
-	bare, err := takeOut(base, ours, v1alpha1.ConflictOurs)
+	// 1. Strip the output of the initial clone.
+	stripped, err := strip(base, ours, v1alpha1.ConflictOurs)
 	if err != nil {
 		return nil, err
 	}
 
-	// 2. What our configuration rendered since. The base with that need not be a valid package, if we moved objects.
+	// 2. Strip the output of our configuration. If we moved objects, the base with that configuration may be invalid.
 	configured := maps.Clone(base)
-	for _, name := range configuration(bare) {
-		put(configured, name, version(bare, name))
+	for _, name := range configFiles(stripped) {
+		put(configured, name, version(stripped, name))
 	}
 	if edited, invalid := localChanges(base, configured); invalid == nil && len(edited) > 0 {
-		if bare, err = takeOut(configured, bare, v1alpha1.ConflictOurs); err != nil {
+		if stripped, err = strip(configured, stripped, v1alpha1.ConflictOurs); err != nil {
 			return nil, err
 		}
 	}
 
-	// 3. What our pipeline no longer writes is ours to keep, as after we removed a function or a setter comment.
-	if maps.Equal(bare, ours) {
+	// 3. Keep output that our pipeline no longer writes, for example after we removed a function or a setter comment.
+	if maps.Equal(stripped, ours) {
 		return ours, nil
 	}
-	if redirected, err := redirectsFunctions(base, bare); err != nil || !redirected {
-		return bare, err
+	if redirected, err := redirectsFunctions(base, stripped); err != nil || !redirected {
+		return stripped, err
 	}
-	return takeOut(bare, ours, v1alpha1.ConflictTheirs)
+	return strip(stripped, ours, v1alpha1.ConflictTheirs)
 }
 
-// configuration returns the files that functions are configured in.
-func configuration(files content.Files) []string {
+// configFiles returns the files that functions are configured in.
+func configFiles(files content.Files) []string {
 	var names []string
 	for name, text := range files {
 		if strings.Contains(text, "config.kubernetes.io/local-config") || path.Base(name) == content.KptfileName {
@@ -62,8 +63,8 @@ func configuration(files content.Files) []string {
 		if path.Base(name) != content.KptfileName {
 			continue
 		}
-		if read, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil { // rendering the result reports mistakes
-			for _, function := range read.Pipeline.Mutators {
+		if parsed, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil { // errors are reported when the result is rendered
+			for _, function := range parsed.Pipeline.Mutators {
 				names = append(names, path.Join(path.Dir(name), function.ConfigPath))
 			}
 		}
@@ -73,12 +74,12 @@ func configuration(files content.Files) []string {
 
 // redirectsFunctions reports whether our edits can change which fields functions write, and not only the values that they write.
 func redirectsFunctions(base, ours content.Files) (bool, error) {
-	changes, configuring := changes{Sides: Sides{Base: base, Ours: ours}}, map[string]bool{}
-	for _, name := range configuration(base) {
-		configuring[name] = true
+	changes, isConfig := changes{Sides: Sides{Base: base, Ours: ours}}, map[string]bool{}
+	for _, name := range configFiles(base) {
+		isConfig[name] = true
 	}
 	for _, name := range union(base, ours) {
-		if !alike(version(base, name), version(ours, name)) {
+		if !equivalent(version(base, name), version(ours, name)) {
 			if path.Base(name) == content.IgnoreFile {
 				return true, nil
 			}
@@ -94,10 +95,10 @@ func redirectsFunctions(base, ours content.Files) (bool, error) {
 		case o.base == nil:
 			return false
 		case o.ours == nil:
-			return configuring[o.base.File]
+			return isConfig[o.base.File]
 		case o.base.GetKind() == content.KptfileName:
 			return !yamltext.Equal(withoutValues(fieldAt(o.base.YNode(), "pipeline"), false), withoutValues(fieldAt(o.ours.YNode(), "pipeline"), false))
-		case configuring[o.base.File] && !yamltext.Equal(withoutValues(o.base.YNode(), false), withoutValues(o.ours.YNode(), false)):
+		case isConfig[o.base.File] && !yamltext.Equal(withoutValues(o.base.YNode(), false), withoutValues(o.ours.YNode(), false)):
 			return true
 		default: // selectors match metadata and packages, and setters are comments
 			return o.base.File != o.ours.File || !yamltext.Equal(fieldAt(o.base.YNode(), "metadata"), fieldAt(o.ours.YNode(), "metadata")) ||
@@ -115,7 +116,7 @@ func withoutValues(node *yaml.Node, isData bool) *yaml.Node {
 	copied.Content = slices.Clone(node.Content)
 	for i, child := range node.Content {
 		switch isValue := node.Kind == yaml.MappingNode && i%2 == 1; {
-		case isValue && isData && node.Content[i-1].Value != "source" && !strings.HasPrefix(node.Content[i-1].Value, "by-"): // a script, or what to search for
+		case isValue && isData && node.Content[i-1].Value != "source" && !strings.HasPrefix(node.Content[i-1].Value, "by-"): // keep scripts and search criteria
 			copied.Content[i] = &yaml.Node{Kind: yaml.ScalarNode}
 		default:
 			copied.Content[i] = withoutValues(child, isValue && slices.Contains([]string{"data", "configMap"}, node.Content[i-1].Value))

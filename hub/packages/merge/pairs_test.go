@@ -25,8 +25,8 @@ var edits = [][]string{
 	{"  template:\n    spec:\n", "  template:\n    spec:\n      hostNetwork: true\n"},
 }
 
-// Whatever one side changes, and whatever the other, the merge has both changes and nothing else, to the letter.
-func TestIndependentEditsGiveBoth(t *testing.T) {
+// For every pair of independent edits, the result contains exactly both edits.
+func TestIndependentEditsMerge(t *testing.T) {
 	overlap := map[[2]int]bool{{3, 8}: true, {5, 9}: true}
 	for i, ours := range edits {
 		for j, theirs := range edits {

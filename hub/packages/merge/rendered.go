@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Render returns what the pipelines of a package make of it.
+// Render runs the pipelines of a package and returns the result.
 type Render func(content.Files) (content.Files, error)
 
 // Result is an upgraded package that is not rendered yet, or the conflicts that remain.
@@ -21,13 +21,14 @@ type Result struct {
 	Conflicts []v1alpha1.Conflict
 	Warnings  []Warning
 
-	// sides have our files without the output of the pipeline, and ours has them as they were.
+	// sides.Ours excludes the pipeline's output. ours holds the original files.
 	sides Sides
 	ours  content.Files
 }
 
-// UpgradeRendered is Upgrade for a rendered clone of the base. It renders the base to find out what the pipeline wrote, and takes that
-// out of ours first: it is no local edit, and the new pipeline may write something else. Without render, ours is merged as it is.
+// UpgradeRendered is Upgrade for a rendered clone of the base. It renders the base to identify the pipeline's output,
+// and first strips that from ours: it is not a local edit, and the new pipeline may write something else. If render is
+// nil, ours is merged unchanged.
 func UpgradeRendered(sides Sides, options Options, render Render) (*Result, error) {
 	decisions, err := newDecisions(options)
 	if err != nil {
@@ -45,11 +46,11 @@ func UpgradeRendered(sides Sides, options Options, render Render) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	if result.Conflicts = decisions.open; len(result.Conflicts) > 0 {
+	if result.Conflicts = decisions.unresolved; len(result.Conflicts) > 0 {
 		return result, nil
 	}
 	result.Files, result.Warnings = merged, decisions.warnings
-	return result, decisions.unused()
+	return result, decisions.checkUnused()
 }
 
 // Finish takes the rendered Files. It restores our formatting where the pipeline wrote its output again, and adds a warning for each
@@ -59,18 +60,18 @@ func (r *Result) Finish(rendered content.Files) (content.Files, error) {
 	finished, layout := maps.Clone(rendered), rendered.Layout()
 	for _, name := range rendered.Paths() {
 		ours, text := version(r.ours, name), rendered[name]
-		if same(ours, &text) || alike(version(r.Files, name), version(r.sides.Theirs, name)) {
+		if same(ours, &text) || equivalent(version(r.Files, name), version(r.sides.Theirs, name)) {
 			continue
 		}
 		if text != r.Files[name] {
 			edited.names = append(edited.names, name)
 		}
-		if ours == nil || *ours == r.sides.Ours[name] || alike(version(r.sides.Base, name), version(r.sides.Ours, name)) {
+		if ours == nil || *ours == r.sides.Ours[name] || equivalent(version(r.sides.Base, name), version(r.sides.Ours, name)) {
 			continue
 		}
 		objects, _, err := layout.Parse(content.Files{name: text})
 		if err == nil && len(objects) > 0 {
-			finished[name], err = layout.WriteFile(name, mergeNotes(ours, *ours, &text), objects)
+			finished[name], err = layout.WriteFile(name, mergeCommentDocs(ours, *ours, &text), objects)
 		}
 		if err != nil {
 			return nil, err
@@ -79,11 +80,11 @@ func (r *Result) Finish(rendered content.Files) (content.Files, error) {
 	if len(edited.names) == 0 {
 		return finished, nil
 	}
-	return finished, r.warnOfOverwritten(edited)
+	return finished, r.warnOverwritten(edited)
 }
 
-// warnOfOverwritten takes the rendered result as base, the new upstream as ours, and the result before rendering as theirs.
-func (r *Result) warnOfOverwritten(edited changes) error {
+// warnOverwritten takes the rendered result as base, the new upstream as ours, and the result before rendering as theirs.
+func (r *Result) warnOverwritten(edited changes) error {
 	matched, err := match(edited, unrender)
 	if err != nil {
 		return err

@@ -18,7 +18,7 @@ import (
 )
 
 // mergeChanges merges the changed files object by object.
-func mergeChanges(changes changes, decisions *decisions) (*outcome, error) {
+func mergeChanges(changes changes, decisions *decisions) (*mergeResult, error) {
 	matched, err := match(changes, decisions.purpose)
 	if err != nil {
 		return nil, err
@@ -29,18 +29,18 @@ func mergeChanges(changes changes, decisions *decisions) (*outcome, error) {
 		return loaded
 	})
 	placed := map[string]map[*object]*content.Resource{}
-	for _, one := range matched.objects {
-		merged := changes.mergeObject(one, schemas, decisions)
+	for _, obj := range matched.objects {
+		merged := changes.mergeObject(obj, schemas, decisions)
 		if merged == nil {
 			continue
 		}
-		file := changes.destination(one)
+		file := changes.destination(obj)
 		if placed[file] == nil {
 			placed[file] = map[*object]*content.Resource{}
 		}
-		placed[file][one] = merged
-		if decisions.purpose == unrender && one.ours != nil && one.ours.Identity() != merged.Identity() {
-			decisions.names[file+" "+merged.Identity()] = decisions.nameOf(one.ours.File, one.ours.Identity())
+		placed[file][obj] = merged
+		if decisions.purpose == unrender && obj.ours != nil && obj.ours.Identity() != merged.Identity() {
+			decisions.names[file+" "+merged.Identity()] = decisions.nameOf(obj.ours.File, obj.ours.Identity())
 		}
 	}
 	if schemaErr != nil {
@@ -58,10 +58,10 @@ func mergeChanges(changes changes, decisions *decisions) (*outcome, error) {
 		}
 		put(files, name, text)
 	}
-	return &outcome{files: files, decisions: decisions}, nil
+	return &mergeResult{files: files, decisions: decisions}, nil
 }
 
-// mergeObject returns the object with the changes of both sides, or nil where it is gone.
+// mergeObject returns the object with the changes of both sides, or nil if it was deleted.
 func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decisions *decisions) *content.Resource {
 	switch {
 	case o.ours == nil && o.base != nil:
@@ -93,9 +93,9 @@ func (c changes) mergeObject(o *object, schemas func() *schema.Schemas, decision
 		}
 		return schemas().Of(o.theirs.Resource)
 	})
-	if noted := cmp.Or(o.theirs.noted, o.ours.noted); noted != "" {
-		origin.Read([]*content.Resource{&merged}) // the sides can have it in different places
-		origin.Set(&merged, noted)
+	if recorded := cmp.Or(o.theirs.recorded, o.ours.recorded); recorded != "" {
+		origin.Read([]*content.Resource{&merged}) // normalize the comment's position, which can differ between sides
+		origin.Set(&merged, recorded)
 	}
 	return &merged
 }
@@ -109,7 +109,7 @@ func isEdited(o *object, base content.Files) bool {
 		slices.ContainsFunc(addedComments(o.base.Document(), o.ours.Document()), func(line string) bool { return !strings.Contains(base[o.base.File], line) })
 }
 
-// destination returns the file of the side that moved the object, and ours where both did.
+// destination returns the file that either side moved the object to. Ours wins if both moved it.
 func (c changes) destination(o *object) string {
 	if o.ours == nil || o.base != nil && o.theirs != nil && o.base.File == o.ours.File && !isBelow(o.theirs.File, c.deleted) {
 		return o.theirs.File
@@ -117,28 +117,29 @@ func (c changes) destination(o *object) string {
 	return o.ours.File
 }
 
-// write returns the text of a file with these objects, or nil where it is gone. It has our formatting if we changed the file.
+// write serializes the objects of a file, or returns nil if the file was deleted. It keeps our formatting if we changed
+// the file.
 func (c changes) write(name string, layout *content.Layout, matched *matched, objects map[*object]*content.Resource) (*string, error) {
 	base, ours, theirs := version(c.Base, name), version(c.Ours, name), version(c.Theirs, name)
 	isExactly := func(states []*state) bool {
-		return len(states) == len(objects) && !slices.ContainsFunc(states, func(s *state) bool { return objects[s.of] != s.Resource })
+		return len(states) == len(objects) && !slices.ContainsFunc(states, func(s *state) bool { return objects[s.object] != s.Resource })
 	}
 	form := ""
 	switch {
 	case same(base, theirs) && isExactly(matched.byFile[1][name]):
 		return ours, nil
-	case alike(base, ours) && isExactly(matched.byFile[2][name]):
+	case equivalent(base, ours) && isExactly(matched.byFile[2][name]):
 		return withOurLineEnds(base, ours, theirs), nil
 	case ours == nil && len(objects) == 0:
 		return nil, nil
-	case theirs != nil && (ours == nil || alike(base, ours)):
+	case theirs != nil && (ours == nil || equivalent(base, ours)):
 		form = *withOurLineEnds(base, ours, theirs)
 	case ours != nil:
-		form = mergeNotes(base, *ours, theirs)
+		form = mergeCommentDocs(base, *ours, theirs)
 	}
 	if len(objects) == 0 {
-		notes := slices.DeleteFunc(yamltext.Split(form), func(document string) bool { return noteOf(document) == "" })
-		if form = yamltext.Join(notes, yamltext.IsCRLF(form)); form == "" {
+		comments := slices.DeleteFunc(yamltext.Split(form), func(document string) bool { return commentText(document) == "" })
+		if form = yamltext.Join(comments, yamltext.IsCRLF(form)); form == "" {
 			return nil, nil
 		}
 		return &form, nil
@@ -147,11 +148,11 @@ func (c changes) write(name string, layout *content.Layout, matched *matched, ob
 	ids, byID := map[*object]string{}, map[string]*content.Resource{}
 	for i := range orders {
 		for _, state := range matched.byFile[i][name] {
-			if ids[state.of] == "" {
-				ids[state.of] = strconv.Itoa(len(ids))
+			if ids[state.object] == "" {
+				ids[state.object] = strconv.Itoa(len(ids))
 			}
-			if merged := objects[state.of]; merged != nil {
-				orders[i], byID[ids[state.of]] = append(orders[i], ids[state.of]), merged
+			if merged := objects[state.object]; merged != nil {
+				orders[i], byID[ids[state.object]] = append(orders[i], ids[state.object]), merged
 			}
 		}
 	}
@@ -165,43 +166,43 @@ func (c changes) write(name string, layout *content.Layout, matched *matched, ob
 	return &text, err
 }
 
-// noteOf returns the words of a document that has only comments, and "" for any other.
-func noteOf(document string) string {
+// commentText returns the normalized text of a comment-only document, or "" for any other document.
+func commentText(document string) string {
 	if !yamltext.IsBlank(document) {
 		return ""
 	}
 	return strings.Join(strings.Fields(strings.TrimPrefix(strings.TrimPrefix(document, yamltext.BOM), yamltext.Marker)), " ")
 }
 
-// addedNotes returns the positions of the documents of comments that only the second text has, and those documents.
-func addedNotes(before, after string) map[int]string {
+// addedCommentDocs returns the comment-only documents that are in after but not in before, by position.
+func addedCommentDocs(before, after string) map[int]string {
 	known := map[string]bool{"": true}
 	for _, document := range yamltext.Split(before) {
-		known[noteOf(document)] = true
+		known[commentText(document)] = true
 	}
 	added := map[int]string{}
 	for i, document := range yamltext.Split(after) {
-		if !known[noteOf(document)] {
+		if !known[commentText(document)] {
 			added[i] = document
 		}
 	}
 	return added
 }
 
-// mergeNotes applies upstream's changes of documents that have only comments to our text.
-func mergeNotes(base *string, ours string, theirs *string) string {
+// mergeCommentDocs applies upstream's changes to comment-only documents to our text.
+func mergeCommentDocs(base *string, ours string, theirs *string) string {
 	before, after := *cmp.Or(base, new(string)), *cmp.Or(theirs, new(string))
-	removed, added := addedNotes(after, before), addedNotes(before, after)
+	removed, added := addedCommentDocs(after, before), addedCommentDocs(before, after)
 	if len(removed)+len(added) == 0 {
 		return ours
 	}
 	gone := map[string]bool{}
 	for _, document := range removed {
-		gone[noteOf(document)] = true
+		gone[commentText(document)] = true
 	}
 	text, crlf := strings.TrimPrefix(ours, yamltext.BOM), yamltext.IsCRLF(ours)
-	documents := slices.DeleteFunc(yamltext.Split(text), func(document string) bool { return gone[noteOf(document)] })
-	missing := addedNotes(ours, after)
+	documents := slices.DeleteFunc(yamltext.Split(text), func(document string) bool { return gone[commentText(document)] })
+	missing := addedCommentDocs(ours, after)
 	for _, at := range slices.Sorted(maps.Keys(added)) {
 		if missing[at] != "" {
 			documents = slices.Insert(documents, min(at, len(documents)), yamltext.WithLineEnds(strings.TrimPrefix(added[at], yamltext.BOM), crlf))

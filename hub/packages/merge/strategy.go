@@ -14,28 +14,27 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Sides are the three states of a package that an upgrade is about: what ours was made from, ours with local changes, and the new
-// upstream.
+// Sides are the inputs of a three-way merge: the common ancestor, the local package and the new upstream.
 type Sides struct {
 	Base, Ours, Theirs content.Files
 }
 
 func (s Sides) all() [3]content.Files { return [3]content.Files{s.Base, s.Ours, s.Theirs} }
 
-// Options say how to merge. The zero value merges field by field, and fails on conflicts.
+// Options configures a merge. The zero value merges field by field, and fails on conflicts.
 type Options struct {
 	Strategy v1alpha1.MergeStrategy
 	Conflict v1alpha1.ConflictAction
 	Resolve  []v1alpha1.ConflictResolution
-	// SamePackage merges what a Kptfile says of the package itself too: its name, where it came from, and its status. It is for two states of one package.
+	// SamePackage also merges the Kptfile's name, upstream and status. Use it to merge two revisions of one package.
 	SamePackage bool
-	// Cache has the results of equal merges. It may be nil.
+	// Cache memoizes identical merges. It may be nil.
 	Cache *Cache `json:"-"`
 	// Warn is called by Upgrade for each warning of a merge without conflicts. It may be nil.
 	Warn func(Warning) `json:"-"`
 }
 
-// Upgrade returns the package with the changes of both sides. Where conflicts remain it returns those, and no files.
+// Upgrade returns the package with the changes of both sides. If conflicts remain, it returns them instead of files.
 func Upgrade(sides Sides, options Options) (content.Files, []v1alpha1.Conflict, error) {
 	result, err := UpgradeRendered(sides, options, nil)
 	if err != nil {
@@ -56,15 +55,15 @@ func mergeByStrategy(sides Sides, options Options, decisions *decisions) (conten
 	case v1alpha1.FastForward:
 		return fastForward(sides, decisions)
 	case v1alpha1.ForceDeleteReplace:
-		return replacing(maps.Clone(sides.Theirs), sides, decisions)
+		return replaceWith(maps.Clone(sides.Theirs), sides, decisions)
 	case v1alpha1.CopyMerge:
-		return replacing(copyOver(sides), sides, decisions)
+		return replaceWith(copyOver(sides), sides, decisions)
 	default:
 		return nil, fmt.Errorf("unknown strategy %q: choose resource-merge, fast-forward, force-delete-replace or copy-merge", options.Strategy)
 	}
 }
 
-// fastForward takes theirs if there is no local change but in what every package has of its own in the Kptfile.
+// fastForward takes theirs, provided that the only local changes are to the Kptfile's identity fields.
 func fastForward(sides Sides, decisions *decisions) (content.Files, error) {
 	changed, err := localChanges(sides.Base, sides.Ours)
 	if err != nil {
@@ -76,27 +75,27 @@ func fastForward(sides Sides, decisions *decisions) (content.Files, error) {
 	return withKptfile(maps.Clone(sides.Theirs), sides, decisions)
 }
 
-// replacing takes these files in place of ours, and warns of the local changes that they lack.
-func replacing(files content.Files, sides Sides, decisions *decisions) (content.Files, error) {
+// replaceWith replaces ours with files, and warns about discarded local changes.
+func replaceWith(files content.Files, sides Sides, decisions *decisions) (content.Files, error) {
 	changed, err := localChanges(sides.Base, sides.Ours)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range changed {
-		if name != content.KptfileName && !alike(version(files, name), version(sides.Ours, name)) {
+		if name != content.KptfileName && !equivalent(version(files, name), version(sides.Ours, name)) {
 			decisions.warn(name, "", "", "the strategy discards your changes")
 		}
 	}
 	return withKptfile(files, sides, decisions)
 }
 
-// localChanges returns the files with edits other than of formatting, and of where objects are.
+// localChanges returns the locally edited files, ignoring formatting and moved objects.
 func localChanges(base, ours content.Files) ([]string, error) {
 	edited, changes := sets.New[string](), changes{Sides: Sides{Base: base, Ours: ours, Theirs: base}}
 	for _, name := range union(base, ours) {
 		before, after := version(base, name), version(ours, name)
 		switch {
-		case alike(before, after) || name == content.ExecutablesFile || content.IsClutter(name, cmp.Or(ours[name], base[name])):
+		case equivalent(before, after) || name == content.ExecutablesFile || content.IsClutter(name, cmp.Or(ours[name], base[name])):
 		case path.Base(name) != content.KptfileName:
 			changes.names = append(changes.names, name)
 		case before == nil || after == nil || !sameKptfile(name, *before, *after):
@@ -104,7 +103,7 @@ func localChanges(base, ours content.Files) ([]string, error) {
 		}
 	}
 	wasExecutable, isExecutable := base.Executables(), ours.Executables()
-	for name := range ours { // earlier releases made no file of a clone executable
+	for name := range ours { // earlier releases dropped executable bits when cloning
 		if len(isExecutable) > 0 && wasExecutable[name] != isExecutable[name] {
 			edited.Insert(name)
 		}
@@ -119,14 +118,14 @@ func localChanges(base, ours content.Files) ([]string, error) {
 		}
 	}
 	for _, name := range changes.names {
-		if !matched.withObjects[name] || len(addedNotes(base[name], ours[name])) > 0 {
+		if !matched.withObjects[name] || len(addedCommentDocs(base[name], ours[name])) > 0 {
 			edited.Insert(name)
 		}
 	}
 	return sets.List(edited), nil
 }
 
-// copyOver takes every file of theirs, and of ours those that upstream never had.
+// copyOver returns all of their files, plus our files that upstream never had.
 func copyOver(sides Sides) content.Files {
 	merged := maps.Clone(sides.Ours)
 	for name := range sides.Base {
@@ -142,7 +141,8 @@ func copyOver(sides Sides) content.Files {
 	return merged
 }
 
-// withKptfile puts the merged Kptfile into the files: every strategy merges it, since it says what the package is here.
+// withKptfile adds the merged Kptfile to files. Every strategy merges it, because it holds the local package's
+// identity.
 func withKptfile(files content.Files, sides Sides, decisions *decisions) (content.Files, error) {
 	const name = content.KptfileName
 	kptfile, err := mergeKptfile(name, version(sides.Base, name), version(sides.Ours, name), version(sides.Theirs, name), decisions)
@@ -155,7 +155,7 @@ func withKptfile(files content.Files, sides Sides, decisions *decisions) (conten
 	return files, nil
 }
 
-// version returns the text of a file, or nil where the side does not have it.
+// version returns the text of a file, or nil if the side does not have it.
 func version(side content.Files, name string) *string {
 	if text, ok := side[name]; ok {
 		return &text
