@@ -1,4 +1,5 @@
-// Package schema has the schemas of the resources in a package. It forwards to internal/packages/schema, which documents the methods.
+// Package schema provides the schemas of the resources in a package. Start with Load. It forwards to
+// internal/packages/schema, which documents the methods.
 package schema
 
 import (
@@ -8,8 +9,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/schema"
 )
 
-// Schemas has the schemas for one package. Those of CRDs are not registered in the library, which keeps them for the whole process and so for
-// all packages.
+// Schemas holds the schemas for one package. CRD schemas are not registered with kyaml, whose global registry would
+// leak them to other packages.
 type Schemas = schema.Schemas
 
 // Load reads the CRDs in the files.
@@ -32,8 +33,8 @@ func Elements(parent *openapi.ResourceSchema) *openapi.ResourceSchema {
 	return schema.Elements(parent)
 }
 
-// ListKeys returns the fields that tell the elements of a list apart, the simplest choice first, or nothing where the list is one value.
-// Several fields are only needed where elements have the same first one, such as a port that is served by TCP and UDP.
+// ListKeys returns the candidate merge keys of a list, simplest first, or nil if the list is atomic. A composite key is
+// needed only if elements share the first field, such as a port served over both TCP and UDP.
 func ListKeys(parent *openapi.ResourceSchema) [][]string {
 	return schema.ListKeys(parent)
 }
