@@ -1,4 +1,5 @@
-// Package vet has the function cue-vet, which checks the Applications of a package against their definitions.
+// Package vet implements the cue-vet function, which validates the Applications of a package against their definitions.
+// Start with Runtime.
 package vet
 
 import (
@@ -20,10 +21,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Runtime has the function cue-vet.
+// Runtime provides the cue-vet function.
 type Runtime struct {
 	Checker application.Checker
-	// Definitions are those beside the package's own, such as the hub's. It may be nil.
+	// Definitions supplies definitions from outside the package, such as the hub's. It may be nil.
 	Definitions client.Reader
 }
 
@@ -35,15 +36,15 @@ func (r Runtime) GetRunner(_ context.Context, wanted kptfile.Function) (function
 	return function.RunnerFunc(r.run), nil
 }
 
-// run checks every Application. What the hub would refuse is a result, with the object that it is about.
+// run validates every Application, and adds a result for each problem that would make the hub reject it.
 func (r Runtime) run(ctx context.Context, list *function.ResourceList) error {
 	if list.Config != nil {
 		return errors.New("the function has no options: remove its configMap or configPath")
 	}
-	definitions := reader{own: map[string]*content.Resource{}, others: r.Definitions}
+	definitions := reader{local: map[string]*content.Resource{}, fallback: r.Definitions}
 	for _, item := range list.Items {
 		if item.Group() == corev1alpha1.GroupVersion.Group {
-			definitions.own[item.GetKind()+" "+item.GetName()] = item
+			definitions.local[item.GetKind()+" "+item.GetName()] = item
 		}
 	}
 	found := 0
@@ -52,7 +53,7 @@ func (r Runtime) run(ctx context.Context, list *function.ResourceList) error {
 			continue
 		}
 		app := &corev1alpha1.Application{}
-		if err := into(item, app); err != nil {
+		if err := decode(item, app); err != nil {
 			return err
 		}
 		problems, err := application.Vet(ctx, app, definitions, r.Checker)
@@ -73,7 +74,7 @@ func (r Runtime) run(ctx context.Context, list *function.ResourceList) error {
 	return nil
 }
 
-func into(item *content.Resource, object any) error {
+func decode(item *content.Resource, object any) error {
 	text, err := item.MarshalJSON()
 	if err == nil {
 		err = json.Unmarshal(text, object)
@@ -84,10 +85,10 @@ func into(item *content.Resource, object any) error {
 	return nil
 }
 
-// reader reads definitions of the package first, and then others.
+// reader looks up definitions in the package first, and then in the fallback.
 type reader struct {
-	own    map[string]*content.Resource
-	others client.Reader
+	local    map[string]*content.Resource
+	fallback client.Reader
 }
 
 // Get implements client.Reader.
@@ -99,19 +100,19 @@ func (r reader) Get(ctx context.Context, key client.ObjectKey, object client.Obj
 	case *corev1alpha1.WorkflowStepDefinition:
 		kind = "WorkflowStepDefinition"
 	}
-	if item := r.own[kind+" "+key.Name]; item != nil {
-		return into(item, object)
+	if item := r.local[kind+" "+key.Name]; item != nil {
+		return decode(item, object)
 	}
-	if r.others != nil {
-		return r.others.Get(ctx, key, object, options...)
+	if r.fallback != nil {
+		return r.fallback.Get(ctx, key, object, options...)
 	}
 	return apierrors.NewNotFound(schema.GroupResource{Group: corev1alpha1.GroupVersion.Group, Resource: kind}, key.Name)
 }
 
 // List implements client.Reader.
 func (r reader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	if r.others == nil {
+	if r.fallback == nil {
 		return nil
 	}
-	return r.others.List(ctx, list, options...)
+	return r.fallback.List(ctx, list, options...)
 }

@@ -25,8 +25,7 @@ func read(t *testing.T, name string) string {
 	return string(text)
 }
 
-// The function finds what the hub would refuse, and names the object.
-func TestApplicationsAreCheckedAgainstTheirDefinitions(t *testing.T) {
+func TestVetReportsInvalidApplications(t *testing.T) {
 	evaluator := evaluate.New(evaluate.Options{Size: 1})
 	defer evaluator.Close()
 	runtime := vet.Runtime{Checker: evaluator}
