@@ -1,5 +1,5 @@
-// Package v1 holds the kind of vald.vdaas.org/v1 that a person writes on the hub: ValdOperatorRelease, from which a ValdRelease
-// is made for every cluster. What Vald's own definition of the kind accepts is accepted here too, and so is an object of today.
+// Package v1 defines ValdOperatorRelease (vald.vdaas.org/v1), from which the hub generates a ValdRelease for each cluster. It accepts
+// every object that Vald's own CRD accepts. Start with ValdOperatorReleaseSpec.
 //
 // +kubebuilder:object:generate=true
 // +groupName=vald.vdaas.org

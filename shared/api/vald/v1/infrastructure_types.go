@@ -1,6 +1,6 @@
 package v1
 
-// Keys of Infrastructure.NodePools that have a meaning.
+// Supported keys of Infrastructure.NodePools.
 const (
 	// GeneralPool runs everything except agents, and also agents if they have no pool of their own.
 	GeneralPool = "general"

@@ -2,7 +2,8 @@ package v1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// PausedAnnotation of a ValdOperatorRelease keeps what is new to a cluster from it, as long as it is "true". The kind is Vald's, and has no field for it.
+// PausedAnnotation pauses the rollout of a ValdOperatorRelease while it is "true". Vald defines the kind, which has no
+// field for this.
 const PausedAnnotation = "rollout.wheelwright.dev/paused"
 
 // ValdOperatorReleaseSpec describes where and how to run Vald.
