@@ -4,6 +4,6 @@ package condition
 const (
 	// ReasonCheckFailed means that a Prometheus query was outside its thresholds during the soak.
 	ReasonCheckFailed = "CheckFailed"
-	// ReasonCheckInconclusive means that a Prometheus query gave no data, NaN or an error, which holds the gate.
+	// ReasonCheckInconclusive means that a Prometheus query returned no data, NaN or an error, which blocks the gate.
 	ReasonCheckInconclusive = "CheckInconclusive"
 )

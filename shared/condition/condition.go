@@ -1,8 +1,7 @@
-// Package condition is the one vocabulary of condition types and reasons that users, scripts and alerts may rely on.
 package condition
 
-// Condition types of a Component: Ready, which sums up, Progressing and Stalled, of which one is True as long as it is not Ready,
-// and the stages of the pipeline in their order.
+// Condition types of a Component. Ready is the summary; while it is not True, either Progressing or Stalled is. The
+// remaining types are the pipeline stages, in order.
 const (
 	// Ready is True when the object matches its spec and is healthy.
 	Ready = "Ready"
@@ -24,7 +23,7 @@ const (
 	Pruning = "Pruning"
 )
 
-// Condition types of an Application, beside Ready.
+// Condition types of an Application, in addition to Ready.
 const (
 	// Accepted is True when the spec is valid: definitions resolve, properties fit them and dependencies form no cycle.
 	Accepted = "Accepted"
@@ -36,11 +35,10 @@ const (
 	RolledOut = "RolledOut"
 )
 
-// Published is a condition of a PackageRevision, beside Ready and Rendered: it is True when the revision has a number and its contents never
-// change.
+// Published is True when a PackageRevision has a number and is immutable. Its other conditions are Ready and Rendered.
 const Published = "Published"
 
-// Condition types of a Space, beside Ready and Healthy. They are about the release that it delivers.
+// Condition types of a Space, in addition to Ready and Healthy. They describe its current release.
 const (
 	// Synced is True when the release is on all clusters.
 	Synced = "Synced"
@@ -48,11 +46,11 @@ const (
 	Succeeded = "Succeeded"
 )
 
-// Cleared is a condition of the addon's ManagedClusterAddOn that is being deleted: False as long as something that was delivered is on
-// the cluster.
+// Cleared is a condition of a terminating ManagedClusterAddOn. It is False while delivered objects remain on the
+// cluster.
 const Cleared = "WheelwrightCleared"
 
-// Condition types of a ValdOperatorRelease, which are its phases too, in their order.
+// Condition types of a ValdOperatorRelease. They are also its phases, in order.
 const (
 	// WaitingClusterCreate is True when the infrastructure is valid and every cluster has an id and a name.
 	WaitingClusterCreate = "WaitingClusterCreate"
@@ -64,160 +62,161 @@ const (
 	SpecWarnings = "SpecWarnings"
 )
 
-// Reasons. Each is used with one meaning, whatever the condition.
+// Reasons. Each has the same meaning in every condition.
 const (
-	// ReasonReady: the object matches its spec and is healthy.
+	// ReasonReady means that the object matches its spec and is healthy.
 	ReasonReady = "Ready"
-	// ReasonProgressing: the object is being updated, and nothing has failed.
+	// ReasonProgressing means that the object is being updated, and nothing has failed.
 	ReasonProgressing = "Progressing"
-	// ReasonWaiting: the object waits for another Component, a workflow step or a user.
+	// ReasonWaiting means that the object waits for another Component, a workflow step or a user.
 	ReasonWaiting = "Waiting"
-	// ReasonProgressDeadlineExceeded: the object did not become healthy within its progress deadline.
+	// ReasonProgressDeadlineExceeded means that the object did not become healthy within its progress deadline.
 	ReasonProgressDeadlineExceeded = "ProgressDeadlineExceeded"
-	// ReasonFromHub: the hub dispatched the Component.
+	// ReasonFromHub means that the hub dispatched the Component.
 	ReasonFromHub = "FromHub"
-	// ReasonStandalone: a user applied the Component.
+	// ReasonStandalone means that a user applied the Component.
 	ReasonStandalone = "Standalone"
-	// ReasonComposed: the Component is part of another one, which the hub dispatched.
+	// ReasonComposed means that the Component is part of another one, which the hub dispatched.
 	ReasonComposed = "Composed"
-	// ReasonAltered: a nested Component differs from what its parent rendered.
+	// ReasonAltered means that a nested Component differs from what its parent rendered.
 	ReasonAltered = "Altered"
-	// ReasonUntrusted: the object claims to come from the hub, but has no valid signature for this cluster and name.
+	// ReasonUntrusted means that the object claims to come from the hub, but has no valid signature for this cluster and name.
 	ReasonUntrusted = "Untrusted"
-	// ReasonReplayed: the hub has since signed a newer revision of the object, or withdrawn it.
+	// ReasonReplayed means that the hub has since signed a newer revision of the object, or withdrawn it.
 	ReasonReplayed = "Replayed"
-	// ReasonDeleting: the object is being deleted. The message names what remains.
+	// ReasonDeleting means that the object is being deleted. The message names what remains.
 	ReasonDeleting = "Deleting"
-	// ReasonAccepted: the spec is valid.
+	// ReasonAccepted means that the spec is valid.
 	ReasonAccepted = "Accepted"
-	// ReasonDefinitionNotFound: no definition has that name.
+	// ReasonDefinitionNotFound means that no definition has that name.
 	ReasonDefinitionNotFound = "DefinitionNotFound"
-	// ReasonDefinitionInvalid: the definition's CUE does not compile, or lacks what a definition needs.
+	// ReasonDefinitionInvalid means that the definition's CUE does not compile, or lacks required fields.
 	ReasonDefinitionInvalid = "DefinitionInvalid"
-	// ReasonInvalidProperties: properties do not match the definition's parameters.
+	// ReasonInvalidProperties means that properties do not match the definition's parameters.
 	ReasonInvalidProperties = "InvalidProperties"
-	// ReasonDependencyCycle: dependsOn forms a cycle.
+	// ReasonDependencyCycle means that dependsOn forms a cycle.
 	ReasonDependencyCycle = "DependencyCycle"
-	// ReasonUnknownDependency: dependsOn names a component that does not exist.
+	// ReasonUnknownDependency means that dependsOn names a component that does not exist.
 	ReasonUnknownDependency = "UnknownDependency"
-	// ReasonTooLarge: an object does not fit into a ManifestWork.
+	// ReasonTooLarge means that an object does not fit into a ManifestWork.
 	ReasonTooLarge = "TooLarge"
-	// ReasonUnknownCluster: no ManagedCluster has that name.
+	// ReasonUnknownCluster means that no ManagedCluster has that name.
 	ReasonUnknownCluster = "UnknownCluster"
-	// ReasonClusterNotBound: the cluster is in no ManagedClusterSet that is bound to the namespace.
+	// ReasonClusterNotBound means that the cluster is in no ManagedClusterSet that is bound to the namespace.
 	ReasonClusterNotBound = "ClusterNotBound"
-	// ReasonInvalidSelector: a label selector is invalid.
+	// ReasonInvalidSelector means that a label selector is invalid.
 	ReasonInvalidSelector = "InvalidSelector"
-	// ReasonNoClusters: the placement selects no cluster. Delivered objects are kept.
+	// ReasonNoClusters means that the placement selects no cluster. Delivered objects are kept.
 	ReasonNoClusters = "NoClusters"
-	// ReasonPlaced: clusters are selected.
+	// ReasonPlaced means that clusters are selected.
 	ReasonPlaced = "Placed"
-	// ReasonClaimed: another owner delivers an object of that name to that cluster.
+	// ReasonClaimed means that another owner delivers an object of that name to that cluster.
 	ReasonClaimed = "Claimed"
-	// ReasonDispatched: every ManifestWork is written.
+	// ReasonDispatched means that every ManifestWork is written.
 	ReasonDispatched = "Dispatched"
-	// ReasonDispatchFailed: the hub's API server rejected a ManifestWork.
+	// ReasonDispatchFailed means that the hub's API server rejected a ManifestWork.
 	ReasonDispatchFailed = "DispatchFailed"
-	// ReasonWaitingForDependency: a dependency is not healthy yet.
+	// ReasonWaitingForDependency means that a dependency is not healthy yet.
 	ReasonWaitingForDependency = "WaitingForDependency"
-	// ReasonWaitingForRollout: the cluster keeps its previous content until the rollout reaches it.
+	// ReasonWaitingForRollout means that the cluster keeps its previous content until the rollout reaches it.
 	ReasonWaitingForRollout = "WaitingForRollout"
-	// ReasonPaused: a user paused the rollout.
+	// ReasonPaused means that a user paused the rollout.
 	ReasonPaused = "Paused"
-	// ReasonTooManyFailures: more clusters have failed than the rollout strategy allows.
+	// ReasonTooManyFailures means that more clusters have failed than the rollout strategy allows.
 	ReasonTooManyFailures = "TooManyFailures"
-	// ReasonClustersOffline: only unreachable clusters are left.
+	// ReasonClustersOffline means that only unreachable clusters are left.
 	ReasonClustersOffline = "ClustersOffline"
-	// ReasonWaitingForOutput: an output reads a field that another output's live object does not have yet.
+	// ReasonWaitingForOutput means that an output reads a field that another output's live object does not have yet.
 	ReasonWaitingForOutput = "WaitingForOutput"
-	// ReasonCompositionRefused: nested components form a cycle, or exceed the limits of nesting.
+	// ReasonCompositionRefused means that nested components form a cycle, or exceed the limits of nesting.
 	ReasonCompositionRefused = "CompositionRefused"
-	// ReasonUnhealthy: the agent reports that the current revision is not healthy.
+	// ReasonUnhealthy means that the agent reports that the current revision is not healthy.
 	ReasonUnhealthy = "Unhealthy"
-	// ReasonUnknown: the health cannot be determined.
+	// ReasonUnknown means that the health cannot be determined.
 	ReasonUnknown = "Unknown"
-	// ReasonHealthy: healthy at the current revision.
+	// ReasonHealthy means that the object is healthy at the current revision.
 	ReasonHealthy = "Healthy"
-	// ReasonRendered: the definition rendered without errors.
+	// ReasonRendered means that the definition rendered without errors.
 	ReasonRendered = "Rendered"
-	// ReasonRenderFailed: the definition cannot be evaluated with these properties.
+	// ReasonRenderFailed means that the definition cannot be evaluated with these properties.
 	ReasonRenderFailed = "RenderFailed"
-	// ReasonEvaluationExceeded: evaluating the definition exceeded its time or memory limit.
+	// ReasonEvaluationExceeded means that evaluating the definition exceeded its time or memory limit.
 	ReasonEvaluationExceeded = "EvaluationExceeded"
-	// ReasonApplied: all objects are applied.
+	// ReasonApplied means that all objects are applied.
 	ReasonApplied = "Applied"
-	// ReasonApplyFailed: the API server rejected an object.
+	// ReasonApplyFailed means that the API server rejected an object.
 	ReasonApplyFailed = "ApplyFailed"
-	// ReasonTrackerRebuilt: the ResourceTracker was damaged, and the agent rebuilt it.
+	// ReasonTrackerRebuilt means that the ResourceTracker was damaged, and the agent rebuilt it.
 	ReasonTrackerRebuilt = "TrackerRebuilt"
-	// ReasonOwnedByAnother: an object belongs to another Component, Space or tool.
+	// ReasonOwnedByAnother means that an object belongs to another Component, Space or tool.
 	ReasonOwnedByAnother = "OwnedByAnother"
-	// ReasonRollingOut: live objects have not caught up with what was applied.
+	// ReasonRollingOut means that live objects have not caught up with what was applied.
 	ReasonRollingOut = "RollingOut"
-	// ReasonHealthCheckFailed: the health expression cannot be evaluated.
+	// ReasonHealthCheckFailed means that the health expression cannot be evaluated.
 	ReasonHealthCheckFailed = "HealthCheckFailed"
-	// ReasonExportsFailed: the Component is healthy, but an export cannot be evaluated.
+	// ReasonExportsFailed means that the Component is healthy, but an export cannot be evaluated.
 	ReasonExportsFailed = "ExportsFailed"
-	// ReasonUnresolved: the source of a property does not exist.
+	// ReasonUnresolved means that the source of a property does not exist.
 	ReasonUnresolved = "Unresolved"
-	// ReasonUnusedParameter: a property has no effect. Only Events have this reason.
+	// ReasonUnusedParameter means that a property has no effect. Only Events have this reason.
 	ReasonUnusedParameter = "UnusedParameter"
-	// ReasonTraitFailed: the Component is healthy, but a post trait failed.
+	// ReasonTraitFailed means that the Component is healthy, but a post trait failed.
 	ReasonTraitFailed = "TraitFailed"
-	// ReasonWorkflowRunning: a workflow is running. The message names what it waits for.
+	// ReasonWorkflowRunning means that a workflow is running. The message names what it waits for.
 	ReasonWorkflowRunning = "WorkflowRunning"
-	// ReasonWorkflowSuspended: the workflow waits for a user, or for a time.
+	// ReasonWorkflowSuspended means that the workflow waits for a user, or for a time.
 	ReasonWorkflowSuspended = "WorkflowSuspended"
-	// ReasonWorkflowSucceeded: every step of the workflow has run.
+	// ReasonWorkflowSucceeded means that every step of the workflow has run.
 	ReasonWorkflowSucceeded = "WorkflowSucceeded"
-	// ReasonWorkflowFailed: a step failed, and needs a new revision or a restart; or a Helm step has been failing for minutes, and is still retried.
+	// ReasonWorkflowFailed means that a step failed, and needs a new revision or a restart; or a Helm step has been failing for minutes,
+	// and is still retried.
 	ReasonWorkflowFailed = "WorkflowFailed"
-	// ReasonWorkflowTerminated: a user or a step terminated the workflow.
+	// ReasonWorkflowTerminated means that a user or a step terminated the workflow.
 	ReasonWorkflowTerminated = "WorkflowTerminated"
-	// ReasonUnbound: no operator on the cluster reconciles the object, so its health is unknown.
+	// ReasonUnbound means that no operator on the cluster reconciles the object, so its health is unknown.
 	ReasonUnbound = "Unbound"
-	// ReasonPending: the object waits for something external, such as the creation of a cluster.
+	// ReasonPending means that the object waits for something external, such as the creation of a cluster.
 	ReasonPending = "Pending"
-	// ReasonWarned: the spec was applied, with warnings.
+	// ReasonWarned means that the spec was applied, with warnings.
 	ReasonWarned = "Warned"
-	// ReasonFewerAgents: a running Vald is scaled down to fewer agents. Only Events have this reason.
+	// ReasonFewerAgents means that a running Vald is scaled down to fewer agents. Only Events have this reason.
 	ReasonFewerAgents = "FewerAgents"
-	// ReasonSucceeded: the phase is complete.
+	// ReasonSucceeded means that the phase is complete.
 	ReasonSucceeded = "Succeeded"
-	// ReasonPublished: the revision is published and has a number.
+	// ReasonPublished means that the revision is published and has a number.
 	ReasonPublished = "Published"
-	// ReasonConflicts: both sides of an upgrade changed the same values, and the task does not resolve the conflicts.
+	// ReasonConflicts means that both sides of an upgrade changed the same values, and the task does not resolve the conflicts.
 	ReasonConflicts = "Conflicts"
-	// ReasonApprovalWithdrawn: the revision could not be published when it was approved, and needs a new approval.
+	// ReasonApprovalWithdrawn means that the revision could not be published when it was approved, and needs a new approval.
 	ReasonApprovalWithdrawn = "ApprovalWithdrawn"
-	// ReasonGatesNotMet: the package's readiness gates are not all True.
+	// ReasonGatesNotMet means that the package's readiness gates are not all True.
 	ReasonGatesNotMet = "GatesNotMet"
-	// ReasonInvalidObject: an API server would reject an object of the package.
+	// ReasonInvalidObject means that an API server would reject an object of the package.
 	ReasonInvalidObject = "InvalidObject"
-	// ReasonUnusable: the package is valid, but its Space cannot deliver it.
+	// ReasonUnusable means that the package is valid, but its Space cannot deliver it.
 	ReasonUnusable = "Unusable"
-	// ReasonGitFailed: a git repository cannot be read.
+	// ReasonGitFailed means that a git repository cannot be read.
 	ReasonGitFailed = "GitFailed"
-	// ReasonNotPublished: there is no published revision.
+	// ReasonNotPublished means that there is no published revision.
 	ReasonNotPublished = "NotPublished"
-	// ReasonNoTarget: the Space has no target, so it delivers nothing.
+	// ReasonNoTarget means that the Space has no target, so it delivers nothing.
 	ReasonNoTarget = "NoTarget"
-	// ReasonReleaseRefused: the published revision cannot be delivered.
+	// ReasonReleaseRefused means that the published revision cannot be delivered.
 	ReasonReleaseRefused = "ReleaseRefused"
-	// ReasonWindowClosed: a ChangeWindow blocks changes now.
+	// ReasonWindowClosed means that a ChangeWindow blocks changes now.
 	ReasonWindowClosed = "WindowClosed"
-	// ReasonSuperseded: a newer revision has replaced this one.
+	// ReasonSuperseded means that a newer revision has replaced this one.
 	ReasonSuperseded = "Superseded"
-	// ReasonQueued: an earlier ChangeOrder has not finished.
+	// ReasonQueued means that an earlier ChangeOrder has not finished.
 	ReasonQueued = "Queued"
-	// ReasonGateClosed: the next stage's prerequisites are not met.
+	// ReasonGateClosed means that the next stage's prerequisites are not met.
 	ReasonGateClosed = "GateClosed"
-	// ReasonAborted: the ChangeOrder was aborted.
+	// ReasonAborted means that the ChangeOrder was aborted.
 	ReasonAborted = "Aborted"
-	// ReasonPlanRefused: the ChangeOrder's plan is invalid.
+	// ReasonPlanRefused means that the ChangeOrder's plan is invalid.
 	ReasonPlanRefused = "PlanRefused"
-	// ReasonTaskFailed: a task of the package revision failed. The message says what to change.
+	// ReasonTaskFailed means that a task of the package revision failed. The message says what to change.
 	ReasonTaskFailed = "TaskFailed"
-	// ReasonFailed: the phase failed. The message says what to change.
+	// ReasonFailed means that the phase failed. The message says what to change.
 	ReasonFailed = "Failed"
 )

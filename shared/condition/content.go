@@ -2,8 +2,8 @@ package condition
 
 // Reasons that concern content in chunks.
 const (
-	// ReasonContentMissing: a chunk is not stored on the hub, or has not reached the cluster yet.
+	// ReasonContentMissing means that a chunk is not stored on the hub, or has not reached the cluster yet.
 	ReasonContentMissing = "ContentMissing"
-	// ReasonContentInvalid: a chunk does not match its digest, or the component cannot use the content.
+	// ReasonContentInvalid means that a chunk does not match its digest, or the component cannot use the content.
 	ReasonContentInvalid = "ContentInvalid"
 )

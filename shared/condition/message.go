@@ -7,11 +7,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/legacy"
 )
 
-// MaxMessage keeps a condition well below what the API server takes, since one that it refuses would never be seen.
+// MaxMessage limits the length of a message. It is well below the API server's limit, because a rejected status would
+// hide the condition.
 const MaxMessage = 4096
 
-// Message is text, cut where it is longer than a condition's message should be: what people put into a definition and its
-// properties, and errors repeat, may be of any length.
+// Message truncates text to MaxMessage bytes. Errors can quote user-supplied definitions and properties of any length.
 func Message(text string) string {
 	if len(text) <= MaxMessage {
 		return text
@@ -19,7 +19,7 @@ func Message(text string) string {
 	return strings.ToValidUTF8(text[:MaxMessage], "") + "…"
 }
 
-// Count is a number with its noun, which takes an s where there is not exactly one.
+// Count formats n with noun, adding an "s" unless n is 1.
 func Count(n int, noun string) string {
 	if n != 1 {
 		noun += "s"
@@ -27,17 +27,17 @@ func Count(n int, noun string) string {
 	return fmt.Sprintf("%d %s", n, noun)
 }
 
-// NotJudged is what a condition says where another one, which is not True, kept the agent from judging it.
+// NotJudged returns the message for a condition that was not evaluated because the condition other is not True.
 func NotJudged(other string) string {
 	return fmt.Sprintf("Not evaluated: condition %s is not True.", other)
 }
 
-// NotApplied is what NotJudged is, for the condition Applied.
+// NotApplied is like NotJudged, for the Applied condition.
 func NotApplied(other string) string {
 	return fmt.Sprintf("Nothing was applied because condition %s is not True; what was applied before is kept.", other)
 }
 
-// IsReferral tells whether a message is one of NotJudged or NotApplied: another condition says what is wrong.
+// IsReferral reports whether message came from NotJudged or NotApplied, and so refers to another condition.
 //
 // Deprecated: use status.skippedConditions of the Component.
 func IsReferral(message string) bool { return legacy.IsReferral(message) }

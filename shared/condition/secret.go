@@ -5,18 +5,18 @@ const SecretsSynced = "SecretsSynced"
 
 // Reasons that concern Secrets from the hub.
 const (
-	// ReasonSecretMissing: a listed Secret does not exist on the hub.
+	// ReasonSecretMissing means that a listed Secret does not exist on the hub.
 	ReasonSecretMissing = "SecretMissing"
-	// ReasonSecretForbidden: the hub is not allowed to read the Secret, or the Application's identity is not allowed to write it.
+	// ReasonSecretForbidden means that the hub is not allowed to read the Secret, or the Application's identity is not allowed to write it.
 	ReasonSecretForbidden = "SecretForbidden"
-	// ReasonSecretInvalid: the Secret cannot be delivered or written, for example because of its type or size.
+	// ReasonSecretInvalid means that the Secret cannot be delivered or written, for example because of its type or size.
 	ReasonSecretInvalid = "SecretInvalid"
-	// ReasonSecretConflict: the cluster has a Secret of that name that did not come from the hub.
+	// ReasonSecretConflict means that the cluster has a Secret of that name that did not come from the hub.
 	ReasonSecretConflict = "SecretConflict"
-	// ReasonEncryptionKeyMissing: the hub does not know the agent's current public key.
+	// ReasonEncryptionKeyMissing means that the hub does not know the agent's current public key.
 	ReasonEncryptionKeyMissing = "EncryptionKeyMissing"
-	// ReasonWaitingForSecret: a Secret has not been written on a cluster yet.
+	// ReasonWaitingForSecret means that a Secret has not been written on a cluster yet.
 	ReasonWaitingForSecret = "WaitingForSecret"
-	// ReasonSecretsWritten: the Secrets are written and current.
+	// ReasonSecretsWritten means that the Secrets are written and current.
 	ReasonSecretsWritten = "SecretsWritten"
 )

@@ -5,10 +5,11 @@ const SourceReady = "SourceReady"
 
 // Reasons of SourceReady, in addition to Published, Progressing, Waiting and GitFailed.
 const (
-	// ReasonInvalidSource: the commit, or the clone, is not a valid package. The last good revision stays.
+	// ReasonInvalidSource means that the commit, or the clone, is not a valid package. The last good revision stays.
 	ReasonInvalidSource = "InvalidSource"
-	// ReasonDependencyFailed: a chart, a remote base or a remote file cannot be downloaded. The last good revision stays, and the hub retries.
+	// ReasonDependencyFailed means that a chart, a remote base or a remote file cannot be downloaded. The last good revision stays,
+	// and the hub retries.
 	ReasonDependencyFailed = "DependencyFailed"
-	// ReasonApprovalRequired: the revision is proposed, and a person has to approve it.
+	// ReasonApprovalRequired means that the revision is proposed, and awaits approval.
 	ReasonApprovalRequired = "ApprovalRequired"
 )
