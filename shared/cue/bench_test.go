@@ -7,12 +7,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-var judgedContext = Context{Name: "web", Namespace: "shop", Status: map[string]map[string]any{
+var healthyContext = Context{Name: "web", Namespace: "shop", Status: map[string]map[string]any{
 	"workload": {"ready": int64(2), "updated": int64(2)},
 	"service":  {"clusterIP": "10.0.0.1"},
 }}
 
-// evaluateAll does what a reconcile does: check, render, judge.
+// evaluateAll validates, renders and assesses health, like a reconcile.
 func evaluateAll(compiler *Compiler, def definition.Definition, n int) error {
 	template, err := compiler.Compile(def)
 	if err != nil {
@@ -22,16 +22,16 @@ func evaluateAll(compiler *Compiler, def definition.Definition, n int) error {
 	if err := template.CheckParameters(properties); err != nil {
 		return err
 	}
-	outputs, err := template.Render(judgedContext, properties)
+	outputs, err := template.Render(healthyContext, properties)
 	if err != nil {
 		return err
 	}
 	if got := outputs[0].Object.Object["data"].(map[string]any)["n"]; got != fmt.Sprint(n) {
 		return fmt.Errorf("rendered n=%v, want %d: another evaluation's input", got, n)
 	}
-	judgement, err := template.Judge(judgedContext, properties)
-	if err == nil && !judgement.Healthy {
-		return fmt.Errorf("got %+v, want healthy", judgement)
+	health, err := template.Judge(healthyContext, properties)
+	if err == nil && !health.Healthy {
+		return fmt.Errorf("got %+v, want healthy", health)
 	}
 	return err
 }
@@ -61,14 +61,14 @@ func BenchmarkWarm(b *testing.B) {
 	})
 	b.Run("render", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := template.Render(judgedContext, properties); err != nil {
+			if _, err := template.Render(healthyContext, properties); err != nil {
 				b.Fatal(err)
 			}
 		}
 	})
 	b.Run("judge", func(b *testing.B) {
 		for b.Loop() {
-			if _, err := template.Judge(judgedContext, properties); err != nil {
+			if _, err := template.Judge(healthyContext, properties); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -8,29 +8,29 @@ import (
 	"cuelang.org/go/cue/ast"
 )
 
-// chain is what the outputs of a definition read of the live objects of others, which is an order among them (KEP-2.10).
+// chain describes which live objects a definition's outputs read. These dependencies order the outputs (KEP-2.10).
 type chain struct {
-	// reads are the names of outputs that are read, and all is set where an expression makes a name.
+	// reads lists the outputs that are read. all is set if an output name is computed.
 	reads []string
 	all   bool
-	// at finds a reference by the place of each of its selectors.
-	at map[string]Reference
-	// grouped is set where outputs is evaluated as a list of lists, one for each entry: an entry that may or may not be there
-	// would else keep all others from being there.
+	// byPosition indexes each reference by the positions of its selectors.
+	byPosition map[string]Reference
+	// grouped is set if each entry of outputs is wrapped in its own list. Otherwise one unresolved conditional entry
+	// would make the whole list incomplete.
 	grouped bool
-	// names are the literal names of the entries, where outputs is a literal list.
+	// names holds the literal entry names if outputs is a list literal.
 	names []string
 }
 
-// Reads are the names of the outputs whose live objects rendering reads, and whether it may read any. A definition that reads
-// none renders to the same whatever is live.
+// Reads returns the names of the outputs whose live objects affect rendering; all is true if any output may be read. A
+// definition that reads none renders independently of live state.
 func (t *Template) Reads() (names []string, all bool) {
 	return t.source.chain.reads, t.source.chain.all
 }
 
 func readChain(forms []Form) chain {
 	references := NewReferences(forms)
-	found := chain{at: map[string]Reference{}}
+	c := chain{byPosition: map[string]Reference{}}
 	var lists []*ast.ListLit
 	for _, form := range forms {
 		field := fieldNamed(form.Syntax, "outputs")
@@ -39,23 +39,23 @@ func readChain(forms []Form) chain {
 		}
 		list, _ := field.Value.(*ast.ListLit)
 		lists = append(lists, list)
-		for _, seen := range references.In(field.Value) {
-			found.all = found.all || seen.Output == ""
-			found.reads = append(found.reads, seen.Output)
-			for _, place := range seen.places {
-				at := FormatPosition(place)
-				if known, taken := found.at[at]; !taken || len(known.Path) < len(seen.Path) {
-					found.at[at] = seen.Reference
+		for _, ref := range references.In(field.Value) {
+			c.all = c.all || ref.Output == ""
+			c.reads = append(c.reads, ref.Output)
+			for _, pos := range ref.positions {
+				position := FormatPosition(pos)
+				if known, ok := c.byPosition[position]; !ok || len(known.Path) < len(ref.Path) {
+					c.byPosition[position] = ref.Reference
 				}
 			}
 		}
 	}
-	slices.Sort(found.reads)
-	found.reads = slices.DeleteFunc(slices.Compact(found.reads), func(name string) bool { return name == "" })
-	if len(lists) == 1 && lists[0] != nil && found.isThere() {
-		found.readList(forms, lists[0])
+	slices.Sort(c.reads)
+	c.reads = slices.DeleteFunc(slices.Compact(c.reads), func(name string) bool { return name == "" })
+	if len(lists) == 1 && lists[0] != nil && c.hasReferences() {
+		c.readList(forms, lists[0])
 	}
-	return found
+	return c
 }
 
 func (c *chain) readList(forms []Form, list *ast.ListLit) {
@@ -69,17 +69,18 @@ func (c *chain) readList(forms []Form, list *ast.ListLit) {
 		}
 	}
 	for _, form := range forms {
-		// An expression that refers to outputs means the list as it is written.
+		// Expressions that refer to outputs expect the ungrouped list.
 		c.grouped = c.grouped && !mentions(form.Syntax, "outputs")
 	}
 }
 
-// isThere tells whether anything is read at all.
-func (c *chain) isThere() bool { return c.all || len(c.reads) > 0 }
+// hasReferences reports whether any output reads a live object.
+func (c *chain) hasReferences() bool { return c.all || len(c.reads) > 0 }
 
-// complete makes sure that what is not there is absent, and not everything.
+// complete initializes context.outputs and context.status, so that a lookup fails on the missing output and not on the
+// whole map.
 func (c *chain) complete(context Context) Context {
-	if !c.isThere() {
+	if !c.hasReferences() {
 		return context
 	}
 	if context.Outputs == nil {
@@ -91,7 +92,7 @@ func (c *chain) complete(context Context) Context {
 	return context
 }
 
-// NameOfEntry is the literal name of an entry of outputs, or "".
+// NameOfEntry returns the literal name of an entry of outputs, or "".
 func NameOfEntry(entry ast.Expr) string {
 	if conditional, ok := entry.(*ast.Comprehension); ok {
 		entry, _ = conditional.Value.(*ast.StructLit)
@@ -111,7 +112,7 @@ func NameOfEntry(entry ast.Expr) string {
 	return ""
 }
 
-// group puts each entry of outputs into a list of its own.
+// group wraps each entry of outputs in its own list.
 func group(file *ast.File) {
 	field := fieldNamed(file, "outputs")
 	if field == nil {
@@ -126,45 +127,45 @@ func group(file *ast.File) {
 	}
 }
 
-// circles finds outputs that wait for each other: none of them could ever be rendered.
-func circles(entries []outputEntry) []Problem {
+// checkCycles reports outputs that wait for each other and so can never be rendered.
+func checkCycles(entries []outputEntry) []Problem {
 	waits := map[string][]string{}
 	for _, entry := range entries {
 		for _, reference := range entry.Waits {
 			waits[entry.Name] = append(waits[entry.Name], reference.Output)
 		}
 	}
-	found := FindCircle(waits)
-	if found == nil {
+	cycle := FindCircle(waits)
+	if cycle == nil {
 		return nil
 	}
-	problem := Problem{Path: found[0], Message: CircleMessage(found)}
+	problem := Problem{Path: cycle[0], Message: CircleMessage(cycle)}
 	for _, entry := range entries {
-		if entry.Name == found[0] {
-			problem.Position = FormatPosition(entry.at.Pos())
+		if entry.Name == cycle[0] {
+			problem.Position = FormatPosition(entry.value.Pos())
 		}
 	}
 	return []Problem{problem}
 }
 
-// CircleMessage says which outputs wait for each other.
-func CircleMessage(circle []string) string {
-	if len(circle) == 1 {
+// CircleMessage describes a dependency cycle between outputs.
+func CircleMessage(cycle []string) string {
+	if len(cycle) == 1 {
 		return fmt.Sprintf("output %s reads its own live object and cannot be rendered before that exists: "+
-			"give a default, as in *context.outputs... | \"\"", circle[0])
+			"give a default, as in *context.outputs... | \"\"", cycle[0])
 	}
 	return fmt.Sprintf("outputs read each other's live objects and none can be rendered first: %s",
-		strings.Join(append(slices.Clone(circle), circle[0]), " reads "))
+		strings.Join(append(slices.Clone(cycle), cycle[0]), " reads "))
 }
 
-// FindCircle gives the names along a circle of edges, or nil.
+// FindCircle returns the nodes of a cycle in the graph, or nil.
 func FindCircle(edges map[string][]string) []string {
 	done := map[string]bool{}
 	var path []string
 	var visit func(name string) []string
 	visit = func(name string) []string {
-		if at := slices.Index(path, name); at >= 0 {
-			return slices.Clone(path[at:])
+		if i := slices.Index(path, name); i >= 0 {
+			return slices.Clone(path[i:])
 		}
 		if done[name] {
 			return nil
@@ -172,16 +173,16 @@ func FindCircle(edges map[string][]string) []string {
 		done[name] = true
 		path = append(path, name)
 		for _, next := range edges[name] {
-			if found := visit(next); found != nil {
-				return found
+			if cycle := visit(next); cycle != nil {
+				return cycle
 			}
 		}
 		path = path[:len(path)-1]
 		return nil
 	}
 	for _, name := range sortedKeys(edges) {
-		if found := visit(name); found != nil {
-			return found
+		if cycle := visit(name); cycle != nil {
+			return cycle
 		}
 	}
 	return nil

@@ -9,13 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// thing is an object of a test, with what follows its kind.
-func thing(rest string) string {
+// testObject returns the CUE of an object with the given extra fields.
+func testObject(rest string) string {
 	return `{apiVersion: "v1", kind: "T", metadata: name: "x", ` + rest + `}`
 }
 
-// live is a context in which output db has a status and a spec.
-func live(status map[string]any) Context {
+// liveContext returns a context in which output db has the given status.
+func liveContext(status map[string]any) Context {
 	return Context{
 		Name: "web", Namespace: "shop",
 		Outputs: map[string]map[string]any{"db": {"status": status}, "my-db": {"status": status}},
@@ -23,42 +23,42 @@ func live(status map[string]any) Context {
 	}
 }
 
-func TestOutputsWaitForWhatTheyRead(t *testing.T) {
+func TestOutputsWaitForReferences(t *testing.T) {
 	full := map[string]any{"host": "h", "port": 1, "list": []any{"a"}, "ready": true}
 	const missing = "context.outputs.db.status.host"
 	for name, tc := range map[string]struct {
-		// head stands before the outputs, and value is that of output app.
+		// head precedes the outputs, and value holds the fields of output app.
 		head, value string
-		// waits is what app waits for while the status is empty; it is rendered when the status is full.
+		// waits lists the references that block app while the status is empty.
 		waits []string
 	}{
-		"a field":                     {"", "v: context.outputs.db.status.host", []string{missing}},
-		"a name in brackets":          {"", `v: context.outputs["db"].status.host`, []string{`context.outputs["db"].status.host`}},
-		"a name that needs them":      {"", `v: context.outputs["my-db"].status.host`, []string{`context.outputs["my-db"].status.host`}},
-		"context.status":              {"", "v: context.status.db.host", []string{"context.status.db.host"}},
-		"within a text":               {"", `v: "http://\(context.outputs.db.status.host):80"`, []string{missing}},
-		"within a call":               {`import "strings"`, "v: strings.ToUpper(context.outputs.db.status.host)", []string{missing}},
-		"within a sum":                {"", "v: context.outputs.db.status.port + 1", []string{"context.outputs.db.status.port"}},
-		"under a condition":           {"", "if context.outputs.db.status.ready {v: 1}", []string{"context.outputs.db.status.ready"}},
-		"a list":                      {"", "v: [for x in context.outputs.db.status.list {x}]", []string{"context.outputs.db.status.list"}},
-		"an item":                     {"", "v: context.outputs.db.status.list[0]", []string{"context.outputs.db.status.list[0]"}},
-		"by way of a field":           {"_db: context.outputs.db", "v: _db.status.host", []string{missing}},
-		"by way of one in brackets":   {"_host: (context.outputs.db.status.host)", "v: _host", []string{missing}},
-		"by way of a let":             {"let db = context.outputs.db.status", "v: db.host", []string{missing}},
-		"by way of two":               {"let c = context\nlet db = c.outputs.db", "v: db.status.host", []string{missing}},
-		"by way of an expression":     {`_url: "http://\(context.outputs.db.status.host)"`, "v: _url", []string{missing}},
-		"by way of the whole context": {"let all = context.outputs", "v: all.db.status.host", []string{missing}},
-		"two things":                  {"", "v: context.outputs.db.status.host, w: context.status.db.port", []string{missing, "context.status.db.port"}},
-		"one thing twice":             {"", "v: context.outputs.db.status.host, w: context.outputs.db.status.host", []string{missing}},
-		"with a default":              {"", `v: *context.outputs.db.status.host | "none"`, nil},
-		"asked whether it is there":   {"", "if context.outputs.db.status.host != _|_ {v: context.outputs.db.status.host}", nil},
+		"a field":                    {"", "v: context.outputs.db.status.host", []string{missing}},
+		"a name in brackets":         {"", `v: context.outputs["db"].status.host`, []string{`context.outputs["db"].status.host`}},
+		"a name that needs brackets": {"", `v: context.outputs["my-db"].status.host`, []string{`context.outputs["my-db"].status.host`}},
+		"context.status":             {"", "v: context.status.db.host", []string{"context.status.db.host"}},
+		"within a string":            {"", `v: "http://\(context.outputs.db.status.host):80"`, []string{missing}},
+		"within a call":              {`import "strings"`, "v: strings.ToUpper(context.outputs.db.status.host)", []string{missing}},
+		"within a sum":               {"", "v: context.outputs.db.status.port + 1", []string{"context.outputs.db.status.port"}},
+		"under a condition":          {"", "if context.outputs.db.status.ready {v: 1}", []string{"context.outputs.db.status.ready"}},
+		"a list":                     {"", "v: [for x in context.outputs.db.status.list {x}]", []string{"context.outputs.db.status.list"}},
+		"an item":                    {"", "v: context.outputs.db.status.list[0]", []string{"context.outputs.db.status.list[0]"}},
+		"via a field":                {"_db: context.outputs.db", "v: _db.status.host", []string{missing}},
+		"via a parenthesized field":  {"_host: (context.outputs.db.status.host)", "v: _host", []string{missing}},
+		"via a let":                  {"let db = context.outputs.db.status", "v: db.host", []string{missing}},
+		"via two lets":               {"let c = context\nlet db = c.outputs.db", "v: db.status.host", []string{missing}},
+		"via an expression":          {`_url: "http://\(context.outputs.db.status.host)"`, "v: _url", []string{missing}},
+		"via the whole context":      {"let all = context.outputs", "v: all.db.status.host", []string{missing}},
+		"two references":             {"", "v: context.outputs.db.status.host, w: context.status.db.port", []string{missing, "context.status.db.port"}},
+		"duplicate reference":        {"", "v: context.outputs.db.status.host, w: context.outputs.db.status.host", []string{missing}},
+		"with a default":             {"", `v: *context.outputs.db.status.host | "none"`, nil},
+		"existence check":            {"", "if context.outputs.db.status.host != _|_ {v: context.outputs.db.status.host}", nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			template := compile(t, tc.head+"\nparameters: {}\noutputs: [{name: \"app\", value: "+thing(tc.value)+"}, {name: \"db\", value: "+strings.Replace(thing(""), `"x"`, `"db"`, 1)+"}]")
+			template := compile(t, tc.head+"\nparameters: {}\noutputs: [{name: \"app\", value: "+testObject(tc.value)+"}, {name: \"db\", value: "+strings.Replace(testObject(""), `"x"`, `"db"`, 1)+"}]")
 			if names, all := template.Reads(); len(names) != 1 || all {
 				t.Errorf("reads %v, all=%v, want one name", names, all)
 			}
-			outputs, err := template.Render(live(map[string]any{}), nil)
+			outputs, err := template.Render(liveContext(map[string]any{}), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -72,18 +72,18 @@ func TestOutputsWaitForWhatTheyRead(t *testing.T) {
 			if outputs[1].Object == nil || (outputs[0].Object == nil) != (tc.waits != nil) {
 				t.Errorf("rendered %+v", outputs)
 			}
-			if nothing, err := template.Render(Context{Name: "web"}, nil); err != nil || len(nothing) != 2 {
-				t.Errorf("before anything is live: %+v, %v", nothing, err)
+			if initial, err := template.Render(Context{Name: "web"}, nil); err != nil || len(initial) != 2 {
+				t.Errorf("before anything is live: %+v, %v", initial, err)
 			}
-			filled, err := template.Render(live(full), nil)
+			filled, err := template.Render(liveContext(full), nil)
 			if err != nil || len(filled) != 2 || filled[0].Object == nil {
-				t.Errorf("with all that it waits for: %+v, %v", filled, err)
+				t.Errorf("with a full status: %+v, %v", filled, err)
 			}
 		})
 	}
 }
 
-// What may or may not be there does not keep the others from being there.
+// An unresolved conditional output must not block the others.
 func TestConditionalOutputsWaitAlone(t *testing.T) {
 	template := compile(t, `
 parameters: {}
@@ -109,34 +109,34 @@ outputs: [
 		}
 		return strings.Join(names, " ")
 	}
-	if got, want := names(live(map[string]any{})), "(first) (outputs[1]) db (outputs[3]) (outputs[4]) end"; got != want {
-		t.Errorf("with nothing there: got %q, want %q", got, want)
+	if got, want := names(liveContext(map[string]any{})), "(first) (outputs[1]) db (outputs[3]) (outputs[4]) end"; got != want {
+		t.Errorf("with an empty status: got %q, want %q", got, want)
 	}
-	if got, want := names(live(map[string]any{"ready": false, "list": []any{"a", "b"}, "host": "h",
+	if got, want := names(liveContext(map[string]any{"ready": false, "list": []any{"a", "b"}, "host": "h",
 		"entry": map[string]any{"name": "made", "value": map[string]any{"apiVersion": "v1", "kind": "F"}}})), "a b db h made end"; got != want {
-		t.Errorf("with all there: got %q, want %q", got, want)
+		t.Errorf("with a full status: got %q, want %q", got, want)
 	}
 }
 
-func TestWaitingIsNoExcuse(t *testing.T) {
+func TestWaitingOutputsReportErrors(t *testing.T) {
 	const reads = "v: context.outputs.db.status.host"
 	for name, tc := range map[string]struct {
 		outputs string
 		want    []string
 	}{
-		"a conflict": {`[{name: "a", value: ` + thing(reads+", x: 1 & 2") + `}]`, []string{
+		"a conflict": {`[{name: "a", value: ` + testObject(reads+", x: 1 & 2") + `}]`, []string{
 			`webservice/template.cue:3:119: outputs[0].value.x: conflicting values 2 and 1`}},
-		"something else that is missing": {`[{name: "a", value: ` + thing(reads+", x: string") + `}]`, []string{
+		"unrelated incomplete value": {`[{name: "a", value: ` + testObject(reads+", x: string") + `}]`, []string{
 			`webservice/template.cue:3:119: outputs[0].value.x: incomplete value string`}},
-		"another output's fault": {`[{name: "a", value: ` + thing(reads) + `}, {name: "b", value: kind: "B"}]`, []string{
+		"error in another output": {`[{name: "a", value: ` + testObject(reads) + `}, {name: "b", value: kind: "B"}]`, []string{
 			`webservice/template.cue:3:130: outputs[1].value: the object has no apiVersion`}},
-		"a value of another type": {`[{name: "a", value: ` + thing("v: context.outputs.my.status.host & int") + `}]`, []string{
+		"a value of another type": {`[{name: "a", value: ` + testObject("v: context.outputs.my.status.host & int") + `}]`, []string{
 			`webservice/template.cue:3:117: outputs[0].value.v: conflicting values int and "x" (mismatched types int and string)`}},
-		"two that wait for each other": {`[{name: "a", value: ` + thing("v: context.outputs.b.x") + `}, {name: "b", value: ` + thing("v: context.status.c.x") + `}, {name: "c", value: ` + thing("v: context.outputs.b.x") + `}]`, []string{
+		"cycle": {`[{name: "a", value: ` + testObject("v: context.outputs.b.x") + `}, {name: "b", value: ` + testObject("v: context.status.c.x") + `}, {name: "c", value: ` + testObject("v: context.outputs.b.x") + `}]`, []string{
 			`webservice/template.cue:3:107: b: outputs read each other's live objects and none can be rendered first: b reads c reads b`}},
-		"one that waits for itself": {`[{name: "a", value: ` + thing("v: context.outputs.a.x") + `}]`, []string{
+		"self-reference": {`[{name: "a", value: ` + testObject("v: context.outputs.a.x") + `}]`, []string{
 			`webservice/template.cue:3:11: a: output a reads its own live object and cannot be rendered before that exists: give a default, as in *context.outputs... | ""`}},
-		"no list": {`{a: context.outputs.db}`, []string{`webservice/template.cue:3:1: outputs: outputs must be a list of {name, value}`}},
+		"not a list": {`{a: context.outputs.db}`, []string{`webservice/template.cue:3:1: outputs: outputs must be a list of {name, value}`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			template := compile(t, "\nparameters: {}\noutputs: "+tc.outputs)
@@ -147,8 +147,8 @@ func TestWaitingIsNoExcuse(t *testing.T) {
 	}
 }
 
-// Health and exports read what is live of everything; that is no order among the outputs.
-func TestOnlyOutputsMakeAChain(t *testing.T) {
+// References in health and exports do not order the outputs.
+func TestReads(t *testing.T) {
 	for source, want := range map[string]string{
 		`outputs: []` + "\nisHealthy: context.outputs.a.status.x\nexports: x: context.status.b.x":   "[] false",
 		`outputs: [{name: "a", value: {x: context.outputs.b.x, y: context.status["c"].y}}]`:         "[b c] false",

@@ -9,28 +9,28 @@ import (
 
 const defaultTemplates = 64
 
-// Options of a Compiler. Each has a default that serves.
+// Options configures a Compiler. The zero value is valid.
 type Options struct {
-	// Templates bounds how many compiled definitions are kept; the one used longest ago leaves first. Default 64.
+	// Templates is the size of the LRU cache of compiled definitions. Defaults to 64.
 	Templates int
-	// MaxUses is the number of evaluations after which a compiled definition is built anew on a fresh CUE context, because a
-	// context never lets go of what was built on it. Default 256.
+	// MaxUses is the number of evaluations after which a definition is rebuilt in a fresh CUE context, because a
+	// context never frees its values. Defaults to 256.
 	MaxUses int
 }
 
-// Compiler compiles definitions and keeps what it compiled, by name and content. It is safe for concurrent use.
+// Compiler compiles definitions and caches them by name and content. It is safe for concurrent use.
 type Compiler struct {
 	templates *lru.Cache // cacheKey to *Template
 	maxUses   int
 }
 
-// cacheKey has the name beside the hash since places in error messages carry it.
+// cacheKey includes the name because it appears in error positions.
 type cacheKey struct {
 	kind       kind
 	name, hash string
 }
 
-// kind is what a definition defines.
+// kind distinguishes component definitions from trait definitions.
 type kind int
 
 const (
@@ -38,7 +38,7 @@ const (
 	kindTrait
 )
 
-// NewCompiler makes an empty Compiler.
+// NewCompiler returns a Compiler with an empty cache.
 func NewCompiler(options Options) *Compiler {
 	if options.Templates <= 0 {
 		options.Templates = defaultTemplates
@@ -46,23 +46,23 @@ func NewCompiler(options Options) *Compiler {
 	return &Compiler{templates: lru.New(options.Templates), maxUses: options.MaxUses}
 }
 
-// Compile compiles def, or finds it compiled. The error is an *Error with the place of everything that is wrong with the
-// definition itself; failures are not kept.
+// Compile compiles def or returns the cached result. It returns an *Error with the position of each problem in the
+// definition. Failures are not cached.
 func (c *Compiler) Compile(def definition.Definition) (*Template, error) {
 	return c.compile(def, kindComponent)
 }
 
 func (c *Compiler) compile(def definition.Definition, kind kind) (*Template, error) {
 	key := cacheKey{kind: kind, name: def.Name, hash: def.Hash()}
-	if found, ok := c.templates.Get(key); ok {
-		return found.(*Template), nil
+	if cached, ok := c.templates.Get(key); ok {
+		return cached.(*Template), nil
 	}
 	src, err := readSource(def, kind)
 	if err != nil {
 		return nil, err
 	}
 	template := &Template{source: src, instances: NewPool(c.maxUses, src.build)}
-	// The first use builds an instance, which finds whatever else is wrong, and leaves it idle for the next one.
+	// Building the first instance surfaces the remaining errors and warms the pool.
 	if err := template.use(func(cue.Value) error { return nil }); err != nil {
 		return nil, err
 	}
@@ -70,20 +70,19 @@ func (c *Compiler) compile(def definition.Definition, kind kind) (*Template, err
 	return template, nil
 }
 
-// Template is a compiled definition. Its methods are safe for concurrent use and never change what another call sees.
+// Template is a compiled definition. Its methods are safe for concurrent use, and calls do not affect each other.
 type Template struct {
 	source    *source
 	instances *Pool
 }
 
-// HasHealth tells whether the definition says itself when it is healthy.
+// HasHealth reports whether the definition declares isHealthy.
 func (t *Template) HasHealth() bool { return t.source.declared["isHealthy"] != nil }
 
-// ReadsOutputs tells whether the definition refers to context.outputs, so that a caller can save the work of putting
-// them there.
+// ReadsOutputs reports whether the definition refers to context.outputs. If not, callers need not populate it.
 func (t *Template) ReadsOutputs() bool { return t.source.readsOutputs }
 
-// evaluate puts context and properties into the definition, and lends the result to read.
+// evaluate unifies the definition with context and properties, and passes the result to read, which must not retain it.
 func (t *Template) evaluate(context Context, properties []byte, read func(root cue.Value) error) error {
 	properties = OrEmpty(properties)
 	if err := CheckProperties(properties); err != nil {
@@ -98,7 +97,7 @@ func (t *Template) evaluate(context Context, properties []byte, read func(root c
 	})
 }
 
-// use lends the definition, without input, to one evaluation. A panic of the CUE evaluator becomes an error.
+// use calls evaluate with a pooled instance of the definition. It converts a panic of the CUE evaluator to an error.
 func (t *Template) use(evaluate func(definition cue.Value) error) (err error) {
 	defer Guard(t.source.def.Name, &err)
 	borrowed, err := t.instances.Borrow()

@@ -7,7 +7,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-func TestCompileRefuses(t *testing.T) {
+func TestCompileErrors(t *testing.T) {
 	cases := map[string]struct {
 		files map[string]string
 		want  []string
@@ -49,7 +49,7 @@ func TestCompileRefuses(t *testing.T) {
 			files: map[string]string{"template.cue": "parameters: {}\noutputs: []", "more.cue": "\nparameter: {}"},
 			want:  []string{`webservice/more.cue:2:1: parameter: the definition declares both parameters and parameter: keep one of them`},
 		},
-		"parameters that are no struct": {
+		"parameters that are not a struct": {
 			files: map[string]string{"template.cue": "parameters: string\noutputs: []"},
 			want:  []string{`webservice/template.cue:1:1: parameters: parameters must be a struct, as in parameters: {image: string}`},
 		},
@@ -70,8 +70,8 @@ func TestCompileRefuses(t *testing.T) {
 	}
 }
 
-// Nothing that is allowed by size may bring the process down: a stack that overflows cannot be recovered from.
-func TestCompileSurvives(t *testing.T) {
+// No input within the size limits may overflow the stack, because that cannot be recovered.
+func TestCompileDeepNesting(t *testing.T) {
 	fill := func(unit string, n int) string { return strings.Repeat(unit, n/len(unit)) }
 	for name, source := range map[string]string{
 		"brackets":    "x: " + fill("[", MaxOpenings-10),
@@ -88,12 +88,12 @@ func TestCompileSurvives(t *testing.T) {
 			if err != nil {
 				return
 			}
-			_, _ = template.Render(Context{Name: "a"}, nil) // any answer will do
+			_, _ = template.Render(Context{Name: "a"}, nil) // it only must not crash
 		})
 	}
 }
 
-func TestCompileKeepsByNameAndContent(t *testing.T) {
+func TestCompileCachesByNameAndContent(t *testing.T) {
 	compiler := NewCompiler(Options{Templates: 2})
 	first := mustCompile(t, compiler, define("outputs: [] // 1"))
 	if again := mustCompile(t, compiler, define("outputs: [] // 1")); again != first {
@@ -102,7 +102,7 @@ func TestCompileKeepsByNameAndContent(t *testing.T) {
 	renamed := define("outputs: [] // 1")
 	renamed.Name = "other"
 	if other := mustCompile(t, compiler, renamed); other == first {
-		t.Error("two names share a template, so that places would name the wrong definition")
+		t.Error("two names share a template, so positions would name the wrong definition")
 	}
 	mustCompile(t, compiler, define("outputs: [] // 1"))
 	mustCompile(t, compiler, define("outputs: [] // 2"))
@@ -110,11 +110,11 @@ func TestCompileKeepsByNameAndContent(t *testing.T) {
 		t.Errorf("got %d entries, want the bound of 2", kept)
 	}
 	if again := mustCompile(t, compiler, define("outputs: [] // 1")); again != first {
-		t.Error("the definition that was used last was dropped in place of the one that was not")
+		t.Error("the most recently used definition was evicted")
 	}
 }
 
-func TestCompileDoesNotKeepFailures(t *testing.T) {
+func TestCompileDoesNotCacheFailures(t *testing.T) {
 	compiler := NewCompiler(Options{})
 	for range 2 {
 		if _, err := compiler.Compile(define("outputs: [")); err == nil {
@@ -126,8 +126,8 @@ func TestCompileDoesNotKeepFailures(t *testing.T) {
 	}
 }
 
-func TestDefaultsThatConflictAreNoCompileError(t *testing.T) {
-	// With the default in place there is a conflict; another value in its place resolves it.
+func TestCompileAllowsConflictingDefaults(t *testing.T) {
+	// Only the default causes a conflict.
 	template := compile(t, `parameters: mode: *"a" | "b"
 outputs: [{name: "x", value: {apiVersion: "v1", kind: "ConfigMap", if parameters.mode == "a" {data: "x" & "y"}}}]`)
 	if _, err := template.Render(Context{Name: "x"}, []byte(`{"mode":"b"}`)); err != nil {

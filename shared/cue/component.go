@@ -15,22 +15,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// ComponentFields are the fields of a component's value, each with the field of a Component's spec that it becomes: those of
-// KEP-2.1, and the other spelling of KEP-2.10.
+// ComponentFields maps the fields of a component output to those of a Component's spec. It accepts the names from
+// KEP-2.1 and KEP-2.10.
 var ComponentFields = map[string]string{
 	"type": "type", "definition": "type",
 	"properties": "properties", "parameters": "properties",
 	"traits": "traits",
 }
 
-// ComponentForm says in words what ComponentFields are.
+// ComponentForm describes ComponentFields in error messages.
 const ComponentForm = "a component has type, properties and traits, or definition and parameters"
 
-// traitFields are those of an entry of traits.
+// traitFields lists the fields of an entry of traits.
 var traitFields = map[string]string{"type": "type", "properties": "properties"}
 
-// readComponent makes the Component of an output. Its spec has what the author wrote, in the fields that a Component of a
-// person has; revision and definitionSnapshot are not the author's.
+// readComponent builds the Component for an output. Authors can set the same spec fields as in a standalone Component,
+// which excludes revision and definitionSnapshot.
 func (r *outputReader) readComponent(field cue.Value, output string, content any) *unstructured.Unstructured {
 	fields, ok := content.(map[string]any)
 	if !ok {
@@ -46,111 +46,110 @@ func (r *outputReader) readComponent(field cue.Value, output string, content any
 	object.SetKind("Component")
 	object.SetName(childName(r.context.Name, output))
 	object.SetNamespace(r.context.Namespace)
-	r.noteObject(field, object)
+	r.checkDuplicate(field, object)
 	return object
 }
 
-// componentFields gives fields under their names in a spec.
-func (r *outputReader) componentFields(at cue.Value, fields map[string]any, known map[string]string, all string) map[string]any {
+// componentFields maps fields to their spec names, and reports unknown and duplicate fields.
+func (r *outputReader) componentFields(value cue.Value, fields map[string]any, known map[string]string, hint string) map[string]any {
 	spec := map[string]any{}
 	for _, key := range sortedKeys(fields) {
-		place := at.LookupPath(cue.MakePath(cue.Str(key)))
-		into, ok := known[key]
-		switch _, taken := spec[into]; {
+		field := value.LookupPath(cue.MakePath(cue.Str(key)))
+		specField, ok := known[key]
+		switch _, taken := spec[specField]; {
 		case !ok:
-			r.report(place, UnknownField(key, known, all))
+			r.report(field, UnknownField(key, known, hint))
 		case taken:
-			r.report(place, fmt.Sprintf("%s has the same meaning as another field: keep one of them; %s", key, all))
+			r.report(field, fmt.Sprintf("%s has the same meaning as another field: keep one of them; %s", key, hint))
 		default:
-			spec[into] = fields[key]
+			spec[specField] = fields[key]
 		}
 	}
 	return spec
 }
 
-// UnknownField is the message about a field that nobody knows, with the Nearest one that is known.
-func UnknownField(key string, known map[string]string, all string) string {
-	if near := Nearest(key, sortedKeys(known)); near != "" {
-		return fmt.Sprintf("unknown field %s: did you mean %s? %s", key, near, all)
+// UnknownField returns the message for an unknown field, suggesting the nearest known field.
+func UnknownField(key string, known map[string]string, hint string) string {
+	if suggestion := Nearest(key, sortedKeys(known)); suggestion != "" {
+		return fmt.Sprintf("unknown field %s: did you mean %s? %s", key, suggestion, hint)
 	}
-	return fmt.Sprintf("unknown field %s: %s", key, all)
+	return fmt.Sprintf("unknown field %s: %s", key, hint)
 }
 
-func (r *outputReader) checkType(at cue.Value, spec map[string]any, missing string) {
+func (r *outputReader) checkType(value cue.Value, spec map[string]any, missing string) {
 	typ, ok := spec["type"].(string)
 	if !ok {
-		r.report(at, missing+", a string")
+		r.report(value, missing+", a string")
 		return
 	}
 	if _, err := definition.ParseReference(typ); err != nil {
-		r.report(at, err.Error())
+		r.report(value, err.Error())
 	}
 }
 
-func (r *outputReader) checkProperties(at cue.Value, spec map[string]any) {
+func (r *outputReader) checkProperties(value cue.Value, spec map[string]any) {
 	if _, ok := spec["properties"].(map[string]any); !ok && spec["properties"] != nil {
-		r.report(at, "properties must be a map of parameters")
+		r.report(value, "properties must be a map of parameters")
 	}
 }
 
-func (r *outputReader) checkTraits(at cue.Value, spec map[string]any) {
+func (r *outputReader) checkTraits(value cue.Value, spec map[string]any) {
 	items, ok := spec["traits"].([]any)
 	if !ok {
 		if spec["traits"] != nil {
-			r.report(at, "traits must be a list of {type, properties}")
+			r.report(value, "traits must be a list of {type, properties}")
 		}
 		return
 	}
-	list := at.LookupPath(cue.ParsePath("traits"))
+	list := value.LookupPath(cue.ParsePath("traits"))
 	for i, item := range items {
-		place := list.LookupPath(cue.MakePath(cue.Index(i)))
+		field := list.LookupPath(cue.MakePath(cue.Index(i)))
 		fields, ok := item.(map[string]any)
 		if !ok {
-			r.report(place, "a trait must be a map: {type: ..., properties: {...}}")
+			r.report(field, "a trait must be a map: {type: ..., properties: {...}}")
 			continue
 		}
-		trait := r.componentFields(place, fields, traitFields, "a trait has type and properties")
-		r.checkType(place, trait, "a trait needs a type, the name of its definition")
-		r.checkProperties(place, trait)
+		trait := r.componentFields(field, fields, traitFields, "a trait has type and properties")
+		r.checkType(field, trait, "a trait needs a type, the name of its definition")
+		r.checkProperties(field, trait)
 	}
 }
 
-// componentValue is a Component on a CUE context of its own. Defaults in what the author wrote as its properties can still be
-// overridden.
-func componentValue(object *unstructured.Unstructured, written cue.Value) (cue.Value, error) {
+// componentValue builds a Component in a new CUE context. Defaults in its properties remain overridable.
+func componentValue(object *unstructured.Unstructured, declared cue.Value) (cue.Value, error) {
 	encoded, err := object.MarshalJSON()
 	if err != nil {
 		return cue.Value{}, fmt.Errorf("encoding Component %s: %w", object.GetName(), err)
 	}
-	decided, err := decodeJSON(cuecontext.New(), encoded)
+	concrete, err := decodeJSON(cuecontext.New(), encoded)
 	if err != nil {
 		return cue.Value{}, err
 	}
 	for _, name := range []string{"properties", "parameters"} {
-		properties, ok := syntaxOf(written.LookupPath(cue.ParsePath(name))).(*ast.StructLit)
+		properties, ok := syntaxOf(declared.LookupPath(cue.ParsePath(name))).(*ast.StructLit)
 		if !ok {
 			continue
 		}
-		whole := object.DeepCopy()
-		unstructured.RemoveNestedField(whole.Object, "spec", "properties")
-		if encoded, err = whole.MarshalJSON(); err != nil {
+		stripped := object.DeepCopy()
+		unstructured.RemoveNestedField(stripped.Object, "spec", "properties")
+		if encoded, err = stripped.MarshalJSON(); err != nil {
 			return cue.Value{}, fmt.Errorf("encoding Component %s: %w", object.GetName(), err)
 		}
 		rest, err := ExtractJSON(encoded)
 		if err != nil {
 			return cue.Value{}, err
 		}
-		spec := ast.NewStruct("spec", ast.NewStruct("properties", &ast.StructLit{Elts: closed(properties.Elts)}))
+		spec := ast.NewStruct("spec", ast.NewStruct("properties", &ast.StructLit{Elts: withoutEllipsis(properties.Elts)}))
 		open := buildSyntax(&ast.File{Decls: append(rest.(*ast.StructLit).Elts, spec.Elts...)})
 		if open.Validate(cue.Concrete(true)) == nil {
 			return open, nil
 		}
 	}
-	return decided, nil
+	return concrete, nil
 }
 
-// shadowedParameters finds components whose parameters are meant to be made of the definition's own. Within the field of that
-// name, the name means the field.
+// shadowedParameters reports component outputs whose parameters field refers to parameters. The author means the
+// definition's parameters, but the field shadows them.
 func shadowedParameters(file *ast.File) []Problem {
 	var problems []Problem
 	ast.Walk(file, func(node ast.Node) bool {
@@ -177,17 +176,17 @@ func shadowedParameters(file *ast.File) []Problem {
 	return problems
 }
 
-// IsComponent tells whether object is a Component, whatever output it comes from.
+// IsComponent reports whether object is a Component, regardless of its output type.
 func IsComponent(object *unstructured.Unstructured) bool {
 	kind := object.GroupVersionKind()
 	return kind.Group == corev1alpha1.GroupVersion.Group && kind.Kind == "Component"
 }
 
-// CheckComponent refuses a Component that says of itself what only the hub may say.
+// CheckComponent rejects a Component that sets fields reserved for the hub.
 func CheckComponent(object *unstructured.Unstructured) error {
 	spec, _ := object.Object["spec"].(map[string]any)
-	hubs := []string{"revision", "definitionSnapshot"}
-	found := slices.DeleteFunc(hubs, func(field string) bool { return spec[field] == nil })
+	reserved := []string{"revision", "definitionSnapshot"}
+	found := slices.DeleteFunc(reserved, func(field string) bool { return spec[field] == nil })
 	if len(found) == 0 {
 		return nil
 	}
@@ -195,15 +194,15 @@ func CheckComponent(object *unstructured.Unstructured) error {
 		object.GetName(), strings.Join(found, " and "))
 }
 
-// Composes are the types of components, and of their traits, that a definition's outputs name as they are written. A type that
-// is computed is not among them.
+// Composes returns the component and trait types that a definition's outputs name literally. Computed types are
+// omitted.
 func Composes(def definition.Definition) (components, traits []string) {
 	if !mentionsComponents(def) {
 		return nil, nil
 	}
 	forms, err := ReadForms(def)
 	if err != nil {
-		return nil, nil // what cannot be read is refused elsewhere
+		return nil, nil // syntax errors are reported elsewhere
 	}
 	found := composed{components: map[string]bool{}, traits: map[string]bool{}}
 	for _, form := range forms {
@@ -217,7 +216,7 @@ func Composes(def definition.Definition) (components, traits []string) {
 	return slices.Sorted(maps.Keys(found.components)), slices.Sorted(maps.Keys(found.traits))
 }
 
-// mentionsComponents spares most definitions from being parsed: the hub asks each time that it reconciles.
+// mentionsComponents avoids parsing most definitions, because the hub calls Composes on every reconcile.
 func mentionsComponents(def definition.Definition) bool {
 	for _, source := range def.Files {
 		if strings.Contains(source, `"`+OutputTypeComponent+`"`) {

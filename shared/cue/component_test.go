@@ -12,8 +12,8 @@ import (
 func TestComponentOutputs(t *testing.T) {
 	context := Context{Name: "web", Namespace: "shop"}
 	for name, value := range map[string]string{
-		"as KEP-2.1 spells it":  `{type: "v1/postgres", properties: {size: parameters.size}, traits: [{type: "scaler", properties: n: 2}]}`,
-		"as KEP-2.10 spells it": `{definition: "v1/postgres", parameters: {size: context.parameters.size}, traits: [{type: "scaler", properties: n: 2}]}`,
+		"KEP-2.1 syntax":  `{type: "v1/postgres", properties: {size: parameters.size}, traits: [{type: "scaler", properties: n: 2}]}`,
+		"KEP-2.10 syntax": `{definition: "v1/postgres", parameters: {size: context.parameters.size}, traits: [{type: "scaler", properties: n: 2}]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			template := compile(t, `
@@ -41,11 +41,11 @@ outputs: [{name: "db", type: "component", value: `+value+`, statusPaths: [{name:
 	}
 }
 
-func TestComponentOutputsAreRefused(t *testing.T) {
-	const all = "a component has type, properties and traits, or definition and parameters"
+func TestInvalidComponentOutputs(t *testing.T) {
+	const hint = "a component has type, properties and traits, or definition and parameters"
 	for value, want := range map[string]string{
-		`{type: "a", propertis: {}}`:                        "outputs[0].value.propertis: unknown field propertis: did you mean properties? " + all,
-		`{type: "a", revision: "r1"}`:                       "outputs[0].value.revision: unknown field revision: " + all,
+		`{type: "a", propertis: {}}`:                        "outputs[0].value.propertis: unknown field propertis: did you mean properties? " + hint,
+		`{type: "a", revision: "r1"}`:                       "outputs[0].value.revision: unknown field revision: " + hint,
 		`{type: "a", definitionSnapshot: {}}`:               "unknown field definitionSnapshot: a component has",
 		`{type: "a", dependsOn: []}`:                        "outputs[0].value.dependsOn: unknown field dependsOn: ",
 		`{type: "a", definition: "b"}`:                      "outputs[0].value.type: type has the same meaning as another field: keep one of them; ",
@@ -61,13 +61,13 @@ func TestComponentOutputsAreRefused(t *testing.T) {
 	} {
 		_, err := compile(t, "parameters: {}\noutputs: [{name: \"db\", type: \"component\", value: "+value+"}]").Render(Context{Name: "web"}, nil)
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "webservice/template.cue:2:") {
-			t.Errorf("%s: got %v, want %q with its place", value, err, want)
+			t.Errorf("%s: got %v, want %q with its position", value, err, want)
 		}
 	}
 }
 
-// Within a field called parameters, the name means the field.
-func TestParametersOfAComponentAreNotTheDefinitions(t *testing.T) {
+// A field named parameters shadows the definition's parameters.
+func TestShadowedParameters(t *testing.T) {
 	_, err := NewCompiler(Options{}).Compile(define(`
 parameters: size: int
 outputs: [{name: "db", type: "component", value: {definition: "postgres", parameters: {size: parameters.size}}}]`))
@@ -92,7 +92,7 @@ func TestChildName(t *testing.T) {
 		}
 	}
 	if childName(long, strings.Repeat("b", 30)) == childName(long, strings.Repeat("b", 31)) {
-		t.Error("two outputs have one name")
+		t.Error("two outputs have the same name")
 	}
 }
 

@@ -7,24 +7,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// Context is what a definition sees as `context`, beside the parameters, which are always there. A field that is empty is
-// absent in CUE: an expression over it is incomplete, not wrong.
+// Context is the `context` value of a definition, apart from its parameters. Empty fields are omitted, so an expression
+// that reads one is incomplete rather than an error.
 type Context struct {
 	// Name and Namespace of the Component.
 	Name      string
 	Namespace string
-	// AppName and ComponentName are set where the Component belongs to an Application.
+	// AppName and ComponentName are set if the Component belongs to an Application.
 	AppName       string
 	ComponentName string
-	// Outputs are objects by output name: what was rendered, as the API server holds it.
+	// Outputs holds the live objects by output name.
 	Outputs map[string]map[string]any
 	// Status holds, by output name, the values that its statusPaths found in the live object.
 	Status map[string]map[string]any
-	// Values are laid over all of the above, map by map.
+	// Values are deep-merged over the other fields.
 	Values map[string]any
 }
 
-// MarshalJSON is the context under the names that definitions use.
+// MarshalJSON encodes the context with the field names that definitions use.
 func (c Context) MarshalJSON() ([]byte, error) {
 	fields := map[string]any{}
 	for key, value := range map[string]string{
@@ -44,22 +44,22 @@ func (c Context) MarshalJSON() ([]byte, error) {
 		fields["status"] = c.Status
 	}
 	for key, value := range c.Values {
-		below, taken := fields[key]
-		if !taken {
+		base, exists := fields[key]
+		if !exists {
 			fields[key] = value
 			continue
 		}
-		below, err := plain(below)
+		base, err := normalize(base)
 		if err != nil {
 			return nil, err
 		}
-		fields[key] = overlay(below, value)
+		fields[key] = overlay(base, value)
 	}
 	return json.Marshal(fields)
 }
 
-// plain is value as JSON has it, so that all maps in it are of one type.
-func plain(value any) (any, error) {
+// normalize round-trips value through JSON, so that all nested maps have the same type.
+func normalize(value any) (any, error) {
 	encoded, err := json.Marshal(value)
 	if err != nil {
 		return nil, err
@@ -71,12 +71,12 @@ func plain(value any) (any, error) {
 	return decoded, nil
 }
 
-// overlay lays over upon below, map by map. It writes into neither.
-func overlay(below, over any) any {
-	lower, ok := below.(map[string]any)
-	upper, both := over.(map[string]any)
-	if !ok || !both {
-		return over
+// overlay deep-merges override into base without modifying either.
+func overlay(base, override any) any {
+	lower, ok := base.(map[string]any)
+	upper, upperOK := override.(map[string]any)
+	if !ok || !upperOK {
+		return override
 	}
 	merged := maps.Clone(lower)
 	for key, value := range upper {
@@ -85,12 +85,12 @@ func overlay(below, over any) any {
 	return merged
 }
 
-// PlaceholderContext stands in where only parameters are checked and a default refers to the context.
+// PlaceholderContext returns a dummy context for validating parameters whose defaults refer to the context.
 func PlaceholderContext() Context {
 	return Context{Name: "name", Namespace: "namespace", AppName: "app", ComponentName: "component"}
 }
 
-// With is the context with values laid over it.
+// With returns a copy of c with values added to Values.
 func (c Context) With(values map[string]any) Context {
 	merged := maps.Clone(c.Values)
 	if merged == nil {
@@ -101,7 +101,7 @@ func (c Context) With(values map[string]any) Context {
 	return c
 }
 
-// Without is the context without some of its laid-over values.
+// Without returns a copy of c with keys removed from Values.
 func (c Context) Without(keys ...string) Context {
 	c.Values = maps.Clone(c.Values)
 	for _, key := range keys {
@@ -110,7 +110,7 @@ func (c Context) Without(keys ...string) Context {
 	return c
 }
 
-// Only is the context with no other fields than some.
+// Only returns a copy of c that has only the named fields.
 func (c Context) Only(names map[string]bool) Context {
 	c.Values = maps.Clone(c.Values)
 	maps.DeleteFunc(c.Values, func(name string, _ any) bool { return !names[name] })

@@ -39,21 +39,21 @@ func readDataPatch(entry cue.Value) (*DataPatch, error) {
 	if err != nil {
 		return nil, err
 	}
-	read := &DataPatch{}
+	parsed := &DataPatch{}
 	decoder := json.NewDecoder(bytes.NewReader(encoded))
 	decoder.DisallowUnknownFields()
-	if err := decoder.Decode(read); err != nil {
+	if err := decoder.Decode(parsed); err != nil {
 		return nil, fmt.Errorf("a patch with a target can have strategicMergePatch and jsonPatch: %w", err)
 	}
-	if read.StrategicMergePatch == nil && read.JSONPatch == nil {
+	if parsed.StrategicMergePatch == nil && parsed.JSONPatch == nil {
 		return nil, errors.New("the patch is empty: set strategicMergePatch or jsonPatch")
 	}
-	return read, nil
+	return parsed, nil
 }
 
 // Apply patches the selected objects of a draft, which resolves their defaults. Selecting none is an error.
 func (p *DataPatch) Apply(draft *Draft, context Context) error {
-	var others []string
+	var unmatched []string
 	for i := range draft.Parts {
 		object, err := draft.Seen(i)
 		if err != nil {
@@ -63,13 +63,13 @@ func (p *DataPatch) Apply(draft *Draft, context Context) error {
 		if err := json.Unmarshal(object, &head); err != nil {
 			return fmt.Errorf("reading the metadata of output %s: %w", draft.Parts[i].Name, err)
 		}
-		found := PatchTarget{Kind: head.Kind, Name: cmp.Or(head.Name, context.Name), Namespace: cmp.Or(head.Namespace, context.Namespace)}
-		if !p.Target.selects(i, found) {
-			others = append(others, found.Kind+" "+found.Name)
+		candidate := PatchTarget{Kind: head.Kind, Name: cmp.Or(head.Name, context.Name), Namespace: cmp.Or(head.Namespace, context.Namespace)}
+		if !p.Target.selects(i, candidate) {
+			unmatched = append(unmatched, candidate.Kind+" "+candidate.Name)
 			continue
 		}
 		if object, err = p.patch(object, head.TypeMeta); err != nil {
-			return fmt.Errorf("patching %s %s: %w", found.Kind, found.Name, err)
+			return fmt.Errorf("patching %s %s: %w", candidate.Kind, candidate.Name, err)
 		}
 		value, err := decodeJSON(cuecontext.New(), object)
 		if err != nil {
@@ -80,8 +80,8 @@ func (p *DataPatch) Apply(draft *Draft, context Context) error {
 	switch len(draft.Parts) {
 	case 0:
 		return fmt.Errorf("%w: the component has none; change the objects of a Helm chart through its values or its property patches", ErrNoTarget)
-	case len(others):
-		return fmt.Errorf("%w: there are %s", ErrNoTarget, quotedList(others))
+	case len(unmatched):
+		return fmt.Errorf("%w: there are %s", ErrNoTarget, quotedList(unmatched))
 	}
 	return nil
 }

@@ -13,10 +13,10 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// maxDescribed bounds how much of a value a message repeats.
+// maxDescribed limits the length of a value quoted in a message.
 const maxDescribed = 80
 
-// kindNames are the types under the names that people know from JSON, YAML and CUE.
+// kindNames maps CUE kinds to the type names used in messages.
 var kindNames = []struct {
 	kind cue.Kind
 	name string
@@ -32,7 +32,7 @@ var kindNames = []struct {
 	{cue.ListKind, "list"},
 }
 
-// wantedType names the types that schema takes, and its default.
+// wantedType describes the types that schema accepts, and its default.
 func wantedType(schema cue.Value) string {
 	kind := schema.IncompleteKind()
 	var names []string
@@ -49,10 +49,10 @@ func wantedType(schema cue.Value) string {
 	return wanted
 }
 
-// describe is a given value with its type.
-func describe(encoded []byte, given any) string {
+// describe formats a value with its type.
+func describe(encoded []byte, value any) string {
 	text := shorten(string(encoded))
-	switch given.(type) {
+	switch value.(type) {
 	case nil:
 		return "null"
 	case bool:
@@ -74,10 +74,10 @@ func shorten(text string) string {
 	return text
 }
 
-// display is a parameter's path in quotes.
+// display returns the quoted path of a parameter.
 func display(path []string) string { return strconv.Quote(ParameterPath(path)) }
 
-// ParameterPath is the path of a parameter, with keys that would be misread in quotes of their own.
+// ParameterPath formats the path of a parameter, quoting ambiguous keys.
 func ParameterPath(path []string) string {
 	segments := make([]string, len(path))
 	for i, segment := range path {
@@ -89,8 +89,8 @@ func ParameterPath(path []string) string {
 	return formatPath(segments)
 }
 
-// SizedInts are the bounds that CUE folds into a name: it makes uint16 & >=1 of int & >=1 & <=65535, and a person wrote the
-// latter.
+// SizedInts holds the bounds of CUE's sized integer types. CUE simplifies int & >=1 & <=65535 to uint16 & >=1, but
+// messages should show the bounds that the author wrote.
 var SizedInts = map[string]struct{ Least, Most string }{
 	"uint":   {"0", ""},
 	"uint8":  {"0", "255"},
@@ -105,8 +105,8 @@ var SizedInts = map[string]struct{ Least, Most string }{
 	"byte":   {"0", "255"},
 }
 
-// wantedValue says which values schema takes: in words where they are numbers within bounds, and else as the definition
-// spells the constraint, on one line.
+// wantedValue describes the values that schema accepts: numeric ranges in words, and other constraints as single-line
+// CUE.
 func wantedValue(schema cue.Value) string {
 	expression, ok := schema.Syntax().(ast.Expr)
 	if !ok {
@@ -133,7 +133,7 @@ func wantedValue(schema cue.Value) string {
 	return shorten(wanted)
 }
 
-// alternativesOf takes a disjunction apart. A default that some other alternative covers is named apart, as preferred.
+// alternativesOf splits a disjunction into its alternatives and its default.
 func alternativesOf(expression ast.Expr) (alternatives []ast.Expr, preferred ast.Expr) {
 	switch node := expression.(type) {
 	case *ast.ParenExpr:
@@ -158,19 +158,19 @@ func alternativesOf(expression ast.Expr) (alternatives []ast.Expr, preferred ast
 
 // bounds are the limits of a number.
 type bounds struct {
-	whole       bool
-	least, most *big.Float
-	// above and below exclude the limit itself.
+	integer          bool
+	minimum, maximum *big.Float
+	// above and below make the minimum and the maximum exclusive.
 	above, below bool
 }
 
-// boundsOf reads a conjunction of a type of number and comparisons. It is not ok for anything else.
+// boundsOf parses a conjunction of a numeric type and comparisons. It returns false for any other expression.
 func boundsOf(expression ast.Expr) (bounds, bool) {
-	var found bounds
-	if !found.add(expression) || found.least == nil && found.most == nil {
+	var b bounds
+	if !b.add(expression) || b.minimum == nil && b.maximum == nil {
 		return bounds{}, false
 	}
-	return found, true
+	return b, true
 }
 
 func (b *bounds) add(expression ast.Expr) bool {
@@ -181,7 +181,7 @@ func (b *bounds) add(expression ast.Expr) bool {
 		return node.Op == token.AND && b.add(node.X) && b.add(node.Y)
 	case *ast.Ident:
 		sized, ok := SizedInts[node.Name]
-		b.whole = b.whole || ok || node.Name == "int"
+		b.integer = b.integer || ok || node.Name == "int"
 		b.raise(parseNumber(sized.Least), false)
 		b.lower(parseNumber(sized.Most), false)
 		return ok || node.Name == "int" || node.Name == "number" || node.Name == "float"
@@ -206,48 +206,48 @@ func (b *bounds) compare(op token.Token, limit *big.Float) bool {
 }
 
 func (b *bounds) raise(limit *big.Float, above bool) {
-	if limit != nil && (b.least == nil || limit.Cmp(b.least) >= 0) {
-		b.least, b.above = limit, above
+	if limit != nil && (b.minimum == nil || limit.Cmp(b.minimum) >= 0) {
+		b.minimum, b.above = limit, above
 	}
 }
 
 func (b *bounds) lower(limit *big.Float, below bool) {
-	if limit != nil && (b.most == nil || limit.Cmp(b.most) <= 0) {
-		b.most, b.below = limit, below
+	if limit != nil && (b.maximum == nil || limit.Cmp(b.maximum) <= 0) {
+		b.maximum, b.below = limit, below
 	}
 }
 
-// String is, for example, an int from 1 to 65535.
+// String describes the range, for example "an int from 1 to 65535".
 func (b bounds) String() string {
 	kind := "a number"
-	if b.whole {
+	if b.integer {
 		kind = "an int"
 	}
-	least, most := "", ""
-	if b.least != nil {
-		least = b.least.Text('f', -1)
+	minimum, maximum := "", ""
+	if b.minimum != nil {
+		minimum = b.minimum.Text('f', -1)
 	}
-	if b.most != nil {
-		most = b.most.Text('f', -1)
+	if b.maximum != nil {
+		maximum = b.maximum.Text('f', -1)
 	}
 	switch {
-	case b.least != nil && b.most != nil && !b.above && !b.below:
-		return fmt.Sprintf("%s from %s to %s", kind, least, most)
-	case b.most == nil && b.above:
-		return fmt.Sprintf("%s above %s", kind, least)
-	case b.most == nil:
-		return fmt.Sprintf("%s of at least %s", kind, least)
-	case b.least == nil && b.below:
-		return fmt.Sprintf("%s below %s", kind, most)
-	case b.least == nil:
-		return fmt.Sprintf("%s of at most %s", kind, most)
+	case b.minimum != nil && b.maximum != nil && !b.above && !b.below:
+		return fmt.Sprintf("%s from %s to %s", kind, minimum, maximum)
+	case b.maximum == nil && b.above:
+		return fmt.Sprintf("%s above %s", kind, minimum)
+	case b.maximum == nil:
+		return fmt.Sprintf("%s of at least %s", kind, minimum)
+	case b.minimum == nil && b.below:
+		return fmt.Sprintf("%s below %s", kind, maximum)
+	case b.minimum == nil:
+		return fmt.Sprintf("%s of at most %s", kind, maximum)
 	}
-	lower, upper := "from "+least, "to "+most
+	lower, upper := "from "+minimum, "to "+maximum
 	if b.above {
-		lower = "above " + least
+		lower = "above " + minimum
 	}
 	if b.below {
-		upper = "below " + most
+		upper = "below " + maximum
 	}
 	return fmt.Sprintf("%s %s and %s", kind, lower, strings.Replace(upper, "to ", "up to ", 1))
 }
@@ -263,7 +263,7 @@ func parseNumber(text string) *big.Float {
 	return number
 }
 
-// Spell is CUE text, on one line.
+// Spell formats node as a single line of CUE.
 func Spell(node ast.Node) string {
 	text, err := format.Node(node)
 	if err != nil {

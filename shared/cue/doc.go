@@ -1,25 +1,20 @@
-// Package cue compiles component definitions and evaluates them: which parameters they accept, what they render to, when
-// what they rendered is healthy, and what it exports. It is pure: values in, values out. Hub and agent share it, so that
-// the hub refuses exactly what a spoke would refuse.
+// Package cue compiles and evaluates definitions: it validates parameters, renders outputs, and evaluates health and exports. It does no
+// I/O. The hub and the agent share it, so they reject the same input. Start with Compiler.Compile and Template.Render.
 //
-// A definition is written in the shape of KEP-2.1: parameters (or parameter), outputs, isHealthy, message and exports at
-// the top level of one package, spread over as many files as the author likes. `context` and the properties are put in
-// from outside. A trait's has phase, patch and outputs. Definitions in the shape of KubeVela v1 are package vela's; package
-// render puts components and traits of both shapes together.
+// Definitions use the shape of KEP-2.1: one CUE package with the top-level fields parameters (or parameter), outputs, isHealthy, message
+// and exports. Traits have phase, patch and outputs. The caller injects `context` and the properties. Package vela handles the KubeVela
+// v1 shape, and package render combines components and traits of both shapes.
 //
-// CUE gives no way to stop or cap an evaluation; that is bounded here only by limits on the size and depth of what goes in.
-// What it keeps: a context keeps what was built on it, so a Template evaluates on contexts that it throws away after a
-// number of uses; and every name of a field that was ever seen stays in a table of the process, which nothing empties (CUE
-// v0.14). So memory grows with the number of different field names, and not with the number of evaluations.
+// A CUE evaluation cannot be canceled or limited, so this package only limits the size and depth of its input. A CUE context never frees
+// its values, so a Template replaces its contexts periodically. CUE v0.14 also interns field names for the life of the process. Memory
+// therefore grows with the number of distinct field names, but not with the number of evaluations.
 //
-// Which file to open:
+// The files, by topic:
 //
-//   - a definition as text: form.go and header.go read it, limits.go bounds it, reading.go and reference.go find what its expressions
-//     read of the context
-//   - a definition that is built: instance.go builds CUE, source.go puts context and properties into it, compiler.go keeps it
-//   - what goes in: context.go and parameters.go; describe.go and suggest.go have the words for parameters that are wrong
-//   - what comes out: render.go reads outputs, component.go those that are Components, object.go their values; judge.go reads health
-//     and exports
-//   - outputs that read the live objects of others: chain.go finds their order, pending.go those that wait
-//   - traits: trait.go evaluates them, open.go keeps outputs open for their patches, draft.go holds these meanwhile
+//   - parsing and static analysis: form.go, header.go, limits.go, selector.go, reference.go
+//   - building and caching: instance.go, source.go, compiler.go
+//   - input and its error messages: context.go, parameters.go, describe.go, suggest.go
+//   - results: render.go, component.go, object.go, health.go
+//   - dependencies between outputs: chain.go, pending.go
+//   - traits: trait.go, open.go, draft.go
 package cue

@@ -11,19 +11,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/patch"
 )
 
-// Draft is what a component renders to while traits are being applied to it: outputs whose objects are still CUE values, so that a default
-// in one can be overridden by a trait, until the draft is finished. The first one is the main object, which is what patches of KubeVela v1 go to. A
-// Draft belongs to one goroutine.
+// Draft holds a component's outputs while traits are applied. The objects remain CUE values until Finish, so that
+// traits can override defaults. The first output is the main object, which KubeVela v1 patches target. A Draft is not
+// safe for concurrent use.
 type Draft struct {
 	Parts []OpenOutput
 
 	held []func()
 }
 
-// Hold has release called when the Draft is closed: the values of its parts need what is held until then.
+// Hold registers release to be called by Close, for resources that the parts depend on.
 func (d *Draft) Hold(release func()) { d.held = append(d.held, release) }
 
-// Close lets go of what is held. The values of the parts are of no more use.
+// Close releases the held resources. The parts must not be used afterwards.
 func (d *Draft) Close() {
 	for _, release := range d.held {
 		release()
@@ -31,27 +31,27 @@ func (d *Draft) Close() {
 	d.held = nil
 }
 
-// Finish decides the defaults and gives the objects in their order. What they hold is complete but for its name
-// and namespace, which it may lack. The error is an *Error that names everything that is not concrete.
+// Finish resolves defaults and returns the outputs in order. Objects may still lack a name and namespace. It returns an
+// *Error that lists all non-concrete values.
 func (d *Draft) Finish() ([]Output, error) {
 	var outputs []Output
-	var found []Problem
+	var problems []Problem
 	for i, part := range d.Parts {
 		output := part.Output
-		var wrong []Problem
-		output.Object, wrong = finish(part.Content)
-		for _, problem := range wrong {
-			found = append(found, d.within(i, problem))
+		var partProblems []Problem
+		output.Object, partProblems = finish(part.Content)
+		for _, problem := range partProblems {
+			problems = append(problems, d.locate(i, problem))
 		}
 		outputs = append(outputs, output)
 	}
-	if err := NewError(found); err != nil {
+	if err := NewError(problems); err != nil {
 		return nil, err
 	}
 	return outputs, nil
 }
 
-// Check finds whether a trait can be shown the draft as it is so far. The error is an *Error that names what is not concrete.
+// Check verifies that the draft can be passed to a trait. It returns an *Error that lists non-concrete values.
 func (d *Draft) Check() error {
 	for i := range d.Parts {
 		if d.Parts[i].Content.IsPlain() {
@@ -64,7 +64,7 @@ func (d *Draft) Check() error {
 	return nil
 }
 
-// Seen is an object of the draft as it is so far, in JSON. The error is an *Error when it is not concrete.
+// Seen returns the current JSON of the object at index, or an *Error if it is not concrete.
 func (d *Draft) Seen(index int) (json.RawMessage, error) {
 	content := &d.Parts[index].Content
 	encoded, err := content.JSON()
@@ -72,19 +72,19 @@ func (d *Draft) Seen(index int) (json.RawMessage, error) {
 		return encoded, nil
 	}
 	value := content.Value()
-	found := problemsIn(value)
-	if len(found) == 0 {
-		found = []Problem{ProblemAt(value, fmt.Sprintf("the object cannot be shown to a trait: %v", err))}
+	problems := problemsIn(value)
+	if len(problems) == 0 {
+		problems = []Problem{ProblemAt(value, fmt.Sprintf("the object cannot be shown to a trait: %v", err))}
 	}
-	for i := range found {
-		found[i] = d.within(index, found[i])
+	for i := range problems {
+		problems[i] = d.locate(index, problems[i])
 	}
-	return nil, NewError(found)
+	return nil, NewError(problems)
 }
 
-// within names the object that a problem lies in, where a patch made it a value with a path of its own.
-func (d *Draft) within(index int, problem Problem) Problem {
-	if strings.HasPrefix(problem.Position, "-:") { // a place in what a JSON patch made
+// locate attributes a problem to its object or trait if patching has lost the original position.
+func (d *Draft) locate(index int, problem Problem) Problem {
+	if strings.HasPrefix(problem.Position, "-:") { // a position in the result of a JSON patch
 		problem.Position = d.Parts[index].From
 	}
 	if problem.Position == "" && problem.Path == "" {
@@ -100,15 +100,15 @@ func finish(object patch.Object) (*unstructured.Unstructured, []Problem) {
 		}
 	}
 	value := object.Value()
-	if found := problemsIn(value); len(found) > 0 {
-		return nil, found
+	if problems := problemsIn(value); len(problems) > 0 {
+		return nil, problems
 	}
 	if err := value.Validate(cue.Concrete(true), cue.Final()); err != nil {
 		return nil, ProblemsOf(err)
 	}
-	content, found := decodeObject(value)
-	if len(found) > 0 {
-		return nil, found
+	content, problems := decodeObject(value)
+	if len(problems) > 0 {
+		return nil, problems
 	}
 	return &unstructured.Unstructured{Object: content}, nil
 }

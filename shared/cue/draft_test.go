@@ -14,7 +14,7 @@ func part(name string, value cue.Value) OpenOutput {
 	return OpenOutput{Output: Output{Name: name}, Content: patch.NewObject(value, false)}
 }
 
-func TestDraftIsFinished(t *testing.T) {
+func TestDraftFinish(t *testing.T) {
 	root := cuecontext.New().CompileString(`
 sound: {apiVersion: "v1", kind: "Thing", n: *1 | int, big: 9007199254740993}
 open: {apiVersion: "v1", kind: "Thing", n: int}
@@ -36,15 +36,15 @@ nameless: {apiVersion: "v1"}`)
 	}
 }
 
-func TestDraftIsSeen(t *testing.T) {
+func TestDraftSeen(t *testing.T) {
 	root := cuecontext.New().CompileString(`sound: {n: *1 | int}, open: {n: int}`)
-	drafted := &Draft{Parts: []OpenOutput{
+	draft := &Draft{Parts: []OpenOutput{
 		part("a", root.LookupPath(cue.ParsePath("sound"))), part("b", root.LookupPath(cue.ParsePath("open"))),
 	}}
-	if got, err := drafted.Seen(0); err != nil || string(got) != `{"n":1}` {
+	if got, err := draft.Seen(0); err != nil || string(got) != `{"n":1}` {
 		t.Errorf("got %s, %v", got, err)
 	}
-	if _, err := drafted.Seen(1); err == nil || !strings.Contains(err.Error(), "open.n: incomplete value int") {
+	if _, err := draft.Seen(1); err == nil || !strings.Contains(err.Error(), "open.n: incomplete value int") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -13,24 +13,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// templateField wraps what is rendered in KubeVela's own files, and in the nested form that some KEPs show.
+// templateField wraps the template in KubeVela's definition files, and in the nested form of some KEPs.
 const templateField = "template"
 
-// Form is one file of a definition as it is evaluated: what stands in `template: {...}` is at the top level, and the header
-// of KubeVela's own files is apart.
+// Form is a definition file normalized for evaluation: the contents of `template: {...}` are moved to the top level,
+// and the KubeVela header is split off.
 type Form struct {
-	// File is definition and file, as places show them.
+	// File is "definition/file", as shown in error positions.
 	File string
-	// Body is the CUE text. Every token in it stands where the author wrote it, so that places stay right.
+	// Body is the CUE source. All tokens keep their original positions.
 	Body []byte
-	// Header is what `"name": {type: "component", ...}` says, or nil where there is none.
+	// Header is the parsed `"name": {type: "component", ...}` field, or nil.
 	Header *Header
-	// Syntax is Body, parsed. Building it writes into it: whoever builds parses Body anew.
+	// Syntax is the parsed Body. Building mutates the AST, so use ParseForms to get a copy to build.
 	Syntax *ast.File
 }
 
-// ReadForms parses the files of def, in the order of their names, and evaluates nothing, so that any process can do it. The *Error has
-// the syntax errors of all files at once.
+// ReadForms parses the files of def in name order. It evaluates nothing, so it is safe outside a worker. It returns an
+// *Error with the syntax errors of all files.
 func ReadForms(def definition.Definition) (forms []Form, err error) {
 	defer Guard(def.Name, &err)
 	if err := checkSource(def.Name, maps.Values(def.Files)); err != nil {
@@ -38,14 +38,14 @@ func ReadForms(def definition.Definition) (forms []Form, err error) {
 	}
 	var problems []Problem
 	for _, name := range def.FileNames() {
-		form, wrong := readForm(def.Name+"/"+name, []byte(def.Files[name]))
-		problems = append(problems, wrong...)
+		form, fileProblems := readForm(def.Name+"/"+name, []byte(def.Files[name]))
+		problems = append(problems, fileProblems...)
 		forms = append(forms, form)
 	}
 	return forms, NewError(problems)
 }
 
-// ParseForms parses the bodies anew, for Build.
+// ParseForms returns fresh ASTs for Build.
 func ParseForms(forms []Form) ([]*ast.File, error) {
 	var files []*ast.File
 	for _, form := range forms {
@@ -82,7 +82,7 @@ func readForm(file string, text []byte) (Form, []Problem) {
 		blank(form.Body, header.Pos(), header.End())
 	}
 	for _, wrapper := range wrappers {
-		from, to := within(wrapper.Value.(*ast.StructLit))
+		from, to := bodyRange(wrapper.Value.(*ast.StructLit))
 		blank(form.Body, wrapper.Pos(), from)
 		blank(form.Body, to, wrapper.End())
 	}
@@ -92,7 +92,7 @@ func readForm(file string, text []byte) (Form, []Problem) {
 	return form, nil
 }
 
-// blank writes spaces over the text between two places and leaves its lines as they are.
+// blank overwrites the text between two positions with spaces, preserving line breaks.
 func blank(text []byte, from, to token.Pos) {
 	for i := from.Offset(); i < min(to.Offset(), len(text)); i++ {
 		if text[i] != '\n' && text[i] != '\r' {
@@ -101,27 +101,27 @@ func blank(text []byte, from, to token.Pos) {
 	}
 }
 
-// templatesIn are the fields that wrap what is rendered. CUE's formatter leaves out the braces about a single field:
-// template: patch: {...}.
+// templatesIn returns the template fields of file. They may lack braces, which CUE's formatter omits around a single
+// field: template: patch: {...}.
 func templatesIn(file *ast.File) []*ast.Field {
-	var found []*ast.Field
+	var fields []*ast.Field
 	for _, decl := range file.Decls {
 		if name, field := FieldOf(decl); name == templateField && isStruct(field.Value) {
-			found = append(found, field)
+			fields = append(fields, field)
 		}
 	}
-	return found
+	return fields
 }
 
-// within is where the fields of a struct begin and end, without its braces.
-func within(structure *ast.StructLit) (from, to token.Pos) {
+// bodyRange returns the range of a struct's fields, excluding its braces.
+func bodyRange(structure *ast.StructLit) (from, to token.Pos) {
 	if structure.Lbrace.IsValid() {
 		return structure.Lbrace.Add(1), structure.Rbrace
 	}
 	return structure.Pos(), structure.End()
 }
 
-// structField is the top-level field of that name whose value is a struct in braces, or nil.
+// structField returns the named top-level field if its value is a struct in braces, or nil.
 func structField(file *ast.File, name string) *ast.Field {
 	field := fieldNamed(file, name)
 	if field == nil {
@@ -142,7 +142,7 @@ func fieldNamed(file *ast.File, name string) *ast.Field {
 	return nil
 }
 
-// FieldOf gives the name of a field and the field, or "" and nil for what is none or has a name that is not known.
+// FieldOf returns decl as a field, with its name. It returns "" and nil if decl is not a field or has a dynamic label.
 func FieldOf(decl ast.Decl) (string, *ast.Field) {
 	field, ok := decl.(*ast.Field)
 	if !ok {
@@ -155,7 +155,7 @@ func FieldOf(decl ast.Decl) (string, *ast.Field) {
 	return name, field
 }
 
-// Declared are the top-level fields of all files by name; of several with one name, the last.
+// Declared returns the top-level fields of all files by name. The last declaration of a name wins.
 func Declared(forms []Form) map[string]*ast.Field {
 	declared := map[string]*ast.Field{}
 	for _, form := range forms {
@@ -168,8 +168,8 @@ func Declared(forms []Form) map[string]*ast.Field {
 	return declared
 }
 
-// HasUnusualPatterns tells whether a definition constrains fields by patterns of their names, other than all of them, as in
-// [=~"^a"]: string. CUE's API does not show such constraints of a value.
+// HasUnusualPatterns reports whether a definition has pattern constraints that match only some fields, such as
+// [=~"^a"]: string. CUE's API does not expose these constraints.
 func HasUnusualPatterns(forms []Form) bool {
 	found := false
 	for _, form := range forms {
@@ -192,8 +192,8 @@ func isUnusualPattern(label ast.Label) bool {
 	return !ok || name.Name != "string" && name.Name != "_"
 }
 
-// ParseText parses CUE text that a definition holds in a string, within the limits on a definition. The *Error has all syntax
-// errors.
+// ParseText parses CUE embedded in a string of a definition, with the same limits as for files. It returns an *Error
+// with all syntax errors.
 func ParseText(name, text string) (*ast.File, error) {
 	if err := checkSource(name, slices.Values([]string{text})); err != nil {
 		return nil, err
@@ -205,7 +205,7 @@ func ParseText(name, text string) (*ast.File, error) {
 	return file, NewError(checkSyntax(file))
 }
 
-// Shape is how a definition is written.
+// Shape is the format of a definition.
 type Shape int
 
 const (
@@ -215,8 +215,7 @@ const (
 	V1
 )
 
-// ComponentShape tells the shape of a component's definition by the fields that it declares. Where nothing tells, it is
-// the KEP's.
+// ComponentShape detects the shape of a component definition from its fields. It defaults to KEP.
 func ComponentShape(forms []Form) Shape {
 	switch {
 	case declaredAs(forms, "outputs", isList):
@@ -227,7 +226,7 @@ func ComponentShape(forms []Form) Shape {
 	return KEP
 }
 
-// TraitShape tells the shape of a trait's definition by the fields that it declares. Where nothing tells, it is the KEP's.
+// TraitShape detects the shape of a trait definition from its fields. It defaults to KEP.
 func TraitShape(forms []Form) Shape {
 	switch {
 	case declaredAs(forms, "outputs", isList), declaredAs(forms, "patch", patchesByName):
@@ -249,9 +248,9 @@ func hasHeader(forms []Form) bool {
 	return false
 }
 
-func declaredAs(forms []Form, name string, is func(ast.Expr) bool) bool {
+func declaredAs(forms []Form, name string, matches func(ast.Expr) bool) bool {
 	for _, form := range forms {
-		if field := fieldNamed(form.Syntax, name); field != nil && is(field.Value) {
+		if field := fieldNamed(form.Syntax, name); field != nil && matches(field.Value) {
 			return true
 		}
 	}
@@ -270,7 +269,8 @@ func isStruct(value ast.Expr) bool {
 	return ok
 }
 
-// patchesByName tells whether a patch is the KEP's, over outputs or properties, and not one over a Kubernetes object.
+// patchesByName reports whether a patch is in the KEP shape, which targets outputs or properties rather than a
+// Kubernetes object.
 func patchesByName(patch ast.Expr) bool {
 	structure, ok := patch.(*ast.StructLit)
 	if !ok {
@@ -280,7 +280,7 @@ func patchesByName(patch ast.Expr) bool {
 	return fieldNamed(file, "outputs") != nil || fieldNamed(file, "properties") != nil || fieldNamed(file, "parameters") != nil
 }
 
-// LiteralText is the text of a literal string.
+// LiteralText returns the value of a string literal.
 func LiteralText(expression ast.Expr) (text string, ok bool) {
 	lit, ok := expression.(*ast.BasicLit)
 	if !ok || lit.Kind != token.STRING {
@@ -290,7 +290,7 @@ func LiteralText(expression ast.Expr) (text string, ok bool) {
 	return text, err == nil
 }
 
-// textOf is the text of a literal string, or "".
+// textOf returns the value of a string literal, or "".
 func textOf(expression ast.Expr) string {
 	text, _ := LiteralText(expression)
 	return text

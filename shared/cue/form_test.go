@@ -26,7 +26,7 @@ func TestReadForms(t *testing.T) {
 		t.Errorf("got %+v, %v", texts, err)
 	}
 	if len(form.Body) != len(source) || strings.Count(string(form.Body), "\n") != strings.Count(source, "\n") {
-		t.Error("the body has other places than the file")
+		t.Error("positions in the body differ from the file")
 	}
 	field := fieldNamed(form.Syntax, "output")
 	if field == nil {
@@ -37,17 +37,17 @@ func TestReadForms(t *testing.T) {
 	}
 
 	if nested := readOne(t, "template: {\n\toutputs: []\n}\nisHealthy: true\n"); fieldNamed(nested.Syntax, "outputs") == nil || nested.Header != nil {
-		t.Errorf("the nested form was not opened:\n%s", nested.Body)
+		t.Errorf("the nested form was not unwrapped:\n%s", nested.Body)
 	}
 	if flat := readOne(t, "outputs: []\ntemplate: {a: 1}\n"); structField(flat.Syntax, "template") == nil {
-		t.Error("a field named template was opened, though outputs are at the top level")
+		t.Error("a field named template was unwrapped, though outputs are at the top level")
 	}
 	if _, err := ReadForms(definition.Definition{Name: "x", Files: map[string]string{"a.cue": "a: [", "b.cue": "}"}}); err == nil || !strings.Contains(err.Error(), "x/a.cue") || !strings.Contains(err.Error(), "x/b.cue") {
 		t.Errorf("got %v, want the errors of both files", err)
 	}
 }
 
-// CUE's formatter leaves out the braces about a single field, and a field may stand in more than one place.
+// CUE's formatter omits the braces around a single field, and a field can be declared more than once.
 func TestTemplateWithoutBraces(t *testing.T) {
 	const source = "\"x\": type: \"trait\"\ntemplate: patch: {spec: replicas: parameter.n}\ntemplate: {parameter: n: int}\ntemplate: outputs: {}\n"
 	form := readOne(t, source)
@@ -87,8 +87,8 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// A key such as #hash is a field of an object like any other.
-func TestKeysThatCueHasAMeaningFor(t *testing.T) {
+// A key such as #hash must stay a regular field.
+func TestSpecialKeys(t *testing.T) {
 	template := compile(t, `parameters: config: [string]: string
 outputs: [{name: "c", value: {apiVersion: "v1", kind: "ConfigMap", data: parameters.config}}]`)
 	outputs, err := template.Render(Context{Name: "x"}, []byte(`{"config":{"#hash":"1","_hidden":"2","$dollar":"3","a.b":"4","__x":"5"}}`))

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// Any path, over any object: what is read finds what lies there, and nothing else.
+// FuzzStatusPath checks that any valid path finds its value without modifying the object.
 func FuzzStatusPath(f *testing.F) {
 	const object = `{"status":{"readyReplicas":3,"conditions":[{"type":"Ready"}],"a.b/c":{"'":null}},"":{"":1}}`
 	for _, path := range []string{
@@ -25,10 +25,10 @@ func FuzzStatusPath(f *testing.F) {
 			}
 			return
 		}
-		var object, same map[string]any
-		if json.Unmarshal([]byte(text), &object) == nil && json.Unmarshal([]byte(text), &same) == nil {
-			if parsed.Find(object); !reflect.DeepEqual(object, same) {
-				t.Error("looking changed the object")
+		var object, original map[string]any
+		if json.Unmarshal([]byte(text), &object) == nil && json.Unmarshal([]byte(text), &original) == nil {
+			if parsed.Find(object); !reflect.DeepEqual(object, original) {
+				t.Error("Find modified the object")
 			}
 		}
 		segments, err := segmentsOf(path)
@@ -42,7 +42,8 @@ func FuzzStatusPath(f *testing.F) {
 	})
 }
 
-// plant is the smallest value in which value lies at the path. Indices beyond a few are taken for others, to stay small.
+// plant returns the smallest structure that has value at the path. It caps the indexes in segments, in place, to limit
+// its size.
 func plant(segments []any, value any) any {
 	for i := len(segments) - 1; i >= 0; i-- {
 		switch segment := segments[i].(type) {

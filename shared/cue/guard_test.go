@@ -11,8 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// A panic of the evaluator is an error that names the definition, and what it happened on is not used again.
-func TestEvaluatorBreaksDown(t *testing.T) {
+// A panic of the evaluator becomes an error that names the definition, and the instance is discarded.
+func TestEvaluatorPanic(t *testing.T) {
 	template, err := NewCompiler(Options{}).Compile(definition.Definition{Name: "web", Files: map[string]string{"a.cue": "outputs: []"}})
 	if err != nil {
 		t.Fatal(err)
@@ -22,8 +22,8 @@ func TestEvaluatorBreaksDown(t *testing.T) {
 		broken = used.Context()
 		panic("no such arc")
 	})
-	fault := (*Error)(nil)
-	if !errors.As(err, &fault) || fault.Problems[0].Position != "web" || !strings.Contains(err.Error(), "the CUE evaluator panicked") {
+	cueErr := (*Error)(nil)
+	if !errors.As(err, &cueErr) || cueErr.Problems[0].Position != "web" || !strings.Contains(err.Error(), "the CUE evaluator panicked") {
 		t.Errorf("got %v, want an *Error about web", err)
 	}
 	if err := template.use(func(used cue.Value) error {
@@ -36,8 +36,8 @@ func TestEvaluatorBreaksDown(t *testing.T) {
 	}
 }
 
-// Names as long as a definition may be are not held against each other letter by letter, which would take minutes.
-func TestNearestPassesOverLongNames(t *testing.T) {
+// Computing the edit distance of huge names would take minutes.
+func TestNearestSkipsLongNames(t *testing.T) {
 	long := strings.Repeat("ab", 200_000)
 	started := time.Now()
 	if got := Nearest(long+"x", []string{long}); got != "" {

@@ -6,29 +6,29 @@ import (
 	"cuelang.org/go/cue/cuecontext"
 )
 
-// Header is what KubeVela's own files say of a definition beside its template.
+// Header is the metadata that accompanies the template in a KubeVela definition file.
 type Header struct {
-	// Name and Type of the definition, as webservice and component.
+	// Name and Type of the definition, such as webservice and component.
 	Name string
 	Type string
-	// Stage is when KubeVela applies a trait; empty for the usual one.
+	// Stage is the stage in which KubeVela applies a trait, or "" for the default.
 	Stage string
-	// written is all that it says.
-	written ast.Expr
+	// syntax is the complete header.
+	syntax ast.Expr
 }
 
-// StatusTexts are the CUE texts that speak of live objects; empty where there are none.
+// StatusTexts holds the optional CUE snippets that are evaluated against live objects.
 type StatusTexts struct {
-	// HealthPolicy declares isHealth, CustomStatus declares message, and the fields of Details say more of live objects.
+	// HealthPolicy declares isHealth, CustomStatus declares message, and Details declares additional status fields.
 	HealthPolicy string
 	CustomStatus string
 	Details      string
 }
 
-// StagePostDispatch is the Stage of a trait that KubeVela applies once the component is there.
+// StagePostDispatch is the Stage of a trait that KubeVela applies after the component.
 const StagePostDispatch = "PostDispatch"
 
-// headerTypes are the types by which a header is known.
+// headerTypes lists the type values that identify a header.
 var headerTypes = map[string]bool{"component": true, "trait": true, "workload": true, "policy": true, "workflow-step": true}
 
 // headerOf finds the field that describes the definition, and the definition's name.
@@ -42,16 +42,16 @@ func headerOf(file *ast.File) (*ast.Field, string) {
 	return nil, ""
 }
 
-// readHeader reads what is written out in a header. Text is that of the file.
-func readHeader(name string, written ast.Expr, text []byte) *Header {
-	quoteStatus(written, text)
-	return &Header{Name: name, Type: textOf(valueIn(written, "type")), Stage: textOf(valueIn(valueIn(written, "attributes"), "stage")), written: written}
+// readHeader reads the literal fields of a header. text is the source of the file.
+func readHeader(name string, syntax ast.Expr, text []byte) *Header {
+	quoteStatus(syntax, text)
+	return &Header{Name: name, Type: textOf(valueIn(syntax, "type")), Stage: textOf(valueIn(valueIn(syntax, "attributes"), "stage")), syntax: syntax}
 }
 
-// StatusTexts evaluates the header, since its texts may be put together by expressions. Like all that evaluates, it can take any time
-// and any memory. The error is an *Error.
+// StatusTexts evaluates the header, because the snippets may be computed. Like any evaluation, it can use unbounded
+// time and memory. The error is an *Error.
 func (h *Header) StatusTexts() (StatusTexts, error) {
-	value := cuecontext.New().BuildExpr(h.written)
+	value := cuecontext.New().BuildExpr(h.syntax)
 	if err := value.Err(); err != nil {
 		return StatusTexts{}, NewError(ProblemsOf(err))
 	}
@@ -71,8 +71,8 @@ func (h *Header) StatusTexts() (StatusTexts, error) {
 	return texts, NewError(problems)
 }
 
-// quoteStatus makes texts of what a header says as CUE instead, as in attributes: status: details: {...}: there is nothing yet that
-// it could be evaluated over.
+// quoteStatus converts status fields written as CUE structs, such as attributes: status: details: {...}, to strings.
+// They cannot be evaluated until live objects exist.
 func quoteStatus(header ast.Expr, text []byte) {
 	status, ok := valueIn(valueIn(header, "attributes"), "status").(*ast.StructLit)
 	if !ok {
@@ -81,14 +81,14 @@ func quoteStatus(header ast.Expr, text []byte) {
 	for _, decl := range status.Elts {
 		if field, ok := decl.(*ast.Field); ok {
 			if content, ok := field.Value.(*ast.StructLit); ok {
-				from, to := within(content)
+				from, to := bodyRange(content)
 				field.Value = ast.NewString(string(text[from.Offset():to.Offset()]))
 			}
 		}
 	}
 }
 
-// valueIn is that of a field in a struct as it is written, also where it is one of a chain, as in value: type: "web"; or nil.
+// valueIn returns the expression of a field in a struct literal, or nil. It supports the shorthand value: type: "web".
 func valueIn(expression ast.Expr, name string) ast.Expr {
 	if structure, ok := expression.(*ast.StructLit); ok {
 		if field := fieldNamed(&ast.File{Decls: structure.Elts}, name); field != nil {
@@ -98,7 +98,7 @@ func valueIn(expression ast.Expr, name string) ast.Expr {
 	return nil
 }
 
-// FindHeader gives the name and type that a file in KubeVela's own form states, or empty ones. It evaluates nothing.
+// FindHeader returns the name and type from a KubeVela definition file, or the zero Header. It evaluates nothing.
 func FindHeader(text []byte) Header {
 	syntax, err := ParseText("", string(text))
 	if err != nil {

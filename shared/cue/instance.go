@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// packageName is what every file's package is made to be, whether it names one or not.
+	// packageName replaces the package clause of every file.
 	packageName = "definition"
 
 	defaultMaxUses = 256
 )
 
-// Build builds files as one package on a CUE context of its own. One of them must declare the field context. They can import
-// CUE's standard library and packages. The files and packages are of no more use, since building writes into them. The *Error is
-// about what no input can mend: imports and references that nothing resolves. Conflicts are in the value.
+// Build builds files as one package in a new CUE context. One file must declare the field context. Files can import
+// CUE's standard library and packages. Building mutates files and packages, so they must not be reused. Unresolved
+// imports and references are returned as an *Error; conflicts remain in the value.
 func Build(name string, files []*ast.File, packages ...*build.Instance) (cue.Value, error) {
 	instance := build.NewContext().NewInstance(name, nil)
 	instance.Imports = packages
@@ -29,13 +29,13 @@ func Build(name string, files []*ast.File, packages ...*build.Instance) (cue.Val
 		}
 	}
 	root := cuecontext.New().BuildInstance(instance)
-	if !root.LookupPath(cue.ParsePath("context")).Exists() { // nothing is built where a reference is not resolved
+	if !root.LookupPath(cue.ParsePath("context")).Exists() { // an unresolved reference leaves the instance empty
 		return cue.Value{}, NewError(ProblemsOf(root.Err()))
 	}
 	return root, nil
 }
 
-// setPackage gives file the one package name, in place of its own or of none.
+// setPackage sets or adds the package clause of file.
 func setPackage(file *ast.File) {
 	for _, decl := range file.Decls {
 		if clause, ok := decl.(*ast.Package); ok {
@@ -46,22 +46,22 @@ func setPackage(file *ast.File) {
 	file.Decls = append([]ast.Decl{&ast.Package{Name: ast.NewIdent(packageName)}}, file.Decls...)
 }
 
-// Instance is a text that was built, without input. Values of one CUE context must not be evaluated by two goroutines at once, so an
-// Instance belongs to one goroutine at a time.
+// Instance is built CUE source without input. CUE contexts are not safe for concurrent use, so only one goroutine may
+// use an Instance at a time.
 type Instance struct {
 	Root cue.Value
 	uses int
 }
 
-// Pool keeps the instances of one text that nobody uses. It is safe for concurrent use.
+// Pool holds idle instances of the same source. It is safe for concurrent use.
 type Pool struct {
 	build   func() (cue.Value, error)
 	maxUses int
 	idle    chan Instance
 }
 
-// NewPool makes a Pool of what build builds. An instance is dropped after maxUses evaluations, since a CUE context never lets go of
-// what was built on it; 0 means 256.
+// NewPool returns a Pool that creates instances with build. An instance is discarded after maxUses evaluations (256 if
+// zero), because a CUE context never frees its values.
 func NewPool(maxUses int, build func() (cue.Value, error)) *Pool {
 	if maxUses <= 0 {
 		maxUses = defaultMaxUses
@@ -69,7 +69,7 @@ func NewPool(maxUses int, build func() (cue.Value, error)) *Pool {
 	return &Pool{build: build, maxUses: maxUses, idle: make(chan Instance, runtime.GOMAXPROCS(0))}
 }
 
-// Borrow gives an idle instance, or builds one.
+// Borrow returns an idle instance, or builds one.
 func (p *Pool) Borrow() (Instance, error) {
 	select {
 	case idle := <-p.idle:
@@ -80,7 +80,7 @@ func (p *Pool) Borrow() (Instance, error) {
 	}
 }
 
-// Return lets others have an instance. One over which the evaluator panicked is not to be returned: nothing is known of its state.
+// Return puts an instance back in the pool. Do not return an instance after a panic, because its state is unknown.
 func (p *Pool) Return(used Instance) {
 	used.uses++
 	if used.uses >= p.maxUses {

@@ -9,12 +9,11 @@ import (
 	"cuelang.org/go/encoding/json"
 )
 
-// byteOrderMark is what CUE accepts in no text unless it is escaped. Files that were written on Windows start with it, and
-// ConfigMaps hold such files.
+// byteOrderMark must be escaped in CUE strings. It occurs in ConfigMaps that hold files written on Windows.
 var byteOrderMark = []byte("\ufeff")
 
-// ExtractJSON reads JSON as CUE syntax. Numbers keep every digit, and a key such as #hash stays the key of a field, where
-// CUE's own reader would make a definition of it, which no object has. The *Error names numbers that CUE cannot hold.
+// ExtractJSON converts JSON to CUE syntax without losing numeric precision. A key such as #hash stays a regular field,
+// although CUE's decoder would turn it into a definition. It returns an *Error for numbers that CUE cannot represent.
 func ExtractJSON(data []byte) (ast.Expr, error) {
 	expression, err := json.Extract(InputFile, bytes.ReplaceAll(data, byteOrderMark, []byte(`\ufeff`)))
 	if err != nil {

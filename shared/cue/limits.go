@@ -12,16 +12,15 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// Limits on what is evaluated. They are far above what a definition or a person needs, and keep hostile input from
-// exhausting the parser's stack.
+// Input limits. They far exceed normal use, and keep hostile input from overflowing the parser's stack.
 const (
-	// MaxSourceBytes bounds the sum of a definition's files.
+	// MaxSourceBytes limits the total size of a definition's files.
 	MaxSourceBytes = 1 << 20
-	// MaxOpenings bounds the brackets and colons of a definition, each of which opens a level, and with them what the parser
-	// needs.
+	// MaxOpenings limits the opening brackets and colons of a definition. Each can add a nesting level, so this bounds
+	// the parser's recursion.
 	MaxOpenings = 50_000
-	// MaxDepth bounds how deep a definition nests once it is parsed, in brackets, operators or selectors, and how deep properties
-	// do; and with it what the compiler and the evaluator need.
+	// MaxDepth limits the nesting of properties, and of a parsed definition's brackets, operators and selectors. This
+	// bounds recursion in the compiler and the evaluator.
 	MaxDepth = 1_000
 	// MaxPropertiesBytes bounds the JSON of a component's properties.
 	MaxPropertiesBytes = 1 << 20
@@ -50,8 +49,7 @@ func checkSource(name string, sources iter.Seq[string]) error {
 	return nil
 }
 
-// checkSyntax refuses a file whose syntax tree is too deep to be walked by recursion with a large frame, and numbers that CUE
-// cannot hold, and values where fields should be.
+// checkSyntax rejects excessive nesting, numbers that CUE cannot represent, and top-level values that are not fields.
 func checkSyntax(file *ast.File) []Problem {
 	problems := checkFields(file)
 	depth, tooDeep := 0, false
@@ -72,7 +70,7 @@ func checkSyntax(file *ast.File) []Problem {
 	return problems
 }
 
-// checkFields refuses a file that is a value by itself, over which the evaluator would break down.
+// checkFields rejects top-level literals, which would crash the evaluator.
 func checkFields(file *ast.File) []Problem {
 	var problems []Problem
 	for _, decl := range file.Decls {
@@ -91,8 +89,8 @@ func checkFields(file *ast.File) []Problem {
 	return problems
 }
 
-// CheckProperties refuses what is no JSON map, or too large to be evaluated. It bounds the depth too, as the time grows with its square
-// and more.
+// CheckProperties rejects properties that are not a JSON object or are too large. It also limits depth, because
+// evaluation time is at least quadratic in it.
 func CheckProperties(properties []byte) error {
 	switch {
 	case len(properties) > MaxPropertiesBytes:
@@ -111,7 +109,7 @@ func CheckProperties(properties []byte) error {
 	return nil
 }
 
-// depthOf is how deep JSON nests that is known to be valid.
+// depthOf returns the nesting depth of valid JSON.
 func depthOf(content []byte) int {
 	depth, deepest, inString := 0, 0, false
 	for i := 0; i < len(content); i++ {
@@ -131,7 +129,7 @@ func depthOf(content []byte) int {
 	return deepest
 }
 
-// checkNumber refuses a number with an exponent that no float has. CUE v0.14 would take 1e999999 for 1, without a word.
+// checkNumber rejects exponents outside the range of float64. CUE v0.14 silently reads 1e999999 as 1.
 func checkNumber(literal *ast.BasicLit) []Problem {
 	if literal.Kind != token.FLOAT {
 		return nil

@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// Every render has other values. The heap after many of them must be what it was after a few.
-// 16 bytes kept of each would show.
+// Rendering with distinct values must not grow the heap. The test detects a leak of 16 bytes per render.
 func TestMemoryStaysFlat(t *testing.T) {
 	const renders, perRender = 5_000, 16
 	grown := growth(t, renders, func(n int) string {
@@ -20,7 +19,7 @@ func TestMemoryStaysFlat(t *testing.T) {
 	}
 }
 
-// Every render has another field name, which CUE keeps for as long as the process lives. Nothing else may be kept with it.
+// CUE interns field names for the life of the process. Nothing else may be retained with them.
 func TestMemoryGrowsByFieldNamesOnly(t *testing.T) {
 	const renders, nameBytes, overhead = 3_000, 500, 200
 	grown := growth(t, renders, func(n int) string {
@@ -31,8 +30,7 @@ func TestMemoryGrowsByFieldNamesOnly(t *testing.T) {
 	}
 }
 
-// growth renders again and again, each time with the properties for the number of the render, and tells by how much the
-// heap grew.
+// growth renders repeatedly with properties(n), and returns the heap growth in bytes.
 func growth(t *testing.T, renders int, properties func(n int) string) int64 {
 	t.Helper()
 	template := compile(t, `
@@ -61,7 +59,7 @@ func heap() uint64 {
 	return stats.HeapAlloc
 }
 
-// Run under -race, this shows that evaluations of one template do not share what they write to.
+// With -race, this checks that evaluations of a template share no mutable state.
 func TestParallelEvaluations(t *testing.T) {
 	compiler := NewCompiler(Options{MaxUses: 5})
 	def := webservice(t)

@@ -11,26 +11,27 @@ import (
 // maxComponentName bounds the name of a Component, which is a label value too.
 const maxComponentName = 63
 
-// hashSuffix is the length of what Label puts behind a text that it shortens.
+// hashSuffix is the length of the suffix that Label appends.
 const hashSuffix = 9
 
-// Label makes a DNS label of any text. What cannot stand in one, or is longer than most, is told apart by a hash.
-func Label(text string, most int) string {
+// Label converts text to a DNS label. Text that is invalid or longer than maxLen is sanitized, truncated to maxLen and
+// suffixed with a hash.
+func Label(text string, maxLen int) string {
 	lower := strings.ToLower(text)
-	if len(validation.IsDNS1123Label(lower)) == 0 && len(lower) <= most {
+	if len(validation.IsDNS1123Label(lower)) == 0 && len(lower) <= maxLen {
 		return lower
 	}
-	kept := strings.Map(func(r rune) rune {
+	sanitized := strings.Map(func(r rune) rune {
 		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '-' {
 			return r
 		}
 		return '-'
 	}, lower)
 	sum := sha256.Sum256([]byte(text))
-	return strings.Trim(kept[:min(len(kept), most)], "-") + "-" + hex.EncodeToString(sum[:4])
+	return strings.Trim(sanitized[:min(len(sanitized), maxLen)], "-") + "-" + hex.EncodeToString(sum[:4])
 }
 
-// childName is the name of the Component that an output of a Component makes.
+// childName returns the name of the nested Component for an output of parent.
 func childName(parent, output string) string {
 	name := parent + "-" + strings.ToLower(output)
 	if len(name) <= maxComponentName && len(validation.IsDNS1123Subdomain(name)) == 0 {

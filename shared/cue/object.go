@@ -10,9 +10,8 @@ import (
 	"cuelang.org/go/cue"
 )
 
-// decodeObject turns a concrete value into a Kubernetes object that is complete but for its name and namespace, which it may
-// lack. The problems are all reasons why it is none. An apiVersion may be missing, as KubeVela has it; the spoke finds then that
-// it knows no such kind.
+// decodeObject converts a concrete value to a Kubernetes object, and returns all validation problems. Name and
+// namespace are optional. So is apiVersion, as in KubeVela; the spoke then reports an unknown kind.
 func decodeObject(value cue.Value) (map[string]any, []Problem) {
 	reader := &decoder{}
 	decoded := reader.value(value)
@@ -23,24 +22,24 @@ func decodeObject(value cue.Value) (map[string]any, []Problem) {
 	if !ok {
 		return nil, []Problem{ProblemAt(value, "the value must be a Kubernetes object")}
 	}
-	for _, wrong := range wrongInObject(object, "kind") {
-		reader.report(value, wrong)
+	for _, message := range validateObject(object, "kind") {
+		reader.report(value, message)
 	}
 	return object, reader.problems
 }
 
-// plainObject is what decodeObject gives for a value that is known as JSON with numbers as they are written. It is not ok
-// where something is wrong with the object, which decodeObject then puts into words.
+// plainObject is the fast path of decodeObject for JSON decoded with json.Number. It returns false for an invalid
+// object; decodeObject then provides the details.
 func plainObject(plain map[string]any) (object map[string]any, ok bool) {
 	decoded, ok := withNumbers(plain)
 	if !ok {
 		return nil, false
 	}
 	object = decoded.(map[string]any)
-	return object, len(wrongInObject(object, "kind")) == 0
+	return object, len(validateObject(object, "kind")) == 0
 }
 
-// withNumbers is value with the numbers that Kubernetes' objects have. Values are changed in place.
+// withNumbers converts each json.Number in value to int64 or float64, in place.
 func withNumbers(value any) (decoded any, ok bool) {
 	switch value := value.(type) {
 	case map[string]any:
@@ -68,27 +67,28 @@ func withNumbers(value any) (decoded any, ok bool) {
 	return value, true
 }
 
-// wrongInObject says what is wrong with what every API server asks of every object. Required are texts that must be there.
-func wrongInObject(object map[string]any, required ...string) []string {
-	var wrong []string
+// validateObject checks the metadata types that all Kubernetes objects share, and that the required string fields are
+// set. It returns one message per violation.
+func validateObject(object map[string]any, required ...string) []string {
+	var messages []string
 	for _, required := range required {
 		if text, _ := object[required].(string); text == "" {
-			wrong = append(wrong, fmt.Sprintf("the object has no %s", required))
+			messages = append(messages, fmt.Sprintf("the object has no %s", required))
 		}
 	}
 	metadata, ok := object["metadata"].(map[string]any)
-	if _, given := object["metadata"]; given && !ok { // null as well: a name could not be put into it
-		return append(wrong, "metadata must be a map")
+	if _, exists := object["metadata"]; exists && !ok { // null too, because a name cannot be set on it
+		return append(messages, "metadata must be a map")
 	}
 	for _, key := range []string{"name", "namespace"} {
 		if _, ok := metadata[key].(string); !ok && metadata[key] != nil {
-			wrong = append(wrong, fmt.Sprintf("metadata.%s must be a string", key))
+			messages = append(messages, fmt.Sprintf("metadata.%s must be a string", key))
 		}
 	}
 	for _, key := range []string{"labels", "annotations"} {
 		values, ok := metadata[key].(map[string]any)
 		if !ok && metadata[key] != nil {
-			wrong = append(wrong, fmt.Sprintf("metadata.%s must be a map of strings", key))
+			messages = append(messages, fmt.Sprintf("metadata.%s must be a map of strings", key))
 		}
 		for _, name := range sortedKeys(values) {
 			if _, ok := values[name].(string); !ok {
@@ -96,15 +96,15 @@ func wrongInObject(object map[string]any, required ...string) []string {
 				if values[name] == nil {
 					got = "null"
 				}
-				wrong = append(wrong, fmt.Sprintf("metadata.%s: %q must be a string, got %s", key, name, got))
+				messages = append(messages, fmt.Sprintf("metadata.%s: %q must be a string, got %s", key, name, got))
 			}
 		}
 	}
-	return wrong
+	return messages
 }
 
-// decoder turns concrete CUE values into what Kubernetes objects are made of: maps, lists, strings, booleans, int64 and
-// float64. An integer is never passed through a float; one that int64 cannot hold is a problem.
+// decoder converts concrete CUE values to unstructured content: maps, lists, strings, booleans, int64 and float64.
+// Integers never pass through a float, and those that overflow int64 are reported.
 type decoder struct {
 	problems []Problem
 }
@@ -177,7 +177,7 @@ func (d *decoder) report(value cue.Value, message string) {
 	d.problems = append(d.problems, ProblemAt(value, message))
 }
 
-// check reports the error that get ends with, which a value of the right kind does not give.
+// check calls get and reports its error, which cannot occur for a value of the right kind.
 func check[T any](d *decoder, value cue.Value, get func() (T, error)) T {
 	got, err := get()
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/patch"
 )
 
-// RenderOpen is Render for a component that traits will be applied to.
+// RenderOpen is like Render, but returns outputs that traits can patch.
 func (t *Template) RenderOpen(context Context, properties []byte) ([]OpenOutput, error) {
 	var outputs []OpenOutput
 	err := t.evaluate(t.source.chain.complete(context), properties, func(root cue.Value) error {
@@ -32,13 +32,12 @@ func openOutputs(list cue.Value, context Context, evaluated bool) ([]OpenOutput,
 	}
 	var entries []outputEntry
 	for index, output := range checked {
-		entries = append(entries, outputEntry{Output: output, at: list.LookupPath(cue.MakePath(cue.Index(index)))})
+		entries = append(entries, outputEntry{Output: output, value: list.LookupPath(cue.MakePath(cue.Index(index)))})
 	}
 	return openEntries(entries, evaluated)
 }
 
-// openEntries copies the objects of outputs, so that they can be patched. Evaluated is set where they constrain their fields in ways that
-// cannot be seen of them: HasUnusualPatterns.
+// openEntries copies the objects of entries so that they can be patched. evaluated is the result of HasUnusualPatterns.
 func openEntries(entries []outputEntry, evaluated bool) ([]OpenOutput, error) {
 	var outputs []OpenOutput
 	for _, entry := range entries {
@@ -46,10 +45,10 @@ func openEntries(entries []outputEntry, evaluated bool) ([]OpenOutput, error) {
 		var err error
 		switch {
 		case entry.Object == nil:
-		case entry.Type == OutputTypeComponent: // what is patched is the Component, not what the author wrote
-			content, err = componentValue(entry.Object, entry.at.LookupPath(cue.ParsePath("value")))
+		case entry.Type == OutputTypeComponent: // patches target the generated Component, not the output's value
+			content, err = componentValue(entry.Object, entry.value.LookupPath(cue.ParsePath("value")))
 		default:
-			content, err = detach(entry.at.LookupPath(cue.ParsePath("value")))
+			content, err = detach(entry.value.LookupPath(cue.ParsePath("value")))
 		}
 		if err != nil {
 			return nil, err
@@ -59,8 +58,8 @@ func openEntries(entries []outputEntry, evaluated bool) ([]OpenOutput, error) {
 	return outputs, nil
 }
 
-// detach copies value onto a CUE context of its own, with defaults that stay defaults and comments that stay beside their
-// fields. Where CUE cannot write the value down as it is, its decided form is copied.
+// detach copies value to a new CUE context, preserving defaults and field comments. If CUE cannot export the value
+// faithfully, it copies the concrete value.
 func detach(value cue.Value) (cue.Value, error) {
 	copied := buildSyntax(syntaxOf(value))
 	if copied.Err() == nil && copied.Validate(cue.Concrete(true)) == nil {
@@ -73,28 +72,28 @@ func detach(value cue.Value) (cue.Value, error) {
 	return decodeJSON(cuecontext.New(), encoded)
 }
 
-// syntaxOf writes value down, with its comments and without references to what lies outside of it.
+// syntaxOf exports value with its comments and with external references resolved.
 func syntaxOf(value cue.Value) ast.Node {
 	//lint:ignore SA1019 without it CUE v0.14 decides defaults that refer to something, as *parameters.replicas | int
 	return value.Syntax(cue.Docs(true), cue.ResolveReferences(true))
 }
 
-// buildSyntax builds what a value was written down as.
+// buildSyntax builds the result of syntaxOf in a new CUE context.
 func buildSyntax(syntax ast.Node) cue.Value {
 	context := cuecontext.New()
 	switch node := syntax.(type) {
 	case *ast.File:
 		return context.BuildFile(node)
 	case *ast.StructLit:
-		return context.BuildFile(&ast.File{Decls: closed(node.Elts)})
+		return context.BuildFile(&ast.File{Decls: withoutEllipsis(node.Elts)})
 	case ast.Expr:
 		return context.BuildExpr(node)
 	}
 	return cue.Value{}
 }
 
-// closed leaves out the ellipsis, which a file cannot have.
-func closed(decls []ast.Decl) []ast.Decl {
+// withoutEllipsis removes the ellipsis, which is not allowed in a file.
+func withoutEllipsis(decls []ast.Decl) []ast.Decl {
 	var kept []ast.Decl
 	for _, decl := range decls {
 		if _, ok := decl.(*ast.Ellipsis); !ok {

@@ -16,7 +16,7 @@ import (
 const (
 	// OutputTypeResource is the type of an output whose value is a Kubernetes object, and the default.
 	OutputTypeResource = "resource"
-	// OutputTypeComponent is the type of an output whose value says which component to make of which definition.
+	// OutputTypeComponent is the type of an output whose value describes a nested Component.
 	OutputTypeComponent = "component"
 )
 
@@ -28,22 +28,22 @@ type Output struct {
 	Declared string
 	// From is the type of the trait that rendered it, or "" for the component's own.
 	From string
-	// Trait is which of the component's traits that is, counted from 1: there may be two of one type. 0 for the component's own.
+	// Trait is the 1-based index of that trait, since types can repeat, or 0 for the component's own outputs.
 	Trait int
-	// Replaced is set where a later output is the same object. KubeVela applies both, so that the later one counts.
+	// Replaced is set if a later output is the same object. KubeVela applies both, so the later one wins.
 	Replaced bool
-	// Type says what Object is.
+	// Type is OutputTypeResource or OutputTypeComponent.
 	Type string
-	// Object is complete but for its namespace, which may be empty: that a kind is namespaced is not known here. A component is the
-	// object Component. Nil while the output waits.
+	// Object is the rendered object or nested Component, or nil while the output waits. Its namespace may be empty,
+	// because this package does not know which kinds are namespaced.
 	Object *unstructured.Unstructured
 	// StatusPaths are the values of the live object that health and exports read. Without any, they see its whole status.
 	StatusPaths []StatusPath
-	// Waits is what the output reads of others and what is not there yet. Such an output is not rendered.
+	// Waits lists the values of other outputs that are not available yet. If there are any, the output is not rendered.
 	Waits []Reference
 }
 
-// Identity tells the objects of a component apart. One without a namespace gets the component's.
+// Identity returns a key that identifies an object within a component. namespace is the default namespace.
 func Identity(object *unstructured.Unstructured, namespace string) string {
 	return strings.Join([]string{object.GroupVersionKind().GroupKind().String(), cmp.Or(object.GetNamespace(), namespace), object.GetName()}, " ")
 }
@@ -51,7 +51,7 @@ func Identity(object *unstructured.Unstructured, namespace string) string {
 // OpenOutput is an output that traits can still be applied to.
 type OpenOutput struct {
 	Output
-	// Content is the object so far. Its defaults can still be overridden.
+	// Content is the current object. Its defaults can still be overridden.
 	Content patch.Object
 }
 
@@ -59,20 +59,20 @@ type OpenOutput struct {
 type StatusPath struct {
 	// Name of the value.
 	Name string
-	// Path as the definition spells it, such as .status.readyReplicas or .status.loadBalancer.ingress[0].ip.
+	// Path as written in the definition, such as .status.readyReplicas or .status.loadBalancer.ingress[0].ip.
 	Path string
 }
 
-// segmentPattern is one step of a path: .field, [3], or ['any key'] and ["any key"] for fields that a dot would break.
+// segmentPattern matches one path segment: .field, [3], ['any key'] or ["any key"].
 var segmentPattern = regexp.MustCompile(`^(?:\.([A-Za-z0-9_$/-]+)|\[([0-9]+)\]|\['([^']+)'\]|\["([^"]+)"\])`)
 
-// ParseStatusPath reads a path. The error says what a path looks like.
+// ParseStatusPath parses a path. The error shows the expected syntax.
 func ParseStatusPath(name, path string) (StatusPath, error) {
 	_, err := segmentsOf(path)
 	return StatusPath{Name: name, Path: path}, err
 }
 
-// segmentsOf are the steps of a path, each a string or an int.
+// segmentsOf splits a path into string keys and int indexes.
 func segmentsOf(path string) (segments []any, err error) {
 	rest := path
 	if rest != "" && rest[0] != '.' && rest[0] != '[' {
@@ -100,7 +100,7 @@ func segmentsOf(path string) (segments []any, err error) {
 	return segments, nil
 }
 
-// Find gives the value at the path, and whether it is there. A value that is null is there.
+// Find returns the value at the path, and whether it exists. A null value exists.
 func (p StatusPath) Find(object map[string]any) (any, bool) {
 	segments, err := segmentsOf(p.Path)
 	if err != nil {

@@ -14,9 +14,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// CheckParameters checks properties, a JSON map, against the parameters that the definition declares: unknown and missing
-// ones, types and constraints, at any depth. The *Error that it returns has all problems at once, in the order of their
-// paths. It needs nothing but the properties, so that the hub refuses what a spoke would.
+// CheckParameters validates properties, a JSON object, against the definition's parameters. It returns an *Error with
+// all unknown, missing and invalid parameters, in path order. It needs no context, so the hub can reject the same
+// properties as a spoke.
 func (t *Template) CheckParameters(properties []byte) error {
 	properties = OrEmpty(properties)
 	if err := CheckProperties(properties); err != nil {
@@ -26,20 +26,20 @@ func (t *Template) CheckParameters(properties []byte) error {
 }
 
 func (s *source) checkParameters(root cue.Value, properties []byte) error {
-	given, err := decodeJSON(root.Context(), properties)
+	input, err := decodeJSON(root.Context(), properties)
 	if err != nil {
 		return err
 	}
-	if schemaIn(root).Unify(given).Validate(cue.Concrete(true)) == nil {
+	if schemaIn(root).Unify(input).Validate(cue.Concrete(true)) == nil {
 		return nil
 	}
-	// Now that something is wrong it may cost a little to say what. A default that refers to the context gets one.
-	placed, err := s.evaluate(root, PlaceholderContext(), []byte("{}"))
+	// Slow path: explain the failure. Defaults may refer to the context, so supply a placeholder.
+	withContext, err := s.evaluate(root, PlaceholderContext(), []byte("{}"))
 	if err != nil {
 		return err
 	}
-	schema := schemaIn(placed)
-	failure := schema.Unify(given).Validate(cue.Concrete(true))
+	schema := schemaIn(withContext)
+	failure := schema.Unify(input).Validate(cue.Concrete(true))
 	if failure == nil {
 		return nil
 	}
@@ -48,16 +48,16 @@ func (s *source) checkParameters(root cue.Value, properties []byte) error {
 		return err
 	}
 	if len(problems) == 0 {
-		// Each value is well by itself, but not together with the others. CUE's own words have to do.
+		// The values are valid individually but not in combination. Fall back to CUE's errors.
 		return NewError(ProblemsOf(failure))
 	}
 	return &Error{Problems: problems}
 }
 
-// schemaIn is the closed form of the parameters.
+// schemaIn returns the closed parameter schema.
 func schemaIn(root cue.Value) cue.Value { return root.LookupPath(cue.ParsePath(schemaName)) }
 
-// OrEmpty reads absent properties as none.
+// OrEmpty returns {} for empty or null properties.
 func OrEmpty(properties []byte) []byte {
 	trimmed := bytes.TrimSpace(properties)
 	if len(trimmed) == 0 || bytes.Equal(trimmed, []byte("null")) {
@@ -66,184 +66,183 @@ func OrEmpty(properties []byte) []byte {
 	return trimmed
 }
 
-// ExplainParameters finds every problem that properties have with schema. CUE's own errors would do neither for people
-// nor for completeness: it stops looking for missing and unknown fields once types conflict.
+// ExplainParameters returns every violation of schema in properties. CUE's errors are hard to read and incomplete:
+// after a type conflict, it no longer reports missing and unknown fields.
 //
-// It looks twice. The first pass finds the values that are wrong by themselves. The second one looks with all the others
-// in place, since a parameter may exist or be required only under a condition on another.
+// The first pass finds values that are invalid on their own. The second pass unifies the schema with the remaining
+// values, because one parameter can determine whether another exists or is required.
 func ExplainParameters(schema cue.Value, properties []byte) ([]Problem, error) {
 	return ExplainNeeded(schema, properties, nil)
 }
 
-// ExplainNeeded is ExplainParameters for a definition that asks for a parameter only where it needs it: what is missing is a problem only
-// where needed says so of its path.
+// ExplainNeeded is like ExplainParameters, but reports a missing parameter only if needed returns true for its path.
 func ExplainNeeded(schema cue.Value, properties []byte, needed func(path []string) bool) ([]Problem, error) {
-	given := map[string]any{}
-	if err := exact.Decode(properties, &given); err != nil {
+	input := map[string]any{}
+	if err := exact.Decode(properties, &input); err != nil {
 		return nil, fmt.Errorf("decoding properties: %w", err)
 	}
 	first := &explainer{needed: needed, bad: map[string]bool{}}
-	first.structure(nil, schema, given)
+	first.structure(nil, schema, input)
 
-	sound, err := json.Marshal(first.withoutBad(nil, given))
+	valid, err := json.Marshal(first.withoutBad(nil, input))
 	if err != nil {
 		return nil, fmt.Errorf("encoding properties: %w", err)
 	}
-	rest, err := decodeJSON(schema.Context(), sound)
+	rest, err := decodeJSON(schema.Context(), valid)
 	if err != nil {
 		return nil, err
 	}
 	second := &explainer{needed: needed, bad: map[string]bool{}}
-	second.structure(nil, schema.Unify(rest), given)
+	second.structure(nil, schema.Unify(rest), input)
 	return second.problems, nil
 }
 
-// explainer walks properties beside their schema, and notes problems in the order of that walk.
+// explainer walks properties and their schema together, and collects problems in walk order.
 type explainer struct {
-	// needed tells whether something may not be missing at a path. Nil stands for everywhere.
+	// needed reports whether a value is required at path. If nil, all are.
 	needed   func(path []string) bool
 	problems []Problem
-	// bad are the paths of values that do not fit.
+	// bad holds the paths of invalid values.
 	bad map[string]bool
 }
 
 // structure compares the fields of a map with those that schema declares.
-func (e *explainer) structure(path []string, schema cue.Value, given map[string]any) {
+func (e *explainer) structure(path []string, schema cue.Value, input map[string]any) {
 	required, declared := fieldsOf(schema)
-	for _, key := range slices.Sorted(maps.Keys(given)) {
+	for _, key := range slices.Sorted(maps.Keys(input)) {
 		field := schema.LookupPath(cue.MakePath(cue.Str(key).Optional()))
 		switch {
 		case field.Exists():
-			e.value(below(path, key), field, given[key])
+			e.value(childPath(path, key), field, input[key])
 		case !schema.Allows(cue.Str(key)):
 			e.unknown(path, key, declared)
 		}
 	}
 	for _, key := range slices.Sorted(maps.Keys(required)) {
-		if _, ok := given[key]; !ok {
-			e.missing(below(path, key), required[key])
+		if _, ok := input[key]; !ok {
+			e.missing(childPath(path, key), required[key])
 		}
 	}
 }
 
 // value compares one value of any type.
-func (e *explainer) value(path []string, schema cue.Value, given any) {
-	switch given := given.(type) {
+func (e *explainer) value(path []string, schema cue.Value, input any) {
+	switch input := input.(type) {
 	case map[string]any:
-		if structure, ok := only(schema, cue.StructKind); ok {
-			e.structure(path, structure, given)
+		if structure, ok := soleAlternative(schema, cue.StructKind); ok {
+			e.structure(path, structure, input)
 			return
 		}
 	case []any:
-		if list, ok := only(schema, cue.ListKind); ok {
-			e.list(path, list, given)
+		if list, ok := soleAlternative(schema, cue.ListKind); ok {
+			e.list(path, list, input)
 			return
 		}
 	}
-	e.leaf(path, schema, given)
+	e.leaf(path, schema, input)
 }
 
-func (e *explainer) list(path []string, schema cue.Value, given []any) {
+func (e *explainer) list(path []string, schema cue.Value, input []any) {
 	before := len(e.problems)
-	for index, item := range given {
+	for index, item := range input {
 		element := schema.LookupPath(cue.MakePath(cue.Index(index)))
 		if !element.Exists() {
 			element = schema.LookupPath(cue.MakePath(cue.AnyIndex))
 		}
 		if element.Exists() {
-			e.value(below(path, strconv.Itoa(index)), element, item)
+			e.value(childPath(path, strconv.Itoa(index)), element, item)
 		}
 	}
-	// Taking one item out would move the others, so a list is sound or not as a whole.
+	// Removing an item would shift the others, so mark the whole list as invalid.
 	if len(e.problems) > before {
 		e.bad[ParameterPath(path)] = true
 		return
 	}
-	e.leaf(path, schema, given)
+	e.leaf(path, schema, input)
 }
 
-// leaf lets CUE judge a value by itself.
-func (e *explainer) leaf(path []string, schema cue.Value, given any) {
-	encoded, err := json.Marshal(given)
+// leaf validates a single value with CUE.
+func (e *explainer) leaf(path []string, schema cue.Value, input any) {
+	encoded, err := json.Marshal(input)
 	if err != nil {
-		e.wrong(path, fmt.Sprintf("parameter %s: %v", display(path), err))
+		e.reject(path, fmt.Sprintf("parameter %s: %v", display(path), err))
 		return
 	}
 	value, err := decodeJSON(schema.Context(), encoded)
 	switch {
 	case err != nil:
-		e.wrong(path, fmt.Sprintf("parameter %s: %v", display(path), err))
+		e.reject(path, fmt.Sprintf("parameter %s: %v", display(path), err))
 	case schema.IncompleteKind() == cue.BottomKind:
-		// Sound by itself, as the first pass found, and in conflict now that the others are in place.
-		e.wrong(path, fmt.Sprintf("parameter %s: %s conflicts with the other parameters: %s",
+		// The value passed the first pass, but conflicts with other parameters.
+		e.reject(path, fmt.Sprintf("parameter %s: %s conflicts with the other parameters: %s",
 			display(path), shorten(string(encoded)), messagesOf(schema.Err())))
 	case schema.Unify(value).Validate(cue.Concrete(e.needed == nil)) == nil:
 	case schema.IncompleteKind()&value.IncompleteKind() == 0:
-		e.wrong(path, fmt.Sprintf("parameter %s: got %s, want %s", display(path), describe(encoded, given), wantedType(schema)))
+		e.reject(path, fmt.Sprintf("parameter %s: got %s, want %s", display(path), describe(encoded, input), wantedType(schema)))
 	default:
-		e.wrong(path, fmt.Sprintf("parameter %s: %s is not allowed, want %s", display(path), shorten(string(encoded)), wantedValue(schema)))
+		e.reject(path, fmt.Sprintf("parameter %s: %s is not allowed, want %s", display(path), shorten(string(encoded)), wantedValue(schema)))
 	}
 }
 
-// missing notes path when it has neither value nor default, or else what is missing below it.
+// missing reports path, or the required fields below it, if it has no default.
 func (e *explainer) missing(path []string, schema cue.Value) {
 	if e.needed != nil && !e.needed(path) || schema.Validate(cue.Concrete(true)) == nil {
 		return
 	}
 	before := len(e.problems)
-	structure, isMap := only(schema, cue.StructKind)
+	structure, isMap := soleAlternative(schema, cue.StructKind)
 	isMap = isMap && schema.IncompleteKind() == cue.StructKind
 	if isMap {
 		e.structure(path, structure, nil)
 	}
-	if len(e.problems) == before && (!isMap || e.needed == nil) { // what a map lacks may not be needed
+	if len(e.problems) == before && (!isMap || e.needed == nil) { // the map's missing fields may not be needed
 		message := "missing required parameter " + display(path)
 		if wanted := wantedType(schema); wanted != "" {
 			message += " (" + wanted + ")"
 		}
-		e.note(path, message)
+		e.report(path, message)
 	}
 }
 
 func (e *explainer) unknown(path []string, key string, declared []string) {
-	whole := below(path, key)
-	message := "unknown parameter " + display(whole)
-	switch near := Nearest(key, declared); {
-	case near != "":
-		message += fmt.Sprintf(": did you mean %s?", display(below(path, near)))
+	fieldPath := childPath(path, key)
+	message := "unknown parameter " + display(fieldPath)
+	switch suggestion := Nearest(key, declared); {
+	case suggestion != "":
+		message += fmt.Sprintf(": did you mean %s?", display(childPath(path, suggestion)))
 	case len(declared) == 0:
 		message += ": no parameters are declared here"
 	default:
 		message += ": declared are " + strings.Join(declared, ", ")
 	}
-	e.wrong(whole, message)
+	e.reject(fieldPath, message)
 }
 
-func (e *explainer) wrong(path []string, message string) {
+func (e *explainer) reject(path []string, message string) {
 	e.bad[ParameterPath(path)] = true
-	e.note(path, message)
+	e.report(path, message)
 }
 
-func (e *explainer) note(path []string, message string) {
+func (e *explainer) report(path []string, message string) {
 	e.problems = append(e.problems, Problem{Path: ParameterPath(path), Message: message})
 }
 
-// withoutBad is the part of value that has nothing wrong in it.
+// withoutBad returns value without its invalid fields.
 func (e *explainer) withoutBad(path []string, value any) any {
 	fields, ok := value.(map[string]any)
 	if !ok {
 		return value
 	}
-	sound := map[string]any{}
+	valid := map[string]any{}
 	for key, field := range fields {
-		if whole := below(path, key); !e.bad[ParameterPath(whole)] {
-			sound[key] = e.withoutBad(whole, field)
+		if fieldPath := childPath(path, key); !e.bad[ParameterPath(fieldPath)] {
+			valid[key] = e.withoutBad(fieldPath, field)
 		}
 	}
-	return sound
+	return valid
 }
 
-// fieldsOf gives the fields of schema that must have a value, and the names of all that it declares.
+// fieldsOf returns the required fields of schema, and the names of all its fields.
 func fieldsOf(schema cue.Value) (required map[string]cue.Value, declared []string) {
 	required = map[string]cue.Value{}
 	fields, err := schema.Fields(cue.Optional(true))
@@ -261,26 +260,26 @@ func fieldsOf(schema cue.Value) (required map[string]cue.Value, declared []strin
 	return required, declared
 }
 
-// only is the one alternative of schema that is of kind. Where there are several, nothing can be said about what lies
-// below them.
-func only(schema cue.Value, kind cue.Kind) (cue.Value, bool) {
+// soleAlternative returns the only alternative of schema with the given kind. It returns false if there is none or the
+// choice is ambiguous.
+func soleAlternative(schema cue.Value, kind cue.Kind) (cue.Value, bool) {
 	operator, alternatives := schema.Eval().Expr()
 	if operator != cue.OrOp {
 		return schema, schema.IncompleteKind()&kind != 0
 	}
-	var found []cue.Value
+	var matches []cue.Value
 	for _, alternative := range alternatives {
 		if alternative.IncompleteKind()&kind != 0 {
-			found = append(found, alternative)
+			matches = append(matches, alternative)
 		}
 	}
-	if len(found) != 1 {
+	if len(matches) != 1 {
 		return schema, false
 	}
-	return found[0], true
+	return matches[0], true
 }
 
-// below is path with one more segment, in memory of its own.
-func below(path []string, segment string) []string {
+// childPath returns a copy of path with segment appended.
+func childPath(path []string, segment string) []string {
 	return append(slices.Clip(slices.Clone(path)), segment)
 }

@@ -40,21 +40,21 @@ parameters: {
 outputs: []
 `
 
-const sound = `"image":"nginx","token":"t","resources":{"limits":{"cpu":"1"}}`
+const requiredProperties = `"image":"nginx","token":"t","resources":{"limits":{"cpu":"1"}}`
 
 func TestCheckParameters(t *testing.T) {
 	cases := map[string]struct {
 		properties string
 		want       []string
 	}{
-		"minimal": {properties: `{` + sound + `}`},
-		"everything": {properties: `{` + sound + `,"port":8080,"replicas":3,"mode":"cluster","seed":"s","env":{"A":"b"},
+		"minimal": {properties: `{` + requiredProperties + `}`},
+		"everything": {properties: `{` + requiredProperties + `,"port":8080,"replicas":3,"mode":"cluster","seed":"s","env":{"A":"b"},
 			"free":{"any":[1,{"x":null}]},"volumes":[{"name":"a"},{"name":"b","size":1}],"probe":null,
 			"storage":{"kind":"bucket","url":"u"},"short":"abc","ratio":0.5,"label":"l","min":3}`},
-		"integers keep every digit":    {properties: `{` + sound + `,"max":123456789012345678901234567890}`},
-		"an integer serves as number":  {properties: `{` + sound + `,"ratio":1}`},
-		"condition opens a parameter":  {properties: `{` + sound + `,"mode":"cluster","seed":"s"}`},
-		"alternative of one kind fits": {properties: `{` + sound + `,"probe":{"path":"/"}}`},
+		"integers keep every digit":     {properties: `{` + requiredProperties + `,"max":123456789012345678901234567890}`},
+		"an integer serves as number":   {properties: `{` + requiredProperties + `,"ratio":1}`},
+		"condition enables a parameter": {properties: `{` + requiredProperties + `,"mode":"cluster","seed":"s"}`},
+		"alternative of one kind fits":  {properties: `{` + requiredProperties + `,"probe":{"path":"/"}}`},
 		"empty": {properties: ``, want: []string{
 			`missing required parameter "image" (string)`,
 			`missing required parameter "resources.limits.cpu" (string)`,
@@ -65,17 +65,17 @@ func TestCheckParameters(t *testing.T) {
 			`missing required parameter "resources.limits.cpu" (string)`,
 			`missing required parameter "token" (string)`,
 		}},
-		"unknown, near": {properties: `{` + sound + `,"imge":"x"}`, want: []string{`unknown parameter "imge": did you mean "image"?`}},
-		"unknown, far": {properties: `{` + sound + `,"zzzzzz":"x"}`, want: []string{
+		"unknown, near": {properties: `{` + requiredProperties + `,"imge":"x"}`, want: []string{`unknown parameter "imge": did you mean "image"?`}},
+		"unknown, far": {properties: `{` + requiredProperties + `,"zzzzzz":"x"}`, want: []string{
 			`unknown parameter "zzzzzz": declared are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
 		"unknown, nested": {properties: `{"image":"nginx","token":"t","resources":{"limits":{"cpu":"1","memry":"1"}}}`, want: []string{
 			`unknown parameter "resources.limits.memry": did you mean "resources.limits.memory"?`}},
-		"unknown, in a list": {properties: `{` + sound + `,"volumes":[{"name":"a"},{"name":"b","sise":1}]}`, want: []string{
+		"unknown, in a list": {properties: `{` + requiredProperties + `,"volumes":[{"name":"a"},{"name":"b","sise":1}]}`, want: []string{
 			`unknown parameter "volumes[1].sise": did you mean "volumes[1].size"?`}},
-		"unknown under this condition": {properties: `{` + sound + `,"seed":"s"}`, want: []string{
+		"unknown under this condition": {properties: `{` + requiredProperties + `,"seed":"s"}`, want: []string{
 			`unknown parameter "seed": declared are env, free, image, label, max, min, mode, port, probe, ratio, replicas, resources, short, storage, token, volumes`}},
-		"missing under this condition": {properties: `{` + sound + `,"mode":"cluster"}`, want: []string{`missing required parameter "seed" (string)`}},
-		"missing in a list": {properties: `{` + sound + `,"volumes":[{"size":1}]}`, want: []string{
+		"missing under this condition": {properties: `{` + requiredProperties + `,"mode":"cluster"}`, want: []string{`missing required parameter "seed" (string)`}},
+		"missing in a list": {properties: `{` + requiredProperties + `,"volumes":[{"size":1}]}`, want: []string{
 			`missing required parameter "volumes[0].name" (string)`}},
 		"wrong types": {properties: `{"image":7,"token":null,"resources":"big","port":"eighty","env":{"A":1},"volumes":{"name":"a"},"mode":["x"],"probe":{"path":1}}`,
 			want: []string{
@@ -88,16 +88,16 @@ func TestCheckParameters(t *testing.T) {
 				`parameter "token": got null, want string`,
 				`parameter "volumes": got map {"name":"a"}, want list`,
 			}},
-		"a float is no integer": {properties: `{` + sound + `,"replicas":1.5}`, want: []string{`parameter "replicas": got number 1.5, want int`}},
-		"constraints": {properties: `{` + sound + `,"port":0,"replicas":101,"mode":"both","short":"long"}`, want: []string{
+		"a float is not an integer": {properties: `{` + requiredProperties + `,"replicas":1.5}`, want: []string{`parameter "replicas": got number 1.5, want int`}},
+		"constraints": {properties: `{` + requiredProperties + `,"port":0,"replicas":101,"mode":"both","short":"long"}`, want: []string{
 			`parameter "mode": "both" is not allowed, want *"single" | "cluster"`,
 			`parameter "port": 0 is not allowed, want an int from 1 to 65535, default 80`,
 			`parameter "replicas": 101 is not allowed, want an int from 1 to 100`,
 			`parameter "short": "long" is not allowed, want *"" | strings.MaxRunes(3)`,
 		}},
-		"no alternative fits": {properties: `{` + sound + `,"storage":{"kind":"bucket","size":1}}`, want: []string{
+		"no alternative fits": {properties: `{` + requiredProperties + `,"storage":{"kind":"bucket","size":1}}`, want: []string{
 			`parameter "storage": {"kind":"bucket","size":1} is not allowed, want { kind: "disk" size: int } | { kind: "bucket" url: string }`}},
-		"against another parameter": {properties: `{` + sound + `,"max":2,"min":3}`, want: []string{
+		"against another parameter": {properties: `{` + requiredProperties + `,"max":2,"min":3}`, want: []string{
 			`parameter "min": 3 conflicts with the other parameters: conflicting values 1 and 3, invalid value 3 (out of bound <=2)`}},
 		"all at once": {properties: `{"imge":"x","port":"eighty","resources":{"limits":{"cpus":"1"}},"mode":"cluster"}`, want: []string{
 			`unknown parameter "imge": did you mean "image"?`,
@@ -108,8 +108,8 @@ func TestCheckParameters(t *testing.T) {
 			`missing required parameter "seed" (string)`,
 			`missing required parameter "token" (string)`,
 		}},
-		"no map":       {properties: `[]`, want: []string{`properties must be a map of parameters`}},
-		"no JSON":      {properties: `{"a":`, want: []string{`properties are not valid JSON`}},
+		"not a map":    {properties: `[]`, want: []string{`properties must be a map of parameters`}},
+		"invalid JSON": {properties: `{"a":`, want: []string{`properties are not valid JSON`}},
 		"hostile size": {properties: `{"image":"` + strings.Repeat("x", MaxPropertiesBytes) + `"}`, want: []string{`properties have 1048588 bytes; at most 1048576 are allowed`}},
 		"hostile depth": {properties: strings.Repeat(`{"a":`, 20000) + `1` + strings.Repeat(`}`, 20000),
 			want: []string{`properties are not valid JSON`}},
@@ -170,7 +170,7 @@ func wantProblems(t testing.TB, err error, want []string) {
 			got = append(got, problem.String())
 		}
 	} else if err != nil {
-		t.Fatalf("got an error that is no *Error: %v", err)
+		t.Fatalf("got an error that is not an *Error: %v", err)
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("problems (-want +got):\n%s", diff)

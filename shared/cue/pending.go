@@ -12,39 +12,40 @@ import (
 // outputEntry is an output with the value that it was read from.
 type outputEntry struct {
 	Output
-	at cue.Value
+	value cue.Value
 }
 
-// groupedPath is the path of an entry that was put into a list of its own.
+// groupedPath matches the path of an entry that group has wrapped in a list.
 var groupedPath = regexp.MustCompile(`^outputs\[(\d+)\]\[\d+\]`)
 
-// readEntries reads the outputs of a definition. Those that lack nothing but what they read of others wait.
+// readEntries reads the outputs of a definition. An output that only lacks values of other outputs is marked as
+// waiting.
 func (s *source) readEntries(root cue.Value, context Context) ([]outputEntry, error) {
 	list := root.LookupPath(cue.ParsePath("outputs"))
-	if !s.chain.isThere() {
+	if !s.chain.hasReferences() {
 		outputs, err := readOutputs(list, context)
 		var entries []outputEntry
 		for index, output := range outputs {
-			entries = append(entries, outputEntry{Output: output, at: list.LookupPath(cue.MakePath(cue.Index(index)))})
+			entries = append(entries, outputEntry{Output: output, value: list.LookupPath(cue.MakePath(cue.Index(index)))})
 		}
 		return entries, err
 	}
 	reader := &chainReader{outputReader: newOutputReader(context), chain: &s.chain}
 	reader.readList(list)
-	reader.problems = append(reader.problems, circles(reader.entries)...)
+	reader.problems = append(reader.problems, checkCycles(reader.entries)...)
 	for i := range reader.problems {
 		reader.problems[i].Path = groupedPath.ReplaceAllString(reader.problems[i].Path, "outputs[$1]")
 	}
 	return reader.entries, NewError(reader.problems)
 }
 
-// chainReader reads outputs of which some may wait.
+// chainReader reads outputs that may depend on each other's live objects.
 type chainReader struct {
 	*outputReader
 
 	chain   *chain
 	entries []outputEntry
-	// explained counts the entries of which it is known why they are not rendered.
+	// explained counts the unrendered entries whose cause has been recorded.
 	explained int
 }
 
@@ -62,11 +63,11 @@ func (r *chainReader) readList(list cue.Value) {
 	}
 }
 
-// readItems reads the items of a list, the first of which has an index among the entries. None is passed over: what is not rendered
-// would be removed.
+// readItems reads the items of a list; first is the entry index of its first item. No item may be skipped silently,
+// because its object would be pruned.
 func (r *chainReader) readItems(list cue.Value, first int) {
 	conflict := list.Validate()
-	if err := list.Err(); err != nil && conflict == nil { // what it has is not known yet
+	if err := list.Err(); err != nil && conflict == nil { // the list itself is incomplete
 		r.wait(list, first, err)
 		return
 	}
@@ -81,21 +82,21 @@ func (r *chainReader) readItems(list cue.Value, first int) {
 			r.wait(entry, first+index, err)
 			continue
 		}
-		r.entries = append(r.entries, outputEntry{Output: r.read(entry), at: entry})
+		r.entries = append(r.entries, outputEntry{Output: r.read(entry), value: entry})
 	}
 	if conflict != nil && r.explained == before {
 		r.problems = append(r.problems, ProblemsOf(conflict)...)
 	}
 }
 
-// wait notes what an entry waits for, unless something else is wrong with it.
+// wait records the references that an entry waits for, and reports its other errors as problems.
 func (r *chainReader) wait(entry cue.Value, index int, err error) {
 	r.explained++
 	output := Output{Type: OutputTypeResource}
 	conflicts := ProblemsOf(entry.Validate())
-	for _, one := range errors.Errors(err) {
-		reference, ok := r.referenceOf(one)
-		problems := ProblemsOf(one)
+	for _, cause := range errors.Errors(err) {
+		reference, ok := r.referenceOf(cause)
+		problems := ProblemsOf(cause)
 		if !ok || slices.ContainsFunc(problems, func(problem Problem) bool { return isConflict(problem, conflicts) }) {
 			r.problems = append(r.problems, problems...)
 			continue
@@ -114,19 +115,19 @@ func (r *chainReader) wait(entry cue.Value, index int, err error) {
 		output.Type = typ
 	}
 	if len(output.Waits) > 0 {
-		r.entries = append(r.entries, outputEntry{Output: output, at: entry})
+		r.entries = append(r.entries, outputEntry{Output: output, value: entry})
 	}
 }
 
-// isConflict tells conflicts from what is only not there. CUE calls it a conflict too when a list does not have an item yet.
+// isConflict distinguishes conflicts from missing values. CUE also reports a missing list item as a conflict.
 func isConflict(problem Problem, conflicts []Problem) bool {
 	return slices.Contains(conflicts, problem) && !strings.Contains(problem.Message, "index out of range")
 }
 
-// referenceOf is the reference that an error is about: CUE names the selector that finds nothing among its places.
+// referenceOf returns the reference that caused err. CUE includes the failing selector in the error's positions.
 func (r *chainReader) referenceOf(err errors.Error) (Reference, bool) {
 	for _, position := range errors.Positions(err) {
-		if reference, ok := r.chain.at[FormatPosition(position)]; ok {
+		if reference, ok := r.chain.byPosition[FormatPosition(position)]; ok {
 			return reference, true
 		}
 	}

@@ -30,7 +30,7 @@ type namedObject struct {
 	Value map[string]any `json:"value"`
 }
 
-// PlainRenderer returns the same outputs as a definition would, or an error if only CUE can tell.
+// PlainRenderer renders a definition's outputs without CUE. It returns an error if the input needs CUE.
 type PlainRenderer func(properties []byte, namespace string) ([]Output, error)
 
 // PlainRendererOf recognizes ObjectsTemplate and the built-in type kubernetes-objects by their source. It returns nil for other definitions.

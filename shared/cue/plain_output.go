@@ -7,11 +7,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// PlainOutput makes an output of an object that needs no evaluation, with the same checks as for a rendered one. It must have a name.
+// PlainOutput returns an output for an object that needs no evaluation, with the same validation as for a rendered
+// object. The object must have a name.
 func PlainOutput(name string, fields map[string]any) (Output, error) {
 	object := &unstructured.Unstructured{Object: fields}
-	if wrong := wrongInObject(fields, "apiVersion", "kind"); len(wrong) > 0 {
-		return Output{}, errors.New(strings.Join(wrong, "; "))
+	if messages := validateObject(fields, "apiVersion", "kind"); len(messages) > 0 {
+		return Output{}, errors.New(strings.Join(messages, "; "))
 	}
 	if object.GetName() == "" {
 		return Output{}, errors.New("the object has no metadata.name")

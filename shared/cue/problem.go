@@ -15,19 +15,18 @@ import (
 // maxShown bounds the problems in an error's text; Error.Problems has them all.
 const maxShown = 20
 
-// Problem is one thing that is wrong with a definition or with what it was given.
+// Problem is a single error in a definition or its input.
 type Problem struct {
-	// Position is the place in the definition, as webservice/template.cue:12:5. Empty where the fault is not the
-	// definition's.
+	// Position in the definition, such as webservice/template.cue:12:5. It is empty for errors in the input.
 	Position string
-	// Path of the value, as outputs[0].value.spec.replicas, or as port for a parameter. Empty for a file as a whole.
+	// Path of the value, such as outputs[0].value.spec.replicas, or port for a parameter. It is empty for errors about
+	// a whole file.
 	Path string
-	// Message says what is wrong and, where that is known, what was expected. About a parameter it is a whole sentence that
-	// names the path.
+	// Message describes the error and, if known, the expected value. For a parameter, it includes the path.
 	Message string
 }
 
-// String is the problem on one line: place, path, message.
+// String formats the problem as "position: path: message".
 func (p Problem) String() string {
 	parts := make([]string, 0, 3)
 	if p.Position != "" {
@@ -39,7 +38,7 @@ func (p Problem) String() string {
 	return strings.Join(append(parts, p.Message), ": ")
 }
 
-// Error is everything that was found wrong at once, in a stable order and without repetition.
+// Error is a deduplicated list of problems in a stable order.
 type Error struct {
 	Problems []Problem
 }
@@ -57,7 +56,7 @@ func (e *Error) Error() string {
 	return strings.Join(shown, "; ")
 }
 
-// NewError is an *Error of the problems in their stable order, without repetition; or nil when there are none.
+// NewError returns an *Error with the problems sorted and deduplicated, or nil if there are none.
 func NewError(problems []Problem) error {
 	if len(problems) == 0 {
 		return nil
@@ -81,34 +80,34 @@ func comparePositions(a, b string) int {
 
 func splitPosition(position string) (file string, line, column int) {
 	file, rest, _ := strings.Cut(position, ":")
-	// What is no position has no numbers, and 0 is then right.
+	// A position without line and column sorts as 0:0.
 	_, _ = fmt.Sscanf(rest, "%d:%d", &line, &column)
 	return file, line, column
 }
 
-// ProblemsOf turns a CUE error into problems. CUE heads the reasons why every alternative of a disjunction failed with an
-// error of its own at the same path, which says nothing by itself and is left out.
+// ProblemsOf converts a CUE error to problems. It drops the uninformative summary that precedes the errors of a failed
+// disjunction.
 func ProblemsOf(err error) []Problem {
 	if err == nil {
 		return nil
 	}
-	if own := errors.Error(nil); !errors.As(err, &own) {
+	if cueErr := errors.Error(nil); !errors.As(err, &cueErr) {
 		return []Problem{{Message: err.Error()}}
 	}
 	var problems []Problem
 	list := errors.Errors(err)
-	for i, one := range list {
-		path := formatPath(one.Path())
-		heading := strings.Contains(messageOf(one), "errors in empty disjunction")
+	for i, item := range list {
+		path := formatPath(item.Path())
+		heading := strings.Contains(messageOf(item), "errors in empty disjunction")
 		if heading && i+1 < len(list) && strings.HasPrefix(formatPath(list[i+1].Path()), path) {
 			continue
 		}
-		problems = append(problems, Problem{Position: positionOf(one), Path: path, Message: messageOf(one)})
+		problems = append(problems, Problem{Position: positionOf(item), Path: path, Message: messageOf(item)})
 	}
 	return problems
 }
 
-// messagesOf is what a CUE error says, without places.
+// messagesOf returns the messages of a CUE error without positions.
 func messagesOf(err error) string {
 	var messages []string
 	for _, problem := range ProblemsOf(err) {
@@ -117,7 +116,7 @@ func messagesOf(err error) string {
 	return strings.Join(messages, ", ")
 }
 
-// messageOf is what err says and what brought it about, as of a builtin function that failed.
+// messageOf returns the message of err with its cause, such as the error of a builtin function.
 func messageOf(err errors.Error) string {
 	format, args := err.Msg()
 	message := fmt.Sprintf(format, args...)
@@ -130,26 +129,26 @@ func messageOf(err errors.Error) string {
 	return message
 }
 
-// positionOf is the first place of err that lies in a file of the definition.
+// positionOf returns the first position of err that is in a file of the definition.
 func positionOf(err errors.Error) string {
 	for _, position := range append([]token.Pos{err.Position()}, errors.Positions(err)...) {
-		if place := FormatPosition(position); place != "" {
-			return place
+		if formatted := FormatPosition(position); formatted != "" {
+			return formatted
 		}
 	}
 	return ""
 }
 
-// FormatPosition is a place as file:line:column, or "" for what the author did not write.
+// FormatPosition returns file:line:column, or "" for injected input and generated code.
 func FormatPosition(position token.Pos) string {
-	at := position.Position()
-	if at.Filename == "" || at.Filename == InputFile {
+	pos := position.Position()
+	if pos.Filename == "" || pos.Filename == InputFile {
 		return ""
 	}
-	return fmt.Sprintf("%s:%d:%d", at.Filename, at.Line, at.Column)
+	return fmt.Sprintf("%s:%d:%d", pos.Filename, pos.Line, pos.Column)
 }
 
-// formatPath joins the segments of a path as a person writes it: list indices in brackets, odd names quoted.
+// formatPath joins path segments with dots, and puts list indexes in brackets.
 func formatPath(segments []string) string {
 	var path strings.Builder
 	for _, segment := range segments {
@@ -171,7 +170,7 @@ func isIndex(segment string) bool {
 	return segment != "" && strings.Trim(segment, "0123456789") == ""
 }
 
-// ProblemAt is a problem with value, at its place.
+// ProblemAt returns a problem with the position and path of value.
 func ProblemAt(value cue.Value, message string) Problem {
 	return Problem{Position: FormatPosition(value.Pos()), Path: pathOf(value), Message: message}
 }
@@ -184,9 +183,8 @@ func pathOf(value cue.Value) string {
 	return formatPath(segments)
 }
 
-// problemsIn finds everything in value that is in conflict or not concrete. CUE by itself leaves out what is not concrete
-// where there are conflicts, so each part is asked too; what it says of a path that is known already is the same again in
-// other words.
+// problemsIn returns all conflicts and non-concrete values in value. CUE omits non-concrete values if there are
+// conflicts, so each child is validated too. Further errors for an already reported path are duplicates.
 func problemsIn(value cue.Value) []Problem {
 	err := value.Validate(cue.Concrete(true))
 	if err == nil {
@@ -212,7 +210,7 @@ func problemsIn(value cue.Value) []Problem {
 	return problems
 }
 
-// partsOf gives the fields of a struct or the items of a list, also of one that has conflicts inside.
+// partsOf returns the fields of a struct or the items of a list, even if they have conflicts.
 func partsOf(value cue.Value) []cue.Value {
 	var parts []cue.Value
 	if fields, err := value.Fields(); err == nil {
@@ -229,8 +227,8 @@ func partsOf(value cue.Value) []cue.Value {
 	}
 }
 
-// Guard is deferred by what evaluates CUE on behalf of others. It turns a panic of the evaluator, which some definitions
-// bring about, into an *Error at err that names the definition: one definition must not end the delivery of all others.
+// Guard, when deferred, converts a panic of the CUE evaluator to an *Error in err that names the definition. Some
+// definitions crash the evaluator, and that must not stop the delivery of others.
 func Guard(definition string, err *error) {
 	if failure := recover(); failure != nil {
 		*err = NewError([]Problem{{

@@ -9,37 +9,37 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// Reference is what an output reads of the live object of another one.
+// Reference is a value that an output reads from another output's live object.
 type Reference struct {
-	// Output that is read; empty where an expression makes its name.
+	// Output is the name of the referenced output, or "" if it is computed.
 	Output string
-	// Path of the value as the definition spells it, such as context.outputs.db.status.exports.host.
+	// Path of the value as written, such as context.outputs.db.status.exports.host.
 	Path string
 }
 
-// Sighting is a Reference at its place in the definition.
+// Sighting is an occurrence of a Reference in a definition.
 type Sighting struct {
 	Reference
 	Position string
-	// Optional is set where the definition says what holds without it: in a disjunction, or compared with _|_.
+	// Optional is set if the reference has a fallback: it is in a disjunction, or compared with _|_.
 	Optional bool
 
-	// places are those of what is selected, any of which may be missing.
-	places []token.Pos
+	// positions holds the positions of the selectors that can fail.
+	positions []token.Pos
 }
 
-// References finds what expressions of a definition read of live objects, also by way of other fields.
+// References finds a definition's direct and indirect references to live objects.
 type References struct {
 	// declared are the fields and lets at the top level of all files.
 	declared map[string][]ast.Node
-	// aliases are names that stand for a part of the context, each with the path to it.
+	// aliases maps names to the context paths that they refer to.
 	aliases map[string][]string
 }
 
-// contextName is where a definition finds what is put in from outside.
+// contextName is the field that holds the injected context.
 const contextName = "context"
 
-// NewReferences reads what the files of one definition declare.
+// NewReferences indexes the declarations of a definition's files.
 func NewReferences(forms []Form) *References {
 	r := &References{declared: map[string][]ast.Node{}, aliases: map[string][]string{contextName: {}}}
 	named := map[string]ast.Expr{}
@@ -62,10 +62,10 @@ func NewReferences(forms []Form) *References {
 			return true
 		}, nil)
 	}
-	for before := 0; before < len(r.aliases); { // one may stand for a part of another
+	for before := 0; before < len(r.aliases); { // aliases can refer to other aliases
 		before = len(r.aliases)
 		for name, expression := range named {
-			read, _ := readingOf(expression)
+			read, _ := parseSelectors(expression)
 			if prefix, ok := r.aliases[read.Name]; ok && read.isLiteral() && name != contextName {
 				r.aliases[name] = slices.Concat(prefix, read.Path)
 			}
@@ -74,49 +74,49 @@ func NewReferences(forms []Form) *References {
 	return r
 }
 
-// In finds the references in nodes, and in whatever those mention.
+// In returns the references in nodes and, transitively, in the declarations that they use.
 func (r *References) In(nodes ...ast.Node) []Sighting {
 	search := &referenceSearch{References: r, visited: map[string]bool{}}
-	search.in(false, nodes...)
+	search.visit(false, nodes...)
 	return search.found
 }
 
-// referenceSearch is one search for references.
+// referenceSearch holds the state of one call of In.
 type referenceSearch struct {
 	*References
 	found   []Sighting
 	visited map[string]bool
 }
 
-// in searches nodes. Optional is set for those that are read where the definition says what holds without them.
-func (s *referenceSearch) in(optional bool, nodes ...ast.Node) {
+// visit searches nodes. optional is set if they were reached through an expression with a fallback.
+func (s *referenceSearch) visit(optional bool, nodes ...ast.Node) {
 	for _, read := range Readings(nodes...) {
-		prefix, ofContext := s.aliases[read.Name]
+		prefix, isContext := s.aliases[read.Name]
 		path := slices.Concat(prefix, read.Path)
-		if ofContext && read.alias && read.isLiteral() && len(path) < 2 {
-			continue // it gives all outputs another name, and reads none yet
+		if isContext && read.alias && read.isLiteral() && len(path) < 2 {
+			continue // an alias for all outputs reads none of them
 		}
 		read.optional = read.optional || optional
 		if !s.visited[read.Name] {
 			s.visited[read.Name] = true
-			s.in(read.optional, s.declared[read.Name]...)
+			s.visit(read.optional, s.declared[read.Name]...)
 		}
-		if !ofContext || len(path) == 0 || path[0] != "outputs" && path[0] != "status" {
+		if !isContext || len(path) == 0 || path[0] != "outputs" && path[0] != "status" {
 			continue
 		}
-		seen := Sighting{Position: FormatPosition(read.Position), Optional: read.optional, places: read.places}
+		ref := Sighting{Position: FormatPosition(read.Position), Optional: read.optional, positions: read.positions}
 		if len(prefix) == 0 {
-			seen.places = read.places[1:] // context.outputs itself is always there
+			ref.positions = read.positions[1:] // context.outputs itself always exists
 		}
-		seen.Path = contextPath(prefix) + strings.TrimPrefix(Spell(read.expression), read.Name)
+		ref.Path = contextPath(prefix) + strings.TrimPrefix(Spell(read.expression), read.Name)
 		if len(path) > 1 {
-			seen.Output = path[1]
+			ref.Output = path[1]
 		}
-		s.found = append(s.found, seen)
+		s.found = append(s.found, ref)
 	}
 }
 
-// contextPath is a path within the context as a definition spells it.
+// contextPath formats a context path as a CUE expression.
 func contextPath(path []string) string {
 	text := contextName
 	for _, label := range path {

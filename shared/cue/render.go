@@ -8,10 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Render evaluates the outputs. All of them are concrete objects with apiVersion, kind and name, or the *Error that it
-// returns has every reason why not. Nothing is rendered in part, but for outputs that wait for the live object of another
-// one: those have Waits and no Object. Properties that CheckParameters accepts are taken for granted: others are judged by CUE alone
-// here, in its own words.
+// Render evaluates the outputs to concrete objects with apiVersion, kind and name, or returns an *Error with all
+// problems. Rendering is all or nothing, except that outputs waiting for another's live object have Waits and no
+// Object. Call CheckParameters first: invalid properties yield raw CUE errors here.
 func (t *Template) Render(context Context, properties []byte) ([]Output, error) {
 	var outputs []Output
 	err := t.evaluate(t.source.chain.complete(context), properties, func(root cue.Value) error {
@@ -51,7 +50,7 @@ type outputReader struct {
 	decoder
 
 	context Context
-	// names and objects say where an output name, and an object, came first.
+	// names and objects map output names and object identities to their positions, to report duplicates.
 	names   map[string]string
 	objects map[string]string
 }
@@ -106,8 +105,8 @@ func (r *outputReader) checkOutput(value cue.Value, output Output, entry map[str
 }
 
 func (r *outputReader) readType(value cue.Value, entry map[string]any) string {
-	switch typ, given := entry["type"]; {
-	case !given, typ == OutputTypeResource:
+	switch typ, ok := entry["type"]; {
+	case !ok, typ == OutputTypeResource:
 		return OutputTypeResource
 	case typ == OutputTypeComponent:
 		return OutputTypeComponent
@@ -118,7 +117,7 @@ func (r *outputReader) readType(value cue.Value, entry map[string]any) string {
 	}
 }
 
-// readObject checks what every API server asks of every object, so that the message has a place in the definition.
+// readObject validates an object here, so that errors have a position in the definition.
 func (r *outputReader) readObject(field cue.Value, content any) *unstructured.Unstructured {
 	fields, ok := content.(map[string]any)
 	if !ok {
@@ -127,8 +126,8 @@ func (r *outputReader) readObject(field cue.Value, content any) *unstructured.Un
 	}
 	object := &unstructured.Unstructured{Object: fields}
 	before := len(r.problems)
-	for _, wrong := range wrongInObject(fields, "apiVersion", "kind") {
-		r.report(field, wrong)
+	for _, message := range validateObject(fields, "apiVersion", "kind") {
+		r.report(field, message)
 	}
 	if len(r.problems) > before {
 		return object
@@ -136,12 +135,12 @@ func (r *outputReader) readObject(field cue.Value, content any) *unstructured.Un
 	if object.GetName() == "" {
 		object.SetName(r.context.Name)
 	}
-	r.noteObject(field, object)
+	r.checkDuplicate(field, object)
 	return object
 }
 
-// noteObject finds objects that are rendered twice.
-func (r *outputReader) noteObject(field cue.Value, object *unstructured.Unstructured) {
+// checkDuplicate records object, and reports it if it was already rendered.
+func (r *outputReader) checkDuplicate(field cue.Value, object *unstructured.Unstructured) {
 	key := Identity(object, r.context.Namespace)
 	if first, taken := r.objects[key]; taken {
 		r.report(field, fmt.Sprintf("%s %s is already rendered, at %s", object.GetKind(), object.GetName(), first))

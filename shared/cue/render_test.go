@@ -79,7 +79,7 @@ outputs: [
 	}
 }
 
-func TestRenderRefuses(t *testing.T) {
+func TestRenderErrors(t *testing.T) {
 	cases := map[string]struct {
 		outputs string
 		want    []string
@@ -105,15 +105,15 @@ func TestRenderRefuses(t *testing.T) {
 				`webservice/template.cue:3:144: outputs[1].value.kind: incomplete value string`,
 			},
 		},
-		"one name twice": {
+		"duplicate name": {
 			`[{name: "a", value: {apiVersion: "v1", kind: "A"}}, {name: "a", value: {apiVersion: "v1", kind: "B"}}]`,
 			[]string{`webservice/template.cue:3:62: outputs[1]: output "a" already exists, at webservice/template.cue:3:11: names must be unique`},
 		},
-		"one object twice": {
+		"duplicate object": {
 			`[{name: "a", value: {apiVersion: "v1", kind: "A"}}, {name: "b", value: {apiVersion: "v1", kind: "A"}}]`,
 			[]string{`webservice/template.cue:3:74: outputs[1].value: A web is already rendered, at webservice/template.cue:3:23`},
 		},
-		"one object twice, and once with its namespace": {
+		"duplicate object, and once with its namespace": {
 			`[{name: "a", value: {apiVersion: "v1", kind: "A"}}, {name: "b", value: {apiVersion: "v1", kind: "A", metadata: namespace: "shop"}}]`,
 			[]string{`webservice/template.cue:3:74: outputs[1].value: A web is already rendered, at webservice/template.cue:3:23`},
 		},
@@ -159,11 +159,11 @@ func TestRenderRefuses(t *testing.T) {
 				`webservice/template.cue:3:61: outputs[0].statusPaths: statusPaths has two entries of the name "x"`,
 			},
 		},
-		"no list": {
+		"not a list": {
 			`{a: {}}`,
 			[]string{`webservice/template.cue:3:1: outputs: outputs must be a list of {name, value}`},
 		},
-		"condition on what is not there": {
+		"condition on a missing field": {
 			`[if context.nothing {name: "a"}]`,
 			[]string{`webservice/template.cue:3:22: outputs: undefined field: nothing`},
 		},

@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// InputFile names what is put in from outside. No place in it is shown.
+	// InputFile is the file name of injected input. Errors omit positions in it.
 	InputFile = "wheelwright-input.json"
-	// schemaName is the closed form of the parameters: it refuses those that the definition does not declare.
+	// schemaName names the closed parameter schema, which rejects undeclared parameters.
 	schemaName = "#WheelwrightParameters"
 )
 
-// source is a definition that was parsed once and is known to be sound as text.
+// source is a parsed, syntactically valid definition.
 type source struct {
 	def   definition.Definition
 	kind  kind
@@ -26,15 +26,15 @@ type source struct {
 	parameters string
 	// declared are the top-level fields of all files.
 	declared map[string]*ast.Field
-	// readsOutputs says whether context.outputs is referred to, since putting it in costs time.
+	// readsOutputs is set if the definition refers to context.outputs, which is expensive to populate.
 	readsOutputs bool
-	// evaluated is HasUnusualPatterns of the forms.
+	// evaluated is the result of HasUnusualPatterns.
 	evaluated bool
-	// chain is what the outputs read of each other.
+	// chain holds the dependencies between outputs.
 	chain chain
 }
 
-// readSource parses the files and finds what they declare. It reports every file's syntax errors at once.
+// readSource parses the files and indexes their declarations. It reports the syntax errors of all files.
 func readSource(def definition.Definition, kind kind) (*source, error) {
 	forms, err := ReadForms(def)
 	if err != nil {
@@ -45,13 +45,13 @@ func readSource(def definition.Definition, kind kind) (*source, error) {
 		fields, all := SelectedFrom(form.Syntax, contextName)
 		src.readsOutputs = src.readsOutputs || all || fields["outputs"]
 	}
-	if kind == kindComponent { // what a trait reads is what is rendered so far
+	if kind == kindComponent { // traits read the rendered outputs, not live objects
 		src.chain = readChain(forms)
 	}
 	return src, src.check()
 }
 
-// check finds what no evaluation would: a definition must declare outputs, and its parameters in one place.
+// check finds errors that evaluation would miss, such as missing outputs or both parameter and parameters.
 func (s *source) check() error {
 	var problems []Problem
 	if s.kind == kindComponent && s.declared["outputs"] == nil {
@@ -77,7 +77,7 @@ func (s *source) check() error {
 	return NewError(problems)
 }
 
-// build builds the definition. It fails on parameters that are no struct too; conflicts between values show when there are values.
+// build builds the definition, and requires parameters to be a struct. Conflicts surface later, with the input.
 func (s *source) build() (cue.Value, error) {
 	files, err := ParseForms(s.forms)
 	if err != nil {
@@ -103,7 +103,7 @@ func (s *source) build() (cue.Value, error) {
 	return root, nil
 }
 
-// evaluate puts context and properties into the built definition.
+// evaluate unifies the built definition with context and properties.
 func (s *source) evaluate(root cue.Value, context Context, properties []byte) (cue.Value, error) {
 	encoded, err := context.MarshalJSON()
 	if err != nil {
@@ -116,7 +116,8 @@ func (s *source) evaluate(root cue.Value, context Context, properties []byte) (c
 	return root.Unify(input), nil
 }
 
-// prelude makes parameters, parameter and, in a component, context.parameters one value, and gives the closed schema its name.
+// prelude returns CUE that aliases parameters, parameter and, for components, context.parameters, and declares the
+// closed schema.
 func (s *source) prelude() string {
 	other := "parameter"
 	if s.parameters == "parameter" {
@@ -128,7 +129,7 @@ func (s *source) prelude() string {
 		other + ": wheelwrightParameters",
 		schemaName + ": wheelwrightParameters",
 	}
-	if s.kind == kindComponent { // what a trait finds there is put in with the rest of its context
+	if s.kind == kindComponent { // a trait receives context.parameters with the rest of its context
 		lines = append(lines, "context: parameters: wheelwrightParameters")
 	}
 	if s.declared[s.parameters] == nil {

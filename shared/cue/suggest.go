@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// maxNamed bounds the names that are held against each other, as the time for that grows with the product of their lengths.
-const maxNamed = 100
+// maxNameLength limits the names that are compared, because edit distance takes quadratic time.
+const maxNameLength = 100
 
-// Nearest is the candidate that a person who wrote name most likely meant, or "" when none is near.
+// Nearest returns the candidate that name is most likely a typo of, or "" if none is close.
 func Nearest(name string, candidates []string) string {
 	best, bestDistance := "", max(1, len(name)/3)+1
 	for _, candidate := range slices.Sorted(slices.Values(candidates)) {
-		if max(len(name), len(candidate)) > maxNamed {
+		if max(len(name), len(candidate)) > maxNameLength {
 			continue
 		}
 		if distance := editDistance(name, candidate); distance < bestDistance {
@@ -47,7 +47,7 @@ func editDistance(a, b string) int {
 	return previous[len(b)]
 }
 
-// quotedList is names in a stable order, each in quotes.
+// quotedList returns names sorted, quoted and separated by commas.
 func quotedList(names []string) string {
 	quoted := make([]string, 0, len(names))
 	for _, name := range slices.Sorted(slices.Values(names)) {

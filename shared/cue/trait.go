@@ -13,13 +13,12 @@ import (
 // Trait is a compiled trait definition in the shape of the KEP. Its methods are safe for concurrent use.
 type Trait struct {
 	template *Template
-	// phase and appliesTo as the CUE files say it; empty where they do not.
+	// phase and appliesTo are empty unless the CUE files declare them.
 	phase     definition.Phase
 	appliesTo []string
 }
 
-// CompileTrait compiles the definition of a trait, or finds it compiled. The *Error has the place of everything that is
-// wrong with the definition itself.
+// CompileTrait is like Compile, for a trait definition.
 func (c *Compiler) CompileTrait(def definition.Definition) (*Trait, error) {
 	template, err := c.compile(def, kindTrait)
 	if err != nil {
@@ -29,10 +28,10 @@ func (c *Compiler) CompileTrait(def definition.Definition) (*Trait, error) {
 	return trait, template.use(trait.readDeclarations)
 }
 
-// Phase is the phase that the definition names, or "".
+// Phase returns the declared phase, or "".
 func (t *Trait) Phase() definition.Phase { return t.phase }
 
-// AppliesTo are the component types that the definition names.
+// AppliesTo returns the declared component types.
 func (t *Trait) AppliesTo() []string { return t.appliesTo }
 
 // CheckParameters checks the trait's own properties, as Template.CheckParameters does.
@@ -60,16 +59,16 @@ func (t *Trait) readDeclarations(root cue.Value) error {
 	return nil
 }
 
-// Before is what a trait of the phase pre asks for.
+// Before is the result of a pre-phase trait.
 type Before struct {
-	// Properties is a JSON map that is laid over the component's; null takes one out. Nil for none.
+	// Properties is a JSON merge patch for the component's properties, or nil.
 	Properties json.RawMessage
-	// Dispatcher takes the place of the component's dispatcher. Nil for none.
+	// Dispatcher replaces the component's dispatcher unless it is nil.
 	Dispatcher json.RawMessage
 }
 
-// EvaluateBefore evaluates a trait of the phase pre: patch.properties and dispatcher. In the context, parameters are the
-// component's.
+// EvaluateBefore evaluates patch.properties and dispatcher of a pre-phase trait. context.parameters holds the
+// component's parameters.
 func (t *Trait) EvaluateBefore(context Context, properties []byte) (Before, error) {
 	var before Before
 	err := t.evaluate(context, properties, func(root cue.Value) error {
@@ -99,14 +98,14 @@ func (t *Trait) evaluate(context Context, properties []byte, read func(root cue.
 	return t.template.evaluate(context, properties, read)
 }
 
-// jsonAt is a concrete map as JSON, or nil where there is none.
+// jsonAt returns the concrete map at path as JSON, or nil if it does not exist. It appends errors to problems.
 func jsonAt(root cue.Value, path string, problems []Problem) (json.RawMessage, []Problem) {
 	field := root.LookupPath(cue.ParsePath(path))
 	if !field.Exists() {
 		return nil, problems
 	}
-	if wrong := problemsIn(field); len(wrong) > 0 {
-		return nil, append(problems, wrong...)
+	if fieldProblems := problemsIn(field); len(fieldProblems) > 0 {
+		return nil, append(problems, fieldProblems...)
 	}
 	if field.IncompleteKind() != cue.StructKind {
 		return nil, append(problems, ProblemAt(field, path+" must be a map"))
@@ -118,26 +117,25 @@ func jsonAt(root cue.Value, path string, problems []Problem) (json.RawMessage, [
 	return encoded, problems
 }
 
-// OutputPatch is what a trait wants of one output.
+// OutputPatch is a trait's patch for one output.
 type OutputPatch struct {
 	// Name of the output.
 	Name string
-	// Place of the patch in the definition.
+	// Place is the position of the patch in the definition.
 	Place Problem
-	// Values are merged into the object one after the other.
+	// Values are merged into the object in order.
 	Values []cue.Value
 	// Data is set instead of Name and Values for an entry that has a target.
 	Data *DataPatch
 }
 
-// During is what a trait of the phase default asks for.
+// During is the result of a default-phase trait.
 type During struct {
 	Patches []OutputPatch
 	Outputs []OpenOutput
 }
 
-// EvaluateDuring evaluates a trait of the phase default: patch.outputs, whose entries name the output that they go to, and
-// outputs.
+// EvaluateDuring evaluates patch.outputs and outputs of a default-phase trait. Each patch names its target output.
 func (t *Trait) EvaluateDuring(context Context, properties []byte) (During, error) {
 	var during During
 	err := t.evaluate(context, properties, func(root cue.Value) error {
@@ -154,7 +152,7 @@ func (t *Trait) EvaluateDuring(context Context, properties []byte) (During, erro
 	return during, err
 }
 
-// EvaluateAfter evaluates a trait of the phase post: the outputs that it adds.
+// EvaluateAfter returns the outputs of a post-phase trait.
 func (t *Trait) EvaluateAfter(context Context, properties []byte) ([]Output, error) {
 	var outputs []Output
 	err := t.evaluate(context, properties, func(root cue.Value) error {
@@ -205,36 +203,36 @@ func readPatches(list cue.Value) ([]OutputPatch, error) {
 	return patches, NewError(problems)
 }
 
-// patchValues are an entry's value, and what stands beside name and value, which is meant for the object as well: KEP-2.2
-// writes both {name, value: metadata: ...} and {name, metadata: ...}.
+// patchValues returns an entry's value and its inline fields. Both patch the object, because KEP-2.2 uses both {name,
+// value: metadata: ...} and {name, metadata: ...}.
 func patchValues(entry cue.Value) []cue.Value {
 	structure, ok := syntaxOf(entry).(*ast.StructLit)
 	if !ok {
 		return nil
 	}
-	var bare []ast.Decl
+	var inline []ast.Decl
 	var values []cue.Value
-	for _, decl := range closed(structure.Elts) {
+	for _, decl := range withoutEllipsis(structure.Elts) {
 		switch label, field := FieldOf(decl); label {
 		case "name", "type", "statusPaths":
 		case "value":
 			values = append(values, buildSyntax(field.Value))
 		default:
-			bare = append(bare, decl)
+			inline = append(inline, decl)
 		}
 	}
-	if len(bare) > 0 {
-		values = append(values, buildSyntax(&ast.File{Decls: bare}))
+	if len(inline) > 0 {
+		values = append(values, buildSyntax(&ast.File{Decls: inline}))
 	}
 	return values
 }
 
-// UnknownOutput is the problem of a patch for an output that is not there.
+// UnknownOutput returns the problem for a patch whose target is not among names.
 func (p OutputPatch) UnknownOutput(names []string) Problem {
 	problem := p.Place
 	problem.Message = fmt.Sprintf("there is no output %q to patch: ", p.Name)
-	if near := Nearest(p.Name, names); near != "" {
-		problem.Message += fmt.Sprintf("did you mean %q?", near)
+	if suggestion := Nearest(p.Name, names); suggestion != "" {
+		problem.Message += fmt.Sprintf("did you mean %q?", suggestion)
 		return problem
 	}
 	problem.Message += "there are " + quotedList(names)

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-const judged = `
+const healthTemplate = `
 parameters: replicas: *2 | int
 outputs: []
 isHealthy: context.status.workload.ready == parameters.replicas
@@ -27,27 +27,27 @@ func TestJudge(t *testing.T) {
 		context Context
 		want    Judgement
 	}{
-		"healthy, with the exports that are decided": {
-			judged, Context{Name: "web", Namespace: "shop", Status: status(2)},
+		"healthy, with concrete exports": {
+			healthTemplate, Context{Name: "web", Namespace: "shop", Status: status(2)},
 			Judgement{Healthy: true, Message: "2 of 2 are ready", Exports: map[string]any{"host": "web.shop.svc"}},
 		},
 		"not healthy, without exports": {
-			judged, Context{Name: "web", Status: status(1)}, Judgement{Message: "1 of 2 are ready"},
+			healthTemplate, Context{Name: "web", Status: status(1)}, Judgement{Message: "1 of 2 are ready"},
 		},
 		"outputs in the context": {
-			judged, Context{Name: "web", Namespace: "shop", Status: status(2),
+			healthTemplate, Context{Name: "web", Namespace: "shop", Status: status(2),
 				Outputs: map[string]map[string]any{"workload": {"kind": "Deployment"}}},
 			Judgement{Healthy: true, Message: "2 of 2 are ready", Exports: map[string]any{"host": "web.shop.svc", "kind": "Deployment"}},
 		},
-		"a path that nobody sets": {
-			judged, Context{Name: "web", Status: map[string]map[string]any{"workload": {}}},
+		"unset status path": {
+			healthTemplate, Context{Name: "web", Status: map[string]map[string]any{"workload": {}}},
 			Judgement{Message: "isHealthy cannot be evaluated yet (webservice/template.cue:4:36: undefined field: ready)"},
 		},
 		"no status at all": {
-			judged, Context{Name: "web"},
+			healthTemplate, Context{Name: "web"},
 			Judgement{Message: "isHealthy cannot be evaluated yet (webservice/template.cue:4:27: undefined field: workload)"},
 		},
-		"null is a value":       {judged, Context{Name: "web", Status: status(nil)}, Judgement{}},
+		"null is a value":       {healthTemplate, Context{Name: "web", Status: status(nil)}, Judgement{}},
 		"one side of || absent": {"outputs: []\nisHealthy: true || context.status.a.b", Context{}, Judgement{Message: "isHealthy cannot be evaluated yet (webservice/template.cue:2:35: undefined field: a)"}},
 		"no expression":         {"outputs: []\nexports: a: 1", Context{}, Judgement{Healthy: true, Exports: map[string]any{"a": int64(1)}}},
 		"exact integers": {"outputs: []\nexports: n: context.status.a.n", Context{Status: map[string]map[string]any{"a": {"n": int64(9007199254740993)}}},
@@ -66,7 +66,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-func TestJudgeRefuses(t *testing.T) {
+func TestJudgeErrors(t *testing.T) {
 	status := map[string]map[string]any{"a": {"n": 1}}
 	for name, tc := range map[string]struct {
 		expression string
@@ -74,8 +74,8 @@ func TestJudgeRefuses(t *testing.T) {
 	}{
 		"types that cannot be compared": {`context.status.a.n > "1"`,
 			[]string{`webservice/template.cue:2:12: isHealthy: invalid operands 1 and "1" to '>' (type int and string)`}},
-		"no boolean": {`context.status.a.n`, []string{`webservice/template.cue:2:1: isHealthy: isHealthy must be true or false, got 1`}},
-		"conflict":   {`true & false`, []string{`webservice/template.cue:2:12: isHealthy: conflicting values false and true`}},
+		"not a boolean": {`context.status.a.n`, []string{`webservice/template.cue:2:1: isHealthy: isHealthy must be true or false, got 1`}},
+		"conflict":      {`true & false`, []string{`webservice/template.cue:2:12: isHealthy: conflicting values false and true`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := compile(t, "outputs: []\nisHealthy: "+tc.expression).Judge(Context{Status: status}, nil)
@@ -84,7 +84,7 @@ func TestJudgeRefuses(t *testing.T) {
 	}
 }
 
-func TestJudgeKeepsSoundExports(t *testing.T) {
+func TestJudgeKeepsValidExports(t *testing.T) {
 	got, err := compile(t, "outputs: []\nexports: {good: 1, bad: 1 & 2}").Judge(Context{}, nil)
 	if err != nil || !got.Healthy {
 		t.Fatalf("got %+v, %v, want healthy", got, err)

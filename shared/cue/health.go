@@ -8,55 +8,55 @@ import (
 	"cuelang.org/go/cue"
 )
 
-// Judgement is what a definition says of its live objects.
+// Judgement is a definition's health assessment of its live objects.
 type Judgement struct {
-	// Healthy is the value of isHealthy, or true when the definition declares none: the caller then judges by other means
-	// before it asks.
+	// Healthy is the value of isHealthy. It is true if the definition declares none, in which case the caller must
+	// assess health first.
 	Healthy bool
-	// Message is the definition's own message, or why isHealthy cannot be decided. It may be empty.
+	// Message is the definition's message, or the reason why isHealthy is incomplete. It may be empty.
 	Message string
-	// Details say more of the live objects, by name, whether they are healthy or not. Only KubeVela's shape has them.
+	// Details holds additional status fields, regardless of health. Only the KubeVela v1 shape has them.
 	Details map[string]string
-	// Exports are the definition's exports, each with its decided value. Nil unless Healthy.
+	// Exports holds the concrete exports. It is nil unless Healthy.
 	Exports map[string]any
-	// ExportsError says which exports are in conflict. They are absent from Exports, and Healthy is not affected.
+	// ExportsError lists the exports that have conflicts. They are omitted from Exports and do not affect Healthy.
 	ExportsError error
 }
 
-// Judge evaluates isHealthy, message and, when healthy, exports over context.Status and context.Outputs.
+// Judge evaluates isHealthy, message and, if healthy, exports against context.Status and context.Outputs.
 //
-// An expression that reads what is not there is not decided, which means not healthy; it is no error, as the value may yet
-// come. CUE evaluates both sides of && and ||, so that holds for a value on either side. A conflict, such as a comparison
-// between a number and a string, is an *Error with its place. An export that is not decided is left out.
+// An expression that reads a missing value is incomplete. That counts as unhealthy and is not an error, because the
+// value may appear later. CUE does not short-circuit && and ||, so this applies to both operands. A conflict, such as
+// comparing a number with a string, is an *Error. Incomplete exports are omitted.
 func (t *Template) Judge(context Context, properties []byte) (Judgement, error) {
 	if context.Status == nil {
 		context.Status = map[string]map[string]any{}
 	}
-	var judgement Judgement
+	var result Judgement
 	err := t.evaluate(context, properties, func(root cue.Value) (err error) {
-		judgement, err = t.judge(root)
+		result, err = t.assess(root)
 		return err
 	})
-	return judgement, err
+	return result, err
 }
 
-func (t *Template) judge(root cue.Value) (Judgement, error) {
-	judgement := Judgement{Healthy: true}
+func (t *Template) assess(root cue.Value) (Judgement, error) {
+	result := Judgement{Healthy: true}
 	if t.HasHealth() {
 		var err error
-		if judgement, err = readHealth(root.LookupPath(cue.ParsePath("isHealthy"))); err != nil {
+		if result, err = readHealth(root.LookupPath(cue.ParsePath("isHealthy"))); err != nil {
 			return Judgement{}, err
 		}
 	}
 	if t.source.declared["message"] != nil {
 		if message, err := root.LookupPath(cue.ParsePath("message")).String(); err == nil {
-			judgement.Message = message
+			result.Message = message
 		}
 	}
-	if judgement.Healthy && t.source.declared["exports"] != nil {
-		judgement.Exports, judgement.ExportsError = readExports(root.LookupPath(cue.ParsePath("exports")))
+	if result.Healthy && t.source.declared["exports"] != nil {
+		result.Exports, result.ExportsError = readExports(root.LookupPath(cue.ParsePath("exports")))
 	}
-	return judgement, nil
+	return result, nil
 }
 
 func readHealth(expression cue.Value) (Judgement, error) {
