@@ -1,4 +1,4 @@
-// Package objectcache watches one object by its name, whoever is the leader.
+// Package objectcache caches a single object on every replica, regardless of leader election. See NewCache.
 package objectcache
 
 import (
@@ -11,26 +11,26 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// NewCache adds a cache to mgr that holds the object of that name and nothing else, so that no right to others is needed.
+// NewCache adds a cache of one named object to mgr. It needs no permission for other objects of that kind.
 func NewCache(mgr ctrl.Manager, kind client.Object, name types.NamespacedName) (cache.Cache, error) {
-	made, err := cache.New(mgr.GetConfig(), cache.Options{
+	objectCache, err := cache.New(mgr.GetConfig(), cache.Options{
 		HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(),
 		ByObject: map[client.Object]cache.ByObject{kind: {
 			Namespaces: map[string]cache.Config{name.Namespace: {}}, Field: fields.OneTermEqualSelector("metadata.name", name.Name),
 		}},
 	})
 	if err == nil {
-		err = mgr.Add(holder{made})
+		err = mgr.Add(managedCache{objectCache})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("watching %s: %w", name, err)
 	}
-	return made, nil
+	return objectCache, nil
 }
 
-// holder makes a manager start the cache before all controllers, and on every replica. A cache by itself would be started on the leader
-// alone, and controllers of other replicas would wait for it until they give up, which ends the program.
-type holder struct{ cache.Cache }
+// managedCache makes the manager start the cache on every replica, before the controllers. A bare cache would start
+// only on the leader, so the controllers of other replicas would time out waiting for it, and the process would exit.
+type managedCache struct{ cache.Cache }
 
-// GetCache is what tells the manager so.
-func (h holder) GetCache() cache.Cache { return h.Cache }
+// GetCache marks the runnable as a cache for the manager.
+func (c managedCache) GetCache() cache.Cache { return c.Cache }
