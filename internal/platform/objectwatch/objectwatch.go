@@ -1,5 +1,6 @@
-// Package objectwatch notifies subscribers when objects change. It watches metadata and caches nothing, so its memory use depends
-// only on the number of subscriptions, and it works for objects without any particular label.
+// Package objectwatch notifies subscribers when objects change. It watches metadata and caches nothing, so its memory
+// use depends only on the number of subscriptions, and it works for objects without any particular label. Start at
+// Watcher.Subscribe.
 package objectwatch
 
 import (
@@ -44,7 +45,7 @@ type stream struct {
 	subscribers map[types.NamespacedName]map[*Subscription]bool
 }
 
-// Subscription is the interest in one object.
+// Subscription is a registration for the changes of one object.
 type Subscription struct {
 	watcher        *Watcher
 	stream         *stream
@@ -78,21 +79,21 @@ func (w *Watcher) SubscribeAll(ctx context.Context, resource schema.GroupVersion
 	return w.subscribe(ctx, w.config, scope{resource: resource}, types.NamespacedName{}, notify, notify)
 }
 
-// SubscribeByName is Subscribe with a watch of this object alone, which needs no permission but to watch it. An object that exists
-// counts as a first change. The watch does not reconnect, so each subscription checks the permission.
+// SubscribeByName is like Subscribe, but watches only this object, and needs no other permission. An existing object
+// counts as an initial change. The watch does not reconnect, so each subscription checks the permission.
 func (w *Watcher) SubscribeByName(
 	ctx context.Context, resource schema.GroupVersionResource, name types.NamespacedName, changed, ended func(),
 ) (*Subscription, error) {
 	return w.subscribe(ctx, w.config, scope{resource: resource, namespace: name.Namespace, name: name.Name}, name, changed, ended)
 }
 
-func (w *Watcher) subscribe(ctx context.Context, config *rest.Config, in scope, name types.NamespacedName, changed, ended func()) (*Subscription, error) {
+func (w *Watcher) subscribe(ctx context.Context, config *rest.Config, watchScope scope, name types.NamespacedName, changed, ended func()) (*Subscription, error) {
 	w.mutex.Lock()
-	s := w.streams[in]
+	s := w.streams[watchScope]
 	if s == nil {
 		streamCtx, cancel := context.WithCancel(w.ctx)
-		s = &stream{scope: in, cancel: cancel, started: make(chan struct{}), subscribers: map[types.NamespacedName]map[*Subscription]bool{}}
-		w.streams[in] = s
+		s = &stream{scope: watchScope, cancel: cancel, started: make(chan struct{}), subscribers: map[types.NamespacedName]map[*Subscription]bool{}}
+		w.streams[watchScope] = s
 		go w.run(streamCtx, config, s)
 	}
 	subscription := &Subscription{watcher: w, stream: s, name: name, changed: changed, ended: ended}
@@ -177,16 +178,16 @@ func (w *Watcher) run(ctx context.Context, config *rest.Config, s *stream) {
 	}
 }
 
-// open starts a watch. That of a whole resource starts at the current resource version, and reconnects until events are lost or the
-// permission is revoked.
-func open(ctx context.Context, config *rest.Config, in scope) (watch.Interface, error) {
+// open starts a watch. A watch of a whole resource starts at the current resource version, and reconnects until events
+// are lost or the permission is revoked.
+func open(ctx context.Context, config *rest.Config, watchScope scope) (watch.Interface, error) {
 	client, err := metadata.NewForConfig(config)
 	if err != nil {
 		return nil, err
 	}
-	objects := client.Resource(in.resource).Namespace(in.namespace)
-	if in.name != "" {
-		return objects.Watch(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(metav1.ObjectNameField, in.name).String()})
+	objects := client.Resource(watchScope.resource).Namespace(watchScope.namespace)
+	if watchScope.name != "" {
+		return objects.Watch(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector(metav1.ObjectNameField, watchScope.name).String()})
 	}
 	list, err := objects.List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // The hub may watch the Secrets that Applications list, but not list any.
-func TestSubscribeByNameOnlyWatchesThatObject(t *testing.T) {
+func TestSubscribeByName(t *testing.T) {
 	closeWatch, cancelled := make(chan struct{}), make(chan struct{}, 1)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		query := r.URL.Query()
