@@ -1,5 +1,3 @@
-// Package outbound makes HTTP requests to addresses that come from users, such as those in a Component or a chart. They are bounded in
-// where they go and in what they bring back.
 package outbound
 
 import (
@@ -21,27 +19,27 @@ const (
 	connectTimeout = 10 * time.Second
 )
 
-// ErrTooLarge says that an answer has more bytes than are allowed.
+// ErrTooLarge is returned if a response exceeds the size limit.
 var ErrTooLarge = errors.New("it is too large")
 
 // metadataV6 is where some clouds serve a machine's credentials over IPv6. Over IPv4 they all use a link-local address.
 var metadataV6 = netip.MustParseAddr("fd00:ec2::254")
 
-// Options of a client.
+// Options configures a client.
 type Options struct {
-	// PlainHTTP says which hosts, as a URL writes them, may be asked over http:// beside https://. Nil means none.
+	// PlainHTTP reports whether a host, as in URL.Host, may be reached over http://. Nil allows only https://.
 	PlainHTTP func(host string) bool
 	// LinkLocal allows link-local addresses, where clouds serve the machine's own credentials.
 	LinkLocal bool
-	// CA are certificates in PEM that are trusted beside the system's.
+	// CA holds PEM certificates that are trusted in addition to the system roots.
 	CA []byte
-	// Certificates are shown to servers that ask for one.
+	// Certificates are the TLS client certificates.
 	Certificates []tls.Certificate
-	// SkipVerify takes any certificate.
+	// SkipVerify disables verification of the server certificate.
 	SkipVerify bool
 }
 
-// NewClient makes a client that keeps no connections open. An error says that CA holds no certificate.
+// NewClient returns a client with keep-alives disabled. It fails if CA is set but contains no certificate.
 func NewClient(options Options) (*http.Client, error) {
 	pool, err := x509.SystemCertPool()
 	if err != nil {
@@ -61,7 +59,7 @@ func NewClient(options Options) (*http.Client, error) {
 	return &http.Client{Transport: guard{options, transport}, CheckRedirect: checkRedirect}, nil
 }
 
-// guard sees every request, those that a redirect or a registry's token service leads to as well.
+// guard checks every request, including redirects and requests to a registry's token service.
 type guard struct {
 	options Options
 	next    http.RoundTripper
@@ -74,7 +72,7 @@ func (g guard) RoundTrip(request *http.Request) (*http.Response, error) {
 	return g.next.RoundTrip(request)
 }
 
-// CheckURL says whether an address may be asked at all. What its name resolves to is checked when it is connected to.
+// CheckURL returns an error if a URL is not allowed. Resolved IP addresses are checked later, at dial time.
 func (o Options) CheckURL(address *url.URL) error {
 	switch {
 	case address.Scheme == "http" && (o.PlainHTTP == nil || !o.PlainHTTP(address.Host)):
@@ -94,7 +92,7 @@ func (o Options) CheckURL(address *url.URL) error {
 func (o Options) checkAddress(address string) error {
 	parsed, err := netip.ParseAddrPort(address)
 	if err != nil {
-		return fmt.Errorf("%s is no address: %w", address, err)
+		return fmt.Errorf("invalid address %s: %w", address, err)
 	}
 	return o.checkIP(parsed.Addr())
 }
@@ -118,14 +116,14 @@ func checkRedirect(request *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// ReadAll reads at most limit bytes; ErrTooLarge says that there are more.
+// ReadAll reads at most limit bytes, and returns ErrTooLarge if the body is longer.
 func ReadAll(body io.Reader, limit int64) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(body, limit+1))
 	if err != nil {
 		return nil, err
 	}
 	if int64(len(content)) > limit {
-		return nil, fmt.Errorf("%w: more than %d bytes are not taken", ErrTooLarge, limit)
+		return nil, fmt.Errorf("%w: more than %d bytes are not allowed", ErrTooLarge, limit)
 	}
 	return content, nil
 }
