@@ -1,6 +1,5 @@
 //go:build unix
 
-// Package posix holds the system calls that Windows lacks, so that wheel compiles there. Only the local fleet depends on them.
 package posix
 
 import (
