@@ -1,4 +1,3 @@
-// Package program has what the hub's program and the agent's have in common: flags, logs, and a manager with its lease.
 package program
 
 import (
@@ -25,21 +24,21 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/version"
 )
 
-// Others take over when the lease was not renewed for leaseDuration. A program gives up before, after renewDeadline.
+// Another replica takes over after leaseDuration without a renewal. The leader steps down earlier, after renewDeadline.
 const (
 	leaseDuration = 15 * time.Second
 	renewDeadline = 10 * time.Second
 )
 
-// Options are those that every program of ours takes.
+// Options holds the settings that the hub and the agent share.
 type Options struct {
-	// Name is what the program is called in messages.
+	// Name is the program's name in messages.
 	Name string
-	// Lease names the lease of the one process that works.
+	// Lease is the name of the leader election lease.
 	Lease string
-	// LeaderElect: work only while holding the lease.
+	// LeaderElect enables leader election.
 	LeaderElect bool
-	// Lock is the lease, once there is a manager with LeaderElect.
+	// Lock is the leader election lock. NewManager sets it if LeaderElect is true.
 	Lock *leader.Lock
 
 	probes        string
@@ -51,7 +50,7 @@ type Options struct {
 	logging       zap.Options
 }
 
-// Parse reads the arguments of a program, whose own flags bind adds.
+// Parse parses the command line. bind registers program-specific flags.
 func (o *Options) Parse(args []string, bind func(*flag.FlagSet)) error {
 	set := flag.NewFlagSet(o.Name, flag.ContinueOnError)
 	set.StringVar(&o.probes, "health-probe-bind-address", ":8081", "Address that serves /healthz and /readyz; 0 serves neither.")
@@ -73,11 +72,11 @@ func (o *Options) Parse(args []string, bind func(*flag.FlagSet)) error {
 	return nil
 }
 
-// Namespace is that of the program's own pod, or "" where it is in none.
+// Namespace returns the pod's namespace, or "" outside a pod.
 func Namespace() string { return os.Getenv("POD_NAMESPACE") }
 
-// NewManager makes the manager that runs the program's controllers, and has all logs of the process written as the flags say.
-func (o *Options) NewManager(scheme *runtime.Scheme, kept cache.Options) (manager.Manager, error) {
+// NewManager creates the controller manager, and configures process-wide logging from the flags.
+func (o *Options) NewManager(scheme *runtime.Scheme, cacheOptions cache.Options) (manager.Manager, error) {
 	if o.LeaderElect && Namespace() == "" {
 		return nil, errors.New("--leader-elect needs the environment variable POD_NAMESPACE, the namespace of the lease")
 	}
@@ -90,7 +89,7 @@ func (o *Options) NewManager(scheme *runtime.Scheme, kept cache.Options) (manage
 	lease, renew := leaseDuration, renewDeadline
 	options := ctrl.Options{
 		Scheme:                        scheme,
-		Cache:                         kept,
+		Cache:                         cacheOptions,
 		Logger:                        logger,
 		HealthProbeBindAddress:        o.probes,
 		Metrics:                       MetricsOptions(o.metrics, o.metricsSecure),
@@ -109,13 +108,13 @@ func (o *Options) NewManager(scheme *runtime.Scheme, kept cache.Options) (manage
 	}
 	mgr, err := ctrl.NewManager(kubeconfig, options)
 	if err != nil {
-		return nil, fmt.Errorf("making the manager: %w", err)
+		return nil, fmt.Errorf("creating the manager: %w", err)
 	}
 	return mgr, nil
 }
 
-// MetricsOptions serve metrics at an address; "0" serves none. Secure ones are served over HTTPS, and only to whom the cluster lets get
-// /metrics: the token of each request is reviewed by the API server.
+// MetricsOptions configures the metrics server; the address "0" disables it. If secure is set, it uses HTTPS, and the
+// API server authenticates each request and authorizes it for /metrics.
 func MetricsOptions(address string, secure bool) metricsserver.Options {
 	options := metricsserver.Options{BindAddress: address, SecureServing: secure}
 	if secure {
@@ -127,18 +126,19 @@ func MetricsOptions(address string, secure bool) metricsserver.Options {
 func (o *Options) startLog() logr.Logger {
 	logger := zap.New(zap.UseFlagOptions(&o.logging))
 	ctrl.SetLogger(logger)
-	klog.SetLogger(logger) // client-go's
+	klog.SetLogger(logger) // for client-go
 	logger.Info("starting", "version", version.Version)
 	return logger
 }
 
-// NewClient makes a client beside that of the manager, which reads from a cache that is not started yet, and that no Secret should be in.
+// NewClient returns an uncached client, for reads before the manager has started and for Secrets, which must not be
+// cached.
 func NewClient(mgr manager.Manager) (client.Client, error) {
-	made, err := client.New(mgr.GetConfig(), client.Options{
+	uncached, err := client.New(mgr.GetConfig(), client.Options{
 		HTTPClient: mgr.GetHTTPClient(), Scheme: mgr.GetScheme(), Mapper: mgr.GetRESTMapper(),
 	})
 	if err != nil {
-		return nil, fmt.Errorf("making a client: %w", err)
+		return nil, fmt.Errorf("creating a client: %w", err)
 	}
-	return made, nil
+	return uncached, nil
 }

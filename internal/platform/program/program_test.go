@@ -10,20 +10,20 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	own := 0
+	concurrency := 0
 	parse := func(args ...string) (*Options, error) {
 		options := &Options{Name: "hub", Lease: "wheelwright-hub"}
-		return options, options.Parse(args, func(set *flag.FlagSet) { set.IntVar(&own, "concurrency", 8, "") })
+		return options, options.Parse(args, func(set *flag.FlagSet) { set.IntVar(&concurrency, "concurrency", 8, "") })
 	}
-	given, err := parse("--leader-elect", "--concurrency=3", "--kube-api-qps=5.5", "--health-probe-bind-address=:1", "--metrics-bind-address=:2", "--metrics-secure=false")
+	parsed, err := parse("--leader-elect", "--concurrency=3", "--kube-api-qps=5.5", "--health-probe-bind-address=:1", "--metrics-bind-address=:2", "--metrics-secure=false")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !given.LeaderElect || own != 3 || given.qps != 5.5 || given.probes != ":1" || given.metrics != ":2" || given.metricsSecure {
-		t.Errorf("got %+v and %d", given, own)
+	if !parsed.LeaderElect || concurrency != 3 || parsed.qps != 5.5 || parsed.probes != ":1" || parsed.metrics != ":2" || parsed.metricsSecure {
+		t.Errorf("got %+v and %d", parsed, concurrency)
 	}
-	if given, err = parse(); err != nil || !given.metricsSecure || given.LeaderElect {
-		t.Errorf("metrics are not secure unless asked for, or a lease is: %+v, %v", given, err)
+	if parsed, err = parse(); err != nil || !parsed.metricsSecure || parsed.LeaderElect {
+		t.Errorf("got %+v, %v; want secure metrics and no leader election by default", parsed, err)
 	}
 	if _, err := parse("serve"); err == nil || !strings.Contains(err.Error(), `"serve"`) {
 		t.Errorf("got %v, want an error that names the argument", err)
@@ -33,7 +33,7 @@ func TestParse(t *testing.T) {
 	}
 }
 
-func TestALeaseNeedsANamespace(t *testing.T) {
+func TestLeaderElectionRequiresNamespace(t *testing.T) {
 	t.Setenv("POD_NAMESPACE", "")
 	options := &Options{LeaderElect: true}
 	if _, err := options.NewManager(nil, cache.Options{}); err == nil || !strings.Contains(err.Error(), "POD_NAMESPACE") {
