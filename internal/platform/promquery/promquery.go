@@ -1,4 +1,5 @@
-// Package promquery sends instant queries to the Prometheus servers that the hub's administrator allows.
+// Package promquery sends instant queries to the Prometheus servers that the hub's administrator allows. See
+// Servers.Query.
 package promquery
 
 import (
@@ -76,7 +77,7 @@ func (b bounded) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, err
 }
 
-// find returns the server of a name, or the only one if the name is empty.
+// find returns the named server, or the only one if the name is empty.
 func (s *Servers) find(name string) (prometheusv1.API, error) {
 	switch {
 	case s == nil || len(s.byName) == 0:
@@ -120,14 +121,14 @@ func valuesOf(value model.Value) (map[string]float64, error) {
 	case *model.Scalar:
 		return map[string]float64{"": float64(value.Value)}, nil
 	case model.Vector:
-		found := make(map[string]float64, len(value))
+		values := make(map[string]float64, len(value))
 		for _, sample := range value {
 			if sample == nil || sample.Histogram != nil {
 				return nil, errors.New("the result is not a number: for a histogram, use histogram_quantile()")
 			}
-			found[strings.TrimPrefix(sample.Metric.String(), "{}")] = float64(sample.Value)
+			values[strings.TrimPrefix(sample.Metric.String(), "{}")] = float64(sample.Value)
 		}
-		return found, nil
+		return values, nil
 	}
 	return nil, errors.New("the result is not a scalar or an instant vector: reduce a range with a function such as max_over_time()")
 }

@@ -11,8 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/promquery"
 )
 
-func TestAnswersAreNumbersOrErrors(t *testing.T) {
-	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a server that is not allowed was asked") }))
+func TestQueryResults(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("request to an unlisted server") }))
 	defer other.Close()
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, request *http.Request) {
 		switch query := request.FormValue("query"); query {
@@ -24,7 +24,7 @@ func TestAnswersAreNumbersOrErrors(t *testing.T) {
 			}
 		case "unavailable":
 			out.WriteHeader(http.StatusServiceUnavailable)
-		default: // the query is the answer
+		default: // echo the query as the response
 			fmt.Fprintf(out, `{"status": "success", %s}`, query)
 		}
 	}))
@@ -53,7 +53,7 @@ func TestAnswersAreNumbersOrErrors(t *testing.T) {
 	}
 }
 
-func TestOnlyListedServersAreAsked(t *testing.T) {
+func TestServerAllowlist(t *testing.T) {
 	servers := &promquery.Servers{}
 	for _, step := range [][2]string{
 		{"a=http://localhost", "<nil>"}, {"b=https://localhost/prefix", "<nil>"}, {"a=http://localhost", "two servers named a"},
