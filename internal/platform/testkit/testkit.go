@@ -1,5 +1,5 @@
-// Package testkit has the checks and waits that the tests of all layers share. It imports only the standard library, so it adds nothing
-// to the link time of a test.
+// Package testkit provides assertions and polling helpers, such as Must and Eventually, for the tests of all layers. It
+// imports only the standard library, so it adds nothing to the link time of a test.
 package testkit
 
 import (
@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Must ends the test if any of the errors is not nil.
+// Must fails the test if any of the errors is not nil.
 func Must(t testing.TB, errs ...error) {
 	t.Helper()
 	if err := errors.Join(errs...); err != nil {
@@ -30,7 +30,7 @@ func Await(timeout time.Duration, missing func() string) string {
 	}
 }
 
-// Eventually waits until missing returns "". After the timeout, it ends the test with what is still missing.
+// Eventually waits until missing returns "". After the timeout, it fails the test with the last result.
 func Eventually(t testing.TB, timeout time.Duration, missing func() string) {
 	t.Helper()
 	if last := Await(timeout, missing); last != "" {
@@ -57,7 +57,7 @@ func UntilTrue(t testing.TB, timeout time.Duration, state string, condition func
 	})
 }
 
-// Retry calls check until it returns nil. After the timeout, which also cancels the context of check, it ends the test with the last error.
+// Retry calls check until it returns nil. After the timeout, which also cancels the context of check, it fails the test with the last error.
 func Retry(t testing.TB, timeout time.Duration, check func(context.Context) error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), timeout)

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// recorder keeps the failure that would end a test.
+// recorder captures fatal failures instead of stopping the test.
 type recorder struct {
 	testing.TB
 	failure string
@@ -34,31 +34,31 @@ func TestFailures(t *testing.T) {
 		run  func(testing.TB)
 		want string
 	}{
-		"MustWithoutErrors":  {func(t testing.TB) { Must(t, nil, nil) }, ""},
-		"MustWithErrors":     {func(t testing.TB) { Must(t, nil, errors.New("a"), errors.New("b")) }, "a\nb"},
-		"EventuallyInTime":   {func(t testing.TB) { Eventually(t, timeout, countdown(100)) }, ""},
-		"EventuallyTimesOut": {func(t testing.TB) { Eventually(t, timeout, countdown(never)) }, "waited 1m0s: a pod"},
-		"UntilInTime":        {func(t testing.TB) { Until(t, timeout, "it runs", countdown(100)) }, ""},
-		"UntilTimesOut":      {func(t testing.TB) { Until(t, timeout, "it runs", countdown(never)) }, "waited 1m0s until it runs; last: a pod"},
-		"UntilTrueInTime":    {func(t testing.TB) { UntilTrue(t, timeout, "it runs", func() bool { return true }) }, ""},
-		"UntilTrueTimesOut":  {func(t testing.TB) { UntilTrue(t, timeout, "it runs", func() bool { return false }) }, "waited 1m0s until it runs; last: false"},
-		"RetryInTime":        {func(t testing.TB) { Retry(t, timeout, failThen(func(context.Context) error { return nil })) }, ""},
-		"RetryKeepsTheCause": {func(t testing.TB) { Retry(t, timeout, failThen(hang)) }, "waited 1m0s: last error: not found"},
-		"RetryEndsAHang":     {func(t testing.TB) { Retry(t, timeout, hang) }, "waited 1m0s: last error: context deadline exceeded"},
+		"MustWithoutErrors":    {func(t testing.TB) { Must(t, nil, nil) }, ""},
+		"MustWithErrors":       {func(t testing.TB) { Must(t, nil, errors.New("a"), errors.New("b")) }, "a\nb"},
+		"EventuallyInTime":     {func(t testing.TB) { Eventually(t, timeout, countdown(100)) }, ""},
+		"EventuallyTimesOut":   {func(t testing.TB) { Eventually(t, timeout, countdown(never)) }, "waited 1m0s: a pod"},
+		"UntilInTime":          {func(t testing.TB) { Until(t, timeout, "it runs", countdown(100)) }, ""},
+		"UntilTimesOut":        {func(t testing.TB) { Until(t, timeout, "it runs", countdown(never)) }, "waited 1m0s until it runs; last: a pod"},
+		"UntilTrueInTime":      {func(t testing.TB) { UntilTrue(t, timeout, "it runs", func() bool { return true }) }, ""},
+		"UntilTrueTimesOut":    {func(t testing.TB) { UntilTrue(t, timeout, "it runs", func() bool { return false }) }, "waited 1m0s until it runs; last: false"},
+		"RetryInTime":          {func(t testing.TB) { Retry(t, timeout, failThen(func(context.Context) error { return nil })) }, ""},
+		"RetryKeepsTheCause":   {func(t testing.TB) { Retry(t, timeout, failThen(hang)) }, "waited 1m0s: last error: not found"},
+		"RetryCancelsHungCall": {func(t testing.TB) { Retry(t, timeout, hang) }, "waited 1m0s: last error: context deadline exceeded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := &recorder{TB: t}
 				c.run(r)
 				if r.failure != c.want {
-					t.Errorf("the failure is %q, want %q", r.failure, c.want)
+					t.Errorf("got failure %q, want %q", r.failure, c.want)
 				}
 			})
 		})
 	}
 }
 
-// failThen fails at the first call, and leaves the others to next.
+// failThen fails the first call, and delegates later calls to next.
 func failThen(next func(context.Context) error) func(context.Context) error {
 	called := false
 	return func(ctx context.Context) error {
