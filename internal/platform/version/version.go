@@ -1,8 +1,8 @@
-// Package version tells which build of Wheelwright a program is.
+// Package version identifies the Wheelwright build. See Version.
 package version
 
-// Version is set by the linker: make programs gives it the version of the image.
+// Version is set by the linker. "make programs" sets it to the image version.
 var Version = "dev"
 
-// ClaimName is the name of the ClusterClaim by which agents tell the hub their version.
+// ClaimName is the name of the ClusterClaim in which agents report their version to the hub.
 const ClaimName = "version.wheelwright.dev"
