@@ -1,5 +1,5 @@
-// Package workers is the registry of what a program can do as a worker process. Packages register in init, so a program serves exactly
-// what it links, with one call of Serve first thing in main.
+// Package workers is the registry of worker process kinds. Packages call Register in init, so a program serves exactly
+// the kinds that it links. main must call Serve before anything else.
 package workers
 
 import (
@@ -10,7 +10,7 @@ import (
 
 var (
 	kinds    = map[string]func(){}
-	handlers = map[string]func(question []byte) []byte{}
+	handlers = map[string]func(request []byte) []byte{}
 )
 
 // Register adds the function that calls worker.Serve for the pools of a kind.
@@ -21,7 +21,8 @@ func Register(kind string, serve func()) {
 	kinds[kind] = serve
 }
 
-// Serve answers another process and then exits, if this one was started as a worker of a registered kind. Otherwise it returns at once.
+// Serve handles requests and then exits if this process was started as a worker of a registered kind. Otherwise it
+// returns immediately.
 func Serve() {
 	for _, serve := range kinds {
 		serve()
@@ -31,22 +32,22 @@ func Serve() {
 // ServeKind is Serve for one registered kind.
 func ServeKind(kind string) { kinds[kind]() }
 
-// RegisterHandler adds the function that answers those questions of Evaluator.Ask that start with a prefix. They share the evaluator's
-// processes, and need no kind of their own.
-func RegisterHandler(prefix string, answer func(question []byte) []byte) {
+// RegisterHandler registers a handler for the Evaluator.Ask requests that start with prefix. Handlers share the
+// evaluator's processes, and need no kind of their own.
+func RegisterHandler(prefix string, handler func(request []byte) []byte) {
 	for other := range handlers {
 		if strings.HasPrefix(prefix, other) || strings.HasPrefix(other, prefix) {
 			panic("the worker handlers for " + prefix + " and " + other + " overlap")
 		}
 	}
-	handlers[prefix] = answer
+	handlers[prefix] = handler
 }
 
-// Handle passes a question to its handler.
-func Handle(question []byte) ([]byte, error) {
-	for prefix, answer := range handlers {
-		if bytes.HasPrefix(question, []byte(prefix)) {
-			return answer(question), nil
+// Handle dispatches a request to its handler.
+func Handle(request []byte) ([]byte, error) {
+	for prefix, handler := range handlers {
+		if bytes.HasPrefix(request, []byte(prefix)) {
+			return handler(request), nil
 		}
 	}
 	return nil, errors.New("the worker process has no handler for the request: pass one to evaluate.ServeIfWorkerWith")

@@ -10,12 +10,12 @@ import (
 
 func TestMain(m *testing.M) {
 	Register("upper", func() { worker.Serve("upper", strings.ToUpper) })
-	handle := func(question string) string {
-		answer, err := Handle([]byte(question))
+	handle := func(request string) string {
+		response, err := Handle([]byte(request))
 		if err != nil {
 			return err.Error()
 		}
-		return string(answer)
+		return string(response)
 	}
 	Register("shared", func() { worker.Serve("shared", handle) })
 	RegisterHandler("a ", func([]byte) []byte { return []byte("first") })
@@ -24,19 +24,19 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func TestOneCallServesAllThatIsRegistered(t *testing.T) {
-	for _, test := range []struct{ kind, question, want string }{
+func TestServeRegisteredKinds(t *testing.T) {
+	for _, test := range []struct{ kind, request, want string }{
 		{"upper", "a b", "A B"}, {"shared", "a b", "first"}, {"shared", "b a", "second"}, {"shared", "c", "has no handler"},
 	} {
 		pool := worker.NewPool[string, string](worker.Options{Kind: test.kind})
-		if got, err := pool.Call(t.Context(), "test", test.question); err != nil || !strings.Contains(got, test.want) {
+		if got, err := pool.Call(t.Context(), "test", test.request); err != nil || !strings.Contains(got, test.want) {
 			t.Errorf("%+v: got %q, %v", test, got, err)
 		}
 		pool.Close()
 	}
 }
 
-func TestAmbiguousRegistrationsAreRefused(t *testing.T) {
+func TestAmbiguousRegistrationPanics(t *testing.T) {
 	for name, register := range map[string]func(){
 		"the same kind":    func() { Register("upper", func() {}) },
 		"a longer prefix":  func() { RegisterHandler("a b", nil) },
@@ -45,7 +45,7 @@ func TestAmbiguousRegistrationsAreRefused(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			defer func() {
 				if recover() == nil {
-					t.Error("it was accepted")
+					t.Error("expected a panic")
 				}
 			}()
 			register()
