@@ -1,4 +1,5 @@
-// Package worklist lists ManifestWorks for an informer, without holding all of their manifests in memory at once.
+// Package worklist lists ManifestWorks for an informer without holding all of their manifests in memory. See
+// Source.ListWatch.
 package worklist
 
 import (
@@ -34,7 +35,8 @@ func (s Source) ListWatch() *toolscache.ListWatch {
 }
 
 func (s Source) list(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-	// The latest version is never too old, as that of one of several API servers can be. They also ignore the limit for version 0.
+	// Request the latest version: with several API servers, any other can be too old. Version 0 would also disable the
+	// limit.
 	options.ResourceVersion, options.ResourceVersionMatch = "", ""
 	acceptsPages := options.Limit > 0 // any other caller would take the first page for the whole list
 	if options.Continue == "" && s.Client != nil {

@@ -22,8 +22,9 @@ const twoWorks = `{"apiVersion":"work.open-cluster-management.io/v1","items":[` 
 	`{"metadata":{"namespace":"a","managedFields":[{"manager":"hub"}]}},{"metadata":{"namespace":"b"}}` +
 	`],"kind":"ManifestWorkList","metadata":{"continue":"","resourceVersion":"7"}}`
 
-// serveWorks returns the source of an informer. Its server has an answer for each query, without the selector, and times out on others.
-func serveWorks(t *testing.T, answers map[string]string) *toolscache.ListWatch {
+// serveWorks returns a ListWatch backed by a fake server. responses is keyed by query string, without the selector.
+// Other queries time out.
+func serveWorks(t *testing.T, responses map[string]string) *toolscache.ListWatch {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		query := request.URL.Query()
 		if selector := query.Get("labelSelector"); selector != "ours" {
@@ -31,11 +32,11 @@ func serveWorks(t *testing.T, answers map[string]string) *toolscache.ListWatch {
 		}
 		query.Del("labelSelector")
 		w.Header().Set("Content-Type", "application/json")
-		answer, known := answers[query.Encode()]
+		response, known := responses[query.Encode()]
 		if !known {
 			w.WriteHeader(http.StatusGatewayTimeout)
 		}
-		fmt.Fprint(w, answer)
+		fmt.Fprint(w, response)
 	}))
 	t.Cleanup(server.Close)
 	works := workclient.NewForConfigOrDie(&rest.Config{Host: server.URL}).WorkV1().RESTClient()
@@ -46,18 +47,18 @@ func serveWorks(t *testing.T, answers map[string]string) *toolscache.ListWatch {
 	}}.ListWatch()
 }
 
-func TestWorksAreListedAndTransformed(t *testing.T) {
+func TestListTransformsWorks(t *testing.T) {
 	const (
 		first = `{"apiVersion":"work.open-cluster-management.io/v1","kind":"ManifestWorkList","items":[{"metadata":{"namespace":"a","managedFields":[{"manager":"hub"}]}}],"metadata":{"continue":"b","resourceVersion":"7"}}`
 		last  = `{"apiVersion":"work.open-cluster-management.io/v1","kind":"ManifestWorkList","items":[{"metadata":{"namespace":"b"}}],"metadata":{"resourceVersion":"7"}}`
 	)
-	for name, answers := range map[string]map[string]string{
-		"from the cache":               {"": twoWorks},
-		"in pages after a timeout":     {"limit=10": first, "continue=b&limit=10": last},
-		"in pages after a cut-off one": {"": twoWorks[:130], "limit=10": first, "continue=b&limit=10": last},
+	for name, responses := range map[string]map[string]string{
+		"from the cache":            {"": twoWorks},
+		"in pages after a timeout":  {"limit=10": first, "continue=b&limit=10": last},
+		"in pages after truncation": {"": twoWorks[:130], "limit=10": first, "continue=b&limit=10": last},
 	} {
 		t.Run(name, func(t *testing.T) {
-			list, _, err := pager.New(serveWorks(t, answers).ListWithContext).List(t.Context(), metav1.ListOptions{ResourceVersion: "0"})
+			list, _, err := pager.New(serveWorks(t, responses).ListWithContext).List(t.Context(), metav1.ListOptions{ResourceVersion: "0"})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -70,7 +71,7 @@ func TestWorksAreListedAndTransformed(t *testing.T) {
 	}
 }
 
-func TestACallerWithoutALimitGetsNoPartOfTheList(t *testing.T) {
+func TestUnpagedListRejectsTruncatedResponse(t *testing.T) {
 	for length := range len(twoWorks) {
 		source := serveWorks(t, map[string]string{"": twoWorks[:length], "limit=10": twoWorks})
 		if found, err := source.ListWithContext(t.Context(), metav1.ListOptions{}); err == nil {
@@ -79,19 +80,19 @@ func TestACallerWithoutALimitGetsNoPartOfTheList(t *testing.T) {
 	}
 }
 
-func TestWithoutAClientWorksAreListedInPagesUnlessAllAreAskedFor(t *testing.T) {
+func TestListOptionsWithoutClient(t *testing.T) {
 	var got metav1.ListOptions
 	source := Source{PageSize: 10, Pages: &toolscache.ListWatch{ListWithContextFunc: func(_ context.Context, options metav1.ListOptions) (runtime.Object, error) {
 		got = options
 		return &workv1.ManifestWorkList{}, nil
 	}}}
-	for asked, want := range map[metav1.ListOptions]metav1.ListOptions{
+	for requested, want := range map[metav1.ListOptions]metav1.ListOptions{
 		{ResourceVersion: "0", Limit: 500}: {Limit: 10},
 		{Continue: "next", Limit: 500}:     {Continue: "next", Limit: 10},
 		{ResourceVersion: "7"}:             {},
 	} {
-		if _, err := source.list(t.Context(), asked); err != nil || got != want {
-			t.Errorf("%+v became %+v (%v)", asked, got, err)
+		if _, err := source.list(t.Context(), requested); err != nil || got != want {
+			t.Errorf("%+v became %+v (%v)", requested, got, err)
 		}
 	}
 }
