@@ -1,4 +1,4 @@
-// Package yamlstream reads Kubernetes objects from a stream of YAML or JSON, as kubectl get prints them.
+// Package yamlstream reads Kubernetes objects from a stream of YAML or JSON, as kubectl get prints them. See Read.
 package yamlstream
 
 import (
@@ -22,12 +22,12 @@ import (
 // Document is one object of the input.
 type Document struct {
 	Object map[string]any
-	// Err is set where there is no object.
+	// Err is set if the document is not a valid object.
 	Err error
 }
 
-// Read reads the objects in a stream of YAML documents, or of one of JSON; lists are taken apart. A document that
-// cannot be read does not keep the others from being read.
+// Read decodes a stream of YAML documents, or a JSON document, and flattens lists. An invalid document does not affect
+// the others.
 func Read(input io.Reader) ([]Document, error) {
 	// PowerShell redirects the output of kubectl as UTF-16.
 	reader := utilyaml.NewYAMLReader(bufio.NewReader(transform.NewReader(input, unicode.BOMOverride(transform.Nop))))
@@ -47,39 +47,39 @@ func Read(input io.Reader) ([]Document, error) {
 }
 
 func readDocument(number int, text []byte) []Document {
-	one := Document{}
+	document := Document{}
 	content, err := toJSON(text)
 	if err != nil {
-		one.Err = fmt.Errorf("document %d is not valid YAML: %w", number, err)
-		return []Document{one}
+		document.Err = fmt.Errorf("document %d is not valid YAML: %w", number, err)
+		return []Document{document}
 	}
 	var value any
 	if err := json.Unmarshal(content, &value); err != nil {
-		one.Err = fmt.Errorf("document %d cannot be read: %w", number, err)
-		return []Document{one}
+		document.Err = fmt.Errorf("document %d cannot be read: %w", number, err)
+		return []Document{document}
 	}
-	if value == nil { // comments alone
+	if value == nil { // only comments
 		return nil
 	}
 	fields, ok := value.(map[string]any)
 	if !ok {
-		one.Err = fmt.Errorf("document %d is not an object", number)
-		return []Document{one}
+		document.Err = fmt.Errorf("document %d is not an object", number)
+		return []Document{document}
 	}
-	one.Object = fields
+	document.Object = fields
 	items, isList := fields["items"].([]any)
 	if kind, _, _ := unstructured.NestedString(fields, "kind"); !isList || !strings.HasSuffix(kind, "List") {
-		return []Document{one}
+		return []Document{document}
 	}
-	var all []Document
+	var documents []Document
 	for i, item := range items {
 		entry := Document{}
 		if entry.Object, ok = item.(map[string]any); !ok {
 			entry.Err = fmt.Errorf("document %d: items[%d] is not an object", number, i)
 		}
-		all = append(all, entry)
+		documents = append(documents, entry)
 	}
-	return all
+	return documents
 }
 
 // toJSON keeps valid JSON as it is: the YAML parser refuses some of its escapes, such as surrogate pairs.

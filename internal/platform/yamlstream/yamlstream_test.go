@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 )
 
-func TestReadLosesNoObject(t *testing.T) {
+func TestRead(t *testing.T) {
 	const two = "kind: A\r\n---\r\nkind: B\r\n"
 	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(two)
 	if err != nil {
@@ -25,13 +25,13 @@ func TestReadLosesNoObject(t *testing.T) {
 		"kind: A\nkind: B":                     `document 1 is not valid YAML: line 2: mapping key "kind" already defined at line 1`,
 		`{"kind":"A"}` + "\n" + `{"kind":"B"}`: "document 1 is not valid YAML: text follows the first object: separate objects with a line ---",
 	} {
-		read, err := Read(strings.NewReader(input))
+		documents, err := Read(strings.NewReader(input))
 		var got []string
-		for _, one := range read {
-			if one.Err != nil {
-				got = append(got, one.Err.Error())
+		for _, document := range documents {
+			if document.Err != nil {
+				got = append(got, document.Err.Error())
 			} else {
-				got = append(got, fmt.Sprint(one.Object["kind"]))
+				got = append(got, fmt.Sprint(document.Object["kind"]))
 			}
 		}
 		if err != nil || strings.Join(got, " ") != want {
