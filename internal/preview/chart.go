@@ -26,45 +26,45 @@ import (
 )
 
 // renderChart adds the objects and hooks of the release that a step deploys.
-func (r *run) renderChart(ctx context.Context, of subject, step engine.Step, event string, assumed assumption, made *rendering) error {
-	release, err := releaseOf(of, step)
+func (r *run) renderChart(ctx context.Context, subj subject, step engine.Step, event string, assumed assumption, result *rendering) error {
+	release, err := releaseOf(subj, step)
 	if err != nil {
 		return err
 	}
-	archive, err := r.archive(ctx, of.instance, release)
+	archive, err := r.archive(ctx, subj.instance, release)
 	if err != nil {
 		return err
 	}
-	if of.given && isFloating(release) {
-		made.unknown = append(made.unknown, "chart "+release.Chart+" has no exact version, so the cluster may run an earlier one than was compared")
+	if subj.current && isFloating(release) {
+		result.unknown = append(result.unknown, "chart "+release.Chart+" has no exact version, so the cluster may run an earlier one than was compared")
 	}
-	movesFrom, uninstall := r.formerTarget(ctx, of, release)
+	movesFrom, uninstall := r.formerTarget(ctx, subj, release)
 	if movesFrom != "" && !release.Managed {
 		return fmt.Errorf("release %s is installed in namespace %s, not in %s", release.Name, movesFrom, release.Namespace)
 	}
 	isUpgrade := event == corev1alpha1.ChangeUpgrade && movesFrom == ""
-	if of.history != byChange {
-		isUpgrade = of.history == withRecords
+	if subj.history != byChange {
+		isUpgrade = subj.history == withRecords
 	}
-	made.takesOver = made.takesOver || release.TakeOver
-	made.varies, made.releases[release.Name], made.targets[release.Name] = true, release.Managed, release.Namespace
-	made.steps = append(made.steps, uninstall...)
-	chart, err := reader.Workers{Processes: r.evaluator}.Preview(ctx, of.Namespace+"/"+of.Name, reader.Chart{Archive: archive},
+	result.takesOver = result.takesOver || release.TakeOver
+	result.varies, result.releases[release.Name], result.targets[release.Name] = true, release.Managed, release.Namespace
+	result.steps = append(result.steps, uninstall...)
+	chart, err := reader.Workers{Processes: r.evaluator}.Preview(ctx, subj.Namespace+"/"+subj.Name, reader.Chart{Archive: archive},
 		reader.Trial{
 			Release: release.Name, Namespace: release.Namespace, Values: release.Values, Validate: !release.SkipSchemaValidation,
 			Patches: release.Patches, Test: release.Test,
 		},
-		reader.Assumptions{KubeVersion: of.place.version, IsUpgrade: isUpgrade, Alternative: assumed.variant == 1})
+		reader.Assumptions{KubeVersion: subj.clusterInfo.version, IsUpgrade: isUpgrade, Alternative: assumed.variant == 1})
 	if err != nil {
 		return fmt.Errorf("chart %s: %w", release.Chart, err)
 	}
 	if chart.Unmet != "" && len(chart.Lookups) == 0 {
 		return fmt.Errorf("chart %s: %s", release.Chart, chart.Unmet)
 	} else if chart.Unmet != "" {
-		made.unknown = append(made.unknown, "unless lookup changes what the chart renders, "+chart.Unmet)
+		result.unknown = append(result.unknown, "unless lookup changes what the chart renders, "+chart.Unmet)
 	}
 	for _, template := range chart.Lookups {
-		made.unknown = append(made.unknown, "template "+template+" uses lookup")
+		result.unknown = append(result.unknown, "template "+template+" uses lookup")
 	}
 	for _, document := range chart.Documents {
 		objects, err := decodeObjects(document.JSON)
@@ -78,9 +78,9 @@ func (r *run) renderChart(ctx context.Context, of subject, step engine.Step, eve
 				if r.scopeOf(rendered.GroupVersionKind().GroupKind()) == meta.RESTScopeNameNamespace {
 					rendered.SetNamespace(cmp.Or(rendered.GetNamespace(), release.Namespace))
 				}
-				made.addHook(Step{Component: of.Name, Event: event}, isUpgrade, release, document, rendered)
+				result.addHook(Step{Component: subj.Name, Event: event}, isUpgrade, release, document, rendered)
 			default:
-				r.addIn(release.Namespace, made, of.instance, newReleased(rendered, release, chart, document))
+				r.addIn(release.Namespace, result, subj.instance, newReleased(rendered, release, chart, document))
 			}
 		}
 	}
@@ -93,7 +93,7 @@ func isFloating(release helm.PlannedRelease) bool {
 	return release.Remote && release.Digest == "" && err != nil
 }
 
-func releaseOf(of subject, step engine.Step) (helm.PlannedRelease, error) {
+func releaseOf(subj subject, step engine.Step) (helm.PlannedRelease, error) {
 	if len(step.Missing)+len(step.Inputs) > 0 {
 		return helm.PlannedRelease{}, unknownf("step %s depends on the results of other steps", step.Name)
 	}
@@ -102,17 +102,17 @@ func releaseOf(of subject, step engine.Step) (helm.PlannedRelease, error) {
 	if err != nil {
 		return helm.PlannedRelease{}, err
 	}
-	release, err := helm.PlanRelease(workflow.Component{Namespace: of.Namespace, Name: of.Name}, properties)
+	release, err := helm.PlanRelease(workflow.Component{Namespace: subj.Namespace, Name: subj.Name}, properties)
 	if err != nil {
 		return release, fmt.Errorf("step %s: %w", step.Name, err)
 	}
 	return release, nil
 }
 
-func (r *run) archive(ctx context.Context, of *instance, release helm.PlannedRelease) ([]byte, error) {
-	switch content := of.Spec.Content; {
+func (r *run) archive(ctx context.Context, component *instance, release helm.PlannedRelease) ([]byte, error) {
+	switch content := component.Spec.Content; {
 	case !release.Remote && content != nil && content.Format == corev1alpha1.ContentChart:
-		return r.content(ctx, of)
+		return r.content(ctx, component)
 	case !release.Remote:
 		return nil, unknownf("chart %s is on the agent's disk", release.Chart)
 	case r.fetch == nil:
@@ -150,31 +150,31 @@ func decodeObjects(document []byte) (objects []*unstructured.Unstructured, err e
 }
 
 func newReleased(rendered *unstructured.Unstructured, release helm.PlannedRelease, chart reader.Preview, document reader.Document) *object {
-	made := &object{Unstructured: rendered, release: release.Name, takesOver: release.TakeOver, once: document.Template == "" && !release.UpgradeCRDs}
+	obj := &object{Unstructured: rendered, release: release.Name, takesOver: release.TakeOver, once: document.Template == "" && !release.UpgradeCRDs}
 	switch {
 	case document.Template == "" || rendered.GetKind() == crdKind && release.ProtectsCRDs:
-		made.retained, made.chartVersion = "the CRDs of a chart are never deleted", chart.Version
+		obj.retained, obj.chartVersion = "the CRDs of a chart are never deleted", chart.Version
 	case rendered.GetAnnotations()[kube.ResourcePolicyAnno] == kube.KeepPolicy:
-		made.retained = "it has the annotation " + kube.ResourcePolicyAnno
+		obj.retained = "it has the annotation " + kube.ResourcePolicyAnno
 	case retain.Is(rendered):
-		made.retained = "it has " + retain.Why(rendered)
+		obj.retained = "it has " + retain.Why(rendered)
 	}
 	if document.Template != "" && (chart.Lenient || slices.Contains(chart.Lookups, document.Template)) {
-		made.unknown = []string{"fields that depend on lookup"}
+		obj.unknown = []string{"fields that depend on lookup"}
 	}
-	return made
+	return obj
 }
 
 // formerTarget returns the namespace that a change moves a release out of, or "", and the steps of its uninstall there.
-func (r *run) formerTarget(ctx context.Context, of subject, release helm.PlannedRelease) (namespace string, steps []Step) {
-	if of.former == nil {
+func (r *run) formerTarget(ctx context.Context, subj subject, release helm.PlannedRelease) (namespace string, steps []Step) {
+	if subj.former == nil {
 		return "", nil
 	}
-	former := r.render(ctx, subject{instance: of.former, place: of.place, given: true})
+	former := r.render(ctx, subject{instance: subj.former, clusterInfo: subj.clusterInfo, current: true})
 	if namespace = former.targets[release.Name]; namespace == "" || namespace == release.Namespace {
 		return "", nil
 	}
-	steps = []Step{{Component: of.Name, Event: corev1alpha1.ChangeUpgrade, Name: "the uninstall of release " + release.Name + " from namespace " + namespace, Type: helm.Uninstall}}
+	steps = []Step{{Component: subj.Name, Event: corev1alpha1.ChangeUpgrade, Name: "the uninstall of release " + release.Name + " from namespace " + namespace, Type: helm.Uninstall}}
 	for _, step := range former.removal {
 		if strings.HasPrefix(step.Type, hookStep) {
 			step.Event = corev1alpha1.ChangeUpgrade

@@ -28,10 +28,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// instance is a Component as a cluster has it, or would get it.
+// instance is the current or proposed version of a Component on a cluster.
 type instance struct {
 	*corev1alpha1.Component
-	// id is the same for the same content.
+	// id is a hash of the Component.
 	id string
 	// owner is the Application that stores its chunks.
 	owner client.ObjectKey
@@ -50,74 +50,75 @@ func (i *instance) key() string {
 	return i.id
 }
 
-// place is what a rendering depends on of its cluster. The name is empty if no definition reads it.
-type place struct{ name, version string }
+// clusterInfo holds the cluster properties that affect rendering. name is empty if no definition reads it.
+type clusterInfo struct{ name, version string }
 
-func (p place) context(component *corev1alpha1.Component, assumed assumption) cue.Context {
-	cluster := agentrender.ClusterAt(p.version, []string{"linux/amd64", "linux/arm64"}[assumed.variant])
-	return agentrender.Context(component, cluster).With(map[string]any{"cluster": p.name})
+func (c clusterInfo) context(component *corev1alpha1.Component, assumed assumption) cue.Context {
+	cluster := agentrender.ClusterAt(c.version, []string{"linux/amd64", "linux/arm64"}[assumed.variant])
+	return agentrender.Context(component, cluster).With(map[string]any{"cluster": c.name})
 }
 
-// subject is what to render.
+// subject is the input of a rendering.
 type subject struct {
 	*instance
-	place place
-	// given is set for what the cluster has. Otherwise former is what it replaces, or nil.
-	given   bool
+	clusterInfo clusterInfo
+	// current is set for the version that the cluster has. Otherwise former is the version being replaced, or nil.
+	current bool
 	former  *instance
 	history releaseHistory
 }
 
 type renderKey struct {
-	id, former string
-	place      place
-	given      bool
-	history    releaseHistory
+	id, former  string
+	clusterInfo clusterInfo
+	current     bool
+	history     releaseHistory
 }
 
-// rendering is what a Component results in. It is shared, and must not be modified.
+// rendering is the result of rendering a Component. It is shared, and must not be modified.
 type rendering struct {
 	objects  map[string]*object
 	children map[string]*instance
-	// steps are those of the change that leads to it, and removal those of its deletion.
+	// steps run when this version is installed, and removal when it is deleted.
 	steps, removal []Step
-	// releases tells for each Helm release whether it replaces the Component's others.
+	// releases records for each Helm release whether it replaces the Component's other releases.
 	releases map[string]bool
-	// targets are the namespaces of the releases, and hooks those of their hooks that can run.
+	// targets maps releases to their namespaces. hooks holds the release hooks that can run.
 	targets map[string]string
 	hooks   map[string]*object
-	// takesOver is set if a release may adopt what exists.
+	// takesOver is set if a release may adopt existing objects.
 	takesOver bool
 	unknown   []string
-	// err is why nothing else is known.
+	// err is set if rendering failed.
 	err error
 
-	// open are the properties whose values were assumed. varies is set if anything was.
-	open   []string
-	varies bool
+	// unresolved lists the properties that got placeholder values. varies is set if the result depends on any
+	// assumption.
+	unresolved []string
+	varies     bool
 }
 
 // render renders under two assumptions if necessary, and marks the differences as unknown.
-func (r *run) render(ctx context.Context, of subject) *rendering {
-	return r.renderings.get(renderKey{of.id, of.former.key(), of.place, of.given, of.history}, func() *rendering {
+func (r *run) render(ctx context.Context, subj subject) *rendering {
+	return r.renderings.get(renderKey{subj.id, subj.former.key(), subj.clusterInfo, subj.current, subj.history}, func() *rendering {
 		var first *rendering
 		var assumed assumption
 		for _, assumed.guess = range guesses {
-			if first = r.renderAssuming(ctx, of, assumed); first.err == nil || len(first.open) == 0 || errors.Is(first.err, errUnknown) {
+			if first = r.renderAssuming(ctx, subj, assumed); first.err == nil || len(first.unresolved) == 0 || errors.Is(first.err, errUnknown) {
 				break
 			}
 		}
 		if assumed.variant = 1; first.varies {
-			first = merge(first, r.renderAssuming(ctx, of, assumed))
+			first = merge(first, r.renderAssuming(ctx, subj, assumed))
 		}
-		if len(first.open) > 0 {
-			first.unknown = append(first.unknown, "the cluster resolves "+strings.Join(first.open, ", "))
+		if len(first.unresolved) > 0 {
+			first.unknown = append(first.unknown, "the cluster resolves "+strings.Join(first.unresolved, ", "))
 			if first.err != nil && !errors.Is(first.err, errUnknown) {
-				first.err = unknownf("they depend on %s", strings.Join(first.open, ", "))
+				first.err = unknownf("they depend on %s", strings.Join(first.unresolved, ", "))
 			}
 		}
 		if first.err == nil {
-			first.err = first.findChildren(of.instance)
+			first.err = first.findChildren(subj.instance)
 		}
 		return first
 	})
@@ -132,8 +133,8 @@ func merge(first, second *rendering) *rendering {
 	}
 	if second.err != nil {
 		first.unknown = append(first.unknown, "whether it can be rendered depends on the cluster")
-		for _, one := range first.objects {
-			one.unknown = append(one.unknown, "any field")
+		for _, obj := range first.objects {
+			obj.unknown = append(obj.unknown, "any field")
 		}
 		return first
 	}
@@ -143,11 +144,11 @@ func merge(first, second *rendering) *rendering {
 }
 
 func mergeObjects(first, second map[string]*object) {
-	for id, one := range first {
+	for id, obj := range first {
 		if other := second[id]; other != nil {
-			blur(one.Object, other.Object, "", &one.unknown)
+			markUnknown(obj.Object, other.Object, "", &obj.unknown)
 		} else {
-			one.unknown = append(one.unknown, unknownExistence)
+			obj.unknown = append(obj.unknown, unknownExistence)
 		}
 	}
 	for id, other := range second {
@@ -159,69 +160,70 @@ func mergeObjects(first, second map[string]*object) {
 
 const unknownExistence = "whether it exists"
 
-func (r *run) renderAssuming(ctx context.Context, of subject, assumed assumption) *rendering {
-	made := &rendering{objects: map[string]*object{}, releases: map[string]bool{}, targets: map[string]string{}, hooks: map[string]*object{}}
-	work, open, err := workOf(of.instance, of.place, assumed)
-	made.open, made.varies = open, len(open) > 0 || of.given && of.reads.history() || hasAny(of.reads.template, "clusterVersion")
+func (r *run) renderAssuming(ctx context.Context, subj subject, assumed assumption) *rendering {
+	result := &rendering{objects: map[string]*object{}, releases: map[string]bool{}, targets: map[string]string{}, hooks: map[string]*object{}}
+	work, unresolved, err := workOf(subj.instance, subj.clusterInfo, assumed)
+	result.unresolved, result.varies = unresolved, len(unresolved) > 0 || subj.current && subj.reads.history() || hasAny(subj.reads.template, "clusterVersion")
 	var change changeContext
 	if err == nil {
-		change, err = changeOf(of, work, assumed)
+		change, err = changeOf(subj, work, assumed)
 	}
 	if err == nil {
 		work.Context = work.Context.With(lifecycle.TemplateValues(change.kind, change.Context, map[string]any{}))
-		err = r.renderOutputs(ctx, of, work, &change, made)
+		err = r.renderOutputs(ctx, subj, work, &change, result)
 	}
 	if err == nil {
-		err = r.renderWorkflow(ctx, of, work, change, assumed, made)
+		err = r.renderWorkflow(ctx, subj, work, change, assumed, result)
 	}
-	made.err = err
-	return made
+	result.err = err
+	return result
 }
 
-func workOf(component *instance, at place, assumed assumption) (work evaluate.Work, open []string, err error) {
+func workOf(component *instance, info clusterInfo, assumed assumption) (work evaluate.Work, unresolved []string, err error) {
 	spec := component.Spec
 	if spec.DefinitionSnapshot == nil {
 		return work, nil, unknownf("definition %s is installed on the cluster", spec.Type)
 	}
-	work = evaluate.Work{Type: spec.Type, Definition: definition.FromSnapshot(spec.DefinitionSnapshot), Context: at.context(component.Component, assumed)}
-	work.Properties, open, err = assumed.fill(corev1alpha1.Raw(spec.Properties), "properties")
+	work = evaluate.Work{Type: spec.Type, Definition: definition.FromSnapshot(spec.DefinitionSnapshot), Context: info.context(component.Component, assumed)}
+	work.Properties, unresolved, err = assumed.fill(corev1alpha1.Raw(spec.Properties), "properties")
 	for i, trait := range spec.Traits {
-		sent := slices.IndexFunc(spec.DefinitionSnapshot.Traits, func(one corev1alpha1.TraitSnapshot) bool { return one.Type == trait.Type })
-		if sent < 0 {
+		index := slices.IndexFunc(spec.DefinitionSnapshot.Traits, func(snapshot corev1alpha1.TraitSnapshot) bool { return snapshot.Type == trait.Type })
+		if index < 0 {
 			return work, nil, fmt.Errorf("the definition of trait %s is not delivered with it", trait.Type)
 		}
 		properties, paths, failure := assumed.fill(corev1alpha1.Raw(trait.Properties), fmt.Sprintf("traits[%d].properties", i))
-		open, err = append(open, paths...), cmp.Or(err, failure)
-		work.Traits = append(work.Traits, evaluate.Trait{Type: trait.Type, Definition: definition.FromTraitSnapshot(spec.DefinitionSnapshot.Traits[sent]), Properties: properties})
+		unresolved, err = append(unresolved, paths...), cmp.Or(err, failure)
+		work.Traits = append(work.Traits, evaluate.Trait{Type: trait.Type, Definition: definition.FromTraitSnapshot(spec.DefinitionSnapshot.Traits[index]), Properties: properties})
 	}
-	return work, open, err
+	return work, unresolved, err
 }
 
-// changeOf determines the lifecycle change as the agent does. The one that led to what the cluster has is not known on the hub.
-func changeOf(of subject, work evaluate.Work, assumed assumption) (changeContext, error) {
+// changeOf determines the lifecycle change as the agent does. The hub does not know which change led to the current
+// version.
+func changeOf(subj subject, work evaluate.Work, assumed assumption) (changeContext, error) {
 	var last *corev1alpha1.LifecycleChange
 	var former map[string]any
-	if of.former != nil {
-		before, _, err := workOf(of.former, of.place, assumed)
+	if subj.former != nil {
+		before, _, err := workOf(subj.former, subj.clusterInfo, assumed)
 		if err == nil {
 			former, err = lifecycle.Decode(before.Properties)
 		}
 		if err != nil {
 			return changeContext{}, err
 		}
-		last = lifecycle.Next(nil, lifecycle.Wanted{Inputs: inputsOf(of.former, before)})
+		last = lifecycle.Next(nil, lifecycle.Wanted{Inputs: inputsOf(subj.former, before)})
 		last.Completed = true
 	}
-	change := lifecycle.Next(last, lifecycle.Wanted{Inputs: inputsOf(of.instance, work)})
+	change := lifecycle.Next(last, lifecycle.Wanted{Inputs: inputsOf(subj.instance, work)})
 	target, err := lifecycle.Decode(work.Properties)
-	if of.given && assumed.variant == 1 {
+	if subj.current && assumed.variant == 1 {
 		change.Type, change.ParamsChanged, change.DefinitionChanged, change.TraitsChanged = corev1alpha1.ChangeUpgrade, true, true, true
 	}
 	return changeContext{lifecycle.Context(change, former, target), change.Type, last == nil || change.ID != last.ID}, err
 }
 
 func inputsOf(component *instance, work evaluate.Work) corev1alpha1.ProcessedInputs {
-	// Directives count as written: two of them get the same placeholder, and may have different values.
+	// Hash the unresolved directives: two of them get the same placeholder, but may have different values.
 	work.Properties, work.Traits = corev1alpha1.Raw(component.Spec.Properties), slices.Clone(work.Traits)
 	for i := range work.Traits {
 		work.Traits[i].Properties = corev1alpha1.Raw(component.Spec.Traits[i].Properties)
@@ -235,19 +237,19 @@ func inputsOf(component *instance, work evaluate.Work) corev1alpha1.ProcessedInp
 }
 
 // renderOutputs adds the outputs of the definition and the traits, and sets the parameters that the workflow sees.
-func (r *run) renderOutputs(ctx context.Context, of subject, work evaluate.Work, change *changeContext, made *rendering) error {
+func (r *run) renderOutputs(ctx context.Context, subj subject, work evaluate.Work, change *changeContext, result *rendering) error {
 	var stored []cue.Output
-	if content := of.Spec.Content; content != nil && content.Format == corev1alpha1.ContentObjects {
-		encoded, err := r.content(ctx, of.instance)
+	if content := subj.Spec.Content; content != nil && content.Format == corev1alpha1.ContentObjects {
+		encoded, err := r.content(ctx, subj.instance)
 		if err == nil {
-			stored, err = cue.PlainOutputs(encoded, of.Namespace)
+			stored, err = cue.PlainOutputs(encoded, subj.Namespace)
 		}
 		if err != nil {
 			return err
 		}
 		work.Properties, _ = rawmanifests.Inline(work.Properties)
 	}
-	readsState := slices.Contains(of.reads.template, "workflow")
+	readsState := slices.Contains(subj.reads.template, "workflow")
 	rendered, err := r.evaluator.Render(ctx, work)
 	if readsState && errors.As(err, new(*cue.Error)) {
 		return unknownf("they depend on context.workflow")
@@ -258,44 +260,44 @@ func (r *run) renderOutputs(ctx context.Context, of subject, work evaluate.Work,
 	if rendered.HasAfter {
 		after, err := r.evaluator.After(ctx, work, rendered)
 		if err != nil {
-			made.unknown = append(made.unknown, "its post traits add objects once it is healthy")
+			result.unknown = append(result.unknown, "its post traits add objects once it is healthy")
 		}
 		outputs = append(outputs, after...)
 	}
 	for _, pending := range rendered.Pending {
-		made.unknown = append(made.unknown, fmt.Sprintf("output %s depends on live objects", pending.Name))
+		result.unknown = append(result.unknown, fmt.Sprintf("output %s depends on live objects", pending.Name))
 	}
 	if len(rendered.Pending) == 0 && !rendered.Reads.None() {
-		made.unknown = append(made.unknown, "its outputs read live objects")
+		result.unknown = append(result.unknown, "its outputs read live objects")
 	}
 	for _, output := range outputs {
 		if output.Replaced {
 			continue
 		}
-		if one := r.add(made, of.instance, newOutput(output.Object)); readsState {
-			one.unknown = append(one.unknown, "fields that depend on context.workflow")
+		if obj := r.add(result, subj.instance, newOutput(output.Object)); readsState {
+			obj.unknown = append(obj.unknown, "fields that depend on context.workflow")
 		}
 	}
 	change.Parameters, err = lifecycle.Decode(rendered.Properties)
 	return err
 }
 
-// add completes the namespace of an object if the hub knows the scope of its kind.
-func (r *run) add(to *rendering, owner *instance, one *object) *object {
-	return r.addIn(owner.Namespace, to, owner, one)
+// add adds an object, and defaults its namespace if the scope of its kind is known.
+func (r *run) add(result *rendering, owner *instance, obj *object) *object {
+	return r.addIn(owner.Namespace, result, owner, obj)
 }
 
-// addIn is add with another default namespace than the owner's.
-func (r *run) addIn(namespace string, to *rendering, owner *instance, one *object) *object {
-	switch r.scopeOf(one.GroupVersionKind().GroupKind()) {
+// addIn is like add, with an explicit default namespace.
+func (r *run) addIn(namespace string, result *rendering, owner *instance, obj *object) *object {
+	switch r.scopeOf(obj.GroupVersionKind().GroupKind()) {
 	case meta.RESTScopeNameNamespace:
-		one.SetNamespace(cmp.Or(one.GetNamespace(), namespace))
+		obj.SetNamespace(cmp.Or(obj.GetNamespace(), namespace))
 	case meta.RESTScopeNameRoot:
-		one.SetNamespace("")
+		obj.SetNamespace("")
 		namespace = ""
 	}
-	one.owner, to.objects[cue.Identity(one.Unstructured, namespace)] = owner, one
-	return one
+	obj.owner, result.objects[cue.Identity(obj.Unstructured, namespace)] = owner, obj
+	return obj
 }
 
 func (r *run) scopeOf(kind schema.GroupKind) meta.RESTScopeName {
@@ -311,31 +313,31 @@ func (r *run) scopeOf(kind schema.GroupKind) meta.RESTScopeName {
 	})
 }
 
-// findChildren collects the nested Components, with the definitions that the agent hands on to them.
-func (m *rendering) findChildren(parent *instance) error {
-	m.children = map[string]*instance{}
-	for id, one := range m.objects {
-		if !cue.IsComponent(one.Unstructured) {
+// findChildren collects the nested Components, with the definitions that the agent passes to them.
+func (r *rendering) findChildren(parent *instance) error {
+	r.children = map[string]*instance{}
+	for id, obj := range r.objects {
+		if !cue.IsComponent(obj.Unstructured) {
 			continue
 		}
-		owned, err := agentrender.Own(parent.Component, []cue.Output{{Object: &unstructured.Unstructured{Object: runtime.DeepCopyJSON(one.Object)}}})
+		owned, err := agentrender.Own(parent.Component, []cue.Output{{Object: &unstructured.Unstructured{Object: runtime.DeepCopyJSON(obj.Object)}}})
 		if err != nil {
 			return err
 		}
 		child := &corev1alpha1.Component{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(owned[0].Object.Object, child); err != nil {
-			return unknownf("the cluster determines the spec of Component %s", one.GetName())
+			return unknownf("the cluster determines the spec of Component %s", obj.GetName())
 		}
 		child.Namespace = cmp.Or(child.Namespace, parent.Namespace)
-		m.children[id] = newInstance(child, parent.owner)
+		r.children[id] = newInstance(child, parent.owner)
 	}
 	return nil
 }
 
 // content assembles the chunks of a Component.
-func (r *run) content(ctx context.Context, of *instance) ([]byte, error) {
-	found := r.contents.get(fmt.Sprint(of.owner, of.Spec.Content.Chunks), func() fetched {
-		data, err := r.assemble(ctx, of.owner, of.Spec.Content.Chunks)
+func (r *run) content(ctx context.Context, component *instance) ([]byte, error) {
+	found := r.contents.get(fmt.Sprint(component.owner, component.Spec.Content.Chunks), func() fetched {
+		data, err := r.assemble(ctx, component.owner, component.Spec.Content.Chunks)
 		return fetched{data, err}
 	})
 	return found.data, found.err

@@ -1,9 +1,3 @@
-// Package preview predicts what a change does to the objects on a fleet. It writes nothing, and reads only the hub, unless
-// it compares with the objects on one cluster (live.go).
-//
-// A change runs through the code that delivers it, on a scratch copy of the hub (scratch.go). The entry points are in file.go, space.go,
-// order.go and git.go. fleet.go pairs what each cluster has been given with what it would get, pair.go, component.go and chart.go render both,
-// and objects.go compares the results. What only a cluster knows is found by rendering twice, with different assumptions (unknown.go).
 package preview
 
 import (
@@ -27,7 +21,7 @@ import (
 // Chart refers to a chart in a repository or a registry.
 type Chart struct{ Name, Repository, Version string }
 
-// Options of New.
+// Options configures a Differ.
 type Options struct {
 	// Fetch downloads the archive of a chart. Without it, the objects of remote charts are unknown.
 	Fetch func(context.Context, Chart) ([]byte, error)
@@ -35,7 +29,7 @@ type Options struct {
 	Workers worker.Options
 }
 
-// Differ computes diffs. It is safe for concurrent use, and keeps nothing of one diff for the next.
+// Differ computes diffs. It is safe for concurrent use, and keeps no state between diffs.
 type Differ struct {
 	fetch     func(context.Context, Chart) ([]byte, error)
 	evaluator *evaluate.Evaluator
@@ -53,13 +47,13 @@ func New(options Options) *Differ {
 	return &Differ{fetch: options.Fetch, evaluator: evaluate.New(options.Workers), functions: function.NewWorkers(options.Workers)}
 }
 
-// Close ends the worker processes.
+// Close stops the worker processes.
 func (d *Differ) Close() {
 	d.evaluator.Close()
 	d.functions.Close()
 }
 
-// run is the computation of one diff.
+// run holds the state of one diff.
 type run struct {
 	*Differ
 	hub    *scratch
@@ -80,14 +74,14 @@ func (d *Differ) begin(hubClient client.Client) *run {
 	return r
 }
 
-// end completes the report, unless the run failed.
-func (r *run) end(ctx context.Context, err error) (*Report, error) {
+// finish completes the report, unless the run failed.
+func (r *run) finish(ctx context.Context, err error) (*Report, error) {
 	if err = cmp.Or(ctx.Err(), err); apierrors.IsForbidden(err) {
 		return nil, fmt.Errorf("%w; a diff needs the ClusterRole wheelwright-viewer in the namespace, and wheelwright-fleet-viewer cluster-wide", err)
 	} else if err != nil {
 		return nil, err
 	}
-	if err := r.endLive(); err != nil {
+	if err := r.finishLive(); err != nil {
 		return nil, err
 	}
 	r.report.sort()

@@ -38,9 +38,9 @@ func (d *Differ) Objects(ctx context.Context, hubClient client.Client, namespace
 				return nil, fmt.Errorf("there are two Applications named %s: remove one", object.GetName())
 			}
 			seen[client.ObjectKeyFromObject(object)] = true
-			var one edit
-			one, err = r.editOf(ctx, object)
-			edits = append(edits, one)
+			var e edit
+			e, err = r.editOf(ctx, object)
+			edits = append(edits, e)
 		case kind.Group == corev1alpha1.GroupVersion.Group && strings.HasSuffix(kind.Kind, "Definition"):
 			object.SetNamespace("")
 			err = r.hub.Create(ctx, object)
@@ -62,7 +62,7 @@ func (d *Differ) Objects(ctx context.Context, hubClient client.Client, namespace
 	if len(edits) == 0 {
 		return nil, errors.New("there is no Application in the input: for manifests or a chart, use wheel deploy --dry-run")
 	}
-	return r.end(ctx, r.diffEdits(ctx, edits, Group{}))
+	return r.finish(ctx, r.diffEdits(ctx, edits, Group{}))
 }
 
 // mayChangeClusters reports whether objects of a kind are inputs of delivery, as Spaces, Placements and listed Secrets are.
@@ -71,15 +71,15 @@ func mayChangeClusters(kind schema.GroupVersionKind) bool {
 		kind.GroupKind() == schema.GroupKind{Kind: "Secret"}
 }
 
-// editOf returns an Application as it is, and as kubectl apply would leave it.
-func (r *run) editOf(ctx context.Context, written *unstructured.Unstructured) (edit, error) {
+// editOf returns an Application before and after a simulated kubectl apply.
+func (r *run) editOf(ctx context.Context, manifest *unstructured.Unstructured) (edit, error) {
 	e := edit{current: &corev1alpha1.Application{}, next: &corev1alpha1.Application{}}
-	encoded, err := written.MarshalJSON()
+	encoded, err := manifest.MarshalJSON()
 	if err == nil {
 		err = yaml.UnmarshalStrict(encoded, e.next)
 	}
 	if err == nil {
-		err = r.hub.Get(ctx, client.ObjectKeyFromObject(written), e.current)
+		err = r.hub.Get(ctx, client.ObjectKeyFromObject(manifest), e.current)
 	}
 	switch {
 	case apierrors.IsNotFound(err):
@@ -88,11 +88,11 @@ func (r *run) editOf(ctx context.Context, written *unstructured.Unstructured) (e
 	case err != nil:
 		return e, err
 	}
-	if e.next, err = applied(e.current, written); err != nil {
+	if e.next, err = simulateApply(e.current, manifest); err != nil {
 		return e, err
 	}
 	if space := spaceOf(e.current); space != "" {
-		r.report.notef("Space %s releases Application %s, and would undo this edit", space, written.GetName())
+		r.report.notef("Space %s releases Application %s, and would undo this edit", space, manifest.GetName())
 	}
 	return e, r.validate(r.hub.Client.Update(ctx, e.next), e.next)
 }
@@ -107,9 +107,9 @@ func (r *run) validate(err error, app *corev1alpha1.Application) error {
 	return err
 }
 
-// applied merges a spec into an Application as kubectl apply does. Without a record of the last apply, the file replaces all fields
+// simulateApply merges a spec into an Application as kubectl apply does. Without a record of the last apply, the file replaces all fields
 // except those that wheel rollout sets.
-func applied(current *corev1alpha1.Application, written *unstructured.Unstructured) (*corev1alpha1.Application, error) {
+func simulateApply(current *corev1alpha1.Application, manifest *unstructured.Unstructured) (*corev1alpha1.Application, error) {
 	var last struct {
 		Spec json.RawMessage `json:"spec"`
 	}
@@ -119,8 +119,8 @@ func applied(current *corev1alpha1.Application, written *unstructured.Unstructur
 		last.Spec, _ = json.Marshal(spec) // it was decoded from JSON, like the other two
 	}
 	live, _ := json.Marshal(current.Spec)
-	wanted, _ := json.Marshal(written.Object["spec"])
-	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch(last.Spec, wanted, live)
+	desired, _ := json.Marshal(manifest.Object["spec"])
+	patch, err := jsonmergepatch.CreateThreeWayJSONMergePatch(last.Spec, desired, live)
 	if err == nil {
 		live, err = jsonpatch.MergePatch(live, patch)
 	}

@@ -22,10 +22,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// edit replaces an Application. Current is nil for a new one, and next for one that is removed.
+// edit is a change to an Application. current is nil for a creation, and next for a removal.
 type edit struct{ current, next *corev1alpha1.Application }
 
-// cluster is one that edits concern.
+// cluster is a cluster that edits affect.
 type cluster struct {
 	*clusterv1.ManagedCluster
 	before, after map[string]*instance
@@ -38,7 +38,7 @@ type cluster struct {
 
 type clusters map[string]*cluster
 
-func (c clusters) of(joined *clusterv1.ManagedCluster) *cluster {
+func (c clusters) getOrAdd(joined *clusterv1.ManagedCluster) *cluster {
 	if c[joined.Name] == nil {
 		c[joined.Name] = &cluster{ManagedCluster: joined, before: map[string]*instance{}, after: map[string]*instance{}}
 	}
@@ -47,47 +47,47 @@ func (c clusters) of(joined *clusterv1.ManagedCluster) *cluster {
 
 // diffEdits adds the diff of Applications that change together. Origin has the stage and the Space of the groups.
 func (r *run) diffEdits(ctx context.Context, edits []edit, origin Group) error {
-	concerned := clusters{}
-	for _, one := range edits {
-		if err := r.addEdit(ctx, concerned, one); err != nil {
+	affected := clusters{}
+	for _, e := range edits {
+		if err := r.addEdit(ctx, affected, e); err != nil {
 			return err
 		}
 	}
 	if r.live != nil {
-		return r.diffLive(ctx, concerned, origin)
+		return r.diffLive(ctx, affected, origin)
 	}
 	type task struct {
 		pairs []pair
-		place place
+		info  clusterInfo
 		group Group
 	}
 	tasks := map[string]*task{}
-	for name, one := range concerned {
-		next := &task{pairsOf(one.before, one.after), place{version: cmp.Or(one.Status.Version.Kubernetes, agentrender.DefaultVersion)}, origin}
-		next.group.Leaving, next.group.Unavailable, next.group.Waiting = !one.stays, !rollout.IsAvailable(one.ManagedCluster), sorted(one.waiting)
-		next.group.Unknown = sorted(one.unknown)
+	for name, target := range affected {
+		next := &task{pairsOf(target.before, target.after), clusterInfo{version: cmp.Or(target.Status.Version.Kubernetes, agentrender.DefaultVersion)}, origin}
+		next.group.Leaving, next.group.Unavailable, next.group.Waiting = !target.stays, !rollout.IsAvailable(target.ManagedCluster), sorted(target.waiting)
+		next.group.Unknown = sorted(target.unknown)
 		var ids strings.Builder
 		for _, p := range next.pairs {
 			ids.WriteString(p.before.key() + ">" + p.after.key() + " ")
 			if p.changes() && p.readsCluster() {
-				next.place.name = name
+				next.info.name = name
 			}
 		}
-		key := fmt.Sprint(ids.String(), next.place, next.group.Leaving, next.group.Unavailable, next.group.Waiting, next.group.Unknown)
+		key := fmt.Sprint(ids.String(), next.info, next.group.Leaving, next.group.Unavailable, next.group.Waiting, next.group.Unknown)
 		tasks[key] = cmp.Or(tasks[key], next)
 		tasks[key].group.Clusters = append(tasks[key].group.Clusters, name)
 	}
 	distinct := slices.Collect(maps.Values(tasks))
 	if err := inParallel(ctx, len(distinct), func(i int) {
 		group := &distinct[i].group
-		effect := r.effectOf(ctx, distinct[i].pairs, distinct[i].place)
+		effect := r.effectOf(ctx, distinct[i].pairs, distinct[i].info)
 		effect.Unknown = append(effect.Unknown, group.Unknown...)
 		group.Effect = effect
 	}); err != nil {
 		return err
 	}
-	for _, one := range distinct {
-		r.report.add(one.group)
+	for _, t := range distinct {
+		r.report.add(t.group)
 	}
 	return nil
 }
@@ -106,9 +106,9 @@ func inParallel(ctx context.Context, count int, do func(int)) error {
 	return cmp.Or(failures...)
 }
 
-// addEdit adds what the clusters have of an Application, and what they would get.
-func (r *run) addEdit(ctx context.Context, concerned clusters, e edit) error {
-	has, err := r.readGiven(ctx, e.current)
+// addEdit adds the current and proposed Components of an Application to its clusters.
+func (r *run) addEdit(ctx context.Context, affected clusters, e edit) error {
+	delivered, err := r.readDelivered(ctx, e.current)
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (r *run) addEdit(ctx context.Context, concerned clusters, e edit) error {
 	if e.next == nil {
 		planned.Fleet, err = rollout.ReadFleet(ctx, r.hub, app.Namespace)
 	} else {
-		app = withHubDefaults(e, has.newest)
+		app = withHubDefaults(e, delivered.newest)
 		planned, err = application.DryRun(ctx, r.hub, r.evaluator, app)
 	}
 	if err != nil {
@@ -139,30 +139,31 @@ func (r *run) addEdit(ctx context.Context, concerned clusters, e edit) error {
 	selected := map[string]bool{}
 	for _, member := range planned.Members {
 		selected[member.Cluster] = true
-		if err := r.addMember(ctx, concerned.of(planned.Fleet.Clusters[member.Cluster]), member, app, has); err != nil {
+		if err := r.addMember(ctx, affected.getOrAdd(planned.Fleet.Clusters[member.Cluster]), member, app, delivered); err != nil {
 			return err
 		}
 	}
-	for name, components := range has.clusters {
+	for name, components := range delivered.clusters {
 		if !planned.Fleet.Joined(name) {
 			continue
 		}
-		one := concerned.of(planned.Fleet.Clusters[name])
-		maps.Copy(one.before, components)
-		for work, component := range has.unknown[name] {
-			delete(one.after, work)
-			one.unknown = append(one.unknown, fmt.Sprintf(
+		target := affected.getOrAdd(planned.Fleet.Clusters[name])
+		maps.Copy(target.before, components)
+		for work, component := range delivered.unknown[name] {
+			delete(target.after, work)
+			target.unknown = append(target.unknown, fmt.Sprintf(
 				"component %s is not compared: no stored revision has its delivered content, which is only in ManifestWorks that you may not read", component))
 		}
 		if !selected[name] && (planned.NoClusters != "" || e.next != nil && !planned.Fleet.Reaches(name)) {
-			maps.Copy(one.after, components)
-			one.stays, one.waiting = true, append(one.waiting, fmt.Sprintf("Application %s is kept, because it selects no cluster or cannot reach this one", app.Name))
+			maps.Copy(target.after, components)
+			target.stays, target.waiting = true, append(target.waiting, fmt.Sprintf("Application %s is kept, because it selects no cluster or cannot reach this one", app.Name))
 		}
 	}
 	return nil
 }
 
-// withHubDefaults gives the next spec the defaults that the hub's flags set. Only what was delivered tells them.
+// withHubDefaults applies the defaults from the hub's flags to the next spec. They can only be inferred from a
+// delivered Component.
 func withHubDefaults(e edit, delivered *instance) *corev1alpha1.Application {
 	app := e.next.DeepCopy()
 	if delivered == nil {
@@ -177,32 +178,33 @@ func withHubDefaults(e edit, delivered *instance) *corev1alpha1.Application {
 	return app
 }
 
-func (r *run) addMember(ctx context.Context, to *cluster, member rollout.Member, app *corev1alpha1.Application, has *given) error {
-	to.stays = true
+func (r *run) addMember(ctx context.Context, target *cluster, member rollout.Member, app *corev1alpha1.Application, delivered *deliveredState) error {
+	target.stays = true
 	if member.Blocked != nil {
-		maps.Copy(to.after, has.clusters[to.Name])
-		to.waiting = append(to.waiting, member.Blocked.Message)
+		maps.Copy(target.after, delivered.clusters[target.Name])
+		target.waiting = append(target.waiting, member.Blocked.Message)
 		return nil
 	}
-	if has.clusters[to.Name] == nil {
-		if err := r.checkAddon(ctx, to.Name); err != nil {
-			to.waiting = append(to.waiting, err.Error())
+	if delivered.clusters[target.Name] == nil {
+		if err := r.checkAddon(ctx, target.Name); err != nil {
+			target.waiting = append(target.waiting, err.Error())
 		}
 	}
 	for _, object := range member.Objects {
-		component, err := has.instanceOf(object.Content, app)
+		component, err := delivered.instanceOf(object.Content, app)
 		if err != nil {
 			return err
 		}
-		to.after[object.Content.WorkName()] = component
-		if err := (dispatch.Delivery{Cluster: to.Name, Content: object.Content}).CheckCapabilities(to.ManagedCluster); err != nil {
-			to.waiting = append(to.waiting, err.Error())
+		target.after[object.Content.WorkName()] = component
+		if err := (dispatch.Delivery{Cluster: target.Name, Content: object.Content}).CheckCapabilities(target.ManagedCluster); err != nil {
+			target.waiting = append(target.waiting, err.Error())
 		}
 	}
 	return nil
 }
 
-// checkAddon says why a cluster takes nothing yet. A user who may not list addons gets the diff without that.
+// checkAddon returns an error if a cluster cannot accept deliveries yet. The check is skipped if the user may not list
+// addons.
 func (r *run) checkAddon(ctx context.Context, name string) error {
 	addons := &addonv1alpha1.ManagedClusterAddOnList{}
 	if err := r.hub.List(ctx, addons, client.UnsafeDisableDeepCopy); err != nil {

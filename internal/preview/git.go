@@ -21,22 +21,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// GitOptions of Differ.Git.
+// GitOptions configures Differ.Git.
 type GitOptions struct {
 	Checkout *checkout.Checkout
-	// Repositories are the addresses that the checkout stands for.
+	// Repositories are the URLs of the checkout's repository.
 	Repositories []string
-	// Namespaces are searched for Spaces that follow one of them. Without any, all are.
+	// Namespaces are searched for Spaces that follow the repository. Empty means all namespaces.
 	Namespaces []string
-	// Fallback, if set, is searched instead of all namespaces if the user may not list those.
+	// Fallback, if set, is searched if the user may not list Spaces in all namespaces.
 	Fallback string
-	// Branch, if set, leaves out the Spaces that follow another one, or tags.
+	// Branch, if set, skips Spaces that follow another branch or tags.
 	Branch string
 	// Access downloads dependencies.
 	Access dependency.Access
 }
 
-// Result is what a checkout means for a Space and its variants.
+// Result is the effect of a checkout on a Space and its variants.
 type Result string
 
 // Results.
@@ -60,26 +60,26 @@ type SpaceResult struct {
 	Result  Result `json:"result"`
 }
 
-// gitRun is the diff of a checkout.
+// gitRun holds the state of a checkout's diff.
 type gitRun struct {
 	*run
 	GitOptions
 	locations sets.Set[string]
 	downloads *dependency.Cache
-	// total gets the findings. Those of the current Space are in run.report.
+	// total accumulates the findings of all Spaces. run.report covers only the current Space.
 	total *Report
 
-	// namespaces have been read. A nil entry is one that the user may not read.
+	// namespaces caches the namespaces read so far. An entry is nil if access was forbidden.
 	namespaces map[string]*namespace
 	// edited and removed are the Spaces that the checkout changes, through a Space that targets the hub.
 	edited, removed sets.Set[client.ObjectKey]
 }
 
-// namespace is one of the hub.
+// namespace holds the Spaces and revisions of a hub namespace.
 type namespace struct {
-	// stored are its Spaces as they are, and spaces as they would be.
+	// stored holds the Spaces before the change, and spaces after it.
 	stored, spaces map[string]*changev1alpha1.Space
-	// revisions are the stored ones, once one was needed.
+	// revisions is loaded on first use.
 	revisions *packagev1alpha1.PackageRevisionList
 }
 
@@ -101,25 +101,25 @@ func (d *Differ) Git(ctx context.Context, hubClient client.Client, options GitOp
 	if err != nil {
 		return nil, err
 	}
-	// 2. Apply those that target the hub, since they can add, change and remove the others.
+	// 2. Apply the Spaces that target the hub, since they can add, change and remove the others.
 	if err := g.diffHub(ctx, followers); err != nil {
 		return nil, err
 	}
 	// 3. Publish and deliver the others.
 	for _, base := range g.bases(followers) {
-		if err := g.about(ctx, base, func() error { return g.diffBase(ctx, base) }); err != nil {
+		if err := g.reportFor(ctx, base, func() error { return g.diffBase(ctx, base) }); err != nil {
 			return nil, err
 		}
 	}
-	g.noteCheckout()
+	g.addCheckoutNotes()
 	return g.total, nil
 }
 
 // findFollowers reads the namespaces to search, and fails if none of their Spaces follows the repository.
 func (g *gitRun) findFollowers(ctx context.Context, namespaces []string) (sets.Set[client.ObjectKey], error) {
-	searched, where := sorted(namespaces), "in namespace "+strings.Join(sorted(namespaces), " or ")
+	searched, scope := sorted(namespaces), "in namespace "+strings.Join(sorted(namespaces), " or ")
 	if len(searched) == 0 {
-		searched, where = []string{""}, "of the hub"
+		searched, scope = []string{""}, "of the hub"
 	}
 	followers, others := sets.New[client.ObjectKey](), sets.New[string]()
 	for _, name := range searched {
@@ -127,7 +127,7 @@ func (g *gitRun) findFollowers(ctx context.Context, namespaces []string) (sets.S
 		if err := g.hub.List(ctx, spaces, client.InNamespace(name)); apierrors.IsForbidden(err) && name == "" {
 			return nil, fmt.Errorf("you may not list the Spaces of all namespaces: name yours with --namespace, or ask for the ClusterRole wheelwright-viewer cluster-wide (%w)", err)
 		} else if err != nil {
-			_, err = g.end(ctx, fmt.Errorf("listing Spaces: %w", err))
+			_, err = g.finish(ctx, fmt.Errorf("listing Spaces: %w", err))
 			return nil, err
 		}
 		for i := range spaces.Items {
@@ -146,7 +146,7 @@ func (g *gitRun) findFollowers(ctx context.Context, namespaces []string) (sets.S
 	if len(others) > 0 {
 		advice = "they follow " + firstFew(sets.List(others)) + "; if this is a checkout of one of these, pass its URL as --repo"
 	}
-	return nil, fmt.Errorf("no Space %s follows %s: %s", where, strings.Join(sets.List(g.locations), " or "), advice)
+	return nil, fmt.Errorf("no Space %s follows %s: %s", scope, strings.Join(sets.List(g.locations), " or "), advice)
 }
 
 func newNamespace() *namespace {
@@ -160,7 +160,7 @@ func (g *gitRun) store(space *changev1alpha1.Space) {
 	g.namespaces[space.Namespace].stored[space.Name], g.namespaces[space.Namespace].spaces[space.Name] = space, space
 }
 
-// readNamespace returns nil if the user may not read it.
+// readNamespace loads the Spaces of a namespace. It returns nil if access is forbidden.
 func (g *gitRun) readNamespace(ctx context.Context, name string) (*namespace, error) {
 	if known, isRead := g.namespaces[name]; isRead {
 		return known, nil
@@ -194,8 +194,9 @@ func (g *gitRun) follows(space *changev1alpha1.Space) bool {
 	return space.Spec.Git != nil && space.DeletionTimestamp.IsZero() && g.locations.Has(gitsource.Location(space.Spec.Git.Repo))
 }
 
-// reads reports whether a Space would get the files of the checkout. A default branch that the hub has not resolved yet may be any.
-func (g *gitRun) reads(space *changev1alpha1.Space) bool {
+// usesCheckout reports whether a Space would get the files of the checkout. An unresolved default branch matches any
+// branch.
+func (g *gitRun) usesCheckout(space *changev1alpha1.Space) bool {
 	return g.follows(space) && (g.Branch == "" || space.Spec.Git.Semver == "" && cmp.Or(branchOf(space), g.Branch) == g.Branch)
 }
 
@@ -220,7 +221,8 @@ func describeRef(space *changev1alpha1.Space) string {
 	return ""
 }
 
-// bases returns the Spaces for clusters that follow the repository, or that the checkout edits, themselves or through a variant.
+// bases returns the base of each Space that follows the repository or that the checkout edits, except those that target
+// the hub.
 func (g *gitRun) bases(followers sets.Set[client.ObjectKey]) []*changev1alpha1.Space {
 	found := map[string]*changev1alpha1.Space{}
 	for key := range followers.Union(g.edited).Union(g.removed) {
@@ -236,11 +238,11 @@ func (g *gitRun) bases(followers sets.Set[client.ObjectKey]) []*changev1alpha1.S
 	return bases
 }
 
-// about adds the findings of a step to the total, as those of a base Space.
-func (g *gitRun) about(ctx context.Context, base *changev1alpha1.Space, step func() error) error {
+// reportFor runs step, and adds its findings to the total under the given base Space.
+func (g *gitRun) reportFor(ctx context.Context, base *changev1alpha1.Space, step func() error) error {
 	g.report = &Report{}
 	key := client.ObjectKeyFromObject(base)
-	report, err := g.end(ctx, step())
+	report, err := g.finish(ctx, step())
 	if err != nil {
 		return fmt.Errorf("previewing Space %s: %w", key, err)
 	}
@@ -262,14 +264,14 @@ func (g *gitRun) about(ctx context.Context, base *changev1alpha1.Space, step fun
 		result.Result = Failed
 	case report.Differs():
 		result.Result = Changed
-	case g.follows(base) && !g.reads(base):
+	case g.follows(base) && !g.usesCheckout(base):
 		result.Result = Skipped
 	}
 	for _, group := range report.Groups {
 		if group.Source = key.String(); group.Hub {
 			group.Clusters = []string{}
 		}
-		if report.Differs() { // stages without a change matter only beside one that has one
+		if report.Differs() { // unchanged stages are shown only if another stage changes
 			g.total.Groups = append(g.total.Groups, group)
 		}
 	}
@@ -277,8 +279,8 @@ func (g *gitRun) about(ctx context.Context, base *changev1alpha1.Space, step fun
 	return nil
 }
 
-// noteCheckout says where the checkout is not what the Spaces would get.
-func (g *gitRun) noteCheckout() {
+// addCheckoutNotes notes how the checkout differs from what the Spaces would get.
+func (g *gitRun) addCheckoutNotes() {
 	if g.Checkout.IsModified {
 		g.total.notef("the checkout has changes that are not committed, and the diff includes them")
 	}
@@ -293,7 +295,7 @@ func (g *gitRun) noteCheckout() {
 	}
 }
 
-// spaceLines sum up the Spaces that have no group.
+// spaceLines summarizes the unaffected and skipped Spaces.
 func (r *Report) spaceLines() (lines []string) {
 	var unaffected, skipped []string
 	for _, space := range r.Spaces {

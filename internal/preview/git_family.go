@@ -24,16 +24,16 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// revisionOf is the revision that a Space would have. It is nil if there would be none.
-type revisionOf struct {
+// plannedRevision is the revision that a Space would have. PackageRevision is nil if there would be none.
+type plannedRevision struct {
 	*packagev1alpha1.PackageRevision
-	// isNew is set if only the checkout brings it about.
+	// isNew is set if the checkout creates the revision.
 	isNew bool
 }
 
-// diffBase adds what the clusters of a base and of its variants would get.
+// diffBase adds the diff for the clusters of a base and its variants.
 func (g *gitRun) diffBase(ctx context.Context, base *changev1alpha1.Space) error {
-	in := g.namespaces[base.Namespace]
+	ns := g.namespaces[base.Namespace]
 	if base.Spec.Workflow != nil {
 		for _, stage := range base.Spec.Workflow.Stages {
 			g.report.stages = append(g.report.stages, stage.Name)
@@ -42,7 +42,7 @@ func (g *gitRun) diffBase(ctx context.Context, base *changev1alpha1.Space) error
 	if err := g.planStages(ctx, base); err != nil {
 		return err
 	}
-	family, revisions := gitsource.Family(base, in.spaces), map[string]revisionOf{}
+	family, revisions := gitsource.Family(base, ns.spaces), map[string]plannedRevision{}
 	isEdited := slices.ContainsFunc(family, g.isEdited)
 	if !g.isRemoved(base) {
 		revision, isKnown, err := g.revisionOfBase(ctx, base, isEdited)
@@ -53,14 +53,14 @@ func (g *gitRun) diffBase(ctx context.Context, base *changev1alpha1.Space) error
 		}
 	}
 	for _, space := range family {
-		stage := stageOf(space, base, in.spaces)
+		stage := stageOf(space, base, ns.spaces)
 		upstream, isReached := revisions[space.Spec.Upstream]
 		var err error
 		switch {
 		case g.isRemoved(space), space.Owner() == base.Name && g.isRemoved(base):
-			err = g.diffRemoval(ctx, in.stored[space.Name], stage, "is deleted once its removal is confirmed")
+			err = g.diffRemoval(ctx, ns.stored[space.Name], stage, "is deleted once its removal is confirmed")
 		case space == base:
-		case !isReached || !space.DeletionTimestamp.IsZero() || space.Owner() != "" && stage == "": // no order reaches the last
+		case !isReached || !space.DeletionTimestamp.IsZero() || space.Owner() != "" && stage == "": // orders skip a variant whose stage is gone
 		case upstream.isNew || isEdited:
 			err = g.inherit(ctx, space, stage, upstream, revisions)
 		}
@@ -94,7 +94,7 @@ func (g *gitRun) planStages(ctx context.Context, base *changev1alpha1.Space) err
 	for _, name := range slices.Sorted(maps.Keys(g.namespaces[base.Namespace].spaces)) {
 		spaces = append(spaces, *g.namespaces[base.Namespace].spaces[name])
 	}
-	written, problems, notes := change.PreviewVariants(base, spaces)
+	variants, problems, notes := change.PreviewVariants(base, spaces)
 	if base.Spec.Workflow != nil && len(problems) == 0 {
 		problems = workflow.Check(workflow.Declared(base))
 	}
@@ -102,7 +102,7 @@ func (g *gitRun) planStages(ctx context.Context, base *changev1alpha1.Space) err
 		g.failed(base, errors.New(problem))
 	}
 	g.report.Notes = append(g.report.Notes, notes...)
-	for _, variant := range written {
+	for _, variant := range variants {
 		if err := g.edit(ctx, variant); err != nil {
 			return err
 		}
@@ -123,52 +123,52 @@ func stageOf(space, base *changev1alpha1.Space, spaces map[string]*changev1alpha
 	return ""
 }
 
-// revisionOfBase reports why not, if the revision is not known.
-func (g *gitRun) revisionOfBase(ctx context.Context, base *changev1alpha1.Space, isEdited bool) (_ revisionOf, isKnown bool, err error) {
+// revisionOfBase returns the revision that a base would have. If that is unknown, it adds the reason to the report.
+func (g *gitRun) revisionOfBase(ctx context.Context, base *changev1alpha1.Space, isEdited bool) (_ plannedRevision, isKnown bool, err error) {
 	switch {
 	case base.Spec.Upstream != "":
 		g.failed(base, fmt.Errorf("its upstream %s does not exist, or leads to no base", base.Spec.Upstream))
-		return revisionOf{}, false, nil
-	case g.reads(base):
+		return plannedRevision{}, false, nil
+	case g.usesCheckout(base):
 		revision, isValid, err := g.publishCheckout(ctx, base, isEdited)
 		if revision != nil || !isValid {
-			return revisionOf{revision, true}, isValid, err
+			return plannedRevision{revision, true}, isValid, err
 		}
 	case g.hasAnotherSource(base):
 		g.report.Unknown = append(g.report.Unknown, fmt.Sprintf("Space %s gets files from %s%s that are not in this checkout",
 			base.Name, gitsource.Location(base.Spec.Git.Repo), inParentheses(describeRef(base))))
-		return revisionOf{}, false, nil
+		return plannedRevision{}, false, nil
 	}
 	if !isEdited {
-		return revisionOf{}, true, nil
+		return plannedRevision{}, true, nil
 	}
-	has, err := g.historyOf(ctx, base)
-	return revisionOf{PackageRevision: has.latest}, true, err
+	published, err := g.historyOf(ctx, base)
+	return plannedRevision{PackageRevision: published.latest}, true, err
 }
 
 // hasAnotherSource reports whether edits make the hub read a Space's repository again.
 func (g *gitRun) hasAnotherSource(space *changev1alpha1.Space) bool {
-	in := g.namespaces[space.Namespace]
-	stored := in.stored[space.Name]
+	ns := g.namespaces[space.Namespace]
+	stored := ns.stored[space.Name]
 	return space.Spec.Git != nil && (stored == nil || !equality.Semantic.DeepEqual(stored.Spec.Git, space.Spec.Git) ||
-		manifestset.HashParts(gitsource.Of(stored, in.stored).Parts) != manifestset.HashParts(gitsource.Of(space, in.spaces).Parts))
+		manifestset.HashParts(gitsource.Of(stored, ns.stored).Parts) != manifestset.HashParts(gitsource.Of(space, ns.spaces).Parts))
 }
 
-// inherit adds the revision of a variant to revisions: its own, a clone of its upstream, or its own with the upstream's change merged in.
-// It reports why not, if that fails.
-func (g *gitRun) inherit(ctx context.Context, space *changev1alpha1.Space, stage string, upstream revisionOf, revisions map[string]revisionOf) error {
-	has, err := g.historyOf(ctx, space)
+// inherit records a variant's revision in revisions: the existing one, a clone of its upstream, or a merge of the
+// upstream's change. Failures are added to the report.
+func (g *gitRun) inherit(ctx context.Context, space *changev1alpha1.Space, stage string, upstream plannedRevision, revisions map[string]plannedRevision) error {
+	published, err := g.historyOf(ctx, space)
 	if err != nil {
 		return err
 	}
-	next := nextRevision(space, has.latest)
-	switch local := has.latest; {
+	next := nextRevision(space, published.latest)
+	switch local := published.latest; {
 	case local == nil && space.Spec.CloneUpstream && upstream.PackageRevision != nil:
 		next.Spec.Tasks = []packagev1alpha1.Task{{Type: packagev1alpha1.TaskTypeClone, Clone: &packagev1alpha1.PackageCloneTaskSpec{
 			Upstream: packagev1alpha1.UpstreamPackage{UpstreamRef: &packagev1alpha1.PackageRevisionRef{Name: upstream.Name}},
 		}}}
 	case local == nil || !upstream.isNew:
-		revisions[space.Name] = revisionOf{PackageRevision: local}
+		revisions[space.Name] = plannedRevision{PackageRevision: local}
 		return nil
 	case local.Status.Upstream == "":
 		g.report.Unknown = append(g.report.Unknown, fmt.Sprintf("Space %s: its package was not cloned from its upstream, so an order cannot merge the change", space.Name))
@@ -178,7 +178,7 @@ func (g *gitRun) inherit(ctx context.Context, space *changev1alpha1.Space, stage
 			OldUpstream: packagev1alpha1.PackageRevisionRef{Name: local.Status.Upstream}, NewUpstream: packagev1alpha1.PackageRevisionRef{Name: upstream.Name},
 			LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: local.Name},
 		}}}
-		if err := g.noteBacklog(ctx, space, local); err != nil {
+		if err := g.addBacklogNote(ctx, space, local); err != nil {
 			return err
 		}
 	}
@@ -188,12 +188,12 @@ func (g *gitRun) inherit(ctx context.Context, space *changev1alpha1.Space, stage
 	if isMerged, err := g.merge(ctx, space, stage, next); !isMerged {
 		return err
 	}
-	revisions[space.Name] = revisionOf{next, true}
+	revisions[space.Name] = plannedRevision{next, true}
 	return g.hub.Create(ctx, next)
 }
 
-// noteBacklog says so if the diff of a variant includes changes that were merged earlier.
-func (g *gitRun) noteBacklog(ctx context.Context, space *changev1alpha1.Space, local *packagev1alpha1.PackageRevision) error {
+// addBacklogNote adds a note if a variant's diff includes earlier upstream changes.
+func (g *gitRun) addBacklogNote(ctx context.Context, space *changev1alpha1.Space, local *packagev1alpha1.PackageRevision) error {
 	upstream, err := g.historyOf(ctx, g.namespaces[space.Namespace].spaces[space.Spec.Upstream])
 	if upstream.latest != nil && upstream.latest.Name != local.Status.Upstream {
 		g.report.notef("Space %s does not have revision %d of Space %s yet, so its diff includes earlier changes", space.Name, upstream.latest.Status.Revision, space.Spec.Upstream)
@@ -210,8 +210,8 @@ func (g *gitRun) assumeRepository(ctx context.Context, space *changev1alpha1.Spa
 	return g.hub.Create(ctx, repository)
 }
 
-// diffMember adds what the clusters of one Space would get.
-func (g *gitRun) diffMember(ctx context.Context, space *changev1alpha1.Space, stage string, revision revisionOf) error {
+// diffMember adds the diff for the clusters of one Space.
+func (g *gitRun) diffMember(ctx context.Context, space *changev1alpha1.Space, stage string, revision plannedRevision) error {
 	stored := cmp.Or(g.namespaces[space.Namespace].stored[space.Name], space)
 	switch {
 	case space.Spec.Target == nil && stored.Spec.Target != nil:
@@ -228,12 +228,12 @@ func (g *gitRun) diffMember(ctx context.Context, space *changev1alpha1.Space, st
 	return g.diffContents(ctx, space, revision.Status.Resources, stage)
 }
 
-// diffRemoval adds the deletion of all that a stored Space delivers.
-func (g *gitRun) diffRemoval(ctx context.Context, space *changev1alpha1.Space, stage, why string) error {
+// diffRemoval adds the deletion of everything that a stored Space delivers.
+func (g *gitRun) diffRemoval(ctx context.Context, space *changev1alpha1.Space, stage, reason string) error {
 	if space.Spec.Target == nil {
 		return nil
 	}
-	g.report.notef("Space %s %s, and then leaves all its clusters", space.Name, why)
+	g.report.notef("Space %s %s, and then leaves all its clusters", space.Name, reason)
 	if hidden, err := g.hideTarget(ctx, space); err != nil {
 		return err
 	} else if hidden {

@@ -21,8 +21,8 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// hubChange is what a Space with target.hub has applied, and what it would apply. A viewer may not read all these objects on the hub, and
-// the Space repairs them, so its last revision stands for them.
+// hubChange holds the current and proposed objects of a Space with target.hub. The last revision stands in for the live
+// objects, because a viewer may lack access to them and the Space corrects drift.
 type hubChange struct {
 	space             *changev1alpha1.Space
 	report            *Report
@@ -46,7 +46,7 @@ func (g *gitRun) diffHub(ctx context.Context, followers sets.Set[client.ObjectKe
 		key, next := client.ObjectKeyFromObject(space), &hubChange{space: space, report: &Report{}}
 		g.report, changes = next.report, append(changes, next)
 		done.Insert(key)
-		if _, err := g.end(ctx, g.applyToHub(ctx, next)); err != nil {
+		if _, err := g.finish(ctx, g.applyToHub(ctx, next)); err != nil {
 			return fmt.Errorf("previewing Space %s: %w", key, err)
 		}
 		for _, object := range next.declared {
@@ -57,7 +57,7 @@ func (g *gitRun) diffHub(ctx context.Context, followers sets.Set[client.ObjectKe
 		}
 	}
 	for _, next := range changes {
-		err := g.about(ctx, next.space, func() error {
+		err := g.reportFor(ctx, next.space, func() error {
 			g.report = next.report
 			err := g.removeFromHub(ctx, next, declaredBy)
 			if len(next.objects) > 0 {
@@ -73,7 +73,8 @@ func (g *gitRun) diffHub(ctx context.Context, followers sets.Set[client.ObjectKe
 	return nil
 }
 
-// nextForHub returns a pending Space with target.hub, or nil. It comes after the one that applies it, which can edit it.
+// nextForHub returns a pending Space with target.hub, or nil. Parents come first, because they can edit the Spaces that
+// they apply.
 func (g *gitRun) nextForHub(followers sets.Set[client.ObjectKey], isPending func(client.ObjectKey) bool) *changev1alpha1.Space {
 	pending := map[string]*changev1alpha1.Space{}
 	for key := range followers.Union(g.edited) {
@@ -138,7 +139,7 @@ func (g *gitRun) hubObjects(ctx context.Context, space *changev1alpha1.Space, co
 	return objects, nil
 }
 
-// applyObject lists an object that is new or differs, and lets the rest of the diff see it. before may be nil.
+// applyObject records a new or changed object, and makes it visible to the rest of the diff. before may be nil.
 func (g *gitRun) applyObject(ctx context.Context, c *hubChange, before, declared *unstructured.Unstructured) (err error) {
 	note := ""
 	switch id := hubset.ID(declared); {
@@ -154,7 +155,7 @@ func (g *gitRun) applyObject(ctx context.Context, c *hubChange, before, declared
 	case id.Kind == hubset.KindNamespace && before == nil:
 		err = g.assumeNamespace(ctx, id.Name)
 	case id.Kind != hubset.KindNamespace:
-		err = errors.Join(g.noteSelection(ctx, declared), g.hub.Create(ctx, declared))
+		err = errors.Join(g.reportSelectionChange(ctx, declared), g.hub.Create(ctx, declared))
 	}
 	if before == nil {
 		c.objects = append(c.objects, describe(Create, note, nil, &object{Unstructured: declared}))
@@ -167,8 +168,8 @@ func (g *gitRun) applyObject(ctx context.Context, c *hubChange, before, declared
 // assumeNamespace replaces a namespace that the checkout adds with an empty one in memory, if the user may not read it. Roles that are
 // bound in single namespaces cannot cover one that does not exist yet.
 func (g *gitRun) assumeNamespace(ctx context.Context, name string) error {
-	in, err := g.readNamespace(ctx, name)
-	if err == nil && in == nil {
+	ns, err := g.readNamespace(ctx, name)
+	if err == nil && ns == nil {
 		g.hub.hide(name)
 		g.namespaces[name] = newNamespace()
 		g.report.notef("you may not read namespace %s, so it is assumed to be new", name)
@@ -176,30 +177,31 @@ func (g *gitRun) assumeNamespace(ctx context.Context, name string) error {
 	return err
 }
 
-// noteSelection reports a binding or a Placement that can change the clusters of Spaces which are not edited themselves.
-func (g *gitRun) noteSelection(ctx context.Context, object *unstructured.Unstructured) error {
+// reportSelectionChange reports a binding or a Placement that can change the clusters of Spaces which are not edited themselves.
+func (g *gitRun) reportSelectionChange(ctx context.Context, object *unstructured.Unstructured) error {
 	if object.GroupVersionKind().Group != clusterv1.GroupName {
 		return nil
 	}
-	in, err := g.readNamespace(ctx, object.GetNamespace())
-	if err == nil && (in == nil || len(in.stored) > 0 || object.GetKind() == "Placement") {
+	ns, err := g.readNamespace(ctx, object.GetNamespace())
+	if err == nil && (ns == nil || len(ns.stored) > 0 || object.GetKind() == "Placement") {
 		g.report.Unknown = append(g.report.Unknown, fmt.Sprintf("%s may change which clusters the Spaces of its namespace select", hubset.ID(object)))
 	}
 	return err
 }
 
-// applySpace edits a Space in memory, and returns the stored one, if there is one. It reports why not, if the hub would leave it alone.
+// applySpace edits a Space in memory, and returns the stored version, if any. If the hub would not apply it, the reason
+// is added to the report.
 func (g *gitRun) applySpace(
 	ctx context.Context, applier *changev1alpha1.Space, declared *unstructured.Unstructured,
 ) (live *unstructured.Unstructured, isApplied bool, err error) {
-	in, err := g.readNamespace(ctx, declared.GetNamespace())
+	ns, err := g.readNamespace(ctx, declared.GetNamespace())
 	if err != nil {
 		return nil, false, err
-	} else if in == nil {
+	} else if ns == nil {
 		g.report.Unknown = append(g.report.Unknown, unreadable(declared))
 		return nil, true, nil
 	}
-	stored := in.stored[declared.GetName()]
+	stored := ns.stored[declared.GetName()]
 	if stored != nil {
 		live = &unstructured.Unstructured{}
 		if live.Object, err = runtime.DefaultUnstructuredConverter.ToUnstructured(stored); err != nil {
@@ -227,7 +229,8 @@ func (g *gitRun) applySpace(
 	return live, true, err
 }
 
-// checkEdit returns those refusals of the API server without which the diff would be wrong. A viewer cannot ask it for a dry run.
+// checkEdit repeats the API server validations that the diff depends on, because a viewer may not send a dry run. It
+// returns "" for a valid edit.
 func checkEdit(stored, next *changev1alpha1.Space) string {
 	switch {
 	case next.Spec.Package.Repository == "" || next.Spec.Package.Name == "":
@@ -271,7 +274,7 @@ func (g *gitRun) removeFromHub(ctx context.Context, c *hubChange, declaredBy map
 			}
 		}
 		if c.objects = append(c.objects, describe(action, note, &object{Unstructured: applied}, nil)); action == Delete {
-			if err := errors.Join(g.noteSelection(ctx, applied), g.removeSpace(ctx, applied)); err != nil {
+			if err := errors.Join(g.reportSelectionChange(ctx, applied), g.removeSpace(ctx, applied)); err != nil {
 				return err
 			}
 		}
@@ -279,15 +282,15 @@ func (g *gitRun) removeFromHub(ctx context.Context, c *hubChange, declaredBy map
 	return nil
 }
 
-// removeSpace does nothing for other kinds.
+// removeSpace marks a Space as removed. It ignores other kinds.
 func (g *gitRun) removeSpace(ctx context.Context, object *unstructured.Unstructured) error {
 	if object.GetKind() != hubset.KindSpace {
 		return nil
 	}
-	in, err := g.readNamespace(ctx, object.GetNamespace())
-	if err == nil && in == nil {
+	ns, err := g.readNamespace(ctx, object.GetNamespace())
+	if err == nil && ns == nil {
 		g.report.Unknown = append(g.report.Unknown, unreadable(object))
-	} else if err == nil && in.stored[object.GetName()] != nil {
+	} else if err == nil && ns.stored[object.GetName()] != nil {
 		g.removed.Insert(client.ObjectKeyFromObject(object))
 	}
 	return err

@@ -33,34 +33,34 @@ import (
 
 // history has the newest published revision of a package, and the newest one from git. Either may be nil.
 type history struct {
-	latest, followed *packagev1alpha1.PackageRevision
+	latest, latestFromGit *packagev1alpha1.PackageRevision
 }
 
 func (g *gitRun) historyOf(ctx context.Context, space *changev1alpha1.Space) (found history, err error) {
-	in := g.namespaces[space.Namespace]
-	if in.revisions == nil {
-		in.revisions = &packagev1alpha1.PackageRevisionList{}
-		if err := g.hub.List(ctx, in.revisions, client.InNamespace(space.Namespace)); err != nil {
+	ns := g.namespaces[space.Namespace]
+	if ns.revisions == nil {
+		ns.revisions = &packagev1alpha1.PackageRevisionList{}
+		if err := g.hub.List(ctx, ns.revisions, client.InNamespace(space.Namespace)); err != nil {
 			return found, fmt.Errorf("listing PackageRevisions: %w", err)
 		}
 	}
-	for i := range in.revisions.Items {
-		revision := &in.revisions.Items[i]
+	for i := range ns.revisions.Items {
+		revision := &ns.revisions.Items[i]
 		if revision.Status.PublishTimestamp == nil || space.Spec.Package != (changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}) {
 			continue
 		}
 		if found.latest == nil || revision.Status.Revision > found.latest.Status.Revision {
 			found.latest = revision
 		}
-		if revision.Spec.Commit != nil && (found.followed == nil || revision.Status.Revision > found.followed.Status.Revision) {
-			found.followed = revision
+		if revision.Spec.Commit != nil && (found.latestFromGit == nil || revision.Status.Revision > found.latestFromGit.Status.Revision) {
+			found.latestFromGit = revision
 		}
 	}
 	return found, nil
 }
 
-// publishCheckout returns the revision that the hub would make of the checkout, or nil if it would make none. isValid is false if it has
-// reported why the hub would refuse the commit.
+// publishCheckout returns the revision that the hub would publish from the checkout, or nil. If the hub would reject
+// the commit, isValid is false and the reason is added to the report.
 func (g *gitRun) publishCheckout(ctx context.Context, space *changev1alpha1.Space, isEdited bool) (_ *packagev1alpha1.PackageRevision, isValid bool, err error) {
 	source := gitsource.Of(space, g.namespaces[space.Namespace].spaces)
 	repository, readErr := g.Checkout.Files(ctx, git.Selection(source.Selection()))
@@ -70,21 +70,21 @@ func (g *gitRun) publishCheckout(ctx context.Context, space *changev1alpha1.Spac
 	if !isEdited && g.isUntouched(ctx, source, repository, readErr) {
 		return nil, true, nil
 	}
-	has, err := g.historyOf(ctx, space)
+	published, err := g.historyOf(ctx, space)
 	if err != nil {
 		return nil, false, err
 	}
 	var files content.Files
 	if err = readErr; err == nil {
-		files, err = g.build(ctx, source, repository, has.followed)
+		files, err = g.build(ctx, source, repository, published.latestFromGit)
 	}
-	if err == nil && gitsource.IsPublished(files, has.followed) {
+	if err == nil && gitsource.IsPublished(files, published.latestFromGit) {
 		return nil, true, nil
 	}
-	g.noteRef(ctx, space)
+	g.addRefNotes(ctx, space)
 	var revision *packagev1alpha1.PackageRevision
 	if err == nil {
-		revision, err = g.push(ctx, space, files, has)
+		revision, err = g.push(ctx, space, files, published)
 	}
 	switch {
 	case err == nil:
@@ -93,15 +93,15 @@ func (g *gitRun) publishCheckout(ctx context.Context, space *changev1alpha1.Spac
 		return nil, false, err
 	case errors.As(err, new(*dependency.Error)):
 		err = fmt.Errorf("%w; wheel downloads with your credentials, not with those of the Space", err)
-	case errors.Is(err, git.ErrNotFound) && has.latest != nil:
-		err = fmt.Errorf("%w; the hub would keep revision %d and delete nothing: restore the path, or change or delete the Space", err, has.latest.Status.Revision)
+	case errors.Is(err, git.ErrNotFound) && published.latest != nil:
+		err = fmt.Errorf("%w; the hub would keep revision %d and delete nothing: restore the path, or change or delete the Space", err, published.latest.Status.Revision)
 	}
 	g.failed(space, err)
 	return nil, false, nil
 }
 
-// isUntouched reports whether a Space has read the same files from its last commit. As on the hub, it is then not built, so a pull request
-// neither downloads the dependencies of other Spaces nor fails for their mistakes.
+// isUntouched reports whether the files match the Space's last commit. As on the hub, the build is then skipped, so a
+// pull request neither downloads the dependencies of unrelated Spaces nor fails on their errors.
 func (g *gitRun) isUntouched(ctx context.Context, source gitsource.Source, files content.Files, readErr error) bool {
 	space := source.Space
 	ready, status := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady), space.Status.Git
@@ -119,8 +119,8 @@ func (g *gitRun) isUntouched(ctx context.Context, source gitsource.Source, files
 	return true
 }
 
-// noteRef says why the diff of a Space can have more than the change, or take effect later.
-func (g *gitRun) noteRef(ctx context.Context, space *changev1alpha1.Space) {
+// addRefNotes adds a note if a Space's diff may include unrelated changes, or take effect later.
+func (g *gitRun) addRefNotes(ctx context.Context, space *changev1alpha1.Space) {
 	if space.Spec.Git.Semver != "" {
 		g.report.notef("Space %s follows %s, so it gets this change only with such a tag", space.Name, describeRef(space))
 	}
@@ -130,7 +130,7 @@ func (g *gitRun) noteRef(ctx context.Context, space *changev1alpha1.Space) {
 }
 
 // build returns the files of the package.
-func (g *gitRun) build(ctx context.Context, source gitsource.Source, repository content.Files, followed *packagev1alpha1.PackageRevision) (content.Files, error) {
+func (g *gitRun) build(ctx context.Context, source gitsource.Source, repository content.Files, latestFromGit *packagev1alpha1.PackageRevision) (content.Files, error) {
 	dir, err := os.MkdirTemp("", "wheel-diff-")
 	if err != nil {
 		return nil, task.Retriable(err)
@@ -139,7 +139,7 @@ func (g *gitRun) build(ctx context.Context, source gitsource.Source, repository 
 	space := source.Space
 	status := ptr.Deref(space.Status.Git, changev1alpha1.GitSourceStatus{})
 	fetcher := &dependency.Fetcher{Access: spaceAccess{g.Access, space.Spec.Git}, Cache: g.downloads, Published: status.Dependencies}
-	folder, err := source.Build(ctx, dir, fetcher, repository, followed)
+	folder, err := source.Build(ctx, dir, fetcher, repository, latestFromGit)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +164,7 @@ func hostsOf(records []dependency.Record) (hosts []string) {
 	return sorted(hosts)
 }
 
-// spaceAccess downloads as the user, but only what the hub could find for a Space.
+// spaceAccess downloads with the user's credentials, but only from sources that the hub could resolve for the Space.
 type spaceAccess struct {
 	dependency.Access
 	spec *changev1alpha1.GitSource
@@ -181,43 +181,44 @@ func (a spaceAccess) Check(address *url.URL) error {
 	return a.Access.Check(address)
 }
 
-// push has the hub's engine render and check files, and publishes them in memory. A task.RetriableError is no fault of theirs.
-func (g *gitRun) push(ctx context.Context, space *changev1alpha1.Space, files content.Files, has history) (*packagev1alpha1.PackageRevision, error) {
-	if has.followed != nil && files.HasRendered() {
-		earlier, err := contentstore.Read(ctx, g.hub, client.ObjectKey{Namespace: space.Namespace, Name: has.followed.Status.Resources})
+// push renders and validates files with the hub's engine, and publishes them in memory. A task.RetriableError does not
+// mean that they are invalid.
+func (g *gitRun) push(ctx context.Context, space *changev1alpha1.Space, files content.Files, published history) (*packagev1alpha1.PackageRevision, error) {
+	if published.latestFromGit != nil && files.HasRendered() {
+		previous, err := contentstore.Read(ctx, g.hub, client.ObjectKey{Namespace: space.Namespace, Name: published.latestFromGit.Status.Resources})
 		if client.IgnoreNotFound(err) != nil {
 			return nil, task.Retriable(err)
 		}
-		files.KeepRendered(earlier.Files)
+		files.KeepRendered(previous.Files)
 	}
 	if _, err := g.hideTarget(ctx, space); err != nil { // the guard selects its clusters
 		return nil, task.Retriable(err)
 	}
-	revision := nextRevision(space, has.latest)
+	revision := nextRevision(space, published.latest)
 	revision.Spec.Commit = &packagev1alpha1.Commit{Repo: space.Spec.Git.Repo, ContentHash: files.SourceHash()}
-	outcome, err := packages.PreviewPush(ctx, g.hub, g.runtime(), change.Guard{HubClient: g.hub, Checker: g.evaluator}, revision, files)
+	result, err := packages.PreviewPush(ctx, g.hub, g.runtime(), change.Guard{HubClient: g.hub, Checker: g.evaluator}, revision, files)
 	switch {
 	case err != nil:
 		return nil, err
-	case outcome.Invalid != "":
-		return nil, errors.New(outcome.Invalid)
-	case outcome.Unusable != "":
-		return nil, errors.New(outcome.Unusable)
-	case len(outcome.UnmetGates) > 0:
-		return nil, fmt.Errorf("conditions in the status of the Kptfile are not True: %s", strings.Join(outcome.UnmetGates, ", "))
+	case result.Invalid != "":
+		return nil, errors.New(result.Invalid)
+	case result.Unusable != "":
+		return nil, errors.New(result.Unusable)
+	case len(result.UnmetGates) > 0:
+		return nil, fmt.Errorf("conditions in the status of the Kptfile are not True: %s", strings.Join(result.UnmetGates, ", "))
 	}
-	revision.Status.Resources = outcome.Resources
+	revision.Status.Resources = result.Resources
 	return revision, task.Retriable(g.hub.Create(ctx, revision))
 }
 
 // nextRevision returns a published revision without contents, which follows latest if that is not nil.
 func nextRevision(space *changev1alpha1.Space, latest *packagev1alpha1.PackageRevision) *packagev1alpha1.PackageRevision {
 	const workspace = "diff-of-a-checkout"
-	of := space.Spec.Package
-	name := of.Repository + "." + strings.ReplaceAll(of.Name, "/", ".") + "." + workspace
+	pkg := space.Spec.Package
+	name := pkg.Repository + "." + strings.ReplaceAll(pkg.Name, "/", ".") + "." + workspace
 	revision := &packagev1alpha1.PackageRevision{
 		ObjectMeta: metav1.ObjectMeta{Namespace: space.Namespace, Name: name, UID: types.UID(name)},
-		Spec:       packagev1alpha1.PackageRevisionSpec{Repository: of.Repository, PackageName: of.Name, WorkspaceName: workspace},
+		Spec:       packagev1alpha1.PackageRevisionSpec{Repository: pkg.Repository, PackageName: pkg.Name, WorkspaceName: workspace},
 		Status:     packagev1alpha1.PackageRevisionStatus{Lifecycle: packagev1alpha1.Published, Revision: 1},
 	}
 	if latest != nil {

@@ -76,7 +76,7 @@ func (r *repository) git(args ...string) string {
 	return strings.TrimSpace(string(output))
 }
 
-// write deletes the paths without a text.
+// write writes files to the checkout. Empty content deletes the path.
 func (r *repository) write(files content.Files) {
 	for name, text := range files {
 		if file := filepath.Join(r.dir, name); text == "" {
@@ -91,9 +91,9 @@ func spaceManifest(name, spec string) string {
 	return fmt.Sprintf("---\n{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: %[1]s}, spec: {package: {repository: default, name: %[1]s}, %s}}\n", name, spec)
 }
 
-// following is a spec for a directory, with further fields of spec.git.
-func following(directory string, more ...string) string {
-	return fmt.Sprintf("git: {%s}", strings.Join(append(more, "repo: '"+followedURL+"'", "directory: "+directory), ", "))
+// following returns a spec.git for a directory, with optional extra fields.
+func following(directory string, extra ...string) string {
+	return fmt.Sprintf("git: {%s}", strings.Join(append(extra, "repo: '"+followedURL+"'", "directory: "+directory), ", "))
 }
 
 func (r *repository) space(name, spec string) *changev1alpha1.Space {
@@ -103,7 +103,7 @@ func (r *repository) space(name, spec string) *changev1alpha1.Space {
 	return space
 }
 
-// follow stores a Space as it is once it has read and released HEAD, and returns its files. Those of an invalid commit are nil.
+// follow stores a Space that has released HEAD. It returns the package files, or nil if the commit is invalid.
 func (r *repository) follow(name, spec string) content.Files {
 	r.Helper()
 	space := r.space(name, spec)
@@ -128,7 +128,7 @@ func (r *repository) follow(name, spec string) content.Files {
 	return folder.Files
 }
 
-// publish stores a Space with its first revision, and delivers that.
+// publish stores a Space with its first revision, and delivers it.
 func (r *repository) publish(space *changev1alpha1.Space, files content.Files) {
 	r.Helper()
 	name := metav1.ObjectMeta{Namespace: namespace, Name: "default." + space.Name + ".v1"}
@@ -161,7 +161,7 @@ func (r *repository) try(edits content.Files) (*preview.Report, error) {
 	return differ.Git(r.Context(), r.readOnly, r.options)
 }
 
-// preview checks the results of all Spaces, and the text as want does.
+// preview checks the result of each Space, and matches the report against parts with hub.want.
 func (r *repository) preview(edits content.Files, results string, parts ...string) {
 	r.Helper()
 	report, err := r.try(edits)
@@ -182,7 +182,7 @@ const (
 	forHub     = ", target: {hub: true}, serviceAccountName: fleet"
 )
 
-func TestACheckoutIsPreviewedForTheSpacesThatFollowIt(t *testing.T) {
+func TestGitDiffsFollowingSpaces(t *testing.T) {
 	r := newRepository(t, content.Files{"a/a.yaml": config("a", "one"), "b/b.yaml": config("b", "one"), "broken/c.yaml": "kind: ["})
 	r.follow("a", following("a")+everywhere)
 	r.follow("b", following("b")+everywhere)
@@ -211,7 +211,7 @@ func TestACheckoutIsPreviewedForTheSpacesThatFollowIt(t *testing.T) {
 	}
 }
 
-func TestAPullRequestConcernsTheSpacesOfItsBranch(t *testing.T) {
+func TestGitBranchFilter(t *testing.T) {
 	r := newRepository(t, content.Files{"a/a.yaml": config("a", "one")})
 	r.follow("main", following("a")+", target: {clusters: [dev]}")
 	r.follow("release", following("a", "branch: release")+", target: {clusters: [prod-1]}")
@@ -224,7 +224,7 @@ func TestAPullRequestConcernsTheSpacesOfItsBranch(t *testing.T) {
 	r.preview(nil, "main changed, release skipped, tags skipped", "which this checkout lacks")
 }
 
-func TestACheckoutIsMergedIntoVariantsWithEditsOfTheirOwn(t *testing.T) {
+func TestGitMergesIntoEditedVariants(t *testing.T) {
 	settings := func(image, size string) string {
 		return fmt.Sprintf("apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  image: %s\n  size: %s\n", image, size)
 	}
@@ -239,7 +239,7 @@ func TestACheckoutIsMergedIntoVariantsWithEditsOfTheirOwn(t *testing.T) {
 	r.preview(content.Files{"a/a.yaml": settings("one", "medium")}, "shop changed", "Merge conflicts:\n  stage prod, Space simulation/a: a.yaml", "+  size: medium")
 }
 
-func TestACheckoutDownloadsTheDependenciesOfAffectedSpacesOnly(t *testing.T) {
+func TestGitSkipsDownloadsForUnaffectedSpaces(t *testing.T) {
 	var requests atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		requests.Add(1)
@@ -273,7 +273,7 @@ func TestACheckoutDownloadsTheDependenciesOfAffectedSpacesOnly(t *testing.T) {
 	r.preview(chart(server.URL, "3.0.0"), "shop failed", "downloading chart db 3.0.0")
 }
 
-func TestACheckoutChangesTheSpacesOfTheHub(t *testing.T) {
+func TestHubTargetChangesSpaces(t *testing.T) {
 	const window = "{apiVersion: change.wheelwright.dev/v1alpha1, kind: ChangeWindow, metadata: {name: freeze}, spec: {reason: audit}}"
 	shop, fleet := following("shop")+", target: {clusters: [dev, prod-1]}", following("fleet")+forHub
 	r := newRepository(t, content.Files{
@@ -307,7 +307,7 @@ func TestACheckoutChangesTheSpacesOfTheHub(t *testing.T) {
 	}
 }
 
-func TestRemovingASpaceOfTheHubDeletesNothingThatItApplied(t *testing.T) {
+func TestHubTargetRemovalKeepsAppliedObjects(t *testing.T) {
 	fleet, team := following("fleet")+forHub, following("team")+forHub
 	r := newRepository(t, content.Files{
 		"fleet/fleet.yaml": spaceManifest("fleet", fleet), "fleet/team.yaml": spaceManifest("team", team), "team/shop.yaml": spaceManifest("shop", everywhere[2:]),
@@ -317,13 +317,13 @@ func TestRemovingASpaceOfTheHubDeletesNothingThatItApplied(t *testing.T) {
 	r.preview(content.Files{"fleet/team.yaml": "", "team": ""}, "fleet changed", "Space simulation/team (after confirmation)", "!simulation/shop")
 }
 
-func TestAViewerOfSomeNamespacesSeesASpaceInANewOne(t *testing.T) {
+func TestGitNewNamespaceWithNamespacedViewer(t *testing.T) {
 	r := newRepository(t, content.Files{"fleet/fleet.yaml": spaceManifest("fleet", following("fleet")+forHub), "shop/a.yaml": config("a", "one")})
 	r.follow("fleet", following("fleet")+forHub)
 	r.readOnly = interceptor.NewClient(r.readOnly, interceptor.Funcs{
 		List: func(ctx context.Context, next client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 			_, isSpaces := list.(*changev1alpha1.SpaceList)
-			if in := (&client.ListOptions{}).ApplyOptions(options).Namespace; in == "new" || in == "" && isSpaces {
+			if ns := (&client.ListOptions{}).ApplyOptions(options).Namespace; ns == "new" || ns == "" && isSpaces {
 				return apierrors.NewForbidden(schema.GroupResource{}, "", errors.New("no role allows it"))
 			}
 			return next.List(ctx, list, options...)

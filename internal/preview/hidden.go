@@ -43,7 +43,7 @@ func (r *run) hideTarget(ctx context.Context, space *changev1alpha1.Space) (hidd
 	return true, nil
 }
 
-// hiddenNote says how much the diff of a Space with a hidden target namespace is worth.
+// hiddenNote describes the limits of the diff for a Space with a hidden target namespace.
 func hiddenNote(space *changev1alpha1.Space) string {
 	effect := "the change is compared with its current release on every cluster that its target matches, not with what was delivered"
 	if space.Spec.Target.PlacementRef != nil {
@@ -81,8 +81,8 @@ func (r *run) assumeReleased(ctx context.Context, space *changev1alpha1.Space, s
 	return nil
 }
 
-// assumeDelivered adds what the clusters would have of an Application in a hidden namespace, once its rollout has ended.
-func (r *run) assumeDelivered(ctx context.Context, to *given, app *corev1alpha1.Application) error {
+// assumeDelivered adds the Components of an Application in a hidden namespace, assuming that its rollout is complete.
+func (r *run) assumeDelivered(ctx context.Context, state *deliveredState, app *corev1alpha1.Application) error {
 	planned, err := application.DryRun(ctx, r.hub, r.evaluator, app)
 	if err != nil {
 		return fmt.Errorf("building the current release of Application %s: %w", app.Name, err)
@@ -95,11 +95,11 @@ func (r *run) assumeDelivered(ctx context.Context, to *given, app *corev1alpha1.
 			continue
 		}
 		for _, object := range member.Objects {
-			component, err := to.instanceOf(object.Content, app)
+			component, err := state.instanceOf(object.Content, app)
 			if err != nil {
 				return err
 			}
-			to.on(member.Cluster)[object.Content.WorkName()] = component
+			state.ensureCluster(member.Cluster)[object.Content.WorkName()] = component
 		}
 	}
 	return nil

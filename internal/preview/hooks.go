@@ -14,25 +14,26 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm/reader"
 )
 
-// hookStep starts the type of a step that is a hook.
+// hookStep is the prefix of Step.Type for Helm hooks.
 const hookStep = "Helm hook "
 
-// addHook adds a hook of a release, and a step for each time that a change runs it. change has the component and the event.
-func (m *rendering) addHook(change Step, isUpgrade bool, planned helm.PlannedRelease, document reader.Document, hook *unstructured.Unstructured) {
-	events := slices.DeleteFunc(slices.Clone(document.Hooks), func(at string) bool {
-		if at == string(release.HookTest) {
+// addHook adds a release hook, and a step for each time that the change runs it. change supplies the component and the
+// event.
+func (r *rendering) addHook(change Step, isUpgrade bool, planned helm.PlannedRelease, document reader.Document, hook *unstructured.Unstructured) {
+	events := slices.DeleteFunc(slices.Clone(document.Hooks), func(event string) bool {
+		if event == string(release.HookTest) {
 			return !planned.Test
 		}
 		return planned.DisableHooks
 	})
-	for _, at := range events {
-		step := Step{Component: change.Component, Event: change.Event, Name: hook.GetKind() + " " + hook.GetName(), Type: hookStep + at}
-		switch _, phase, _ := strings.Cut(at, "-"); {
+	for _, event := range events {
+		step := Step{Component: change.Component, Event: change.Event, Name: hook.GetKind() + " " + hook.GetName(), Type: hookStep + event}
+		switch _, phase, _ := strings.Cut(event, "-"); {
 		case phase == "delete":
 			step.Event = phase
-			m.removal = append(m.removal, step)
-		case phase == "upgrade" && isUpgrade, phase == "install" && !isUpgrade, at == string(release.HookTest):
-			m.steps = append(m.steps, step)
+			r.removal = append(r.removal, step)
+		case phase == "upgrade" && isUpgrade, phase == "install" && !isUpgrade, event == string(release.HookTest):
+			r.steps = append(r.steps, step)
 		}
 	}
 	if len(events) == 0 {
@@ -40,8 +41,8 @@ func (m *rendering) addHook(change Step, isUpgrade bool, planned helm.PlannedRel
 	}
 	// A hook is identified by its place in the chart, because its name often has the revision or a random part.
 	for index := 0; ; index++ {
-		if id := fmt.Sprint(planned.Name, " ", document.Template, " ", hook.GetKind(), " ", index); m.hooks[id] == nil {
-			m.hooks[id] = &object{Unstructured: hook, note: hookStep + strings.Join(events, ", ")}
+		if id := fmt.Sprint(planned.Name, " ", document.Template, " ", hook.GetKind(), " ", index); r.hooks[id] == nil {
+			r.hooks[id] = &object{Unstructured: hook, note: hookStep + strings.Join(events, ", ")}
 			return
 		}
 	}
@@ -49,19 +50,19 @@ func (m *rendering) addHook(change Step, isUpgrade bool, planned helm.PlannedRel
 
 // compareHooks returns the hooks that are added, dropped or known to differ.
 func compareHooks(ctx context.Context, before, after map[string]*object) []Object {
-	var found []Object
+	var diffs []Object
 	for _, id := range sorted(slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))) {
 		if ctx.Err() != nil {
-			return nil // the run ends with this error
+			return nil // finish returns the context's error
 		}
-		switch was, is := before[id], after[id]; {
-		case is == nil:
-			found = append(found, describe(Delete, was.note+"; it no longer runs", was, nil))
-		case was == nil:
-			found = append(found, describe(Create, is.note, nil, is))
-		case differs(was.Object, is.Object):
-			found = append(found, describe(Change, is.note, was, is))
+		switch oldHook, newHook := before[id], after[id]; {
+		case newHook == nil:
+			diffs = append(diffs, describe(Delete, oldHook.note+"; it no longer runs", oldHook, nil))
+		case oldHook == nil:
+			diffs = append(diffs, describe(Create, newHook.note, nil, newHook))
+		case differs(oldHook.Object, newHook.Object):
+			diffs = append(diffs, describe(Change, newHook.note, oldHook, newHook))
 		}
 	}
-	return found
+	return diffs
 }

@@ -64,7 +64,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// namespace is also that of package simulation.
+// namespace matches the one that package simulation uses.
 const namespace = "simulation"
 
 // hub has the clusters dev, prod-1 and prod-2.
@@ -80,7 +80,7 @@ func newHub(t *testing.T) *hub {
 	testkit.Must(h, errors.Join(clientgoscheme.AddToScheme(scheme), corev1alpha1.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme),
 		packagev1alpha1.AddToScheme(scheme), valdv1.AddToScheme(scheme), workv1.Install(scheme), clusterv1.Install(scheme), clusterv1beta2.Install(scheme)))
 	h.WithWatch = fake.NewClientBuilder().WithScheme(scheme).WithRESTMapper(testrestmapper.TestOnlyStaticRESTMapper(scheme)).Build()
-	dry := func(object client.Object, dryRun []string) error {
+	requireDryRun := func(object client.Object, dryRun []string) error {
 		if len(dryRun) == 0 {
 			t.Errorf("the diff writes %T %s", object, object.GetName())
 		}
@@ -92,19 +92,19 @@ func newHub(t *testing.T) *hub {
 	h.readOnly = interceptor.NewClient(h.WithWatch, interceptor.Funcs{
 		Create: func(_ context.Context, _ client.WithWatch, object client.Object, options ...client.CreateOption) error {
 			switch object.(type) {
-			case *authenticationv1.SelfSubjectReview, *authorizationv1.SelfSubjectAccessReview: // of the dashboard
+			case *authenticationv1.SelfSubjectReview, *authorizationv1.SelfSubjectAccessReview: // sent by the dashboard
 				return nil
 			}
-			return dry(object, (&client.CreateOptions{}).ApplyOptions(options).DryRun)
+			return requireDryRun(object, (&client.CreateOptions{}).ApplyOptions(options).DryRun)
 		},
 		Update: func(_ context.Context, _ client.WithWatch, object client.Object, options ...client.UpdateOption) error {
-			return dry(object, (&client.UpdateOptions{}).ApplyOptions(options).DryRun)
+			return requireDryRun(object, (&client.UpdateOptions{}).ApplyOptions(options).DryRun)
 		},
 		Patch: func(_ context.Context, _ client.WithWatch, object client.Object, _ client.Patch, _ ...client.PatchOption) error {
-			return dry(object, nil)
+			return requireDryRun(object, nil)
 		},
 		Delete: func(_ context.Context, _ client.WithWatch, object client.Object, _ ...client.DeleteOption) error {
-			return dry(object, nil)
+			return requireDryRun(object, nil)
 		},
 	})
 	h.create(&clusterv1beta2.ManagedClusterSet{ObjectMeta: metav1.ObjectMeta{Name: "default"}}, &clusterv1beta2.ManagedClusterSetBinding{
@@ -146,7 +146,7 @@ func config(name, value string) string {
 	return fmt.Sprintf("{apiVersion: v1, kind: ConfigMap, metadata: {name: %s}, data: {value: %s}}", name, value)
 }
 
-func (h *hub) given(spec string) {
+func (h *hub) deliverSpec(spec string) {
 	h.Helper()
 	app := &corev1alpha1.Application{}
 	testkit.Must(h, yaml.UnmarshalStrict([]byte(shop(spec)), app))
@@ -174,7 +174,7 @@ func (h *hub) deliver(app *corev1alpha1.Application) {
 			work, err := dispatch.Pack(delivery, dispatch.Terms{Ring: ring}, 1)
 			testkit.Must(h, err)
 			h.create(work)
-			if shared, err := dispatch.PackDefinitions(delivery); err == nil { // those with a workflow are not shared
+			if shared, err := dispatch.PackDefinitions(delivery); err == nil { // definitions with a workflow are not shared
 				testkit.Must(h, client.IgnoreAlreadyExists(h.Create(h.Context(), shared)))
 			}
 		}
@@ -183,10 +183,10 @@ func (h *hub) deliver(app *corev1alpha1.Application) {
 
 func (h *hub) release(space *changev1alpha1.Space, files content.Files) {
 	h.Helper()
-	made, err := release.Build(space, files, nil)
+	built, err := release.Build(space, files, nil)
 	testkit.Must(h, err)
-	for _, app := range made.Applications {
-		testkit.Must(h, chunk.Store{HubClient: h, HubReader: h}.Put(h.Context(), client.ObjectKeyFromObject(app), made.Chunks[app.Name], nil))
+	for _, app := range built.Applications {
+		testkit.Must(h, chunk.Store{HubClient: h, HubReader: h}.Put(h.Context(), client.ObjectKeyFromObject(app), built.Chunks[app.Name], nil))
 		h.deliver(app)
 	}
 }
@@ -205,7 +205,7 @@ func (h *hub) diff(text string) *preview.Report {
 	return report
 }
 
-// want checks that the text of a report has these parts in this order, and none of those that start with !.
+// want checks that the report contains parts in order. A part with the prefix ! must be absent.
 func (h *hub) want(report *preview.Report, parts ...string) {
 	h.Helper()
 	text := report.Text()

@@ -12,9 +12,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestTheInventoryHasDeliveredObjectsWithoutSecretValues(t *testing.T) {
+func TestInventoryMasksSecretValues(t *testing.T) {
 	h, app := newHub(t), &corev1alpha1.Application{}
-	h.given(objects(config("a", "one"), "{apiVersion: v1, kind: Secret, metadata: {name: b}, stringData: {password: hunter2}}"))
+	h.deliverSpec(objects(config("a", "one"), "{apiVersion: v1, kind: Secret, metadata: {name: b}, stringData: {password: hunter2}}"))
 	testkit.Must(t, h.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: "shop"}, app))
 	inventory, err := differ.Inventory(t.Context(), h.readOnly, app)
 	testkit.Must(t, err)

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-func TestAHugeObjectIsChangedWithoutLines(t *testing.T) {
+func TestLargeObjectOmitsLineDiff(t *testing.T) {
 	with := func(line string) map[string]*object {
 		return map[string]*object{"a": newOutput(&unstructured.Unstructured{Object: map[string]any{"text": strings.Repeat(line, maxComparedLines)}})}
 	}
@@ -20,7 +20,7 @@ func TestAHugeObjectIsChangedWithoutLines(t *testing.T) {
 	}
 }
 
-func TestAPanicInAComparisonIsAnError(t *testing.T) {
+func TestInParallelRecoversPanic(t *testing.T) {
 	if err := inParallel(t.Context(), 2, func(int) { panic("broken") }); err == nil || !strings.Contains(err.Error(), "broken") {
 		t.Errorf("got %v", err)
 	}

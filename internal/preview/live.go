@@ -24,7 +24,7 @@ import (
 type Live struct {
 	// Cluster is the name of its ManagedCluster.
 	Cluster string
-	// Client only reads, and makes dry runs.
+	// Client is used only for reads and dry runs.
 	Client client.Client
 }
 
@@ -39,7 +39,7 @@ func (d *Differ) Current(ctx context.Context, hubClient client.Client, namespace
 	spaces, revisions, apps := &changev1alpha1.SpaceList{}, &packagev1alpha1.PackageRevisionList{}, &corev1alpha1.ApplicationList{}
 	for _, list := range []client.ObjectList{spaces, revisions, apps} {
 		if err := r.hub.List(ctx, list, client.InNamespace(namespace)); err != nil {
-			return r.end(ctx, fmt.Errorf("listing what the hub delivers: %w", err))
+			return r.finish(ctx, fmt.Errorf("listing what the hub delivers: %w", err))
 		}
 	}
 	listed := map[string]bool{}
@@ -52,7 +52,7 @@ func (d *Differ) Current(ctx context.Context, hubClient client.Client, namespace
 		if newest == nil {
 			r.report.Unknown = append(r.report.Unknown, fmt.Sprintf("Space %s/%s has no published revision", space.Namespace, space.Name))
 		} else if err := r.diffContents(ctx, space, newest.Status.Resources, ""); err != nil {
-			return r.end(ctx, err)
+			return r.finish(ctx, err)
 		}
 	}
 	var edits []edit
@@ -61,14 +61,14 @@ func (d *Differ) Current(ctx context.Context, hubClient client.Client, namespace
 			edits = append(edits, edit{current: app, next: app})
 		}
 	}
-	return r.end(ctx, r.diffEdits(ctx, edits, Group{}))
+	return r.finish(ctx, r.diffEdits(ctx, edits, Group{}))
 }
 
-func newestPublished(space *changev1alpha1.Space, all []packagev1alpha1.PackageRevision) (newest *packagev1alpha1.PackageRevision) {
-	for i := range all {
-		revision := &all[i]
-		of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-		if revision.Namespace == space.Namespace && of == space.Spec.Package && packagerevision.IsPublished(revision) &&
+func newestPublished(space *changev1alpha1.Space, revisions []packagev1alpha1.PackageRevision) (newest *packagev1alpha1.PackageRevision) {
+	for i := range revisions {
+		revision := &revisions[i]
+		pkg := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
+		if revision.Namespace == space.Namespace && pkg == space.Spec.Package && packagerevision.IsPublished(revision) &&
 			(newest == nil || revision.Status.Revision > newest.Status.Revision) {
 			newest = revision
 		}
@@ -76,8 +76,9 @@ func newestPublished(space *changev1alpha1.Space, all []packagev1alpha1.PackageR
 	return newest
 }
 
-// endLive completes the report, and keeps a wrong cluster name from looking like a change without an effect.
-func (r *run) endLive() error {
+// finishLive completes a live report. It fails if nothing targets the cluster, so that a wrong name does not look like
+// an empty diff.
+func (r *run) finishLive() error {
 	if r.unchanged > 0 {
 		r.report.notef("unchanged on the cluster: %s", condition.Count(r.unchanged, "object"))
 	}
@@ -96,16 +97,16 @@ type liveComparison struct {
 	Effect
 }
 
-// diffLive takes the place of the rest of diffEdits.
-func (r *run) diffLive(ctx context.Context, concerned clusters, group Group) error {
-	one := concerned[r.live.Cluster]
-	if one == nil {
+// diffLive completes diffEdits when comparing with a live cluster.
+func (r *run) diffLive(ctx context.Context, affected clusters, group Group) error {
+	target := affected[r.live.Cluster]
+	if target == nil {
 		return nil
 	}
-	c := &liveComparison{before: map[string]*object{}, after: map[string]*object{}, records: map[releaseKey]*record{}, Effect: Effect{Unknown: one.unknown}}
-	at := place{name: one.Name, version: cmp.Or(one.Status.Version.Kubernetes, agentrender.DefaultVersion)}
-	for _, p := range pairsOf(one.before, one.after) {
-		if err := r.addLivePair(ctx, c, p, at); err != nil {
+	c := &liveComparison{before: map[string]*object{}, after: map[string]*object{}, records: map[releaseKey]*record{}, Effect: Effect{Unknown: target.unknown}}
+	info := clusterInfo{name: target.Name, version: cmp.Or(target.Status.Version.Kubernetes, agentrender.DefaultVersion)}
+	for _, p := range pairsOf(target.before, target.after) {
+		if err := r.addLivePair(ctx, c, p, info); err != nil {
 			return err
 		}
 	}
@@ -113,17 +114,17 @@ func (r *run) diffLive(ctx context.Context, concerned clusters, group Group) err
 		return err
 	}
 	c.Errors, c.Unknown = sorted(c.Errors), sorted(c.Unknown)
-	group.Clusters, group.Leaving, group.Waiting, group.Effect = []string{one.Name}, !one.stays, sorted(one.waiting), c.Effect
+	group.Clusters, group.Leaving, group.Waiting, group.Effect = []string{target.Name}, !target.stays, sorted(target.waiting), c.Effect
 	r.report.add(group)
 	return nil
 }
 
 // addLivePair adds the objects and steps of a Component, and of those nested in it.
-func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, at place) error {
+func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, info clusterInfo) error {
 	before, after, name := &rendering{}, &rendering{}, "component "+cmp.Or(p.after, p.before).Name
 	if p.after != nil {
 		var err error
-		if after, err = r.renderLive(ctx, c, p, at); err != nil {
+		if after, err = r.renderLive(ctx, c, p, info); err != nil {
 			return err
 		}
 	}
@@ -137,7 +138,7 @@ func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, at pla
 	case !p.changes():
 		before = after
 	case p.before != nil:
-		if before = r.render(ctx, subject{instance: p.before, place: at, given: true}); before.err != nil {
+		if before = r.render(ctx, subject{instance: p.before, clusterInfo: info, current: true}); before.err != nil {
 			c.Unknown = append(c.Unknown, fmt.Sprintf("%s, as the cluster has it: %v", name, before.err))
 		} else {
 			maps.Copy(c.before, replaced(before, after, p.after == nil))
@@ -146,7 +147,7 @@ func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, at pla
 	if p.after == nil {
 		c.Steps = append(c.Steps, before.removal...)
 	} else if p.changes() || c.awaitsAdoption(p.after, after) {
-		// What a step that deploys a chart does is in its hooks and objects.
+		// Omit steps that deploy a chart: its hooks and objects already show their effect.
 		c.Steps = append(c.Steps, slices.DeleteFunc(slices.Clone(after.steps), func(step Step) bool {
 			return step.Type == helm.Install || step.Type == helm.Upgrade || !p.changes() && !strings.HasPrefix(step.Type, hookStep)
 		})...)
@@ -156,7 +157,7 @@ func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, at pla
 	}
 	maps.Copy(c.after, after.objects)
 	for _, child := range pairsOf(before.children, after.children) {
-		if err := r.addLivePair(ctx, c, child, at); err != nil {
+		if err := r.addLivePair(ctx, c, child, info); err != nil {
 			return err
 		}
 	}
@@ -164,31 +165,31 @@ func (r *run) addLivePair(ctx context.Context, c *liveComparison, p pair, at pla
 }
 
 // renderLive renders a Component as an install or as an upgrade of its charts, depending on the records on the cluster.
-func (r *run) renderLive(ctx context.Context, c *liveComparison, p pair, at place) (*rendering, error) {
-	of := subject{instance: p.after, place: at}
+func (r *run) renderLive(ctx context.Context, c *liveComparison, p pair, info clusterInfo) (*rendering, error) {
+	subj := subject{instance: p.after, clusterInfo: info}
 	if p.changes() {
-		of.former = p.before
+		subj.former = p.before
 	}
-	made := r.render(ctx, of)
-	if made.err != nil || len(made.releases) == 0 {
-		return made, nil
+	rendered := r.render(ctx, subj)
+	if rendered.err != nil || len(rendered.releases) == 0 {
+		return rendered, nil
 	}
-	of.history = withoutRecords
-	for _, name := range slices.Sorted(maps.Keys(made.releases)) {
-		found, err := r.findRecord(ctx, c, p.after, made, name)
+	subj.history = withoutRecords
+	for _, name := range slices.Sorted(maps.Keys(rendered.releases)) {
+		found, err := r.findRecord(ctx, c, p.after, rendered, name)
 		if err != nil {
 			return nil, err
 		}
 		if found != nil {
-			c.records[releaseKey{p.after.Namespace, name}], of.history = found, withRecords
+			c.records[releaseKey{p.after.Namespace, name}], subj.history = found, withRecords
 		}
 	}
-	return r.render(ctx, of), nil
+	return r.render(ctx, subj), nil
 }
 
-// awaitsAdoption reports whether a Component that the cluster has been given has yet to deploy one of its releases.
-func (c *liveComparison) awaitsAdoption(component *instance, made *rendering) bool {
-	for name := range made.releases {
+// awaitsAdoption reports whether a delivered Component has yet to deploy one of its releases.
+func (c *liveComparison) awaitsAdoption(component *instance, rendered *rendering) bool {
+	for name := range rendered.releases {
 		if found := c.records[releaseKey{component.Namespace, name}]; found == nil || found.component == "" {
 			return true
 		}

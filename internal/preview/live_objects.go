@@ -31,9 +31,10 @@ const (
 	cachedNamespaces = 256
 )
 
-// finding is the result for one object. The zero value is an object that does not exist, and is not going to.
+// finding is the result for one object. The zero value means that the object exists neither before nor after the
+// change.
 type finding struct {
-	// diff has no action if the object stays as it is.
+	// diff has no action if the object is unchanged.
 	diff    Object
 	exists  bool
 	failure string
@@ -42,14 +43,14 @@ type finding struct {
 	notes  []string
 }
 
-// compareLive adds the objects that differ from the live ones, or may.
+// compareLive adds the objects that differ, or may differ, from the live ones.
 func (r *run) compareLive(ctx context.Context, c *liveComparison) error {
 	for _, found := range c.records {
 		maps.Copy(c.before, found.objects)
 	}
 	var rendered ignore.Fields
-	for _, one := range c.after {
-		rendered = rendered.With(one.Unstructured)
+	for _, obj := range c.after {
+		rendered = rendered.With(obj.Unstructured)
 	}
 	check := &liveCheck{run: r, liveComparison: c, sources: takeover.NewFinder(r.live.Client, r.live.Client.RESTMapper()), ignored: rendered}
 	check.ignored.IsAutoscaled, check.autoscalers.cache = check.isAutoscaled, lru.New(cachedNamespaces)
@@ -73,7 +74,7 @@ func (r *run) compareLive(ctx context.Context, c *liveComparison) error {
 }
 
 func (r *run) addFindings(c *liveComparison, findings []finding) {
-	held := map[string]int{}
+	countBySource := map[string]int{}
 	for _, found := range findings {
 		switch {
 		case found.failure != "":
@@ -84,14 +85,14 @@ func (r *run) addFindings(c *liveComparison, findings []finding) {
 			r.unchanged++
 		}
 		if found.source != "" {
-			held[found.source]++
+			countBySource[found.source]++
 		}
 		for _, note := range found.notes {
 			r.report.notef("%s", note)
 		}
 	}
-	for _, source := range slices.Sorted(maps.Keys(held)) {
-		r.report.notef("%s still reconciles %s, which the agent adopts once it is suspended", source, condition.Count(held[source], "object"))
+	for _, source := range slices.Sorted(maps.Keys(countBySource)) {
+		r.report.notef("%s still reconciles %s, which the agent adopts once it is suspended", source, condition.Count(countBySource[source], "object"))
 	}
 	slices.SortStableFunc(c.Objects, func(a, b Object) int { return slices.Index(actions, a.Action) - slices.Index(actions, b.Action) })
 }
@@ -102,35 +103,35 @@ type liveCheck struct {
 	*liveComparison
 	sources *takeover.Finder
 	ignored ignore.Fields
-	// autoscalers are those of each namespace.
+	// autoscalers caches HorizontalPodAutoscalers by namespace.
 	autoscalers memo[string, listedAutoscalers]
 }
 
 func (c *liveCheck) compare(ctx context.Context, id string) (finding, error) {
-	is := c.after[id]
-	subject := cmp.Or(is, c.before[id])
+	desired := c.after[id]
+	subject := cmp.Or(desired, c.before[id])
 	if subject.readOnly {
 		return finding{}, nil
 	}
 	live, err := c.readLive(ctx, subject)
 	switch {
 	case apierrors.IsForbidden(err):
-		named := reference(subject.GetAPIVersion(), subject.GetKind(), subject.GetNamespace(), subject.GetName())
-		return finding{diff: describe(Unknown, "you may not read it", named, named)}, nil
+		ref := reference(subject.GetAPIVersion(), subject.GetKind(), subject.GetNamespace(), subject.GetName())
+		return finding{diff: describe(Unknown, "you may not read it", ref, ref)}, nil
 	case err != nil:
 		return finding{}, err
-	case live == nil && is == nil:
+	case live == nil && desired == nil:
 		return finding{}, nil
 	case live == nil:
-		action, note := decide(nil, is)
-		if is.once || isJob(is.Unstructured) {
+		action, note := decide(nil, desired)
+		if desired.once || isJob(desired.Unstructured) {
 			note = "unless the agent has created it before"
 		}
-		return finding{diff: describe(action, note, nil, is)}, nil
-	case is == nil:
+		return finding{diff: describe(action, note, nil, desired)}, nil
+	case desired == nil:
 		return finding{diff: liveRemoval(subject, live)}, nil
 	}
-	found := finding{exists: true, failure: c.conflictOf(id, is, live)}
+	found := finding{exists: true, failure: c.conflictOf(id, desired, live)}
 	var active *takeover.ActiveError
 	if err := c.sources.CheckReleased(ctx, live); errors.As(err, &active) {
 		found.source = active.Source.String()
@@ -139,43 +140,43 @@ func (c *liveCheck) compare(ctx context.Context, id string) (finding, error) {
 	}
 	_, isOwned := agentobject.OwnerOf(live.GetLabels())
 	// The objects of a nested Component are compared instead of its spec.
-	if found.failure != "" || is.once && (isOwned || is.release != "") || cue.IsComponent(live) {
+	if found.failure != "" || desired.once && (isOwned || desired.release != "") || cue.IsComponent(live) {
 		return found, nil
 	}
 	return found, c.compareExisting(ctx, id, live, &found)
 }
 
-// conflictOf says why the agent would leave an existing object alone, or is "".
-func (c *liveCheck) conflictOf(id string, is *object, live *unstructured.Unstructured) string {
+// conflictOf returns the reason why the agent would not adopt an existing object, or "".
+func (c *liveCheck) conflictOf(id string, desired *object, live *unstructured.Unstructured) string {
 	owner, isOwned := agentobject.OwnerOf(live.GetLabels())
 	switch key := agentobject.KeyOf(live); {
-	case c.before[id] != nil || is.takesOver || is.GetAnnotations()[corev1alpha1.OwnershipAnnotation] != "":
-	case isOwned && (owner.Namespace != is.owner.Namespace || owner.Name != is.owner.Name):
+	case c.before[id] != nil || desired.takesOver || desired.GetAnnotations()[corev1alpha1.OwnershipAnnotation] != "":
+	case isOwned && (owner.Namespace != desired.owner.Namespace || owner.Name != desired.owner.Name):
 		return fmt.Sprintf("%s belongs to Component %s/%s", key, owner.Namespace, owner.Name)
-	case is.release != "" && is.chartVersion == "" && helmrecord.ReleaseOf(live).Name != is.release:
-		return fmt.Sprintf("%s exists, and is not part of release %s: set takeOver: true", key, is.release)
+	case desired.release != "" && desired.chartVersion == "" && helmrecord.ReleaseOf(live).Name != desired.release:
+		return fmt.Sprintf("%s exists, and is not part of release %s: set takeOver: true", key, desired.release)
 	}
 	return ""
 }
 
-// liveRemoval describes what happens to an object that is no longer rendered. The agent deletes only what is still its own.
-func liveRemoval(was *object, live *unstructured.Unstructured) Object {
+// liveRemoval describes what happens to an object that is no longer rendered. The agent deletes only objects that it still owns.
+func liveRemoval(previous *object, live *unstructured.Unstructured) Object {
 	_, isOwned := agentobject.OwnerOf(live.GetLabels())
-	if was.release == "" && !isOwned || was.release != "" && helmrecord.ReleaseOf(live).Name != was.release {
+	if previous.release == "" && !isOwned || previous.release != "" && helmrecord.ReleaseOf(live).Name != previous.release {
 		return Object{}
 	}
-	shown := &object{Unstructured: withoutBookkeeping(live), owner: was.owner, retained: was.retained}
-	if was.release != "" && live.GetAnnotations()[kube.ResourcePolicyAnno] == kube.KeepPolicy {
+	shown := &object{Unstructured: withoutBookkeeping(live), owner: previous.owner, retained: previous.retained}
+	if previous.release != "" && live.GetAnnotations()[kube.ResourcePolicyAnno] == kube.KeepPolicy {
 		shown.retained = "it has the annotation " + kube.ResourcePolicyAnno
 	}
-	hideUnknown(shown.Object, was.Object)
+	hideUnknown(shown.Object, previous.Object)
 	action, note := removalOf(shown)
 	return describe(action, note, shown, nil)
 }
 
 // compareExisting sets the diff of an object that exists and is rendered.
 func (c *liveCheck) compareExisting(ctx context.Context, id string, live *unstructured.Unstructured, found *finding) error {
-	is := c.after[id]
+	desired := c.after[id]
 	change, err := c.changeOf(ctx, id, live)
 	if err != nil {
 		return err
@@ -184,10 +185,10 @@ func (c *liveCheck) compareExisting(ctx context.Context, id string, live *unstru
 	predicted, err := change.dryRun(ctx, c.live.Client)
 	switch {
 	case err == nil:
-	case isWithoutDryRun(err):
+	case isDryRunUnavailable(err):
 		found.notes = append(found.notes, "some objects were compared without a dry run, which needs the permission to patch them: "+
 			"their defaults may show as changes, and fields that kubectl or Helm wrote and that are not rendered may not show")
-	case apierrors.IsInvalid(err) && (isJob(live) || change.wanted.Policy.Recreate):
+	case apierrors.IsInvalid(err) && (isJob(live) || change.desired.Policy.Recreate):
 		note = "it is deleted and created again"
 	case apierrors.IsInvalid(err), apierrors.IsForbidden(err), apierrors.IsBadRequest(err):
 		found.failure = fmt.Sprintf("%s: the API server rejects it: %s", agentobject.KeyOf(live), rejectionOf(live, err))
@@ -201,16 +202,16 @@ func (c *liveCheck) compareExisting(ctx context.Context, id string, live *unstru
 		}
 		live, predicted = normalized(live), normalized(predicted)
 	}
-	before, after := &object{Unstructured: withoutBookkeeping(live)}, &object{Unstructured: withoutBookkeeping(predicted), unknown: is.unknown}
-	hideUnknown(before.Object, is.Object)
-	hideUnknown(after.Object, is.Object)
+	before, after := &object{Unstructured: withoutBookkeeping(live)}, &object{Unstructured: withoutBookkeeping(predicted), unknown: desired.unknown}
+	hideUnknown(before.Object, desired.Object)
+	hideUnknown(after.Object, desired.Object)
 	if action, _ := decide(before, after); action != "" {
 		found.diff = describe(action, note, before, after)
 	}
 	return nil
 }
 
-// rejectionOf leaves out the values of a Secret, which the API server's message may quote.
+// rejectionOf formats an API error. It omits the values of a Secret, which the message may quote.
 func rejectionOf(live *unstructured.Unstructured, err error) string {
 	var status apierrors.APIStatus
 	if live.GetKind() != "Secret" || !errors.As(err, &status) {
@@ -225,16 +226,16 @@ func rejectionOf(live *unstructured.Unstructured, err error) string {
 	return strings.Join(parts, " ")
 }
 
-func isJob(of *unstructured.Unstructured) bool {
-	return of.GroupVersionKind().GroupKind().String() == "Job.batch"
+func isJob(obj *unstructured.Unstructured) bool {
+	return obj.GroupVersionKind().GroupKind().String() == "Job.batch"
 }
 
 // readLive returns nil if an object does not exist.
-func (r *run) readLive(ctx context.Context, of *object) (*unstructured.Unstructured, error) {
+func (r *run) readLive(ctx context.Context, obj *object) (*unstructured.Unstructured, error) {
 	live := &unstructured.Unstructured{}
-	live.SetGroupVersionKind(of.GroupVersionKind())
-	err := r.live.Client.Get(ctx, client.ObjectKeyFromObject(of), live)
-	if meta.IsNoMatchError(err) { // the change may bring its CRD
+	live.SetGroupVersionKind(obj.GroupVersionKind())
+	err := r.live.Client.Get(ctx, client.ObjectKeyFromObject(obj), live)
+	if meta.IsNoMatchError(err) { // the change may install its CRD
 		return nil, nil
 	}
 	if err != nil {

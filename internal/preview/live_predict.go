@@ -28,34 +28,34 @@ import (
 
 // liveChange is what the agent would do to an existing object.
 type liveChange struct {
-	live   *unstructured.Unstructured
-	wanted apply.Object
+	live    *unstructured.Unstructured
+	desired apply.Object
 	// rendered is what it would apply, and previous is the manifest that Helm or kubectl would compare with.
 	rendered, previous *unstructured.Unstructured
 	byHelm             bool
-	// replaced selects the field managers whose other fields go.
+	// replaced selects the field managers whose unrendered fields are removed.
 	replaced takeover.Selector
 }
 
 func (c *liveCheck) changeOf(ctx context.Context, id string, live *unstructured.Unstructured) (change liveChange, err error) {
-	is := c.after[id]
-	change = liveChange{live: live, byHelm: is.release != "", replaced: takeover.ByToolOrCommand}
-	if change.wanted, err = c.resolve(ctx, is, is.Unstructured, live); err != nil {
+	obj := c.after[id]
+	change = liveChange{live: live, byHelm: obj.release != "", replaced: takeover.ByToolOrCommand}
+	if change.desired, err = c.resolve(ctx, obj, obj.Unstructured, live); err != nil {
 		return change, err
 	}
-	change.rendered = change.wanted.Against(live)
+	change.rendered = change.desired.Against(live)
 	var previous *unstructured.Unstructured
-	if found := c.records[releaseKey{is.owner.Namespace, is.release}]; found != nil && found.objects[id] != nil {
-		previous, change.replaced = found.objects[id].Unstructured, nobody
+	if found := c.records[releaseKey{obj.owner.Namespace, obj.release}]; found != nil && found.objects[id] != nil {
+		previous, change.replaced = found.objects[id].Unstructured, noManagers
 	} else if _, isOwned := agentobject.OwnerOf(live.GetLabels()); isOwned {
-		change.replaced = nobody
+		change.replaced = noManagers
 	} else if previous = takeover.LastApplied(live); change.byHelm {
 		change.replaced = takeover.ByToolWithoutHelm
 	}
 	if change.previous = change.rendered; previous != nil {
 		previous = previous.DeepCopy()
-		previous.SetAPIVersion(is.GetAPIVersion()) // a merge refuses to compare different versions
-		resolved, err := c.resolve(ctx, is, previous, live)
+		previous.SetAPIVersion(obj.GetAPIVersion()) // a merge refuses to compare different versions
+		resolved, err := c.resolve(ctx, obj, previous, live)
 		if err != nil {
 			return change, err
 		}
@@ -64,10 +64,10 @@ func (c *liveCheck) changeOf(ctx context.Context, id string, live *unstructured.
 	return change, nil
 }
 
-func nobody(*unstructured.Unstructured, metav1.ManagedFieldsEntry) bool { return false }
+func noManagers(*unstructured.Unstructured, metav1.ManagedFieldsEntry) bool { return false }
 
-// resolve prepares a manifest of an object as the agent does. Values that only the cluster knows are assumed to stay.
-func (c *liveCheck) resolve(ctx context.Context, of *object, manifest, live *unstructured.Unstructured) (apply.Object, error) {
+// resolve prepares a manifest as the agent does. Values that only the cluster knows are assumed to be unchanged.
+func (c *liveCheck) resolve(ctx context.Context, obj *object, manifest, live *unstructured.Unstructured) (apply.Object, error) {
 	manifest = manifest.DeepCopy()
 	plain, _ := manifest.Object["stringData"].(map[string]any)
 	for key, value := range plain {
@@ -82,13 +82,14 @@ func (c *liveCheck) resolve(ctx context.Context, of *object, manifest, live *uns
 		return apply.Object{}, failures[0].Err
 	}
 	fields := c.ignored
-	fields.Rules = of.owner.Spec.IgnoreFields
+	fields.Rules = obj.owner.Spec.IgnoreFields
 	var err error
 	resolved[0].Ignored, err = fields.Of(ctx, manifest)
 	return resolved[0], err
 }
 
-// isAutoscaled implements ignore.Fields.IsAutoscaled. Without the permission to find out, the replicas may show as a change.
+// isAutoscaled implements ignore.Fields.IsAutoscaled. If listing autoscalers is forbidden, replicas may show as
+// changed.
 func (c *liveCheck) isAutoscaled(ctx context.Context, target ignore.Workload) (bool, error) {
 	found := c.autoscalers.get(target.Namespace, func() listedAutoscalers {
 		list := &autoscalingv2.HorizontalPodAutoscalerList{}
@@ -127,25 +128,26 @@ func (c liveChange) dryRun(ctx context.Context, cluster client.Client) (*unstruc
 	if err != nil {
 		return nil, err
 	}
-	// Another dry run adds the defaults among the removed fields again.
+	// A second dry run restores the defaults of removed fields.
 	pruned.SetManagedFields(c.live.GetManagedFields())
 	pruned.SetResourceVersion(c.live.GetResourceVersion())
 	return pruned, cluster.Patch(ctx, pruned, client.MergeFrom(c.live), client.DryRunAll)
 }
 
-// isWithoutDryRun reports whether the user may not make a dry run, or a webhook does not support one.
-func isWithoutDryRun(err error) bool {
+// isDryRunUnavailable reports whether the user may not make a dry run, or a webhook does not support one.
+func isDryRunUnavailable(err error) bool {
 	return apply.IsDenied(err) || apierrors.IsBadRequest(err) && strings.Contains(err.Error(), "does not support dry run")
 }
 
-// estimate is dryRun without the API server. A manager that updates also owns defaults, so only what was applied counts as removed.
+// estimate approximates dryRun without the API server. Update managers also own defaulted fields, so only applied
+// fields count as removed.
 func (c liveChange) estimate() (*unstructured.Unstructured, error) {
 	merged, err := c.merge()
 	if err != nil {
 		return nil, err
 	}
-	return takeover.WithoutUnrendered(merged, c.rendered, func(of *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
-		return entry.Operation == metav1.ManagedFieldsOperationApply && (c.replaced(of, entry) || !c.byHelm && entry.Manager == apply.FieldManager)
+	return takeover.WithoutUnrendered(merged, c.rendered, func(obj *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
+		return entry.Operation == metav1.ManagedFieldsOperationApply && (c.replaced(obj, entry) || !c.byHelm && entry.Manager == apply.FieldManager)
 	})
 }
 
@@ -183,22 +185,22 @@ func (c liveChange) mergeJSON(previous, rendered, live []byte) ([]byte, error) {
 	return strategicpatch.StrategicMergePatchUsingLookupPatchMeta(live, patch, rules)
 }
 
-// normalized writes quantities and empty values as the API server does, if the kind is one of Kubernetes.
-func normalized(of *unstructured.Unstructured) *unstructured.Unstructured {
-	typed, err := scheme.Scheme.New(of.GroupVersionKind())
-	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(of.Object, typed) != nil {
-		return of
+// normalized formats the quantities and empty values of built-in kinds as the API server does.
+func normalized(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	typed, err := scheme.Scheme.New(obj.GroupVersionKind())
+	if err != nil || runtime.DefaultUnstructuredConverter.FromUnstructured(obj.Object, typed) != nil {
+		return obj
 	}
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(typed) // it was decoded from JSON
 	return &unstructured.Unstructured{Object: fields}
 }
 
-// withoutBookkeeping returns a copy of a live object without its status, and without the metadata by which the API server and the tools
-// track it. A last applied configuration also has the values of a Secret.
+// withoutBookkeeping returns a copy of a live object without its status and tracking metadata. That includes the
+// last-applied annotation, which can contain Secret values.
 func withoutBookkeeping(live *unstructured.Unstructured) *unstructured.Unstructured {
-	shown := live.DeepCopy()
-	delete(shown.Object, "status")
-	metadata, _ := shown.Object["metadata"].(map[string]any)
+	stripped := live.DeepCopy()
+	delete(stripped.Object, "status")
+	metadata, _ := stripped.Object["metadata"].(map[string]any)
 	for _, field := range []string{"managedFields", "resourceVersion", "uid", "creationTimestamp", "generation"} {
 		delete(metadata, field)
 	}
@@ -212,7 +214,7 @@ func withoutBookkeeping(live *unstructured.Unstructured) *unstructured.Unstructu
 			delete(metadata, field)
 		}
 	}
-	return shown
+	return stripped
 }
 
 // isAgentMark reports whether the agent sets a label or annotation on the objects that it delivers, or interprets it.

@@ -20,7 +20,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// releaseHistory says whether the Helm releases of a Component have records. Without a cluster, that follows from its lifecycle change.
+// releaseHistory indicates whether a Component's Helm releases have records. Without a live cluster, it is inferred
+// from the lifecycle change.
 type releaseHistory int
 
 const (
@@ -36,15 +37,16 @@ type releaseKey client.ObjectKey
 type record struct {
 	// component is the name of the Component that deployed it, or "".
 	component string
-	// objects are its manifest, by the same IDs as those of a rendering.
+	// objects holds the release manifest, keyed like rendering.objects.
 	objects map[string]*object
 }
 
-// findRecord looks for the record of a release where the agent does. It returns nil if there is none, and reports what would stop the agent.
-func (r *run) findRecord(ctx context.Context, c *liveComparison, owner *instance, made *rendering, name string) (*record, error) {
+// findRecord looks up a release record as the agent does, and returns nil if there is none. Problems that would block
+// the agent are added to c.
+func (r *run) findRecord(ctx context.Context, c *liveComparison, owner *instance, rendered *rendering, name string) (*record, error) {
 	secret, err := r.latestRecord(ctx, owner.Namespace, name)
 	if secret == nil && err == nil {
-		secret, err = r.recordElsewhere(ctx, made, name)
+		secret, err = r.recordElsewhere(ctx, rendered, name)
 	}
 	if apierrors.IsForbidden(err) {
 		c.Unknown = append(c.Unknown, fmt.Sprintf("release %s: you may not read its records, so its hooks, and the fields and objects that it drops, are unknown", name))
@@ -59,12 +61,12 @@ func (r *run) findRecord(ctx context.Context, c *liveComparison, owner *instance
 	}
 	found, target := &record{component: secret.Labels[corev1alpha1.ComponentNameLabel]}, cmp.Or(stored.Namespace, secret.Namespace)
 	switch {
-	case found.component == "" && !made.takesOver:
+	case found.component == "" && !rendered.takesOver:
 		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s was not made by Wheelwright: set takeOver: true", secret.Namespace, name))
-	case found.component == "" && target != made.targets[name]:
-		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s is installed in namespace %s, not in %s: set targetNamespace: %[3]s", secret.Namespace, name, target, made.targets[name]))
+	case found.component == "" && target != rendered.targets[name]:
+		c.Errors = append(c.Errors, fmt.Sprintf("release %s/%s is installed in namespace %s, not in %s: set targetNamespace: %[3]s", secret.Namespace, name, target, rendered.targets[name]))
 	}
-	if stored.Status == release.StatusUninstalled || target != made.targets[name] {
+	if stored.Status == release.StatusUninstalled || target != rendered.targets[name] {
 		return nil, nil
 	}
 	manifest := &rendering{objects: map[string]*object{}}
@@ -73,23 +75,23 @@ func (r *run) findRecord(ctx context.Context, c *liveComparison, owner *instance
 		if err != nil {
 			return nil, fmt.Errorf("the record %s/%s has an object without a valid kind", secret.Namespace, secret.Name) // the error would quote it
 		}
-		for _, one := range objects {
-			planned := helm.PlannedRelease{Name: name, ProtectsCRDs: made.releases[name]}
-			r.addIn(target, manifest, owner, newReleased(one, planned, reader.Preview{}, reader.Document{Template: secret.Name}))
+		for _, obj := range objects {
+			planned := helm.PlannedRelease{Name: name, ProtectsCRDs: rendered.releases[name]}
+			r.addIn(target, manifest, owner, newReleased(obj, planned, reader.Preview{}, reader.Document{Template: secret.Name}))
 		}
 	}
 	found.objects = manifest.objects
 	return found, nil
 }
 
-// recordElsewhere follows the marks of an existing object to a record in Flux's storage namespace, or in the target namespace.
-func (r *run) recordElsewhere(ctx context.Context, made *rendering, name string) (*corev1.Secret, error) {
-	target := made.targets[name]
-	for _, id := range slices.Sorted(maps.Keys(made.objects)) {
-		if made.objects[id].release != name {
+// recordElsewhere follows the ownership metadata of an existing object to a record in Flux's storage namespace, or in the target namespace.
+func (r *run) recordElsewhere(ctx context.Context, rendered *rendering, name string) (*corev1.Secret, error) {
+	target := rendered.targets[name]
+	for _, id := range slices.Sorted(maps.Keys(rendered.objects)) {
+		if rendered.objects[id].release != name {
 			continue
 		}
-		live, err := r.readLive(ctx, made.objects[id])
+		live, err := r.readLive(ctx, rendered.objects[id])
 		if err != nil && !apierrors.IsForbidden(err) {
 			return nil, err
 		}

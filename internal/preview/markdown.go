@@ -10,24 +10,26 @@ import (
 )
 
 const (
-	// maxMarkdown lets the report fit into a comment on GitHub, which takes 65,536 characters, with room for a heading of the pipeline.
+	// maxMarkdown keeps the report within GitHub's comment limit of 65,536 characters, with room for a heading that CI
+	// adds.
 	maxMarkdown = 60_000
-	// maxLists is the part of it, in bytes, that the lists share, and maxLine bounds one of their lines, in characters.
+	// maxLists is the byte budget that all lists share. maxLine limits one line, in characters.
 	maxLists, maxLine = 40_000, 1000
-	// minList is kept for each later list, so that none crowds out another.
+	// minList is reserved for each remaining list, so that no list crowds out another.
 	minList = 3000
-	// maxEnding is kept for the sentence that says what is left out.
-	maxEnding = 2000
+	// maxFooter is reserved for the note about omitted content.
+	maxFooter = 2000
 )
 
-// comment is Markdown that is being written.
+// comment builds a Markdown comment.
 type comment struct {
 	strings.Builder
 	// omitted describes what did not fit.
 	omitted []string
 }
 
-// Markdown is the report for a pull request, with the deletions first. It leaves out what does not fit into a comment, and says what.
+// Markdown formats the report for a pull request, deletions first. Content that does not fit is omitted, and listed in
+// a footer.
 func (r *Report) Markdown() string {
 	c := &comment{}
 	sections := append(r.Highlights(), Section{"Summary", slices.Collect(strings.Lines(strings.TrimPrefix(r.Summary(), "Summary:\n")))})
@@ -45,7 +47,7 @@ func (r *Report) Markdown() string {
 	return c.String()
 }
 
-// addList adds lines until the comment has a size.
+// addList adds lines until the comment reaches limit bytes.
 func (c *comment) addList(section Section, limit int) {
 	c.WriteString("### " + section.Title + "\n\n")
 	shortened := 0
@@ -70,7 +72,7 @@ func (c *comment) addList(section Section, limit int) {
 func (c *comment) addDiffs(groups []*Group) {
 	type entry struct{ title, brief, full string }
 	var entries []*entry
-	room, unnamed, shortened := maxMarkdown-maxEnding-c.Len(), 0, 0
+	room, unnamed, shortened := maxMarkdown-maxFooter-c.Len(), 0, 0
 	for _, group := range groups {
 		title := "### " + escape(terminal.Cut(terminal.Clean(group.Title()), maxLine)) + "\n\n"
 		for _, object := range group.diffs() {

@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/preview"
 )
 
-func TestNoListCrowdsAnotherOutOfAComment(t *testing.T) {
+func TestMarkdownTruncatesEachList(t *testing.T) {
 	report, long := &preview.Report{}, strings.Repeat("<", 5000)
 	for i := range 2000 {
 		report.Errors, report.Notes, report.Unknown = append(report.Errors, long), append(report.Notes, "note"), append(report.Unknown, "unknown")
@@ -37,7 +37,7 @@ func TestNoListCrowdsAnotherOutOfAComment(t *testing.T) {
 	}
 }
 
-func TestALargeDiffHidesNoSmallOne(t *testing.T) {
+func TestMarkdownPrefersSmallDiffs(t *testing.T) {
 	text := (&preview.Report{Groups: []*preview.Group{{Clusters: []string{"dev"}, Effect: preview.Effect{Objects: []preview.Object{
 		{Action: preview.Change, Kind: "ConfigMap", Name: "large", Diff: "+" + strings.Repeat("`", 1<<20) + "\n"},
 		{Action: preview.Change, Kind: "ConfigMap", Name: "small", Diff: "+small\n"},
@@ -49,7 +49,7 @@ func TestALargeDiffHidesNoSmallOne(t *testing.T) {
 	}
 }
 
-func TestTextStaysInItsFenceOrItsLine(t *testing.T) {
+func TestMarkdownEscaping(t *testing.T) {
 	const text = "a\n```\r~~~\n</details>\n/merge\n@all ![b](https://example.com/c)\x1b"
 	got := (&preview.Report{Errors: []string{text}, Groups: []*preview.Group{{Source: text, Stage: text, Clusters: []string{text}, Effect: preview.Effect{
 		Objects: []preview.Object{{Action: preview.Delete, Kind: text, Name: text, Note: text, Diff: " ```\n `````\n </details>\n @all"}},
@@ -65,7 +65,7 @@ func TestTextStaysInItsFenceOrItsLine(t *testing.T) {
 			active = regexp.MustCompile("[<@\r\x1b]|&#64;all")
 		}
 		if active.MatchString(inner) || !isHTML && line != "\n" && !strings.HasPrefix(line, "- ") && !strings.HasPrefix(line, "### ") {
-			t.Errorf("this line is more than text: %q", line)
+			t.Errorf("unescaped markup: %q", line)
 		}
 	}
 }

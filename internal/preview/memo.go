@@ -6,7 +6,7 @@ import (
 	"k8s.io/utils/lru"
 )
 
-// memo computes the value of a key once, also for concurrent callers.
+// memo computes the value of a key once, even with concurrent callers.
 type memo[K comparable, V any] struct {
 	mutex sync.Mutex
 	cache *lru.Cache

@@ -32,7 +32,7 @@ type object struct {
 	release string
 	// chartVersion is set for a CRD that is never downgraded.
 	chartVersion string
-	// retained says why it is not deleted.
+	// retained is the reason why the object is never deleted, or "".
 	retained       string
 	once, readOnly bool
 	// takesOver is set if its release may adopt it.
@@ -43,89 +43,89 @@ type object struct {
 
 func newOutput(rendered *unstructured.Unstructured) *object {
 	annotations := rendered.GetAnnotations()
-	made := &object{
+	obj := &object{
 		Unstructured: rendered, once: annotations[corev1alpha1.ApplyStrategyAnnotation] == corev1alpha1.ApplyOnce,
 		readOnly: annotations[corev1alpha1.OwnershipAnnotation] == corev1alpha1.OwnershipReadOnly,
 	}
 	if annotations[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain {
-		made.retained = "it has the annotation " + corev1alpha1.GCStrategyAnnotation
+		obj.retained = "it has the annotation " + corev1alpha1.GCStrategyAnnotation
 	} else if retain.Is(rendered) {
-		made.retained = "it has " + retain.Why(rendered)
+		obj.retained = "it has " + retain.Why(rendered)
 	}
-	return made
+	return obj
 }
 
 // compareObjects returns the objects that differ or may differ, in the order of their actions.
-func compareObjects(ctx context.Context, before, after map[string]*object) (found []Object) {
+func compareObjects(ctx context.Context, before, after map[string]*object) (diffs []Object) {
 	var fields ignore.Fields
-	for _, one := range after {
-		fields = fields.With(one.Unstructured)
+	for _, obj := range after {
+		fields = fields.With(obj.Unstructured)
 	}
 	for _, id := range sorted(slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))) {
 		if ctx.Err() != nil {
-			return nil // the run ends with this error
+			return nil // finish returns the context's error
 		}
-		was, is := before[id], after[id]
-		if was != nil && is != nil && is.owner != nil {
-			fields.Rules = is.owner.Spec.IgnoreFields
-			ignored, _ := fields.Of(ctx, is.Unstructured) // it fails only when it asks a cluster
-			preserved := *is
-			preserved.Unstructured, is = ignored.Preserve(is.Unstructured, was.Unstructured), &preserved
+		oldObj, newObj := before[id], after[id]
+		if oldObj != nil && newObj != nil && newObj.owner != nil {
+			fields.Rules = newObj.owner.Spec.IgnoreFields
+			ignored, _ := fields.Of(ctx, newObj.Unstructured) // only cluster lookups can fail
+			preserved := *newObj
+			preserved.Unstructured, newObj = ignored.Preserve(newObj.Unstructured, oldObj.Unstructured), &preserved
 		}
-		if action, note := decide(was, is); action != "" {
-			found = append(found, describe(action, note, was, is))
+		if action, note := decide(oldObj, newObj); action != "" {
+			diffs = append(diffs, describe(action, note, oldObj, newObj))
 		}
 	}
-	slices.SortStableFunc(found, func(a, b Object) int { return slices.Index(actions, a.Action) - slices.Index(actions, b.Action) })
-	return found
+	slices.SortStableFunc(diffs, func(a, b Object) int { return slices.Index(actions, a.Action) - slices.Index(actions, b.Action) })
+	return diffs
 }
 
-// decide returns no action for an object that is known to stay as it is.
-func decide(was, is *object) (action Action, note string) {
+// decide returns the action for an object, or "" if it is known to be unchanged.
+func decide(oldObj, newObj *object) (action Action, note string) {
 	switch {
-	case cmp.Or(is, was).readOnly:
+	case cmp.Or(newObj, oldObj).readOnly:
 		return "", ""
-	case is == nil:
-		return removalOf(was)
-	case was == nil && slices.Contains(is.unknown, unknownExistence):
-		return Unknown, is.note
-	case was == nil || was.readOnly:
-		return Create, is.note
-	case is.once || isOlder(is.chartVersion, was.chartVersion):
+	case newObj == nil:
+		return removalOf(oldObj)
+	case oldObj == nil && slices.Contains(newObj.unknown, unknownExistence):
+		return Unknown, newObj.note
+	case oldObj == nil || oldObj.readOnly:
+		return Create, newObj.note
+	case newObj.once || isOlder(newObj.chartVersion, oldObj.chartVersion):
 		return "", ""
-	case differs(was.Object, is.Object):
-		return Change, is.note
-	case len(was.unknown)+len(is.unknown) > 0:
-		return Unknown, is.note
+	case differs(oldObj.Object, newObj.Object):
+		return Change, newObj.note
+	case len(oldObj.unknown)+len(newObj.unknown) > 0:
+		return Unknown, newObj.note
 	}
 	return "", ""
 }
 
-// removalOf follows the agent's deletion guard. What depends on live objects is in the note.
-func removalOf(was *object) (Action, string) {
-	annotations := was.GetAnnotations()
-	isToDelete := annotations[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCDelete
-	switch kind := was.GroupVersionKind().GroupKind().String(); {
-	case was.retained != "":
-		return Retain, was.retained
-	case kind == "Namespace" && !isToDelete:
+// removalOf mirrors the agent's deletion guard. The note states conditions that depend on live objects.
+func removalOf(oldObj *object) (Action, string) {
+	annotations := oldObj.GetAnnotations()
+	forceDelete := annotations[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCDelete
+	switch kind := oldObj.GroupVersionKind().GroupKind().String(); {
+	case oldObj.retained != "":
+		return Retain, oldObj.retained
+	case kind == "Namespace" && !forceDelete:
 		return Retain, "deleting a Namespace would delete everything in it"
 	case kind == "Namespace":
 		return Delete, "with everything in it, unless it is in use"
 	case kind == crdKind+".apiextensions.k8s.io":
 		return Delete, "unless objects of its kind exist"
-	case (kind == "PersistentVolumeClaim" || kind == "PersistentVolume") && was.owner.Spec.DeletionProtection && !isToDelete:
+	case (kind == "PersistentVolumeClaim" || kind == "PersistentVolume") && oldObj.owner.Spec.DeletionProtection && !forceDelete:
 		return Delete, "unless it is bound"
 	case annotations[corev1alpha1.OwnershipAnnotation] == corev1alpha1.OwnershipShared:
 		return Delete, "unless another component shares it"
 	}
-	return Delete, was.note
+	return Delete, oldObj.note
 }
 
 func isOlder(version, than string) bool {
-	own, ownErr := semver.NewVersion(version)
+	parsed, err := semver.NewVersion(version)
 	other, otherErr := semver.NewVersion(than)
-	return ownErr == nil && otherErr == nil && own.LessThan(other)
+	return err == nil && otherErr == nil && parsed.LessThan(other)
 }
 
 // differs reports whether two values are known to differ.
@@ -145,28 +145,28 @@ func differs(a, b any) bool {
 	return a != unknownValue && b != unknownValue && !reflect.DeepEqual(a, b)
 }
 
-func describe(action Action, note string, was, is *object) Object {
-	shown := cmp.Or(is, was)
-	made := Object{Action: action, APIVersion: shown.GetAPIVersion(), Kind: shown.GetKind(), Namespace: shown.GetNamespace(), Name: shown.GetName(), Note: note}
+func describe(action Action, note string, oldObj, newObj *object) Object {
+	obj := cmp.Or(newObj, oldObj)
+	diff := Object{Action: action, APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName(), Note: note}
 	var before, after map[string]any
-	if was != nil {
-		before, made.Unknown = was.Object, was.unknown
+	if oldObj != nil {
+		before, diff.Unknown = oldObj.Object, oldObj.unknown
 	}
-	if is != nil {
-		after, made.Unknown = is.Object, sorted(slices.Concat(made.Unknown, is.unknown))
+	if newObj != nil {
+		after, diff.Unknown = newObj.Object, sorted(slices.Concat(diff.Unknown, newObj.unknown))
 	} else {
-		made.Unknown = slices.DeleteFunc(slices.Clone(made.Unknown), func(one string) bool { return one != unknownExistence })
+		diff.Unknown = slices.DeleteFunc(slices.Clone(diff.Unknown), func(field string) bool { return field != unknownExistence })
 	}
 	if action == Retain {
-		return made
+		return diff
 	}
 	a, b := lines(before, after)
 	if a != nil && b != nil && max(len(a), len(b)) > maxComparedLines {
-		made.Note = strings.TrimPrefix(made.Note+"; too large to compare line by line", "; ")
-		return made
+		diff.Note = strings.TrimPrefix(diff.Note+"; too large to compare line by line", "; ")
+		return diff
 	}
-	made.Diff, _ = difflib.GetUnifiedDiffString(difflib.UnifiedDiff{A: a, B: b, Context: 3}) // it writes to memory
-	return made
+	diff.Diff, _ = difflib.GetUnifiedDiffString(difflib.UnifiedDiff{A: a, B: b, Context: 3}) // it writes to memory
+	return diff
 }
 
 // lines returns both sides as YAML, without the values of Secrets. An object that does not exist has no lines.

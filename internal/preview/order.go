@@ -20,10 +20,10 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// maxHops bounds the revisions by which one Space takes a change. A rollback can need several.
-const maxHops = 100
+// maxUpgrades limits the revisions that one Space publishes for a change. A rollback can need several.
+const maxUpgrades = 100
 
-// Order predicts what is left to do of a ChangeOrder in all of its stages. The order need not be stored.
+// Order predicts the remaining effect of a ChangeOrder in all of its stages. The order need not be stored.
 func (d *Differ) Order(ctx context.Context, hubClient client.WithWatch, order *changev1alpha1.ChangeOrder) (*Report, error) {
 	if order.Status.Workflow == nil {
 		return nil, fmt.Errorf("ChangeOrder %s has no plan: see its status", order.Name)
@@ -32,10 +32,10 @@ func (d *Differ) Order(ctx context.Context, hubClient client.WithWatch, order *c
 	if err != nil {
 		return nil, err
 	}
-	p := &promotion{run: d.begin(hubClient), facts: facts, stageOf: map[string]string{}, taken: map[string]bool{}}
+	p := &promotion{run: d.begin(hubClient), facts: facts, stageOf: map[string]string{}, promoted: map[string]bool{}}
 	if order.Status.Phase.HasEnded() {
 		p.report.notef("ChangeOrder %s has ended", order.Name)
-		return p.end(ctx, nil)
+		return p.finish(ctx, nil)
 	}
 	var members []*changev1alpha1.Space
 	for _, stage := range order.Status.Stages {
@@ -47,15 +47,15 @@ func (d *Differ) Order(ctx context.Context, hubClient client.WithWatch, order *c
 		}
 	}
 	for _, space := range members {
-		taken, err := p.take(ctx, space)
-		if taken && space.Spec.Target != nil {
+		promoted, err := p.promote(ctx, space)
+		if promoted && space.Spec.Target != nil {
 			err = p.diffContents(ctx, space, p.facts.Latest(space).Status.Resources, p.stageOf[space.Name])
 		}
 		if err != nil {
-			return p.end(ctx, fmt.Errorf("previewing Space %s: %w", space.Name, err))
+			return p.finish(ctx, fmt.Errorf("previewing Space %s: %w", space.Name, err))
 		}
 	}
-	return p.end(ctx, nil)
+	return p.finish(ctx, nil)
 }
 
 // promotion moves a change through Spaces in memory.
@@ -63,40 +63,41 @@ type promotion struct {
 	*run
 	facts   gate.Facts
 	stageOf map[string]string
-	// taken has the Spaces that were tried, and whether they have the change now.
-	taken map[string]bool
+	// promoted records for each visited Space whether it has the change.
+	promoted map[string]bool
 }
 
-// take brings the change to a Space, after its upstream. It reports why not, if that fails.
-func (p *promotion) take(ctx context.Context, space *changev1alpha1.Space) (bool, error) {
-	if taken, tried := p.taken[space.Name]; tried {
-		return taken, nil
+// promote promotes the change to a Space's upstream, and then to the Space. Failures are added to the report.
+func (p *promotion) promote(ctx context.Context, space *changev1alpha1.Space) (bool, error) {
+	if promoted, visited := p.promoted[space.Name]; visited {
+		return promoted, nil
 	}
-	p.taken[space.Name] = false
-	for range maxHops {
-		taken, ahead := gate.Progress(p.facts, space)
+	p.promoted[space.Name] = false
+	for range maxUpgrades {
+		promoted, ahead := gate.Progress(p.facts, space)
 		if ahead {
 			p.report.notef("Space %s has a later change already", space.Name)
 		}
-		if taken || ahead {
-			p.taken[space.Name] = taken
-			return taken, nil
+		if promoted || ahead {
+			p.promoted[space.Name] = promoted
+			return promoted, nil
 		}
 		if upstream := p.facts.Spaces[space.Spec.Upstream]; upstream != nil && p.stageOf[upstream.Name] != "" && p.facts.Order.Spec.Reverts == "" {
-			if _, err := p.take(ctx, upstream); err != nil {
+			if _, err := p.promote(ctx, upstream); err != nil {
 				return false, err
 			}
 		}
-		if published, err := p.hop(ctx, space); err != nil || !published {
+		if published, err := p.upgrade(ctx, space); err != nil || !published {
 			return false, err
 		}
 	}
-	p.failed(space, fmt.Errorf("it does not have the change after %d revisions", maxHops))
+	p.failed(space, fmt.Errorf("it does not have the change after %d revisions", maxUpgrades))
 	return false, nil
 }
 
-// hop publishes the next revision of a Space in memory: the order's own draft, with the conflicts that people resolved, or a new one.
-func (p *promotion) hop(ctx context.Context, space *changev1alpha1.Space) (published bool, err error) {
+// upgrade publishes the next revision of a Space in memory. It reuses the order's draft, if current, to keep the user's
+// conflict resolutions.
+func (p *promotion) upgrade(ctx context.Context, space *changev1alpha1.Space) (published bool, err error) {
 	revision, err := gate.Upgrade(p.facts, space)
 	if err != nil {
 		p.report.Unknown = append(p.report.Unknown, fmt.Sprintf("Space %s: %v", space.Name, err))
@@ -118,25 +119,25 @@ func (p *promotion) hop(ctx context.Context, space *changev1alpha1.Space) (publi
 	return true, p.hub.Create(ctx, revision)
 }
 
-// merge runs the task of a variant's next revision, and sets its contents. It reports why not, if that fails.
+// merge runs the task of a variant's next revision, and sets its contents. Failures are added to the report.
 func (r *run) merge(ctx context.Context, space *changev1alpha1.Space, stage string, revision *packagev1alpha1.PackageRevision) (bool, error) {
 	revision.UID = types.UID(revision.Name)
-	outcome, err := packages.PreviewUpgrade(ctx, r.hub, r.runtime(), revision)
+	result, err := packages.PreviewUpgrade(ctx, r.hub, r.runtime(), revision)
 	if conflicts := (*task.ConflictError)(nil); errors.As(err, &conflicts) {
-		for _, one := range conflicts.Conflicts {
-			r.report.Conflicts = append(r.report.Conflicts, Conflict{stage, space.Name, one.File, one.Resource, one.Path})
+		for _, conflict := range conflicts.Conflicts {
+			r.report.Conflicts = append(r.report.Conflicts, Conflict{stage, space.Name, conflict.File, conflict.Resource, conflict.Path})
 		}
 		return false, nil
 	} else if errors.As(err, new(task.RetriableError)) {
 		return false, err
 	}
-	if err == nil && outcome.Invalid != "" {
-		err = errors.New(outcome.Invalid)
+	if err == nil && result.Invalid != "" {
+		err = errors.New(result.Invalid)
 	}
 	if err != nil {
 		r.failed(space, err)
 		return false, nil
 	}
-	revision.Status.Resources, revision.Status.Upstream = outcome.Resources, outcome.Upstream
+	revision.Status.Resources, revision.Status.Upstream = result.Resources, result.Upstream
 	return true, nil
 }

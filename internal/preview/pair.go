@@ -33,55 +33,56 @@ func (p pair) readsCluster() bool {
 	return p.before != nil && p.before.reads.cluster() || p.after != nil && p.after.reads.cluster()
 }
 
-// rendersAlike reports whether only settings differ that no definition sees.
+// rendersAlike reports whether both sides have the same rendering inputs.
 func (p pair) rendersAlike() bool {
-	inputs := func(of *instance) []any {
-		spec := of.Spec
-		return []any{of.Labels, spec.Type, spec.Properties, spec.Traits, spec.Content, spec.DefinitionSnapshot}
+	inputs := func(component *instance) []any {
+		spec := component.Spec
+		return []any{component.Labels, spec.Type, spec.Properties, spec.Traits, spec.Content, spec.DefinitionSnapshot}
 	}
 	return p.before != nil && p.after != nil && reflect.DeepEqual(inputs(p.before), inputs(p.after))
 }
 
-// comparison collects the objects of all Components of a cluster, so that one that moves between them is not taken for deleted.
+// comparison collects the objects of all Components of a cluster, so that an object that moves between them does not
+// show as deleted.
 type comparison struct {
 	before, after map[string]*object
 	Effect
 }
 
-// effectOf is what a cluster does when its Components change.
-func (r *run) effectOf(ctx context.Context, pairs []pair, at place) Effect {
+// effectOf computes the effect of changing a cluster's Components.
+func (r *run) effectOf(ctx context.Context, pairs []pair, info clusterInfo) Effect {
 	c := &comparison{before: map[string]*object{}, after: map[string]*object{}}
-	for _, one := range pairs {
-		addSecrets(c.before, one.before)
-		addSecrets(c.after, one.after)
-		if !one.changes() {
+	for _, p := range pairs {
+		addSecrets(c.before, p.before)
+		addSecrets(c.after, p.after)
+		if !p.changes() {
 			continue
 		}
-		if opaque := r.addPair(ctx, c, one, at); opaque || one.before != nil && one.after != nil {
-			addComponent(c.before, one.before, opaque)
-			addComponent(c.after, one.after, opaque)
+		if opaque := r.addPair(ctx, c, p, info); opaque || p.before != nil && p.after != nil {
+			addComponent(c.before, p.before, opaque)
+			addComponent(c.after, p.after, opaque)
 		}
 	}
 	c.Objects = compareObjects(ctx, c.before, c.after)
-	c.Unknown = sorted(append(c.Unknown, followers(pairs, c.Objects)...))
+	c.Unknown = sorted(append(c.Unknown, affectedReaders(pairs, c.Objects)...))
 	return c.Effect
 }
 
-// followers describes the Components that the agent renders again although their own inputs stay, because they read what changes.
-func followers(pairs []pair, changed []Object) (found []string) {
-	changing, same := map[string]bool{}, []*instance(nil)
-	for _, one := range pairs {
-		if !one.changes() || one.rendersAlike() {
-			same = append(same, one.after)
+// affectedReaders describes the unchanged Components that the agent re-renders because they read changed values.
+func affectedReaders(pairs []pair, changed []Object) (found []string) {
+	changing, unchanged := map[string]bool{}, []*instance(nil)
+	for _, candidate := range pairs {
+		if !candidate.changes() || candidate.rendersAlike() {
+			unchanged = append(unchanged, candidate.after)
 		} else {
-			changing[cmp.Or(one.after, one.before).Name] = true
+			changing[cmp.Or(candidate.after, candidate.before).Name] = true
 		}
 	}
-	for count := -1; len(changing) > 0 && count < len(found); { // until no more are found: they can follow each other
+	for count := -1; len(changing) > 0 && count < len(found); { // iterate to a fixed point: reads can be transitive
 		count = len(found)
-		for _, one := range same {
-			if !changing[one.Name] && one.readsAny(changing, changed) {
-				changing[one.Name], found = true, append(found, "component "+one.Name+": it reads values that may change")
+		for _, candidate := range unchanged {
+			if !changing[candidate.Name] && candidate.readsAny(changing, changed) {
+				changing[candidate.Name], found = true, append(found, "component "+candidate.Name+": it reads values that may change")
 			}
 		}
 	}
@@ -89,11 +90,11 @@ func followers(pairs []pair, changed []Object) (found []string) {
 }
 
 func (i *instance) readsAny(components map[string]bool, objects []Object) bool {
-	all := [][]byte{corev1alpha1.Raw(i.Spec.Properties)}
+	inputs := [][]byte{corev1alpha1.Raw(i.Spec.Properties)}
 	for _, trait := range i.Spec.Traits {
-		all = append(all, corev1alpha1.Raw(trait.Properties))
+		inputs = append(inputs, corev1alpha1.Raw(trait.Properties))
 	}
-	return slices.ContainsFunc(all, func(properties []byte) bool {
+	return slices.ContainsFunc(inputs, func(properties []byte) bool {
 		if !directive.Has(properties) {
 			return false
 		}
@@ -106,19 +107,19 @@ func (i *instance) readsAny(components map[string]bool, objects []Object) bool {
 }
 
 // addPair adds the objects and steps of a Component, and of those nested in it. It reports whether a side cannot be rendered.
-func (r *run) addPair(ctx context.Context, c *comparison, p pair, at place) (opaque bool) {
+func (r *run) addPair(ctx context.Context, c *comparison, p pair, info clusterInfo) (opaque bool) {
 	if p.rendersAlike() {
 		return false
 	}
 	if !p.readsCluster() {
-		at.name = ""
+		info.name = ""
 	}
 	before, after, name := &rendering{}, &rendering{}, "component "+cmp.Or(p.after, p.before).Name
 	if p.before != nil {
-		before = r.render(ctx, subject{instance: p.before, place: at, given: true})
+		before = r.render(ctx, subject{instance: p.before, clusterInfo: info, current: true})
 	}
 	if p.after != nil {
-		after = r.render(ctx, subject{instance: p.after, place: at, former: p.before})
+		after = r.render(ctx, subject{instance: p.after, clusterInfo: info, former: p.before})
 	}
 	c.Steps = append(c.Steps, after.steps...)
 	if p.after == nil {
@@ -142,32 +143,33 @@ func (r *run) addPair(ctx context.Context, c *comparison, p pair, at place) (opa
 	for _, text := range slices.Concat(before.unknown, after.unknown) {
 		c.Unknown = append(c.Unknown, name+": "+text)
 	}
-	for id, one := range after.objects {
-		if copied := *one; before.err != nil {
-			copied.unknown, one = append(slices.Clip(one.unknown), unknownExistence), &copied
+	for id, obj := range after.objects {
+		if copied := *obj; before.err != nil {
+			copied.unknown, obj = append(slices.Clip(obj.unknown), unknownExistence), &copied
 		}
-		c.after[id] = one
+		c.after[id] = obj
 	}
 	for _, child := range pairsOf(before.children, after.children) {
 		if child.changes() {
-			r.addPair(ctx, c, child, at)
+			r.addPair(ctx, c, child, info)
 		}
 	}
 	return before.err != nil
 }
 
-// replaced returns the objects that a change takes the place of. A Helm release outlives its step unless another one removes it.
+// replaced returns the objects that a change supersedes. A Helm release outlives its step unless another step removes
+// it.
 func replaced(before, after *rendering, isDeleted bool) map[string]*object {
 	uninstalls := slices.ContainsFunc(before.removal, func(step Step) bool { return step.Type == helm.Uninstall })
 	isManaged := slices.Contains(slices.Collect(maps.Values(after.releases)), true)
 	objects := maps.Clone(before.objects)
-	for id, one := range objects {
-		_, deployed := after.releases[one.release]
-		isReplaced := isManaged && one.release != "" && after.targets[one.release] != before.targets[one.release]
-		switch copied := *one; {
-		case isReplaced && slices.Contains([]string{"PersistentVolumeClaim", "PersistentVolume", "Namespace"}, one.GroupVersionKind().GroupKind().String()):
+	for id, obj := range objects {
+		_, deployed := after.releases[obj.release]
+		isReplaced := isManaged && obj.release != "" && after.targets[obj.release] != before.targets[obj.release]
+		switch copied := *obj; {
+		case isReplaced && slices.Contains([]string{"PersistentVolumeClaim", "PersistentVolume", "Namespace"}, obj.GroupVersionKind().GroupKind().String()):
 			copied.retained, objects[id] = "its release is replaced by one with another name or namespace", &copied
-		case one.release == "" || deployed || isManaged || isDeleted && uninstalls:
+		case obj.release == "" || deployed || isManaged || isDeleted && uninstalls:
 		case isDeleted:
 			copied.retained, objects[id] = "no step uninstalls its Helm release", &copied
 		default:
@@ -178,27 +180,27 @@ func replaced(before, after *rendering, isDeleted bool) map[string]*object {
 }
 
 // addComponent adds the Component itself, with the settings that are not visible in its objects. Opaque adds its inputs too.
-func addComponent(to map[string]*object, of *instance, opaque bool) {
-	if of == nil {
+func addComponent(objects map[string]*object, component *instance, opaque bool) {
+	if component == nil {
 		return
 	}
-	spec := of.Spec
+	spec := component.Spec
 	if spec.DefinitionSnapshot, spec.Content, spec.Secrets = nil, nil, nil; !opaque {
 		spec.Properties, spec.Traits = nil, nil
 	}
 	fields, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec) // it was decoded from JSON
-	made := reference(corev1alpha1.GroupVersion.String(), "Component", of.Namespace, of.Name)
-	made.Object["spec"], to["Component "+of.Namespace+" "+of.Name] = fields, made
+	obj := reference(corev1alpha1.GroupVersion.String(), "Component", component.Namespace, component.Name)
+	obj.Object["spec"], objects["Component "+component.Namespace+" "+component.Name] = fields, obj
 }
 
 // addSecrets adds the Secrets from the hub, of which only the names are read.
-func addSecrets(to map[string]*object, of *instance) {
-	if of == nil {
+func addSecrets(objects map[string]*object, component *instance) {
+	if component == nil {
 		return
 	}
-	for _, name := range of.Spec.Secrets {
-		made := reference("v1", "Secret", of.Namespace, name)
-		made.note, to["Secret from the hub "+of.Namespace+" "+name] = "from the hub, unless another Application lists it too", made
+	for _, name := range component.Spec.Secrets {
+		obj := reference("v1", "Secret", component.Namespace, name)
+		obj.note, objects["Secret from the hub "+component.Namespace+" "+name] = "from the hub, unless another Application lists it too", obj
 	}
 }
 

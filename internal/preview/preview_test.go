@@ -26,7 +26,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// defined is a spec with one component of a type of its own.
+// defined returns a spec with one component and its inline definition.
 func defined(source, properties string) string {
 	return fmt.Sprintf("components: [{name: own, type: own, properties: %s}], definitions: {components: [{name: own, files: {template.cue: %q}}]}", properties, source)
 }
@@ -38,7 +38,7 @@ outputs: [{name: "a", value: {apiVersion: "v1", kind: "ConfigMap", data: value: 
 	retained = "{apiVersion: v1, kind: ConfigMap, metadata: {name: kept, annotations: {" + corev1alpha1.GCStrategyAnnotation + ": retain}}}"
 )
 
-func TestEditsOfAnApplication(t *testing.T) {
+func TestApplicationEdits(t *testing.T) {
 	a1, a2, b := config("a", "one"), config("a", "two"), config("b", "one")
 	for name, tc := range map[string]struct {
 		before, after string
@@ -97,15 +97,15 @@ outputs: [{name: "child", type: "component", value: {type: "kubernetes-objects",
 			[]string{"# change ConfigMap simulation/a", "+  value: two", "# create Component"},
 		},
 		"a retirement": {objects(a1), objects(a1) + ", retirement: {}", []string{"Clusters that leave:\n  3 clusters", "Deletions:", "ConfigMap simulation/a"}},
-		"components that read what changes": {readers(a1), readers(a2), []string{
+		"readers of a changed value": {readers(a1), readers(a2), []string{
 			"Unknown:", "component shop-first: it reads values that may change", "component shop-second: it reads", "!shop-other",
 		}},
-		"components that read what stays": {readers(a1), readers(a1), []string{"no changes"}},
-		"a refused spec":                  {objects(a1), defined(valueDefinition, "{valeu: one}"), []string{"Errors:", "valeu", "!delete"}},
+		"readers of an unchanged value": {readers(a1), readers(a1), []string{"no changes"}},
+		"a refused spec":                {objects(a1), defined(valueDefinition, "{valeu: one}"), []string{"Errors:", "valeu", "!delete"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := newHub(t)
-			h.given(tc.before)
+			h.deliverSpec(tc.before)
 			report := h.diff(shop(tc.after))
 			h.want(report, tc.want...)
 			if fails := tc.want[0] == "Errors:"; report.Fails() != fails {
@@ -127,9 +127,9 @@ func readers(source string) string {
 		reader("other", "{fromSource: b.value}"), 1)
 }
 
-func TestInputsThatAreNotComparedAreUnknown(t *testing.T) {
+func TestUncomparedInputsAreUnknown(t *testing.T) {
 	h, spec := newHub(t), objects(config("a", "one"))
-	h.given(spec)
+	h.deliverSpec(spec)
 	for kind, unknown := range map[string]bool{
 		"v1, kind: Secret": true, "change.wheelwright.dev/v1alpha1, kind: Space": true, "cluster.open-cluster-management.io/v1beta1, kind: Placement": true,
 		"v1, kind: ServiceAccount": false,
@@ -141,7 +141,7 @@ func TestInputsThatAreNotComparedAreUnknown(t *testing.T) {
 	}
 }
 
-func TestANamespaceAndABindingThatTheChangeCreates(t *testing.T) {
+func TestNewNamespaceAndBinding(t *testing.T) {
 	h := newHub(t)
 	h.want(h.diff(`apiVersion: v1
 kind: Namespace
@@ -155,16 +155,16 @@ spec: {clusterSet: default}
 		"the API server has not validated", "=== 3 clusters", "# create ConfigMap new/a")
 }
 
-func TestAnUnavailableClusterIsUnknown(t *testing.T) {
+func TestUnavailableClusterIsUnknown(t *testing.T) {
 	h, cluster := newHub(t), &clusterv1.ManagedCluster{}
-	h.given(objects(config("a", "one")))
+	h.deliverSpec(objects(config("a", "one")))
 	testkit.Must(h, h.Get(t.Context(), client.ObjectKey{Name: "dev"}, cluster))
 	cluster.Status.Conditions = nil
 	testkit.Must(h, h.Update(t.Context(), cluster))
 	h.want(h.diff(shop(objects(config("a", "one")))), "1 cluster (dev): unavailable, so its state is unknown\n", "2 clusters (prod-1, prod-2): no changes")
 }
 
-func TestNoOutputHasTheValueOfASecret(t *testing.T) {
+func TestOutputMasksSecretValues(t *testing.T) {
 	secrets := func(value string) string {
 		secret := fmt.Sprintf("{apiVersion: v1, kind: Secret, metadata: {name: db, annotations: {kubectl.kubernetes.io/last-applied-configuration: %s}}, "+
 			"stringData: {password: %[1]s, same: hunter0}, data: {key: %s}}", value, base64.StdEncoding.EncodeToString([]byte(value)))
@@ -175,7 +175,7 @@ func TestNoOutputHasTheValueOfASecret(t *testing.T) {
 		secrets("hunter2"): "-  password: '*** (before)'\n+  password: '*** (after)'\n   same: '***'", objects(config("a", "b")): "# delete Secret", private: "401 Unauthorized",
 	} {
 		h := newHub(t)
-		h.given(secrets("hunter1"))
+		h.deliverSpec(secrets("hunter1"))
 		report := h.diff(shop(after))
 		h.want(report, want)
 		encoded, err := json.Marshal(report)
@@ -212,21 +212,21 @@ var chartUpgrade = []string{
 	"# unknown ConfigMap simulation/random; the cluster determines data.value\n", "# unknown ConfigMap simulation/year", "!simulation/same", "!Deletions",
 }
 
-func TestARemoteChart(t *testing.T) {
+func TestRemoteChart(t *testing.T) {
 	remote["1.0.0"], remote["2.0.0"] = chart("1.0.0", "one"), chart("2.0.0", "two")
 	spec := func(version string) string {
 		return "components: [{name: chart, type: helm, properties: {chart: sample, repository: 'https://example.com', version: " + version + "}}]"
 	}
 	h := newHub(t)
-	h.given(spec("1.0.0"))
+	h.deliverSpec(spec("1.0.0"))
 	h.want(h.diff(shop(spec("2.0.0"))), chartUpgrade...)
-	h.want(h.diff(shop(spec("1.0.0"))), "no changes") // Helm does not run, so that random values stay
+	h.want(h.diff(shop(spec("1.0.0"))), "no changes") // Helm does not run, so random values are unchanged
 	h.want(h.diff(shop(objects(config("a", "b")))), "Deletions:", "ConfigMap simulation/plain", "runs helm-uninstall")
 
 	remote["1.x"] = remote["1.0.0"]
 	floating := newHub(t)
 	own := valueDefinition + `workflow: create: [{type: "helm-upgrade", properties: {chart: "sample", repository: "https://example.com", version: "1.x", values: a: parameters.value}}]`
-	floating.given(defined(own, "{value: one}"))
+	floating.deliverSpec(defined(own, "{value: one}"))
 	floating.want(floating.diff(shop(defined(own, "{value: two}"))), "Unknown:", "chart sample has no exact version")
 
 	offline := preview.New(preview.Options{})
@@ -236,7 +236,7 @@ func TestARemoteChart(t *testing.T) {
 	h.want(report, "its objects are unknown: the clusters download chart sample", "+    version: '*** (after)'", "!delete")
 }
 
-func TestPatchesHooksAndTargetsOfAChart(t *testing.T) {
+func TestChartPatchesHooksAndTargets(t *testing.T) {
 	remote["3.0.0"] = content.Files{
 		"chart/Chart.yaml":           "apiVersion: v2\nname: sample\nversion: 3.0.0",
 		"chart/templates/plain.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: plain}, data: {in: {{ .Release.Namespace }} }}",
@@ -247,12 +247,12 @@ func TestPatchesHooksAndTargetsOfAChart(t *testing.T) {
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: probe, annotations: {helm.sh/hook: test}}}`,
 	}
-	spec := func(more string) string {
-		return "components: [{name: chart, type: helm, properties: {chart: sample, repository: 'https://example.com', version: 3.0.0, " + more + "}}]"
+	spec := func(extra string) string {
+		return "components: [{name: chart, type: helm, properties: {chart: sample, repository: 'https://example.com', version: 3.0.0, " + extra + "}}]"
 	}
 	h := newHub(t)
-	h.given(spec(""))
-	diff := func(more string) *preview.Report { return h.diff(shop(spec(more))) }
+	h.deliverSpec(spec(""))
+	diff := func(extra string) *preview.Report { return h.diff(shop(spec(extra))) }
 	h.want(diff("values: {tries: 2}"), "(Helm hook pre-upgrade)", "# change Job simulation/", "-  backoffLimit: 1\n+  backoffLimit: 2",
 		"# change Secret simulation/key (Helm hook pre-install, pre-delete)", "2 changed hooks", "!hunter", "!probe", "!Deletions")
 	h.want(diff("maxHistory: 3"), "!changed hook")
@@ -264,7 +264,7 @@ func TestPatchesHooksAndTargetsOfAChart(t *testing.T) {
 		"(Helm hook pre-delete)", "(Helm hook pre-install)", "# retain PersistentVolumeClaim simulation/data", "# create ConfigMap other/plain", "+  in: other", "!runs Job")
 }
 
-func TestAPackagedChart(t *testing.T) {
+func TestPackagedChart(t *testing.T) {
 	h := newHub(t)
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop", UID: "shop"}}
 	space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: []string{"dev"}}
@@ -289,7 +289,7 @@ func kptfile(name string) string {
 }
 
 // Each stage is merged in memory: prod takes the change through dev, and edge has changed the same field.
-func TestAnOrderThatHasNotBegun(t *testing.T) {
+func TestUnstartedOrder(t *testing.T) {
 	h, world := newHub(t), simulation.New(rand.New(rand.NewPCG(1, 1)))
 	h.create(&packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "simulated"}})
 	store := func(space *changev1alpha1.Space, value, own string) content.Files {
@@ -303,12 +303,12 @@ func TestAnOrderThatHasNotBegun(t *testing.T) {
 	}
 	base, stages := world.Add("base", "", 0, nil), []changev1alpha1.WorkflowStage(nil)
 	store(base, "one", "none")
-	for _, one := range [][4]string{{"dev", "base", "dev", "one"}, {"prod", "dev", "prod-1", "one"}, {"edge", "base", "prod-2", "mine"}} {
-		space := world.Add(one[0], one[1], 1, nil)
-		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: []string{one[2]}}
-		h.release(space, store(space, one[3], one[0]))
+	for _, row := range [][4]string{{"dev", "base", "dev", "one"}, {"prod", "dev", "prod-1", "one"}, {"edge", "base", "prod-2", "mine"}} {
+		space := world.Add(row[0], row[1], 1, nil)
+		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: []string{row[2]}}
+		h.release(space, store(space, row[3], row[0]))
 		h.create(space.DeepCopy())
-		stages = append(stages, changev1alpha1.WorkflowStage{Name: one[0], WhereSpace: "Slug = '" + one[0] + "'"})
+		stages = append(stages, changev1alpha1.WorkflowStage{Name: row[0], WhereSpace: "Slug = '" + row[0] + "'"})
 	}
 	h.create(base.DeepCopy())
 	world.Publish(base, "", "")
@@ -324,7 +324,7 @@ func TestAnOrderThatHasNotBegun(t *testing.T) {
 	page := h.page("/do/changeorder/simulation/fix/approve?stage=prod")
 	for _, want := range []string{"Approve to prod", "<h3>Merge conflicts</h3>", "stage prod, 1 cluster (prod-1): 1 to change", `<span class="added">&#43;  value: two`} {
 		if !strings.Contains(page, want) {
-			t.Errorf("want %q on the page that approves: %s", want, page)
+			t.Errorf("want %q on the approval page: %s", want, page)
 		}
 	}
 	if page := h.page("/changes/simulation/fix"); !regexp.MustCompile(`(?s)class="stages".*Changes on the clusters`).MatchString(page) {
@@ -338,12 +338,12 @@ func (h *hub) page(path string) string {
 	testkit.Must(h, err)
 	pages, err := dashboard.HandlerWithDiffs(h.Context(), func(*http.Request) (*dashboard.Viewer, error) { return viewer, nil })
 	testkit.Must(h, err)
-	answer := httptest.NewRecorder()
-	pages.ServeHTTP(answer, httptest.NewRequest(http.MethodGet, path, nil))
-	return answer.Body.String()
+	response := httptest.NewRecorder()
+	pages.ServeHTTP(response, httptest.NewRequest(http.MethodGet, path, nil))
+	return response.Body.String()
 }
 
-func TestMarkdownFitsACommentAndKeepsTextAsText(t *testing.T) {
+func TestMarkdownLimitAndEscaping(t *testing.T) {
 	group := &preview.Group{Clusters: []string{"dev"}, Effect: preview.Effect{Unknown: []string{"<b>[a](b)\n# c"}}}
 	for i := range 100 {
 		group.Objects = append(group.Objects, preview.Object{Action: preview.Change, Kind: "<i>", Name: fmt.Sprint(i), Diff: strings.Repeat("+```\n", 1000)})

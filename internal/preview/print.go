@@ -6,7 +6,7 @@ import (
 	"unicode"
 )
 
-// Text is the report for a terminal.
+// Text formats the report for a terminal.
 func (r *Report) Text() string {
 	var out strings.Builder
 	for _, section := range r.Highlights() {
@@ -24,11 +24,11 @@ func (r *Report) Text() string {
 	return out.String() + r.Summary()
 }
 
-// Summary has a line for each group, and for each finding about the change as a whole.
+// Summary returns a line for each group, and for each finding about the change as a whole.
 func (r *Report) Summary() string {
 	var lines, conflicting []string
-	for _, one := range r.Conflicts {
-		conflicting = append(conflicting, fmt.Sprintf("stage %s, Space %s: merge conflicts", one.Stage, one.Space))
+	for _, conflict := range r.Conflicts {
+		conflicting = append(conflicting, fmt.Sprintf("stage %s, Space %s: merge conflicts", conflict.Stage, conflict.Space))
 	}
 	for _, text := range r.Errors {
 		lines = append(lines, "refused: "+text)
@@ -51,7 +51,7 @@ func (r *Report) Summary() string {
 	return summary
 }
 
-// Diffs has the heading and the diff of each object and hook.
+// Diffs returns the heading and the diff of each object and hook.
 func (g *Group) Diffs() string {
 	var out strings.Builder
 	for _, object := range g.diffs() {

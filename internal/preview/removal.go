@@ -14,5 +14,5 @@ func (d *Differ) Removal(ctx context.Context, hubClient client.Client, apps []co
 	for i := range apps {
 		edits[i].current = apps[i].DeepCopy()
 	}
-	return r.end(ctx, r.diffEdits(ctx, edits, Group{}))
+	return r.finish(ctx, r.diffEdits(ctx, edits, Group{}))
 }

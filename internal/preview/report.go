@@ -13,22 +13,22 @@ import (
 
 // Report is the diff of a fleet. Its JSON form is the output of wheel diff -o json.
 type Report struct {
-	// Errors are why the hub would refuse the change, or a part of it.
+	// Errors are the reasons why the hub would reject all or part of the change.
 	Errors    []string   `json:"errors,omitempty"`
 	Conflicts []Conflict `json:"conflicts,omitempty"`
 	// Unknown are parts of the change whose effect cannot be determined on any cluster.
 	Unknown []string `json:"unknown,omitempty"`
 	Notes   []string `json:"notes,omitempty"`
-	// Groups have the clusters of each stage. Those without a change are a group too.
+	// Groups partition the clusters of each stage. Unchanged clusters form a group too.
 	Groups []*Group `json:"groups"`
-	// Spaces are those that the diff of a checkout has considered.
+	// Spaces holds the result for each Space, in the diff of a checkout.
 	Spaces []SpaceResult `json:"spaces,omitempty"`
 
 	stages []string
 	groups map[[sha256.Size]byte]*Group
 }
 
-// Conflict keeps a Space from taking the change of an order. It has no values, which can be those of a Secret.
+// Conflict is a merge conflict that blocks a promotion to a Space. It omits the values, which may come from a Secret.
 type Conflict struct {
 	Stage    string `json:"stage"`
 	Space    string `json:"space"`
@@ -48,16 +48,16 @@ type Group struct {
 	Clusters []string `json:"clusters"`
 	// Leaving clusters are no longer selected.
 	Leaving bool `json:"leaving,omitempty"`
-	// Unavailable clusters get the change when they return. What runs on them is unknown.
+	// Unavailable clusters get the change when they reconnect. Their current state is unknown.
 	Unavailable bool `json:"unavailable,omitempty"`
-	// Waiting says why the clusters keep what they have for now.
+	// Waiting lists the reasons why delivery to the clusters is on hold.
 	Waiting []string `json:"waiting,omitempty"`
 	Effect
 }
 
 // Effect is what a change does on a cluster.
 type Effect struct {
-	// Errors are why the agent would fail to render a component.
+	// Errors are the rendering failures that the agent would report.
 	Errors []string `json:"errors,omitempty"`
 	// Unknown is what only the cluster can determine, other than fields of Objects.
 	Unknown []string `json:"unknown,omitempty"`
@@ -117,10 +117,11 @@ func (e Effect) isEmpty() bool {
 	return len(e.Errors)+len(e.Unknown)+len(e.Steps)+len(e.Objects)+len(e.Hooks) == 0
 }
 
-// diffs are the objects, and then the hooks.
+// diffs returns the objects followed by the hooks.
 func (e Effect) diffs() []Object { return slices.Concat(e.Objects, e.Hooks) }
 
-// Differs reports whether anything changes, or may change. What a cluster gets when it stops waiting is unknown.
+// Differs reports whether anything changes or may change. Waiting clusters count, because their eventual content is
+// unknown.
 func (r *Report) Differs() bool {
 	return len(r.Errors)+len(r.Conflicts)+len(r.Unknown) > 0 ||
 		slices.ContainsFunc(r.Groups, func(g *Group) bool { return g.Leaving || len(g.Waiting) > 0 || !g.isEmpty() })
@@ -143,8 +144,8 @@ func (r *Report) add(group Group) {
 	if r.groups[key] == nil {
 		r.groups[key], r.Groups = &diff, append(r.Groups, &diff)
 	}
-	same := r.groups[key]
-	same.Clusters, same.Spaces = append(same.Clusters, group.Clusters...), append(same.Spaces, group.Spaces...)
+	merged := r.groups[key]
+	merged.Clusters, merged.Spaces = append(merged.Clusters, group.Clusters...), append(merged.Spaces, group.Spaces...)
 }
 
 func (r *Report) notef(format string, args ...any) {
@@ -168,10 +169,10 @@ func (r *Report) sort() {
 func sorted(texts []string) []string { return slices.Compact(slices.Sorted(slices.Values(texts))) }
 
 func firstFew(names []string) string {
-	const most = 5
-	text := strings.Join(names[:min(len(names), most)], ", ")
-	if len(names) > most {
-		text += fmt.Sprintf(" and %d more", len(names)-most)
+	const limit = 5
+	text := strings.Join(names[:min(len(names), limit)], ", ")
+	if len(names) > limit {
+		text += fmt.Sprintf(" and %d more", len(names)-limit)
 	}
 	return text
 }
@@ -225,28 +226,28 @@ type Section struct {
 
 const titleLeaving, titleDeletions = "Clusters that leave", "Deletions"
 
-// Highlights are what a reviewer must not miss, the most dangerous first.
+// Highlights returns the findings that a reviewer must not miss, the most dangerous first.
 func (r *Report) Highlights() []Section {
 	var conflicts, leaving, deletions, steps, waiting []string
 	failures, unknown := slices.Clone(r.Errors), slices.Clone(r.Unknown)
-	for _, one := range r.Conflicts {
-		where := strings.Join(strings.Fields(one.File+" "+one.Resource+" "+one.Path), " ")
-		conflicts = append(conflicts, fmt.Sprintf("stage %s, Space %s: %s", one.Stage, one.Space, where))
+	for _, conflict := range r.Conflicts {
+		location := strings.Join(strings.Fields(conflict.File+" "+conflict.Resource+" "+conflict.Path), " ")
+		conflicts = append(conflicts, fmt.Sprintf("stage %s, Space %s: %s", conflict.Stage, conflict.Space, location))
 	}
 	for _, group := range r.Groups {
-		on := func(lines []string, texts ...string) []string {
+		appendTitled := func(lines []string, texts ...string) []string {
 			for _, text := range texts {
 				lines = append(lines, group.Title()+": "+text)
 			}
 			return lines
 		}
-		failures, unknown, waiting = on(failures, group.Errors...), on(unknown, group.Unknown...), on(waiting, group.Waiting...)
+		failures, unknown, waiting = appendTitled(failures, group.Errors...), appendTitled(unknown, group.Unknown...), appendTitled(waiting, group.Waiting...)
 		if group.Leaving {
-			leaving = on(leaving, group.Summary())
+			leaving = appendTitled(leaving, group.Summary())
 		}
 		for _, object := range group.Objects {
 			if object.Action == Delete {
-				deletions = on(deletions, object.String()+inParentheses(object.Note))
+				deletions = appendTitled(deletions, object.String()+inParentheses(object.Note))
 			}
 		}
 		for _, step := range group.Steps {
@@ -254,7 +255,7 @@ func (r *Report) Highlights() []Section {
 			if step.If != "" {
 				text += " if " + step.If
 			}
-			steps = on(steps, text)
+			steps = appendTitled(steps, text)
 		}
 	}
 	return slices.DeleteFunc([]Section{
@@ -272,13 +273,13 @@ func inParentheses(text string) string {
 
 // Heading describes what happens to an object.
 func (o Object) Heading() string {
-	const most = 5
+	const limit = 5
 	heading := string(o.Action) + " " + o.String() + inParentheses(o.Note)
 	if len(o.Unknown) > 0 {
-		heading += "; the cluster determines " + strings.Join(o.Unknown[:min(len(o.Unknown), most)], ", ")
+		heading += "; the cluster determines " + strings.Join(o.Unknown[:min(len(o.Unknown), limit)], ", ")
 	}
-	if len(o.Unknown) > most {
-		heading += fmt.Sprintf(" and %d more", len(o.Unknown)-most)
+	if len(o.Unknown) > limit {
+		heading += fmt.Sprintf(" and %d more", len(o.Unknown)-limit)
 	}
 	return heading
 }

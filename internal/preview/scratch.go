@@ -20,18 +20,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// scratch is the hub with additional objects in memory. Create adds or replaces one. All other writes are dry runs.
+// scratch overlays the hub with in-memory objects. Create adds or replaces one. All other writes are dry runs.
 type scratch struct {
 	client.Client
 	mutex   sync.Mutex
 	objects map[schema.GroupKind]map[client.ObjectKey]map[string]any
-	// hidden are the namespaces that have only the objects in memory.
+	// hidden lists the namespaces that are served only from memory.
 	hidden sets.Set[string]
-	// reads saves asking the hub for the same clusters and revisions again, for each Space of an order.
-	reads memo[string, read]
+	// reads caches hub reads, since the Spaces of an order need the same clusters and revisions.
+	reads memo[string, readResult]
 }
 
-type read struct {
+type readResult struct {
 	object runtime.Object
 	err    error
 }
@@ -88,14 +88,14 @@ func (s *scratch) Get(ctx context.Context, key client.ObjectKey, object client.O
 	if s.isHidden(key.Namespace) {
 		return apierrors.NewNotFound(schema.GroupResource{Group: kind.Group, Resource: kind.Kind}, key.Name)
 	}
-	found := s.reads.get(fmt.Sprintf("%T %s %s", object, kind, key), func() read {
+	cached := s.reads.get(fmt.Sprintf("%T %s %s", object, kind, key), func() readResult {
 		into := object.DeepCopyObject().(client.Object)
-		return read{into, s.Client.Get(ctx, key, into, options...)}
+		return readResult{into, s.Client.Get(ctx, key, into, options...)}
 	})
-	if found.err == nil {
-		assign(object, found.object.DeepCopyObject())
+	if cached.err == nil {
+		assign(object, cached.object.DeepCopyObject())
 	}
-	return found.err
+	return cached.err
 }
 
 // List implements client.Reader. It ignores field selectors for the objects in memory.
@@ -104,16 +104,16 @@ func (s *scratch) List(ctx context.Context, list client.ObjectList, options ...c
 	if err != nil {
 		return err
 	}
-	chosen := (&client.ListOptions{}).ApplyOptions(options)
+	listOptions := (&client.ListOptions{}).ApplyOptions(options)
 	switch {
-	case s.isHidden(chosen.Namespace):
-	case ptr.Deref(chosen.UnsafeDisableDeepCopy, false):
-		found := s.reads.get(fmt.Sprintf("%T %s %s %v", list, kind, chosen.Namespace, chosen.AsListOptions()), func() read {
+	case s.isHidden(listOptions.Namespace):
+	case ptr.Deref(listOptions.UnsafeDisableDeepCopy, false):
+		cached := s.reads.get(fmt.Sprintf("%T %s %s %v", list, kind, listOptions.Namespace, listOptions.AsListOptions()), func() readResult {
 			into := list.DeepCopyObject().(client.ObjectList)
-			return read{into, s.Client.List(ctx, into, options...)}
+			return readResult{into, s.Client.List(ctx, into, options...)}
 		})
-		err = found.err
-		assign(list, found.object)
+		err = cached.err
+		assign(list, cached.object)
 	default:
 		err = s.Client.List(ctx, list, options...)
 	}
@@ -121,22 +121,24 @@ func (s *scratch) List(ctx context.Context, list client.ObjectList, options ...c
 		return err
 	}
 	kind.Kind = strings.TrimSuffix(kind.Kind, "List")
-	return s.overlay(list, kind, chosen)
+	return s.overlay(list, kind, listOptions)
 }
 
-func (s *scratch) overlay(list client.ObjectList, kind schema.GroupVersionKind, chosen *client.ListOptions) error {
+func (s *scratch) overlay(list client.ObjectList, kind schema.GroupVersionKind, listOptions *client.ListOptions) error {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	own := s.objects[kind.GroupKind()]
-	if len(own) == 0 {
+	inMemory := s.objects[kind.GroupKind()]
+	if len(inMemory) == 0 {
 		return nil
 	}
 	items, err := meta.ExtractList(list)
 	if err != nil {
 		return err
 	}
-	items = slices.DeleteFunc(items, func(item runtime.Object) bool { return own[client.ObjectKeyFromObject(item.(client.Object))] != nil })
-	for key, fields := range own {
+	items = slices.DeleteFunc(items, func(item runtime.Object) bool {
+		return inMemory[client.ObjectKeyFromObject(item.(client.Object))] != nil
+	})
+	for key, fields := range inMemory {
 		item := runtime.Object(&metav1.PartialObjectMetadata{})
 		if _, isPartial := list.(*metav1.PartialObjectMetadataList); !isPartial {
 			item, err = s.Scheme().New(kind)
@@ -147,8 +149,8 @@ func (s *scratch) overlay(list client.ObjectList, kind schema.GroupVersionKind, 
 		if err != nil {
 			return fmt.Errorf("reading %s %s: %w", kind.Kind, key, err)
 		}
-		if (chosen.Namespace == "" || chosen.Namespace == key.Namespace) &&
-			(chosen.LabelSelector == nil || chosen.LabelSelector.Matches(labels.Set(item.(client.Object).GetLabels()))) {
+		if (listOptions.Namespace == "" || listOptions.Namespace == key.Namespace) &&
+			(listOptions.LabelSelector == nil || listOptions.LabelSelector.Matches(labels.Set(item.(client.Object).GetLabels()))) {
 			items = append(items, item)
 		}
 	}

@@ -30,9 +30,9 @@ func (d *Differ) Files(ctx context.Context, hubClient client.Client, space *chan
 	rendered, _, err := render.Render(ctx, files, r.runtime())
 	if err != nil {
 		r.failed(space, err)
-		return r.end(ctx, nil)
+		return r.finish(ctx, nil)
 	}
-	return r.end(ctx, r.diffFamily(ctx, space, contentstore.Contents{Files: rendered}))
+	return r.finish(ctx, r.diffFamily(ctx, space, contentstore.Contents{Files: rendered}))
 }
 
 // Revision predicts the effect of releasing a package revision in all Spaces of its package.
@@ -47,20 +47,20 @@ func (d *Differ) Revision(ctx context.Context, hubClient client.Client, revision
 	if err := r.hub.List(ctx, spaces, client.InNamespace(revision.Namespace)); err != nil {
 		return nil, fmt.Errorf("listing Spaces: %w", err)
 	}
-	of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-	users := slices.DeleteFunc(spaces.Items, func(space changev1alpha1.Space) bool { return space.Spec.Package != of })
-	if len(users) == 0 {
-		r.report.notef("no Space has package %s", of.Name)
+	pkg := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
+	consumers := slices.DeleteFunc(spaces.Items, func(space changev1alpha1.Space) bool { return space.Spec.Package != pkg })
+	if len(consumers) == 0 {
+		r.report.notef("no Space has package %s", pkg.Name)
 	}
-	for i := range users {
-		if err := r.diffContents(ctx, &users[i], revision.Status.Resources, ""); err != nil {
-			return r.end(ctx, err)
+	for i := range consumers {
+		if err := r.diffContents(ctx, &consumers[i], revision.Status.Resources, ""); err != nil {
+			return r.finish(ctx, err)
 		}
 	}
-	return r.end(ctx, nil)
+	return r.finish(ctx, nil)
 }
 
-// failed reports why the package of a Space cannot be made.
+// failed records why the package of a Space cannot be built.
 func (r *run) failed(space *changev1alpha1.Space, err error) {
 	if errors.Is(err, function.ErrNotFound) {
 		r.report.Unknown = append(r.report.Unknown, fmt.Sprintf("Space %s: its package uses a function that only the hub's function runner can run", space.Name))
@@ -105,26 +105,27 @@ func (r *run) diffSpace(ctx context.Context, space *changev1alpha1.Space, stored
 	if stored.Unordered, err = r.isUnordered(ctx, space, stored); err != nil {
 		return err
 	}
-	made, err := release.Of(ctx, space, stored, selected.Clusters)
-	if err == nil && len(made.Applications)+len(made.Valds) == 0 {
+	built, err := release.Of(ctx, space, stored, selected.Clusters)
+	if err == nil && len(built.Applications)+len(built.Valds) == 0 {
 		err = errors.New("its package has nothing to deliver")
 	}
 	if err != nil {
 		r.failed(space, err)
 		return nil
 	}
-	edits, err := r.editsOf(ctx, space, made)
-	if err != nil || edits == nil && len(made.Applications) > 0 {
+	edits, err := r.editsOf(ctx, space, built)
+	if err != nil || edits == nil && len(built.Applications) > 0 {
 		return err
 	}
 	origin := Group{Stage: stage, Spaces: []string{space.Name}}
-	if err := r.diffValds(ctx, space, made.Valds, selected.Clusters, origin); err != nil {
+	if err := r.diffValds(ctx, space, built.Valds, selected.Clusters, origin); err != nil {
 		return err
 	}
 	return r.diffEdits(ctx, edits, origin)
 }
 
-// isUnordered reports whether contents are those that an older hub released. They need no new revision, so they stay as they are.
+// isUnordered reports whether next equals the contents that an older hub released. These need no new revision, so they
+// stay unordered.
 func (r *run) isUnordered(ctx context.Context, space *changev1alpha1.Space, next contentstore.Contents) (bool, error) {
 	if space.Status.Release == nil || space.Status.Release.Ordered {
 		return false, nil
@@ -134,36 +135,36 @@ func (r *run) isUnordered(ctx context.Context, space *changev1alpha1.Space, next
 }
 
 // editsOf pairs the Applications of a release with those that the Space has. It returns none if the hub would refuse the release.
-func (r *run) editsOf(ctx context.Context, space *changev1alpha1.Space, made *release.Objects) (edits []edit, err error) {
-	for _, app := range made.Applications {
-		key, one := client.ObjectKeyFromObject(app), edit{current: &corev1alpha1.Application{}}
-		switch err := r.hub.Get(ctx, key, one.current); {
+func (r *run) editsOf(ctx context.Context, space *changev1alpha1.Space, built *release.Objects) (edits []edit, err error) {
+	for _, app := range built.Applications {
+		key, e := client.ObjectKeyFromObject(app), edit{current: &corev1alpha1.Application{}}
+		switch err := r.hub.Get(ctx, key, e.current); {
 		case apierrors.IsNotFound(err):
-			one.current, one.next = nil, app
+			e.current, e.next = nil, app
 		case err != nil:
 			return nil, fmt.Errorf("reading Application %s: %w", key, err)
-		case spaceOf(one.current) != space.Namespace+"/"+space.Name && one.current.Labels[changev1alpha1.SpaceUIDLabel] != string(space.UID), space.UID == "":
+		case spaceOf(e.current) != space.Namespace+"/"+space.Name && e.current.Labels[changev1alpha1.SpaceUIDLabel] != string(space.UID), space.UID == "":
 			r.failed(space, fmt.Errorf("it has not released the existing Application %s: rename one of the two", key))
 			return nil, nil
 		default:
-			one.next = one.current.DeepCopy()
+			e.next = e.current.DeepCopy()
 		}
-		if one.next.Spec, err = asStored(app.Spec); err != nil {
+		if e.next.Spec, err = asStored(app.Spec); err != nil {
 			return nil, err
 		}
-		if chunks := made.Chunks[app.Name]; len(chunks) > 0 {
+		if chunks := built.Chunks[app.Name]; len(chunks) > 0 {
 			if err := (chunk.Store{HubClient: r.hub, HubReader: r.hub}).Put(ctx, key, chunks, nil); err != nil {
 				return nil, err
 			}
 		}
-		edits = append(edits, one)
+		edits = append(edits, e)
 	}
 	released := &corev1alpha1.ApplicationList{}
 	if space.UID != "" {
 		err = r.hub.List(ctx, released, client.InNamespace(release.Namespace(space)), client.MatchingLabels{changev1alpha1.SpaceUIDLabel: string(space.UID)})
 	}
 	for i := range released.Items {
-		if old := &released.Items[i]; !slices.ContainsFunc(made.Applications, func(app *corev1alpha1.Application) bool { return app.Name == old.Name }) {
+		if old := &released.Items[i]; !slices.ContainsFunc(built.Applications, func(app *corev1alpha1.Application) bool { return app.Name == old.Name }) {
 			edits = append(edits, edit{current: old})
 		}
 	}
@@ -183,21 +184,22 @@ func spaceOf(app *corev1alpha1.Application) string {
 	return app.Annotations[changev1alpha1.SpaceAnnotation]
 }
 
-// diffValds compares ValdOperatorReleases with those of the present release. What the hub makes of them depends on its environment.
+// diffValds compares ValdOperatorReleases with the current release. The resulting ValdReleases depend on the hub's
+// configuration.
 func (r *run) diffValds(ctx context.Context, space *changev1alpha1.Space, next []*valdv1.ValdOperatorRelease, selected []string, origin Group) error {
-	var present []*valdv1.ValdOperatorRelease
-	if slices.ContainsFunc(space.Status.Objects, func(one changev1alpha1.ReleasedObject) bool { return one.Kind == "ValdOperatorRelease" }) && space.Status.Release != nil {
+	var current []*valdv1.ValdOperatorRelease
+	if slices.ContainsFunc(space.Status.Objects, func(released changev1alpha1.ReleasedObject) bool { return released.Kind == "ValdOperatorRelease" }) && space.Status.Release != nil {
 		stored, err := contentstore.Read(ctx, r.hub, client.ObjectKey{Namespace: space.Namespace, Name: space.Status.Release.Contents})
 		if err != nil {
 			return err
 		}
 		stored.Unordered = !space.Status.Release.Ordered
-		if made, err := release.Of(ctx, space, stored, selected); err == nil { // otherwise they all show as new
-			present = made.Valds
+		if built, err := release.Of(ctx, space, stored, selected); err == nil { // otherwise they all show as new
+			current = built.Valds
 		}
 	}
 	sides := [2]map[string]*object{{}, {}}
-	for i, valds := range [][]*valdv1.ValdOperatorRelease{present, next} {
+	for i, valds := range [][]*valdv1.ValdOperatorRelease{current, next} {
 		for _, vald := range valds {
 			fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&vald.Spec)
 			if err != nil {

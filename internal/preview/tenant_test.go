@@ -21,7 +21,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// forbid refuses to list these kinds.
+// forbid makes List return Forbidden for the given kinds.
 func (h *hub) forbid(lists ...client.ObjectList) {
 	h.readOnly = interceptor.NewClient(h.readOnly, interceptor.Funcs{
 		List: func(ctx context.Context, next client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
@@ -54,9 +54,9 @@ func (h *hub) setStatus(status corev1alpha1.ApplicationStatus) {
 	testkit.Must(h, h.Update(h.Context(), app))
 }
 
-func TestContentThatIsOnlyInAManifestWorkIsUnknownToATenant(t *testing.T) {
+func TestTenantWorkOnlyContentIsUnknown(t *testing.T) {
 	h := newHub(t)
-	h.given(objects(config("a", "one")))
+	h.deliverSpec(objects(config("a", "one")))
 	h.summarize("prod-2")
 	h.forbid(&workv1.ManifestWorkList{})
 	h.want(h.diff(shop(objects(config("a", "two")))), "Unknown:\n  1 cluster (prod-2): component shop-all is not compared", "only in ManifestWorks",
@@ -64,9 +64,9 @@ func TestContentThatIsOnlyInAManifestWorkIsUnknownToATenant(t *testing.T) {
 	h.want(h.diff(shop(objects(config("a", "one"))+", placement: {clusters: [dev, prod-1]}")), "(prod-2): no longer selected, 1 unknown", "(dev, prod-1): no changes")
 }
 
-func TestATenantIsToldWhatTheDiffNeeds(t *testing.T) {
+func TestTenantErrorHints(t *testing.T) {
 	h := newHub(t)
-	h.given(objects(config("a", "one")))
+	h.deliverSpec(objects(config("a", "one")))
 	fails := func(want string) {
 		t.Helper()
 		if _, err := differ.Objects(t.Context(), h.readOnly, namespace, h.decode(shop(objects(config("a", "two"))))); err == nil || !strings.Contains(err.Error(), want) {

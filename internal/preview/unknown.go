@@ -21,7 +21,7 @@ import (
 // unknownValue replaces a value that only the cluster can determine.
 const unknownValue = "(known on the cluster)"
 
-// errUnknown marks a failure to render that says nothing about whether the cluster can.
+// errUnknown marks a rendering failure that may not occur on the cluster.
 var errUnknown = errors.New("its objects are unknown")
 
 func unknownf(format string, args ...any) error {
@@ -33,75 +33,75 @@ var placeholders = map[string][2]any{
 	"string": {"unknown-a", "unknown-b"}, "integer": {1, 2}, "number": {1, 2}, "boolean": {false, true},
 }
 
-// guesses are the types that are tried for values whose directive does not tell.
+// guesses are the types to try if a directive does not declare one.
 var guesses = []string{"string", "integer", "boolean"}
 
-// assumption is one choice of all that only the cluster knows.
+// assumption selects placeholders for the values that only the cluster knows.
 type assumption struct {
 	// variant is 0 or 1.
 	variant int
 	guess   string
 }
 
-// fill replaces the directives that the cluster resolves. It returns their paths, which start with at.
-func (a assumption) fill(properties []byte, at string) (filled []byte, paths []string, err error) {
+// fill replaces cluster-resolved directives with placeholders. It also returns their paths, prefixed with path.
+func (a assumption) fill(properties []byte, path string) (filled []byte, paths []string, err error) {
 	if !directive.Has(properties) && !strings.Contains(string(properties), unknownValue) {
 		return properties, nil, nil
 	}
 	var value any
 	if err := exact.Decode(properties, &value); err != nil {
-		return nil, nil, fmt.Errorf("decoding %s: %w", at, err)
+		return nil, nil, fmt.Errorf("decoding %s: %w", path, err)
 	}
-	filled, err = json.Marshal(a.replace(value, at, &paths))
+	filled, err = json.Marshal(a.replace(value, path, &paths))
 	return filled, paths, err
 }
 
-func (a assumption) replace(value any, at string, paths *[]string) any {
+func (a assumption) replace(value any, path string, paths *[]string) any {
 	switch value := value.(type) {
 	case string:
 		if value == unknownValue { // from the parent of a nested component
-			*paths = append(*paths, at)
+			*paths = append(*paths, path)
 			return placeholders[a.guess][a.variant]
 		}
 	case []any:
 		for i, item := range value {
-			value[i] = a.replace(item, fmt.Sprintf("%s[%d]", at, i), paths)
+			value[i] = a.replace(item, fmt.Sprintf("%s[%d]", path, i), paths)
 		}
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
 			if len(value) == 1 && slices.Contains([]string{"fromSource", "fromDependency"}, key) {
-				*paths = append(*paths, at)
+				*paths = append(*paths, path)
 				options, _ := value[key].(map[string]any)
 				return placeholders[a.typeOf(options)][a.variant]
 			}
-			value[key] = a.replace(value[key], at+"."+key, paths)
+			value[key] = a.replace(value[key], path+"."+key, paths)
 		}
 	}
 	return value
 }
 
 func (a assumption) typeOf(options map[string]any) string {
-	named, _ := options["type"].(string)
-	if _, known := placeholders[named]; known {
-		return named
+	declared, _ := options["type"].(string)
+	if _, known := placeholders[declared]; known {
+		return declared
 	}
 	return a.guess
 }
 
-// blur returns first, which it modifies, with unknownValue wherever second differs. It adds the paths of these fields.
-func blur(first, second any, at string, paths *[]string) any {
+// markUnknown sets the fields of first that differ in second to unknownValue, appends their paths, and returns first.
+func markUnknown(first, second any, path string, paths *[]string) any {
 	switch first := first.(type) {
 	case map[string]any:
 		if second, ok := second.(map[string]any); ok {
 			for _, key := range sorted(slices.AppendSeq(slices.Collect(maps.Keys(first)), maps.Keys(second))) {
-				first[key] = blur(first[key], second[key], strings.TrimPrefix(at+"."+key, "."), paths)
+				first[key] = markUnknown(first[key], second[key], strings.TrimPrefix(path+"."+key, "."), paths)
 			}
 			return first
 		}
 	case []any:
 		if second, ok := second.([]any); ok && len(first) == len(second) {
 			for i := range first {
-				first[i] = blur(first[i], second[i], fmt.Sprintf("%s[%d]", at, i), paths)
+				first[i] = markUnknown(first[i], second[i], fmt.Sprintf("%s[%d]", path, i), paths)
 			}
 			return first
 		}
@@ -109,7 +109,7 @@ func blur(first, second any, at string, paths *[]string) any {
 	if reflect.DeepEqual(first, second) {
 		return first
 	}
-	*paths = append(*paths, at)
+	*paths = append(*paths, path)
 	return unknownValue
 }
 
@@ -122,7 +122,7 @@ func hasAny(read []string, fields ...string) bool {
 
 func (r reads) cluster() bool { return hasAny(r.template, "cluster") || hasAny(r.workflow, "cluster") }
 
-// history reports whether the objects depend on the change before the present one.
+// history reports whether the objects depend on the previous lifecycle change.
 func (r reads) history() bool {
 	return hasAny(r.template, "event", "paramsChanged", "definitionChanged", "traitsChanged", "params", "previousParams", "apiVersion")
 }
@@ -132,14 +132,14 @@ func readsOf(snapshot *corev1alpha1.DefinitionSnapshot) (found reads) {
 	if snapshot == nil {
 		return found
 	}
-	all := []definition.Definition{definition.FromSnapshot(snapshot)}
+	definitions := []definition.Definition{definition.FromSnapshot(snapshot)}
 	for _, trait := range snapshot.Traits {
-		all = append(all, definition.FromTraitSnapshot(trait).Definition)
+		definitions = append(definitions, definition.FromTraitSnapshot(trait).Definition)
 	}
 	for _, nested := range snapshot.Components {
-		all = append(all, definition.FromSnapshot(&corev1alpha1.DefinitionSnapshot{Name: nested.Name, DefinitionContent: nested.DefinitionContent}))
+		definitions = append(definitions, definition.FromSnapshot(&corev1alpha1.DefinitionSnapshot{Name: nested.Name, DefinitionContent: nested.DefinitionContent}))
 	}
-	for _, def := range all {
+	for _, def := range definitions {
 		forms, _ := cue.ReadForms(def)
 		for _, form := range forms {
 			for _, declaration := range form.Syntax.Decls {

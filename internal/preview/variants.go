@@ -33,7 +33,7 @@ func (r *run) diffFamily(ctx context.Context, base *changev1alpha1.Space, stored
 			continue
 		case variant.Owner() != "":
 			stage = variant.Labels[changev1alpha1.StageLabel]
-			if !slices.ContainsFunc(base.TargetedStages(), func(of changev1alpha1.WorkflowStage) bool { return of.Name == stage }) {
+			if !slices.ContainsFunc(base.TargetedStages(), func(targeted changev1alpha1.WorkflowStage) bool { return targeted.Name == stage }) {
 				continue // no order reaches it
 			}
 		default:

@@ -22,13 +22,13 @@ type changeContext struct {
 	isEvent bool
 }
 
-// harmless are the types of steps that leave no objects of their own.
-var harmless = []string{
+// objectlessSteps are the step types that leave no objects behind.
+var objectlessSteps = []string{
 	workflow.TypeWaitHealthy, workflow.TypeSetWorkflowState, workflow.TypeRunJob, workflow.TypeSuspend, helm.Uninstall, helm.MigrateSchema,
 }
 
 // renderWorkflow adds the steps that would run, and the objects of the Helm releases that they deploy.
-func (r *run) renderWorkflow(ctx context.Context, of subject, work evaluate.Work, change changeContext, assumed assumption, made *rendering) error {
+func (r *run) renderWorkflow(ctx context.Context, subj subject, work evaluate.Work, change changeContext, assumed assumption, result *rendering) error {
 	if !engine.Declared(work.Definition) {
 		return nil
 	}
@@ -39,49 +39,49 @@ func (r *run) renderWorkflow(ctx context.Context, of subject, work evaluate.Work
 	if err != nil {
 		return err
 	}
-	steps, err := r.stepsOf(ctx, of, work, workflow.Kind(change.kind), change.Context, made)
+	steps, err := r.stepsOf(ctx, subj, work, workflow.Kind(change.kind), change.Context, result)
 	if err != nil {
 		return err
 	}
-	if of.given {
-		removal, err := r.stepsOf(ctx, of, work, workflow.Delete, change.Context, made)
+	if subj.current {
+		removal, err := r.stepsOf(ctx, subj, work, workflow.Delete, change.Context, result)
 		if err != nil {
 			return err
 		}
 		for _, step := range removal {
-			made.removal = append(made.removal, newStep(of, string(workflow.Delete), step))
+			result.removal = append(result.removal, newStep(subj, string(workflow.Delete), step))
 		}
 	}
 	for _, step := range steps {
-		made.steps = append(made.steps, newStep(of, change.kind, step))
-		isCustom := slices.ContainsFunc(of.Spec.DefinitionSnapshot.Steps, func(sent corev1alpha1.StepSnapshot) bool { return sent.Type == step.Type })
+		result.steps = append(result.steps, newStep(subj, change.kind, step))
+		isCustom := slices.ContainsFunc(subj.Spec.DefinitionSnapshot.Steps, func(snapshot corev1alpha1.StepSnapshot) bool { return snapshot.Type == step.Type })
 		switch {
 		case !isCustom && (step.Type == helm.Install || step.Type == helm.Upgrade):
-			if err := r.renderChart(ctx, of, step, change.kind, assumed, made); err != nil {
+			if err := r.renderChart(ctx, subj, step, change.kind, assumed, result); err != nil {
 				return err
 			}
-		case isCustom || !slices.Contains(harmless, step.Type):
-			made.unknown = append(made.unknown, fmt.Sprintf("step %s (%s) may change objects", step.Name, step.Type))
+		case isCustom || !slices.Contains(objectlessSteps, step.Type):
+			result.unknown = append(result.unknown, fmt.Sprintf("step %s (%s) may change objects", step.Name, step.Type))
 		}
 	}
 	if !change.isEvent {
-		made.steps = nil
+		result.steps = nil
 	}
 	return nil
 }
 
-func newStep(of subject, event string, step engine.Step) Step {
-	made := Step{Component: of.Name, Event: event, Name: step.Name, Type: step.Type}
+func newStep(subj subject, event string, step engine.Step) Step {
+	result := Step{Component: subj.Name, Event: event, Name: step.Name, Type: step.Type}
 	if step.If != "always" && step.If != "true" {
-		made.If = step.If
+		result.If = step.If
 	}
-	return made
+	return result
 }
 
-// stepsOf returns the steps of a block, with those of groups in place of the groups, and without the step that applies or deletes.
-func (r *run) stepsOf(ctx context.Context, of subject, work evaluate.Work, kind workflow.Kind, seen workflow.Context, made *rendering) ([]engine.Step, error) {
+// stepsOf returns the steps of a workflow block. It flattens groups, and omits the dispatch steps.
+func (r *run) stepsOf(ctx context.Context, subj subject, work evaluate.Work, kind workflow.Kind, workflowContext workflow.Context, result *rendering) ([]engine.Step, error) {
 	listed, complete, err := engine.Preview(ctx, engine.Workers{Processes: r.evaluator}, engine.Change{
-		Component: workflow.Component{Namespace: of.Namespace, Name: of.Name}, Kind: kind, Definition: work.Definition, Context: seen,
+		Component: workflow.Component{Namespace: subj.Namespace, Name: subj.Name}, Kind: kind, Definition: work.Definition, Context: workflowContext,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("evaluating its workflow: %w", err)
@@ -92,8 +92,8 @@ func (r *run) stepsOf(ctx context.Context, of subject, work evaluate.Work, kind 
 			steps = append(append(steps, step), step.SubSteps...)
 		}
 	}
-	if !complete || slices.ContainsFunc(of.reads.workflow, func(field string) bool { return field == "steps" || field == "outputs" || field == "workflow" }) {
-		made.unknown = append(made.unknown, "its workflow depends on the results of steps, so other steps may run")
+	if !complete || slices.ContainsFunc(subj.reads.workflow, func(field string) bool { return field == "steps" || field == "outputs" || field == "workflow" }) {
+		result.unknown = append(result.unknown, "its workflow depends on the results of steps, so other steps may run")
 	}
 	return slices.DeleteFunc(steps, func(step engine.Step) bool {
 		return step.If == "false" || slices.Contains([]string{workflow.TypeStepGroup, workflow.TypeDispatch, workflow.TypeDispatchDelete}, step.Type)

@@ -17,106 +17,107 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// given is what the clusters have been given of an Application.
-type given struct {
-	// clusters has the Components of each, by the names of their works.
+// deliveredState holds the Components that an Application has delivered to its clusters.
+type deliveredState struct {
+	// clusters maps a cluster and a work name to the Component.
 	clusters map[string]map[string]*instance
-	// byHash has each distinct Component, by its content hash.
+	// byHash deduplicates Components by content hash.
 	byHash map[string]*instance
 	// newest is the Component that was written last, or nil. It was written at newestAt.
 	newest   *instance
 	newestAt time.Time
-	// unknown has the Components of each cluster whose content cannot be determined, with the names of their works as keys.
+	// unknown maps a cluster and a work name to the name of a Component whose content cannot be determined.
 	unknown map[string]map[string]string
 }
 
-// on returns the Components of a cluster, and records that it has some.
-func (g *given) on(cluster string) map[string]*instance {
-	if g.clusters[cluster] == nil {
-		g.clusters[cluster] = map[string]*instance{}
+// ensureCluster returns the Components of a cluster, and creates its entry if necessary.
+func (s *deliveredState) ensureCluster(cluster string) map[string]*instance {
+	if s.clusters[cluster] == nil {
+		s.clusters[cluster] = map[string]*instance{}
 	}
-	return g.clusters[cluster]
+	return s.clusters[cluster]
 }
 
-func (g *given) add(cluster, work string, component *instance, written time.Time) {
-	g.on(cluster)[work] = component
-	if !written.Before(g.newestAt) {
-		g.newest, g.newestAt = component, written
+func (s *deliveredState) add(cluster, work string, component *instance, writtenAt time.Time) {
+	s.ensureCluster(cluster)[work] = component
+	if !writtenAt.Before(s.newestAt) {
+		s.newest, s.newestAt = component, writtenAt
 	}
 }
 
 // instanceOf decodes each distinct content once.
-func (g *given) instanceOf(content *dispatch.Content, app *corev1alpha1.Application) (*instance, error) {
+func (s *deliveredState) instanceOf(content *dispatch.Content, app *corev1alpha1.Application) (*instance, error) {
 	hash := content.Hash()
-	if g.byHash[hash] == nil {
+	if s.byHash[hash] == nil {
 		component, err := content.Component()
 		if err != nil {
 			return nil, err
 		}
-		g.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
+		s.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
 	}
-	return g.byHash[hash], nil
+	return s.byHash[hash], nil
 }
 
-// readGiven reads what was delivered of an Application, which may be nil. Its works come first, because its status can be a second behind.
-func (r *run) readGiven(ctx context.Context, app *corev1alpha1.Application) (*given, error) {
-	found := &given{clusters: map[string]map[string]*instance{}, byHash: map[string]*instance{}, unknown: map[string]map[string]string{}}
+// readDelivered reads the deliveries of an Application, which may be nil. It prefers the works, because the status can
+// lag by a second.
+func (r *run) readDelivered(ctx context.Context, app *corev1alpha1.Application) (*deliveredState, error) {
+	state := &deliveredState{clusters: map[string]map[string]*instance{}, byHash: map[string]*instance{}, unknown: map[string]map[string]string{}}
 	if app == nil {
-		return found, nil
+		return state, nil
 	}
 	if r.hub.isHidden(app.Namespace) {
-		return found, r.assumeDelivered(ctx, found, app)
+		return state, r.assumeDelivered(ctx, state, app)
 	}
 	works := &workv1.ManifestWorkList{}
 	switch err := r.hub.List(ctx, works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}); {
 	case apierrors.IsForbidden(err):
-		return found, r.addRebuilt(ctx, found, app)
+		return state, r.addRebuilt(ctx, state, app)
 	case err != nil:
 		return nil, fmt.Errorf("listing the ManifestWorks of Application %s: %w", app.Name, err)
 	}
-	return found, r.addWorks(ctx, found, app, works.Items)
+	return state, r.addWorks(ctx, state, app, works.Items)
 }
 
-func (r *run) addWorks(ctx context.Context, to *given, app *corev1alpha1.Application, works []workv1.ManifestWork) error {
+func (r *run) addWorks(ctx context.Context, state *deliveredState, app *corev1alpha1.Application, works []workv1.ManifestWork) error {
 	for i := range works {
 		work := &works[i]
 		if !work.DeletionTimestamp.IsZero() {
 			continue
 		}
 		hash := work.Annotations[dispatch.ContentHashAnnotation]
-		if to.byHash[hash] == nil {
+		if state.byHash[hash] == nil {
 			component, err := r.componentOf(ctx, work)
 			if err != nil {
 				return fmt.Errorf("reading ManifestWork %s/%s: %w", work.Namespace, work.Name, err)
 			}
-			to.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
+			state.byHash[hash] = newInstance(component, client.ObjectKeyFromObject(app))
 		}
-		to.add(work.Namespace, work.Name, to.byHash[hash], dispatch.WrittenAt(work))
+		state.add(work.Namespace, work.Name, state.byHash[hash], dispatch.WrittenAt(work))
 	}
 	return nil
 }
 
 // addRebuilt adds the same Components as addWorks, from the status and the stored revisions.
-func (r *run) addRebuilt(ctx context.Context, to *given, app *corev1alpha1.Application) error {
-	all, err := application.RebuildDelivered(ctx, r.hub, app)
+func (r *run) addRebuilt(ctx context.Context, state *deliveredState, app *corev1alpha1.Application) error {
+	rebuilt, err := application.RebuildDelivered(ctx, r.hub, app)
 	if err != nil {
 		return fmt.Errorf("determining what Application %s has delivered, without access to its ManifestWorks: %w", app.Name, err)
 	}
-	for _, delivered := range all {
+	for _, delivered := range rebuilt {
 		work := dispatch.WorkName("Component", app.Namespace, delivered.FullName)
 		for i, cluster := range delivered.Clusters {
 			if delivered.Contents == nil {
-				if to.on(cluster); to.unknown[cluster] == nil {
-					to.unknown[cluster] = map[string]string{}
+				if state.ensureCluster(cluster); state.unknown[cluster] == nil {
+					state.unknown[cluster] = map[string]string{}
 				}
-				to.unknown[cluster][work] = delivered.FullName
+				state.unknown[cluster][work] = delivered.FullName
 				continue
 			}
-			component, err := to.instanceOf(delivered.Contents[i], app)
+			component, err := state.instanceOf(delivered.Contents[i], app)
 			if err != nil {
 				return err
 			}
-			to.add(cluster, work, component, delivered.Written)
+			state.add(cluster, work, component, delivered.Written)
 		}
 	}
 	return nil
