@@ -1,6 +1,3 @@
-// Package checkout reads a git work tree as the commit that git add --all would prepare, and writes nothing to it.
-//
-// It runs git, because only git applies all of a repository's ignore rules, attributes and sparse patterns.
 package checkout
 
 import (
@@ -20,25 +17,25 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// ErrNoCommit says that a checkout does not have a commit, as is usual in a shallow clone.
+// ErrNoCommit is returned if the checkout lacks a commit, as is common in shallow clones.
 var ErrNoCommit = errors.New("the checkout does not have the commit")
 
-// Checkout is a work tree as it was when it was opened. It is not safe for concurrent use.
+// Checkout is a snapshot of a work tree. It is not safe for concurrent use.
 type Checkout struct {
-	// Remotes are the addresses of its remotes. They can contain credentials.
+	// Remotes are the remote URLs. They can contain credentials.
 	Remotes []string
 	// IsModified is set if it differs from its HEAD.
 	IsModified bool
 
 	root string
-	// scratch has the index and the objects of the files that are not committed.
+	// scratch is a temporary directory for the index and the objects of uncommitted files.
 	scratch string
 	env     []string
 	tree    plumbing.Hash
 	objects objects
 }
 
-// Open reads the work tree that a directory is in. The caller closes it before the context ends.
+// Open reads the work tree that contains dir. The caller must close it before ctx is canceled.
 func Open(ctx context.Context, dir string) (*Checkout, error) {
 	c := &Checkout{root: dir}
 	if err := c.open(ctx); err != nil {
@@ -58,7 +55,7 @@ func (c *Checkout) open(ctx context.Context) (err error) {
 	if err := c.redirectWrites(ctx); err != nil {
 		return err
 	}
-	// Without sparseCheckout, git takes new files outside the patterns, and still keeps the entries that are not checked out.
+	// Without sparseCheckout, git adds new files outside the patterns, and still keeps the entries that are not checked out.
 	if _, err := c.git(ctx, "-c", "core.sparseCheckout=false", "add", "--all"); err != nil {
 		return err
 	}
@@ -74,7 +71,7 @@ func (c *Checkout) open(ctx context.Context) (err error) {
 	return c.objects.start(func(mode string) *exec.Cmd { return c.command(ctx, "cat-file", mode) })
 }
 
-// readRemotes takes each address as it is configured, and as url.*.insteadOf rewrites it.
+// readRemotes records each URL both as configured and as rewritten by url.*.insteadOf.
 func (c *Checkout) readRemotes(ctx context.Context) error {
 	names, err := c.git(ctx, "remote")
 	for _, name := range strings.Fields(names) {
@@ -85,7 +82,8 @@ func (c *Checkout) readRemotes(ctx context.Context) error {
 	return err
 }
 
-// redirectWrites gives later commands a copy of the index, and an object directory that borrows from the repository's.
+// redirectWrites points later commands at a copy of the index, and at an object directory with the repository as an
+// alternate.
 func (c *Checkout) redirectWrites(ctx context.Context) error {
 	objects, err := c.gitPath(ctx, "objects")
 	if err != nil {
@@ -98,12 +96,12 @@ func (c *Checkout) redirectWrites(ctx context.Context) error {
 	if c.scratch, err = os.MkdirTemp("", "wheel-checkout-"); err != nil {
 		return err
 	}
-	ownObjects, ownIndex := filepath.Join(c.scratch, "objects"), filepath.Join(c.scratch, "index")
-	c.env = []string{"GIT_OBJECT_DIRECTORY=" + ownObjects, "GIT_INDEX_FILE=" + ownIndex}
+	scratchObjects, scratchIndex := filepath.Join(c.scratch, "objects"), filepath.Join(c.scratch, "index")
+	c.env = []string{"GIT_OBJECT_DIRECTORY=" + scratchObjects, "GIT_INDEX_FILE=" + scratchIndex}
 	return errors.Join(
-		os.MkdirAll(filepath.Join(ownObjects, "info"), 0o700),
-		os.WriteFile(filepath.Join(ownObjects, "info", "alternates"), []byte(objects+"\n"), 0o600),
-		copyIndex(index, ownIndex),
+		os.MkdirAll(filepath.Join(scratchObjects, "info"), 0o700),
+		os.WriteFile(filepath.Join(scratchObjects, "info", "alternates"), []byte(objects+"\n"), 0o600),
+		copyIndex(index, scratchIndex),
 	)
 }
 
@@ -115,7 +113,8 @@ func (c *Checkout) gitPath(ctx context.Context, name string) (string, error) {
 	return path, err
 }
 
-// copyIndex keeps the time of the index. Git relies on it to notice an edit that was made in the second in which the file was added.
+// copyIndex preserves the modification time, which git needs to detect a file that was edited in the same second as it
+// was added.
 func copyIndex(from, to string) error {
 	info, err := os.Stat(from)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -130,7 +129,7 @@ func copyIndex(from, to string) error {
 	return errors.Join(os.WriteFile(to, data, 0o600), os.Chtimes(to, info.ModTime(), info.ModTime()))
 }
 
-// Close ends its processes, and removes its temporary files.
+// Close stops the git processes, and removes temporary files.
 func (c *Checkout) Close() {
 	c.objects.stop()
 	if c.scratch != "" {
@@ -138,12 +137,12 @@ func (c *Checkout) Close() {
 	}
 }
 
-// Files returns what the hub would read of the work tree, once it is committed.
+// Files returns the files that the hub would read if the work tree were committed.
 func (c *Checkout) Files(ctx context.Context, selection git.Selection) (content.Files, error) {
 	return git.ReadTree(ctx, &c.objects, c.tree, selection)
 }
 
-// FilesAt returns what the hub reads of a commit, or ErrNoCommit.
+// FilesAt returns the files that the hub reads from a commit, or ErrNoCommit.
 func (c *Checkout) FilesAt(ctx context.Context, commit string, selection git.Selection) (content.Files, error) {
 	if !plumbing.IsHash(commit) {
 		return nil, ErrNoCommit
@@ -157,7 +156,7 @@ func (c *Checkout) FilesAt(ctx context.Context, commit string, selection git.Sel
 	return git.ReadTree(ctx, &c.objects, tree.id, selection)
 }
 
-// Lacks reports whether a commit is known not to be in the history of HEAD. A shallow clone cannot know.
+// Lacks reports whether a commit is known not to be in the history of HEAD. It is always false in a shallow clone.
 func (c *Checkout) Lacks(ctx context.Context, commit string) bool {
 	if isShallow, _ := c.git(ctx, "rev-parse", "--is-shallow-repository"); isShallow != "false" || !plumbing.IsHash(commit) {
 		return false

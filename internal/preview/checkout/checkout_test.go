@@ -71,7 +71,7 @@ func stateOf(t *testing.T, dir string) content.Files {
 	return files
 }
 
-func TestAWorkTreeIsReadAsItWouldBeCommitted(t *testing.T) {
+func TestUncommittedChanges(t *testing.T) {
 	dir := t.TempDir()
 	first := commit(t, dir, content.Files{
 		".gitignore": "*.tgz", ".gitattributes": "*.txt text", "app/edited": "1", "app/deleted": "1", "app/forced.tgz": "1", "app/empty": "", "shared": "1",
@@ -93,7 +93,7 @@ func TestAWorkTreeIsReadAsItWouldBeCommitted(t *testing.T) {
 	}
 }
 
-func TestWhatTheHubRefusesIsRefusedInAWorkTree(t *testing.T) {
+func TestInvalidPaths(t *testing.T) {
 	dir, outside := t.TempDir(), t.TempDir()
 	write(t, outside, content.Files{"file": "private"})
 	commit(t, dir, content.Files{"link/file": "1"})
@@ -110,7 +110,7 @@ func TestWhatTheHubRefusesIsRefusedInAWorkTree(t *testing.T) {
 	}
 }
 
-func TestTheClonesOfPipelines(t *testing.T) {
+func TestShallowSparseAndLinkedCheckouts(t *testing.T) {
 	origin, parent := t.TempDir(), t.TempDir()
 	first := commit(t, origin, content.Files{"app/a": "1", "other/b": "1"})
 	second := commit(t, origin, content.Files{"app/a": "2"})
@@ -134,7 +134,7 @@ func TestTheClonesOfPipelines(t *testing.T) {
 	}
 }
 
-func TestRemotesAreReadWithAndWithoutTheirAliases(t *testing.T) {
+func TestRemotesIncludeRewrittenURLs(t *testing.T) {
 	dir := t.TempDir()
 	run(t, dir, "init", "--quiet")
 	run(t, dir, "remote", "add", "origin", "work:shop")

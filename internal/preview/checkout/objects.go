@@ -28,7 +28,7 @@ func (o *objects) stop() {
 	}
 }
 
-func (o *objects) find(name string) (header, error) { return o.headers.ask(name) }
+func (o *objects) find(name string) (header, error) { return o.headers.query(name) }
 
 func (o *objects) EncodedObjectSize(id plumbing.Hash) (int64, error) {
 	found, err := o.find(id.String())
@@ -36,7 +36,7 @@ func (o *objects) EncodedObjectSize(id plumbing.Hash) (int64, error) {
 }
 
 func (o *objects) EncodedObject(_ plumbing.ObjectType, id plumbing.Hash) (plumbing.EncodedObject, error) {
-	found, err := o.contents.ask(id.String())
+	found, err := o.contents.query(id.String())
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func startBatch(command *exec.Cmd) (*batch, error) {
 	return &batch{command, in, bufio.NewReader(out)}, nil
 }
 
-func (b *batch) ask(name string) (found header, err error) {
+func (b *batch) query(name string) (found header, err error) {
 	var line, id, kind string
 	if _, err = fmt.Fprintln(b.in, name); err == nil {
 		line, err = b.out.ReadString('\n')
