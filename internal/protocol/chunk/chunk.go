@@ -1,5 +1,3 @@
-// Package chunk splits content that is too large for one Kubernetes object into content-addressed chunks, and stores them: in
-// ControllerRevisions on the hub, and in Secrets on clusters. See docs/large-content.md.
 package chunk
 
 import (
@@ -25,15 +23,15 @@ const (
 	ParallelWrites = 4
 	// maxCompressed lets a chunk fit into a ManifestWork in base64.
 	maxCompressed = 360 << 10
-	// nameDigits is how much of a digest is in the names of objects. Verification uses the whole digest.
+	// nameDigits is the length of the digest prefix in object names. Verification uses the whole digest.
 	nameDigits = 24
 )
 
 // Manifests compress well, so they are cut coarsely, which saves ManifestWorks. A piece that is still too large is cut again, into
 // pieces that fit even if they do not compress at all.
 var (
-	coarse = cutter{least: 512 << 10, most: 4 << 20, bits: 17}
-	fine   = cutter{least: 192 << 10, most: 350 << 10, bits: 16}
+	coarse = cutter{minSize: 512 << 10, maxSize: 4 << 20, bits: 17}
+	fine   = cutter{minSize: 192 << 10, maxSize: 350 << 10, bits: 16}
 )
 
 // Chunk is a piece of content.
@@ -43,7 +41,7 @@ type Chunk struct {
 	Compressed []byte
 }
 
-// CheckSize refuses content above the limit.
+// CheckSize returns an error if size exceeds MaxContentBytes.
 func CheckSize(size int64) error {
 	if size > MaxContentBytes {
 		return fmt.Errorf("the content has %d bytes, and the limit is %d (%d MiB): split it into several packages", size, MaxContentBytes, MaxContentBytes>>20)
@@ -61,8 +59,8 @@ func Split(format corev1alpha1.ContentFormat, content []byte) (*corev1alpha1.Con
 	compressed := make([][]Chunk, len(pieces))
 	workqueue.ParallelizeUntil(context.Background(), runtime.GOMAXPROCS(0), len(pieces), func(i int) { compressed[i] = compress(pieces[i]) })
 	chunks := slices.Concat(compressed...)
-	for _, one := range chunks {
-		reference.Chunks = append(reference.Chunks, one.Digest)
+	for _, chunk := range chunks {
+		reference.Chunks = append(reference.Chunks, chunk.Digest)
 	}
 	return reference, chunks, nil
 }
@@ -80,7 +78,7 @@ func compress(piece []byte) []Chunk {
 
 // Open decompresses the chunk and verifies its digest.
 func (c Chunk) Open() ([]byte, error) {
-	piece, err := gzipped.Decode(c.Compressed, coarse.most)
+	piece, err := gzipped.Decode(c.Compressed, coarse.maxSize)
 	if err != nil {
 		return nil, err
 	}
@@ -93,16 +91,17 @@ func (c Chunk) Open() ([]byte, error) {
 // ID abbreviates a digest for names and annotations.
 func ID(digest string) string { return digest[:min(len(digest), nameDigits)] }
 
-// Digest is that of a Chunk with this uncompressed piece.
+// Digest returns the Chunk.Digest of an uncompressed piece.
 func Digest(piece []byte) string {
 	sum := sha256.Sum256(piece)
 	return hex.EncodeToString(sum[:])
 }
 
-// cutter ends a piece of least to most bytes where the top bits of a rolling hash (a gear hash, as in FastCDC) are zero.
-type cutter struct{ least, most, bits int }
+// cutter cuts pieces of minSize to maxSize bytes, at offsets where the top bits of a rolling gear hash (as in FastCDC)
+// are zero.
+type cutter struct{ minSize, maxSize, bits int }
 
-// gear must not change: other boundaries would deliver all content again.
+// gear must not change: different boundaries would cause all content to be redelivered.
 var gear = func() (table [256]uint64) {
 	for i := range table {
 		sum := sha256.Sum256([]byte{byte(i)})
@@ -114,8 +113,8 @@ var gear = func() (table [256]uint64) {
 func (c cutter) cut(content []byte) [][]byte {
 	var pieces [][]byte
 	for len(content) > 0 {
-		end, hash := min(len(content), c.most), uint64(0)
-		for i := c.least; i < end; i++ {
+		end, hash := min(len(content), c.maxSize), uint64(0)
+		for i := c.minSize; i < end; i++ {
 			if hash = hash<<1 + gear[content[i]]; hash>>(64-c.bits) == 0 {
 				end = i
 			}

@@ -13,7 +13,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestChunksFitAndSurviveAnInsertion(t *testing.T) {
+func TestSplit(t *testing.T) {
 	random, text := make([]byte, 6<<20), []byte{}
 	_, _ = rand.NewChaCha8([32]byte{}).Read(random)
 	for i := 0; len(text) < 8<<20; i++ {
@@ -26,10 +26,10 @@ func TestChunksFitAndSurviveAnInsertion(t *testing.T) {
 				t.Fatal(err)
 			}
 			var joined []byte
-			for _, one := range chunks {
-				piece, err := one.Open()
-				if err != nil || len(one.Compressed) > maxCompressed {
-					t.Fatalf("a chunk of %d bytes: %v", len(one.Compressed), err)
+			for _, chunk := range chunks {
+				piece, err := chunk.Open()
+				if err != nil || len(chunk.Compressed) > maxCompressed {
+					t.Fatalf("a chunk of %d bytes: %v", len(chunk.Compressed), err)
 				}
 				joined = append(joined, piece...)
 			}
@@ -47,7 +47,7 @@ func TestChunksFitAndSurviveAnInsertion(t *testing.T) {
 	}
 }
 
-func TestContentAboveTheLimitIsRefused(t *testing.T) {
+func TestSplitRejectsOversizedContent(t *testing.T) {
 	_, _, err := Split(corev1alpha1.ContentObjects, make([]byte, MaxContentBytes+1))
 	if err == nil || !strings.Contains(err.Error(), "has 33554433 bytes, and the limit is 33554432") {
 		t.Errorf("got %v", err)

@@ -10,14 +10,14 @@ import (
 
 // On a cluster, a chunk is a Secret next to its Component: manifests can contain Secrets themselves.
 const (
-	// SecretType is the type of such a Secret.
+	// SecretType is the type of chunk Secrets.
 	SecretType = "core.wheelwright.dev/chunk"
 	// SecretKey holds the compressed chunk.
 	SecretKey    = "chunk"
 	secretPrefix = "wheelwright.chunk."
-	// Shared takes the place of a Component's name for a chunk with definitions that several Components of a namespace share.
+	// Shared replaces the Component name for a chunk of definitions that several Components in a namespace share.
 	Shared = "definitions.wheelwright.dev"
-	// MaxSharedBytes limits such definitions, so that they fit into one chunk even if they do not compress.
+	// MaxSharedBytes limits shared definitions, so that they fit into one chunk even if they do not compress.
 	MaxSharedBytes = 350 << 10
 )
 
@@ -31,7 +31,7 @@ func ComponentOf(secret string) (string, bool) {
 	return component, isChunk && found
 }
 
-// Secret returns the manifest that brings the chunk to a Component. It is mutable, so that OCM's work agent can repair it.
+// Secret returns the manifest that delivers the chunk to a Component. It is mutable, so that OCM's work agent can repair it.
 func (c Chunk) Secret(component types.NamespacedName) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Secret", "type": SecretType,

@@ -22,7 +22,7 @@ import (
 // ApplicationLabel marks a ControllerRevision that holds a chunk, with the name of its Application.
 const ApplicationLabel = "core.wheelwright.dev/chunk-of"
 
-// ErrMissing says that an Application refers to a chunk that is not stored for it.
+// ErrMissing is returned if an Application refers to a chunk that is not stored for it.
 var ErrMissing = errors.New("it is not stored for this Application")
 
 // Store keeps chunks on the hub. A chunk is found by the namespace and name of its Application, so a reference cannot reach the
@@ -33,8 +33,8 @@ type Store struct {
 	HubReader client.Reader
 }
 
-// stored is the data of a ControllerRevision.
-type stored struct {
+// revisionData is the data of a ControllerRevision.
+type revisionData struct {
 	Chunk []byte `json:"chunk"`
 }
 
@@ -43,33 +43,33 @@ func storedName(app, digest string) string { return app + ".chunk-" + ID(digest)
 // locks are per process, which is enough because only the leader writes.
 var locks = keymutex.NewHashed(64)
 
-// Lock holds off Collect in a namespace. Take it before Put, and release it once the Application refers to the chunks.
+// Lock blocks Collect in a namespace. Take it before Put, and release it once the Application refers to the chunks.
 func Lock(namespace string) (unlock func()) {
 	locks.LockKey(namespace)
 	return func() { _ = locks.UnlockKey(namespace) } // it never fails
 }
 
 // Put stores the chunks that the Application does not have yet, with additional labels.
-func (s Store) Put(ctx context.Context, app types.NamespacedName, chunks []Chunk, marks labels.Set) error {
+func (s Store) Put(ctx context.Context, app types.NamespacedName, chunks []Chunk, labelSet labels.Set) error {
 	present, err := s.names(ctx, app)
 	if err != nil {
 		return err
 	}
 	group := errgroup.Group{}
 	group.SetLimit(ParallelWrites)
-	for _, one := range chunks {
-		name := storedName(app.Name, one.Digest)
+	for _, chunk := range chunks {
+		name := storedName(app.Name, chunk.Digest)
 		if present.Has(name) {
 			continue
 		}
 		present.Insert(name)
 		group.Go(func() error {
-			data, err := json.Marshal(stored{one.Compressed})
+			data, err := json.Marshal(revisionData{chunk.Compressed})
 			if err != nil {
 				return err
 			}
 			return s.HubClient.Create(ctx, &appsv1.ControllerRevision{
-				ObjectMeta: metav1.ObjectMeta{Namespace: app.Namespace, Name: name, Labels: labels.Merge(marks, labels.Set{ApplicationLabel: app.Name})},
+				ObjectMeta: metav1.ObjectMeta{Namespace: app.Namespace, Name: name, Labels: labels.Merge(labelSet, labels.Set{ApplicationLabel: app.Name})},
 				Data:       runtime.RawExtension{Raw: data},
 			})
 		})
@@ -90,7 +90,7 @@ func (s Store) Get(ctx context.Context, app types.NamespacedName, digest string)
 	if err != nil {
 		return Chunk{}, fmt.Errorf("reading chunk %s: %w", ID(digest), err)
 	}
-	var data stored
+	var data revisionData
 	err = json.Unmarshal(revision.Data.Raw, &data)
 	found := Chunk{digest, data.Chunk}
 	if err == nil {
@@ -104,7 +104,7 @@ func (s Store) Get(ctx context.Context, app types.NamespacedName, digest string)
 
 // Missing returns the digests whose chunks are not stored for the Application.
 func (s Store) Missing(ctx context.Context, app types.NamespacedName, digests []string) ([]string, error) {
-	// A consistent list waits up to 100 ms for the API server's watch cache. Most charts have one chunk, which a get finds at once.
+	// A consistent list waits up to 100 ms for the API server's watch cache. Most charts have one chunk, which a get finds immediately.
 	if len(digests) == 1 {
 		revision := &metav1.PartialObjectMetadata{}
 		revision.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("ControllerRevision"))
@@ -141,8 +141,8 @@ func (s Store) Collect(ctx context.Context, app types.NamespacedName, inUse func
 }
 
 // Applications returns the Applications of a namespace for which chunks were stored with these labels. They may not exist.
-func (s Store) Applications(ctx context.Context, namespace string, marks labels.Set) (sets.Set[string], error) {
-	found, err := s.list(ctx, namespace, marks)
+func (s Store) Applications(ctx context.Context, namespace string, labelSet labels.Set) (sets.Set[string], error) {
+	found, err := s.list(ctx, namespace, labelSet)
 	names := sets.New[string]()
 	for i := range found {
 		names.Insert(found[i].Labels[ApplicationLabel])
@@ -159,10 +159,10 @@ func (s Store) names(ctx context.Context, app types.NamespacedName) (sets.Set[st
 	return names, err
 }
 
-func (s Store) list(ctx context.Context, namespace string, marks labels.Set) ([]metav1.PartialObjectMetadata, error) {
+func (s Store) list(ctx context.Context, namespace string, labelSet labels.Set) ([]metav1.PartialObjectMetadata, error) {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("ControllerRevisionList"))
-	if err := s.HubReader.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(marks)); err != nil {
+	if err := s.HubReader.List(ctx, list, client.InNamespace(namespace), client.MatchingLabels(labelSet)); err != nil {
 		return nil, fmt.Errorf("listing the chunks in namespace %s: %w", namespace, err)
 	}
 	return list.Items, nil
