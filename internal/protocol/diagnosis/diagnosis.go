@@ -1,4 +1,4 @@
-// Package diagnosis prepares the message with which an agent tells its hub why a Component is not healthy.
+// Package diagnosis sanitizes the message in which an agent reports why a Component is unhealthy. See Redact and Bound.
 package diagnosis
 
 import (
@@ -12,7 +12,7 @@ import (
 // sensitiveKey matches names that usually hold credentials.
 const sensitiveKey = `[-\w.]*(?:password|passwd|token|secret|(?:api|access|secret|private)[-_]?key|credentials?)`
 
-// quoted matches a string in double quotes, also one that was cut off.
+// quoted matches a double-quoted string, even if it is truncated.
 const quoted = `"(?:[^"\\]|\\.)*"?`
 
 // redactions match text that may hold credentials. The first group, and the second if there is one, are kept.
