@@ -1,5 +1,5 @@
 // Package encryption encrypts Secrets of the hub for the agent of one cluster, with HPKE (RFC 9180): X25519, HKDF-SHA256 and
-// AES-256-GCM. It does not authenticate the sender: the hub signs the ciphertext.
+// AES-256-GCM. It does not authenticate the sender: the hub signs the ciphertext. See Encrypt and Key.Decrypt.
 package encryption
 
 import (
@@ -30,7 +30,7 @@ type Content struct {
 	Data map[string][]byte
 }
 
-// Target is the only place where a ciphertext can be decrypted.
+// Target binds a ciphertext to one Secret on one cluster.
 type Target struct {
 	Cluster string
 	Secret  types.NamespacedName
