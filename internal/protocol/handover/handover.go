@@ -1,5 +1,3 @@
-// Package handover defines what the hub tells an agent about a change that spans several Components. Their works arrive in any order,
-// so the agent could not otherwise tell a dropped object from one whose new owner is still on its way.
 package handover
 
 import (
@@ -15,7 +13,7 @@ const (
 	// Annotation has the signed Statement on a Component, and the plain one on its work. It is not part of the content: changing it
 	// keeps the revision and the generation, and older agents ignore it.
 	Annotation = "core.wheelwright.dev/handover"
-	// Kind is the kind of the signed subject, so that a Statement never passes for a spec.
+	// Kind is the kind of the signed subject, so that a Statement cannot be mistaken for a spec.
 	Kind = "Handover"
 )
 
@@ -25,7 +23,7 @@ type Statement struct {
 	Sequence int64 `json:"sequence"`
 	// Release is set if the Component is about to be withdrawn. Others can adopt all its objects.
 	Release bool `json:"release,omitempty"`
-	// Successors must record what they want before the Component deletes anything.
+	// Successors must record their desired objects before the Component deletes anything.
 	Successors []Successor `json:"successors,omitempty"`
 	// Unknown are Applications of the same Space whose components are not known yet. The hub replaces such a statement once they are.
 	Unknown []string `json:"unknown,omitempty"`

@@ -2,7 +2,7 @@ package handover
 
 import "encoding/json"
 
-// ReleaseAnnotation is on the Applications that a Space releases together, and has the generation of each by name.
+// ReleaseAnnotation is set on Applications that a Space releases together. It maps their names to their generations.
 const ReleaseAnnotation = "change.wheelwright.dev/released-with"
 
 // ReleasedWith reads ReleaseAnnotation. It returns nil if that is missing or invalid.
