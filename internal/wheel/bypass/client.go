@@ -1,5 +1,6 @@
-// Package bypass prepares the requests by which wheel changes a gated stage without an order. It names the user and the forced stages, so
-// that the API server can authorize the request and the hub can record it, and it warns the user. It refuses nothing itself.
+// Package bypass prepares the requests by which wheel changes a gated stage without an order. Client adds the user and
+// the forced stages, so that the API server can authorize the request and the hub can record it, and prints a warning.
+// It enforces nothing itself.
 package bypass
 
 import (
@@ -54,10 +55,10 @@ func (c Client) Create(ctx context.Context, object client.Object, options ...cli
 // Patch implements client.Writer.
 func (c Client) Patch(ctx context.Context, object client.Object, patch client.Patch, options ...client.PatchOption) (err error) {
 	var bypassed []*changev1alpha1.Space
-	what := "this edit"
+	action := "this edit"
 	switch object := object.(type) {
 	case *packagev1alpha1.PackageRevision:
-		what = "publishing by hand"
+		action = "publishing by hand"
 		bypassed, err = c.prepareApproval(ctx, object)
 	case *changev1alpha1.Space:
 		bypassed, err = c.prepareEdit(ctx, object, object)
@@ -68,7 +69,7 @@ func (c Client) Patch(ctx context.Context, object client.Object, patch client.Pa
 		err = c.WithWatch.Patch(ctx, object, patch, options...)
 	}
 	if err == nil && (&client.PatchOptions{}).ApplyOptions(options).DryRun == nil {
-		c.warn(what, bypassed)
+		c.warn(action, bypassed)
 	}
 	return err
 }
@@ -86,7 +87,7 @@ func (c Client) Delete(ctx context.Context, object client.Object, options ...cli
 	if len(bypassed) > 0 {
 		marked := revision.DeepCopy()
 		controllerutil.AddFinalizer(marked, changev1alpha1.RecordFinalizer)
-		if err := c.sign(ctx, marked); err != nil {
+		if err := c.setChangedBy(ctx, marked); err != nil {
 			return err
 		}
 		if err := c.WithWatch.Patch(ctx, marked, client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{})); err != nil {
@@ -110,7 +111,8 @@ func (c Client) unmark(ctx context.Context, marked *packagev1alpha1.PackageRevis
 	return client.IgnoreNotFound(c.WithWatch.Patch(context.WithoutCancel(ctx), next, client.MergeFromWithOptions(marked, client.MergeFromWithOptimisticLock{})))
 }
 
-// bypassedBy returns the gated Spaces that an order would change by another workflow. The hub reports what is wrong with its plan.
+// bypassedBy returns the gated Spaces that an order would change through another workflow. Planning errors are left to
+// the hub.
 func (c Client) bypassedBy(ctx context.Context, created *changev1alpha1.ChangeOrder) ([]*changev1alpha1.Space, error) {
 	hub := changes.Hub{Hub: packages.Hub{Client: c.WithWatch, Namespace: created.Namespace}}
 	space := &changev1alpha1.Space{}
@@ -128,7 +130,7 @@ func (c Client) bypassedBy(ctx context.Context, created *changev1alpha1.ChangeOr
 	if err != nil {
 		return nil, nil
 	}
-	forward := created.DeepCopy() // a rollback has its Spaces only once it is accepted, and they are among these
+	forward := created.DeepCopy() // a rollback's Spaces are unknown until it is accepted, but are a subset of these
 	forward.Spec.Reverts, facts.Order = "", forward
 	plan, _ := gate.NewPlan(facts, pinned.WorkflowSpec)
 	if plan == nil {
@@ -137,7 +139,8 @@ func (c Client) bypassedBy(ctx context.Context, created *changev1alpha1.ChangeOr
 	return gate.Bypassed(facts, plan.Stages), nil
 }
 
-// prepareApproval has an approval force the stages of the protected Spaces, and returns the Spaces whose gates it bypasses.
+// prepareApproval sets the forced stages of an approval for protected Spaces, and returns the Spaces whose gates it
+// bypasses.
 func (c Client) prepareApproval(ctx context.Context, revision *packagev1alpha1.PackageRevision) ([]*changev1alpha1.Space, error) {
 	if !approval.IsPending(revision) || revision.Spec.Approval == nil {
 		return nil, nil
@@ -174,15 +177,15 @@ func (c Client) prepareReleased(ctx context.Context, app *corev1alpha1.Applicati
 	return c.prepareEdit(ctx, space, app)
 }
 
-// prepareEdit names the user on a gated Space, or on an object that it released.
+// prepareEdit records the user on a gated Space, or on an object that it released.
 func (c Client) prepareEdit(ctx context.Context, space *changev1alpha1.Space, edited client.Object) ([]*changev1alpha1.Space, error) {
 	if !space.IsGated() {
 		return nil, nil
 	}
-	return []*changev1alpha1.Space{space.DeepCopy()}, c.sign(ctx, edited)
+	return []*changev1alpha1.Space{space.DeepCopy()}, c.setChangedBy(ctx, edited)
 }
 
-func (c Client) sign(ctx context.Context, object client.Object) error {
+func (c Client) setChangedBy(ctx context.Context, object client.Object) error {
 	user, err := packages.Hub{Client: c.WithWatch}.User(ctx)
 	if err != nil {
 		return err
@@ -209,7 +212,7 @@ func (c Client) gatedBy(ctx context.Context, revision *packagev1alpha1.PackageRe
 	return gated, nil
 }
 
-// ignoreUnreadable lets users work without access to Spaces. The hub then refuses what would have needed preparing.
+// ignoreUnreadable lets users work without access to Spaces. The hub then rejects any unprepared bypass.
 func ignoreUnreadable(err error) error {
 	if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
 		return nil
@@ -221,7 +224,7 @@ func protected(spaces []*changev1alpha1.Space) []*changev1alpha1.Space {
 	return slices.DeleteFunc(slices.Clone(spaces), func(space *changev1alpha1.Space) bool { return !space.IsProtected() })
 }
 
-func (c Client) warn(what string, bypassed []*changev1alpha1.Space) {
+func (c Client) warn(action string, bypassed []*changev1alpha1.Space) {
 	if len(bypassed) == 0 {
 		return
 	}
@@ -229,5 +232,5 @@ func (c Client) warn(what string, bypassed []*changev1alpha1.Space) {
 	if protection := bypassed[0].Status.Protection; !protection.Enforced {
 		hint = fmt.Sprintf(". To prevent it, set spec.enforceWorkflow in Space %s", protection.Base)
 	}
-	fmt.Fprintf(c.Warnings, "Warning: %s bypasses the gate of %s, and the hub records that%s\n", what, terminal.Clean(gate.NameStages(gate.StagesOf(bypassed))), hint)
+	fmt.Fprintf(c.Warnings, "Warning: %s bypasses the gate of %s, and the hub records that%s\n", action, terminal.Clean(gate.NameStages(gate.StagesOf(bypassed))), hint)
 }
