@@ -1,29 +1,18 @@
 apiVersion: change.wheelwright.dev/v1alpha1
 kind: Space
-metadata: {name: shop, namespace: demo, labels: {Component: shop}}
+metadata: {name: shop, namespace: demo}
 spec:
   package: {repository: default, name: shop}
+  git: {repo: "http://127.0.0.1:8418/shop.git", directory: deploy}
+  automaticOrders: {promoteTo: prod, author: admin}
   enforceWorkflow: true
   workflow:
     stages:
-      - {name: dev, whereSpace: "Labels.Stage = 'dev'"}
-      - {name: prod, whereSpace: "Labels.Stage = 'prod'", prerequisites: [healthy]}
+      - name: dev
+        path: overlays/dev
+        target: {clusters: [dev-eu]}
+      - name: prod
+        path: overlays/prod
+        target: {clusters: [prod-eu]}
+        prerequisites: [healthy]
     final: {prerequisites: [healthy]}
----
-apiVersion: change.wheelwright.dev/v1alpha1
-kind: Space
-metadata: {name: shop-dev, namespace: demo, labels: {Component: shop, Stage: dev}}
-spec:
-  package: {repository: default, name: shop-dev}
-  upstream: shop
-  cloneUpstream: true
-  target: {clusters: [dev-eu]}
----
-apiVersion: change.wheelwright.dev/v1alpha1
-kind: Space
-metadata: {name: shop-prod, namespace: demo, labels: {Component: shop, Stage: prod}}
-spec:
-  package: {repository: default, name: shop-prod}
-  upstream: shop
-  cloneUpstream: true
-  target: {clusters: [prod-eu]}

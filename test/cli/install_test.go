@@ -10,7 +10,7 @@ import (
 )
 
 // installation needs no checkout, cache or Go toolchain, and works after a move and through a link.
-type installation struct{ prefix, link, dir string }
+type installation struct{ prefix, link, dir, path string }
 
 // install runs make install and moves the result to prefix. The installation's commands run in dir.
 func install(t *testing.T, prefix, dir string) installation {
@@ -24,24 +24,28 @@ func install(t *testing.T, prefix, dir string) installation {
 		t.Fatalf("%v\n%s", err, output)
 	}
 	testkit.Must(t, os.Rename(originalPrefix, prefix), os.Symlink(filepath.Join(prefix, "bin", "wheel"), link))
-	return installation{prefix: prefix, link: link, dir: dir}
+	git, err := exec.LookPath("git")
+	testkit.Must(t, err)
+	path := t.TempDir()
+	testkit.Must(t, os.Symlink(git, filepath.Join(path, "git")))
+	return installation{prefix: prefix, link: link, dir: dir, path: path}
 }
 
-// run runs wheel through the link, without a PATH.
+// run runs wheel through the link, with only git on the PATH, which wheel up --git needs.
 func (i installation) run(t *testing.T, args ...string) (output string, code int) {
 	t.Helper()
 	command := exec.CommandContext(suiteCtx, i.link, args...)
-	command.Dir, command.Env = i.dir, []string{"HOME=" + i.dir, "KUBECONFIG=.wheelwright/fleet/kubeconfig"}
+	command.Dir, command.Env = i.dir, []string{"HOME=" + i.dir, "PATH=" + i.path, "KUBECONFIG=.wheelwright/fleet/kubeconfig"}
 	content, err := command.CombinedOutput()
 	return string(content), exitCode(t, err)
 }
 
 // up starts a fleet, and checks the hub before and after.
-func (i installation) up(t *testing.T) (output string, code int) {
+func (i installation) up(t *testing.T, flags ...string) (output string, code int) {
 	t.Helper()
 	report, result := i.run(t, "check")
 	want(t, report, result, 2, "KUBECONFIG")
-	output, code = i.run(t, "up")
+	output, code = i.run(t, append([]string{"up"}, flags...)...)
 	want(t, output, code, 0, filepath.Join(i.prefix, "share/wheelwright/examples"))
 	report, result = i.run(t, "check")
 	want(t, report, result, 0, "up to date", "available on 2 clusters")

@@ -2,44 +2,66 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"wheelwright.dev/wheelwright/fleet/loopback"
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-var consoleBlock = regexp.MustCompile("(?ms)^```console\n(.*?)^```")
+var (
+	consoleBlock = regexp.MustCompile("(?ms)^```console\n(.*?)^```")
+	// volatile matches the output that differs between runs: the suffixes of pod names, commit hashes and ages.
+	volatile = regexp.MustCompile(`-[a-z0-9]{6,10}-[b-df-hj-np-tv-z2-9]{5}\b|\b[0-9a-f]{7,12}\b|\b(\d+[ms])+\b`)
+	// padding matches the space between columns, whose width depends on those values.
+	padding = regexp.MustCompile(`(\S) {2,}`)
+)
+
+func normalizeOutput(output string) string {
+	return padding.ReplaceAllString(volatile.ReplaceAllString(strings.TrimSpace(output), "*"), "$1 ")
+}
 
 // tutorial is the shell of a user who has installed Wheelwright in ~/.local, and works in an empty folder.
 type tutorial struct {
 	home, dir, kubeconfig string
+	gitPort               string
 	installed             installation
 	started               bool
 }
 
-// follow runs each command of the tutorial's console blocks, and looks for each of the lines below it in its output.
-func (u *tutorial) follow(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(u.home, ".local/share/wheelwright/docs/tutorial.md"))
+// useFreeGitPort replaces the default port of wheel up --git in the installed files, so that test runs do not collide.
+func (u *tutorial) useFreeGitPort(t *testing.T) {
+	ports, err := loopback.FreePorts(1)
 	testkit.Must(t, err)
-	blocks := consoleBlock.FindAllStringSubmatch(string(page), -1)
+	u.gitPort = strconv.Itoa(ports[0])
+	for _, name := range []string{"docs/tutorial.md", "examples/deploy/stages.yaml"} {
+		file := filepath.Join(u.installed.prefix, "share/wheelwright", name)
+		testkit.Must(t, os.WriteFile(file, []byte(strings.ReplaceAll(readFile(t, file), ":8418/", ":"+u.gitPort+"/")), 0o644))
+	}
+}
+
+// follow runs each command of the tutorial's console blocks. If the page shows its output, that must match line by line.
+func (u *tutorial) follow(t *testing.T) {
+	page := readFile(t, filepath.Join(u.installed.prefix, "share/wheelwright/docs/tutorial.md"))
+	blocks := consoleBlock.FindAllStringSubmatch(page, -1)
 	if len(blocks) == 0 {
 		t.Fatal("the tutorial has no console blocks")
 	}
 	for _, block := range blocks {
 		for _, step := range strings.Split("\n"+strings.TrimSpace(block[1]), "\n$ ")[1:] {
-			lines := strings.Split(step, "\n")
-			u.step(t, lines[0], lines[1:])
+			command, expected, _ := strings.Cut(step, "\n")
+			u.step(t, command, expected)
 		}
 	}
 }
 
-func (u *tutorial) step(t *testing.T, command string, expected []string) {
+func (u *tutorial) step(t *testing.T, command, expected string) {
 	t.Log("$", command)
 	if file, ok := strings.CutPrefix(command, "kubectl apply -f "); ok { // the tests need no kubectl
 		applyFile(t, u.kubeconfig, filepath.Join(u.dir, file))
@@ -49,37 +71,27 @@ func (u *tutorial) step(t *testing.T, command string, expected []string) {
 		u.kubeconfig, _ = u.shell(t, command+`; printf %s "$KUBECONFIG"`)
 		return
 	}
-	repeat, wantCode := strings.HasSuffix(command, "# repeat until you see this"), 0
+	wantCode := 0
 	if strings.HasSuffix(command, "# exits with 1") {
 		wantCode = 1
 	}
-	try := func(context.Context) error {
-		output, code := u.run(t, command)
-		for _, line := range expected {
-			if !strings.Contains(output, line) {
-				return fmt.Errorf("%s: %q is not in:\n%s", command, line, output)
-			}
-		}
-		if code != wantCode && !repeat {
-			return fmt.Errorf("%s: exit code %d, want %d, after:\n%s", command, code, wantCode, output)
-		}
-		t.Log(output)
-		return nil
+	output, code := u.run(t, command)
+	t.Log(output)
+	if code != wantCode {
+		t.Fatalf("%s: exit code %d, want %d", command, code, wantCode)
 	}
-	if repeat {
-		testkit.Retry(t, time.Minute, try)
-	} else {
-		testkit.Must(t, try(suiteCtx))
+	if expected != "" && !matchesOutput(normalizeOutput(output), normalizeOutput(expected)) {
+		t.Errorf("%s: the output above does not match the tutorial:\n%s", command, expected)
 	}
 }
 
-// run runs a tutorial command. It starts and stops the fleet in an empty environment, which also tests the
+// run runs a tutorial command. It starts and stops the fleet in a minimal environment, which also tests the
 // installation.
 func (u *tutorial) run(t *testing.T, command string) (output string, code int) {
 	switch command {
-	case "wheel up":
+	case "wheel up --git shop":
 		u.started = true
-		return u.installed.up(t)
+		return u.installed.up(t, "--git", "shop", "--git-port", u.gitPort)
 	case "wheel down":
 		return u.installed.run(t, "down")
 	}
@@ -87,8 +99,10 @@ func (u *tutorial) run(t *testing.T, command string) (output string, code int) {
 }
 
 func (u *tutorial) shell(t *testing.T, line string) (output string, code int) {
-	command := exec.CommandContext(suiteCtx, "sh", "-c", line)
-	command.Dir = u.dir
+	ctx, cancel := context.WithTimeout(suiteCtx, 3*time.Minute) // wheel rollout status has no default timeout
+	defer cancel()
+	command := exec.CommandContext(ctx, "sh", "-c", line)
+	command.Dir, command.WaitDelay = u.dir, time.Second
 	command.Env = []string{"HOME=" + u.home, "KUBECONFIG=" + u.kubeconfig, "PATH=" + filepath.Join(u.home, ".local/bin") + ":/usr/bin:/bin"}
 	content, err := command.CombinedOutput()
 	return string(content), exitCode(t, err)
@@ -97,6 +111,8 @@ func (u *tutorial) shell(t *testing.T, line string) (output string, code int) {
 func TestTutorialOnMovedInstallation(t *testing.T) {
 	user := &tutorial{home: t.TempDir(), dir: t.TempDir()}
 	user.installed = install(t, filepath.Join(user.home, ".local"), user.dir)
+	user.useFreeGitPort(t)
+	testkit.Must(t, os.WriteFile(filepath.Join(user.home, ".gitconfig"), []byte("[user]\nname = test\nemail = test@example.com\n"), 0o644))
 	t.Cleanup(func() {
 		if t.Failed() {
 			user.shell(t, "wheel down")
@@ -104,7 +120,7 @@ func TestTutorialOnMovedInstallation(t *testing.T) {
 	})
 	user.follow(t)
 	if !user.started {
-		t.Error("the tutorial has no step 'wheel up', so the installation was not checked")
+		t.Error("the tutorial has no step 'wheel up --git shop', so the installation was not checked")
 	}
 	expectNoProcesses(t, user.dir)
 }
