@@ -27,8 +27,8 @@ import (
 const (
 	// digestField is the only field of an abbreviated spec.
 	digestField = "wheelwright.dev/abbreviated"
-	// mostAbbreviated bounds the distinct stored CRDs that are remembered: those of a few versions of the agent.
-	mostAbbreviated = 64
+	// maxAbbreviated bounds the cache of stored CRDs. It is enough for a few versions of the agent.
+	maxAbbreviated = 64
 )
 
 // abbreviations replace the spec of each CRD by its digest, in everything that addon-framework sees. It keeps the agent's work of every
@@ -36,11 +36,11 @@ const (
 // Writes are expanded again, so the stored works are complete.
 type abbreviations struct {
 	mutex sync.Mutex
-	// rendered has the chart's CRDs by name. They are not templates, so they never change.
+	// rendered holds the chart's CRDs by name. They are not templates, so they never change.
 	rendered map[string]*unstructured.Unstructured
-	// specs has their specs by their abbreviations, both as JSON.
+	// specs maps abbreviated specs to full specs, both as JSON.
 	specs map[string][]byte
-	// stored has the abbreviations of manifests in works.
+	// stored maps the manifests of stored works to their abbreviations.
 	stored map[string][]byte
 }
 
@@ -61,7 +61,7 @@ func abbreviate(manifest []byte) (short *unstructured.Unstructured, spec []byte,
 	return short, spec, nil
 }
 
-func (a *abbreviations) ofRendered(crd *apiextensionsv1.CustomResourceDefinition) (*unstructured.Unstructured, error) {
+func (a *abbreviations) abbreviateRendered(crd *apiextensionsv1.CustomResourceDefinition) (*unstructured.Unstructured, error) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if short, known := a.rendered[crd.Name]; known {
@@ -83,7 +83,8 @@ func (a *abbreviations) ofRendered(crd *apiextensionsv1.CustomResourceDefinition
 	return short, nil
 }
 
-// transform is for the informer of works. It leaves manifests that it cannot read as they are, so that they count as outdated.
+// transform is the transform of the work informer. Undecodable manifests are left unchanged, so that they count as
+// outdated.
 func (a *abbreviations) transform(object any) (any, error) {
 	work, ok := object.(*workv1.ManifestWork)
 	if !ok {
@@ -106,7 +107,7 @@ func (a *abbreviations) transform(object any) (any, error) {
 			continue
 		}
 		if encoded, err := json.Marshal(short.Object); err == nil {
-			if len(a.stored) >= mostAbbreviated {
+			if len(a.stored) >= maxAbbreviated {
 				clear(a.stored)
 			}
 			a.stored[string(manifest.Raw)], manifest.Raw = encoded, encoded
@@ -142,7 +143,7 @@ func (a abbreviatingAddon) Manifests(cluster *clusterv1.ManagedCluster, addon *a
 	manifests = slices.Clone(manifests)
 	for i, manifest := range manifests {
 		if crd, ok := manifest.(*apiextensionsv1.CustomResourceDefinition); ok {
-			if manifests[i], err = a.short.ofRendered(crd); err != nil {
+			if manifests[i], err = a.short.abbreviateRendered(crd); err != nil {
 				return nil, fmt.Errorf("encoding CRD %s: %w", crd.Name, err)
 			}
 		}

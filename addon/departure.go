@@ -25,34 +25,36 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// OnDisableAnnotation of a ManagedClusterAddOn says what becomes of what is delivered to its cluster when the addon is disabled.
-// Without it, disabling waits until nothing is delivered there any more: a typo must not delete a fleet's workloads.
+// OnDisableAnnotation on a ManagedClusterAddOn selects what happens to the cluster's deliveries when the addon is
+// disabled. Without it, disabling waits until the cluster has no deliveries: a typo must not delete a fleet's
+// workloads.
 const OnDisableAnnotation = "core.wheelwright.dev/on-disable"
 
 // Values of OnDisableAnnotation.
 const (
 	// OnDisableDelete deletes everything that is delivered to the cluster.
 	OnDisableDelete = "delete"
-	// OnDisableOrphan leaves it there, with the agent, which goes on as on a cluster without a hub.
+	// OnDisableOrphan leaves the deliveries and the agent on the cluster. The agent then runs standalone.
 	OnDisableOrphan = "orphan"
 )
 
 const (
-	// agentStays is what disabling waits for until the cluster knows that the agent is to be left there.
-	agentStays = "the agent is kept, because the cluster has, or may have, Components that the hub does not deliver"
-	// lookAgain is when to see whether it does: the works that installed the agent are not in the hub's cache, and have no events.
-	lookAgain = 10 * time.Second
+	// agentKeptMessage is reported until the cluster acknowledges that the agent's works are orphaned.
+	agentKeptMessage = "the agent is kept, because the cluster has, or may have, Components that the hub does not deliver"
+	// orphanPollInterval is how often that is checked. The agent's works are not in the hub's cache, so they trigger no
+	// events.
+	orphanPollInterval = 10 * time.Second
 )
 
-// Departure keeps a ManagedClusterAddOn until all that was delivered to its cluster is confirmed gone: the agent is what takes it
-// down, so the agent leaves last.
+// Departure holds a finalizer on a ManagedClusterAddOn until all deliveries to its cluster are confirmed gone. The
+// agent deletes their objects, so it must be removed last.
 type Departure struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	works     *ocm.Dispatcher
 }
 
-// Reconcile lets the addon of one cluster come, or go as far as it can now.
+// Reconcile adds the finalizer to a cluster's addon, or drains the cluster if the addon is being deleted.
 func (d *Departure) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
 	if err := d.hubClient.Get(ctx, request.NamespacedName, addon); err != nil {
@@ -64,22 +66,22 @@ func (d *Departure) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.R
 	if !controllerutil.ContainsFinalizer(addon, dispatch.AddonFinalizer) {
 		return ctrl.Result{}, nil
 	}
-	waits, err := d.clear(ctx, addon)
+	waitingFor, err := d.drain(ctx, addon)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if waits == agentStays {
-		return ctrl.Result{RequeueAfter: lookAgain}, d.tell(ctx, addon, waits)
+	if waitingFor == agentKeptMessage {
+		return ctrl.Result{RequeueAfter: orphanPollInterval}, d.reportWaiting(ctx, addon, waitingFor)
 	}
-	if waits != "" {
-		return ctrl.Result{}, d.tell(ctx, addon, waits)
+	if waitingFor != "" {
+		return ctrl.Result{}, d.reportWaiting(ctx, addon, waitingFor)
 	}
 	return ctrl.Result{}, d.patchFinalizer(ctx, addon, controllerutil.RemoveFinalizer)
 }
 
-// clear takes what is delivered from a cluster, and says what it waits for, or "".
-func (d *Departure) clear(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (string, error) {
-	// 1. A cluster that left takes everything with it, and so does one that is taken out of the fleet and cannot be reached.
+// drain removes the deliveries from a cluster. It returns what it is waiting for, or "" when done.
+func (d *Departure) drain(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (string, error) {
+	// 1. Nothing can be removed from a cluster that is gone, or that is detached and unreachable.
 	cluster, err := d.cluster(ctx, addon.Namespace)
 	if cluster == nil || err != nil {
 		return "", err
@@ -88,7 +90,7 @@ func (d *Departure) clear(ctx context.Context, addon *addonv1alpha1.ManagedClust
 	if detached && !meta.IsStatusConditionTrue(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable) {
 		return "", nil
 	}
-	// 2. What is delivered goes: by those who deliver it, or by what the annotation says.
+	// 2. Deliveries are removed by their owners, or according to the annotation.
 	delivered, err := d.works.OnCluster(ctx, addon.Namespace, dispatch.KindObject)
 	if err != nil {
 		return "", err
@@ -101,12 +103,12 @@ func (d *Departure) clear(ctx context.Context, addon *addonv1alpha1.ManagedClust
 		policy, delivered = secretsLast(policy, delivered)
 		return d.withdraw(ctx, policy, delivered)
 	}
-	// 3. Components that are left there need the agent.
-	return d.dismiss(ctx, addon)
+	// 3. Any remaining Components need the agent.
+	return d.releaseAgent(ctx, addon)
 }
 
-// secretsLast returns the policy and the works to apply it to now. Secrets from the hub leave after the Components that may need them,
-// whoever removes those, or stay with them.
+// secretsLast returns the policy and the works to apply it to now. Secrets from the hub are deleted after the
+// Components that may need them, or orphaned with them.
 func secretsLast(policy string, delivered []dispatch.Work) (string, []dispatch.Work) {
 	others := slices.DeleteFunc(slices.Clone(delivered), func(work dispatch.Work) bool { return work.Owner.Kind == dispatch.SecretOwner })
 	switch {
@@ -118,30 +120,30 @@ func secretsLast(policy string, delivered []dispatch.Work) (string, []dispatch.W
 	return policy, others
 }
 
-// dismiss lets the agent go from a cluster to which nothing is delivered, or leaves it there with the Components that it works for. Only it can
-// tell whether there are any, in answer to a question whose work is an event. One that is dead stays so, because addon-framework does not
-// touch an addon that is being deleted.
-func (d *Departure) dismiss(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (string, error) {
+// releaseAgent allows the agent's removal from a cluster without deliveries, or orphans it if Components remain. Only
+// the agent knows whether any do, so it is queried; its answer triggers a reconcile. A dead agent does not recover,
+// because addon-framework ignores an addon that is being deleted.
+func (d *Departure) releaseAgent(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (string, error) {
 	unused, err := d.works.IsUnused(ctx, addon)
 	if err != nil || unused.State == dispatch.Healthy {
 		return "", err
 	}
 	isDead := unused.Reason == dispatch.ReasonAddonUnavailable
 	if unused.State == dispatch.Unknown && !(isDead && addon.Annotations[OnDisableAnnotation] == OnDisableOrphan) {
-		waits := "the agent has not reported yet whether Components are left on the cluster: " + unused.Message
+		waitingFor := "the agent has not reported yet whether Components are left on the cluster: " + unused.Message
 		if isDead {
-			waits += fmt.Sprintf("; to leave them and the agent there without its report, annotate this ManagedClusterAddOn with %s=%s",
+			waitingFor += fmt.Sprintf("; to leave them and the agent there without its report, annotate this ManagedClusterAddOn with %s=%s",
 				OnDisableAnnotation, OnDisableOrphan)
 		}
-		return waits, nil
+		return waitingFor, nil
 	}
-	if left, err := d.leaveAgent(ctx, addon); !left || err != nil {
-		return agentStays, err
+	if orphaned, err := d.orphanAgent(ctx, addon); !orphaned || err != nil {
+		return agentKeptMessage, err
 	}
 	return "", nil
 }
 
-// cluster is nil when it is not joined any more.
+// cluster returns the ManagedCluster, or nil if it is gone.
 func (d *Departure) cluster(ctx context.Context, name string) (*clusterv1.ManagedCluster, error) {
 	cluster := &clusterv1.ManagedCluster{}
 	err := d.hubClient.Get(ctx, types.NamespacedName{Name: name}, cluster)
@@ -157,31 +159,31 @@ func (d *Departure) cluster(ctx context.Context, name string) (*clusterv1.Manage
 func (d *Departure) withdraw(ctx context.Context, policy string, works []dispatch.Work) (string, error) {
 	switch policy {
 	case OnDisableDelete:
-		return "deleting " + condition.Count(len(works), "object") + " from the cluster", d.drop(ctx, works)
+		return "deleting " + condition.Count(len(works), "object") + " from the cluster", d.deleteWorks(ctx, works)
 	case OnDisableOrphan:
-		return "releasing " + condition.Count(len(works), "object") + " on the cluster without deletion", d.letGo(ctx, works)
+		return "releasing " + condition.Count(len(works), "object") + " on the cluster without deletion", d.orphanWorks(ctx, works)
 	}
 	return fmt.Sprintf("the cluster still has deliveries of %s: remove it from their placement, or annotate this ManagedClusterAddOn with %s=%s or =%s",
 		ownersOf(works), OnDisableAnnotation, OnDisableDelete, OnDisableOrphan), nil
 }
 
-// ownersOf names those that deliver works, at most ten of them.
+// ownersOf formats up to ten owners of works.
 func ownersOf(works []dispatch.Work) string {
-	const most = 10
+	const limit = 10
 	names := map[string]struct{}{}
 	for _, work := range works {
 		names[fmt.Sprintf("%s %s/%s", work.Owner.Kind, work.Owner.Namespace, work.Owner.Name)] = struct{}{}
 	}
 	sorted := slices.Sorted(maps.Keys(names))
-	list := strings.Join(sorted[:min(len(sorted), most)], ", ")
-	if len(sorted) > most {
-		list += fmt.Sprintf(" and %d more", len(sorted)-most)
+	list := strings.Join(sorted[:min(len(sorted), limit)], ", ")
+	if len(sorted) > limit {
+		list += fmt.Sprintf(" and %d more", len(sorted)-limit)
 	}
 	return list
 }
 
-// drop deletes works with their objects, the dependents first. The end of each is an event.
-func (d *Departure) drop(ctx context.Context, works []dispatch.Work) error {
+// deleteWorks deletes works with their objects, dependents first. Each completed deletion triggers a reconcile.
+func (d *Departure) deleteWorks(ctx context.Context, works []dispatch.Work) error {
 	for _, work := range teardown.All(works, nil) {
 		if err := d.works.Withdraw(ctx, work); err != nil {
 			return err
@@ -190,14 +192,14 @@ func (d *Departure) drop(ctx context.Context, works []dispatch.Work) error {
 	return nil
 }
 
-// letGo deletes works without their objects, as soon as the cluster knows that those are to stay.
-func (d *Departure) letGo(ctx context.Context, works []dispatch.Work) error {
+// orphanWorks deletes works without their objects, once the cluster has acknowledged the orphan policy.
+func (d *Departure) orphanWorks(ctx context.Context, works []dispatch.Work) error {
 	for _, work := range works {
-		known, err := d.works.Orphan(ctx, types.NamespacedName{Namespace: work.Cluster, Name: work.Name})
+		acknowledged, err := d.works.Orphan(ctx, types.NamespacedName{Namespace: work.Cluster, Name: work.Name})
 		if err != nil {
 			return err
 		}
-		if known {
+		if acknowledged {
 			if err := d.works.Withdraw(ctx, work); err != nil {
 				return err
 			}
@@ -206,8 +208,8 @@ func (d *Departure) letGo(ctx context.Context, works []dispatch.Work) error {
 	return nil
 }
 
-// leaveAgent makes the works that brought the agent leave it there, and tells whether the cluster knows that.
-func (d *Departure) leaveAgent(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (bool, error) {
+// orphanAgent sets the orphan policy on the agent's works, and reports whether the cluster has acknowledged it.
+func (d *Departure) orphanAgent(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (bool, error) {
 	works := &workv1.ManifestWorkList{}
 	err := d.hubReader.List(ctx, works, client.InNamespace(addon.Namespace), client.MatchingLabels{addonv1alpha1.AddonLabelKey: addon.Name})
 	if err != nil {
@@ -215,11 +217,11 @@ func (d *Departure) leaveAgent(ctx context.Context, addon *addonv1alpha1.Managed
 	}
 	all := true
 	for i := range works.Items {
-		known, err := d.works.Orphan(ctx, client.ObjectKeyFromObject(&works.Items[i]))
+		acknowledged, err := d.works.Orphan(ctx, client.ObjectKeyFromObject(&works.Items[i]))
 		if err != nil {
 			return false, err
 		}
-		all = all && known
+		all = all && acknowledged
 	}
 	return all, nil
 }
@@ -238,12 +240,12 @@ func (d *Departure) patchFinalizer(
 	return nil
 }
 
-// tell says in a condition what disabling waits for.
-func (d *Departure) tell(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn, waits string) error {
+// reportWaiting records in the Cleared condition what disabling is waiting for.
+func (d *Departure) reportWaiting(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn, waitingFor string) error {
 	before := addon.DeepCopy()
 	changed := meta.SetStatusCondition(&addon.Status.Conditions, metav1.Condition{
 		Type: condition.Cleared, Status: metav1.ConditionFalse, Reason: condition.ReasonDeleting,
-		Message: condition.Message("Not disabled yet: " + waits + "."),
+		Message: condition.Message("Not disabled yet: " + waitingFor + "."),
 	})
 	if !changed {
 		return nil

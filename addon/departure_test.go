@@ -25,19 +25,20 @@ import (
 
 const otherFinalizer = "example.com/hold"
 
-// cluster is a ManagedCluster, detached or not, that is available or not.
-func cluster(detached bool, available metav1.ConditionStatus) *clusterv1.ManagedCluster {
-	made := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "dev-eu", Finalizers: []string{otherFinalizer}}}
-	made.Status.Conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: available}}
+// newCluster returns a ManagedCluster in the given state.
+func newCluster(detached bool, available metav1.ConditionStatus) *clusterv1.ManagedCluster {
+	managed := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "dev-eu", Finalizers: []string{otherFinalizer}}}
+	managed.Status.Conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: available}}
 	if detached {
 		now := metav1.Now()
-		made.DeletionTimestamp = &now
+		managed.DeletionTimestamp = &now
 	}
-	return made
+	return managed
 }
 
-// disabling is a hub on which the addon of a cluster is being deleted, while an Application delivers there.
-func disabling(t *testing.T, policy string, joined *clusterv1.ManagedCluster) (*Departure, client.Client) {
+// newDisablingHub returns a fake hub on which a cluster's addon is being deleted while an Application still delivers to
+// it.
+func newDisablingHub(t *testing.T, policy string, joined *clusterv1.ManagedCluster) (*Departure, client.Client) {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := errors.Join(addonv1alpha1.Install(scheme), clusterv1.Install(scheme), workv1.Install(scheme)); err != nil {
@@ -63,25 +64,25 @@ func disabling(t *testing.T, policy string, joined *clusterv1.ManagedCluster) (*
 	return &Departure{hubClient: hubClient, hubReader: hubClient, works: works}, hubClient
 }
 
-func TestDisablingGoesByWhatIsKnownOfTheCluster(t *testing.T) {
+func TestDisablePolicies(t *testing.T) {
 	for name, tc := range map[string]struct {
 		policy  string
 		cluster *clusterv1.ManagedCluster
-		// held: the addon stays, for now; deleted: what was delivered is taken down; says is in the condition.
+		// held means that the finalizer remains, and deleted that the works are gone.
 		held, deleted bool
-		says          string
+		message       string
 	}{
-		"nobody decided":                        {"", cluster(false, metav1.ConditionTrue), true, false, "Application shop/shop"},
-		"nobody decided, and it is unreachable": {"", cluster(false, metav1.ConditionUnknown), true, false, "Application shop/shop"},
-		"delete":                                {OnDisableDelete, cluster(false, metav1.ConditionTrue), true, true, "deleting 1 object"},
-		"a policy that is not known":            {"remove", cluster(false, metav1.ConditionTrue), true, false, "Application shop/shop"},
-		"detached":                              {"", cluster(true, metav1.ConditionTrue), true, true, "deleting 1 object"},
-		"detached, and to be left as it is":     {OnDisableOrphan, cluster(true, metav1.ConditionTrue), true, false, "releasing 1 object"},
-		"detached and unreachable":              {"", cluster(true, metav1.ConditionUnknown), false, false, ""},
-		"gone":                                  {"", nil, false, false, ""},
+		"no policy":                   {"", newCluster(false, metav1.ConditionTrue), true, false, "Application shop/shop"},
+		"no policy, unreachable":      {"", newCluster(false, metav1.ConditionUnknown), true, false, "Application shop/shop"},
+		"delete":                      {OnDisableDelete, newCluster(false, metav1.ConditionTrue), true, true, "deleting 1 object"},
+		"unknown policy":              {"remove", newCluster(false, metav1.ConditionTrue), true, false, "Application shop/shop"},
+		"detached":                    {"", newCluster(true, metav1.ConditionTrue), true, true, "deleting 1 object"},
+		"detached with orphan policy": {OnDisableOrphan, newCluster(true, metav1.ConditionTrue), true, false, "releasing 1 object"},
+		"detached and unreachable":    {"", newCluster(true, metav1.ConditionUnknown), false, false, ""},
+		"gone":                        {"", nil, false, false, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			departure, hubClient := disabling(t, tc.policy, tc.cluster)
+			departure, hubClient := newDisablingHub(t, tc.policy, tc.cluster)
 			key := types.NamespacedName{Namespace: "dev-eu", Name: dispatch.AddonName}
 			if _, err := departure.Reconcile(t.Context(), ctrl.Request{NamespacedName: key}); err != nil {
 				t.Fatal(err)
@@ -93,24 +94,24 @@ func TestDisablingGoesByWhatIsKnownOfTheCluster(t *testing.T) {
 			if held := addon.Finalizers[0] == dispatch.AddonFinalizer; held != tc.held {
 				t.Errorf("the addon is held: %v, want %v", held, tc.held)
 			}
-			said := meta.FindStatusCondition(addon.Status.Conditions, condition.Cleared)
-			if (said != nil) != tc.held || said != nil && !strings.Contains(said.Message, tc.says) {
-				t.Errorf("it says %+v, want %q", said, tc.says)
+			cleared := meta.FindStatusCondition(addon.Status.Conditions, condition.Cleared)
+			if (cleared != nil) != tc.held || cleared != nil && !strings.Contains(cleared.Message, tc.message) {
+				t.Errorf("got condition %+v, want %q", cleared, tc.message)
 			}
 			works := &workv1.ManifestWorkList{}
 			if err := hubClient.List(t.Context(), works); err != nil {
 				t.Fatal(err)
 			}
 			if deleted := len(works.Items) == 0; deleted != tc.deleted {
-				t.Errorf("what was delivered is deleted: %v, want %v", deleted, tc.deleted)
+				t.Errorf("works deleted: %v, want %v", deleted, tc.deleted)
 			}
 		})
 	}
 }
 
-// An agent that is dead stays so while its addon is being deleted, and never tells what is left. Whoever leaves that there need not wait for it.
-func TestADeadAgentIsLeftWhereThatIsSaid(t *testing.T) {
-	departure, hubClient := disabling(t, "", cluster(false, metav1.ConditionTrue))
+// A dead agent does not recover while its addon is being deleted, so the orphan policy must not wait for its answer.
+func TestOrphanPolicySkipsDeadAgent(t *testing.T) {
+	departure, hubClient := newDisablingHub(t, "", newCluster(false, metav1.ConditionTrue))
 	installed := &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "dev-eu", Name: "addon-wheelwright-deploy-0", Labels: map[string]string{addonv1alpha1.AddonLabelKey: dispatch.AddonName},
 	}}
@@ -119,7 +120,7 @@ func TestADeadAgentIsLeftWhereThatIsSaid(t *testing.T) {
 		t.Fatal(err)
 	}
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
-	look := func(agent metav1.ConditionStatus, policy string) (said string, held bool, result ctrl.Result) {
+	reconcile := func(agent metav1.ConditionStatus, policy string) (message string, held bool, result ctrl.Result) {
 		t.Helper()
 		key := types.NamespacedName{Namespace: "dev-eu", Name: dispatch.AddonName}
 		if err := hubClient.Get(t.Context(), key, addon); err != nil {
@@ -139,28 +140,28 @@ func TestADeadAgentIsLeftWhereThatIsSaid(t *testing.T) {
 		}
 		return meta.FindStatusCondition(addon.Status.Conditions, condition.Cleared).Message, addon.Finalizers[0] == dispatch.AddonFinalizer, result
 	}
-	if said, held, _ := look(metav1.ConditionUnknown, ""); !held || !strings.Contains(said, OnDisableAnnotation+"="+OnDisableOrphan) {
-		t.Errorf("nobody decided: held %t, and it says %q", held, said)
+	if message, held, _ := reconcile(metav1.ConditionUnknown, ""); !held || !strings.Contains(message, OnDisableAnnotation+"="+OnDisableOrphan) {
+		t.Errorf("no policy: held %t, message %q", held, message)
 	}
-	if _, held, _ := look(metav1.ConditionTrue, OnDisableOrphan); !held || installed.Spec.DeleteOption != nil {
-		t.Errorf("an agent that will answer is left there: %+v", installed.Spec)
+	if _, held, _ := reconcile(metav1.ConditionTrue, OnDisableOrphan); !held || installed.Spec.DeleteOption != nil {
+		t.Errorf("a live agent was orphaned before it answered: %+v", installed.Spec)
 	}
-	if said, held, result := look(metav1.ConditionUnknown, OnDisableOrphan); !held || installed.Spec.DeleteOption == nil || result.RequeueAfter == 0 {
-		t.Errorf("the cluster does not know yet that the agent stays: held %t, %+v, it says %q", held, result, said)
+	if message, held, result := reconcile(metav1.ConditionUnknown, OnDisableOrphan); !held || installed.Spec.DeleteOption == nil || result.RequeueAfter == 0 {
+		t.Errorf("orphan policy not acknowledged yet: held %t, %+v, message %q", held, result, message)
 	}
 	installed.Status.Conditions = []metav1.Condition{{Type: workv1.WorkApplied, Status: metav1.ConditionTrue, ObservedGeneration: installed.Generation}}
 	if err := hubClient.Update(t.Context(), installed); err != nil {
 		t.Fatal(err)
 	}
-	if said, held, _ := look(metav1.ConditionUnknown, OnDisableOrphan); held {
-		t.Errorf("the addon is held still: %s", said)
+	if message, held, _ := reconcile(metav1.ConditionUnknown, OnDisableOrphan); held {
+		t.Errorf("the addon is still held: %s", message)
 	}
 }
 
-// A database never goes before the last that its client has to do with it, whoever takes both from the cluster.
-func TestDependentsLeaveTheClusterFirst(t *testing.T) {
+// A database outlives its client, whether the addon is disabled or the cluster is detached.
+func TestDependentsAreDeletedFirst(t *testing.T) {
 	for _, detached := range []bool{false, true} {
-		departure, hubClient := disabling(t, OnDisableDelete, cluster(detached, metav1.ConditionTrue))
+		departure, hubClient := newDisablingHub(t, OnDisableDelete, newCluster(detached, metav1.ConditionTrue))
 		web := &workv1.ManifestWork{}
 		if err := hubClient.Get(t.Context(), types.NamespacedName{Namespace: "dev-eu", Name: "component-web"}, web); err != nil {
 			t.Fatal(err)
@@ -170,7 +171,7 @@ func TestDependentsLeaveTheClusterFirst(t *testing.T) {
 		if err := errors.Join(hubClient.Create(t.Context(), db), hubClient.Update(t.Context(), web)); err != nil {
 			t.Fatal(err)
 		}
-		left := func() (names []string) {
+		remaining := func() (names []string) {
 			t.Helper()
 			if _, err := departure.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "dev-eu", Name: dispatch.AddonName}}); err != nil {
 				t.Fatal(err)
@@ -187,37 +188,37 @@ func TestDependentsLeaveTheClusterFirst(t *testing.T) {
 			return names
 		}
 		for range 2 {
-			if got := left(); !slices.Equal(got, []string{db.Name}) {
+			if got := remaining(); !slices.Equal(got, []string{db.Name}) {
 				t.Errorf("detached %t: while its client leaves, %q stay", detached, got)
 			}
 		}
 		if err := hubClient.Patch(t.Context(), web, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 			t.Fatal(err)
 		}
-		if got := left(); len(got) > 0 {
+		if got := remaining(); len(got) > 0 {
 			t.Errorf("detached %t: its client has left, and %q stay", detached, got)
 		}
 	}
 }
 
-// A cluster that is being detached may stop to answer at any time. Then nothing of it is waited for any more, and only this tells.
-func TestADetachedClusterIsLookedAtWhenItChanges(t *testing.T) {
-	healthy, lost := cluster(true, metav1.ConditionTrue), cluster(true, metav1.ConditionUnknown)
+// A detaching cluster can become unreachable at any time, and only this event stops the wait for it.
+func TestDeparturePredicate(t *testing.T) {
+	healthy, lost := newCluster(true, metav1.ConditionTrue), newCluster(true, metav1.ConditionUnknown)
 	for name, tc := range map[string]struct {
 		before, after client.Object
 		want          bool
 	}{
-		"a detached one is lost": {healthy, lost, true},
-		"one is detached":        {cluster(false, metav1.ConditionTrue), healthy, true},
-		"a member is lost":       {cluster(false, metav1.ConditionTrue), cluster(false, metav1.ConditionUnknown), false},
-		"a member is back":       {cluster(false, metav1.ConditionUnknown), cluster(false, metav1.ConditionTrue), true},
-		"a member reports":       {cluster(false, metav1.ConditionTrue), cluster(false, metav1.ConditionTrue), false},
+		"a detached cluster is lost": {healthy, lost, true},
+		"a member is detached":       {newCluster(false, metav1.ConditionTrue), healthy, true},
+		"a member is lost":           {newCluster(false, metav1.ConditionTrue), newCluster(false, metav1.ConditionUnknown), false},
+		"a member is back":           {newCluster(false, metav1.ConditionUnknown), newCluster(false, metav1.ConditionTrue), true},
+		"a member reports":           {newCluster(false, metav1.ConditionTrue), newCluster(false, metav1.ConditionTrue), false},
 	} {
-		if got := concernsDepartures().Update(event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}); got != tc.want {
+		if got := departurePredicate().Update(event.UpdateEvent{ObjectOld: tc.before, ObjectNew: tc.after}); got != tc.want {
 			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}
 	}
-	if !concernsDepartures().Delete(event.DeleteEvent{Object: lost}) {
-		t.Error("a cluster that is gone is not looked at")
+	if !departurePredicate().Delete(event.DeleteEvent{Object: lost}) {
+		t.Error("a cluster deletion was filtered out")
 	}
 }

@@ -1,6 +1,6 @@
-// Package addon makes Wheelwright's agent an OCM addon: enabling it on a managed cluster is all that turns the cluster into a spoke,
-// and disabling it leaves nothing there that was delivered.
+// Package addon installs Wheelwright's agent as an OCM addon. Enabling the addon turns a managed cluster into a spoke,
+// and disabling it waits until the cluster's deliveries are removed or orphaned.
 //
-// addon-framework installs the agent, from the same chart as on a cluster without a hub. What the framework does not know of is
-// here: the order in which things leave (Departure).
+// Start with Manager, which runs addon-framework with the same chart as a standalone install. Departure adds what the
+// framework lacks: an ordered removal.
 package addon

@@ -32,13 +32,14 @@ const addonSelector = addonv1alpha1.AddonLabelKey + "=" + dispatch.AddonName
 
 func selectAddon(options *metav1.ListOptions) { options.LabelSelector = addonSelector }
 
-// agentWorks has small pages, because the API server decodes all other works of these clusters to fill one.
+// agentWorks lists and watches the agent's works. Pages are small, because the API server decodes all other works of
+// these clusters to fill one.
 func agentWorks(works rest.Interface, transform toolscache.TransformFunc) *toolscache.ListWatch {
 	pages := toolscache.NewFilteredListWatchFromClient(works, "manifestworks", metav1.NamespaceAll, selectAddon)
 	return worklist.Source{Pages: pages, Client: works, Selector: addonSelector, PageSize: 10, Transform: transform}.ListWatch()
 }
 
-// startFramework is the Start of addon-framework, with informers that keep less.
+// startFramework replaces addon-framework's Start, to use informers that need less memory.
 func (m *Manager) startFramework(ctx context.Context) error {
 	kube, kubeErr := kubernetes.NewForConfig(m.config)
 	works, workErr := workclient.NewForConfig(m.config)

@@ -21,8 +21,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// newInstaller renders the agent's chart for each cluster. Later values win: the defaults of an addon, an AddOnDeploymentConfig,
-// and what only the hub knows.
+// newInstaller returns an installer for the agent's chart. In increasing precedence, values come from the addon's
+// defaults, an AddOnDeploymentConfig, and hubValues.
 func newInstaller(options Options, configs utils.AddOnDeploymentConfigGetter) (*installer, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme} {
@@ -34,7 +34,7 @@ func newInstaller(options Options, configs utils.AddOnDeploymentConfigGetter) (*
 	chart, err := addonfactory.NewAgentAddonFactory(dispatch.AddonName, charts.FS, charts.Agent).
 		WithScheme(scheme).
 		WithConfigGVRs(utils.AddOnDeploymentConfigGVR).
-		// Otherwise the first rendering does not know its configuration yet, and leaves an agent in the wrong namespace.
+		// Otherwise the first rendering lacks its configuration, and leaves an agent in the wrong namespace.
 		WithConfigCheckEnabledOption().
 		WithAgentDeployTriggerClusterFilter(affectsManifests).
 		WithAgentHealthProber(&agent.HealthProber{Type: agent.HealthProberTypeLease}).
@@ -52,11 +52,11 @@ func newInstaller(options Options, configs utils.AddOnDeploymentConfigGetter) (*
 	if err != nil {
 		return nil, fmt.Errorf("reading the agent's chart: %w", err)
 	}
-	return &installer{AgentAddon: chart, configs: configs, keys: options.Keys, rendered: map[inputs][]runtime.Object{}}, nil
+	return &installer{AgentAddon: chart, configs: configs, keys: options.Keys, rendered: map[renderKey][]runtime.Object{}}, nil
 }
 
-// CustomizedValues are values of the agent's chart from the customized variables of a configuration, which are all strings. Where the
-// chart's default is something else, such as a list, the string is read as YAML.
+// CustomizedValues converts the customized variables of a configuration to values of the agent's chart. Variables are
+// always strings, so they are parsed as YAML if the chart's default has another type.
 func CustomizedValues(config addonv1alpha1.AddOnDeploymentConfig) (addonfactory.Values, error) {
 	chart, err := charts.Load(charts.Agent)
 	if err != nil {
@@ -91,7 +91,7 @@ func typeOf(value any) string {
 	return "a number"
 }
 
-// hubValues are what an agent needs to know of its hub.
+// hubValues returns the values that only the hub can supply, such as the trusted keys.
 func hubValues(keys Keys) addonfactory.GetValuesFunc {
 	return func(_ *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) (addonfactory.Values, error) {
 		trusted, err := keys.Ring().Publish()

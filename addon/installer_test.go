@@ -39,7 +39,7 @@ func TestClusterAdminIsGrantedOnlyOnRequest(t *testing.T) {
 	}
 }
 
-func TestTheAddonDeliversAServiceMonitorOnRequest(t *testing.T) {
+func TestServiceMonitorIsOptIn(t *testing.T) {
 	configs := &testConfigs{}
 	configs.config.Spec.CustomizedVariables = []addonv1alpha1.CustomizedVariable{{Name: "monitoring", Value: "serviceMonitor: true"}}
 	hash, err := utils.GetAddOnDeploymentConfigSpecHash(&configs.config)

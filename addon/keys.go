@@ -20,7 +20,7 @@ type Budget interface {
 	ReserveForRotation(size int) time.Duration
 }
 
-// keyUpdates has the agents' works rewritten after the keys have changed.
+// keyUpdates triggers rewrites of the agents' works after the keys have changed.
 type keyUpdates struct {
 	keys    Keys
 	budget  Budget
@@ -28,7 +28,7 @@ type keyUpdates struct {
 	pending []string
 }
 
-// queueAll makes all clusters with the addon pending.
+// queueAll queues all clusters that have the addon.
 func (u *keyUpdates) queueAll(ctx context.Context, hubReader client.Reader) error {
 	addons := &addonv1alpha1.ManagedClusterAddOnList{}
 	if err := hubReader.List(ctx, addons); err != nil {

@@ -20,7 +20,7 @@ func (left *writesLeft) ReserveForRotation(int) time.Duration {
 	return 0
 }
 
-func TestARotationReachesTheAgentsWithinTheBudget(t *testing.T) {
+func TestKeyRotationRespectsBudget(t *testing.T) {
 	all, keys, budget := []string{"a", "b", "c"}, &testKeys{sign.NewRing().Prepare(sign.NewPrivateKey())}, writesLeft(0)
 	var sent []string
 	updates := keyUpdates{keys: keys, budget: &budget, pending: all, trigger: func(cluster string) { sent = append(sent, cluster) }}
@@ -39,7 +39,7 @@ func TestARotationReachesTheAgentsWithinTheBudget(t *testing.T) {
 	}
 }
 
-func TestTheBudgetCoversTheAgentsWork(t *testing.T) {
+func TestAgentWorkSizeIsUpperBound(t *testing.T) {
 	installer, _ := newTestInstaller(t, &testKeys{sign.NewRing()}, &testConfigs{})
 	cluster, addon := enabledOn("dev-eu")
 	if size := len(strings.Join(manifests(t, installer, cluster, addon), "")); size > agentWorkSize {

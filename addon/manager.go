@@ -18,13 +18,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Keys are those that agents are to trust.
+// Keys provides the signing keys that agents must trust.
 type Keys interface {
 	Ring() *sign.Ring
 	Changes() <-chan event.GenericEvent
 }
 
-// Manager installs the agent on each cluster that has the addon. It runs on the leader alone.
+// Manager installs the agent on each cluster that has the addon. It runs only on the leader.
 type Manager struct {
 	framework addonmanager.AddonManager
 	config    *rest.Config
@@ -36,13 +36,13 @@ type Manager struct {
 	configInformers dynamicinformer.DynamicSharedInformerFactory
 }
 
-// Options of NewManager.
+// Options configures a Manager.
 type Options struct {
 	Config *rest.Config
 	// HubReader lists ManagedClusterAddOns.
 	HubReader client.Reader
 	Keys      Keys
-	// Image holds the agent.
+	// Image is the agent's container image.
 	Image string
 	// ClusterAdmin grants the agent cluster-admin, except where an AddOnDeploymentConfig sets clusterAdmin to false.
 	ClusterAdmin bool
@@ -50,15 +50,15 @@ type Options struct {
 	Budget Budget
 }
 
-// NewManager makes a Manager on addon-framework.
+// NewManager returns a Manager built on addon-framework.
 func NewManager(options Options) (*Manager, error) {
 	framework, err := addonmanager.New(options.Config)
 	if err != nil {
-		return nil, fmt.Errorf("making the addon manager: %w", err)
+		return nil, fmt.Errorf("creating the addon manager: %w", err)
 	}
 	addons, err := addonclient.NewForConfig(options.Config)
 	if err != nil {
-		return nil, fmt.Errorf("making a client for addons: %w", err)
+		return nil, fmt.Errorf("creating a client for addons: %w", err)
 	}
 	dynamicClient, err := dynamic.NewForConfig(options.Config)
 	if err != nil {

@@ -19,65 +19,66 @@ import (
 )
 
 const (
-	// anyCluster is the name that the chart is rendered with. It stands in one argument of the agent alone.
+	// anyCluster is the placeholder name that the chart is rendered with. It appears in only one argument of the agent.
 	anyCluster = "any-cluster"
-	// mostRendered bounds what is kept: one rendering for each Kubernetes version and configuration in the fleet, and former ones.
-	mostRendered = 64
+	// maxRendered bounds the cache, which holds one rendering per current or former Kubernetes version and
+	// configuration.
+	maxRendered = 64
 )
 
-// installer renders the agent's chart once for all clusters that differ in nothing but their names. addon-framework asks for it some
-// 14 times for each cluster that gets the addon, and again for each every ten minutes.
+// installer renders the agent's chart once for all clusters that differ only by name. addon-framework requests the
+// manifests about 14 times when a cluster gets the addon, and again every ten minutes.
 type installer struct {
 	agent.AgentAddon // renders the chart
 	configs          utils.AddOnDeploymentConfigGetter
 	keys             Keys
 
 	mutex    sync.Mutex
-	rendered map[inputs][]runtime.Object
+	rendered map[renderKey][]runtime.Object
 }
 
-// inputs are all that a rendering depends on.
-type inputs struct {
+// renderKey holds all inputs of a rendering.
+type renderKey struct {
 	keys *sign.Ring
 	// config is the resource version of the AddOnDeploymentConfig.
 	config string
-	// objects are the cluster and the addon, as the chart gets to see them.
+	// objects is the result of chartInputs, as JSON.
 	objects string
 }
 
-// Manifests are the agent's for one cluster. They are shared and must not be changed.
+// Manifests returns the agent's manifests for a cluster. They are shared and must not be modified.
 func (i *installer) Manifests(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) ([]runtime.Object, error) {
 	config, err := utils.GetDesiredAddOnDeploymentConfig(addon, i.configs)
 	if err != nil {
 		return nil, fmt.Errorf("reading the agent's configuration for cluster %s: %w", cluster.Name, err)
 	}
-	visibleCluster, visibleAddon := visible(cluster, addon)
+	visibleCluster, visibleAddon := chartInputs(cluster, addon)
 	objects, err := json.Marshal([]any{visibleCluster, visibleAddon})
 	if err != nil {
 		return nil, fmt.Errorf("encoding what the agent's manifests depend on: %w", err)
 	}
-	given := inputs{keys: i.keys.Ring(), objects: string(objects)}
+	key := renderKey{keys: i.keys.Ring(), objects: string(objects)}
 	if config != nil {
-		given.config = config.ResourceVersion
+		key.config = config.ResourceVersion
 	}
 	i.mutex.Lock()
 	defer i.mutex.Unlock()
-	if _, found := i.rendered[given]; !found {
+	if _, found := i.rendered[key]; !found {
 		rendered, err := i.AgentAddon.Manifests(visibleCluster, visibleAddon)
 		if err != nil {
 			return nil, err
 		}
-		if len(i.rendered) >= mostRendered {
+		if len(i.rendered) >= maxRendered {
 			clear(i.rendered)
 		}
-		i.rendered[given] = rendered
+		i.rendered[key] = rendered
 	}
-	return named(i.rendered[given], cluster.Name), nil
+	return withClusterName(i.rendered[key], cluster.Name), nil
 }
 
-// visible leaves of a cluster and its addon what the chart may depend on, so that nothing else can get into a rendering that others
-// share.
-func visible(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) (*clusterv1.ManagedCluster, *addonv1alpha1.ManagedClusterAddOn) {
+// chartInputs reduces a cluster and its addon to the fields that the chart may depend on, so that nothing else can leak
+// into a shared rendering.
+func chartInputs(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) (*clusterv1.ManagedCluster, *addonv1alpha1.ManagedClusterAddOn) {
 	registries := map[string]string{clusterv1.ClusterImageRegistriesAnnotationKey: cluster.Annotations[clusterv1.ClusterImageRegistriesAnnotationKey]}
 	return &clusterv1.ManagedCluster{
 			ObjectMeta: metav1.ObjectMeta{Name: anyCluster, Annotations: registries},
@@ -93,13 +94,13 @@ func visible(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClus
 // would patch the agent's work only at its next resync or restart.
 func affectsManifests(before, after *clusterv1.ManagedCluster) bool {
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
-	before, _ = visible(before, addon)
-	after, _ = visible(after, addon)
+	before, _ = chartInputs(before, addon)
+	after, _ = chartInputs(after, addon)
 	return !equality.Semantic.DeepEqual(before, after)
 }
 
-// named are manifests with the cluster's name in the place of anyCluster.
-func named(manifests []runtime.Object, cluster string) []runtime.Object {
+// withClusterName returns the manifests with anyCluster replaced by the cluster's name.
+func withClusterName(manifests []runtime.Object, cluster string) []runtime.Object {
 	manifests = slices.Clone(manifests)
 	for i, manifest := range manifests {
 		deployment, ok := manifest.(*appsv1.Deployment)
@@ -108,8 +109,8 @@ func named(manifests []runtime.Object, cluster string) []runtime.Object {
 		}
 		deployment = deployment.DeepCopy()
 		for _, container := range deployment.Spec.Template.Spec.Containers {
-			if at := slices.Index(container.Args, "--cluster-name="+anyCluster); at >= 0 {
-				container.Args[at] = "--cluster-name=" + cluster
+			if index := slices.Index(container.Args, "--cluster-name="+anyCluster); index >= 0 {
+				container.Args[index] = "--cluster-name=" + cluster
 			}
 		}
 		manifests[i] = deployment

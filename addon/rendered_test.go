@@ -28,7 +28,7 @@ type testKeys struct{ ring *sign.Ring }
 func (k *testKeys) Ring() *sign.Ring                   { return k.ring }
 func (k *testKeys) Changes() <-chan event.GenericEvent { return nil }
 
-// testConfigs has one AddOnDeploymentConfig, as the API server does.
+// testConfigs serves a single AddOnDeploymentConfig.
 type testConfigs struct {
 	config addonv1alpha1.AddOnDeploymentConfig
 }
@@ -37,24 +37,24 @@ func (c *testConfigs) Get(context.Context, string, string) (*addonv1alpha1.AddOn
 	return c.config.DeepCopy(), nil
 }
 
-// counted counts renderings of the chart.
-type counted struct {
+// countingAddon counts renderings of the chart.
+type countingAddon struct {
 	agent.AgentAddon
-	times int
+	calls int
 }
 
-func (c *counted) Manifests(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) ([]runtime.Object, error) {
-	c.times++
+func (c *countingAddon) Manifests(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) ([]runtime.Object, error) {
+	c.calls++
 	return c.AgentAddon.Manifests(cluster, addon)
 }
 
-func newTestInstaller(t *testing.T, keys Keys, configs utils.AddOnDeploymentConfigGetter) (*installer, *counted) {
+func newTestInstaller(t *testing.T, keys Keys, configs utils.AddOnDeploymentConfigGetter) (*installer, *countingAddon) {
 	t.Helper()
 	tested, err := newInstaller(Options{Keys: keys, Image: "registry.example/wheelwright:1"}, configs)
 	if err != nil {
 		t.Fatal(err)
 	}
-	chart := &counted{AgentAddon: tested.AgentAddon}
+	chart := &countingAddon{AgentAddon: tested.AgentAddon}
 	tested.AgentAddon = chart
 	return tested, chart
 }
@@ -65,7 +65,7 @@ func enabledOn(name string) (*clusterv1.ManagedCluster, *addonv1alpha1.ManagedCl
 	return cluster, &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: dispatch.AddonName}}
 }
 
-// manifests as JSON, sorted: Helm renders templates in no order.
+// manifests returns the manifests as JSON, sorted because Helm's order is undefined.
 func manifests(t *testing.T, from agent.AgentAddon, cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn) []string {
 	t.Helper()
 	objects, err := from.Manifests(cluster, addon)
@@ -74,18 +74,18 @@ func manifests(t *testing.T, from agent.AgentAddon, cluster *clusterv1.ManagedCl
 	}
 	var encoded []string
 	for _, object := range objects {
-		one, err := json.Marshal(object)
+		raw, err := json.Marshal(object)
 		if err != nil {
 			t.Fatal(err)
 		}
-		encoded = append(encoded, string(one))
+		encoded = append(encoded, string(raw))
 	}
 	slices.Sort(encoded)
 	return encoded
 }
 
-// A hub may be one of its own spokes. Disabling the addon there must not take kinds from the hub, and with them all objects of these kinds.
-func TestTheHubKeepsItsKinds(t *testing.T) {
+// A hub may be its own spoke. Disabling the addon there must not delete the hub's CRDs, and with them their objects.
+func TestSharedCRDsAreOrphaned(t *testing.T) {
 	hub, err := charts.Load(charts.Hub)
 	if err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestTheHubKeepsItsKinds(t *testing.T) {
 		}
 		shared++
 		if _, stays := crd.Annotations[addonv1alpha1.DeletionOrphanAnnotationKey]; !stays {
-			t.Errorf("%s goes with the addon: annotate its type as the other definitions", crd.Name)
+			t.Errorf("%s is deleted with the addon: annotate its type like the other definitions", crd.Name)
 		}
 	}
 	if shared == 0 {
@@ -111,29 +111,29 @@ func TestTheHubKeepsItsKinds(t *testing.T) {
 	}
 }
 
-// A thousand clusters need one rendering, and none of them may get what is another's.
-func TestClustersShareARendering(t *testing.T) {
+// Clusters share one rendering, but none may get another's values.
+func TestClustersShareRendering(t *testing.T) {
 	installer, chart := newTestInstaller(t, &testKeys{sign.NewRing()}, &testConfigs{})
 	for _, name := range []string{"dev-eu", "prod-eu", "dev-eu"} {
 		cluster, addon := enabledOn(name)
 		want := manifests(t, chart.AgentAddon, cluster, addon)
 		if difference := cmp.Diff(want, manifests(t, installer, cluster, addon)); difference != "" {
-			t.Errorf("cluster %s gets something else than the chart gives for it (-want +got):\n%s", name, difference)
+			t.Errorf("cluster %s: cached and fresh renderings differ (-want +got):\n%s", name, difference)
 		}
 	}
-	if chart.times != 1 {
-		t.Errorf("the chart was rendered %d times for clusters that differ in their names alone", chart.times)
+	if chart.calls != 1 {
+		t.Errorf("the chart was rendered %d times for clusters that differ only by name", chart.calls)
 	}
 }
 
-func TestWhatDiffersIsRenderedAnew(t *testing.T) {
+func TestChangedInputsInvalidateRendering(t *testing.T) {
 	keys, configs := &testKeys{sign.NewRing()}, &testConfigs{}
 	installer, chart := newTestInstaller(t, keys, configs)
 	cluster, addon := enabledOn("dev-eu")
 	last := manifests(t, installer, cluster, addon)
 	for _, change := range []struct {
-		name string
-		make func()
+		name  string
+		apply func()
 	}{
 		{"keys", func() { keys.ring = sign.NewRing() }},
 		{"image registries", func() {
@@ -150,17 +150,17 @@ func TestWhatDiffersIsRenderedAnew(t *testing.T) {
 			}}
 			configs.config.Spec.AgentInstallNamespace = "configured"
 		}},
-		{"configuration that nobody has told of yet", func() {
-			configs.config.ResourceVersion, configs.config.Spec.AgentInstallNamespace = "2", "configured-anew"
+		{"configuration ahead of the addon's status", func() {
+			configs.config.ResourceVersion, configs.config.Spec.AgentInstallNamespace = "2", "reconfigured"
 		}},
 	} {
-		change.make()
+		change.apply()
 		now := manifests(t, installer, cluster, addon)
 		if slices.Equal(now, last) {
-			t.Errorf("%s: the manifests are those of before", change.name)
+			t.Errorf("%s: the manifests did not change", change.name)
 		}
 		if difference := cmp.Diff(manifests(t, chart.AgentAddon, cluster, addon), now); difference != "" {
-			t.Errorf("%s: the cluster gets something else than the chart gives for it (-want +got):\n%s", change.name, difference)
+			t.Errorf("%s: cached and fresh renderings differ (-want +got):\n%s", change.name, difference)
 		}
 		last = now
 	}

@@ -6,7 +6,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-func TestSecretsLeaveADisabledClusterLast(t *testing.T) {
+func TestSecretsLast(t *testing.T) {
 	component, secret := dispatch.Work{Name: "component"}, dispatch.Work{Name: "secret", Owner: dispatch.Owner{Kind: dispatch.SecretOwner}}
 	for name, c := range map[string]struct {
 		policy, wantPolicy, want string

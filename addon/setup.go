@@ -28,10 +28,10 @@ func SetupDetach(mgr ctrl.Manager, works *ocm.Dispatcher) error {
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("departure").
 		For(&addonv1alpha1.ManagedClusterAddOn{}, builder.WithPredicates(ours)).
-		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(departure.leaving)).
+		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(departure.requestsForWork)).
 		Watches(&clusterv1.ManagedCluster{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, cluster client.Object) []reconcile.Request {
 			return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: cluster.GetName(), Name: dispatch.AddonName}}}
-		}), builder.WithPredicates(concernsDepartures())).
+		}), builder.WithPredicates(departurePredicate())).
 		Complete(departure)
 	if err != nil {
 		return fmt.Errorf("setting up the controller of departures: %w", err)
@@ -39,18 +39,18 @@ func SetupDetach(mgr ctrl.Manager, works *ocm.Dispatcher) error {
 	return nil
 }
 
-// leaving maps a work to the addon of its cluster, where that is on its way out.
-func (d *Departure) leaving(ctx context.Context, work client.Object) []reconcile.Request {
+// requestsForWork maps a work to the addon of its cluster, if the addon is being deleted.
+func (d *Departure) requestsForWork(ctx context.Context, work client.Object) []reconcile.Request {
 	addon, key := &addonv1alpha1.ManagedClusterAddOn{}, types.NamespacedName{Namespace: work.GetNamespace(), Name: dispatch.AddonName}
 	if err := d.hubClient.Get(ctx, key, addon); err != nil || addon.DeletionTimestamp.IsZero() {
-		return nil // what cannot be read from the cache is not there
+		return nil // a cache read fails only if the addon does not exist
 	}
 	return []reconcile.Request{{NamespacedName: key}}
 }
 
-// concernsDepartures passes clusters that are being detached, whatever changes of them, those that are gone, and those that are available
-// again: what these have answered counts only then.
-func concernsDepartures() predicate.Predicate {
+// departurePredicate passes any update of a detaching cluster, deletions, and clusters that become available again,
+// because only then do their answers count.
+func departurePredicate() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },
 		UpdateFunc: func(e event.UpdateEvent) bool {
