@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// scrapeTimeout bounds the wait for a cache that is not filled yet.
+// scrapeTimeout bounds the wait for the cache to sync.
 const scrapeTimeout = 5 * time.Second
 
 // serveMetrics exports the agent's metrics while it is the leader.

@@ -1,5 +1,3 @@
-// Package agent is the spoke's half of Wheelwright: it renders the Components of its cluster, applies what they render, tracks
-// it, and judges its health. It needs nothing of the hub but the Components.
 package agent
 
 import (
@@ -45,45 +43,47 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// How fast what failed is tried again: at once at first, since a CustomResourceDefinition that was just applied is served
-// within milliseconds, and at last once a minute.
+// Bounds of the retry backoff. It starts low, because a newly applied CustomResourceDefinition is served within
+// milliseconds.
 const (
-	firstRetry = 20 * time.Millisecond
-	lastRetry  = time.Minute
+	minRetryDelay = 20 * time.Millisecond
+	maxRetryDelay = time.Minute
 )
 
-// defaultConcurrency is how many Components are worked on at once.
+// defaultConcurrency is the number of concurrent Component reconciles.
 const defaultConcurrency = 8
 
-// defaultOperations is how many Helm operations and notifications run at once, beside the passes over Components.
+// defaultOperations is the number of Helm operations and notifications that run concurrently in the background.
 const defaultOperations = 4
 
-// Options of the agent. Each has a default that serves.
+// Options configures the agent. All fields are optional.
 type Options struct {
-	// Concurrency is how many Components are worked on at once. Default 8.
+	// Concurrency is the number of concurrent Component reconciles. Default: 8.
 	Concurrency int
-	// HashKey keys the hashes by which a change of resolved properties is seen, so that they tell nothing of Secrets, and those by which the
-	// agent knows its own Helm releases. Default: one that is forgotten when the process ends; a source that changes while no agent runs then
-	// makes no event, and releases of the agent's own permissions have to be taken over.
+	// HashKey keys the hashes that detect changes of resolved properties, so that they leak nothing about Secrets, and
+	// the hashes that identify the agent's Helm releases. Default: a per-process key. A source that changes while the
+	// agent is down then triggers no event, and releases installed with the agent's own permissions must be taken over.
 	HashKey []byte
 	// EncryptionKey is the seed of the key for which the hub encrypts Secrets. Default: none, and EncryptedSecrets are ignored.
 	EncryptionKey []byte
-	// Evaluator evaluates definitions. The caller closes it, after the manager has ended. Default: one of the agent's own.
+	// Evaluator evaluates definitions. The caller closes it after the manager has stopped. Default: the agent creates
+	// one.
 	Evaluator *evaluate.Evaluator
-	// Clock tells how long a Component is on its way, and when steps of workflows are due. Default: the machine's.
+	// Clock drives progress deadlines and the timers of workflow steps. Default: the real clock.
 	Clock clock.PassiveClock
-	// Wrap goes around the reconciler of Components, for those who measure it. Default: nothing does.
+	// Wrap, if set, wraps the Component reconciler, for instrumentation.
 	Wrap func(reconcile.Reconciler) reconcile.Reconciler
-	// Trust decides what comes from the hub, and its keys are kept up to date. Default: whatever has a revision is believed to.
+	// Trust verifies that objects come from the hub; Setup keeps its keys up to date. Default: any object with a
+	// revision is trusted.
 	Trust *trust.Trust
 	// Helm and Notify are the options of the actions that ship with the agent.
 	Helm   helm.Options
 	Notify notify.Options
-	// WorkflowRuns starts the controller of WorkflowRuns. Default: it does not run.
+	// WorkflowRuns enables the WorkflowRun controller.
 	WorkflowRuns bool
 }
 
-// NewScheme is a scheme with the kinds that the agent reads and writes by type.
+// NewScheme returns a scheme with the kinds that the agent uses as typed objects.
 func NewScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{
@@ -97,7 +97,7 @@ func NewScheme() (*runtime.Scheme, error) {
 	return scheme, nil
 }
 
-// CacheOptions are those that the agent's manager should have: objects without what nobody reads.
+// CacheOptions returns the cache options for the agent's manager. They strip unused fields.
 func CacheOptions() cache.Options {
 	return cache.Options{DefaultTransform: trim}
 }
@@ -196,16 +196,16 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 		}
 	}
 	var checker observation.Checker
-	var questions <-chan event.GenericEvent
+	var keyChanges <-chan event.GenericEvent
 	if options.Trust != nil {
 		parts.Trust, parts.Keys = options.Trust, options.Trust.Changes()
 		parts.ClusterName = clusterName
-		checker, questions = options.Trust, options.Trust.Changes()
+		checker, keyChanges = options.Trust, options.Trust.Changes()
 		if err := trust.SetupKeys(ctx, mgr, options.Trust); err != nil {
 			return err
 		}
 	}
-	if err := observation.Setup(mgr, checker, evaluator, questions); err != nil {
+	if err := observation.Setup(mgr, checker, evaluator, keyChanges); err != nil {
 		return err
 	}
 	return component.Setup(ctx, mgr, parts, controllerOptions(options))
@@ -214,6 +214,6 @@ func Setup(ctx context.Context, mgr ctrl.Manager, options Options) error {
 func controllerOptions(options Options) controller.Options {
 	return controller.Options{
 		MaxConcurrentReconciles: options.Concurrency,
-		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 	}
 }

@@ -10,8 +10,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// trim drops what nobody reads on the way into the cache, and makes equal definition files share their memory: thousands of
-// Components carry snapshots of a few definitions.
+// trim is a cache transform that drops unused fields and interns definition files: thousands of Components carry
+// snapshots of a few definitions.
 func trim(cached any) (any, error) {
 	object, err := meta.Accessor(cached)
 	if err != nil {
@@ -19,31 +19,31 @@ func trim(cached any) (any, error) {
 	}
 	object.SetManagedFields(nil)
 	if partial, ok := cached.(*metav1.PartialObjectMetadata); ok {
-		// Of ConfigMaps and Secrets it matters only that they changed; an annotation of a Secret may hold all of it.
+		// ConfigMaps and Secrets are only watched for changes, and an annotation may hold a Secret's full content.
 		owner, isJob := partial.Annotations[jobrun.OwnerAnnotation]
 		if partial.Annotations = nil; isJob {
 			partial.Annotations = map[string]string{jobrun.OwnerAnnotation: owner}
 		}
-		if partial.Kind != "Node" { // whose labels are its pools
+		if partial.Kind != "Node" { // labels identify node pools
 			object.SetLabels(nil)
 		}
 	}
 	if component, ok := cached.(*corev1alpha1.Component); ok && component.Spec.DefinitionSnapshot != nil {
-		share(component.Spec.DefinitionSnapshot.Files)
+		intern(component.Spec.DefinitionSnapshot.Files)
 		for _, trait := range component.Spec.DefinitionSnapshot.Traits {
-			share(trait.Files)
+			intern(trait.Files)
 		}
-		for _, made := range component.Spec.DefinitionSnapshot.Components {
-			share(made.Files)
+		for _, child := range component.Spec.DefinitionSnapshot.Components {
+			intern(child.Files)
 		}
 		for _, step := range component.Spec.DefinitionSnapshot.Steps {
-			share(step.Files)
+			intern(step.Files)
 		}
 	}
 	return cached, nil
 }
 
-func share(files map[string]string) {
+func intern(files map[string]string) {
 	for name, source := range files {
 		files[name] = unique.Make(source).Value()
 	}
