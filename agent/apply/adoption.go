@@ -31,7 +31,7 @@ const (
 
 var (
 	fieldOwner = takeover.Owner{Manager: FieldManager, Operation: metav1.ManagedFieldsOperationApply}
-	errExists  = errors.New("it exists")
+	errExists  = errors.New("object already exists")
 )
 
 // appliedHash returns the hash of the rendering that was last applied to a live object, or "".
@@ -41,32 +41,32 @@ func appliedHash(live *unstructured.Unstructured) string {
 
 // create applies an object only if it does not exist, and returns errExists otherwise. The watch shows only the objects of Components, and
 // reading each new object first would double the requests of an install.
-func (a *Applier) create(ctx context.Context, wanted Object, seen *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	if seen != nil {
+func (a *Applier) create(ctx context.Context, desired Object, cached *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	if cached != nil {
 		return nil, errExists
 	}
-	wanted.mustBeNew = true
-	answer, err := a.patchFreeingPorts(ctx, wanted)
+	desired.mustBeNew = true
+	response, err := a.patchFreeingPorts(ctx, desired)
 	if apierrors.IsConflict(err) || apierrors.IsBadRequest(err) { // an aggregated API may reject the version
 		return nil, errExists
 	}
-	return answer, err
+	return response, err
 }
 
-// takeFromTools prepares the apply of an existing object. The error is a *takeover.ActiveError while another tool reconciles it. seen is
+// takeFromTools prepares the apply of an existing object. The error is a *takeover.ActiveError while another tool reconciles it. cached is
 // what the watch shows, or nil.
-func (a *Applier) takeFromTools(ctx context.Context, owner object.Owner, wanted Object, seen *unstructured.Unstructured) (Object, error) {
-	if isOwned(seen, owner) && !takeover.IsMarked(seen) && (appliedHash(seen) != wanted.Hash || !takeover.MayBeMarked(seen)) {
-		wanted.keepsAnnotations = keepsAnnotations(owner, wanted, seen)
-		return wanted, nil
+func (a *Applier) takeFromTools(ctx context.Context, owner object.Owner, desired Object, cached *unstructured.Unstructured) (Object, error) {
+	if isOwned(cached, owner) && !takeover.IsMarked(cached) && (appliedHash(cached) != desired.Hash || !takeover.MayBeMarked(cached)) {
+		desired.keepsAnnotations = keepsAnnotations(owner, desired, cached)
+		return desired, nil
 	}
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
-		live, err := a.readLive(ctx, wanted)
+		live, err := a.readLive(ctx, desired)
 		if live == nil || err != nil {
 			return err
 		}
-		wanted.keepsAnnotations = keepsAnnotations(owner, wanted, live)
-		entries, err := a.nextManagers(ctx, owner, wanted, live)
+		desired.keepsAnnotations = keepsAnnotations(owner, desired, live)
+		entries, err := a.nextManagers(ctx, owner, desired, live)
 		if err != nil || equality.Semantic.DeepEqual(entries, live.GetManagedFields()) {
 			return err
 		}
@@ -79,14 +79,14 @@ func (a *Applier) takeFromTools(ctx context.Context, owner object.Owner, wanted 
 		}
 		return nil
 	})
-	return wanted, err
+	return desired, err
 }
 
 // nextManagers returns the managed fields that a live object must have, so that applying it removes what is not rendered.
-func (a *Applier) nextManagers(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
-	last, _ := a.memory.get(owner.UID, wanted.Key)
-	isRepair := appliedHash(live) == wanted.Hash || last.isOf(wanted) && last.uid == live.GetUID()
-	rendered, isContested, err := wanted.Against(live), false, error(nil)
+func (a *Applier) nextManagers(ctx context.Context, owner object.Owner, desired Object, live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
+	last, _ := a.memory.get(owner.UID, desired.Key)
+	isRepair := appliedHash(live) == desired.Hash || last.matches(desired) && last.uid == live.GetUID()
+	rendered, isContested, err := desired.Against(live), false, error(nil)
 	if isRepair {
 		if isContested, err = a.reverts.CheckRepair(ctx, a.sources, live, rendered); err != nil {
 			return nil, err
@@ -115,9 +115,9 @@ func (a *Applier) nextManagers(ctx context.Context, owner object.Owner, wanted O
 }
 
 // keepsAnnotations reports whether an apply must leave the bookkeeping in the annotations as it is, so that the generation stays.
-func keepsAnnotations(owner object.Owner, wanted Object, live *unstructured.Unstructured) bool {
+func keepsAnnotations(owner object.Owner, desired Object, live *unstructured.Unstructured) bool {
 	return takeover.CountsAnnotations(live) && live.GetAnnotations()[corev1alpha1.AppliedHashAnnotation] == "" &&
-		(!isOwned(live, owner) || appliedHash(live) == wanted.Hash)
+		(!isOwned(live, owner) || appliedHash(live) == desired.Hash)
 }
 
 // withMarksOf returns a copy of rendered with the bookkeeping annotations of live.

@@ -24,13 +24,13 @@ import (
 // FieldManager is the name under which the agent applies.
 const FieldManager = "wheelwright-agent"
 
-// Live shows the objects that Components own or read, as a watch has them.
+// Live is a watch cache of the objects that Components own or read.
 type Live interface {
-	// Get gives the object, which must not be changed, or nil when the watch shows none.
+	// Get returns the cached object, or nil. It must not be modified.
 	Get(ctx context.Context, kind schema.GroupVersionKind, key object.Key) (*unstructured.Unstructured, error)
-	// Behind tells whether the watch of that kind has not come to resourceVersion yet.
+	// Behind reports whether the watch of a kind has not reached resourceVersion yet.
 	Behind(kind schema.GroupVersionKind, resourceVersion string) bool
-	// Observe gives an object of any owner, or of none, or nil. From then on the object wakes component.
+	// Observe returns an object regardless of its owner, or nil. From then on, its changes enqueue component.
 	Observe(ctx context.Context, component types.NamespacedName, kind schema.GroupVersionKind, key object.Key) (*unstructured.Unstructured, error)
 }
 
@@ -38,9 +38,9 @@ type Live interface {
 // not overlap.
 type Applier struct {
 	spokeClient client.Client
-	// writer has the rights of the Component that is acted for.
+	// writer has the permissions of the current Component.
 	writer client.Writer
-	// spokeReader reads past every cache.
+	// spokeReader bypasses the cache.
 	spokeReader client.Reader
 	live        Live
 	discover    Discover
@@ -53,10 +53,10 @@ type Applier struct {
 	reverts *takeover.Reverts
 }
 
-// Discover makes a mapper that knows what the API server serves now. That of a client also keeps versions that are not served any more.
+// Discover returns a mapper from fresh discovery. A client's mapper also keeps versions that are no longer served.
 type Discover func() (meta.RESTMapper, error)
 
-// NewApplier makes an Applier with an empty memory.
+// NewApplier returns an Applier with no record of earlier applies.
 func NewApplier(spokeClient client.Client, spokeReader client.Reader, live Live, discover Discover) *Applier {
 	return &Applier{
 		spokeClient: spokeClient, writer: spokeClient, spokeReader: spokeReader, live: live, discover: discover, memory: newMemory(),
@@ -64,49 +64,50 @@ func NewApplier(spokeClient client.Client, spokeReader client.Reader, live Live,
 	}
 }
 
-// As is the same Applier, with the same memory, that writes by another client.
+// As returns a copy of the Applier that shares its state but uses another client for writes.
 func (a *Applier) As(writer client.Writer) *Applier {
-	as := *a
-	as.writer = writer
-	return &as
+	clone := *a
+	clone.writer = writer
+	return &clone
 }
 
-// State is an object after Apply.
+// State is the state of an object after Apply.
 type State struct {
 	Output cue.Output
-	// Live is the newest that was seen of it: the answer to an apply, or what the watch shows. It must not be changed, and may
-	// be nil while Settled is false.
+	// Live is the latest known version, from an apply response or the watch. It must not be modified, and may be nil
+	// while Settled is false.
 	Live *unstructured.Unstructured
-	// Settled is false until the object has been seen as the last apply made it, or newer.
+	// Settled is true once the result of the last apply, or a newer version, has been observed.
 	Settled bool
-	// Written tells that this Apply changed it on the cluster.
+	// Written is true if this Apply changed the object.
 	Written bool
-	// Absent: it was applied once, and somebody has deleted it since. There is nothing of it to judge.
+	// Absent is true if an apply-once object has since been deleted. Its health is not assessed.
 	Absent bool
-	// Unrepaired: it is missing, and drift repair is paused.
+	// Unrepaired is true if the object is missing and drift repair is paused.
 	Unrepaired bool
-	// Disputed says who keeps changing it back, or is "". It is then corrected after RecheckAfter, and not Settled until it stays as it is.
+	// Disputed names the writer that keeps reverting the object, if any. The object is then repaired after
+	// RecheckAfter, and is not Settled until the reverts stop.
 	Disputed     string
 	RecheckAfter time.Duration
 }
 
-// Apply makes the objects of owner live, in their order. Objects of one rank go together; when one of them fails, those of later ranks
-// are not tried. The states are those of the objects that did not fail; the error, if any, is a Failures.
+// Apply applies the objects of owner in order. Objects of the same rank are applied concurrently, and a failure skips
+// all later ranks. It returns the states of the objects that succeeded. The error, if any, is a Failures.
 func (a *Applier) Apply(ctx context.Context, owner object.Owner, objects []Object) ([]State, error) {
 	var states []State
 	var failures Failures
 	a = a.As(a.writer)
 	a.sources = takeover.NewFinder(a.spokeReader, a.spokeClient.RESTMapper())
-	rank := func(wanted Object) int { return object.Rank(wanted.Key.Group, wanted.Key.Kind) }
-	for _, equals := range adjacent(objects, rank) {
-		found, errs := make([]State, len(equals)), make([]error, len(equals))
-		together(len(equals), func(i int) { found[i], errs[i] = a.applyOne(ctx, owner, equals[i]) })
+	rank := func(desired Object) int { return object.Rank(desired.Key.Group, desired.Key.Kind) }
+	for _, batch := range groupAdjacent(objects, rank) {
+		results, errs := make([]State, len(batch)), make([]error, len(batch))
+		parallelize(len(batch), func(i int) { results[i], errs[i] = a.applyOne(ctx, owner, batch[i]) })
 		for i, err := range errs {
 			if err != nil {
-				failures = append(failures, Failure{Key: equals[i].Key, Err: err})
+				failures = append(failures, Failure{Key: batch[i].Key, Err: err})
 				continue
 			}
-			states = append(states, found[i])
+			states = append(states, results[i])
 		}
 		if len(failures) > 0 {
 			return states, failures
@@ -115,104 +116,104 @@ func (a *Applier) Apply(ctx context.Context, owner object.Owner, objects []Objec
 	return states, nil
 }
 
-// Forget lets go of what is remembered of a Component that is gone.
+// Forget drops the in-memory state of a deleted Component.
 func (a *Applier) Forget(owner object.Owner) { a.memory.forget(owner.UID) }
 
-func (a *Applier) applyOne(ctx context.Context, owner object.Owner, wanted Object) (State, error) {
-	if wanted.Policy.ReadOnly() {
-		return a.observe(ctx, owner, wanted)
+func (a *Applier) applyOne(ctx context.Context, owner object.Owner, desired Object) (State, error) {
+	if desired.Policy.ReadOnly() {
+		return a.observe(ctx, owner, desired)
 	}
-	if wanted.Runs != nil {
-		return a.applyJob(ctx, owner, wanted)
+	if desired.Runs != nil {
+		return a.applyJob(ctx, owner, desired)
 	}
-	last, known := a.memory.get(owner.UID, wanted.Key)
-	live, behind, err := a.see(ctx, wanted, last, known)
+	last, known := a.memory.get(owner.UID, desired.Key)
+	live, stale, err := a.lookup(ctx, desired, last, known)
 	if err != nil {
 		return State{}, err
 	}
-	return a.converge(ctx, owner, wanted, live, behind)
+	return a.converge(ctx, owner, desired, live, stale)
 }
 
-// converge writes an object unless it is as wanted. live and behind are those of see.
-func (a *Applier) converge(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured, behind bool) (State, error) {
-	last, known := a.memory.get(owner.UID, wanted.Key)
-	known = known && !wanted.Unwatched
-	if wanted.Policy.Once && (known || wanted.Applied || isOwned(live, owner)) {
-		if state, kept := keepOnce(owner, wanted, live, behind); kept {
+// converge writes an object unless it is up to date. live and stale are the results of lookup.
+func (a *Applier) converge(ctx context.Context, owner object.Owner, desired Object, live *unstructured.Unstructured, stale bool) (State, error) {
+	last, known := a.memory.get(owner.UID, desired.Key)
+	known = known && !desired.Unwatched
+	if desired.Policy.Once && (known || desired.Applied || isOwned(live, owner)) {
+		if state, kept := keepOnce(owner, desired, live, stale); kept {
 			return state, nil
 		}
 	}
-	if state, kept := keepDrift(owner, wanted, last, live, behind); kept {
+	if state, kept := keepDrift(owner, desired, last, live, stale); kept {
 		return state, nil
 	}
-	if cue.IsComponent(wanted.Output.Object) && (live == nil || live.GetLabels()[corev1alpha1.ComponentUIDLabel] == "") {
-		if err := a.checkComponent(ctx, owner, wanted, last); err != nil {
+	if cue.IsComponent(desired.Output.Object) && (live == nil || live.GetLabels()[corev1alpha1.ComponentUIDLabel] == "") {
+		if err := a.checkComponent(ctx, owner, desired, last); err != nil {
 			return State{}, err
 		}
 	}
-	if live == nil && !behind && wanted.Output.Object.GetKind() == "Service" && a.guard.Board.Leaves(ctx, owner) && !wanted.Unwatched {
-		return State{Output: wanted.Output, Absent: true}, nil // a successor may have deleted it for its node port
+	if live == nil && !stale && desired.Output.Object.GetKind() == "Service" && a.guard.Board.Leaves(ctx, owner) && !desired.Unwatched {
+		return State{Output: desired.Output, Absent: true}, nil // a successor may have deleted it for its node port
 	}
-	err := a.checkFree(ctx, owner, wanted, live)
+	err := a.checkFree(ctx, owner, desired, live)
 	if owned := (*OwnedError)(nil); errors.As(err, &owned) {
-		if live, err = a.adopt(ctx, owner, wanted, owned); err == nil {
-			return a.write(ctx, owner, wanted, live)
+		if live, err = a.adopt(ctx, owner, desired, owned); err == nil {
+			return a.write(ctx, owner, desired, live)
 		}
-		if errors.As(err, &owned) && wanted.Policy.Ownership == corev1alpha1.OwnershipShared {
-			return a.share(ctx, owner, wanted, owned)
+		if errors.As(err, &owned) && desired.Policy.Ownership == corev1alpha1.OwnershipShared {
+			return a.share(ctx, owner, desired, owned)
 		}
 	}
 	if err != nil {
 		return State{}, err
 	}
-	expected := wanted.preserving(live)
-	if !known && agrees(owner, expected, live) {
-		a.memory.put(owner.UID, wanted, live)
-		return State{Output: wanted.Output, Live: live, Settled: true}, nil
+	expected := desired.preserving(live)
+	if !known && isUpToDate(owner, expected, live) {
+		a.memory.put(owner.UID, desired, live)
+		return State{Output: desired.Output, Live: live, Settled: true}, nil
 	}
 	if !known {
-		return a.write(ctx, owner, wanted, live)
+		return a.write(ctx, owner, desired, live)
 	}
-	if state, held := last.hold(wanted, live); held {
+	if state, held := last.hold(desired, live); held {
 		return state, nil
 	}
-	switch decide(expected, last, live, behind) {
+	switch decide(expected, last, live, stale) {
 	case keep:
-		return State{Output: wanted.Output, Live: live, Settled: true}, nil
+		return State{Output: desired.Output, Live: live, Settled: true}, nil
 	case await:
-		return State{Output: wanted.Output, Live: live}, nil
+		return State{Output: desired.Output, Live: live}, nil
 	default:
-		if wanted.dependsOnLive() && !behind && agrees(owner, expected, live) { // only the fields of others have changed
-			a.memory.put(owner.UID, wanted, live)
-			return State{Output: wanted.Output, Live: live, Settled: true}, nil
+		if desired.dependsOnLive() && !stale && isUpToDate(owner, expected, live) { // only fields of other writers have changed
+			a.memory.put(owner.UID, desired, live)
+			return State{Output: desired.Output, Live: live, Settled: true}, nil
 		}
-		return a.correct(ctx, owner, wanted, live, last)
+		return a.correct(ctx, owner, desired, live, last)
 	}
 }
 
-// see gives what is live of an object, or nil. It is behind where a watch shows what was there before the last apply, and is about to show
-// more.
-func (a *Applier) see(ctx context.Context, wanted Object, last applied, known bool) (live *unstructured.Unstructured, behind bool, err error) {
-	kind := wanted.Output.Object.GroupVersionKind()
-	if !wanted.Unwatched {
-		live, err = a.live.Get(ctx, kind, wanted.Key)
+// lookup returns the live object, or nil. stale is true if the watch has not caught up with the last apply yet.
+func (a *Applier) lookup(ctx context.Context, desired Object, last applied, known bool) (live *unstructured.Unstructured, stale bool, err error) {
+	kind := desired.Output.Object.GroupVersionKind()
+	if !desired.Unwatched {
+		live, err = a.live.Get(ctx, kind, desired.Key)
 		if err != nil || !known || !isBefore(live, last) {
 			return live, false, err
 		}
 		if a.live.Behind(kind, last.resourceVersion) {
 			return live, true, nil
 		}
-		// A watch says how far it has come before its store shows it. After a restore from a backup, the store never does.
+		// A watch's resource version advances before its store does. After a restore from a backup, the store never
+		// catches up.
 	}
-	live, err = a.readLive(ctx, wanted)
+	live, err = a.readLive(ctx, desired)
 	return live, false, err
 }
 
-// readLive is see past every cache.
-func (a *Applier) readLive(ctx context.Context, wanted Object) (*unstructured.Unstructured, error) {
+// readLive reads the object from the API server. It returns nil if the object does not exist.
+func (a *Applier) readLive(ctx context.Context, desired Object) (*unstructured.Unstructured, error) {
 	live := &unstructured.Unstructured{}
-	live.SetGroupVersionKind(wanted.Output.Object.GroupVersionKind())
-	err := a.spokeReader.Get(ctx, client.ObjectKey{Namespace: wanted.Key.Namespace, Name: wanted.Key.Name}, live)
+	live.SetGroupVersionKind(desired.Output.Object.GroupVersionKind())
+	err := a.spokeReader.Get(ctx, client.ObjectKey{Namespace: desired.Key.Namespace, Name: desired.Key.Name}, live)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
@@ -222,28 +223,29 @@ func (a *Applier) readLive(ctx context.Context, wanted Object) (*unstructured.Un
 	return live, nil
 }
 
-// observe shows an object that is only read.
-func (a *Applier) observe(ctx context.Context, owner object.Owner, wanted Object) (State, error) {
+// observe returns the state of a read-only object.
+func (a *Applier) observe(ctx context.Context, owner object.Owner, desired Object) (State, error) {
 	component := types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}
-	live, err := a.live.Observe(ctx, component, wanted.Output.Object.GroupVersionKind(), wanted.Key)
+	live, err := a.live.Observe(ctx, component, desired.Output.Object.GroupVersionKind(), desired.Key)
 	if err != nil {
 		return State{}, err
 	}
 	if live == nil {
 		return State{}, &MissingError{}
 	}
-	return State{Output: wanted.Output, Live: live, Settled: true}, nil
+	return State{Output: desired.Output, Live: live, Settled: true}, nil
 }
 
-// keepOnce is the state of an object that is applied once and has been. It is false for one that is another's.
-func keepOnce(owner object.Owner, wanted Object, live *unstructured.Unstructured, behind bool) (State, bool) {
+// keepOnce returns the state of an apply-once object that was already applied. It returns false if the object has
+// another owner.
+func keepOnce(owner object.Owner, desired Object, live *unstructured.Unstructured, stale bool) (State, bool) {
 	switch {
 	case isOwned(live, owner):
-		return State{Output: wanted.Output, Live: live, Settled: true}, true
-	case live == nil && behind:
-		return State{Output: wanted.Output}, true
+		return State{Output: desired.Output, Live: live, Settled: true}, true
+	case live == nil && stale:
+		return State{Output: desired.Output}, true
 	case live == nil:
-		return State{Output: wanted.Output, Absent: true}, true
+		return State{Output: desired.Output, Absent: true}, true
 	}
 	return State{}, false
 }

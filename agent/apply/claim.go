@@ -13,12 +13,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// checkFree refuses objects of other Components, unless they are to be taken over, and those that are on their way out.
-func (a *Applier) checkFree(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured) error {
+// checkFree rejects an object that is terminating, or that belongs to another Component and is not being taken over.
+func (a *Applier) checkFree(ctx context.Context, owner object.Owner, desired Object, live *unstructured.Unstructured) error {
 	if live == nil {
 		return nil
 	}
-	if other, owned := object.OwnerOf(live.GetLabels()); owned && other.UID != owner.UID && (!takesOver(wanted, live) || a.guard.Board.Leaves(ctx, owner)) {
+	if other, owned := object.OwnerOf(live.GetLabels()); owned && other.UID != owner.UID && (!takesOver(desired, live) || a.guard.Board.Leaves(ctx, owner)) {
 		exists, err := a.exists(ctx, other)
 		if err != nil {
 			return err
@@ -33,34 +33,34 @@ func (a *Applier) checkFree(ctx context.Context, owner object.Owner, wanted Obje
 	return nil
 }
 
-// takesOver tells whether wanted may take an object from the Component that owns it. What was taken over once is not taken
-// from there: two Components that both take over would do so without end. The object itself says so, so that it holds after a
-// restart too.
-func takesOver(wanted Object, live *unstructured.Unstructured) bool {
-	return wanted.Policy.Ownership == corev1alpha1.OwnershipTakeOver &&
+// takesOver reports whether desired may take an object from the Component that owns it. An object that was already
+// taken over is not taken again, or two such Components would fight forever. This is recorded on the object, so it
+// survives a restart.
+func takesOver(desired Object, live *unstructured.Unstructured) bool {
+	return desired.Policy.Ownership == corev1alpha1.OwnershipTakeOver &&
 		live.GetAnnotations()[corev1alpha1.OwnershipAnnotation] != corev1alpha1.OwnershipTakeOver
 }
 
-// checkComponent refuses a Component that the watch does not show and that is there: what nobody rendered is a person's or the
-// hub's, and not to be taken over as other objects are. The one that was applied last stays this Component's, whatever became
-// of its labels.
-func (a *Applier) checkComponent(ctx context.Context, owner object.Owner, wanted Object, last applied) error {
-	there := &metav1.PartialObjectMetadata{}
-	there.SetGroupVersionKind(wanted.Output.Object.GroupVersionKind())
-	err := a.spokeReader.Get(ctx, client.ObjectKey{Namespace: wanted.Key.Namespace, Name: wanted.Key.Name}, there)
+// checkComponent rejects a child Component that exists but is not in the watch. It belongs to a user or the hub and,
+// unlike other objects, is never adopted. The child that was last applied still belongs to owner, even if its labels
+// have changed.
+func (a *Applier) checkComponent(ctx context.Context, owner object.Owner, desired Object, last applied) error {
+	existing := &metav1.PartialObjectMetadata{}
+	existing.SetGroupVersionKind(desired.Output.Object.GroupVersionKind())
+	err := a.spokeReader.Get(ctx, client.ObjectKey{Namespace: desired.Key.Namespace, Name: desired.Key.Name}, existing)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("looking for a Component of that name: %w", err)
 	}
-	if there.Labels[corev1alpha1.ComponentUIDLabel] != string(owner.UID) && there.UID != last.uid {
+	if existing.Labels[corev1alpha1.ComponentUIDLabel] != string(owner.UID) && existing.UID != last.uid {
 		return &TakenError{}
 	}
 	return nil
 }
 
-// exists tells whether the Component that labels name is there. One that is gone owns nothing any more.
+// exists reports whether the owning Component still exists. A deleted Component owns nothing.
 func (a *Applier) exists(ctx context.Context, owner object.Owner) (bool, error) {
 	component := &corev1alpha1.Component{}
 	err := a.spokeClient.Get(ctx, client.ObjectKey{Namespace: owner.Namespace, Name: owner.Name}, component)

@@ -10,10 +10,10 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v4/value"
 )
 
-// handlers are how a probe, or a hook of a container's lifecycle, acts.
+// handlers are the action fields of probes and lifecycle hooks.
 var handlers = []string{"exec", "httpGet", "tcpSocket", "grpc", "sleep"}
 
-// alternatives are fields of which an object of Kubernetes' own kinds may have one only, by the field that they stand in.
+// alternatives lists the mutually exclusive fields of built-in kinds, by parent field.
 var alternatives = map[string][]string{
 	"env":                      {"value", "valueFrom"},
 	"valueFrom":                {"fieldRef", "resourceFieldRef", "configMapKeyRef", "secretKeyRef", "fileKeyRef"},
@@ -29,9 +29,9 @@ var alternatives = map[string][]string{
 	"PodDisruptionBudget.spec": {"minAvailable", "maxUnavailable"},
 }
 
-// needs are fields that are allowed beside some values of another one only: {field, its sibling, the values}. "" among the values means
-// that the default is one of them.
-var needs = map[string][]struct {
+// dependentFields lists fields that are valid only for certain values of a sibling field. "" stands for the sibling's
+// default.
+var dependentFields = map[string][]struct {
 	field, sibling string
 	values         []string
 }{
@@ -48,115 +48,116 @@ var needs = map[string][]struct {
 	},
 }
 
-// twins are two names of one field. The API server fills in each from the other one, so that neither goes while one is there.
-var twins = []string{"serviceAccount", "serviceAccountName"}
+// serviceAccountFields are aliases. The API server defaults each from the other, so both must be removed together.
+var serviceAccountFields = []string{"serviceAccount", "serviceAccountName"}
 
-// contested are the fields of a live object that contradict what is wanted: the other side of an either/or that the API server
-// filled in, or somebody else wrote. An apply leaves them, since they were never applied, and is refused for them, or ignored.
-// unowned are those of them that go only if nobody wrote them. refused tells that the live object is as it was before the apply.
-func contested(live, wanted *unstructured.Unstructured, refused bool) (paths, unowned []fieldpath.Path) {
-	kind := wanted.GroupVersionKind()
+// contested returns the fields of live that contradict desired: other members of a union, set by defaulting or by
+// another writer. An apply does not remove them, since it never owned them, and so is rejected or has no effect. The
+// paths in unowned may be removed only if no manager owns them. rejected means that the apply failed, so live predates
+// it.
+func contested(live, desired *unstructured.Unstructured, rejected bool) (paths, unowned []fieldpath.Path) {
+	kind := desired.GroupVersionKind()
 	if live == nil || strings.Contains(kind.Group, ".") && !strings.HasSuffix(kind.Group, ".k8s.io") {
-		return nil, nil // how the lists of custom kinds are merged stands in their schema
+		return nil, nil // the merge keys of custom kinds depend on their schema
 	}
-	found := &contest{kind: kind.Kind, refused: refused}
-	found.fields("", nil, live.Object, wanted.Object)
-	return found.paths, found.unowned
+	finder := &contestedFinder{kind: kind.Kind, rejected: rejected}
+	finder.fields("", nil, live.Object, desired.Object)
+	return finder.paths, finder.unowned
 }
 
-// contest collects the paths of contested fields.
-type contest struct {
-	kind    string
-	refused bool
-	paths   []fieldpath.Path
-	unowned []fieldpath.Path
+// contestedFinder collects the paths of contested fields.
+type contestedFinder struct {
+	kind     string
+	rejected bool
+	paths    []fieldpath.Path
+	unowned  []fieldpath.Path
 }
 
-// fields compares what stands in a field named name.
-func (c *contest) fields(name string, at fieldpath.Path, live, wanted map[string]any) {
-	for _, field := range c.excluded(name, live, wanted) {
-		c.paths = append(c.paths, within(at, fieldpath.PathElement{FieldName: &field}))
+// fields compares the children of the named field.
+func (c *contestedFinder) fields(name string, parent fieldpath.Path, live, desired map[string]any) {
+	for _, field := range c.excluded(name, live, desired) {
+		c.paths = append(c.paths, appendPath(parent, fieldpath.PathElement{FieldName: &field}))
 	}
-	isNamed := func(field string) bool { return wanted[field] != nil }
+	isNamed := func(field string) bool { return desired[field] != nil }
 	// In a Pod, unlike a pod template, admission sets the ServiceAccount and it is immutable.
-	if c.kind != "Pod" && wanted["containers"] != nil && !slices.ContainsFunc(twins, isNamed) && live[twins[0]] != nil {
-		for _, field := range twins {
-			c.unowned = append(c.unowned, within(at, fieldpath.PathElement{FieldName: &field}))
+	if c.kind != "Pod" && desired["containers"] != nil && !slices.ContainsFunc(serviceAccountFields, isNamed) && live[serviceAccountFields[0]] != nil {
+		for _, field := range serviceAccountFields {
+			c.unowned = append(c.unowned, appendPath(parent, fieldpath.PathElement{FieldName: &field}))
 		}
 	}
-	for field, value := range wanted {
-		path := within(at, fieldpath.PathElement{FieldName: &field})
+	for field, value := range desired {
+		path := appendPath(parent, fieldpath.PathElement{FieldName: &field})
 		switch value := value.(type) {
 		case map[string]any:
-			if has, ok := live[field].(map[string]any); ok {
-				c.fields(field, path, has, value)
+			if actual, ok := live[field].(map[string]any); ok {
+				c.fields(field, path, actual, value)
 			}
 		case []any:
-			if has, ok := live[field].([]any); ok {
-				c.elements(field, path, has, value)
+			if actual, ok := live[field].([]any); ok {
+				c.elements(field, path, actual, value)
 			}
 		}
 	}
 }
 
-// excluded are the fields of live that must not stand beside those of wanted.
-func (c *contest) excluded(name string, live, wanted map[string]any) []string {
+// excluded returns the fields of live that cannot coexist with those of desired.
+func (c *contestedFinder) excluded(name string, live, desired map[string]any) []string {
 	if name == "spec" {
 		name = c.kind + ".spec"
 	}
-	either, found := alternatives[name]
+	union, found := alternatives[name]
 	if name == "volumes" {
-		either, found = slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(wanted)), true
-		either = slices.DeleteFunc(either, func(field string) bool { return field == "name" })
+		union, found = slices.AppendSeq(slices.Collect(maps.Keys(live)), maps.Keys(desired)), true
+		union = slices.DeleteFunc(union, func(field string) bool { return field == "name" })
 	}
 	var excluded []string
-	if found && slices.ContainsFunc(either, func(field string) bool { return wanted[field] != nil }) {
-		excluded = slices.DeleteFunc(slices.Clone(either), func(field string) bool { return live[field] == nil || wanted[field] != nil })
+	if found && slices.ContainsFunc(union, func(field string) bool { return desired[field] != nil }) {
+		excluded = slices.DeleteFunc(slices.Clone(union), func(field string) bool { return live[field] == nil || desired[field] != nil })
 	}
-	for _, one := range needs[name] {
-		sibling, _ := wanted[one.sibling].(string)
-		if sibling == "" && !c.refused {
-			sibling, _ = live[one.sibling].(string)
+	for _, rule := range dependentFields[name] {
+		sibling, _ := desired[rule.sibling].(string)
+		if sibling == "" && !c.rejected {
+			sibling, _ = live[rule.sibling].(string)
 		}
-		if live[one.field] != nil && wanted[one.field] == nil && !slices.Contains(one.values, sibling) {
-			excluded = append(excluded, one.field)
+		if live[rule.field] != nil && desired[rule.field] == nil && !slices.Contains(rule.values, sibling) {
+			excluded = append(excluded, rule.field)
 		}
 	}
 	return excluded
 }
 
 // elements compares the elements of a list that an apply merges by a key.
-func (c *contest) elements(name string, at fieldpath.Path, live, wanted []any) {
+func (c *contestedFinder) elements(name string, parent fieldpath.Path, live, desired []any) {
 	for _, element := range live {
-		has, ok := element.(map[string]any)
-		key := keyOf(name, has)
+		actual, ok := element.(map[string]any)
+		key := keyOf(name, actual)
 		if !ok || key == nil {
 			return
 		}
-		path := within(at, fieldpath.PathElement{Key: key})
-		same := slices.IndexFunc(wanted, func(element any) bool {
+		path := appendPath(parent, fieldpath.PathElement{Key: key})
+		same := slices.IndexFunc(desired, func(element any) bool {
 			fields, _ := element.(map[string]any)
 			other := keyOf(name, fields)
 			return other != nil && other.Equals(*key)
 		})
 		switch {
 		case same >= 0:
-			c.fields(name, path, has, wanted[same].(map[string]any))
-		case name == "ports" && slices.ContainsFunc(wanted, func(element any) bool { return c.isSamePort(has, element) }):
+			c.fields(name, path, actual, desired[same].(map[string]any))
+		case name == "ports" && slices.ContainsFunc(desired, func(element any) bool { return c.isSamePort(actual, element) }):
 			c.paths = append(c.paths, path)
 		}
 	}
 }
 
-// isSamePort tells whether two ports have one name, which only one of them can have. One port of a Service may have none.
-func (c *contest) isSamePort(live map[string]any, wanted any) bool {
-	fields, _ := wanted.(map[string]any)
+// isSamePort reports whether two ports have the same name, which must be unique. One port of a Service may be unnamed.
+func (c *contestedFinder) isSamePort(live map[string]any, desired any) bool {
+	fields, _ := desired.(map[string]any)
 	name, _ := fields["name"].(string)
-	has, _ := live["name"].(string)
-	return name == has && (name != "" || c.kind == "Service")
+	actual, _ := live["name"].(string)
+	return name == actual && (name != "" || c.kind == "Service")
 }
 
-// keyOf is the key by which an apply merges an element of a list of that name, or nil for a list that is replaced as a whole.
+// keyOf returns the merge key of an element of the named list, or nil if the list is atomic.
 func keyOf(list string, element map[string]any) *value.FieldList {
 	var names []string
 	switch {
@@ -180,7 +181,7 @@ func keyOf(list string, element map[string]any) *value.FieldList {
 	return &key
 }
 
-// within is the path of an element at a path, with no memory shared between two of them.
-func within(at fieldpath.Path, element fieldpath.PathElement) fieldpath.Path {
-	return append(slices.Clone(at), element)
+// appendPath returns a copy of parent with element appended.
+func appendPath(parent fieldpath.Path, element fieldpath.PathElement) fieldpath.Path {
+	return append(slices.Clone(parent), element)
 }

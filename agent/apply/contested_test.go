@@ -11,23 +11,23 @@ import (
 
 func TestContested(t *testing.T) {
 	for name, tc := range map[string]struct {
-		live, wanted string
-		want         []string
+		live, desired string
+		want          []string
 	}{
 		"fields that do not contradict": {
-			live:   `{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 3, strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
-			wanted: `{apiVersion: apps/v1, kind: Deployment, spec: {paused: true}}`,
+			live:    `{apiVersion: apps/v1, kind: Deployment, spec: {replicas: 3, strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
+			desired: `{apiVersion: apps/v1, kind: Deployment, spec: {paused: true}}`,
 		},
 		"a default of another strategy": {
-			live:   `{apiVersion: apps/v1, kind: Deployment, spec: {strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
-			wanted: `{apiVersion: apps/v1, kind: Deployment, spec: {strategy: {type: Recreate}}}`,
-			want:   []string{".spec.strategy.rollingUpdate"},
+			live:    `{apiVersion: apps/v1, kind: Deployment, spec: {strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
+			desired: `{apiVersion: apps/v1, kind: Deployment, spec: {strategy: {type: Recreate}}}`,
+			want:    []string{".spec.strategy.rollingUpdate"},
 		},
 		"elements of lists, by their keys": {
 			live: `{apiVersion: v1, kind: Pod, spec: {
   volumes: [{name: other, hostPath: {path: /}}, {name: files, emptyDir: {}}],
   containers: [{name: main, env: [{name: A, value: x}], ports: [{name: http, containerPort: 80, protocol: TCP}]}]}}`,
-			wanted: `{apiVersion: v1, kind: Pod, spec: {
+			desired: `{apiVersion: v1, kind: Pod, spec: {
   volumes: [{name: files, secret: {secretName: x}}],
   containers: [{name: main, env: [{name: A, valueFrom: {fieldRef: {fieldPath: x}}}], ports: [{name: http, containerPort: 81}]}]}}`,
 			want: []string{
@@ -37,19 +37,19 @@ func TestContested(t *testing.T) {
 			},
 		},
 		"a custom kind that looks the same": {
-			live:   `{apiVersion: example.com/v1, kind: Deployment, spec: {strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
-			wanted: `{apiVersion: example.com/v1, kind: Deployment, spec: {strategy: {type: Recreate}}}`,
+			live:    `{apiVersion: example.com/v1, kind: Deployment, spec: {strategy: {type: RollingUpdate, rollingUpdate: {maxSurge: 1}}}}`,
+			desired: `{apiVersion: example.com/v1, kind: Deployment, spec: {strategy: {type: Recreate}}}`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			live, wanted := &unstructured.Unstructured{}, &unstructured.Unstructured{}
-			for text, object := range map[string]*unstructured.Unstructured{tc.live: live, tc.wanted: wanted} {
+			live, desired := &unstructured.Unstructured{}, &unstructured.Unstructured{}
+			for text, object := range map[string]*unstructured.Unstructured{tc.live: live, tc.desired: desired} {
 				if err := yaml.Unmarshal([]byte(text), &object.Object); err != nil {
 					t.Fatal(err)
 				}
 			}
 			var got []string
-			paths, unowned := contested(live, wanted, true)
+			paths, unowned := contested(live, desired, true)
 			for _, path := range append(paths, unowned...) {
 				got = append(got, path.String())
 			}

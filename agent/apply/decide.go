@@ -11,25 +11,24 @@ import (
 type decision int
 
 const (
-	// write: the object is not known to be as it should be.
+	// write means that the object is not known to be up to date.
 	write decision = iota
-	// keep: the live object is what the last apply made it, and that is what is wanted.
+	// keep means that the live object is unchanged since the last apply, which is still desired.
 	keep
-	// await: what is wanted was applied, and the watch has not shown it yet. Its event will come.
+	// await means that the object was applied, and its watch event is pending.
 	await
 )
 
-// decide compares what is wanted with the last apply and with the live object, which is nil when there is none. behind says that the live
-// object is what a watch shows that has not come to the last apply: the event of that is about to come.
+// decide compares desired with the last apply and with the live object, which may be nil. stale means that the watch
+// has not caught up with the last apply.
 //
-// A generation grows with every change of an object's spec, whoever makes it, and with nothing else. Where a kind has none, any change
-// at all is taken for drift, and so it is where the generation never grows. Labels and annotations move no generation, and are
-// compared by themselves.
-func decide(wanted Object, last applied, live *unstructured.Unstructured, behind bool) decision {
+// The generation increases with every spec change, and only then. If a kind has no generation or never increments it,
+// any change counts as drift. Labels and annotations do not affect the generation, so they are compared separately.
+func decide(desired Object, last applied, live *unstructured.Unstructured, stale bool) decision {
 	switch {
-	case !last.isOf(wanted):
+	case !last.matches(desired):
 		return write
-	case behind:
+	case stale:
 		return await
 	case live == nil || live.GetUID() != last.uid:
 		return write
@@ -37,28 +36,28 @@ func decide(wanted Object, last applied, live *unstructured.Unstructured, behind
 		return keep
 	case isBefore(live, last): // a backup of the cluster was restored
 		return write
-	case last.generation == 0 || isUncounted(wanted.Key) || live.GetGeneration() != last.generation:
+	case last.generation == 0 || hasFixedGeneration(desired.Key) || live.GetGeneration() != last.generation:
 		return write
-	case !includes(live.GetLabels(), wanted.Output.Object.GetLabels()):
+	case !includes(live.GetLabels(), desired.Output.Object.GetLabels()):
 		return write
-	case !includes(live.GetAnnotations(), wanted.Output.Object.GetAnnotations()):
+	case !includes(live.GetAnnotations(), desired.Output.Object.GetAnnotations()):
 		return write
 	}
 	return keep
 }
 
-// isBefore tells whether live is what was there before the last apply, or nothing.
+// isBefore reports whether live is nil or older than the last apply.
 func isBefore(live *unstructured.Unstructured, last applied) bool {
 	return live == nil || resourceversion.Older(live.GetResourceVersion(), last.resourceVersion)
 }
 
-// isUncounted tells kinds to which the API server gives a generation once, and never another.
-func isUncounted(key object.Key) bool {
+// hasFixedGeneration reports whether the API server never increments the generation of this kind.
+func hasFixedGeneration(key object.Key) bool {
 	return key.Group == "scheduling.k8s.io" && key.Kind == "PriorityClass"
 }
 
-func includes(all, some map[string]string) bool {
-	for key, value := range some {
+func includes(all, subset map[string]string) bool {
+	for key, value := range subset {
 		if got, ok := all[key]; !ok || got != value {
 			return false
 		}

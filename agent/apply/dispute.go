@@ -17,72 +17,72 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
 )
 
-// dispute is that of the agent with whoever changes an object back. The zero value is that there is none.
+// dispute tracks a conflict with a writer that keeps reverting an object. The zero value means no conflict.
 type dispute struct {
 	drift.Backoff
-	// with says who else changes what.
-	with string
+	// summary names the other writers and their fields.
+	summary string
 }
 
-// hold is the state of an object that is left alone for now, since others would only change it back. It is not settled, even while it is as
-// rendered: it will not stay so. It is false where there is nothing to wait for.
-func (l applied) hold(wanted Object, live *unstructured.Unstructured) (State, bool) {
-	left := l.dispute.Remaining(time.Now())
-	return State{Output: wanted.Output, Live: live, Disputed: l.dispute.with, RecheckAfter: left}, l.isOf(wanted) && left > 0
+// hold returns the state of an object whose repair is backing off, or false if it is not. The object is not settled
+// even while it matches the rendering, because it is about to be reverted.
+func (a applied) hold(desired Object, live *unstructured.Unstructured) (State, bool) {
+	remaining := a.dispute.Remaining(time.Now())
+	return State{Output: desired.Output, Live: live, Disputed: a.dispute.summary, RecheckAfter: remaining}, a.matches(desired) && remaining > 0
 }
 
-// correct applies an object that is not as the last apply left it.
-func (a *Applier) correct(ctx context.Context, owner object.Owner, wanted Object, live *unstructured.Unstructured, last applied) (State, error) {
-	if !last.isOf(wanted) {
-		return a.write(ctx, owner, wanted, live)
+// correct applies an object that differs from the last apply, and backs off if it keeps drifting.
+func (a *Applier) correct(ctx context.Context, owner object.Owner, desired Object, live *unstructured.Unstructured, last applied) (State, error) {
+	if !last.matches(desired) {
+		return a.write(ctx, owner, desired, live)
 	}
 	disputed := dispute{Backoff: last.dispute.Next(time.Now())}
 	if disputed.Pause() > 0 {
-		disputed.with = a.disputants(ctx, wanted)
+		disputed.summary = a.describeConflicts(ctx, desired)
 	}
-	state, err := a.write(ctx, owner, wanted, live)
-	if err != nil || !isCorrected(wanted, live, wanted.Ignored.Preserve(state.Live, live)) {
+	state, err := a.write(ctx, owner, desired, live)
+	if err != nil || !isCorrected(desired, live, desired.Ignored.Preserve(state.Live, live)) {
 		return state, err
 	}
 	metrics.DriftCorrections.Inc()
-	a.memory.noteDispute(owner.UID, wanted.Key, disputed)
+	a.memory.setDispute(owner.UID, desired.Key, disputed)
 	if pause := disputed.Pause(); pause > 0 {
-		state.Settled, state.Disputed, state.RecheckAfter = false, disputed.with, pause
+		state.Settled, state.Disputed, state.RecheckAfter = false, disputed.summary, pause
 	}
 	return state, nil
 }
 
-// isCorrected tells whether an apply gave a live object back what it is rendered with, rather than found that others had changed what is
-// theirs. It goes by the values of the answer, since the API server may write them differently.
-func isCorrected(wanted Object, live, answer *unstructured.Unstructured) bool {
-	return live == nil || live.GetUID() != answer.GetUID() ||
-		appliedHash(live) != wanted.Hash ||
-		!contains(live.Object, shapedAs(wanted.Output.Object.Object, answer.Object), false) ||
-		object.SpecHashOf(live) != object.SpecHashOf(answer)
+// isCorrected reports whether an apply restored rendered fields, as opposed to other writers having changed only their
+// own. It compares with the response, since the API server may normalize values.
+func isCorrected(desired Object, live, response *unstructured.Unstructured) bool {
+	return live == nil || live.GetUID() != response.GetUID() ||
+		appliedHash(live) != desired.Hash ||
+		!contains(live.Object, project(desired.Output.Object.Object, response.Object), false) ||
+		object.SpecHashOf(live) != object.SpecHashOf(response)
 }
 
-// shapedAs is what an answer has of the fields that are wanted.
-func shapedAs(wanted, answer any) any {
-	fields, isMap := wanted.(map[string]any)
-	has, ok := answer.(map[string]any)
+// project returns the part of response that corresponds to the fields of desired.
+func project(desired, response any) any {
+	fields, isMap := desired.(map[string]any)
+	actual, ok := response.(map[string]any)
 	if !isMap || !ok {
-		return answer
+		return response
 	}
-	shaped := make(map[string]any, len(fields))
+	projected := make(map[string]any, len(fields))
 	for key, value := range fields {
-		if got, ok := has[key]; ok {
-			shaped[key] = shapedAs(value, got)
+		if got, ok := actual[key]; ok {
+			projected[key] = project(value, got)
 		}
 	}
-	return shaped
+	return projected
 }
 
-// disputants says who else changes which of the rendered fields. The API server tells it to whoever applies without force.
-func (a *Applier) disputants(ctx context.Context, wanted Object) string {
-	_, err := a.patch(ctx, wanted, client.DryRunAll)
-	refused, conflicts := apierrors.APIStatus(nil), []string(nil)
-	if errors.As(err, &refused) && refused.Status().Details != nil {
-		for _, cause := range refused.Status().Details.Causes {
+// describeConflicts names the managers that changed rendered fields, as reported by a dry-run apply without force.
+func (a *Applier) describeConflicts(ctx context.Context, desired Object) string {
+	_, err := a.patch(ctx, desired, client.DryRunAll)
+	statusErr, conflicts := apierrors.APIStatus(nil), []string(nil)
+	if errors.As(err, &statusErr) && statusErr.Status().Details != nil {
+		for _, cause := range statusErr.Status().Details.Causes {
 			// The message is: conflict with "manager" using v1 at ...
 			if parts := strings.Split(cause.Message, `"`); cause.Type == metav1.CauseTypeFieldManagerConflict && len(parts) > 1 {
 				conflicts = append(conflicts, fmt.Sprintf("%s changes %s", parts[1], cause.Field))

@@ -10,30 +10,30 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Only what is rendered is disputed, however the API server writes it.
+// Only rendered fields are disputed, regardless of how the API server normalizes them.
 func TestIsCorrected(t *testing.T) {
 	object := func(text string) *unstructured.Unstructured {
-		made := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(text), &made.Object); err != nil {
+		obj := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(text), &obj.Object); err != nil {
 			t.Fatal(err)
 		}
-		made.SetAnnotations(map[string]string{corev1alpha1.AppliedHashAnnotation: "h"})
-		return made
+		obj.SetAnnotations(map[string]string{corev1alpha1.AppliedHashAnnotation: "h"})
+		return obj
 	}
-	wanted := Object{Hash: "h", Output: cue.Output{Object: object(`{spec: {hard: {memory: 1024Mi}, selector: {app: x}}}`)}}
-	answer := object(`{spec: {hard: {memory: 1Gi}, selector: {app: x}}, status: {used: {memory: 3Gi}}}`)
+	desired := Object{Hash: "h", Output: cue.Output{Object: object(`{spec: {hard: {memory: 1024Mi}, selector: {app: x}}}`)}}
+	response := object(`{spec: {hard: {memory: 1Gi}, selector: {app: x}}, status: {used: {memory: 3Gi}}}`)
 	for name, test := range map[string]struct {
 		live *unstructured.Unstructured
 		want bool
 	}{
-		"a status of others": {object(`{spec: {hard: {memory: 1Gi}, selector: {app: x}}, status: {used: {memory: 2Gi}}}`), false},
-		"a field of others":  {object(`{spec: {hard: {memory: 1Gi, cpu: 1}, selector: {app: x}}}`), false},
-		"a rendered field":   {object(`{spec: {hard: {memory: 2Gi}, selector: {app: x}}}`), true},
-		"a field taken away": {object(`{spec: {selector: {app: x}}}`), true},
-		"more in a selector": {object(`{spec: {hard: {memory: 1Gi}, selector: {app: x, more: z}}}`), true},
-		"all of it":          {nil, true},
+		"status changed":         {object(`{spec: {hard: {memory: 1Gi}, selector: {app: x}}, status: {used: {memory: 2Gi}}}`), false},
+		"foreign field added":    {object(`{spec: {hard: {memory: 1Gi, cpu: 1}, selector: {app: x}}}`), false},
+		"rendered field changed": {object(`{spec: {hard: {memory: 2Gi}, selector: {app: x}}}`), true},
+		"rendered field removed": {object(`{spec: {selector: {app: x}}}`), true},
+		"extra selector entry":   {object(`{spec: {hard: {memory: 1Gi}, selector: {app: x, more: z}}}`), true},
+		"object deleted":         {nil, true},
 	} {
-		if got := isCorrected(wanted, test.live, answer); got != test.want {
+		if got := isCorrected(desired, test.live, response); got != test.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

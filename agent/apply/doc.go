@@ -1,3 +1,5 @@
-// Package apply brings the objects of a Component to its cluster by server-side apply, and takes away those that it does
-// not render any more. It calls the API server only where memory and the live objects do not agree already.
+// Package apply writes the objects of a Component with server-side apply, and removes the objects that are no longer
+// rendered. It calls the API server only if the watch cache differs from the desired state or from the last apply.
+//
+// Start with Resolve, Applier.Apply and Applier.Remove.
 package apply

@@ -12,13 +12,13 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Failure is why one object is not as it should be.
+// Failure is the error of a single object.
 type Failure struct {
 	Key object.Key
 	Err error
 }
 
-// Failures are those of one attempt.
+// Failures lists the objects that failed in one attempt.
 type Failures []Failure
 
 // maxNamed bounds the objects that an error names.
@@ -37,7 +37,7 @@ func (f Failures) Error() string {
 	return strings.Join(lines, "; ")
 }
 
-// Unwrap gives the errors of the single objects, for errors.As.
+// Unwrap returns the individual errors, for errors.As.
 func (f Failures) Unwrap() []error {
 	unwrapped := make([]error, 0, len(f))
 	for _, failure := range f {
@@ -46,16 +46,17 @@ func (f Failures) Unwrap() []error {
 	return unwrapped
 }
 
-// hold tells whether objects that these need must stay. What cannot be removed for lack of a right may stay for good.
-func (f Failures) hold() bool {
+// blocksRemoval reports whether later deletions must wait. A permission error does not block, because it may be
+// permanent.
+func (f Failures) blocksRemoval() bool {
 	return slices.ContainsFunc(f, func(failure Failure) bool { return !IsDenied(failure.Err) && !awaitsSuccessor(failure.Err) })
 }
 
-// Retry gives those that only trying again mends: no event tells when. It is nil when there are none.
+// Retry returns the failures that need a retry because no watch event will follow, or nil.
 func (f Failures) Retry() error {
 	retry := slices.DeleteFunc(slices.Clone(f), func(failure Failure) bool {
-		_, waits := failure.Err.(*TerminatingError)
-		return waits || failure.Err == errNotYet || IsDenied(failure.Err) || awaitsSuccessor(failure.Err)
+		_, terminating := failure.Err.(*TerminatingError)
+		return terminating || failure.Err == errNotYet || IsDenied(failure.Err) || awaitsSuccessor(failure.Err)
 	})
 	if len(retry) == 0 {
 		return nil
@@ -63,23 +64,23 @@ func (f Failures) Retry() error {
 	return retry
 }
 
-// IsDenied tells whether a right is missing: the API server then names the user. What else forbids something, as a quota or an admission webhook, is no
-// matter of rights.
+// IsDenied reports whether err is an RBAC denial, whose message names the user. Other Forbidden errors, such as those
+// of quotas and admission webhooks, do not count.
 func IsDenied(err error) bool {
 	return apierrors.IsForbidden(err) && strings.Contains(strings.ToLower(err.Error()), `forbidden: user "`)
 }
 
-// UnreadableError says that the agent cannot read an object to remove it, whoever it acts for.
+// UnreadableError means that the agent itself, regardless of impersonation, cannot read an object that it must remove.
 type UnreadableError struct{ Err error }
 
 func (e *UnreadableError) Error() string { return fmt.Sprintf("cannot be read: %v", e.Err) }
 
 func (e *UnreadableError) Unwrap() error { return e.Err }
 
-// OwnedError says that an object belongs to another Component that exists. Nothing was done to the object.
+// OwnedError means that an object belongs to another existing Component. The object was not modified.
 type OwnedError struct {
 	Owner object.Owner
-	// Live is the object as it was seen.
+	// Live is the object as observed.
 	Live *unstructured.Unstructured
 }
 
@@ -88,18 +89,17 @@ func (e *OwnedError) Error() string {
 		e.Owner.Namespace, e.Owner.Name, corev1alpha1.OwnershipAnnotation, corev1alpha1.OwnershipShared)
 }
 
-// TakenError says that there is a Component of that name already, and that it is part of no other: a person or the hub made it.
-// Nothing was done to it.
+// TakenError means that a user or the hub has already created a top-level Component of that name. It was not modified.
 type TakenError struct{}
 
 func (*TakenError) Error() string {
 	return "already exists and is not part of this Component: rename the output, or delete the object"
 }
 
-// TerminatingError says that an object of that name is still being deleted. It is applied again once it is gone.
+// TerminatingError means that an object of that name is still being deleted. It is applied again once it is gone.
 type TerminatingError struct {
 	Finalizers []string
-	// Live is the object as it was seen, where it was seen by the watch.
+	// Live is the object as observed, if available.
 	Live *unstructured.Unstructured
 }
 
@@ -110,7 +110,7 @@ func (e *TerminatingError) Error() string {
 	return fmt.Sprintf("is still being deleted: it waits for the finalizers %s", strings.Join(e.Finalizers, ", "))
 }
 
-// MissingError says that an object that is only read is not there. It is waited for.
+// MissingError means that a read-only object does not exist yet.
 type MissingError struct{}
 
 func (*MissingError) Error() string {

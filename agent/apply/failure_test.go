@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Each message is one that API servers write.
-func TestOnlyAMissingRightIsDenied(t *testing.T) {
+// The messages are those of real API servers.
+func TestIsDenied(t *testing.T) {
 	for message, want := range map[string]bool{
 		`User "system:serviceaccount:shop:default" cannot delete resource "jobs" in API group "batch" in the namespace "shop"`:                    true,
 		`user "system:serviceaccount:shop:default" (groups=["system:authenticated"]) is attempting to grant RBAC permissions not currently held:`: true,

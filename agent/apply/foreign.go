@@ -24,7 +24,7 @@ func keepingForeign(rendered, live *unstructured.Unstructured) *unstructured.Uns
 	previous, entries := appliedEntries(live), drift.EntriesOf(rendered)
 	result := drift.KeepForeign(rendered, live, previous).DeepCopy()
 	for list := range drift.EntriesOf(result) {
-		if entries[list] == nil { // it is applied for its foreign entries alone, which the next apply must not omit
+		if entries[list] == nil { // the list has only foreign entries, which the next apply must not omit
 			entries[list] = []string{}
 		}
 	}
@@ -50,7 +50,7 @@ func appliedEntries(live *unstructured.Unstructured) drift.Entries {
 		if live.GetKind() != "ServiceAccount" {
 			field = "namespaceSelector"
 		} else if list != field {
-			return true // its entries have owners of their own
+			return true // its entries are owned individually
 		}
 		return !slices.ContainsFunc(live.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
 			return entry.Manager == FieldManager && entry.FieldsV1 != nil && bytes.Contains(entry.FieldsV1.Raw, []byte(`"f:`+field+`"`))

@@ -34,26 +34,26 @@ func (o Object) Against(live *unstructured.Unstructured) *unstructured.Unstructu
 
 // patch applies the object without changing its ignored fields. It reads them from the API server, because the watch does not show an
 // object that is being adopted, and the resource version keeps the apply from undoing a change made after that read.
-func (a *Applier) patch(ctx context.Context, wanted Object, how client.PatchOption) (answer *unstructured.Unstructured, err error) {
-	if wanted.mustBeNew {
-		return a.send(ctx, wanted.preserving(nil), how)
+func (a *Applier) patch(ctx context.Context, desired Object, option client.PatchOption) (response *unstructured.Unstructured, err error) {
+	if desired.mustBeNew {
+		return a.send(ctx, desired.preserving(nil), option)
 	}
-	if !wanted.dependsOnLive() {
-		return a.send(ctx, wanted, how)
+	if !desired.dependsOnLive() {
+		return a.send(ctx, desired, option)
 	}
 	err = retry.OnError(retry.DefaultRetry, isOutdated, func() error {
-		live, err := a.readLive(ctx, wanted)
+		live, err := a.readLive(ctx, desired)
 		if err != nil {
 			return err
 		}
-		current := wanted.preserving(live)
+		current := desired.preserving(live)
 		if live != nil {
 			current.Output.Object.SetResourceVersion(live.GetResourceVersion())
 		}
-		answer, err = a.send(ctx, current, how)
+		response, err = a.send(ctx, current, option)
 		return err
 	})
-	return answer, err
+	return response, err
 }
 
 func isOutdated(err error) bool {

@@ -8,10 +8,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// ImmutableError says that the API server refuses a change for good, since the field cannot be changed while the object exists.
-// Nothing was done to the object.
+// ImmutableError means that the API server rejected a change to an immutable field. The object was not modified.
 type ImmutableError struct {
-	// Fields are the paths of the fields, or what the API server says in their place.
+	// Fields holds the field paths, or the API server's description of them.
 	Fields []string
 }
 
@@ -20,8 +19,8 @@ func (e *ImmutableError) Error() string {
 		"annotation %s: \"true\" to recreate it", strings.Join(e.Fields, ", "), corev1alpha1.RecreateAnnotation)
 }
 
-// immutable gives the *ImmutableError that an answer of the API server means, or nil.
-func immutable(err error) *ImmutableError {
+// asImmutableError converts an API error to an *ImmutableError. It returns nil for any other error.
+func asImmutableError(err error) *ImmutableError {
 	fields := immutablefields.Fields(err)
 	if len(fields) == 0 {
 		return nil

@@ -11,25 +11,24 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
-// applied is what the API server answered to the last apply of an object.
+// applied records the result of the last apply of an object.
 type applied struct {
 	hash            string
 	ignored         ignore.Paths
 	uid             types.UID
 	generation      int64
 	resourceVersion string
-	// dispute is about that hash.
+	// dispute is reset when the rendering changes.
 	dispute dispute
 }
 
-// isOf reports whether the apply was of the same rendering, with the same ignored fields.
-func (l applied) isOf(wanted Object) bool {
-	return l.hash == wanted.Hash && slices.Equal(l.ignored, wanted.Ignored)
+// matches reports whether the apply was of the same rendering, with the same ignored fields.
+func (a applied) matches(desired Object) bool {
+	return a.hash == desired.Hash && slices.Equal(a.ignored, desired.Ignored)
 }
 
-// memory remembers the last apply of each object, by this process or, where the live object agrees with that, by one before. It
-// holds nothing that is not on the cluster, but for disputes, which begin anew with each process. It is as large as the number of objects
-// that Components render, and let go of with them.
+// memory caches the last apply of each rendered object. After a restart it is rebuilt from live objects that are up to
+// date, so only disputes are lost. Entries are dropped with their objects.
 type memory struct {
 	mutex  sync.Mutex
 	owners map[types.UID]map[object.Key]applied
@@ -46,27 +45,26 @@ func (m *memory) get(owner types.UID, key object.Key) (applied, bool) {
 	return entry, ok
 }
 
-func (m *memory) put(owner types.UID, wanted Object, answer *unstructured.Unstructured) {
+func (m *memory) put(owner types.UID, desired Object, response *unstructured.Unstructured) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if m.owners[owner] == nil {
 		m.owners[owner] = map[object.Key]applied{}
 	}
 	next := applied{
-		hash:            wanted.Hash,
-		ignored:         wanted.Ignored,
-		uid:             answer.GetUID(),
-		generation:      answer.GetGeneration(),
-		resourceVersion: answer.GetResourceVersion(),
+		hash:            desired.Hash,
+		ignored:         desired.Ignored,
+		uid:             response.GetUID(),
+		generation:      response.GetGeneration(),
+		resourceVersion: response.GetResourceVersion(),
 	}
-	if last := m.owners[owner][wanted.Key]; last.isOf(wanted) {
+	if last := m.owners[owner][desired.Key]; last.matches(desired) {
 		next.dispute = last.dispute
 	}
-	m.owners[owner][wanted.Key] = next
+	m.owners[owner][desired.Key] = next
 }
 
-// noteDispute adds to what is remembered of an object.
-func (m *memory) noteDispute(owner types.UID, key object.Key, disputed dispute) {
+func (m *memory) setDispute(owner types.UID, key object.Key, disputed dispute) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if entry, ok := m.owners[owner][key]; ok {

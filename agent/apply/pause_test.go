@@ -9,20 +9,20 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestAPauseKeepsDriftButHoldsNoChange(t *testing.T) {
+func TestKeepDrift(t *testing.T) {
 	owner := object.Owner{Namespace: "shop", Name: "web", UID: "web"}
-	live := func(of object.Owner, hash string) *unstructured.Unstructured {
-		found := &unstructured.Unstructured{}
-		found.SetLabels(map[string]string{corev1alpha1.ComponentUIDLabel: string(of.UID)})
-		found.SetAnnotations(map[string]string{corev1alpha1.AppliedHashAnnotation: hash})
-		return found
+	live := func(ownedBy object.Owner, hash string) *unstructured.Unstructured {
+		obj := &unstructured.Unstructured{}
+		obj.SetLabels(map[string]string{corev1alpha1.ComponentUIDLabel: string(ownedBy.UID)})
+		obj.SetAnnotations(map[string]string{corev1alpha1.AppliedHashAnnotation: hash})
+		return obj
 	}
 	paused, delivered := Object{Hash: "a", KeepsDrift: true}, Object{Hash: "a", KeepsDrift: true, WasDelivered: true}
 	for name, tc := range map[string]struct {
-		wanted Object
-		last   string
-		live   *unstructured.Unstructured
-		kept   bool
+		desired Object
+		last    string
+		live    *unstructured.Unstructured
+		kept    bool
 	}{
 		"edited":                    {paused, "a", live(owner, "a"), true},
 		"replaced without the hash": {paused, "a", live(owner, ""), true},
@@ -35,7 +35,7 @@ func TestAPauseKeepsDriftButHoldsNoChange(t *testing.T) {
 		"changed during a restart":  {delivered, "", live(owner, "b"), false},
 		"of another Component":      {paused, "a", live(object.Owner{Namespace: "shop", Name: "db", UID: "db"}, "a"), false},
 	} {
-		state, kept := keepDrift(owner, tc.wanted, applied{hash: tc.last}, tc.live, false)
+		state, kept := keepDrift(owner, tc.desired, applied{hash: tc.last}, tc.live, false)
 		if kept != tc.kept || state.Unrepaired != (kept && tc.live == nil) {
 			t.Errorf("%s: got %t, %+v", name, kept, state)
 		}

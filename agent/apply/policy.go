@@ -8,22 +8,23 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Policy is what an output's annotations say of how its object is applied and kept. The zero value is what holds without any.
+// Policy controls how an object is applied and pruned. It comes from the output's annotations; the zero value is the
+// default.
 type Policy struct {
-	// Once: it is applied once, and then left as it is, or as others make it.
+	// Once applies the object a single time, without later updates or drift repair.
 	Once bool
 	// Ownership is one of the values of OwnershipAnnotation, or empty.
 	Ownership string
-	// Retain: it stays when it is not rendered any more.
+	// Retain keeps the object when it is no longer rendered.
 	Retain bool
-	// Recreate: it may be deleted and made again where a field is immutable.
+	// Recreate allows deleting and recreating the object when an immutable field changes.
 	Recreate bool
 }
 
-// PolicyError says that an annotation of an output has a value that means nothing. Trying again does not mend it.
+// PolicyError means that an annotation of an output has an invalid value. It is not retryable.
 type PolicyError struct {
 	Annotation, Value string
-	// Accepted are the values that it may have.
+	// Accepted lists the valid values.
 	Accepted []string
 }
 
@@ -31,7 +32,7 @@ func (e *PolicyError) Error() string {
 	return fmt.Sprintf("has the annotation %s: %q, which must be one of %s", e.Annotation, e.Value, strings.Join(e.Accepted, ", "))
 }
 
-// accepted are the values of each annotation.
+// accepted lists the valid values of each annotation.
 var accepted = []struct {
 	annotation string
 	values     []string
@@ -43,11 +44,12 @@ var accepted = []struct {
 	{corev1alpha1.RecreateAnnotation, []string{"true", "false"}},
 }
 
-// policyOf reads the annotations of a rendered object. Retain is only that of Wheelwright's own annotation. The error is a *PolicyError.
+// policyOf parses the annotations of a rendered object. Retain reflects only Wheelwright's own annotation. The error is
+// a *PolicyError.
 func policyOf(annotations map[string]string) (Policy, error) {
-	for _, one := range accepted {
-		if value, ok := annotations[one.annotation]; ok && !slices.Contains(one.values, value) {
-			return Policy{}, &PolicyError{Annotation: one.annotation, Value: value, Accepted: one.values}
+	for _, rule := range accepted {
+		if value, ok := annotations[rule.annotation]; ok && !slices.Contains(rule.values, value) {
+			return Policy{}, &PolicyError{Annotation: rule.annotation, Value: value, Accepted: rule.values}
 		}
 	}
 	return Policy{
@@ -58,5 +60,5 @@ func policyOf(annotations map[string]string) (Policy, error) {
 	}, nil
 }
 
-// ReadOnly tells whether the object is never written to.
+// ReadOnly reports whether the object is never written.
 func (p Policy) ReadOnly() bool { return p.Ownership == corev1alpha1.OwnershipReadOnly }

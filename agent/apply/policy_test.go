@@ -14,14 +14,14 @@ func TestPolicyOf(t *testing.T) {
 		want        Policy
 		refused     string
 	}{
-		"nothing said":       {nil, Policy{}, ""},
+		"no annotations":     {nil, Policy{}, ""},
 		"the defaults":       {map[string]string{strategy: "always", collection: "delete", recreate: "false"}, Policy{}, ""},
 		"applied once":       {map[string]string{strategy: "once"}, Policy{Once: true}, ""},
-		"everything at once": {map[string]string{strategy: "once", ownership: "shared", collection: "retain", recreate: "true"}, Policy{Once: true, Ownership: "shared", Retain: true, Recreate: true}, ""},
+		"all annotations":    {map[string]string{strategy: "once", ownership: "shared", collection: "retain", recreate: "true"}, Policy{Once: true, Ownership: "shared", Retain: true, Recreate: true}, ""},
 		"unknown strategy":   {map[string]string{strategy: "twice"}, Policy{}, `component.oam.dev/apply-strategy: "twice", which must be one of always, once`},
 		"unknown ownership":  {map[string]string{ownership: "mine"}, Policy{}, `one of take-over, read-only, shared`},
 		"unknown collection": {map[string]string{collection: ""}, Policy{}, `one of delete, retain`},
-		"no truth value":     {map[string]string{recreate: "yes"}, Policy{}, `one of true, false`},
+		"invalid boolean":    {map[string]string{recreate: "yes"}, Policy{}, `one of true, false`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

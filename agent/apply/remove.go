@@ -14,42 +14,42 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// removeTries bounds how often the removal of one object is tried again because somebody else wrote to it meanwhile.
-const removeTries = 5
+// maxAttempts bounds the retries on conflict for one object.
+const maxAttempts = 5
 
-// Removal is how far the removal of recorded objects has come.
+// Removal is the progress of removing tracked objects.
 type Removal struct {
-	// Gone are those that are not on the cluster any more, or not owner's, or not any more.
+	// Gone lists the objects that no longer exist or do not belong to the owner.
 	Gone []corev1alpha1.TrackedResource
-	// Left are those that are still there, each with what it waits for: a *TerminatingError, a failure of the API server, or that
-	// others go first.
+	// Left lists the remaining objects, each with its cause: a *TerminatingError, an API error, or an earlier deletion
+	// that is pending.
 	Left Failures
 }
 
-// Remove lets go of recorded resources of owner, those that were applied last first: they are deleted, unless they are
-// retained or shared. Objects of one rank and wave go together, and the next ones once they are really gone, or are left because
-// a right is missing. An object whose labels do not name owner, or not any more, is left alone and counts as gone.
+// Remove removes the tracked resources of owner in reverse apply order. They are deleted unless they are retained or
+// shared. Objects of the same rank and wave are removed concurrently; the next batch starts once they are gone or their
+// deletion was denied. An object whose labels do not name owner is left alone and counts as gone.
 func (a *Applier) Remove(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource) Removal {
 	var removal Removal
-	a = a.deleting(owner, resources)
+	a = a.forDeletion(owner, resources)
 	resources = slices.Clone(resources)
 	slices.Reverse(resources)
-	for _, equals := range adjacent(resources, placeOf) {
-		if removal.Left.hold() {
-			for _, resource := range equals {
+	for _, batch := range groupAdjacent(resources, batchKeyOf) {
+		if removal.Left.blocksRemoval() {
+			for _, resource := range batch {
 				removal.Left = append(removal.Left, Failure{Key: object.KeyOfTracked(resource), Err: errNotYet})
 			}
 			continue
 		}
-		a.removeTogether(ctx, owner, equals, &removal)
+		a.removeBatch(ctx, owner, batch, &removal)
 	}
 	return removal
 }
 
-// removeTogether lets go of resources that need nothing of each other, and notes what became of each.
-func (a *Applier) removeTogether(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource, removal *Removal) {
+// removeBatch removes independent resources concurrently, and records the results in removal.
+func (a *Applier) removeBatch(ctx context.Context, owner object.Owner, resources []corev1alpha1.TrackedResource, removal *Removal) {
 	failures := make([]error, len(resources))
-	together(len(resources), func(i int) { failures[i] = a.letGo(ctx, owner, resources[i]) })
+	parallelize(len(resources), func(i int) { failures[i] = a.removeObject(ctx, owner, resources[i]) })
 	for i, resource := range resources {
 		key := object.KeyOfTracked(resource)
 		if failures[i] != nil {
@@ -61,56 +61,56 @@ func (a *Applier) removeTogether(ctx context.Context, owner object.Owner, resour
 	}
 }
 
-// place is that of an object in the order of removing. Objects of one place go together.
-type place struct {
+// batchKey identifies the objects that are removed together.
+type batchKey struct {
 	rank int
 	wave int32
 }
 
-func placeOf(resource corev1alpha1.TrackedResource) place {
-	return place{rank: object.Rank(resource.Group, resource.Kind), wave: resource.Wave}
+func batchKeyOf(resource corev1alpha1.TrackedResource) batchKey {
+	return batchKey{rank: object.Rank(resource.Group, resource.Kind), wave: resource.Wave}
 }
 
-// errNotYet is why an object is not deleted that others still need.
+// errNotYet marks an object that waits for an earlier batch.
 var errNotYet = fmt.Errorf("is deleted after those")
 
-// letGo ends what owner has of one object: to its other sharers it goes over, one that is retained becomes nobody's, and any
-// other is deleted if the guard allows it. The error is a *TerminatingError for an object that is not gone at once, as one with finalizers.
-func (a *Applier) letGo(ctx context.Context, owner object.Owner, resource corev1alpha1.TrackedResource) error {
-	return a.end(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
+// removeObject passes a shared object to its next sharer, orphans a retained object, and otherwise deletes it if the
+// guard allows. It returns a *TerminatingError if the object lingers, for example because of finalizers.
+func (a *Applier) removeObject(ctx context.Context, owner object.Owner, resource corev1alpha1.TrackedResource) error {
+	return a.retryRemoval(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
 		if !object.IsOwnedBy(live.Labels, owner) {
-			return true, a.leave(ctx, owner, live)
+			return true, a.unshare(ctx, owner, live)
 		}
 		if handed, err := a.handOver(ctx, owner, live); handed || err != nil {
 			return true, err
 		}
 		if resource.Retain {
-			_, err := a.patchMetadata(ctx, live, metadata{removeOwner: true})
+			_, err := a.patchMetadata(ctx, live, metadataPatch{removeOwner: true})
 			return true, err
 		}
 		return a.deleteUnwanted(ctx, resource, live)
 	})
 }
 
-// deleteOwned deletes one object, if it is owner's, and fails as letGo does.
+// deleteOwned deletes an object if it belongs to owner. It returns the same errors as removeObject.
 func (a *Applier) deleteOwned(ctx context.Context, owner object.Owner, resource corev1alpha1.TrackedResource) error {
-	return a.end(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
+	return a.retryRemoval(ctx, resource, func(live *metav1.PartialObjectMetadata) (bool, error) {
 		if !object.IsOwnedBy(live.Labels, owner) {
 			return true, nil
 		}
-		if err := a.deleting(owner, nil).guard.CheckCascade(ctx, object.KeyOfTracked(resource), live); err != nil {
+		if err := a.forDeletion(owner, nil).guard.CheckCascade(ctx, object.KeyOfTracked(resource), live); err != nil {
 			return false, err
 		}
-		return false, a.deleteSeen(ctx, live)
+		return false, a.deleteObserved(ctx, live)
 	})
 }
 
-// end reads an object and has try do something about it, again where somebody else wrote to it meanwhile, until try is done, or
-// the object is gone or going.
-func (a *Applier) end(
+// retryRemoval reads an object and calls try, retrying on conflict, until try is done or the object is gone or
+// terminating.
+func (a *Applier) retryRemoval(
 	ctx context.Context, resource corev1alpha1.TrackedResource, try func(*metav1.PartialObjectMetadata) (bool, error),
 ) error {
-	for range removeTries {
+	for range maxAttempts {
 		live, err := a.read(ctx, resource)
 		if err != nil {
 			return &UnreadableError{Err: err}
@@ -130,24 +130,24 @@ func (a *Applier) end(
 			return fmt.Errorf("cannot be deleted: %w", err)
 		}
 	}
-	return fmt.Errorf("others changed it during each of the %d tries to delete it", removeTries)
+	return fmt.Errorf("others changed it during each of the %d tries to delete it", maxAttempts)
 }
 
-// deleteSeen deletes the object that was read, unless that was done before.
-func (a *Applier) deleteSeen(ctx context.Context, live *metav1.PartialObjectMetadata) error {
+// deleteObserved deletes exactly the object that was read, unless it is already terminating.
+func (a *Applier) deleteObserved(ctx context.Context, live *metav1.PartialObjectMetadata) error {
 	if live.DeletionTimestamp != nil {
 		return nil
 	}
-	// The resource version makes sure that the labels that were read are those of the object that is deleted.
+	// The resource version guarantees that the ownership labels have not changed since the read.
 	return a.writer.Delete(ctx, live.DeepCopy(),
 		client.Preconditions{UID: &live.UID, ResourceVersion: &live.ResourceVersion},
 		client.PropagationPolicy(metav1.DeletePropagationBackground))
 }
 
-// read reads past every cache, since what is not in the cache may only have lost its labels. It gives nil when the object,
-// or its whole kind, is not there. The kind may not be served any more at the version that the object was applied with.
+// read bypasses the cache, because an object that is missing there may only have lost its labels. It returns nil if the
+// object or its kind does not exist. The version that the object was applied with may no longer be served.
 func (a *Applier) read(ctx context.Context, resource corev1alpha1.TrackedResource) (*metav1.PartialObjectMetadata, error) {
-	live, err := a.readBy(ctx, a.spokeClient.RESTMapper(), resource)
+	live, err := a.readWithMapper(ctx, a.spokeClient.RESTMapper(), resource)
 	if !isUnserved(err) {
 		return live, err
 	}
@@ -155,14 +155,14 @@ func (a *Applier) read(ctx context.Context, resource corev1alpha1.TrackedResourc
 	if err != nil {
 		return nil, err
 	}
-	live, err = a.readBy(ctx, mapper, resource)
+	live, err = a.readWithMapper(ctx, mapper, resource)
 	if meta.IsNoMatchError(err) {
 		return nil, nil
 	}
 	return live, err
 }
 
-func (a *Applier) readBy(ctx context.Context, mapper meta.RESTMapper, resource corev1alpha1.TrackedResource) (*metav1.PartialObjectMetadata, error) {
+func (a *Applier) readWithMapper(ctx context.Context, mapper meta.RESTMapper, resource corev1alpha1.TrackedResource) (*metav1.PartialObjectMetadata, error) {
 	mapping, err := mapper.RESTMapping(object.KindOfTracked(resource).GroupKind())
 	if err != nil {
 		return nil, err
@@ -179,8 +179,7 @@ func (a *Applier) readBy(ctx context.Context, mapper meta.RESTMapper, resource c
 	return live, nil
 }
 
-// isUnserved tells that a kind is not served, or not at the version that was asked for. The API server answers that with 404 too, but not
-// with a Status.
+// isUnserved reports whether a kind or version is not served. The API server then returns a 404 without a Status.
 func isUnserved(err error) bool {
 	return meta.IsNoMatchError(err) || apierrors.IsNotFound(err) && apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
 }

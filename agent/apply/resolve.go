@@ -19,22 +19,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Object is one object as it should be on the cluster, complete with its namespace.
+// Object is a desired object with its namespace resolved.
 type Object struct {
 	Output cue.Output
 	Key    object.Key
 	// Hash of the object's content.
 	Hash string
-	// Policy is what the object's annotations say.
+	// Policy is parsed from the object's annotations.
 	Policy Policy
 	// Ignored are the fields that keep their live values.
 	Ignored ignore.Paths
-	// Applied: it is to be applied once, and has been.
+	// Applied is true for an apply-once object that has been applied.
 	Applied bool
-	// KeepsDrift: manual changes stay, unless the object is rendered differently. WasDelivered is set with it if the object was applied
-	// for the current change.
+	// KeepsDrift preserves manual changes unless the rendering changes. With it, WasDelivered is set if the object was
+	// applied for the current change.
 	KeepsDrift, WasDelivered bool
-	// Unwatched: it is read from the API server, since the watch may not show what was just done to it.
+	// Unwatched forces a live read, since the cache may not reflect a recent write.
 	Unwatched bool
 	// Runs is set for a Job that runs once for each version of its manifest.
 	Runs *jobrun.Runs
@@ -45,9 +45,9 @@ type Object struct {
 	keepsAnnotations bool
 }
 
-// Resolve completes rendered outputs by what only the cluster knows: which kinds are namespaced, where a missing namespace
-// means the Component's own. An object of a kind that the cluster does not serve is a Failure, and so is one that turns out to
-// be another output's, and one whose annotations are a *PolicyError; the others are resolved.
+// Resolve looks up the scope of each output, and defaults its namespace to the Component's. It returns a Failure for
+// each output that has an unserved kind, duplicates another output, or has invalid annotations (*PolicyError), and
+// resolves the rest.
 func Resolve(mapper meta.RESTMapper, outputs []cue.Output, namespace string) ([]Object, []Failure) {
 	var objects []Object
 	var failures []Failure
@@ -67,7 +67,7 @@ func Resolve(mapper meta.RESTMapper, outputs []cue.Output, namespace string) ([]
 	return objects, failures
 }
 
-// KeyFor is the key that a rendered object has on the cluster. An unknown kind is taken to be namespaced.
+// KeyFor returns the key of a rendered object on the cluster. An unknown kind is assumed to be namespaced.
 func KeyFor(mapper meta.RESTMapper, rendered *unstructured.Unstructured, namespace string) object.Key {
 	key, kind := object.KeyOf(rendered), rendered.GroupVersionKind()
 	if mapping, err := mapper.RESTMapping(kind.GroupKind(), kind.Version); err == nil && mapping.Scope.Name() == meta.RESTScopeNameRoot {
@@ -88,7 +88,7 @@ func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Objec
 		return Object{}, fmt.Errorf("the cluster serves no kind %s in %s: install its CustomResourceDefinition", kind.Kind, kind.GroupVersion())
 	}
 	if err != nil {
-		return Object{}, fmt.Errorf("asking the cluster for kind %s: %w", kind, err)
+		return Object{}, fmt.Errorf("looking up kind %s: %w", kind, err)
 	}
 	switch namespaced := mapping.Scope.Name() == meta.RESTScopeNameNamespace; {
 	case namespaced && output.Object.GetNamespace() == "":
@@ -110,13 +110,13 @@ func resolve(mapper meta.RESTMapper, output cue.Output, namespace string) (Objec
 	return Object{Output: output, Key: object.KeyOf(output.Object), Hash: hash, Policy: policy}, nil
 }
 
-// encodeStringData makes the stringData of a Secret its data, as the API server does. Applied as it is, nobody would own the keys, and
-// one that is not rendered any more would stay. What is no string is left for the API server to refuse.
+// encodeStringData moves a Secret's stringData to data, as the API server does. Otherwise no manager would own the
+// keys, and removed keys would never be pruned. Non-string values are left for the API server to reject.
 func encodeStringData(rendered *unstructured.Unstructured) {
 	if rendered.GroupVersionKind() != corev1.SchemeGroupVersion.WithKind("Secret") {
 		return
 	}
-	written, found, err := unstructured.NestedStringMap(rendered.Object, "stringData")
+	stringData, found, err := unstructured.NestedStringMap(rendered.Object, "stringData")
 	data, ok := rendered.Object["data"].(map[string]any)
 	if err != nil || !found || !ok && rendered.Object["data"] != nil {
 		return
@@ -125,7 +125,7 @@ func encodeStringData(rendered *unstructured.Unstructured) {
 	if data == nil {
 		data = map[string]any{}
 	}
-	for key, value := range written {
+	for key, value := range stringData {
 		data[key] = base64.StdEncoding.EncodeToString([]byte(value))
 	}
 	delete(rendered.Object, "stringData")

@@ -12,12 +12,12 @@ import (
 )
 
 func output(name, apiVersion, kind, namespace, object string) cue.Output {
-	made := &unstructured.Unstructured{Object: map[string]any{}}
-	made.SetAPIVersion(apiVersion)
-	made.SetKind(kind)
-	made.SetName(object)
-	made.SetNamespace(namespace)
-	return cue.Output{Name: name, Object: made}
+	obj := &unstructured.Unstructured{Object: map[string]any{}}
+	obj.SetAPIVersion(apiVersion)
+	obj.SetKind(kind)
+	obj.SetName(object)
+	obj.SetNamespace(namespace)
+	return cue.Output{Name: name, Object: obj}
 }
 
 func TestResolve(t *testing.T) {
@@ -34,8 +34,8 @@ func TestResolve(t *testing.T) {
 	}, "shop")
 
 	var got []string
-	for _, one := range objects {
-		got = append(got, one.Key.String())
+	for _, resolved := range objects {
+		got = append(got, resolved.Key.String())
 	}
 	if want := "ConfigMap shop/a, ConfigMap other/a, ClusterRole a"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)

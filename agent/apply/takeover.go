@@ -18,65 +18,65 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/takeover"
 )
 
-// replace ends what stands in the way of an apply that was refused, or was left by one that was not: fields that contradict those
-// that are wanted, and all that former managers wrote of an object that was nobody's. It makes them the agent's own fields, which
-// changes no value; the next apply then removes them in one step with its own changes. answer and refused are what the first apply
-// came to.
-func (a *Applier) replace(ctx context.Context, wanted Object, isOwned bool, answer *unstructured.Unstructured, refused error) (*unstructured.Unstructured, error) {
-	for range removeTries {
-		seen := answer
-		if refused != nil {
-			if !apierrors.IsInvalid(refused) {
-				return nil, refused
+// removeContested removes fields that blocked or survived an apply: fields that contradict the desired ones, and
+// everything that former managers wrote to an adopted object. It first takes ownership of them, which changes no value,
+// so that the next apply removes them atomically with its own changes. response and applyErr are the results of the
+// first apply.
+func (a *Applier) removeContested(ctx context.Context, desired Object, isOwned bool, response *unstructured.Unstructured, applyErr error) (*unstructured.Unstructured, error) {
+	for range maxAttempts {
+		live := response
+		if applyErr != nil {
+			if !apierrors.IsInvalid(applyErr) {
+				return nil, applyErr
 			}
-			seen = &unstructured.Unstructured{}
-			seen.SetGroupVersionKind(wanted.Output.Object.GroupVersionKind())
-			if err := a.spokeReader.Get(ctx, client.ObjectKeyFromObject(wanted.Output.Object), seen); err != nil {
-				return nil, refused
+			live = &unstructured.Unstructured{}
+			live.SetGroupVersionKind(desired.Output.Object.GroupVersionKind())
+			if err := a.spokeReader.Get(ctx, client.ObjectKeyFromObject(desired.Output.Object), live); err != nil {
+				return nil, applyErr
 			}
 		}
-		taken, err := takeFields(seen, wanted.preserving(seen).Output.Object, isOwned, refused != nil)
+		patch, err := takeFields(live, desired.preserving(live).Output.Object, isOwned, applyErr != nil)
 		if err != nil {
 			return nil, err
 		}
-		if taken == nil {
-			return answer, refused
+		if patch == nil {
+			return response, applyErr
 		}
-		err = a.writer.Patch(ctx, seen, client.RawPatch(types.JSONPatchType, taken))
+		err = a.writer.Patch(ctx, live, client.RawPatch(types.JSONPatchType, patch))
 		if err != nil && !apierrors.IsConflict(err) {
 			return nil, fmt.Errorf("taking over fields that others wrote: %w", err)
 		}
-		answer, refused = a.patch(ctx, wanted, client.ForceOwnership)
-		if err == nil && refused == nil {
-			return answer, nil
+		response, applyErr = a.patch(ctx, desired, client.ForceOwnership)
+		if err == nil && applyErr == nil {
+			return response, nil
 		}
 	}
-	if refused != nil {
-		return nil, refused
+	if applyErr != nil {
+		return nil, applyErr
 	}
-	return nil, fmt.Errorf("others changed it during each of the %d tries to take over its fields", removeTries)
+	return nil, fmt.Errorf("others changed it during each of the %d tries to take over its fields", maxAttempts)
 }
 
-// takeFields is the JSON patch by which the agent owns the fields of a live object that are to go, or nil where there are none.
-func takeFields(live, wanted *unstructured.Unstructured, isOwned, refused bool) ([]byte, error) {
+// takeFields returns a JSON patch that makes the agent the owner of the fields to remove, or nil if there are none.
+func takeFields(live, desired *unstructured.Unstructured, isOwned, rejected bool) ([]byte, error) {
 	entries := live.GetManagedFields()
 	if !isOwned { // an object without managed fields gets them with the first apply
 		var err error
 		if entries, err = takeover.Transfer(live, takeover.ByToolOrCommand, fieldOwner); err != nil {
-			return nil, fmt.Errorf("reading who owns its fields: %w", err)
+			return nil, fmt.Errorf("parsing its managed fields: %w", err)
 		}
 	}
-	paths, unowned := contested(live, wanted, refused)
+	paths, unowned := contested(live, desired, rejected)
 	owned, err := isAnyOwned(entries, unowned)
 	if err != nil {
-		return nil, fmt.Errorf("reading who owns its fields: %w", err)
+		return nil, fmt.Errorf("parsing its managed fields: %w", err)
 	}
 	if !owned {
 		paths = append(paths, unowned...)
 	}
 	if len(paths) > 0 {
-		if entries, err = takenOver(entries, wanted.GetAPIVersion(), fieldpath.NewSet(paths...)); err != nil {
-			return nil, fmt.Errorf("reading who owns its fields: %w", err)
+		if entries, err = withOwnedFields(entries, desired.GetAPIVersion(), fieldpath.NewSet(paths...)); err != nil {
+			return nil, fmt.Errorf("parsing its managed fields: %w", err)
 		}
 	} else if equality.Semantic.DeepEqual(entries, live.GetManagedFields()) {
 		return nil, nil
@@ -84,34 +84,34 @@ func takeFields(live, wanted *unstructured.Unstructured, isOwned, refused bool) 
 	return managersPatch(live, entries)
 }
 
-// managersPatch is the JSON patch that replaces the managed fields of an object, unless it has changed since it was read.
+// managersPatch returns the JSON patch that replaces the managed fields of an object, unless it has changed since it was read.
 func managersPatch(live *unstructured.Unstructured, entries []metav1.ManagedFieldsEntry) ([]byte, error) {
 	return json.Marshal([]map[string]any{
 		{"op": "replace", "path": "/metadata/managedFields", "value": entries},
-		// A "test" that fails would be an invalid request, and this is a conflict.
+		// A failed "test" operation would be reported as an invalid request, whereas this causes a conflict.
 		{"op": "replace", "path": "/metadata/resourceVersion", "value": live.GetResourceVersion()},
 	})
 }
 
-// isAnyOwned tells whether anybody wrote one of these fields.
+// isAnyOwned reports whether a manager owns any of the paths.
 func isAnyOwned(entries []metav1.ManagedFieldsEntry, paths []fieldpath.Path) (bool, error) {
 	for _, entry := range entries {
 		if entry.FieldsV1 == nil || len(paths) == 0 {
 			continue
 		}
-		held := &fieldpath.Set{}
-		if err := held.FromJSON(bytes.NewReader(entry.FieldsV1.Raw)); err != nil {
+		managed := &fieldpath.Set{}
+		if err := managed.FromJSON(bytes.NewReader(entry.FieldsV1.Raw)); err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(paths, held.Has) {
+		if slices.ContainsFunc(paths, managed.Has) {
 			return true, nil
 		}
 	}
 	return false, nil
 }
 
-// takenOver makes fields the agent's, and nobody else's.
-func takenOver(entries []metav1.ManagedFieldsEntry, apiVersion string, fields *fieldpath.Set) ([]metav1.ManagedFieldsEntry, error) {
+// withOwnedFields returns entries with the agent as the sole owner of fields.
+func withOwnedFields(entries []metav1.ManagedFieldsEntry, apiVersion string, fields *fieldpath.Set) ([]metav1.ManagedFieldsEntry, error) {
 	entries = slices.Clone(entries)
 	isOurs := func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == FieldManager && entry.Operation == metav1.ManagedFieldsOperationApply && entry.Subresource == ""
@@ -126,16 +126,16 @@ func takenOver(entries []metav1.ManagedFieldsEntry, apiVersion string, fields *f
 		if entries[i].FieldsV1 == nil {
 			continue
 		}
-		held := &fieldpath.Set{}
-		if err := held.FromJSON(bytes.NewReader(entries[i].FieldsV1.Raw)); err != nil {
+		managed := &fieldpath.Set{}
+		if err := managed.FromJSON(bytes.NewReader(entries[i].FieldsV1.Raw)); err != nil {
 			return nil, err
 		}
 		if isOurs(entries[i]) {
-			held = held.Union(fields)
+			managed = managed.Union(fields)
 		} else {
-			held = held.RecursiveDifference(fields)
+			managed = managed.RecursiveDifference(fields)
 		}
-		raw, err := held.ToJSON()
+		raw, err := managed.ToJSON()
 		if err != nil {
 			return nil, err
 		}

@@ -15,86 +15,87 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// write applies the object, and where a field of it is immutable, makes it again if it may.
-func (a *Applier) write(ctx context.Context, owner object.Owner, wanted Object, before *unstructured.Unstructured) (State, error) {
-	answer, err := a.create(ctx, wanted, before)
+// write applies the object. If an immutable field changed, it recreates the object if the policy allows.
+func (a *Applier) write(ctx context.Context, owner object.Owner, desired Object, before *unstructured.Unstructured) (State, error) {
+	response, err := a.create(ctx, desired, before)
 	if errors.Is(err, errExists) {
-		if wanted, err = a.takeFromTools(ctx, owner, wanted, before); err != nil {
+		if desired, err = a.takeFromTools(ctx, owner, desired, before); err != nil {
 			return State{}, err
 		}
-		answer, err = a.patchFreeingPorts(ctx, wanted)
+		response, err = a.patchFreeingPorts(ctx, desired)
 	}
-	if refused := immutable(err); refused != nil {
-		if !wanted.Policy.Recreate {
-			return State{}, refused
+	if immutableErr := asImmutableError(err); immutableErr != nil {
+		if !desired.Policy.Recreate {
+			return State{}, immutableErr
 		}
-		answer, err = a.recreate(ctx, owner, wanted)
+		response, err = a.recreate(ctx, owner, desired)
 	}
-	answer, err = a.replace(ctx, wanted, isOwned(before, owner), answer, err)
+	response, err = a.removeContested(ctx, desired, isOwned(before, owner), response, err)
 	if err == nil {
-		answer, err = a.restoreSpec(ctx, wanted, answer)
+		response, err = a.restoreSpec(ctx, desired, response)
 	}
 	if err == nil {
-		answer, err = a.clearRetained(ctx, answer)
+		response, err = a.clearRetained(ctx, response)
 	}
 	if err != nil {
 		return State{}, err
 	}
-	a.memory.put(owner.UID, wanted, answer)
-	changed := before == nil || before.GetResourceVersion() != answer.GetResourceVersion()
-	return State{Output: wanted.Output, Live: answer, Settled: true, Written: changed}, nil
+	a.memory.put(owner.UID, desired, response)
+	changed := before == nil || before.GetResourceVersion() != response.GetResourceVersion()
+	return State{Output: desired.Output, Live: response, Settled: true, Written: changed}, nil
 }
 
-// send applies the object, and gives it back as the API server answers. By force, whoever else wrote its fields loses them: Wheelwright
-// owns what it renders.
-func (a *Applier) send(ctx context.Context, wanted Object, how client.PatchOption) (*unstructured.Unstructured, error) {
-	answer := wanted.Output.Object.DeepCopy()
-	if wanted.keepsAnnotations {
-		answer.SetLabels(labels.Merge(answer.GetLabels(), labels.Set{appliedHashLabel: wanted.Hash}))
+// send performs one server-side apply and returns the response. A forced apply takes fields from other managers:
+// Wheelwright owns what it renders.
+func (a *Applier) send(ctx context.Context, desired Object, option client.PatchOption) (*unstructured.Unstructured, error) {
+	response := desired.Output.Object.DeepCopy()
+	if desired.keepsAnnotations {
+		response.SetLabels(labels.Merge(response.GetLabels(), labels.Set{appliedHashLabel: desired.Hash}))
 	} else {
-		answer.SetAnnotations(labels.Merge(answer.GetAnnotations(), labels.Set{corev1alpha1.AppliedHashAnnotation: wanted.Hash}))
+		response.SetAnnotations(labels.Merge(response.GetAnnotations(), labels.Set{corev1alpha1.AppliedHashAnnotation: desired.Hash}))
 	}
-	if wanted.mustBeNew {
-		answer.SetResourceVersion(noVersion)
+	if desired.mustBeNew {
+		response.SetResourceVersion(noVersion)
 	}
-	err := a.writer.Patch(ctx, answer, client.Apply, client.FieldOwner(FieldManager), how)
+	err := a.writer.Patch(ctx, response, client.Apply, client.FieldOwner(FieldManager), option)
 	if err != nil {
 		return nil, fmt.Errorf("applying: %w", err)
 	}
-	return answer, nil
+	return response, nil
 }
 
-// restoreSpec takes away what others added to the spec of a Component. An apply leaves fields that it does not name to whoever
-// set them, and a Component does nothing while it has another spec than was rendered.
-func (a *Applier) restoreSpec(ctx context.Context, wanted Object, answer *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-	if object.SpecHashOf(answer) == object.SpecHashOf(wanted.Output.Object) {
-		return answer, nil
+// restoreSpec removes fields that other writers added to the spec of a child Component. An apply would leave them, and
+// a child does nothing while its spec differs from the rendered one.
+func (a *Applier) restoreSpec(ctx context.Context, desired Object, response *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	if object.SpecHashOf(response) == object.SpecHashOf(desired.Output.Object) {
+		return response, nil
 	}
 	body, err := json.Marshal([]map[string]any{
-		{"op": "test", "path": "/metadata/uid", "value": answer.GetUID()},
-		{"op": "replace", "path": "/spec", "value": wanted.Output.Object.Object["spec"]},
+		{"op": "test", "path": "/metadata/uid", "value": response.GetUID()},
+		{"op": "replace", "path": "/spec", "value": desired.Output.Object.Object["spec"]},
 	})
 	if err == nil {
-		err = a.writer.Patch(ctx, answer, client.RawPatch(types.JSONPatchType, body), client.FieldOwner(FieldManager))
+		err = a.writer.Patch(ctx, response, client.RawPatch(types.JSONPatchType, body), client.FieldOwner(FieldManager))
 	}
 	if err != nil {
 		return nil, fmt.Errorf("removing what others added to its spec: %w", err)
 	}
-	return answer, nil
+	return response, nil
 }
 
-// recreate deletes an object of owner and applies it once it is really gone. An object of somebody else is left as it is.
-func (a *Applier) recreate(ctx context.Context, owner object.Owner, wanted Object) (*unstructured.Unstructured, error) {
-	err := a.deleteOwned(ctx, owner, object.Tracked(wanted.Output.Object))
-	if waits := (*TerminatingError)(nil); errors.As(err, &waits) {
-		return nil, waits
+// recreate deletes an object and applies it again once it is gone. An object that does not belong to owner is not
+// deleted.
+func (a *Applier) recreate(ctx context.Context, owner object.Owner, desired Object) (*unstructured.Unstructured, error) {
+	err := a.deleteOwned(ctx, owner, object.Tracked(desired.Output.Object))
+	if terminating := (*TerminatingError)(nil); errors.As(err, &terminating) {
+		return nil, terminating
 	}
 	if err != nil {
 		return nil, fmt.Errorf("deleting it to recreate it: %w", err)
 	}
-	answer, err := a.patch(ctx, wanted, client.ForceOwnership)
-	if refused := immutable(err); refused != nil {
-		return nil, refused
+	response, err := a.patch(ctx, desired, client.ForceOwnership)
+	if immutableErr := asImmutableError(err); immutableErr != nil {
+		return nil, immutableErr
 	}
-	return answer, err
+	return response, err
 }

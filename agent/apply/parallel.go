@@ -7,13 +7,13 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// parallelObjects bounds how many objects of one Component are written at a time. What takes long is the way to the API server and back;
-// it shares the time that it has between all who ask.
+// parallelObjects bounds the concurrent writes for one Component. Round trips dominate, and the API server enforces
+// fairness between clients.
 const parallelObjects = 8
 
-// together does something n times, and returns when all of it is done. A panic becomes the caller's, whose reconcile can be recovered: in a
-// goroutine of its own it would end the agent.
-func together(n int, do func(i int)) {
+// parallelize calls do for each index below n, and waits. A panic is re-raised in the caller, whose reconcile can
+// recover; in a separate goroutine it would crash the agent.
+func parallelize(n int, do func(i int)) {
 	group := errgroup.Group{}
 	group.SetLimit(parallelObjects)
 	for i := range n {
@@ -32,11 +32,11 @@ func together(n int, do func(i int)) {
 	}
 }
 
-// adjacent cuts a list where place changes.
-func adjacent[T any, P comparable](list []T, place func(T) P) [][]T {
+// groupAdjacent splits a list into runs of elements with the same key.
+func groupAdjacent[T any, P comparable](list []T, key func(T) P) [][]T {
 	var parts [][]T
 	for from, to := 0, 1; to <= len(list); to++ {
-		if to == len(list) || place(list[to]) != place(list[from]) {
+		if to == len(list) || key(list[to]) != key(list[from]) {
 			parts = append(parts, list[from:to])
 			from = to
 		}
