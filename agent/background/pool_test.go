@@ -13,11 +13,10 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// What other packages begin when they are loaded is none of the pool's.
+// Goroutines that other packages start during init are not leaks of the pool.
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
 
-// patience is how long a test waits for what it knows must come.
-const patience = 30 * time.Second
+const waitTimeout = 30 * time.Second
 
 func newPool(t *testing.T, size int) *background.Pool {
 	t.Helper()
@@ -26,16 +25,16 @@ func newPool(t *testing.T, size int) *background.Pool {
 	return pool
 }
 
-func work(event, step, subject string, do func(context.Context) (map[string]any, error)) background.Work {
-	identity := workflow.Identity{Component: workflow.Component{UID: "uid"}, ChangeID: event, Step: step}
+func work(changeID, step, subject string, do func(context.Context) (map[string]any, error)) background.Work {
+	identity := workflow.Identity{Component: workflow.Component{UID: "uid"}, ChangeID: changeID, Step: step}
 	return background.Work{Identity: identity, Name: step, Subject: subject, Limit: time.Minute, Do: do}
 }
 
-// until is work that ends when free is closed, or its context does.
-func until(free <-chan struct{}) func(context.Context) (map[string]any, error) {
+// blockUntil returns work that blocks until release is closed or its context is canceled.
+func blockUntil(release <-chan struct{}) func(context.Context) (map[string]any, error) {
 	return func(ctx context.Context) (map[string]any, error) {
 		select {
-		case <-free:
+		case <-release:
 			return map[string]any{"result": 1}, nil
 		case <-ctx.Done():
 			return nil, ctx.Err()
@@ -43,49 +42,49 @@ func until(free <-chan struct{}) func(context.Context) (map[string]any, error) {
 	}
 }
 
-// finish asks until the work is done or has failed.
-func finish(t *testing.T, pool *background.Pool, asked background.Work) (workflow.Outcome, error) {
+// finish polls until the work is done or has failed.
+func finish(t *testing.T, pool *background.Pool, task background.Work) (workflow.Outcome, error) {
 	t.Helper()
-	deadline := time.After(patience)
+	deadline := time.After(waitTimeout)
 	ticker := time.NewTicker(time.Millisecond)
 	defer ticker.Stop()
 	for {
-		outcome, err := pool.Advance(asked)
+		outcome, err := pool.Advance(task)
 		if outcome.Done || err != nil {
 			return outcome, err
 		}
 		select {
 		case <-ticker.C:
 		case <-deadline:
-			t.Fatalf("waited %s for %s: %+v", patience, asked.Name, outcome)
+			t.Fatalf("waited %s for %s: %+v", waitTimeout, task.Name, outcome)
 		}
 	}
 }
 
-// wantWaiting makes a pass, which must say what it waits for and when to come again.
-func wantWaiting(t *testing.T, pool *background.Pool, asked background.Work, words string) {
+// wantWaiting asserts that Advance returns an unfinished outcome with the message and a recheck interval.
+func wantWaiting(t *testing.T, pool *background.Pool, task background.Work, message string) {
 	t.Helper()
-	outcome, err := pool.Advance(asked)
-	if err != nil || outcome.Done || outcome.RecheckAfter <= 0 || !strings.Contains(outcome.Message, words) {
-		t.Errorf("a pass gives %+v, %v; want a message with %q", outcome, err, words)
+	outcome, err := pool.Advance(task)
+	if err != nil || outcome.Done || outcome.RecheckAfter <= 0 || !strings.Contains(outcome.Message, message) {
+		t.Errorf("Advance returned %+v, %v; want a message with %q", outcome, err, message)
 	}
 }
 
-func TestAResultIsCollectedByALaterPass(t *testing.T) {
-	pool, free := newPool(t, 1), make(chan struct{})
-	asked := work("1", "step", "x", until(free))
+func TestAdvanceCollectsResult(t *testing.T) {
+	pool, release := newPool(t, 1), make(chan struct{})
+	task := work("1", "step", "x", blockUntil(release))
 	for range 3 {
-		wantWaiting(t, pool, asked, "in progress")
+		wantWaiting(t, pool, task, "in progress")
 	}
-	close(free)
-	if outcome, err := finish(t, pool, asked); err != nil || outcome.Returns["result"] != 1 {
-		t.Errorf("it gives %+v, %v", outcome, err)
+	close(release)
+	if outcome, err := finish(t, pool, task); err != nil || outcome.Returns["result"] != 1 {
+		t.Errorf("got %+v, %v", outcome, err)
 	}
 }
 
-func TestAnErrorIsGivenOnceAndThenTheWorkBeginsAnew(t *testing.T) {
+func TestAdvanceRestartsAfterError(t *testing.T) {
 	pool, tries := newPool(t, 1), 0
-	asked := work("1", "step", "x", func(context.Context) (map[string]any, error) {
+	task := work("1", "step", "x", func(context.Context) (map[string]any, error) {
 		if tries++; tries == 1 {
 			return nil, errors.New("not this time")
 		}
@@ -95,21 +94,21 @@ func TestAnErrorIsGivenOnceAndThenTheWorkBeginsAnew(t *testing.T) {
 		return nil, nil
 	})
 	for _, want := range []string{"not this time", "panicked: out of order"} {
-		if _, err := finish(t, pool, asked); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := finish(t, pool, task); err == nil || !strings.Contains(err.Error(), want) {
 			t.Fatalf("the error is %v, want %q", err, want)
 		}
 	}
-	if _, err := finish(t, pool, asked); err != nil {
+	if _, err := finish(t, pool, task); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestNoMoreThanTheSizeRunAtOnceAndHalfOfThatForOneNamespace(t *testing.T) {
-	pool, free := newPool(t, 4), make(chan struct{})
+func TestConcurrencyLimits(t *testing.T) {
+	pool, release := newPool(t, 4), make(chan struct{})
 	in := func(namespace, step string) background.Work {
-		asked := work("1", step, step, until(free))
-		asked.Identity.Component.Namespace = namespace
-		return asked
+		task := work("1", step, step, blockUntil(release))
+		task.Identity.Component.Namespace = namespace
+		return task
 	}
 	wantWaiting(t, pool, in("a", "first"), "first is in progress")
 	wantWaiting(t, pool, in("a", "second"), "second is in progress")
@@ -118,27 +117,27 @@ func TestNoMoreThanTheSizeRunAtOnceAndHalfOfThatForOneNamespace(t *testing.T) {
 	wantWaiting(t, pool, in("b", "fourth"), "fourth is in progress")
 	wantWaiting(t, pool, in("c", "fifth"), "fifth is in progress")
 	wantWaiting(t, pool, in("d", "sixth"), "fewer than 4 operations are")
-	close(free)
+	close(release)
 	if _, err := finish(t, pool, third); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestOneSubjectHasOneOperationAtATime(t *testing.T) {
-	pool, free := newPool(t, 4), make(chan struct{})
-	first, sibling := work("1", "first", "x", until(free)), work("1", "sibling", "x", until(free))
+func TestOperationsOnSubjectAreSerialized(t *testing.T) {
+	pool, release := newPool(t, 4), make(chan struct{})
+	first, sibling := work("1", "first", "x", blockUntil(release)), work("1", "sibling", "x", blockUntil(release))
 	wantWaiting(t, pool, first, "in progress")
 	wantWaiting(t, pool, sibling, "waiting for first to finish")
-	close(free)
-	for _, asked := range []background.Work{first, sibling} {
-		if _, err := finish(t, pool, asked); err != nil {
-			t.Errorf("%s: %v", asked.Name, err)
+	close(release)
+	for _, task := range []background.Work{first, sibling} {
+		if _, err := finish(t, pool, task); err != nil {
+			t.Errorf("%s: %v", task.Name, err)
 		}
 	}
 }
 
-func TestALaterEventEndsWhatAnEarlierOneBegan(t *testing.T) {
-	pool, free := newPool(t, 4), make(chan struct{})
+func TestNewChangeCancelsOldOperation(t *testing.T) {
+	pool, release := newPool(t, 4), make(chan struct{})
 	ended := make(chan error, 1)
 	old := work("1", "step", "x", func(ctx context.Context) (map[string]any, error) {
 		<-ctx.Done()
@@ -146,8 +145,8 @@ func TestALaterEventEndsWhatAnEarlierOneBegan(t *testing.T) {
 		return nil, ctx.Err()
 	})
 	wantWaiting(t, pool, old, "in progress")
-	next := work("2", "step", "x", until(free))
-	close(free)
+	next := work("2", "step", "x", blockUntil(release))
+	close(release)
 	if _, err := finish(t, pool, next); err != nil {
 		t.Error(err)
 	}
@@ -156,23 +155,23 @@ func TestALaterEventEndsWhatAnEarlierOneBegan(t *testing.T) {
 	}
 }
 
-func TestAnotherComponentWaitsForAnOperationAndDoesNotEndIt(t *testing.T) {
-	pool, free := newPool(t, 4), make(chan struct{})
-	first, other := work("1", "first", "x", until(free)), work("2", "other", "x", until(free))
+func TestOtherComponentWaitsForOperation(t *testing.T) {
+	pool, release := newPool(t, 4), make(chan struct{})
+	first, other := work("1", "first", "x", blockUntil(release)), work("2", "other", "x", blockUntil(release))
 	other.Identity.Component.UID = "other"
 	wantWaiting(t, pool, first, "in progress")
 	for range 2 {
 		wantWaiting(t, pool, other, "waiting for first to finish")
 	}
-	close(free)
-	for _, asked := range []background.Work{first, other} {
-		if _, err := finish(t, pool, asked); err != nil {
-			t.Errorf("%s: %v", asked.Name, err)
+	close(release)
+	for _, task := range []background.Work{first, other} {
+		if _, err := finish(t, pool, task); err != nil {
+			t.Errorf("%s: %v", task.Name, err)
 		}
 	}
 }
 
-func TestAnOperationEndsAtItsLimitAndWithItsComponentAndWithThePool(t *testing.T) {
+func TestCancellation(t *testing.T) {
 	never := make(chan struct{})
 	for name, end := range map[string]func(*background.Pool){
 		"limit":     func(*background.Pool) {},
@@ -180,16 +179,16 @@ func TestAnOperationEndsAtItsLimitAndWithItsComponentAndWithThePool(t *testing.T
 	} {
 		t.Run(name, func(t *testing.T) {
 			pool := newPool(t, 1)
-			asked := work("1", "step", "x", until(never))
+			task := work("1", "step", "x", blockUntil(never))
 			if name == "limit" {
-				asked.Limit = time.Millisecond
+				task.Limit = time.Millisecond
 			}
-			if _, err := pool.Advance(asked); err != nil {
+			if _, err := pool.Advance(task); err != nil {
 				t.Fatal(err)
 			}
 			end(pool)
-			if _, err := finish(t, pool, asked); err == nil {
-				t.Error("it ended well")
+			if _, err := finish(t, pool, task); err == nil {
+				t.Error("got no error")
 			}
 		})
 	}
@@ -197,9 +196,9 @@ func TestAnOperationEndsAtItsLimitAndWithItsComponentAndWithThePool(t *testing.T
 		pool, ended := background.New(1), make(chan struct{})
 		ctx, cancel := context.WithCancel(t.Context())
 		go func() { defer close(ended); _ = pool.Start(ctx) }()
-		wantWaiting(t, pool, work("1", "step", "x", until(never)), "in progress")
+		wantWaiting(t, pool, work("1", "step", "x", blockUntil(never)), "in progress")
 		cancel()
 		<-ended
-		wantWaiting(t, pool, work("2", "other", "y", until(never)), "waiting for the next agent")
+		wantWaiting(t, pool, work("2", "other", "y", blockUntil(never)), "waiting for the next agent")
 	})
 }
