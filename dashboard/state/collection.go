@@ -14,52 +14,53 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Collection has all objects of a kind that a user may see.
+// Collection caches all objects of one kind that the user may read.
 type Collection[T client.Object] struct {
-	informer cache.SharedIndexInformer
-	mutex    sync.Mutex
-	problem  error
-	answered chan struct{} // closed with the first answer
-	once     sync.Once
+	informer   cache.SharedIndexInformer
+	mutex      sync.Mutex
+	listErr    error
+	listFailed chan struct{} // closed when a list first fails
+	once       sync.Once
 }
 
-// scope is where objects are watched.
+// scope holds the client and list options of a watch.
 type scope struct {
 	client  client.WithWatch
 	state   *State
 	options []client.ListOption
 }
 
-// collect watches a kind until ctx ends. What trim drops is never kept, not even while a long list is read.
-func collect[T client.Object](ctx context.Context, in scope, object T, list client.ObjectList, trim func(T)) *Collection[T] {
-	c := &Collection[T]{answered: make(chan struct{})}
+// collect watches a kind until ctx is canceled. It trims each page as it arrives, so that a long list is never held in
+// full.
+func collect[T client.Object](ctx context.Context, sc scope, object T, list client.ObjectList, trim func(T)) *Collection[T] {
+	c := &Collection[T]{listFailed: make(chan struct{})}
 	clean := func(object runtime.Object) {
-		if one, ok := object.(T); ok {
-			one.SetManagedFields(nil)
+		if typed, ok := object.(T); ok {
+			typed.SetManagedFields(nil)
 			if trim != nil {
-				trim(one)
+				trim(typed)
 			}
 		}
 	}
 	c.informer = cache.NewSharedIndexInformer(&cache.ListWatch{
 		ListWithContextFunc: func(ctx context.Context, options metav1.ListOptions) (runtime.Object, error) {
-			if options.ResourceVersion == "0" { // which the API server answers at once, however long the list is
+			if options.ResourceVersion == "0" { // the API server does not paginate such a list
 				options.ResourceVersion = ""
 			}
-			found := list.DeepCopyObject().(client.ObjectList)
-			err := in.client.List(ctx, found, append(in.options, &client.ListOptions{Raw: &options, Limit: options.Limit, Continue: options.Continue})...)
+			page := list.DeepCopyObject().(client.ObjectList)
+			err := sc.client.List(ctx, page, append(sc.options, &client.ListOptions{Raw: &options, Limit: options.Limit, Continue: options.Continue})...)
 			if err == nil {
-				err = meta.EachListItem(found, func(object runtime.Object) error {
+				err = meta.EachListItem(page, func(object runtime.Object) error {
 					clean(object)
 					return nil
 				})
 			}
-			c.note(in.state, err)
-			return found, err
+			c.recordListResult(sc.state, err)
+			return page, err
 		},
 		WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-			events, err := in.client.Watch(ctx, list.DeepCopyObject().(client.ObjectList), append(in.options, &client.ListOptions{Raw: &options})...)
-			in.state.answered(err)
+			events, err := sc.client.Watch(ctx, list.DeepCopyObject().(client.ObjectList), append(sc.options, &client.ListOptions{Raw: &options})...)
+			sc.state.updateConnectivity(err)
 			if err != nil {
 				return nil, err
 			}
@@ -70,29 +71,29 @@ func collect[T client.Object](ctx context.Context, in scope, object T, list clie
 		},
 	}, object, 0, cache.Indexers{})
 	_, err := c.informer.AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc: func(any) { in.state.notify() }, UpdateFunc: func(any, any) { in.state.notify() }, DeleteFunc: func(any) { in.state.notify() },
+		AddFunc: func(any) { sc.state.notify() }, UpdateFunc: func(any, any) { sc.state.notify() }, DeleteFunc: func(any) { sc.state.notify() },
 	})
-	if err != nil { // it is not stopped yet
+	if err != nil { // only if the informer has stopped
 		panic(err)
 	}
 	go c.informer.RunWithContext(ctx)
 	return c
 }
 
-// note remembers what the hub says to a list.
-func (c *Collection[T]) note(state *State, err error) {
+// recordListResult records the result of a list request.
+func (c *Collection[T]) recordListResult(state *State, err error) {
 	c.mutex.Lock()
-	c.problem = err
+	c.listErr = err
 	c.mutex.Unlock()
-	state.answered(err)
+	state.updateConnectivity(err)
 	if err != nil {
-		c.once.Do(func() { close(c.answered) })
+		c.once.Do(func() { close(c.listFailed) })
 	}
 }
 
-// wait returns when the objects are there, or when the user may not see them.
+// wait blocks until the cache has synced or a list has failed. A forbidden or unknown kind is not an error.
 func (c *Collection[T]) wait(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx) // a long list takes as long as it takes
+	ctx, cancel := context.WithCancel(ctx) // no timeout: a large list can be slow
 	defer cancel()
 	synced := make(chan struct{})
 	go func() {
@@ -101,7 +102,7 @@ func (c *Collection[T]) wait(ctx context.Context) error {
 	}()
 	select {
 	case <-synced:
-	case <-c.answered:
+	case <-c.listFailed:
 	}
 	err := c.Problem()
 	if apierrors.IsForbidden(err) || meta.IsNoMatchError(err) {
@@ -116,27 +117,27 @@ func (c *Collection[T]) wait(ctx context.Context) error {
 	return nil
 }
 
-// Problem is why objects are missing, such as that the user may not list them, or nil.
+// Problem returns the error of the last list request, such as Forbidden, or nil.
 func (c *Collection[T]) Problem() error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	return c.problem
+	return c.listErr
 }
 
 // HasSynced reports whether the objects have ever been listed.
 func (c *Collection[T]) HasSynced() bool { return c.informer.HasSynced() }
 
-// All objects, in no order.
+// All returns all objects in unspecified order.
 func (c *Collection[T]) All() []T {
 	stored := c.informer.GetStore().List()
 	all := make([]T, len(stored))
-	for i, one := range stored {
-		all[i] = one.(T)
+	for i, item := range stored {
+		all[i] = item.(T)
 	}
 	return all
 }
 
-// Get returns one object, and whether there is one.
+// Get returns the named object and whether it exists.
 func (c *Collection[T]) Get(namespace, name string) (T, bool) {
 	key := name
 	if namespace != "" {
@@ -144,8 +145,8 @@ func (c *Collection[T]) Get(namespace, name string) (T, bool) {
 	}
 	found, exists, err := c.informer.GetStore().GetByKey(key)
 	if err != nil || !exists {
-		var none T
-		return none, false
+		var zero T
+		return zero, false
 	}
 	return found.(T), true
 }

@@ -1,4 +1,3 @@
-// Package state keeps what a user may see of a hub, and tells when it changes.
 package state
 
 import (
@@ -24,7 +23,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// State is what there is on a hub. Its objects must not be changed.
+// State caches the objects of a hub. Callers must not modify them.
 type State struct {
 	Clusters     *Collection[*clusterv1.ManagedCluster]
 	Works        *Collection[*workv1.ManifestWork]
@@ -33,45 +32,45 @@ type State struct {
 	Revisions    *Collection[*packagev1alpha1.PackageRevision]
 	Spaces       *Collection[*changev1alpha1.Space]
 	Orders       *Collection[*changev1alpha1.ChangeOrder]
-	// Namespace that it is limited to, or "".
+	// Namespace limits the watches to one namespace. It is empty for all namespaces.
 	Namespace string
 
 	mutex   sync.Mutex
 	changed chan struct{}
-	// lost is since when the hub does not answer, or zero.
-	lost time.Time
+	// lostSince is when the hub became unreachable, or zero.
+	lostSince time.Time
 }
 
-// New begins to watch, and returns when everything that the user may see is there. A namespace limits it to that one, which is needed where the user may
-// not list all.
+// New starts the watches and waits for their caches to sync. A user who may not list across namespaces must pass a
+// namespace.
 func New(ctx context.Context, hubClient client.WithWatch, namespace string) (*State, error) {
 	s := &State{Namespace: namespace, changed: make(chan struct{})}
-	ours, err := labels.NewRequirement(dispatch.KindLabel, selection.Exists, nil)
+	hasKindLabel, err := labels.NewRequirement(dispatch.KindLabel, selection.Exists, nil)
 	if err != nil {
 		return nil, err
 	}
-	anywhere, here := scope{client: hubClient, state: s}, scope{client: hubClient, state: s, options: []client.ListOption{client.InNamespace(namespace)}}
-	works := anywhere
-	works.options = []client.ListOption{client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*ours)}}
-	s.Clusters = collect(ctx, anywhere, &clusterv1.ManagedCluster{}, &clusterv1.ManagedClusterList{}, nil)
+	clusterWide, namespaced := scope{client: hubClient, state: s}, scope{client: hubClient, state: s, options: []client.ListOption{client.InNamespace(namespace)}}
+	works := clusterWide
+	works.options = []client.ListOption{client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*hasKindLabel)}}
+	s.Clusters = collect(ctx, clusterWide, &clusterv1.ManagedCluster{}, &clusterv1.ManagedClusterList{}, nil)
 	s.Works = collect(ctx, works, &workv1.ManifestWork{}, &workv1.ManifestWorkList{}, trimWork)
-	s.Applications = collect(ctx, here, &corev1alpha1.Application{}, &corev1alpha1.ApplicationList{}, nil)
-	s.Valds = collect(ctx, here, &valdv1.ValdOperatorRelease{}, &valdv1.ValdOperatorReleaseList{}, nil)
-	s.Revisions = collect(ctx, here, &packagev1alpha1.PackageRevision{}, &packagev1alpha1.PackageRevisionList{}, nil)
-	s.Spaces = collect(ctx, here, &changev1alpha1.Space{}, &changev1alpha1.SpaceList{}, nil)
-	s.Orders = collect(ctx, here, &changev1alpha1.ChangeOrder{}, &changev1alpha1.ChangeOrderList{}, nil)
-	for _, one := range []interface{ wait(context.Context) error }{s.Clusters, s.Works, s.Applications, s.Valds, s.Revisions, s.Spaces, s.Orders} {
-		if err := one.wait(ctx); err != nil {
+	s.Applications = collect(ctx, namespaced, &corev1alpha1.Application{}, &corev1alpha1.ApplicationList{}, nil)
+	s.Valds = collect(ctx, namespaced, &valdv1.ValdOperatorRelease{}, &valdv1.ValdOperatorReleaseList{}, nil)
+	s.Revisions = collect(ctx, namespaced, &packagev1alpha1.PackageRevision{}, &packagev1alpha1.PackageRevisionList{}, nil)
+	s.Spaces = collect(ctx, namespaced, &changev1alpha1.Space{}, &changev1alpha1.SpaceList{}, nil)
+	s.Orders = collect(ctx, namespaced, &changev1alpha1.ChangeOrder{}, &changev1alpha1.ChangeOrderList{}, nil)
+	for _, collection := range []interface{ wait(context.Context) error }{s.Clusters, s.Works, s.Applications, s.Valds, s.Revisions, s.Spaces, s.Orders} {
+		if err := collection.wait(ctx); err != nil {
 			return nil, err
 		}
 	}
 	return s, nil
 }
 
-// ErrNoNamespace is that of a user who has to name one.
+// ErrNoNamespace is returned if the user must specify a namespace.
 var ErrNoNamespace = errors.New("you may not see all namespaces: add yours to the address, as ?namespace=NAME")
 
-// Namespace is where a user may look: everywhere, if that is allowed, and otherwise in their own namespace.
+// Namespace returns the namespace to watch: "" if the user may list across namespaces, and otherwise own.
 func Namespace(ctx context.Context, hubClient client.Client, own string) (string, error) {
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
 		Verb: "list", Group: corev1alpha1.GroupVersion.Group, Resource: "applications",
@@ -88,21 +87,21 @@ func Namespace(ctx context.Context, hubClient client.Client, own string) (string
 	return own, nil
 }
 
-// Changed is closed when something changes after this call.
+// Changed returns a channel that is closed on the next change.
 func (s *State) Changed() <-chan struct{} {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return s.changed
 }
 
-// Lost is since when the hub does not answer, or zero.
+// Lost returns when the hub became unreachable, or zero if it is reachable.
 func (s *State) Lost() time.Time {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	return s.lost
+	return s.lostSince
 }
 
-// Notify makes pages refresh, for news that is not from the hub.
+// Notify refreshes the pages after an event that does not come from the hub.
 func (s *State) Notify() { s.notify() }
 
 func (s *State) notify() {
@@ -112,33 +111,33 @@ func (s *State) notify() {
 	s.changed = make(chan struct{})
 }
 
-// answered notes whether the hub has, which is news when it changes.
-func (s *State) answered(err error) {
+// updateConnectivity records whether the hub is reachable, and notifies pages when that changes.
+func (s *State) updateConnectivity(err error) {
 	isLost := err != nil && !apierrors.IsForbidden(err) && !apierrors.IsNotFound(err) && !apierrors.IsResourceExpired(err) && !errors.Is(err, context.Canceled)
 	s.mutex.Lock()
-	isNews := isLost == s.lost.IsZero()
-	if isNews {
-		s.lost = time.Time{}
+	changed := isLost == s.lostSince.IsZero()
+	if changed {
+		s.lostSince = time.Time{}
 		if isLost {
-			s.lost = time.Now()
+			s.lostSince = time.Now()
 		}
 	}
 	s.mutex.Unlock()
-	if isNews {
+	if changed {
 		s.notify()
 	}
 }
 
-// trimWork leaves of a work what a reading needs: a fleet has thousands. Its only condition says whether all of it is healthy.
+// trimWork reduces a work to its identity and a single Healthy condition, because a fleet has thousands of works.
 func trimWork(work *workv1.ManifestWork) {
 	healthy := metav1.Condition{Type: Healthy, Status: metav1.ConditionFalse, LastTransitionTime: metav1.NewTime(dispatch.WrittenAt(work))}
 	if dispatch.IsHealthy(work) {
 		healthy.Status = metav1.ConditionTrue
 	}
 	for _, manifest := range work.Status.ResourceStatus.Manifests {
-		for _, one := range manifest.Conditions {
-			if one.Type == "StatusFeedbackSynced" && one.LastTransitionTime.After(healthy.LastTransitionTime.Time) {
-				healthy.LastTransitionTime = one.LastTransitionTime
+		for _, cond := range manifest.Conditions {
+			if cond.Type == "StatusFeedbackSynced" && cond.LastTransitionTime.After(healthy.LastTransitionTime.Time) {
+				healthy.LastTransitionTime = cond.LastTransitionTime
 			}
 		}
 	}
@@ -150,5 +149,5 @@ func trimWork(work *workv1.ManifestWork) {
 	work.Spec, work.Status = workv1.ManifestWorkSpec{}, workv1.ManifestWorkStatus{Conditions: []metav1.Condition{healthy}}
 }
 
-// Healthy is the condition that the works of a State have.
+// Healthy is the only condition type of the works in a State.
 const Healthy = "Healthy"
