@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// Action is what a person can do about an object. It is a command of wheel, too.
+// Action is an operation that a user can perform on an object. Each has an equivalent wheel command.
 type Action struct {
 	Kind, Namespace, Name, Verb string
-	// Stage of a ChangeOrder, where the verb is about one.
+	// Stage is the ChangeOrder stage that the verb applies to, if any.
 	Stage string
 }
 
@@ -17,7 +17,7 @@ func (a Action) with(verb, stage string) Action {
 	return a
 }
 
-// Label of a button.
+// Label returns the text of the action's button.
 func (a Action) Label() string {
 	label := strings.ToUpper(a.Verb[:1]) + a.Verb[1:]
 	switch {
@@ -29,7 +29,7 @@ func (a Action) Label() string {
 	return label + " to " + a.Stage
 }
 
-// Path of the page that asks whether it is meant.
+// Path returns the URL path of the confirmation page.
 func (a Action) Path() string {
 	query := url.Values{}
 	if a.Stage != "" {

@@ -20,31 +20,31 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Application is one with its components, clusters and history.
+// Application is the page of an Application, with its components, clusters and history.
 type Application struct {
 	*corev1alpha1.Application
 	Health Health
 	Answer why.ApplicationAnswer
-	// Cause is what the hub knows to be wrong, or empty. Awaited describes the workflows that wait for a user.
+	// Cause is the problem that the hub reports, if any. Awaited describes the workflows that wait for a user.
 	Cause   string
 	Awaited []string
-	// Space has released it from Source. Both are empty for an Application that a user applied.
+	// Space is the Space that released the Application from Source. Both are empty if a user applied it.
 	Space  Link
 	Source Source
-	// Rollout counts clusters, and Wave says in a sentence how far it is.
+	// Rollout counts clusters by health, and Wave describes the progress in one sentence.
 	Rollout    Bar
 	Wave       string
 	Components []Component
-	// Bad are pairs that are not healthy; More is how many others there are.
+	// Bad lists unhealthy pairs, and More counts those that were omitted.
 	Bad       []Pair
 	More      int
 	Revisions []rollouts.Revision
 	Actions   []Action
-	// Missing says what the user may not see, or is empty.
+	// Missing describes the data that the user may not read, if any.
 	Missing string
 }
 
-// Component is one on all its clusters.
+// Component shows one component across its clusters.
 type Component struct {
 	Name, Type string
 	Counts     []Count
@@ -53,7 +53,7 @@ type Component struct {
 	Size string
 }
 
-// maxBad is how many pairs a page explains.
+// maxBad is the maximum number of unhealthy pairs on a page.
 const maxBad = 50
 
 func applicationPath(app *corev1alpha1.Application) string {
@@ -85,11 +85,11 @@ func rolloutBar(app *corev1alpha1.Application) Bar {
 		return nil
 	}
 	rejecting, counted := sets.New[string](), sets.New[string]()
-	for _, reading := range app.Status.UnhealthyComponents {
-		if class.Of(reading.Reason).FailsCluster() {
-			counted.Insert(reading.Cluster)
-		} else if reading.CannotApply {
-			rejecting.Insert(reading.Cluster)
+	for _, feedback := range app.Status.UnhealthyComponents {
+		if class.Of(feedback.Reason).FailsCluster() {
+			counted.Insert(feedback.Cluster)
+		} else if feedback.CannotApply {
+			rejecting.Insert(feedback.Cluster)
 		}
 	}
 	progressing := int(max(rollout.Updated-rollout.Healthy-rollout.Failed, 0))
@@ -98,49 +98,49 @@ func rolloutBar(app *corev1alpha1.Application) Bar {
 		Count{Waiting, int(rollout.Waiting)}, Count{Offline, int(rollout.Offline)})
 }
 
-// NewApplication shows an Application.
+// NewApplication builds the page of an Application.
 func NewApplication(s *state.State, app *corev1alpha1.Application, revisions []rollouts.Revision) Application {
 	status := overview.OfApplication(app)
-	made := Application{
+	page := Application{
 		Application: app, Health: healthOfState(status.State), Cause: status.Message, Answer: why.FromHub(app), Revisions: revisions,
 		Rollout: rolloutBar(app), Wave: sentence(readings.Rollout(app)), Space: Link{Text: app.Annotations[changev1alpha1.SpaceAnnotation]},
 	}
-	if slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool { return reading.CannotApply }) {
-		made.Wave = "" // it would say that the cluster may only need more time
+	if slices.ContainsFunc(app.Status.UnhealthyComponents, func(feedback corev1alpha1.ComponentReading) bool { return feedback.CannotApply }) {
+		page.Wave = "" // it would say that the cluster may only need more time
 	}
-	slices.Reverse(made.Revisions)
+	slices.Reverse(page.Revisions)
 	for _, waiting := range app.Status.AwaitingAction {
-		made.Awaited = append(made.Awaited, action.Describe(waiting))
+		page.Awaited = append(page.Awaited, action.Describe(waiting))
 	}
-	if space, found := spaceOf(s, app); found {
-		made.Space.Path, made.Source, made.Actions = spacePath(space.Namespace, space.Name), sourceOf(s, space), spaceActions(s, space)
+	if space, ok := spaceOf(s, app); ok {
+		page.Space.Path, page.Source, page.Actions = spacePath(space.Namespace, space.Name), sourceOf(s, space), spaceActions(s, space)
 	} else {
-		made.Actions = applicationActions(app)
+		page.Actions = applicationActions(app)
 	}
-	found := pairsOf(s, app, worksOf(s, string(app.UID)))
+	appPairs := pairsOf(s, app, worksOf(s, string(app.UID)))
 	for _, component := range app.Spec.Components {
-		one := Component{Name: component.Name, Type: component.Type}
-		for _, pair := range found {
+		row := Component{Name: component.Name, Type: component.Type}
+		for _, pair := range appPairs {
 			if pair.Component == component.Name {
-				one.Clusters = append(one.Clusters, Square{Name: pair.Cluster, Path: "/clusters/" + pair.Cluster, Health: pair.Health, Title: pair.Cluster + ": " + pair.Why()})
+				row.Clusters = append(row.Clusters, Square{Name: pair.Cluster, Path: "/clusters/" + pair.Cluster, Health: pair.Health, Title: pair.Cluster + ": " + pair.Why()})
 			}
 		}
-		one.Size = sizeFor(len(one.Clusters))
-		one.Counts = count(one.Clusters, func(square Square) Health { return square.Health })
-		made.Components = append(made.Components, one)
+		row.Size = sizeFor(len(row.Clusters))
+		row.Counts = count(row.Clusters, func(square Square) Health { return square.Health })
+		page.Components = append(page.Components, row)
 	}
-	made.Bad = slices.DeleteFunc(found, func(pair Pair) bool { return pair.Health == Good })
-	slices.SortStableFunc(made.Bad, func(a, b Pair) int {
+	page.Bad = slices.DeleteFunc(appPairs, func(pair Pair) bool { return pair.Health == Good })
+	slices.SortStableFunc(page.Bad, func(a, b Pair) int {
 		return cmp.Compare(slices.Index(healths, a.Health), slices.Index(healths, b.Health))
 	})
-	made.More = max(len(made.Bad)-maxBad, 0)
-	made.Bad = made.Bad[:len(made.Bad)-made.More]
+	page.More = max(len(page.Bad)-maxBad, 0)
+	page.Bad = page.Bad[:len(page.Bad)-page.More]
 	if worksHidden(s) {
-		if made.Missing = missingPairs(app); made.Missing == "" && len(made.Bad) > 0 {
-			made.Missing = missingTimes
+		if page.Missing = missingPairs(app); page.Missing == "" && len(page.Bad) > 0 {
+			page.Missing = missingTimes
 		}
 	}
-	return made
+	return page
 }
 
 func applicationActions(app *corev1alpha1.Application) []Action {
@@ -162,11 +162,11 @@ func applicationActions(app *corev1alpha1.Application) []Action {
 type Item struct {
 	Name, Path string
 	Health     Health
-	// Cells are what the columns after the name show.
+	// Cells holds the columns after the name.
 	Cells []string
 	// Decision is what a user has to decide, such as "needs approval", or empty.
 	Decision string
-	// HasEnded is set for what is only history.
+	// HasEnded marks an item that is listed only as history.
 	HasEnded bool
 	ended    time.Time
 }
@@ -192,11 +192,11 @@ type List struct {
 	Title   string
 	Columns []string
 	Items   []Item
-	// Problem is why something is missing.
+	// Problem explains why items are missing.
 	Problem string
-	// Empty is the command that makes one, for where there is nothing.
+	// Empty is the command to suggest if the list is empty.
 	Empty string
-	// Query is what the list is limited to.
+	// Query is the search text that filters the list.
 	Query string
 }
 
@@ -205,8 +205,8 @@ func newList[T any](title, empty string, columns []string, all []T, problem erro
 	if problem != nil {
 		list.Problem = problem.Error()
 	}
-	for _, one := range all {
-		list.Items = append(list.Items, item(one))
+	for _, object := range all {
+		list.Items = append(list.Items, item(object))
 	}
 	slices.SortFunc(list.Items, compareItems)
 	return list

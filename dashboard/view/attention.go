@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/overview"
 )
 
-// Attention is something that is not as it should be.
+// Attention is an object that needs the user's attention.
 type Attention struct {
 	Kind, Name, Path string
 	Health           Health
@@ -21,22 +21,23 @@ type Attention struct {
 	Decision string
 }
 
-// attention lists deployments, orders and Vald clusters that are not as they should be: open decisions first, and then the worst.
+// attention lists the deployments, orders and Vald clusters that need attention: open decisions first, then by
+// severity.
 func attention(s *state.State) []Attention {
-	all := troubledDeployments(s)
+	all := unhealthyDeployments(s)
 	for _, order := range s.Orders.All() {
 		if !order.Status.Phase.HasEnded() {
-			all = append(all, Attention{"ChangeOrder", order.Namespace + "/" + order.Name, orderPath(order), ofOrder(order), changes.Message(order), decisionOfOrder(order)})
+			all = append(all, Attention{"ChangeOrder", order.Namespace + "/" + order.Name, orderPath(order), orderHealth(order), changes.Message(order), decisionOfOrder(order)})
 		}
 	}
 	for _, vald := range s.Valds.All() {
-		if health := ofVald(vald); health != Good {
-			said := meta.FindStatusCondition(vald.Status.Conditions, vald.Status.Phase)
-			because := "the hub has not processed it yet"
-			if said != nil {
-				because = said.Message
+		if health := valdHealth(vald); health != Good {
+			cond := meta.FindStatusCondition(vald.Status.Conditions, vald.Status.Phase)
+			message := "the hub has not processed it yet"
+			if cond != nil {
+				message = cond.Message
 			}
-			all = append(all, Attention{"ValdOperatorRelease", vald.Namespace + "/" + vald.Name, valdPath(vald), health, sentence(because), ""})
+			all = append(all, Attention{"ValdOperatorRelease", vald.Namespace + "/" + vald.Name, valdPath(vald), health, sentence(message), ""})
 		}
 	}
 	slices.SortFunc(all, func(a, b Attention) int {
@@ -46,8 +47,8 @@ func attention(s *state.State) []Attention {
 	return all
 }
 
-// troubledDeployments names a cause once for all stages that share it, such as a commit that cannot be delivered.
-func troubledDeployments(s *state.State) (all []Attention) {
+// unhealthyDeployments names a cause once for all stages that share it, such as a commit that cannot be delivered.
+func unhealthyDeployments(s *state.State) (all []Attention) {
 	decisions, covered := openDecisions(s), sets.New[string]()
 	for _, deployment := range deploymentsOf(s) {
 		causes := sets.New[string]()
@@ -55,7 +56,7 @@ func troubledDeployments(s *state.State) (all []Attention) {
 			for _, name := range row.Applications {
 				covered.Insert(row.TargetNamespace + "/" + name)
 			}
-			decision := decisions.ofApplications(row).Text
+			decision := decisions.forApplications(row).Text
 			isFine := row.State == overview.Healthy || row.State == overview.NoTarget || row.State == overview.Waiting && row.Behind // its order is listed
 			if decision != "" || !isFine && !causes.Has(row.Message) {
 				causes.Insert(row.Message)
@@ -63,7 +64,7 @@ func troubledDeployments(s *state.State) (all []Attention) {
 			}
 		}
 	}
-	for _, app := range s.Applications.All() { // those that their Space no longer releases
+	for _, app := range s.Applications.All() { // Applications that their Space no longer releases
 		if name := app.Namespace + "/" + app.Name; !covered.Has(name) {
 			if status := overview.OfApplication(app); status.State != overview.Healthy {
 				all = append(all, Attention{overview.KindApplication, name, applicationPath(app), healthOfState(status.State), status.Message, decisionOfApplication(app)})

@@ -1,30 +1,29 @@
 package view
 
-// Bar shows parts of a whole, as long as they are many. Its width is 1000.
+// Bar is a stacked bar, 1000 units wide, whose segments are proportional to their counts.
 type Bar []Segment
 
-// Segment of a Bar.
+// Segment is one part of a Bar.
 type Segment struct {
 	Count
 	X, Width int
 }
 
-// barWidth is that of a whole bar.
 const barWidth = 1000
 
 func newBar(counts ...Count) Bar {
-	all, before := 0, 0
-	for _, one := range counts {
-		all += one.Number
+	total, offset := 0, 0
+	for _, c := range counts {
+		total += c.Number
 	}
 	var bar Bar
-	for _, one := range counts {
-		if one.Number == 0 {
+	for _, c := range counts {
+		if c.Number == 0 {
 			continue
 		}
-		x := before * barWidth / all
-		before += one.Number
-		bar = append(bar, Segment{Count: one, X: x, Width: before*barWidth/all - x})
+		x := offset * barWidth / total
+		offset += c.Number
+		bar = append(bar, Segment{Count: c, X: x, Width: offset*barWidth/total - x})
 	}
 	return bar
 }

@@ -12,7 +12,7 @@ const maxHighlights, maxDiffLines = 50, 5000
 
 // Diff is what a ChangeOrder would change on its clusters.
 type Diff struct {
-	// Problem says why nothing else is shown.
+	// Problem explains why the diff is unavailable.
 	Problem    string
 	Highlights []Highlight
 	Groups     []DiffGroup
@@ -24,7 +24,7 @@ type Highlight struct {
 	Lines []string
 }
 
-// DiffGroup is the diff of clusters that have the same.
+// DiffGroup is a diff that several clusters share.
 type DiffGroup struct {
 	Title string
 	// Open is set in the stage that is to be approved next.
@@ -32,16 +32,16 @@ type DiffGroup struct {
 	Lines []Line
 }
 
-// NewDiff shows a report.
+// NewDiff converts a preview report, and expands the groups of the stage named next.
 func NewDiff(report *preview.Report, next string) *Diff {
-	made := &Diff{}
+	diff := &Diff{}
 	for _, section := range report.Highlights() {
 		if more := len(section.Lines) - maxHighlights; more > 0 {
 			section.Lines = append(section.Lines[:maxHighlights], fmt.Sprintf("and %d more", more))
 		}
-		made.Highlights = append(made.Highlights, Highlight(section))
+		diff.Highlights = append(diff.Highlights, Highlight(section))
 	}
-	room := maxDiffLines
+	linesLeft := maxDiffLines
 	for _, group := range report.Groups {
 		lines := Lines(group.Diffs())
 		for i := range lines {
@@ -49,11 +49,11 @@ func NewDiff(report *preview.Report, next string) *Diff {
 				lines[i].Kind = "heading"
 			}
 		}
-		if more := len(lines) - room; more > 0 {
-			lines = append(lines[:room], Line{"heading", fmt.Sprintf("%d more lines: run wheel diff changeorder to see them", more)})
+		if more := len(lines) - linesLeft; more > 0 {
+			lines = append(lines[:linesLeft], Line{"heading", fmt.Sprintf("%d more lines: run wheel diff changeorder to see them", more)})
 		}
-		room = max(room-len(lines), 0)
-		made.Groups = append(made.Groups, DiffGroup{group.Title() + ": " + group.Summary(), group.Stage == next, lines})
+		linesLeft = max(linesLeft-len(lines), 0)
+		diff.Groups = append(diff.Groups, DiffGroup{group.Title() + ": " + group.Summary(), group.Stage == next, lines})
 	}
-	return made
+	return diff
 }

@@ -17,21 +17,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Fleet is every cluster, by groups.
+// Fleet is the page that shows all clusters in groups.
 type Fleet struct {
 	Counts []Count
 	Groups []Group
-	// By is the label that groups them, and Labels are those that can.
+	// By is the label to group by, and Labels lists the alternatives.
 	By     string
 	Labels []string
-	// Only shows clusters of one health; "" shows all.
+	// Only filters clusters by health. If empty, all are shown.
 	Only Health
-	// Size of the squares: the more there are, the smaller.
+	// Size is the size of the squares, which shrink as their number grows.
 	Size      string
 	Attention []Attention
-	// More is how much else needs attention.
+	// More counts the entries omitted from Attention.
 	More int
-	// Problem is why something is missing.
+	// Problem explains why data is missing.
 	Problem string
 	// Missing names the deliveries that the user may not see, or is empty.
 	Missing string
@@ -44,20 +44,20 @@ type Group struct {
 	Clusters []Square
 }
 
-// Square is a cluster, or something on it.
+// Square represents a cluster, or a component on a cluster.
 type Square struct {
 	Name, Path, Title string
 	Health            Health
 }
 
-// maxAttention is how many entries the list of what needs attention has.
+// maxAttention is the maximum length of Fleet.Attention.
 const maxAttention = 12
 
-// NewFleet groups the clusters by a label, which is that of cluster sets by default.
+// NewFleet groups the clusters by a label, which defaults to the cluster set label.
 func NewFleet(s *state.State, by string, only Health) Fleet {
-	fleet := Fleet{By: cmp.Or(by, clusterv1beta2.ClusterSetLabel), Only: only, Problem: problem(s), Missing: missingDeliveries(s)}
+	fleet := Fleet{By: cmp.Or(by, clusterv1beta2.ClusterSetLabel), Only: only, Problem: fleetProblem(s), Missing: missingDeliveries(s)}
 	squares, groups := squaresOf(s), map[string][]Square{}
-	fleet.Counts = count(slices.Collect(maps.Values(squares)), func(one Square) Health { return one.Health })
+	fleet.Counts = count(slices.Collect(maps.Values(squares)), func(square Square) Health { return square.Health })
 	labels := map[string]bool{}
 	for _, cluster := range s.Clusters.All() {
 		for label := range cluster.Labels {
@@ -80,7 +80,7 @@ func NewFleet(s *state.State, by string, only Health) Fleet {
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
 		clusters := groups[name]
 		slices.SortFunc(clusters, func(a, b Square) int { return cmp.Compare(a.Name, b.Name) })
-		fleet.Groups = append(fleet.Groups, Group{Name: name, Clusters: clusters, Counts: count(clusters, func(one Square) Health { return one.Health })})
+		fleet.Groups = append(fleet.Groups, Group{Name: name, Clusters: clusters, Counts: count(clusters, func(square Square) Health { return square.Health })})
 	}
 	fleet.Size = sizeFor(shown)
 	fleet.Attention = attention(s)
@@ -89,8 +89,8 @@ func NewFleet(s *state.State, by string, only Health) Fleet {
 	return fleet
 }
 
-// problem says what of a fleet cannot be seen, or "". Nobody misses a kind that the hub does not have.
-func problem(s *state.State) string {
+// fleetProblem describes the lists that failed, or returns "". It ignores kinds that the hub does not serve.
+func fleetProblem(s *state.State) string {
 	var problems []string
 	for _, kind := range []interface{ Problem() error }{s.Clusters, s.Applications, s.Orders, s.Valds} {
 		if err := kind.Problem(); err != nil && !meta.IsNoMatchError(err) {
@@ -103,7 +103,7 @@ func problem(s *state.State) string {
 	return "You cannot see the whole fleet: " + strings.Join(problems, "; ")
 }
 
-// sizeFor chooses squares of which so many fit on a screen.
+// sizeFor returns a size at which the given number of squares fits on a screen.
 func sizeFor(squares int) string {
 	switch {
 	case squares <= 48:
@@ -114,7 +114,8 @@ func sizeFor(squares int) string {
 	return "small"
 }
 
-// squaresOf colours each cluster by the worst of what runs there. Who may not list clusters sees those of the Applications.
+// squaresOf colors each cluster by its least healthy component. Users who may not list clusters see the clusters of
+// their Applications.
 func squaresOf(s *state.State) map[string]Square {
 	type sum struct {
 		health Health
@@ -125,41 +126,41 @@ func squaresOf(s *state.State) map[string]Square {
 		sums[cluster.Name] = &sum{health: Empty, counts: map[Health]int{}}
 	}
 	for _, pair := range allPairs(s) {
-		one := sums[pair.Cluster]
-		if one == nil {
-			one = &sum{health: Empty, counts: map[Health]int{}}
-			sums[pair.Cluster] = one
+		total := sums[pair.Cluster]
+		if total == nil {
+			total = &sum{health: Empty, counts: map[Health]int{}}
+			sums[pair.Cluster] = total
 		}
-		one.health = worse(one.health, pair.Health)
-		one.counts[pair.Health]++
+		total.health = worse(total.health, pair.Health)
+		total.counts[pair.Health]++
 	}
 	squares := make(map[string]Square, len(sums))
-	for name, one := range sums {
-		if isAway(s, name) {
-			one.health = Offline
+	for name, total := range sums {
+		if isUnreachable(s, name) {
+			total.health = Offline
 		}
 		var parts []string
 		for _, health := range healths {
-			if one.counts[health] > 0 {
-				parts = append(parts, fmt.Sprintf("%d %s", one.counts[health], health))
+			if total.counts[health] > 0 {
+				parts = append(parts, fmt.Sprintf("%d %s", total.counts[health], health))
 			}
 		}
-		title := name + ": " + string(one.health)
+		title := name + ": " + string(total.health)
 		if len(parts) > 0 {
 			title += "; components: " + strings.Join(parts, ", ")
 		}
-		squares[name] = Square{Name: name, Path: "/clusters/" + name, Health: one.health, Title: title}
+		squares[name] = Square{Name: name, Path: "/clusters/" + name, Health: total.health, Title: title}
 	}
 	return squares
 }
 
-// isAway tells whether a cluster is known, and not heard of. OCM keeps what it said last.
-func isAway(s *state.State, name string) bool {
+// isUnreachable reports whether a cluster exists but is unavailable. OCM keeps its last reported status.
+func isUnreachable(s *state.State, name string) bool {
 	cluster, found := s.Clusters.Get("", name)
 	return found && !meta.IsStatusConditionTrue(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable)
 }
 
-// sentence makes one of a message.
+// sentence capitalizes a message and ends it with a period.
 func sentence(message string) string {
 	first, size := utf8.DecodeRuneInString(message)
 	if size == 0 {
@@ -168,41 +169,41 @@ func sentence(message string) string {
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(message[size:], ".") + "."
 }
 
-// Cluster is what runs on one cluster.
+// Cluster is the page of one cluster.
 type Cluster struct {
 	Name   string
 	Health Health
-	// Because says why it is offline.
+	// Because explains why the cluster is unreachable.
 	Because string
 	Labels  map[string]string
 	Pairs   []Pair
 	Counts  []Count
-	// Missing says what the user may not see, or is empty.
+	// Missing describes the data that the user may not read, if any.
 	Missing string
 }
 
-// NewCluster returns nil where nothing is known of a cluster.
+// NewCluster builds the page of a cluster. It returns nil if the cluster is unknown.
 func NewCluster(s *state.State, name string) *Cluster {
 	square, found := squaresOf(s)[name]
 	if !found {
 		return nil
 	}
-	made := &Cluster{Name: name, Health: square.Health}
+	page := &Cluster{Name: name, Health: square.Health}
 	if worksHidden(s) {
-		made.Missing = strings.TrimSpace(missingTimes + " " + missingDeliveries(s))
+		page.Missing = strings.TrimSpace(missingTimes + " " + missingDeliveries(s))
 	}
 	if cluster, found := s.Clusters.Get("", name); found {
-		made.Labels = cluster.Labels
-		if said := meta.FindStatusCondition(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable); said == nil {
-			made.Because = "It has not connected yet."
-		} else if isAway(s, name) {
-			made.Because = sentence(cmp.Or(said.Message, condition.ReasonUnknown))
+		page.Labels = cluster.Labels
+		if available := meta.FindStatusCondition(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable); available == nil {
+			page.Because = "It has not connected yet."
+		} else if isUnreachable(s, name) {
+			page.Because = sentence(cmp.Or(available.Message, condition.ReasonUnknown))
 		}
 	}
-	made.Pairs = slices.DeleteFunc(allPairs(s), func(pair Pair) bool { return pair.Cluster != name })
-	slices.SortStableFunc(made.Pairs, func(a, b Pair) int {
+	page.Pairs = slices.DeleteFunc(allPairs(s), func(pair Pair) bool { return pair.Cluster != name })
+	slices.SortStableFunc(page.Pairs, func(a, b Pair) int {
 		return cmp.Or(cmp.Compare(slices.Index(healths, a.Health), slices.Index(healths, b.Health)), cmp.Compare(a.Owner, b.Owner))
 	})
-	made.Counts = count(made.Pairs, func(pair Pair) Health { return pair.Health })
-	return made
+	page.Counts = count(page.Pairs, func(pair Pair) Health { return pair.Health })
+	return page
 }

@@ -22,32 +22,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Health is how something stands. Its name is also that of its colour.
+// Health is the displayed state of an object. Its value also names its color.
 type Health string
 
-// The worst comes first, as people look for that.
+// Health states, from worst to best.
 const (
 	Failed Health = "failed"
-	// Blocked: the newest change cannot be delivered until a user acts. What runs may be healthy.
+	// Blocked means that the newest change cannot be delivered until a user acts. The running revision may be healthy.
 	Blocked     Health = "blocked"
 	Paused      Health = "paused"
 	Offline     Health = "offline"
 	Progressing Health = "progressing"
 	Waiting     Health = "waiting"
 	Good        Health = "healthy"
-	// Empty: nothing runs there.
+	// Empty means that nothing is deployed.
 	Empty Health = "empty"
 )
 
 var healths = []Health{Failed, Blocked, Paused, Offline, Progressing, Waiting, Good, Empty}
 
-// Sign is what shows a health to those who do not see its colour.
+// Sign returns a symbol that conveys the health without color.
 func (h Health) Sign() string {
 	return map[Health]string{Failed: "✗", Blocked: "!", Paused: "‖", Offline: "?", Progressing: "◐", Waiting: "·", Good: "✓", Empty: ""}[h]
 }
 
-func healthOfState(of overview.State) Health {
-	switch of {
+func healthOfState(s overview.State) Health {
+	switch s {
 	case overview.Failed:
 		return Failed
 	case overview.Blocked:
@@ -66,7 +66,7 @@ func healthOfState(of overview.State) Health {
 	return Progressing
 }
 
-// worse returns the health that comes first.
+// worse returns the more severe of two states.
 func worse(a, b Health) Health {
 	if slices.Index(healths, a) <= slices.Index(healths, b) {
 		return a
@@ -74,30 +74,30 @@ func worse(a, b Health) Health {
 	return b
 }
 
-// Count is how many there are of a health.
+// Count is the number of items in one health state.
 type Count struct {
 	Health Health
 	Number int
 }
 
-// count leaves out what there is none of.
+// count tallies items by health, and omits zero counts.
 func count[T any](all []T, health func(T) Health) []Count {
 	numbers := map[Health]int{}
-	for _, one := range all {
-		numbers[health(one)]++
+	for _, item := range all {
+		numbers[health(item)]++
 	}
 	var counts []Count
-	for _, one := range healths {
-		if numbers[one] > 0 {
-			counts = append(counts, Count{one, numbers[one]})
+	for _, item := range healths {
+		if numbers[item] > 0 {
+			counts = append(counts, Count{item, numbers[item]})
 		}
 	}
 	return counts
 }
 
-// Pair is a component on a cluster, or what else is delivered there.
+// Pair is a component, or another delivered object, on one cluster.
 type Pair struct {
-	// Owner is what it belongs to, and Path the page of that.
+	// Owner names the owning hub object, and Path is its page.
 	Owner, Path        string
 	Component, Cluster string
 	Health             Health
@@ -106,24 +106,24 @@ type Pair struct {
 	Since              time.Time
 }
 
-func healthOf(reading corev1alpha1.ComponentReading) Health {
-	switch of := class.Of(reading.Reason); {
-	case of == class.Waiting:
+func healthOf(feedback corev1alpha1.ComponentReading) Health {
+	switch reasonClass := class.Of(feedback.Reason); {
+	case reasonClass == class.Waiting:
 		return Waiting
-	case of == class.Offline:
+	case reasonClass == class.Offline:
 		return Offline
-	case of.NeedsAttention(), reading.CannotApply:
+	case reasonClass.NeedsAttention(), feedback.CannotApply:
 		return Failed
 	}
 	return Progressing
 }
 
-// newPair is as far as a work tells.
+// newPair derives a Pair from a work alone.
 func newPair(s *state.State, work *workv1.ManifestWork) Pair {
-	said := meta.FindStatusCondition(work.Status.Conditions, state.Healthy)
-	pair := deliveredPair(s, work.Namespace, said != nil && said.Status == metav1.ConditionTrue)
-	if pair.Revision = dispatch.Revision(work); said != nil {
-		pair.Since = said.LastTransitionTime.Time
+	healthy := meta.FindStatusCondition(work.Status.Conditions, state.Healthy)
+	pair := deliveredPair(s, work.Namespace, healthy != nil && healthy.Status == metav1.ConditionTrue)
+	if pair.Revision = dispatch.Revision(work); healthy != nil {
+		pair.Since = healthy.LastTransitionTime.Time
 	}
 	return pair
 }
@@ -131,7 +131,7 @@ func newPair(s *state.State, work *workv1.ManifestWork) Pair {
 func deliveredPair(s *state.State, cluster string, healthy bool) Pair {
 	pair := Pair{Cluster: cluster, Health: Good}
 	switch {
-	case isAway(s, cluster):
+	case isUnreachable(s, cluster):
 		pair.Health, pair.Reason, pair.Message = Offline, dispatch.ReasonClusterUnavailable, "the cluster is not available, so its last report may be outdated"
 	case !healthy:
 		pair.Health, pair.Reason = Progressing, condition.ReasonProgressing
@@ -139,7 +139,8 @@ func deliveredPair(s *state.State, cluster string, healthy bool) Pair {
 	return pair
 }
 
-// worksHidden reports whether the user may not read ManifestWorks. That stays so while the hub does not answer.
+// worksHidden reports whether the user may not read ManifestWorks. The result does not change while the hub is
+// unreachable.
 func worksHidden(s *state.State) bool {
 	err := s.Works.Problem()
 	return apierrors.IsForbidden(err) || err != nil && !s.Works.HasSynced()
@@ -172,7 +173,7 @@ func missingDeliveries(s *state.State) string {
 	return strings.Join(notes, " ")
 }
 
-// missingPairs says why the status of an Application does not have all of its pairs, or is empty.
+// missingPairs explains why an Application's status lacks some pairs, or returns "".
 func missingPairs(app *corev1alpha1.Application) string {
 	if _, err := deliveries.Of(app); err != nil {
 		return fmt.Sprintf("The healthy components of Application %s/%s are missing, because you may not read ManifestWorks, and %v.", app.Namespace, app.Name, err)
@@ -181,7 +182,7 @@ func missingPairs(app *corev1alpha1.Application) string {
 }
 
 // pairsOf returns the pairs of an Application. Its status lists at most 50 that are not healthy; the others are read from their works, or
-// from the summary of those.
+// from the delivery summary.
 func pairsOf(s *state.State, app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
 	var all []pairs.Pair
 	if worksHidden(s) {
@@ -189,7 +190,7 @@ func pairsOf(s *state.State, app *corev1alpha1.Application, works []*workv1.Mani
 	} else {
 		all = pairs.Join(app, works)
 	}
-	var found []Pair
+	var result []Pair
 	for _, joined := range all {
 		var pair Pair
 		if joined.Work != nil {
@@ -197,17 +198,17 @@ func pairsOf(s *state.State, app *corev1alpha1.Application, works []*workv1.Mani
 		} else if joined.Delivered {
 			pair = deliveredPair(s, joined.Cluster, joined.Healthy)
 		}
-		if reading := joined.Reading; reading != nil {
-			pair.Health, pair.Reason, pair.Message = healthOf(*reading), reading.Reason, cmp.Or(reading.Cause, reading.Message)
-			pair.Revision = cmp.Or(pair.Revision, reading.Revision)
+		if feedback := joined.Reading; feedback != nil {
+			pair.Health, pair.Reason, pair.Message = healthOf(*feedback), feedback.Reason, cmp.Or(feedback.Cause, feedback.Message)
+			pair.Revision = cmp.Or(pair.Revision, feedback.Revision)
 		}
 		pair.Owner, pair.Path, pair.Component, pair.Cluster = app.Namespace+"/"+app.Name, applicationPath(app), joined.Component, joined.Cluster
-		found = append(found, pair)
+		result = append(result, pair)
 	}
-	return found
+	return result
 }
 
-// allPairs are those of all Applications and ValdOperatorReleases.
+// allPairs returns the pairs of all Applications and ValdOperatorReleases.
 func allPairs(s *state.State) []Pair {
 	works := map[string][]*workv1.ManifestWork{}
 	for _, work := range s.Works.All() {
@@ -232,7 +233,7 @@ func worksOf(s *state.State, uid string) []*workv1.ManifestWork {
 	return slices.DeleteFunc(s.Works.All(), func(work *workv1.ManifestWork) bool { return work.Labels[dispatch.OwnerUIDLabel] != uid })
 }
 
-// Why is the sentence about a pair.
+// Why describes the pair's health.
 func (p Pair) Why() string {
 	switch {
 	case p.Message != "":

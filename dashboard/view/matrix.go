@@ -25,7 +25,7 @@ type Matrix struct {
 	Query, Only string
 	// All, Behind and Unhealthy count the deployments that match Query.
 	All, Behind, Unhealthy int
-	// Problem is why something is missing.
+	// Problem explains why deployments are missing.
 	Problem string
 }
 
@@ -60,16 +60,16 @@ type Cell struct {
 	Version string
 	// Lacks is the latest revision of the deployment if this is an earlier one, and otherwise 0.
 	Lacks int64
-	// Clusters says how many are healthy.
+	// Clusters shows the number of healthy clusters.
 	Clusters string
 	Cause    string
-	// Decision is what a user has to decide, and where.
+	// Decision links to the pending user decision, if any.
 	Decision Link
 	// IsNamed is set if the stage has other Spaces too.
 	IsNamed bool
 }
 
-// NewMatrix shows the deployments that match a query and a filter.
+// NewMatrix builds the matrix of the deployments that match a query and a filter.
 func NewMatrix(s *state.State, query, only string) Matrix {
 	page, decisions := Matrix{Query: query, Only: only}, openDecisions(s)
 	for _, err := range []error{s.Spaces.Problem(), s.Applications.Problem(), s.Orders.Problem()} {
@@ -112,8 +112,8 @@ func deploymentsOf(s *state.State) []overview.Deployment {
 
 func isBehind(row overview.Row) bool { return row.Behind }
 
-func countIf(holds bool) int {
-	if holds {
+func countIf(ok bool) int {
+	if ok {
 		return 1
 	}
 	return 0
@@ -154,7 +154,7 @@ func cellsOf(deployment overview.Deployment, rows []overview.Row, decisions deci
 	for i, row := range rows {
 		cell := Cell{
 			Name: row.Namespace + "/" + cmp.Or(row.Space, row.Name), Path: rowPath(row), Stage: row.Stage, Space: row.Space, Health: healthOfState(row.State),
-			Revision: row.Revision, Version: versionLabel(row.Version), Cause: row.Message, Decision: decisions.of(row), IsNamed: len(rows) > 1,
+			Revision: row.Revision, Version: versionLabel(row.Version), Cause: row.Message, Decision: decisions.forRow(row), IsNamed: len(rows) > 1,
 			Clusters: fmt.Sprintf("%d/%d clusters", row.Clusters.Healthy, row.Clusters.Desired),
 		}
 		if row.Hub {
@@ -187,7 +187,7 @@ func versionLabel(version overview.Version) string {
 	return image
 }
 
-// decisions has what users have to decide, by the Space or Application that waits for it.
+// decisions indexes pending user decisions by the Space or Application that waits for them.
 type decisions struct{ spaces, applications map[types.NamespacedName]Link }
 
 func openDecisions(s *state.State) decisions {
@@ -214,11 +214,11 @@ func openDecisions(s *state.State) decisions {
 	return open
 }
 
-func (d decisions) of(row overview.Row) Link {
-	return cmp.Or(d.ofApplications(row), d.spaces[types.NamespacedName{Namespace: row.Namespace, Name: row.Space}])
+func (d decisions) forRow(row overview.Row) Link {
+	return cmp.Or(d.forApplications(row), d.spaces[types.NamespacedName{Namespace: row.Namespace, Name: row.Space}])
 }
 
-func (d decisions) ofApplications(row overview.Row) Link {
+func (d decisions) forApplications(row overview.Row) Link {
 	for _, name := range row.Applications {
 		if decision, found := d.applications[types.NamespacedName{Namespace: row.TargetNamespace, Name: name}]; found {
 			return decision

@@ -12,15 +12,15 @@ import (
 // The limits of the page of objects.
 const maxObjects, maxObjectBytes = 1000, 1 << 20
 
-// Objects are what an Application renders, by groups of clusters that get the same.
+// Objects is the page of an Application's rendered objects, grouped by clusters with identical output.
 type Objects struct {
 	Namespace, Name, Path string
-	// Notes say what is missing, and why.
+	// Notes explain any missing objects.
 	Notes  []string
 	Groups []ObjectGroup
 }
 
-// ObjectGroup has the objects of clusters that get the same.
+// ObjectGroup holds the objects of clusters with identical output.
 type ObjectGroup struct {
 	Title   string
 	Notes   []string

@@ -16,28 +16,28 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Order is a ChangeOrder, with its stages from left to right.
+// Order is the page of a ChangeOrder, with its stages from left to right.
 type Order struct {
 	*changev1alpha1.ChangeOrder
 	Health  Health
 	Because string
-	// Next is a command.
+	// Next is the suggested next command.
 	Next    string
 	Stages  []Stage
 	Log     []changev1alpha1.ChangeRecordSpec
 	Actions []Action
-	// Diff is what it would still change, or nil.
+	// Diff shows the remaining changes. It may be nil.
 	Diff *Diff
 }
 
-// Stage of an Order, with the gate before it.
+// Stage is a stage of an Order, with the gate before it.
 type Stage struct {
 	changev1alpha1.StageStatus
 	Health Health
-	// Gate is what must hold, and Verdict whether it does.
+	// Gate describes the prerequisites, and Verdict whether they are met.
 	Gate, Verdict string
 	IsNext        bool
-	// Proven is since when the stage before is healthy; zero where it is not.
+	// Proven is when the previous stage became healthy, or zero if it is not healthy.
 	Proven   time.Time
 	Clusters Bar
 	Members  []Member
@@ -46,7 +46,7 @@ type Stage struct {
 // Member is a Space of a stage.
 type Member struct {
 	Name, Path string
-	// Health with the change; "" where there is none to tell.
+	// Health is the Space's health with this change, or empty if not applicable.
 	Health   Health
 	Revision int64
 	Message  string
@@ -57,7 +57,7 @@ func orderPath(order *changev1alpha1.ChangeOrder) string {
 	return "/changes/" + order.Namespace + "/" + order.Name
 }
 
-func ofOrder(order *changev1alpha1.ChangeOrder) Health {
+func orderHealth(order *changev1alpha1.ChangeOrder) Health {
 	switch status := order.Status; {
 	case changes.IsComplete(order):
 		return Good
@@ -73,26 +73,27 @@ func ofOrder(order *changev1alpha1.ChangeOrder) Health {
 	return Waiting
 }
 
-// NewOrder shows an order and its log.
+// NewOrder builds the page of an order and its log.
 func NewOrder(s *state.State, order *changev1alpha1.ChangeOrder, log []changev1alpha1.ChangeRecordSpec) Order {
-	made := Order{ChangeOrder: order, Health: ofOrder(order), Because: changes.Message(order), Next: changes.Next(order), Log: slices.Clone(log)}
-	slices.Reverse(made.Log)
-	proven := time.Time{}
+	page := Order{ChangeOrder: order, Health: orderHealth(order), Because: changes.Message(order), Next: changes.Next(order), Log: slices.Clone(log)}
+	slices.Reverse(page.Log)
+	healthySince := time.Time{}
 	for i, status := range order.Status.Stages {
-		stage := Stage{StageStatus: status, IsNext: status.Name == order.Status.Next && !order.Status.Phase.HasEnded(), Proven: proven}
+		stage := Stage{StageStatus: status, IsNext: status.Name == order.Status.Next && !order.Status.Phase.HasEnded(), Proven: healthySince}
 		if pinned := order.Status.Workflow; pinned != nil && i < len(pinned.Stages) {
 			stage.Gate = describeGate(pinned.Stages[i])
 		}
 		stage.Verdict = verdict(order, status)
-		proven = stage.fill(s, order)
-		made.Stages = append(made.Stages, stage)
+		healthySince = stage.addMembers(s, order)
+		page.Stages = append(page.Stages, stage)
 	}
-	made.Actions = orderActions(order)
-	return made
+	page.Actions = orderActions(order)
+	return page
 }
 
-// fill adds the Spaces, and returns since when all of them are healthy.
-func (stage *Stage) fill(s *state.State, order *changev1alpha1.ChangeOrder) time.Time {
+// addMembers adds the stage's Spaces. It returns when the last of them became healthy, or zero if the stage is not
+// healthy.
+func (stage *Stage) addMembers(s *state.State, order *changev1alpha1.ChangeOrder) time.Time {
 	stage.Health = Waiting
 	if stage.StageStatus.Clusters.Desired == 0 && stage.Taken == stage.StageStatus.Members { // such as the base, which has the change and no clusters
 		stage.Health = ""
@@ -133,8 +134,8 @@ func spacesOf(stage changev1alpha1.StageStatus) []string {
 
 func newMember(s *state.State, order *changev1alpha1.ChangeOrder, stage changev1alpha1.StageStatus, name string) Member {
 	member := Member{Name: name}
-	if at := slices.IndexFunc(order.Status.Held, func(held changev1alpha1.HeldSpace) bool { return held.Space == name }); at >= 0 {
-		member.Message = order.Status.Held[at].Message
+	if i := slices.IndexFunc(order.Status.Held, func(held changev1alpha1.HeldSpace) bool { return held.Space == name }); i >= 0 {
+		member.Message = order.Status.Held[i].Message
 	}
 	space, found := s.Spaces.Get(order.Namespace, name)
 	if !found {
@@ -146,36 +147,36 @@ func newMember(s *state.State, order *changev1alpha1.ChangeOrder, stage changev1
 	} else if space.Status.Release != nil {
 		member.Revision = space.Status.Release.Revision
 	}
-	said := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy)
+	healthy := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy)
 	switch {
-	case order.Status.Phase.HasEnded() || space.Spec.Target == nil: // how it is now says nothing about this change
+	case order.Status.Phase.HasEnded() || space.Spec.Target == nil: // current health is unrelated to this change
 		return member
-	case stage.Begun == nil || said == nil:
+	case stage.Begun == nil || healthy == nil:
 		member.Health = Waiting
 		return member
 	}
-	member.Since = said.LastTransitionTime.Time
+	member.Since = healthy.LastTransitionTime.Time
 	switch {
-	case said.Status == metav1.ConditionTrue:
+	case healthy.Status == metav1.ConditionTrue:
 		member.Health = Good
-	case said.Reason == condition.ReasonClustersOffline:
+	case healthy.Reason == condition.ReasonClustersOffline:
 		member.Health = Offline
-	case said.Reason == condition.ReasonUnhealthy, space.Status.CannotApply:
+	case healthy.Reason == condition.ReasonUnhealthy, space.Status.CannotApply:
 		member.Health = Failed
 	default:
 		member.Health = Progressing
 	}
 	if member.Health != Good {
-		member.Message = cmp.Or(member.Message, said.Message)
+		member.Message = cmp.Or(member.Message, healthy.Message)
 	}
 	return member
 }
 
-// describeGate says what a workflow asks for before a stage.
+// describeGate describes the prerequisites of a stage.
 func describeGate(stage changev1alpha1.WorkflowStage) string {
 	var parts []string
-	for _, one := range stage.Prerequisites {
-		parts = append(parts, string(one))
+	for _, prerequisite := range stage.Prerequisites {
+		parts = append(parts, string(prerequisite))
 	}
 	if stage.Soak != nil {
 		parts = append(parts, "healthy for "+stage.Soak.Duration.String())
@@ -191,8 +192,8 @@ func describeGate(stage changev1alpha1.WorkflowStage) string {
 
 func verdict(order *changev1alpha1.ChangeOrder, stage changev1alpha1.StageStatus) string {
 	switch {
-	case slices.ContainsFunc(order.Spec.Decisions, func(one changev1alpha1.Decision) bool {
-		return one.Type == changev1alpha1.DecisionForce && one.Stage == stage.Name
+	case slices.ContainsFunc(order.Spec.Decisions, func(decision changev1alpha1.Decision) bool {
+		return decision.Type == changev1alpha1.DecisionForce && decision.Stage == stage.Name
 	}):
 		return "forced"
 	case stage.Message != "" && !order.Status.Phase.HasEnded():
@@ -219,7 +220,8 @@ func orderActions(order *changev1alpha1.ChangeOrder) []Action {
 	return append(actions, base.with("pause", ""), base.with("abort", ""))
 }
 
-// verdictActions approve or reject the next stage. An approval also withdraws a rejection, even where the stage needs none.
+// verdictActions returns the actions that approve or reject the next stage. An approval also withdraws a rejection,
+// even if the stage requires no approvals.
 func verdictActions(order *changev1alpha1.ChangeOrder) []Action {
 	base, next := Action{Kind: "changeorder", Namespace: order.Namespace, Name: order.Name}, order.Status.Next
 	if !CanReject(order, next) {
@@ -265,7 +267,7 @@ func NewOrders(s *state.State) List {
 var orderColumns = []string{"Change", "Phase", "Next stage", "Details"}
 
 func orderItem(order *changev1alpha1.ChangeOrder) Item {
-	item, next := Item{Name: order.Namespace + "/" + order.Name, Path: orderPath(order), Health: ofOrder(order), Decision: decisionOfOrder(order)}, order.Status.Next
+	item, next := Item{Name: order.Namespace + "/" + order.Name, Path: orderPath(order), Health: orderHealth(order), Decision: decisionOfOrder(order)}, order.Status.Next
 	if order.Status.Phase.HasEnded() {
 		next, item.HasEnded, item.ended = "", true, cmp.Or(order.Status.EndTime, &order.CreationTimestamp).Time
 	}

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Package is one revision of a package, among the others.
+// Package is the page of a package revision.
 type Package struct {
 	*packagev1alpha1.PackageRevision
 	Health  Health
@@ -24,16 +24,16 @@ type Package struct {
 	// Others are all revisions of the package, the newest first.
 	Others []Item
 	Files  []File
-	// Before is what the differences are against; "" where this is the first revision.
+	// Before names the base of Differences. It is empty for the first revision.
 	Before      string
 	Differences []Line
 	Results     []packagev1alpha1.FunctionResult
 }
 
-// File of a package.
+// File is a file of a package.
 type File struct{ Name, Text string }
 
-// Line of a difference.
+// Line is a line of a diff.
 type Line struct {
 	// Kind is added, removed, heading or same.
 	Kind, Text string
@@ -43,7 +43,7 @@ func revisionPath(revision *packagev1alpha1.PackageRevision) string {
 	return "/packages/" + revision.Namespace + "/" + revision.Name
 }
 
-func ofRevision(revision *packagev1alpha1.PackageRevision) Health {
+func revisionHealth(revision *packagev1alpha1.PackageRevision) Health {
 	ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 	switch {
 	case revision.Status.ObservedGeneration != revision.Generation || ready == nil || ready.Reason == condition.ReasonProgressing:
@@ -56,10 +56,10 @@ func ofRevision(revision *packagev1alpha1.PackageRevision) Health {
 	return Failed
 }
 
-// Lines splits a unified difference.
-func Lines(difference string) []Line {
+// Lines splits a unified diff into classified lines.
+func Lines(diff string) []Line {
 	var lines []Line
-	for text := range strings.Lines(difference) {
+	for text := range strings.Lines(diff) {
 		line := Line{Kind: "same", Text: strings.TrimSuffix(text, "\n")}
 		switch {
 		case strings.HasPrefix(text, "+++"), strings.HasPrefix(text, "---"), strings.HasPrefix(text, "@@"):
@@ -76,11 +76,11 @@ func Lines(difference string) []Line {
 
 // NewPackage shows a revision with its files, in which the data of Secrets is masked.
 func NewPackage(s *state.State, revision *packagev1alpha1.PackageRevision, files content.Files) Package {
-	made := Package{PackageRevision: revision, Health: ofRevision(revision)}
+	page := Package{PackageRevision: revision, Health: revisionHealth(revision)}
 	if ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready); ready != nil {
-		made.Because = sentence(ready.Message)
+		page.Because = sentence(ready.Message)
 	}
-	made.Files = shownFiles(files)
+	page.Files = shownFiles(files)
 	all := slices.DeleteFunc(s.Revisions.All(), func(other *packagev1alpha1.PackageRevision) bool {
 		return other.Namespace != revision.Namespace || other.Spec.Repository != revision.Spec.Repository || other.Spec.PackageName != revision.Spec.PackageName
 	})
@@ -88,12 +88,12 @@ func NewPackage(s *state.State, revision *packagev1alpha1.PackageRevision, files
 		return b.CreationTimestamp.Compare(a.CreationTimestamp.Time)
 	})
 	for _, other := range all {
-		made.Others = append(made.Others, Item{Name: other.Spec.WorkspaceName, Path: revisionPath(other), Health: ofRevision(other), Cells: describeRevision(other)})
+		page.Others = append(page.Others, Item{Name: other.Spec.WorkspaceName, Path: revisionPath(other), Health: revisionHealth(other), Cells: describeRevision(other)})
 	}
 	if rendered := revision.Status.RenderStatus; rendered != nil {
-		made.Results = rendered.Result.Items
+		page.Results = rendered.Result.Items
 	}
-	return made
+	return page
 }
 
 func shownFiles(files content.Files) (shown []File) {
@@ -116,7 +116,7 @@ func describeRevision(revision *packagev1alpha1.PackageRevision) []string {
 	return []string{number, string(revision.Status.Lifecycle), revision.Status.PublishedBy}
 }
 
-// NewPackages lists the newest revision of each package, drafts among them.
+// NewPackages lists the newest revision of each package, including drafts.
 func NewPackages(s *state.State) List {
 	newest := map[string]*packagev1alpha1.PackageRevision{}
 	for _, revision := range s.Revisions.All() {
@@ -130,7 +130,7 @@ func NewPackages(s *state.State) List {
 		all = append(all, revision)
 	}
 	return newList("Packages", "wheel pkg init --help", []string{"Newest", "Revision", "Lifecycle", "Published by"}, all, s.Revisions.Problem(), func(revision *packagev1alpha1.PackageRevision) Item {
-		return Item{Name: revision.Namespace + "/" + revision.Spec.Repository + "/" + revision.Spec.PackageName, Path: revisionPath(revision), Health: ofRevision(revision),
+		return Item{Name: revision.Namespace + "/" + revision.Spec.Repository + "/" + revision.Spec.PackageName, Path: revisionPath(revision), Health: revisionHealth(revision),
 			Cells: append([]string{revision.Spec.WorkspaceName}, describeRevision(revision)...)}
 	})
 }

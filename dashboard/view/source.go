@@ -10,7 +10,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Link is a text, with the page that it leads to if there is one.
+// Link is a text with an optional target.
 type Link struct{ Text, Path string }
 
 // Source is where the release of a Space comes from.
@@ -40,7 +40,7 @@ func baseOf(s *state.State, space *changev1alpha1.Space) *changev1alpha1.Space {
 	return space
 }
 
-// commitOf returns the commit that a revision was read from, or that of the upstream revision that it was made from. It can be nil.
+// commitOf returns the source commit of a revision or of its nearest upstream that has one, or nil.
 func commitOf(s *state.State, revision *packagev1alpha1.PackageRevision) *packagev1alpha1.Commit {
 	for range maxUpstreams {
 		upstream, found := s.Revisions.Get(revision.Namespace, revision.Status.Upstream)

@@ -16,7 +16,7 @@ import (
 // The limits of the page of a Space.
 const maxSpaceOrders, maxHistory = 10, 50
 
-// Space is one with the other stages of its deployment, what it has released, and its history.
+// Space is the page of a Space, with the stages of its deployment, its released objects and its history.
 type Space struct {
 	*changev1alpha1.Space
 	Health Health
@@ -33,7 +33,7 @@ type Space struct {
 	Released, Orders List
 	// History has its latest revisions first.
 	History []Change
-	// Problem is why something is missing.
+	// Problem explains why data is missing.
 	Problem string
 	Actions []Action
 }
@@ -48,7 +48,7 @@ type Change struct {
 	Where string
 }
 
-// NewSpace shows a Space. Its history is that of wheel rollout history.
+// NewSpace builds the page of a Space. The history matches wheel rollout history.
 func NewSpace(s *state.State, space *changev1alpha1.Space, history []operations.HistoryEntry) Space {
 	page := Space{Space: space, Health: Empty, Source: sourceOf(s, space), Actions: spaceActions(s, space), Released: releasedBy(s, space)}
 	base := baseOf(s, space)
@@ -72,7 +72,7 @@ func NewSpace(s *state.State, space *changev1alpha1.Space, history []operations.
 	return page
 }
 
-// addDeployment gives a Space without a row of its own the worst state of all stages.
+// addDeployment adds the stages. A Space without its own row takes the worst state of all stages.
 func (p *Space) addDeployment(deployment overview.Deployment, decisions decisions) {
 	cells := cellsOf(deployment, deployment.Rows, decisions)
 	for i, row := range deployment.Rows {
@@ -100,7 +100,7 @@ func releasedBy(s *state.State, space *changev1alpha1.Space) List {
 		}
 		item := Item{Name: namespace + "/" + object.Name, Cells: []string{"", "", object.Kind + ": it does not exist, or you may not see it"}}
 		if vald, found := s.Valds.Get(namespace, object.Name); found && object.Kind != overview.KindApplication {
-			item.Path, item.Health, item.Cells = valdPath(vald), ofVald(vald), []string{object.Kind, "", ""}
+			item.Path, item.Health, item.Cells = valdPath(vald), valdHealth(vald), []string{object.Kind, "", ""}
 		}
 		return item
 	})
@@ -135,8 +135,8 @@ func spaceActions(s *state.State, space *changev1alpha1.Space) []Action {
 		actions = append(actions, base.with("resume", ""))
 	}
 	if slices.ContainsFunc(s.Revisions.All(), func(revision *packagev1alpha1.PackageRevision) bool {
-		of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-		return revision.Namespace == space.Namespace && of == space.Spec.Package && revision.Status.Revision > 1
+		pkg := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
+		return revision.Namespace == space.Namespace && pkg == space.Spec.Package && revision.Status.Revision > 1
 	}) {
 		actions = append(actions, base.with("undo", ""))
 	}

@@ -15,17 +15,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Vald is a ValdOperatorRelease, with its phases and clusters.
+// Vald is the page of a ValdOperatorRelease, with its phases and clusters.
 type Vald struct {
 	*valdv1.ValdOperatorRelease
 	Health   Health
 	Phases   []metav1.Condition
 	Clusters []ValdCluster
-	// Missing says what the user may not see, or is empty.
+	// Missing describes the data that the user may not read, if any.
 	Missing string
 }
 
-// ValdCluster is what one cluster runs, as it was delivered.
+// ValdCluster summarizes the ValdRelease delivered to one cluster.
 type ValdCluster struct {
 	Name, Object string
 	Health       Health
@@ -38,14 +38,14 @@ func valdPath(vald *valdv1.ValdOperatorRelease) string {
 	return "/vald/" + vald.Namespace + "/" + vald.Name
 }
 
-func ofVald(vald *valdv1.ValdOperatorRelease) Health {
-	if said := meta.FindStatusCondition(vald.Status.Conditions, vald.Status.Phase); said != nil && said.Status == metav1.ConditionTrue && said.Type == condition.Completed {
+func valdHealth(vald *valdv1.ValdOperatorRelease) Health {
+	if cond := meta.FindStatusCondition(vald.Status.Conditions, vald.Status.Phase); cond != nil && cond.Status == metav1.ConditionTrue && cond.Type == condition.Completed {
 		return Good
 	}
 	return Progressing
 }
 
-// valdRelease is what the page reads of a ValdRelease.
+// valdRelease holds the fields of a ValdRelease that the page shows.
 type valdRelease struct {
 	Kind string `json:"kind"`
 	Spec struct {
@@ -65,11 +65,11 @@ type valdRelease struct {
 	} `json:"spec"`
 }
 
-// NewVald reads the numbers from whole works, which the State does not keep.
+// NewVald builds the page of a ValdOperatorRelease. It needs untrimmed works, which the State does not keep.
 func NewVald(s *state.State, vald *valdv1.ValdOperatorRelease, works []workv1.ManifestWork) Vald {
-	made := Vald{ValdOperatorRelease: vald, Health: ofVald(vald), Phases: vald.Status.Conditions}
+	page := Vald{ValdOperatorRelease: vald, Health: valdHealth(vald), Phases: vald.Status.Conditions}
 	if worksHidden(s) {
-		made.Missing = fmt.Sprintf("%d of %d clusters are ready. %s", vald.Status.Clusters.Ready, vald.Status.Clusters.Desired, missingValds)
+		page.Missing = fmt.Sprintf("%d of %d clusters are ready. %s", vald.Status.Clusters.Ready, vald.Status.Clusters.Desired, missingValds)
 	}
 	for i := range works {
 		work := &works[i]
@@ -78,28 +78,28 @@ func NewVald(s *state.State, vald *valdv1.ValdOperatorRelease, works []workv1.Ma
 			if json.Unmarshal(manifest.Raw, &release) != nil || release.Kind != "ValdRelease" {
 				continue
 			}
-			one := ValdCluster{Name: work.Namespace, Object: work.Annotations[dispatch.ObjectAnnotation], Health: Progressing, Agents: release.Spec.Agent.MinReplicas, Volume: "in memory"}
+			cluster := ValdCluster{Name: work.Namespace, Object: work.Annotations[dispatch.ObjectAnnotation], Health: Progressing, Agents: release.Spec.Agent.MinReplicas, Volume: "in memory"}
 			switch {
-			case isAway(s, work.Namespace):
-				one.Health = Offline
+			case isUnreachable(s, work.Namespace):
+				cluster.Health = Offline
 			case dispatch.IsHealthy(work):
-				one.Health = Good
+				cluster.Health = Good
 			}
-			one.Gateways = fmt.Sprintf("%d to %d", release.Spec.Gateway.LB.MinReplicas, release.Spec.Gateway.LB.MaxReplicas)
+			cluster.Gateways = fmt.Sprintf("%d to %d", release.Spec.Gateway.LB.MinReplicas, release.Spec.Gateway.LB.MaxReplicas)
 			if volume := release.Spec.Agent.PersistentVolume; volume.Enabled {
-				one.Volume = volume.Size
+				cluster.Volume = volume.Size
 			}
-			made.Clusters = append(made.Clusters, one)
+			page.Clusters = append(page.Clusters, cluster)
 		}
 	}
-	slices.SortStableFunc(made.Clusters, func(a, b ValdCluster) int { return slices.Index(healths, a.Health) - slices.Index(healths, b.Health) })
-	return made
+	slices.SortStableFunc(page.Clusters, func(a, b ValdCluster) int { return slices.Index(healths, a.Health) - slices.Index(healths, b.Health) })
+	return page
 }
 
 // NewValds lists all ValdOperatorReleases.
 func NewValds(s *state.State) List {
 	return newList("Vald", "kubectl apply -f examples/vald/search.yaml", []string{"Phase", "Clusters"}, s.Valds.All(), s.Valds.Problem(), func(vald *valdv1.ValdOperatorRelease) Item {
-		return Item{Name: vald.Namespace + "/" + vald.Name, Path: valdPath(vald), Health: ofVald(vald),
+		return Item{Name: vald.Namespace + "/" + vald.Name, Path: valdPath(vald), Health: valdHealth(vald),
 			Cells: []string{vald.Status.Phase, fmt.Sprintf("%d of %d ready", vald.Status.Clusters.Ready, vald.Status.Clusters.Desired)}}
 	})
 }
