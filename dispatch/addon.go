@@ -10,27 +10,27 @@ import (
 	addonv1alpha1 "open-cluster-management.io/api/addon/v1alpha1"
 )
 
-// AddonFinalizer keeps a ManagedClusterAddOn, and with it the agent, until everything that was delivered to the cluster is gone from
-// there. Without it nothing is delivered.
+// AddonFinalizer keeps a ManagedClusterAddOn, and thus the agent, until all delivered objects are gone from the
+// cluster. Nothing is delivered until it is set.
 const AddonFinalizer = "dispatch.wheelwright.dev/works"
 
-// defaultInstallNamespace is where OCM puts the agents of addons. Its klusterlet makes it on each cluster.
+// defaultInstallNamespace is OCM's default namespace for addon agents. The klusterlet creates it on each cluster.
 const defaultInstallNamespace = "open-cluster-management-agent-addon"
 
-// InstallNamespace is the namespace on the cluster where OCM looks for the addon's lease, which exists there.
+// InstallNamespace returns the spoke namespace in which OCM looks for the addon's lease. That namespace always exists.
 func InstallNamespace(addon *addonv1alpha1.ManagedClusterAddOn) string {
-	//lint:ignore SA1019 clusteradm writes it still, and OCM goes by it
+	//lint:ignore SA1019 clusteradm still writes it, and OCM still reads it
 	return cmp.Or(addon.Status.Namespace, addon.Spec.InstallNamespace, defaultInstallNamespace)
 }
 
-// CheckOpen returns a *ClosedError when a cluster takes nothing new. The addon is nil where it is not enabled.
+// CheckOpen returns a *ClosedError if a cluster accepts no new deliveries. The addon is nil if it is not enabled.
 func CheckOpen(cluster string, addon *addonv1alpha1.ManagedClusterAddOn) error {
 	switch {
 	case addon == nil:
 		return &ClosedError{Reason: ReasonAddonNotEnabled, Message: notEnabled(cluster)}
 	case !addon.DeletionTimestamp.IsZero():
 		return &ClosedError{Reason: ReasonAddonNotEnabled, Message: fmt.Sprintf("addon %s is being disabled on cluster %s", AddonName, cluster)}
-	// The kinds that are delivered come with the agent. Works that come before them are tried less and less often.
+	// The CRDs are installed with the agent. Works that arrive earlier would be retried with a growing backoff.
 	case !slices.Contains(addon.Finalizers, AddonFinalizer), !isInstalled(addon):
 		return &ClosedError{Reason: ReasonAddonNotEnabled, Message: fmt.Sprintf(
 			"addon %s is not installed on cluster %s yet: if this lasts, see the conditions of the ManagedClusterAddOn", AddonName, cluster)}

@@ -19,8 +19,8 @@ func NewCauseQuery(namespace string, about corev1alpha1.ObservedComponent) (*Con
 		corev1alpha1.ObservationSpec{Question: corev1alpha1.QuestionCause, Component: &about})
 }
 
-// feedback are the values that the work of this content returns: one boolean, or the answer to a query. The work of a Component also
-// returns a reason while that waits for a user's action.
+// feedback returns the JSONPaths of the work's feedback rule: one boolean, or the answer to a query. A Component's work
+// also reports a reason while the Component waits for a user action.
 func (c *Content) feedback(revision string) []any {
 	switch c.question {
 	case corev1alpha1.QuestionRequest:

@@ -29,12 +29,12 @@ const (
 // WithChunks returns a copy of the content that is delivered with its owner's chunks of these digests. The hash stays the same: the
 // object must list the digests itself, so that they are signed.
 func (c *Content) WithChunks(digests []string) *Content {
-	with := *c
-	with.chunks = slices.Compact(slices.Sorted(slices.Values(digests)))
-	return &with
+	clone := *c
+	clone.chunks = slices.Compact(slices.Sorted(slices.Values(digests)))
+	return &clone
 }
 
-// Chunks are the digests of the chunks that travel with the content. They must not be changed.
+// Chunks returns the digests of the content's chunks. Callers must not modify the slice.
 func (c *Content) Chunks() []string { return c.chunks }
 
 // ChunkWorkName is the name of the work that carries one of the content's chunks.
@@ -54,13 +54,13 @@ func (c *Content) annotateChunks(annotations map[string]string) {
 	annotations[chunksAnnotation] = annotations[RevisionAnnotation] + ":" + strings.Join(ids, ",")
 }
 
-// PackChunk makes the work that carries one chunk of a delivery.
+// PackChunk builds the work that carries one chunk of a delivery.
 func PackChunk(d Delivery, digest string, compressed []byte) (*unstructured.Unstructured, error) {
 	return packChunk(d.Cluster, types.NamespacedName{Namespace: d.Content.Namespace(), Name: d.Content.object.GetName()},
 		chunk.Chunk{Digest: digest, Compressed: compressed}, map[string]string{ParentAnnotation: d.Content.WorkName(), chunksAnnotation: chunk.ID(digest)})
 }
 
-func packChunk(cluster string, owner types.NamespacedName, piece chunk.Chunk, marks map[string]string) (*unstructured.Unstructured, error) {
+func packChunk(cluster string, owner types.NamespacedName, piece chunk.Chunk, extraAnnotations map[string]string) (*unstructured.Unstructured, error) {
 	secret := piece.Secret(owner)
 	content, err := NewContent(secret, corev1.SchemeGroupVersion.WithResource("secrets"))
 	if err != nil {
@@ -69,7 +69,7 @@ func packChunk(cluster string, owner types.NamespacedName, piece chunk.Chunk, ma
 	work := newWork(cluster, content, []any{secret.Object}, []any{content.manifestConfig()}, "Foreground")
 	labels, annotations := work.GetLabels(), work.GetAnnotations()
 	labels[KindLabel] = KindChunk
-	maps.Copy(annotations, marks)
+	maps.Copy(annotations, extraAnnotations)
 	work.SetLabels(labels)
 	work.SetAnnotations(annotations)
 	return work, content.CheckSize()
@@ -77,38 +77,38 @@ func packChunk(cluster string, owner types.NamespacedName, piece chunk.Chunk, ma
 
 // NeedsChunk reports whether a parent, which may be nil, still needs the work of a chunk. Chunks that reached the cluster stay until
 // it has applied the parent's current content. Deleting an object needs no chunks.
-func NeedsChunk(parent, carrier *workv1.ManifestWork) bool {
+func NeedsChunk(parent, chunkWork *workv1.ManifestWork) bool {
 	if parent == nil || !parent.DeletionTimestamp.IsZero() {
 		return false
 	}
-	if isApplied(carrier) && !isApplied(parent) {
+	if isApplied(chunkWork) && !isApplied(parent) {
 		return true
 	}
 	ids, current := strings.CutPrefix(parent.Annotations[chunksAnnotation], Revision(parent)+":")
-	return current && slices.Contains(strings.Split(ids, ","), carrier.Annotations[chunksAnnotation])
+	return current && slices.Contains(strings.Split(ids, ","), chunkWork.Annotations[chunksAnnotation])
 }
 
 func isApplied(work *workv1.ManifestWork) bool {
 	applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
-	return at(applied, work.Generation) && applied.Status == metav1.ConditionTrue
+	return observedAt(applied, work.Generation) && applied.Status == metav1.ConditionTrue
 }
 
-// ReadChunks corrects the reading of an object by the works of its chunks, which are nil where there are none.
-func ReadChunks(reading Reading, carriers []*workv1.ManifestWork) Reading {
-	if reading.State == Unknown && reading.Reason != ReasonNotApplied && reading.Reason != ReasonNotProcessed {
-		return reading
+// ReadChunks adjusts an object's feedback for the state of its chunk works. A nil entry is a missing work.
+func ReadChunks(feedback Reading, chunkWorks []*workv1.ManifestWork) Reading {
+	if feedback.State == Unknown && feedback.Reason != ReasonNotApplied && feedback.Reason != ReasonNotProcessed {
+		return feedback
 	}
-	if slices.Contains(carriers, nil) {
-		return Reading{State: Unknown, Reason: ReasonNotDispatched, Revision: reading.Revision, Message: "a chunk of its content has no ManifestWork yet"}
+	if slices.Contains(chunkWorks, nil) {
+		return Reading{State: Unknown, Reason: ReasonNotDispatched, Revision: feedback.Revision, Message: "a chunk of its content has no ManifestWork yet"}
 	}
-	for _, work := range carriers {
+	for _, work := range chunkWorks {
 		applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
-		if reading.State != Healthy && reading.Reason != ReasonNotApplied && applied != nil && applied.Status == metav1.ConditionFalse {
+		if feedback.State != Healthy && feedback.Reason != ReasonNotApplied && applied != nil && applied.Status == metav1.ConditionFalse {
 			return Reading{
-				State: Unknown, Reason: condition.ReasonApplyFailed, Revision: reading.Revision,
-				Message: "the work agent could not apply a chunk of its content: " + refusal(work, applied),
+				State: Unknown, Reason: condition.ReasonApplyFailed, Revision: feedback.Revision,
+				Message: "the work agent could not apply a chunk of its content: " + applyError(work, applied),
 			}
 		}
 	}
-	return reading
+	return feedback
 }

@@ -18,7 +18,7 @@ func workWithChunks(chunks string, applied metav1.ConditionStatus) *workv1.Manif
 
 func TestNeedsChunk(t *testing.T) {
 	arrived, pending := workWithChunks("a", "True"), workWithChunks("a", "Unknown")
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		parent, carrier *workv1.ManifestWork
 		want            bool
 	}{
@@ -29,13 +29,13 @@ func TestNeedsChunk(t *testing.T) {
 		"replaced before it arrived":  {workWithChunks("r2:b", "Unknown"), pending, false},
 		"no parent":                   {nil, arrived, false},
 	} {
-		if got := NeedsChunk(row.parent, row.carrier); got != row.want {
+		if got := NeedsChunk(tc.parent, tc.carrier); got != tc.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
 
-func TestAChunkThatTheClusterRefusesIsReported(t *testing.T) {
+func TestReadChunksReportsApplyFailure(t *testing.T) {
 	got := ReadChunks(unknown(ReasonNotProcessed, ""), []*workv1.ManifestWork{workWithChunks("a", "True"), workWithChunks("b", "False")})
 	if got.Reason != condition.ReasonApplyFailed || !strings.Contains(got.Message, "exceeded quota") {
 		t.Errorf("got %+v", got)

@@ -12,7 +12,7 @@ import (
 
 // Component returns the signed content as a Component, as its agent would read it.
 func (c *Content) Component() (*corev1alpha1.Component, error) {
-	const maxSpec = 8 << 20 // as agents have it
+	const maxSpec = 8 << 20 // matches the agent's limit
 	component := &corev1alpha1.Component{}
 	spec, err := gzipped.Decode(c.signed, maxSpec)
 	if err == nil {

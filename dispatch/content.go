@@ -18,33 +18,33 @@ import (
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )
 
-// MaxManifestBytes is the most that the manifests of one ManifestWork may hold, by OCM's own count: the protobuf size of
-// its manifests (OCM's default, enforced by its admission webhook).
+// MaxManifestBytes is the limit on the total protobuf size of a ManifestWork's manifests. It is OCM's default, enforced
+// by its admission webhook.
 const MaxManifestBytes = 500 * 1024
 
-// hashVersion names the canonical form that new content is hashed by. A work keeps the version that it was written with
-// until its content changes, so that a new version rewrites nothing by itself.
+// hashVersion identifies the canonical form used to hash new content. A work keeps its version until its content
+// changes, so a new version alone rewrites nothing.
 const hashVersion = "v1"
 
-// revisionFieldSize is at least what the revision adds to the JSON of an object: its field, and a spec around it if need be.
+// revisionFieldSize is an upper bound on the JSON that the revision adds, including a spec if the object has none.
 const revisionFieldSize = len(`"spec":{"revision":"",},`) + revisionLength
 
-// envelopeSize is at least what an envelope adds beside the signed spec, in bytes before base64: names, of which Kubernetes allows
-// 253 characters each, numbers, and one signature.
+// envelopeSize is an upper bound on an envelope's overhead before base64: names of up to 253 characters each, numbers,
+// and one signature.
 const envelopeSize = 2 << 10
 
 // Content is one object to deliver, hashed once and shared between all clusters that it goes to. It is immutable.
 type Content struct {
-	// object is as it stands on a cluster, but for what Pack adds to each.
+	// object is the manifest without the per-cluster fields that Pack adds.
 	object   *unstructured.Unstructured
 	resource schema.GroupVersionResource
 	digest   string
 	size     int
-	// signed is the whole spec as statements hold it, nil for an object that has no place for a signature.
+	// signed is the full spec as encoded in statements, or nil if the kind has no signature field.
 	signed []byte
-	// workName follows from the place that the object takes on its cluster, which is usually its name.
+	// workName is derived from the object's identity on the cluster, usually its name.
 	workName string
-	// observation speaks for an object that cannot speak for itself, and is nil for all others.
+	// observation reports health on behalf of a third-party object. It is nil for Wheelwright's own kinds.
 	observation *Content
 	// question is set for a query.
 	question corev1alpha1.Question
@@ -56,8 +56,8 @@ type Content struct {
 	definitions *definitions
 }
 
-// NewContent takes an object that has no place for a signature, as those of other kinds than ours, and the resource that serves its
-// kind. The object must not be changed afterwards. Its spec.revision is not content: dispatch mints it when the object is packed.
+// NewContent wraps an object without a signature field, such as a third-party kind, which the given resource serves.
+// The object must not be modified afterwards. Its spec.revision is not hashed: Pack generates it.
 func NewContent(object *unstructured.Unstructured, resource schema.GroupVersionResource) (*Content, error) {
 	if object.GetName() == "" || object.GetKind() == "" {
 		return nil, fmt.Errorf("an object to deliver needs a kind and a name, got kind %q and name %q", object.GetKind(), object.GetName())
@@ -76,10 +76,10 @@ func NewContent(object *unstructured.Unstructured, resource schema.GroupVersionR
 	}, nil
 }
 
-// NewSignedContent is NewContent for a kind that has spec.signed. Fields of the spec that are named as bulky travel in what is
-// signed alone, where they are compressed.
+// NewSignedContent is NewContent for a kind that has spec.signed. The bulky spec fields are sent only in the signed
+// statement, which is compressed.
 func NewSignedContent(object *unstructured.Unstructured, resource schema.GroupVersionResource, bulky ...string) (*Content, error) {
-	whole, err := NewContent(object, resource)
+	full, err := NewContent(object, resource)
 	if err != nil {
 		return nil, err
 	}
@@ -91,35 +91,35 @@ func NewSignedContent(object *unstructured.Unstructured, resource schema.GroupVe
 	if err != nil {
 		return nil, fmt.Errorf("encoding the spec of %s: %w", describe(object), err)
 	}
-	shown, err := NewContent(without(object, bulky), resource)
+	trimmed, err := NewContent(withoutSpecFields(object, bulky), resource)
 	if err != nil {
 		return nil, err
 	}
-	shown.digest, shown.signed = whole.digest, gzipped.Encode(raw)
-	if shown.definitions, err = newDefinitions(spec, shown.signed); err != nil {
+	trimmed.digest, trimmed.signed = full.digest, gzipped.Encode(raw)
+	if trimmed.definitions, err = newDefinitions(spec, trimmed.signed); err != nil {
 		return nil, fmt.Errorf("encoding the definitions of %s: %w", describe(object), err)
 	}
-	// What is signed is encoded as base64 twice: in the statement, and in the envelope.
-	shown.size += base64.StdEncoding.EncodedLen(base64.StdEncoding.EncodedLen(len(shown.signed)) + envelopeSize)
-	return shown, nil
+	// The signed spec is base64-encoded twice: in the statement, and in the envelope.
+	trimmed.size += base64.StdEncoding.EncodedLen(base64.StdEncoding.EncodedLen(len(trimmed.signed)) + envelopeSize)
+	return trimmed, nil
 }
 
-// without is a copy of object that lacks fields of its spec.
-func without(object *unstructured.Unstructured, fields []string) *unstructured.Unstructured {
-	shown := &unstructured.Unstructured{Object: maps.Clone(object.Object)}
-	spec, ok := shown.Object["spec"].(map[string]any)
+// withoutSpecFields returns a shallow copy of object without the given spec fields.
+func withoutSpecFields(object *unstructured.Unstructured, fields []string) *unstructured.Unstructured {
+	trimmed := &unstructured.Unstructured{Object: maps.Clone(object.Object)}
+	spec, ok := trimmed.Object["spec"].(map[string]any)
 	if !ok {
-		return shown
+		return trimmed
 	}
 	spec = maps.Clone(spec)
 	for _, field := range fields {
 		delete(spec, field)
 	}
-	shown.Object["spec"] = spec
-	return shown
+	trimmed.Object["spec"] = spec
+	return trimmed
 }
 
-// healthObject is what carries the revision, the signature and the agent's answer.
+// healthObject returns the object that carries the revision, the signature and the reported health.
 func (c *Content) healthObject() *Content {
 	if c.observation != nil {
 		return c.observation
@@ -127,10 +127,10 @@ func (c *Content) healthObject() *Content {
 	return c
 }
 
-// Hash is the content's hash, with the version of its canonical form.
+// Hash returns the content's hash, prefixed with the version of its canonical form.
 func (c *Content) Hash() string { return hashVersion + ":" + c.digest }
 
-// Is reports whether a hash that was recorded earlier, by this or an older canonical form, is this content's.
+// Is reports whether a recorded hash matches this content.
 func (c *Content) Is(recorded string) bool {
 	digest, current := strings.CutPrefix(recorded, hashVersion+":")
 	return current && digest == c.digest
@@ -144,13 +144,13 @@ func (c *Content) isIn(work metav1.Object, epoch string) bool {
 	return c.Is(work.GetAnnotations()[ContentHashAnnotation]) && SigningEpochOf(work) == epoch
 }
 
-// Namespace that the object lives in, empty for a cluster-scoped one.
+// Namespace returns the object's namespace, or "" if it is cluster-scoped.
 func (c *Content) Namespace() string { return c.object.GetNamespace() }
 
-// Describe names the object for people: its kind, namespace and name.
+// Describe returns the object's kind, namespace and name, for messages.
 func (c *Content) Describe() string { return describe(c.object) }
 
-// Size is at least the number of bytes that the content needs in a work.
+// Size returns an upper bound on the content's size in a work, in bytes.
 func (c *Content) Size() int { return c.size }
 
 // CheckSize returns a *TooLargeError when the object does not fit into a ManifestWork.
@@ -161,11 +161,11 @@ func (c *Content) CheckSize() error {
 	return nil
 }
 
-// TooLargeError says that an object does not fit into a ManifestWork.
+// TooLargeError indicates that an object does not fit into a ManifestWork.
 type TooLargeError struct {
-	// Object for people.
+	// Object is a human-readable description of the object.
 	Object string
-	// Size in bytes, as OCM counts.
+	// Size is the size in bytes, as measured by OCM.
 	Size int
 }
 
@@ -174,14 +174,14 @@ func (e *TooLargeError) Error() string {
 		e.Object, e.Size, MaxManifestBytes)
 }
 
-// canonical is the JSON of the object without a revision. Map keys are sorted by encoding/json.
+// canonical returns the object's JSON without its revision. encoding/json sorts map keys.
 func canonical(object *unstructured.Unstructured) ([]byte, error) {
-	carried, _, err := unstructured.NestedString(object.Object, "spec", "revision")
+	revision, _, err := unstructured.NestedString(object.Object, "spec", "revision")
 	if err != nil {
 		return nil, fmt.Errorf("reading the revision of %s: %w", describe(object), err)
 	}
-	if carried != "" {
-		object = without(object, []string{"revision"})
+	if revision != "" {
+		object = withoutSpecFields(object, []string{"revision"})
 	}
 	raw, err := json.Marshal(object.Object)
 	if err != nil {

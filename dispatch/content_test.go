@@ -19,7 +19,7 @@ func TestHashIsStableAcrossReleases(t *testing.T) {
 	}
 }
 
-func TestHashTellsContentsApart(t *testing.T) {
+func TestHashDistinguishesContent(t *testing.T) {
 	base := content(t, component("shop-web", map[string]any{"image": "web:1"}))
 	same := component("shop-web", map[string]any{"image": "web:1"})
 	if err := unstructured.SetNestedField(same.Object, "r1", "spec", "revision"); err != nil {
@@ -38,7 +38,7 @@ func TestHashTellsContentsApart(t *testing.T) {
 		}
 	}
 	if base.Is("v0:" + base.digest) {
-		t.Error("a hash of another canonical form is taken for this one")
+		t.Error("a hash of another canonical form matches")
 	}
 }
 
@@ -51,20 +51,20 @@ func TestCheckSize(t *testing.T) {
 	}
 	var tooLarge *TooLargeError
 	if err := fits(512_000); !errors.As(err, &tooLarge) || !strings.Contains(err.Error(), "Component shop/shop-web") || !strings.Contains(err.Error(), "512000") {
-		t.Errorf("512,000 bytes and what is around them are too many, and the error names object and limit; got %v", err)
+		t.Errorf("got %v, want a TooLargeError that names the object and the limit", err)
 	}
 	if tooLarge.Size <= MaxManifestBytes {
 		t.Errorf("the error names size %d", tooLarge.Size)
 	}
 }
 
-func TestNewContentRefusesTheNameless(t *testing.T) {
+func TestNewContentRequiresName(t *testing.T) {
 	if _, err := NewContent(&unstructured.Unstructured{Object: map[string]any{"kind": "Component"}}, components); err == nil {
-		t.Error("an object without a name was taken")
+		t.Error("an object without a name was accepted")
 	}
 }
 
-func TestRevisionIsDrawnAnewForContentThatReturns(t *testing.T) {
+func TestRevisionsAreUnique(t *testing.T) {
 	c := content(t, component("shop-web", nil))
 	seen := sets.New[string]()
 	for range 1000 {
@@ -90,7 +90,7 @@ func TestWorkNamesDoNotCollide(t *testing.T) {
 		name := WorkName(o[0], o[1], o[2])
 		names.Insert(name)
 		if !regexp.MustCompile(`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`).MatchString(name) || len(name) > 188 {
-			t.Errorf("%v gives %q, which is no name for a work", o, name)
+			t.Errorf("%v: invalid work name %q", o, name)
 		}
 	}
 	if names.Len() != len(objects) {

@@ -2,24 +2,24 @@ package dispatch
 
 import workv1 "open-cluster-management.io/api/work/v1"
 
-// Action is what a delivery needs.
+// Action is the operation that a delivery requires.
 type Action string
 
 // Actions of Decide.
 const (
-	// Create: there is no work.
+	// Create means that the work does not exist.
 	Create Action = "Create"
-	// Update: the owner's work carries other content, or is signed in an earlier epoch.
+	// Update means that the owner's work has different content, or was signed in an earlier epoch.
 	Update Action = "Update"
-	// Keep: the work carries this content, or is gone and not to be made again; nothing is written.
+	// Keep means that no write is needed: the work has this content, or is gone and must not be recreated.
 	Keep Action = "Keep"
-	// Claimed: the work belongs to another owner and is left alone.
+	// Claimed means that the work belongs to another owner and must not be modified.
 	Claimed Action = "Claimed"
-	// Wait: the work is being deleted; its name is free again when it is gone.
+	// Wait means that the work is being deleted, so its name is not free yet.
 	Wait Action = "Wait"
 )
 
-// Decide compares a delivery with the work of its name, nil where there is none. The epoch is that of Terms.
+// Decide compares a delivery with the existing work, which may be nil. The epoch comes from Terms.SigningEpoch.
 func Decide(d Delivery, epoch string, existing *workv1.ManifestWork) Action {
 	switch {
 	case existing == nil && d.Existing:

@@ -116,7 +116,7 @@ func IsDefinitions(work metav1.Object) bool {
 	return work.GetLabels()[KindLabel] == KindChunk && work.GetAnnotations()[ParentAnnotation] == ""
 }
 
-// PackDefinitions makes the work that carries the shared definitions of a delivery.
+// PackDefinitions builds the work that carries the shared definitions of a delivery.
 func PackDefinitions(d Delivery) (*unstructured.Unstructured, error) {
 	if !d.sharesDefinitions() {
 		return nil, fmt.Errorf("%s has no shared definitions", d.Content.Describe())

@@ -11,64 +11,63 @@ import (
 	workv1 "open-cluster-management.io/api/work/v1"
 )
 
-// Dispatcher brings objects to clusters and reads back how they stand. Package ocm implements it.
+// Dispatcher delivers objects to clusters and reads their feedback. Package ocm implements it.
 type Dispatcher interface {
-	// Deliver makes the cluster carry the delivery. It returns *ClaimedError or ErrTerminating where its name is taken, and
-	// *ClosedError where the cluster takes nothing new. It writes nothing when the cluster carries this content already.
+	// Deliver sends the delivery to its cluster, unless the cluster already has this content. It returns *ClaimedError
+	// or ErrTerminating if the name is taken, and *ClosedError if the cluster accepts no new deliveries.
 	Deliver(ctx context.Context, d Delivery) error
-	// Read says what is known of a delivery, as far as this process has heard.
+	// Read returns the cached feedback of a delivery.
 	Read(ctx context.Context, wanted Delivery) (Reading, error)
-	// ReadLive is Read from the hub's API itself, for a decision that opens a gate.
+	// ReadLive is like Read but bypasses the cache, for a decision that opens a gate.
 	ReadLive(ctx context.Context, wanted Delivery) (Reading, error)
-	// Answers tells whether the cluster has answered a question that was put to it just now, as it must before a gate opens: a
-	// dead work agent shows in no reading. Where it has not, it is asked, and the answer is an event of a work.
+	// Answers reports whether the cluster has answered a recent heartbeat. Gates require this, because feedback does
+	// not reveal a dead work agent. Without an answer, it sends a heartbeat, whose answer arrives as a work event.
 	Answers(ctx context.Context, cluster string) (bool, error)
-	// IsAnswer tells whether a work, as an event has it, is the answer to such a question.
+	// IsAnswer reports whether the work in an event answers the last heartbeat.
 	IsAnswer(work *workv1.ManifestWork) bool
 
-	// Confirm names the clusters on which everything of an owner is healthy, and the others that have something of it, from the hub's API itself. Whether
-	// they are alive is for Answers to say.
+	// Confirm reads an owner's works live, and returns the clusters on which all of them are healthy, and the remaining
+	// clusters. It does not check liveness; see Answers.
 	Confirm(ctx context.Context, owner types.UID) (healthy, others []string, err error)
 
-	// Owned lists the works of an owner, with those of an object of the same name that it has replaced.
+	// Owned lists an owner's works, including those of a deleted predecessor with the same name.
 	Owned(ctx context.Context, owner Owner) ([]Work, error)
-	// Withdraw deletes a work, and with it its object. The work stays listed, Deleting, for as long as the object does.
+	// Withdraw deletes a work and its object. The work stays listed as Deleting until the object is gone.
 	Withdraw(ctx context.Context, work Work) error
 
-	// EnsureNamespace brings a namespace to a cluster.
+	// EnsureNamespace delivers a namespace to a cluster.
 	EnsureNamespace(ctx context.Context, cluster, namespace string) error
-	// ReleaseNamespace drops the work of a namespace that nothing delivered to that cluster needs any more. The namespace
-	// itself stays.
+	// ReleaseNamespace deletes a namespace's work once no delivery to the cluster needs it. The namespace is orphaned.
 	ReleaseNamespace(ctx context.Context, cluster, namespace string) error
 }
 
-// Work is one work of an owner.
+// Work summarizes a ManifestWork.
 type Work struct {
 	UID     types.UID
 	Cluster string
 	Name    string
-	// Object for people.
+	// Object is a human-readable description of the delivered object.
 	Object string
-	// Owner on the hub.
+	// Owner is the hub object that the work delivers.
 	Owner Owner
-	// Namespace that it needs on the spoke, empty for a cluster-scoped object.
+	// Namespace is the object's namespace on the spoke, or empty if it is cluster-scoped.
 	Namespace string
-	// Deleting: withdrawn, and its object not confirmed gone.
+	// Deleting is true if the work was withdrawn and its object is not yet confirmed gone.
 	Deleting bool
 	// Healthy is the result of IsHealthy.
 	Healthy bool
 	// AwaitedAction is the result of the function of that name.
 	AwaitedAction string
-	// Annotations are all that the work has, those of the Delivery among them. They must not be changed.
+	// Annotations holds all of the work's annotations, including the Delivery's. Callers must not modify it.
 	Annotations map[string]string
 }
 
-// ObjectName is the name of the work's object, if that is in a namespace.
+// ObjectName returns the name of the work's object, which must be namespaced.
 func (w Work) ObjectName() string { return w.Object[strings.LastIndexByte(w.Object, '/')+1:] }
 
-// ClaimedError says that another owner delivers the same object to the same cluster.
+// ClaimedError indicates that another owner delivers the same object to the same cluster.
 type ClaimedError struct {
-	// Object for people.
+	// Object is a human-readable description of the object.
 	Object  string
 	Cluster string
 	// By names the other owner.
@@ -79,21 +78,22 @@ func (e *ClaimedError) Error() string {
 	return fmt.Sprintf("%s on cluster %s is delivered by %s: rename one of the two, or delete the other", e.Object, e.Cluster, e.By)
 }
 
-// ClosedError says that a cluster takes nothing new.
+// ClosedError indicates that a cluster accepts no new deliveries.
 type ClosedError struct {
-	// Reason is one of a Reading.
+	// Reason is a feedback reason.
 	Reason string
-	// Message says in a sentence why, and what to do.
+	// Message explains the cause and the remedy.
 	Message string
 }
 
 func (e *ClosedError) Error() string { return e.Message }
 
-// PostponedError says that a work has the content, and that signing it with the new key has to wait. It is not a failure.
+// PostponedError indicates that a work has the content, but re-signing it with the new key must wait. It is not a
+// failure.
 type PostponedError struct {
 	// Until is when to deliver it again.
 	Until time.Time
-	// Reading is that of the work as it is signed now.
+	// Reading is the work's feedback under its current signature.
 	Reading Reading
 }
 
@@ -101,5 +101,6 @@ func (e *PostponedError) Error() string {
 	return "re-signing is postponed until " + e.Until.UTC().Format(time.RFC3339)
 }
 
-// ErrTerminating says that the work of that name is being deleted. Its end is an event, so waiting for it needs no timer.
+// ErrTerminating indicates that a work with the same name is being deleted. A delete event follows, so callers need no
+// timer.
 var ErrTerminating = errors.New("its previous ManifestWork is still being deleted")

@@ -1,9 +1,9 @@
-// Package dispatch is the contract between the hub and its spokes: objects go in, readings come out.
+// Package dispatch defines the contract between the hub and its spokes: how objects are delivered, and how their
+// feedback is read.
 //
-// An object travels in an OCM ManifestWork of its own, and the one thing that comes back about it is a boolean, bound to
-// the revision that it speaks of. This package holds what that contract says as pure functions: what content is and when
-// it is the same (Content), which work carries it (WorkName), what the work looks like (Pack) and what may be concluded
-// from it (Read). Package ocm does the reading and writing.
+// Each object is sent in its own OCM ManifestWork, which reports one health boolean bound to the delivered revision.
+// Start with Content, which hashes an object. WorkName names its work, Pack builds the work, and Read interprets its
+// status. None of them calls the API server; package ocm does.
 //
-// dispatch knows nothing of Applications, packages or what else is delivered.
+// The package does not depend on Applications, packages or any other source of deliveries.
 package dispatch

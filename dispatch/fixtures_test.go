@@ -44,7 +44,7 @@ func delivery(t *testing.T) Delivery {
 
 const revision = "r7"
 
-// healthyWork is a work whose every sign says that revision r7 of the delivery is healthy.
+// healthyWork returns a work that reports revision r7 of the delivery as healthy.
 func healthyWork(d Delivery) *workv1.ManifestWork {
 	yes := true
 	return &workv1.ManifestWork{

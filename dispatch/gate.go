@@ -12,17 +12,17 @@ const (
 	MaxAnswerHolds = 5 * time.Minute
 )
 
-// Gate says which answers of a cluster a decision accepts as proof that it is alive. Its times are from the clock of this process. The zero
-// value accepts any recent answer.
+// Gate selects the answers that a decision accepts as proof that a cluster is alive. Its times come from this process's
+// clock. The zero value accepts any recent answer.
 type Gate struct {
-	// WaitEnded is when the soak or approval that precedes the gate ended. Answers to earlier questions do not count.
+	// WaitEnded is when the soak or approval that precedes the gate ended. Answers to earlier queries do not count.
 	WaitEnded time.Time
-	// Asking is since when the gate lacks nothing but answers. Those that arrive from then on stay valid for MaxAnswerHolds. Otherwise, slow
-	// feedback or a busy hub would let the first answer expire before the last one is read.
+	// Asking is when the gate began to wait only for answers. Later answers stay valid for MaxAnswerHolds. Otherwise,
+	// slow feedback or a busy hub could let the first answer expire before the last one is read.
 	Asking time.Time
 }
 
-// GateDispatcher is a Dispatcher that can tell answers apart by when they were asked for and given.
+// GateDispatcher is a Dispatcher that filters answers by when they were requested and received.
 type GateDispatcher interface {
 	// AnswersFor is Dispatcher.Answers for a gate.
 	AnswersFor(ctx context.Context, cluster string, gate Gate) (bool, error)

@@ -28,11 +28,11 @@ func (d Delivery) addHandover(manifest map[string]any, ring *sign.Ring, revision
 	if err != nil {
 		return err
 	}
-	manifest["metadata"] = runtime.DeepCopyJSONValue(manifest["metadata"]) // all clusters share the content's
+	manifest["metadata"] = runtime.DeepCopyJSONValue(manifest["metadata"]) // the content's metadata is shared by all clusters
 	return unstructured.SetNestedField(manifest, signed, "metadata", "annotations", handover.Annotation)
 }
 
-// WorkState is how far a work has come on its cluster, whatever its content. The zero value stands for no work.
+// WorkState is the progress of a work on its cluster, regardless of its content. The zero value means no work.
 type WorkState struct {
 	Owner    types.UID
 	Revision string
@@ -41,7 +41,7 @@ type WorkState struct {
 	Deleting bool
 	// Stale is set if the cache does not show our last write yet.
 	Stale bool
-	// Tried, Applied and Healthy are about the present generation. Tried is also set if the cluster rejected it.
+	// Tried, Applied and Healthy refer to the current generation. Tried is also set if the cluster rejected it.
 	Tried, Applied, Healthy bool
 }
 
@@ -57,7 +57,7 @@ func StateOf(work *workv1.ManifestWork, stale bool) WorkState {
 	if statement := handover.Of(work.Annotations); statement != nil {
 		state.Handover = *statement
 	}
-	if applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied); !stale && at(applied, work.Generation) {
+	if applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied); !stale && observedAt(applied, work.Generation) {
 		state.Tried, state.Applied, state.Healthy = true, applied.Status == metav1.ConditionTrue, IsHealthy(work)
 	}
 	return state

@@ -11,7 +11,7 @@ import (
 
 // History is what the caller remembers of a work's health. OCM does not record when a feedback value changed.
 type History struct {
-	// Revision has been healthy. The history has no effect on a work with another one.
+	// Revision is a revision that has been healthy. The history is ignored for any other revision.
 	Revision string
 	// LostAt is when it was first read as unhealthy since it was last healthy. Zero means now.
 	LostAt time.Time
@@ -19,18 +19,19 @@ type History struct {
 	ProgressDeadline time.Duration
 }
 
-// judgeGap reads a revision that has been healthy and is not now. Every scale-up and eviction causes such a gap.
-func judgeGap(history History, source Source) Reading {
+// lostHealthFeedback returns the feedback of a revision that was healthy and no longer is. Every scale-up and eviction
+// causes such a gap.
+func lostHealthFeedback(history History, source Source) Reading {
 	lostAt, limit := cmp.Or(history.LostAt, source.Now), cmp.Or(history.ProgressDeadline, source.ProgressDeadline)
-	reading := Reading{
+	feedback := Reading{
 		State: Unhealthy, Since: lostAt,
 		DetectsCrashes: len(capability.Missing(capability.ClaimOf(source.Cluster), capability.CrashDetection)) == 0,
 	}
 	if deadline := lostAt.Add(limit); source.Now.Before(deadline) {
-		reading.Reason, reading.Deadline = condition.ReasonProgressing, deadline
-		reading.Message = fmt.Sprintf("was healthy, and has %s to recover: it may be scaling or replacing pods", limit)
-		return reading
+		feedback.Reason, feedback.Deadline = condition.ReasonProgressing, deadline
+		feedback.Message = fmt.Sprintf("was healthy, and has %s to recover: it may be scaling or replacing pods", limit)
+		return feedback
 	}
-	reading.Reason, reading.Message = condition.ReasonProgressDeadlineExceeded, fmt.Sprintf("was healthy, and did not recover within %s", limit)
-	return reading
+	feedback.Reason, feedback.Message = condition.ReasonProgressDeadlineExceeded, fmt.Sprintf("was healthy, and did not recover within %s", limit)
+	return feedback
 }

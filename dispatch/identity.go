@@ -10,42 +10,42 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// AddonName is the name of Wheelwright's OCM addon, whose agent answers on a cluster.
+// AddonName is the name of the OCM addon that runs Wheelwright's agent.
 const AddonName = "wheelwright"
 
-// AddonOwner is the kind of what questions belong to.
+// AddonOwner is the owner kind of query works.
 const AddonOwner = "ManagedClusterAddOn"
 
-// Marks of a work. They are written in the same call as the content that they describe.
+// Labels and annotations of a work. They are written atomically with the content that they describe.
 const (
-	// KindLabel is on every work of ours: KindObject, KindChunk, KindQuestion or KindNamespace.
+	// KindLabel is set on every Wheelwright work, to KindObject, KindChunk, KindQuestion or KindNamespace.
 	KindLabel = "dispatch.wheelwright.dev/work"
 	// KindObject marks a work that carries an object for an owner.
 	KindObject = "object"
-	// KindQuestion marks a work that carries a question to a cluster's agent, for an owner of kind AddonOwner.
+	// KindQuestion marks a work that carries a query to a cluster's agent, for an owner of kind AddonOwner.
 	KindQuestion = "question"
-	// KindNamespace marks a work that carries a namespace for whoever needs it.
+	// KindNamespace marks a work that carries a namespace, which all owners share.
 	KindNamespace = "namespace"
-	// OwnerUIDLabel holds the UID of the owner on the hub; pruning goes by it.
+	// OwnerUIDLabel holds the UID of the owner on the hub. Pruning selects by it.
 	OwnerUIDLabel = "dispatch.wheelwright.dev/owner-uid"
 	// NamespaceLabel holds the namespace on the spoke that the work needs, or carries.
 	NamespaceLabel = "dispatch.wheelwright.dev/namespace"
-	// SigningEpochLabel holds Terms.SigningEpoch at the time of writing, so that works that are due to be signed anew can be selected.
+	// SigningEpochLabel holds Terms.SigningEpoch at the time of the write, to select the works that need re-signing.
 	SigningEpochLabel = "dispatch.wheelwright.dev/signing-epoch"
 
 	// OwnerAnnotation names the owner: kind, namespace and name, separated by slashes.
 	OwnerAnnotation = "dispatch.wheelwright.dev/owner"
-	// ObjectAnnotation names the object for people.
+	// ObjectAnnotation holds a human-readable description of the object.
 	ObjectAnnotation = "dispatch.wheelwright.dev/object"
-	// ContentHashAnnotation holds Content.Hash of what the work carries.
+	// ContentHashAnnotation holds the Content.Hash of the work's object.
 	ContentHashAnnotation = "dispatch.wheelwright.dev/content-hash"
 	// RevisionAnnotation holds the revision that the object carries.
 	RevisionAnnotation = "dispatch.wheelwright.dev/revision"
-	// SequenceAnnotation holds the sequence number of what is signed.
+	// SequenceAnnotation holds the sequence number of the signed statement.
 	SequenceAnnotation = "dispatch.wheelwright.dev/sequence"
 )
 
-// Owner is the object on the hub for which something is delivered.
+// Owner is the hub object on whose behalf a work is delivered.
 type Owner struct {
 	Kind      string
 	Namespace string
@@ -55,7 +55,7 @@ type Owner struct {
 
 func (o Owner) String() string { return o.Kind + "/" + o.Namespace + "/" + o.Name }
 
-// ParseOwner reads the owner of a work, and false where it has none, as a namespace work.
+// ParseOwner returns the owner of a work. It returns false for a work without one, such as a namespace work.
 func ParseOwner(work metav1.Object) (Owner, bool) {
 	parts := strings.Split(work.GetAnnotations()[OwnerAnnotation], "/")
 	uid := work.GetLabels()[OwnerUIDLabel]
@@ -65,9 +65,8 @@ func ParseOwner(work metav1.Object) (Owner, bool) {
 	return Owner{Kind: parts[0], Namespace: parts[1], Name: parts[2], UID: types.UID(uid)}, true
 }
 
-// WorkName is the name of the work that carries an object. It depends on the object alone, so that whoever else wants to
-// deliver the same object to the same cluster meets the first one's work. The readable part is for people: the hash
-// decides.
+// WorkName returns the name of the work that carries an object. It depends only on the object, so two owners that
+// deliver the same object to a cluster collide on one work. The hash makes it unique; the prefix is for readability.
 func WorkName(kind, namespace, name string) string {
 	const readable = 40
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%s", kind, namespace, name))
@@ -77,5 +76,5 @@ func WorkName(kind, namespace, name string) string {
 	return strings.ToLower(kind) + "-" + name + "-" + hex.EncodeToString(sum[:10])
 }
 
-// WorkName is the name of the work that carries this content.
+// WorkName returns the name of the work that carries this content.
 func (c *Content) WorkName() string { return c.workName }

@@ -13,13 +13,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/spechash"
 )
 
-// NewObservedContent takes an object of another kind than ours, from which an operator on the cluster makes a Helm release. It cannot
-// say at which revision it is, nor how that release is, so that an Observation travels with it, in the same work, which the agent
+// NewObservedContent wraps a third-party object that an operator on the cluster turns into a Helm release. The object
+// reports neither its revision nor the release's health, so the same work carries an Observation, which the agent
 // answers.
 //
-// The place is what the object takes on its cluster, within its namespace. Of two owners that want one place the second is refused,
-// whatever the names of their objects.
-func NewObservedContent(object *unstructured.Unstructured, resource schema.GroupVersionResource, place string) (*Content, error) {
+// The slot identifies what the object occupies in its namespace. If two owners want the same slot, the second is
+// rejected, even if their objects have different names.
+func NewObservedContent(object *unstructured.Unstructured, resource schema.GroupVersionResource, slot string) (*Content, error) {
 	content, err := NewContent(object, resource)
 	if err != nil {
 		return nil, err
@@ -27,14 +27,14 @@ func NewObservedContent(object *unstructured.Unstructured, resource schema.Group
 	if content.observation, err = newObservation(object); err != nil {
 		return nil, err
 	}
-	content.workName = WorkName(object.GetKind(), object.GetNamespace(), place)
+	content.workName = WorkName(object.GetKind(), object.GetNamespace(), slot)
 	sum := sha256.Sum256([]byte(content.digest + content.observation.digest))
 	content.digest = hex.EncodeToString(sum[:])
 	content.size += content.observation.size
 	return content, nil
 }
 
-// newObservation is the Observation that speaks for an object.
+// newObservation returns the Observation that reports an object's health.
 func newObservation(object *unstructured.Unstructured) (*Content, error) {
 	spec, _, err := unstructured.NestedFieldNoCopy(object.Object, "spec")
 	if err != nil {

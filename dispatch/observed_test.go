@@ -32,7 +32,7 @@ func observedDelivery(t *testing.T, name string, replicas int64) Delivery {
 	return Delivery{Cluster: "dev-eu", Owner: Owner{Kind: "ValdOperatorRelease", Namespace: "search", Name: "search", UID: "uid-1"}, Content: content}
 }
 
-// A foreign object travels untouched, and what speaks for it has the revision, the signature and the feedback rule.
+// A third-party object is delivered unchanged. Its Observation has the revision, the signature and the feedback rule.
 func TestPackObserved(t *testing.T) {
 	d, ring := observedDelivery(t, "search-a", 2), sign.NewRing()
 	d.Annotations = map[string]string{"note": "kept"}
@@ -63,34 +63,34 @@ func TestPackObserved(t *testing.T) {
 	}
 	spec := observation["spec"].(map[string]any)
 	if spec["revision"] != Revision(work) || spec["signed"] == nil || spec["question"] != "Deployed" {
-		t.Errorf("what speaks for it says %v", spec)
+		t.Errorf("Observation spec = %v", spec)
 	}
 	first, second := work.Spec.ManifestConfigs[0], work.Spec.ManifestConfigs[1]
 	if first.ResourceIdentifier.Resource != "valdreleases" || len(first.FeedbackRules) != 0 || !first.UpdateStrategy.ServerSideApply.Force {
 		t.Errorf("the object is applied with %+v", first)
 	}
 	if second.ResourceIdentifier.Resource != "observations" || second.FeedbackRules[0].JsonPaths[0].Name != FeedbackName(Revision(work)) {
-		t.Errorf("what speaks for it is applied with %+v", second)
+		t.Errorf("the Observation is applied with %+v", second)
 	}
 	if work.Annotations["note"] != "kept" || work.Labels[SigningEpochLabel] != ring.SigningEpoch() || work.Annotations[ObjectAnnotation] != "ValdRelease search/search-a" {
 		t.Errorf("annotations are %v", work.Annotations)
 	}
 	if size := len(work.Spec.Workload.Manifests[0].Raw) + len(work.Spec.Workload.Manifests[1].Raw); d.Content.size < size {
-		t.Errorf("its size is taken for %d bytes, and is %d", d.Content.size, size)
+		t.Errorf("estimated size = %d, want at least %d", d.Content.size, size)
 	}
 }
 
-func TestObservedContentIsBoth(t *testing.T) {
-	one, same, other := observedDelivery(t, "search-a", 2).Content, observedDelivery(t, "search-a", 2).Content, observedDelivery(t, "search-a", 3).Content
-	if one.Hash() != same.Hash() || one.Hash() == other.Hash() {
-		t.Errorf("hashes are %s, %s for the same, and %s for another spec", one.Hash(), same.Hash(), other.Hash())
+func TestObservedContentIdentity(t *testing.T) {
+	base, same, other := observedDelivery(t, "search-a", 2).Content, observedDelivery(t, "search-a", 2).Content, observedDelivery(t, "search-a", 3).Content
+	if base.Hash() != same.Hash() || base.Hash() == other.Hash() {
+		t.Errorf("hashes are %s, %s for the same, and %s for another spec", base.Hash(), same.Hash(), other.Hash())
 	}
-	if renamed := observedDelivery(t, "search-b", 2).Content; renamed.WorkName() != one.WorkName() || renamed.Hash() == one.Hash() {
-		t.Error("an object of another name has another place, or counts as the same")
+	if renamed := observedDelivery(t, "search-b", 2).Content; renamed.WorkName() != base.WorkName() || renamed.Hash() == base.Hash() {
+		t.Error("want the same work name and a different hash for a renamed object")
 	}
 }
 
-// Nothing is said of a foreign object as long as it is not on the cluster itself, whatever was answered about it.
+// A third-party object's health is unknown until it exists on the cluster, regardless of the Observation's answer.
 func TestReadObserved(t *testing.T) {
 	d := observedDelivery(t, "search-a", 2)
 	read := func(change func(foreign, observation *workv1.ManifestCondition)) Reading {
@@ -112,31 +112,31 @@ func TestReadObserved(t *testing.T) {
 		})
 	}
 	no := false
-	refuse := func(manifest *workv1.ManifestCondition) {
+	reject := func(manifest *workv1.ManifestCondition) {
 		manifest.Conditions[0].Status, manifest.Conditions[0].Message = metav1.ConditionFalse, "a webhook denies it"
 	}
 	for name, c := range map[string]struct {
-		change func(foreign, observation *workv1.ManifestCondition)
-		reason string
-		says   string
+		change  func(foreign, observation *workv1.ManifestCondition)
+		reason  string
+		message string
 	}{
-		"healthy":          {func(_, _ *workv1.ManifestCondition) {}, condition.ReasonHealthy, ""},
-		"not there":        {func(foreign, _ *workv1.ManifestCondition) { foreign.Conditions[1].Status = metav1.ConditionFalse }, ReasonNotAvailable, "not on the cluster"},
-		"refused":          {func(foreign, _ *workv1.ManifestCondition) { refuse(foreign) }, condition.ReasonApplyFailed, "a webhook denies it"},
-		"question refused": {func(_, observation *workv1.ManifestCondition) { refuse(observation) }, condition.ReasonApplyFailed, "a webhook denies it"},
-		"no answer":        {func(_, observation *workv1.ManifestCondition) { observation.StatusFeedbacks.Values = nil }, ReasonNotProcessed, "its health is not known yet"},
+		"healthy":       {func(_, _ *workv1.ManifestCondition) {}, condition.ReasonHealthy, ""},
+		"missing":       {func(foreign, _ *workv1.ManifestCondition) { foreign.Conditions[1].Status = metav1.ConditionFalse }, ReasonNotAvailable, "not on the cluster"},
+		"refused":       {func(foreign, _ *workv1.ManifestCondition) { reject(foreign) }, condition.ReasonApplyFailed, "a webhook denies it"},
+		"query refused": {func(_, observation *workv1.ManifestCondition) { reject(observation) }, condition.ReasonApplyFailed, "a webhook denies it"},
+		"no answer":     {func(_, observation *workv1.ManifestCondition) { observation.StatusFeedbacks.Values = nil }, ReasonNotProcessed, "its health is not known yet"},
 		"not running": {func(_, observation *workv1.ManifestCondition) {
 			observation.StatusFeedbacks.Values[0].Value.Boolean = &no
 		}, condition.ReasonProgressDeadlineExceeded,
 			"; for details, run kubectl describe observation valdrelease-search-a -n search --context dev-eu"},
 	} {
-		if got := read(c.change); got.Reason != c.reason || !strings.Contains(got.Message, c.says) {
-			t.Errorf("%s: got %+v, want %s: %s", name, got, c.reason, c.says)
+		if got := read(c.change); got.Reason != c.reason || !strings.Contains(got.Message, c.message) {
+			t.Errorf("%s: got %+v, want %s: %s", name, got, c.reason, c.message)
 		}
 	}
 }
 
-func TestAGapOfAnObservedObjectMayBeACrashLoop(t *testing.T) {
+func TestObservedContentDoesNotDetectCrashes(t *testing.T) {
 	d, healthy := observedDelivery(t, "search-a", 2), false
 	work, cluster := healthyWork(d), availableCluster("dev-eu")
 	cluster.Status.ClusterClaims = []clusterv1.ManagedClusterClaim{{Name: capability.ClaimName, Value: capability.Claim()}}

@@ -18,10 +18,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// FieldManager is the name under which OCM's work agent applies what we deliver. OCM wants the prefix work-agent.
+// FieldManager is the field manager with which the work agent applies our objects. OCM requires the prefix work-agent.
 const FieldManager = "work-agent-wheelwright"
 
-// WorkGroupVersionKind is the kind of what Pack returns.
+// WorkGroupVersionKind identifies the ManifestWork kind.
 var WorkGroupVersionKind = schema.GroupVersionKind{Group: "work.open-cluster-management.io", Version: "v1", Kind: "ManifestWork"}
 
 // Delivery is content for one cluster on behalf of an owner.
@@ -30,36 +30,37 @@ type Delivery struct {
 	Cluster string
 	Owner   Owner
 	Content *Content
-	// Annotations of the work are for the owner, who reads them again later in Work.Annotations. They are written with the content, and by
-	// themselves are no reason to write.
+	// Annotations are stored on the work, and returned in Work.Annotations. They are written with the content, and
+	// never trigger a write themselves.
 	Annotations map[string]string
-	// Existing: a work that is gone is not made again. Somebody may have deleted it since it was listed.
+	// Existing prevents recreating a work that was deleted after it was listed.
 	Existing bool
-	// Handover is written with the content, and by itself is no reason to write. It may be nil.
+	// Handover is written with the content, and never triggers a write itself. It may be nil.
 	Handover *handover.Statement
-	// ShareDefinitions asks for the definitionSnapshot to travel in a work of its own. By itself it is no reason to write.
+	// ShareDefinitions requests that the definitionSnapshot be sent in a separate work. It never triggers a write
+	// itself.
 	ShareDefinitions bool
 	// Paced allows Deliver to return a *PostponedError.
 	Paced bool
-	// History makes the progress deadline of a reading count from the loss of health.
+	// History makes the progress deadline count from the loss of health.
 	History History
 }
 
-// Features are what the hub's ManifestWork API offers beyond its oldest supported release.
+// Features lists the hub's ManifestWork API features that the oldest supported OCM release lacks.
 type Features struct {
-	// FeedbackWatch: manifestConfigs take feedbackScrapeType. A hub without it prunes or refuses the field, and its
-	// agents poll.
+	// FeedbackWatch is true if manifestConfigs accept feedbackScrapeType. Other hubs prune or reject the field, and
+	// their agents poll.
 	FeedbackWatch bool
 }
 
-// Terms are how works are written now.
+// Terms are the current settings for writing works.
 type Terms struct {
 	Features
-	// Ring signs what has a place for it. Nothing is signed where it is nil.
+	// Ring signs the objects that have a signature field. If nil, nothing is signed.
 	Ring *sign.Ring
 }
 
-// SigningEpoch names what is signed with. A work of another epoch is written anew, at a new revision.
+// SigningEpoch identifies the signing key and its epoch. A work from another epoch is rewritten at a new revision.
 func (t Terms) SigningEpoch() string {
 	if t.Ring == nil {
 		return ""
@@ -67,9 +68,9 @@ func (t Terms) SigningEpoch() string {
 	return t.Ring.SigningEpoch()
 }
 
-// Pack makes the work that carries the delivery, at a new revision. The sequence must be higher than that of any work that carried the
-// object to that cluster before. Every field that OCM would default is written out, so that a later comparison meets no surprise.
-// The result is unstructured, since the typed API of an older OCM release would lose newer fields.
+// Pack builds the work for a delivery, at a new revision. The sequence must exceed all earlier ones for this object and
+// cluster. Fields that OCM would default are set explicitly, to keep later comparisons stable. The result is
+// unstructured, because the typed API of an older OCM release would drop newer fields.
 func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, error) {
 	revision := newRevision(d.Content)
 	manifest, err := d.manifest(terms.Ring, revision, sequence)
@@ -93,7 +94,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	labels[KindLabel] = KindObject
 	if d.Owner.Kind == AddonOwner {
 		labels[KindLabel] = KindQuestion
-		// A question goes with the addon, by Kubernetes' garbage collector.
+		// Queries are garbage-collected with the addon.
 		work.SetOwnerReferences([]metav1.OwnerReference{{
 			APIVersion: addonv1alpha1.GroupVersion.String(), Kind: AddonOwner, Name: d.Owner.Name, UID: d.Owner.UID,
 		}})
@@ -119,7 +120,7 @@ func Pack(d Delivery, terms Terms, sequence int64) (*unstructured.Unstructured, 
 	return work, nil
 }
 
-// manifest is what speaks for the content, as it goes to one cluster. It shares what it can with the content.
+// manifest returns the health object's manifest for one cluster. Unchanged fields share memory with the content.
 func (d Delivery) manifest(ring *sign.Ring, revision string, sequence int64) (map[string]any, error) {
 	healthObject := d.Content.healthObject()
 	manifest := maps.Clone(healthObject.object.Object)
@@ -153,24 +154,24 @@ func (d Delivery) manifest(ring *sign.Ring, revision string, sequence int64) (ma
 	return manifest, d.addHandover(manifest, ring, revision)
 }
 
-// NextSequence is the sequence for what comes after a work, nil where there is none. It follows the clock, so that it also grows
-// where a work was deleted in between, or the hub was restored from a backup.
-func NextSequence(former metav1.Object, now time.Time) int64 {
+// NextSequence returns the sequence that follows the previous work, which may be nil. It is based on the clock, so it
+// also increases after a work is deleted or the hub is restored from a backup.
+func NextSequence(previous metav1.Object, now time.Time) int64 {
 	next := now.UnixMicro()
-	if former == nil {
+	if previous == nil {
 		return next
 	}
-	last, ok := sequenceOf(former.GetAnnotations())
+	last, ok := sequenceOf(previous.GetAnnotations())
 	if !ok {
 		return next
 	}
 	return max(next, last+1)
 }
 
-// WrittenAt is when a work got its present content, by its sequence; zero where it has none.
+// WrittenAt returns when a work's content was written, based on its sequence, or zero if it has none.
 func WrittenAt(work metav1.Object) time.Time { return writtenAt(work.GetAnnotations()) }
 
-// WrittenAt is when the work got its present content, or zero.
+// WrittenAt returns when the work's content was written, or zero.
 func (w Work) WrittenAt() time.Time { return writtenAt(w.Annotations) }
 
 func writtenAt(annotations map[string]string) time.Time {
@@ -186,8 +187,8 @@ func sequenceOf(annotations map[string]string) (int64, bool) {
 	return sequence, err == nil
 }
 
-// PackNamespace makes the work that brings a namespace to a cluster and leaves it there when the work goes: Wheelwright
-// never deletes a namespace.
+// PackNamespace builds the work that delivers a namespace. Deleting the work orphans the namespace: Wheelwright never
+// deletes it.
 func PackNamespace(cluster, namespace string) (*unstructured.Unstructured, error) {
 	content, err := NewContent(&unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": namespace},
@@ -243,5 +244,5 @@ func (c *Content) manifestConfig() map[string]any {
 	}
 }
 
-// Revision of what a work carries.
+// Revision returns the revision that a work carries.
 func Revision(work metav1.Object) string { return work.GetAnnotations()[RevisionAnnotation] }

@@ -63,7 +63,7 @@ func TestPack(t *testing.T) {
 	}
 }
 
-func TestPackNamespaceLeavesTheNamespaceBehind(t *testing.T) {
+func TestPackNamespaceOrphans(t *testing.T) {
 	work, err := PackNamespace("dev-eu", "shop")
 	if err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestPackNamespaceLeavesTheNamespaceBehind(t *testing.T) {
 		t.Error(diff)
 	}
 	if _, owned := work.GetLabels()[OwnerUIDLabel]; owned {
-		t.Error("a namespace belongs to nobody, but its work names an owner")
+		t.Error("the namespace work has an owner")
 	}
 }
 
@@ -117,7 +117,7 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-func TestDecideMakesNothingAnewThatWasThere(t *testing.T) {
+func TestDecideDoesNotRecreateDeletedWork(t *testing.T) {
 	d := delivery(t)
 	d.Existing = true
 	if got := Decide(d, "", nil); got != Keep {
@@ -139,7 +139,7 @@ func TestParseOwner(t *testing.T) {
 	}
 }
 
-// What is signed holds the whole spec, for one cluster, and what the object shows leaves out what is bulky.
+// The statement holds the full spec and is bound to one cluster. The visible spec omits the bulky fields.
 func TestPackSigns(t *testing.T) {
 	object := component("shop-web", map[string]any{"image": "web:1"})
 	object.Object["spec"].(map[string]any)["definitionSnapshot"] = map[string]any{"name": "webservice"}
@@ -185,13 +185,12 @@ func TestPackSigns(t *testing.T) {
 		t.Error("packing has changed the object, which other clusters get too")
 	}
 	if signed.size < len(fmt.Sprint(manifest)) {
-		t.Errorf("its size is taken for %d bytes, and is %d", signed.size, len(fmt.Sprint(manifest)))
+		t.Errorf("estimated size = %d, want at least %d", signed.size, len(fmt.Sprint(manifest)))
 	}
 }
 
-// A work is written anew when another key signs, and when the hub was restored: each begins a new epoch. Dropping the key before does
-// not.
-func TestTheSigningEpochIsPartOfWhatIsWanted(t *testing.T) {
+// A new signing key or a restored hub starts a new epoch, which rewrites works. Retiring the previous key does not.
+func TestNewSigningEpochRequiresUpdate(t *testing.T) {
 	d := delivery(t)
 	signed, err := NewSignedContent(component("shop-web", map[string]any{"image": "web:1"}), components)
 	if err != nil {
@@ -206,42 +205,42 @@ func TestTheSigningEpochIsPartOfWhatIsWanted(t *testing.T) {
 		ring *sign.Ring
 		want Action
 	}{
-		"same keys":           {ring, Keep},
-		"another one trusted": {ring.Prepare(sign.NewPrivateKey()), Keep},
-		"another one signs":   {promoted, Update},
-		"a new epoch":         {ring.NextEpoch(), Update},
+		"same keys":       {ring, Keep},
+		"new key trusted": {ring.Prepare(sign.NewPrivateKey()), Keep},
+		"new key signs":   {promoted, Update},
+		"a new epoch":     {ring.NextEpoch(), Update},
 	} {
 		if got := Decide(d, c.ring.SigningEpoch(), work); got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
-		reading := Read(d, Source{
+		feedback := Read(d, Source{
 			Work: work, SigningEpoch: c.ring.SigningEpoch(), Cluster: availableCluster("dev-eu"), Addon: availableAddon("dev-eu"), Now: noon, ProgressDeadline: time.Minute,
 		})
-		if (reading.State == Healthy) != (c.want == Keep) {
-			t.Errorf("%s: it is read as %s", name, reading.State)
+		if (feedback.State == Healthy) != (c.want == Keep) {
+			t.Errorf("%s: state = %s", name, feedback.State)
 		}
 	}
 	if promoted.Retire().SigningEpoch() != promoted.SigningEpoch() {
-		t.Error("dropping the key before writes every work anew")
+		t.Error("retiring the previous key changed the epoch")
 	}
 }
 
-func TestSequencesGrow(t *testing.T) {
+func TestNextSequenceIncreases(t *testing.T) {
 	work := &workv1.ManifestWork{}
 	if first, next := NextSequence(nil, noon), NextSequence(work, noon.Add(time.Second)); next <= first {
 		t.Errorf("%d comes after %d", next, first)
 	}
 	work.Annotations = map[string]string{SequenceAnnotation: strconv.FormatInt(noon.Add(time.Hour).UnixMicro(), 10)}
 	if got, want := NextSequence(work, noon), noon.Add(time.Hour).UnixMicro()+1; got != want {
-		t.Errorf("where the clock went back, %d comes, want %d", got, want)
+		t.Errorf("after the clock went back: got %d, want %d", got, want)
 	}
 }
 
-func TestAClusterTakesNothingWithoutTheAddon(t *testing.T) {
-	leaving, new := availableAddon("dev-eu"), availableAddon("dev-eu")
-	leaving.DeletionTimestamp, new.Finalizers = &metav1.Time{Time: noon}, nil
-	coming := availableAddon("dev-eu")
-	coming.Status.Conditions = coming.Status.Conditions[:1]
+func TestCheckOpen(t *testing.T) {
+	deleting, noFinalizer := availableAddon("dev-eu"), availableAddon("dev-eu")
+	deleting.DeletionTimestamp, noFinalizer.Finalizers = &metav1.Time{Time: noon}, nil
+	installing := availableAddon("dev-eu")
+	installing.Status.Conditions = installing.Status.Conditions[:1]
 	conflict := metav1.Condition{
 		Type: addonv1alpha1.ManagedClusterAddOnManifestApplied, Status: metav1.ConditionFalse, Reason: addonv1alpha1.AddonManifestAppliedReasonWorkApplyFailed,
 	}
@@ -251,8 +250,8 @@ func TestAClusterTakesNothingWithoutTheAddon(t *testing.T) {
 		addon *addonv1alpha1.ManagedClusterAddOn
 		open  bool
 	}{
-		"enabled": {availableAddon("dev-eu"), true}, "not enabled": {nil, false}, "being disabled": {leaving, false}, "not held yet": {new, false},
-		"not installed yet": {coming, false}, "running, but its update failed": {updating, true}, "its installation failed": {neverApplied, false},
+		"enabled": {availableAddon("dev-eu"), true}, "not enabled": {nil, false}, "being disabled": {deleting, false}, "no finalizer yet": {noFinalizer, false},
+		"not installed yet": {installing, false}, "running, but its update failed": {updating, true}, "its installation failed": {neverApplied, false},
 	} {
 		if err := CheckOpen("dev-eu", c.addon); (err == nil) != c.open {
 			t.Errorf("%s: %v", name, err)

@@ -9,7 +9,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// NewQuery returns the Observation that asks a cluster's agent a question. The revision is added when it is packed.
+// NewQuery returns an Observation that queries a cluster's agent. Pack adds the revision.
 func NewQuery(namespace, name string, spec corev1alpha1.ObservationSpec) (*Content, error) {
 	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&spec)
 	if err != nil {

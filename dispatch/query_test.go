@@ -11,7 +11,7 @@ import (
 )
 
 // A query whose hash changes is written to every cluster again, so a new field of ObservationSpec must not appear in those that omit it.
-func TestQueriesKeepTheirReleasedFormat(t *testing.T) {
+func TestQueryFormatIsStable(t *testing.T) {
 	asked := metav1.NewMicroTime(time.Date(2026, 1, 31, 10, 30, 0, 1234, time.FixedZone("", 3600)))
 	for released, spec := range map[string]corev1alpha1.ObservationSpec{
 		`{"question":"Alive","asked":"2026-01-31T09:30:00.000001Z"}`: {Question: corev1alpha1.QuestionAlive, Asked: &asked},

@@ -15,17 +15,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// State is what is known of delivered content on a cluster.
+// State is the health of delivered content on a cluster.
 type State string
 
-// States. Unknown never opens anything.
+// Health states. Unknown never opens a gate.
 const (
 	Healthy   State = "Healthy"
 	Unhealthy State = "Unhealthy"
 	Unknown   State = "Unknown"
 )
 
-// Reasons of a Reading, beside those of package condition.
+// Feedback reasons, in addition to those in package condition.
 const (
 	// ReasonNotDispatched: the cluster's ManifestWork does not have the current content yet.
 	ReasonNotDispatched = "NotDispatched"
@@ -56,99 +56,101 @@ const (
 // feedbackSynced is OCM's manifest condition about feedback; its API has no constant for it.
 const feedbackSynced = "StatusFeedbackSynced"
 
-// Reading is what may be concluded from a work about wanted content.
+// Reading is the feedback that a work reports for the desired content.
 type Reading struct {
 	State State
 	// Reason is one of the constants above, or of package condition.
 	Reason string
-	// Message says in a sentence what is missing.
+	// Message explains why the state is not Healthy.
 	Message string
-	// Revision that the work carries, whatever its state.
+	// Revision is the work's revision, in any state.
 	Revision string
-	// Since is when the state began, as far as OCM's conditions tell; zero when unknown.
+	// Since is when the state began according to OCM's conditions, or zero if unknown.
 	Since time.Time
-	// Deadline is when an Unhealthy reading turns from Progressing into ProgressDeadlineExceeded; zero otherwise.
+	// Deadline is when the reason of an Unhealthy state changes from Progressing to ProgressDeadlineExceeded. It is
+	// zero otherwise.
 	Deadline time.Time
 	// DetectsCrashes is set only if a revision that has been healthy is Unhealthy. It is true if the agent reports a crash loop as one long
 	// loss of health, so that a short one is harmless.
 	DetectsCrashes bool
 }
 
-// Source is everything that a reading rests on.
+// Source holds the inputs of Read.
 type Source struct {
-	// Work is nil where there is none.
+	// Work is nil if it does not exist.
 	Work *workv1.ManifestWork
-	// Stale: the work comes from a cache that has not caught up with our own last write of it.
+	// Stale is true if the work comes from a cache that has not seen our last write.
 	Stale bool
-	// SigningEpoch that current works have, from Terms.
+	// SigningEpoch is the current epoch, from Terms.
 	SigningEpoch string
-	// Cluster is nil where it is not joined any more.
+	// Cluster is nil if the ManagedCluster does not exist.
 	Cluster *clusterv1.ManagedCluster
-	// Addon is Wheelwright's on that cluster, nil where it is not enabled.
+	// Addon is the cluster's Wheelwright addon, or nil if it is not enabled.
 	Addon *addonv1alpha1.ManagedClusterAddOn
-	// Now and ProgressDeadline (from Applied at the work's generation, or the loss of health) tell failing from progressing, unless a Component has a deadline of its own.
+	// Now and ProgressDeadline distinguish failed from progressing. The deadline counts from when the work's generation
+	// was applied, or from the loss of health. A Component can override it.
 	Now              time.Time
 	ProgressDeadline time.Duration
 }
 
-// Read concludes what is known of a wanted delivery. Healthy and Unhealthy are only ever said of exactly that content, at
-// the work's own generation, applied, still present and on a cluster that is heard of; anything else is Unknown.
-func Read(wanted Delivery, source Source) Reading {
+// Read returns the feedback for a desired delivery. The state is Healthy or Unhealthy only if exactly that content is
+// applied at the work's current generation and still exists on a reachable cluster. Otherwise it is Unknown.
+func Read(desired Delivery, source Source) Reading {
 	work := source.Work
 	if work == nil {
 		return unknown(ReasonNotDispatched, "it has no ManifestWork yet")
 	}
-	reading := readWork(wanted, source)
-	if reading.Reason != condition.ReasonClaimed {
-		reading.Revision = Revision(work)
+	feedback := readWork(desired, source)
+	if feedback.Reason != condition.ReasonClaimed {
+		feedback.Revision = Revision(work)
 	}
-	return reading
+	return feedback
 }
 
-func readWork(wanted Delivery, source Source) Reading {
+func readWork(desired Delivery, source Source) Reading {
 	work := source.Work
 	switch {
-	case work.Labels[OwnerUIDLabel] != string(wanted.Owner.UID):
+	case work.Labels[OwnerUIDLabel] != string(desired.Owner.UID):
 		return unknown(condition.ReasonClaimed, "its ManifestWork belongs to another owner")
 	case !work.DeletionTimestamp.IsZero():
 		return unknown(ReasonTerminating, "its ManifestWork is being deleted")
 	case source.Stale:
 		return unknown(ReasonStaleCache, "the cache does not show the last write yet")
-	case !wanted.Content.isIn(work, source.SigningEpoch):
+	case !desired.Content.isIn(work, source.SigningEpoch):
 		return unknown(ReasonNotDispatched, "its ManifestWork has other content")
 	}
-	if reading, ok := unheard(work.Namespace, source); ok {
-		return reading
+	if feedback, ok := unreachableFeedback(work.Namespace, source); ok {
+		return feedback
 	}
-	if wanted.Content.observation != nil {
-		if reading, ok := notApplied(work, findManifest(work, wanted.Content)); ok {
-			return reading
+	if desired.Content.observation != nil {
+		if feedback, ok := notApplied(work, findManifest(work, desired.Content)); ok {
+			return feedback
 		}
 	}
-	healthObject := wanted.Content.healthObject()
+	healthObject := desired.Content.healthObject()
 	manifest := findManifest(work, healthObject)
-	if reading, ok := notApplied(work, manifest); ok {
-		return reading
+	if feedback, ok := notApplied(work, manifest); ok {
+		return feedback
 	}
-	if seconds, isSet, _ := unstructured.NestedInt64(wanted.Content.object.Object, "spec", "progressDeadlineSeconds"); isSet {
-		source.ProgressDeadline = time.Duration(seconds) * time.Second // the Component's own
+	if seconds, isSet, _ := unstructured.NestedInt64(desired.Content.object.Object, "spec", "progressDeadlineSeconds"); isSet {
+		source.ProgressDeadline = time.Duration(seconds) * time.Second
 	}
-	reading := readFeedback(work, manifest, wanted.History, source)
-	if wanted.Content.observation != nil { // the agent looks for crash loops only in Components
-		reading.DetectsCrashes = false
+	feedback := readFeedback(work, manifest, desired.History, source)
+	if desired.Content.observation != nil { // the agent looks for crash loops only in Components
+		feedback.DetectsCrashes = false
 	}
-	switch reading.Reason {
+	switch feedback.Reason {
 	case ReasonNotProcessed, condition.ReasonProgressing, condition.ReasonProgressDeadlineExceeded:
-		reading.Message += "; for details, run " + healthObject.inquiry(work.Namespace)
+		feedback.Message += "; for details, run " + healthObject.detailsCommand(work.Namespace)
 	}
-	return reading
+	return feedback
 }
 
-// IsHealthy tells whether a work says of its content, whatever that is, that it is applied, there, and healthy. Whether the cluster is heard of is
-// another question.
+// IsHealthy reports whether a work's current content is applied, available and healthy. It does not check that the
+// cluster is reachable.
 func IsHealthy(work *workv1.ManifestWork) bool {
-	whole := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
-	if !work.DeletionTimestamp.IsZero() || !at(whole, work.Generation) || whole.Status != metav1.ConditionTrue {
+	workApplied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
+	if !work.DeletionTimestamp.IsZero() || !observedAt(workApplied, work.Generation) || workApplied.Status != metav1.ConditionTrue {
 		return false
 	}
 	healthy := false
@@ -165,8 +167,9 @@ func IsHealthy(work *workv1.ManifestWork) bool {
 	return healthy
 }
 
-// inquiry is the command that tells what no boolean can. Contexts of a kubeconfig are taken to be named as their clusters.
-func (c *Content) inquiry(cluster string) string {
+// detailsCommand returns the command that explains the object's health. It assumes that kubeconfig contexts are named
+// after their clusters.
+func (c *Content) detailsCommand(cluster string) string {
 	command := "kubectl describe"
 	if c.object.GetKind() == "Component" {
 		command = "wheel why"
@@ -174,8 +177,9 @@ func (c *Content) inquiry(cluster string) string {
 	return fmt.Sprintf("%s %s %s -n %s --context %s", command, strings.ToLower(c.object.GetKind()), c.object.GetName(), c.Namespace(), cluster)
 }
 
-// unheard says why nothing that a cluster answered can be believed. OCM's status of a work outlives whoever wrote it.
-func unheard(name string, source Source) (Reading, bool) {
+// unreachableFeedback returns Unknown feedback and true if the cluster is unreachable. A work's status outlives the
+// agents that wrote it, so it cannot be trusted then.
+func unreachableFeedback(name string, source Source) (Reading, bool) {
 	switch {
 	case source.Cluster == nil:
 		return unknown(ReasonClusterGone, "ManagedCluster "+name+" does not exist"), true
@@ -189,29 +193,32 @@ func unheard(name string, source Source) (Reading, bool) {
 	return Reading{}, false
 }
 
-// Unavailable returns the reading of anything on a cluster that is not heard of. It uses only the Cluster and the Addon of the source.
-func Unavailable(cluster string, source Source) (Reading, bool) { return unheard(cluster, source) }
+// Unavailable returns Unknown feedback and true if the cluster is unreachable. It uses only source.Cluster and
+// source.Addon.
+func Unavailable(cluster string, source Source) (Reading, bool) {
+	return unreachableFeedback(cluster, source)
+}
 
 func notEnabled(cluster string) string {
 	return fmt.Sprintf("cluster %s has no agent: run clusteradm addon enable --names %s --clusters %s", cluster, AddonName, cluster)
 }
 
-// notApplied says why the work's generation is not known to be on the spoke.
+// notApplied returns Unknown feedback and true unless the work's current generation is known to be on the spoke.
 func notApplied(work *workv1.ManifestWork, manifest *workv1.ManifestCondition) (Reading, bool) {
 	if manifest == nil {
 		return unknown(ReasonNotApplied, "the work agent has not applied it yet"), true
 	}
 	applied := meta.FindStatusCondition(manifest.Conditions, workv1.ManifestApplied)
-	whole := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
+	workApplied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
 	// Before OCM 1.2 a manifest's condition has no generation. It is written together with the whole work's, which has one.
-	if !at(applied, work.Generation) && !at(applied, 0) || !at(whole, work.Generation) {
+	if !observedAt(applied, work.Generation) && !observedAt(applied, 0) || !observedAt(workApplied, work.Generation) {
 		return unknown(ReasonNotApplied, "the work agent has not applied this generation yet"), true
 	}
-	if applied.Status != metav1.ConditionTrue || whole.Status != metav1.ConditionTrue {
-		return unknown(condition.ReasonApplyFailed, "the work agent could not apply it: "+refusal(work, whole)), true
+	if applied.Status != metav1.ConditionTrue || workApplied.Status != metav1.ConditionTrue {
+		return unknown(condition.ReasonApplyFailed, "the work agent could not apply it: "+applyError(work, workApplied)), true
 	}
 	available := meta.FindStatusCondition(manifest.Conditions, workv1.ManifestAvailable)
-	if available == nil { // OCM reports it after Applied: at once, or with its next poll
+	if available == nil { // OCM reports it after Applied: immediately, or with its next poll
 		return unknown(ReasonNotProcessed, "delivered, but the work agent has not reported its status yet"), true
 	}
 	if available.Status != metav1.ConditionTrue {
@@ -220,17 +227,18 @@ func notApplied(work *workv1.ManifestWork, manifest *workv1.ManifestCondition) (
 	return Reading{}, false
 }
 
-// refusal is what the cluster said of a manifest that could not be applied. Of the work as a whole, OCM says no more than that.
-func refusal(work *workv1.ManifestWork, whole *metav1.Condition) string {
+// applyError returns the error of the first manifest that failed to apply. The work-level condition has only a generic
+// message.
+func applyError(work *workv1.ManifestWork, workApplied *metav1.Condition) string {
 	for _, manifest := range work.Status.ResourceStatus.Manifests {
 		if applied := meta.FindStatusCondition(manifest.Conditions, workv1.ManifestApplied); applied != nil && applied.Status != metav1.ConditionTrue {
 			return applied.Message
 		}
 	}
-	return whole.Message
+	return workApplied.Message
 }
 
-// readFeedback reads the one boolean. It is looked up by the revision's own name.
+// readFeedback reads the health boolean, whose name includes the revision.
 func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition, history History, source Source) Reading {
 	revision := Revision(work)
 	synced := meta.FindStatusCondition(manifest.Conditions, feedbackSynced)
@@ -245,51 +253,51 @@ func readFeedback(work *workv1.ManifestWork, manifest *workv1.ManifestCondition,
 			return unknown(ReasonFeedbackType, fmt.Sprintf("its health feedback is of type %s, not Boolean", value.Value.Type))
 		}
 		if !*value.Value.Boolean && history.Revision == revision {
-			return judgeGap(history, source)
+			return lostHealthFeedback(history, source)
 		}
-		return judge(*value.Value.Boolean, synced, manifest, source)
+		return healthFeedback(*value.Value.Boolean, synced, manifest, source)
 	}
 	return unknown(ReasonNotProcessed, "delivered, but its health is not known yet: the agent is reconciling it, or it is waiting for something")
 }
 
-func judge(healthy bool, synced *metav1.Condition, manifest *workv1.ManifestCondition, source Source) Reading {
-	reading := Reading{State: Healthy, Reason: condition.ReasonHealthy}
+func healthFeedback(healthy bool, synced *metav1.Condition, manifest *workv1.ManifestCondition, source Source) Reading {
+	feedback := Reading{State: Healthy, Reason: condition.ReasonHealthy}
 	if synced != nil {
-		reading.Since = synced.LastTransitionTime.Time
+		feedback.Since = synced.LastTransitionTime.Time
 	}
 	if healthy {
-		return reading
+		return feedback
 	}
-	// The manifest's Applied condition moves its transition time with each generation, so it tells since when this content is on the
-	// spoke. Before OCM 1.2 it does not: it was written at the earliest when the work was.
+	// The transition time of the manifest's Applied condition moves with each generation, so it marks when this content
+	// reached the spoke. Before OCM 1.2 it does not move, so the time of the write is a lower bound.
 	since := meta.FindStatusCondition(manifest.Conditions, workv1.ManifestApplied).LastTransitionTime.Time
 	if written := WrittenAt(source.Work); written.After(since) {
 		since = written
 	}
-	reading.State, reading.Deadline = Unhealthy, since.Add(source.ProgressDeadline)
-	if source.Now.Before(reading.Deadline) {
-		reading.Reason = condition.ReasonProgressing
-		reading.Message = "delivered, but not healthy yet: it needs more time, or the cluster rejects some of its objects"
-		return reading
+	feedback.State, feedback.Deadline = Unhealthy, since.Add(source.ProgressDeadline)
+	if source.Now.Before(feedback.Deadline) {
+		feedback.Reason = condition.ReasonProgressing
+		feedback.Message = "delivered, but not healthy yet: it needs more time, or the cluster rejects some of its objects"
+		return feedback
 	}
-	reading.Reason = condition.ReasonProgressDeadlineExceeded
-	reading.Message = fmt.Sprintf("not healthy %s after delivery", source.ProgressDeadline)
-	reading.Deadline = time.Time{}
-	return reading
+	feedback.Reason = condition.ReasonProgressDeadlineExceeded
+	feedback.Message = fmt.Sprintf("not healthy %s after delivery", source.ProgressDeadline)
+	feedback.Deadline = time.Time{}
+	return feedback
 }
 
-func findManifest(work *workv1.ManifestWork, wanted *Content) *workv1.ManifestCondition {
+func findManifest(work *workv1.ManifestWork, desired *Content) *workv1.ManifestCondition {
 	for i := range work.Status.ResourceStatus.Manifests {
 		m := &work.Status.ResourceStatus.Manifests[i]
-		if m.ResourceMeta.Group == wanted.resource.Group && m.ResourceMeta.Kind == wanted.object.GetKind() &&
-			m.ResourceMeta.Namespace == wanted.Namespace() && m.ResourceMeta.Name == wanted.object.GetName() {
+		if m.ResourceMeta.Group == desired.resource.Group && m.ResourceMeta.Kind == desired.object.GetKind() &&
+			m.ResourceMeta.Namespace == desired.Namespace() && m.ResourceMeta.Name == desired.object.GetName() {
 			return m
 		}
 	}
 	return nil
 }
 
-func at(c *metav1.Condition, generation int64) bool {
+func observedAt(c *metav1.Condition, generation int64) bool {
 	return c != nil && c.ObservedGeneration == generation
 }
 

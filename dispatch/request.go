@@ -66,14 +66,14 @@ func AwaitedAction(work *workv1.ManifestWork) string {
 	return ""
 }
 
-// Unreachable says why a cluster cannot answer now, or is "". Only the cluster and the addon of source are read.
+// Unreachable returns why a cluster cannot answer now, or "". It uses only source.Cluster and source.Addon.
 func Unreachable(cluster string, source Source) string {
-	reading, _ := unheard(cluster, source)
-	switch reading.Reason {
+	feedback, _ := unreachableFeedback(cluster, source)
+	switch feedback.Reason {
 	case ReasonClusterUnavailable:
 		return "the cluster is not available"
 	case ReasonAddonUnavailable:
 		return "its agent is not available"
 	}
-	return reading.Message
+	return feedback.Message
 }

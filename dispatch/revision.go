@@ -11,16 +11,16 @@ const (
 	revisionLength = digestPart + 2*randomBytes
 )
 
-// newRevision mints a revision for the content: the head of its digest, for people who compare, and 64 random bits, so
-// that content which returns (A→B→A) is a new revision and its old health cannot be taken for its new one.
+// newRevision generates a revision: a digest prefix, which users can compare, and 64 random bits. Reverted content
+// (A→B→A) thus gets a new revision, and cannot inherit its earlier health.
 func newRevision(c *Content) string {
 	random := make([]byte, randomBytes)
-	rand.Read(random) // never fails: crypto/rand ends the program rather than return weak bits
+	rand.Read(random) // never fails: crypto/rand crashes rather than return weak bits
 	return c.digest[:digestPart] + hex.EncodeToString(random)
 }
 
-// FeedbackName is the name of the feedback value that carries the health of a revision. OCM keeps feedback values by name
-// and without a generation, so a name that held for two revisions would show the older one's value for the newer.
+// FeedbackName returns the name of the feedback value for a revision's health. OCM stores values by name, without a
+// generation, so a name shared by two revisions would report the old value for the new revision.
 func FeedbackName(revision string) string { return "isHealthy-" + revision }
 
 // FeedbackPath selects the health of exactly one revision from an object's status. It yields nothing until the spoke has

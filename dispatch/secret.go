@@ -54,10 +54,10 @@ func NewEncryptedContent(object *unstructured.Unstructured, resource schema.Grou
 	if err != nil {
 		return nil, err
 	}
-	shown, err := NewContent(content.object, resource)
+	trimmed, err := NewContent(content.object, resource)
 	if err != nil {
 		return nil, err
 	}
-	content.digest = shown.digest
+	content.digest = trimmed.digest
 	return content, nil
 }
