@@ -21,15 +21,15 @@ var ownerKinds = map[string]schema.GroupVersion{
 	"Application": corev1alpha1.GroupVersion, "ValdOperatorRelease": valdv1.GroupVersion, dispatch.AddonOwner: addonv1alpha1.GroupVersion,
 }
 
-// adopt makes a work the owner's, where it belongs to an object of the same kind and name that is gone, and gives it as it is then. It gives nil
-// for all others. Such works are left by a backup that was restored with other UIDs, and by a finalizer that was removed by hand. Nothing
-// changes on the cluster.
+// adopt transfers a work to owner if it belongs to a deleted object of the same kind and name, and returns the updated
+// work. Otherwise it returns nil. Such works remain after a backup is restored with new UIDs, or a finalizer is removed
+// manually. Nothing changes on the cluster.
 func (p *Dispatcher) adopt(ctx context.Context, owner dispatch.Owner, work *workv1.ManifestWork) (*workv1.ManifestWork, error) {
-	former, ok := dispatch.ParseOwner(work)
-	if !ok || former.String() != owner.String() {
+	previous, ok := dispatch.ParseOwner(work)
+	if !ok || previous.String() != owner.String() {
 		return nil, nil
 	}
-	// Of one name there is one object at a time. The cache may have one that was replaced itself.
+	// Confirm that owner is the current holder of the name: the cached object may itself have been replaced.
 	live := &metav1.PartialObjectMetadata{}
 	live.SetGroupVersionKind(ownerKinds[owner.Kind].WithKind(owner.Kind))
 	live, err := get(ctx, p.hubReader, types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}, live)

@@ -29,6 +29,6 @@ func WatchAnswers(ctx context.Context, informers cache.Informers, p *Dispatcher)
 // observe ignores an event that shows a write together with its feedback. It comes from a list after a broken watch, and may be late.
 func (p *Dispatcher) observe(before, after *workv1.ManifestWork) {
 	if written := dispatch.WrittenAt(after); dispatch.WrittenAt(before).Equal(written) && dispatch.IsHealthy(after) && !dispatch.IsHealthy(before) {
-		p.heartbeats.of(after.Namespace).arrived(written, p.now())
+		p.heartbeats.forCluster(after.Namespace).recordArrival(written, p.now())
 	}
 }

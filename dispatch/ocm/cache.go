@@ -16,7 +16,7 @@ const (
 	namespaceIndex = "dispatch.clusterNamespace"
 )
 
-// indexes of works, by name.
+// indexes maps the name of each work index to its extractor.
 var indexes = map[string]client.IndexerFunc{
 	askerIndex:     askerKeys,
 	requestIndex:   func(work client.Object) []string { return indexed(work.GetAnnotations()[requestAnnotation]) },
@@ -33,10 +33,10 @@ func indexed(value string) []string {
 	return []string{value}
 }
 
-// Index registers the lookups of Dispatcher with the cache that its reader reads from.
+// Index registers the field indexes that a Dispatcher needs in its cache.
 func Index(ctx context.Context, indexer client.FieldIndexer) error {
-	for name, read := range indexes {
-		if err := indexer.IndexField(ctx, &workv1.ManifestWork{}, name, read); err != nil {
+	for name, extract := range indexes {
+		if err := indexer.IndexField(ctx, &workv1.ManifestWork{}, name, extract); err != nil {
 			return fmt.Errorf("indexing works by %s: %w", name, err)
 		}
 	}

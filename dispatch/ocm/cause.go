@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// The work of a diagnostic query belongs to the addon, like all questions, so that gates and pruning never see it among the works of the
+// The work of a diagnostic query belongs to the addon, like all queries, so that gates and pruning never see it among the works of the
 // object that asks. These annotations link the two.
 const (
 	askerNamespaceAnnotation = "dispatch.wheelwright.dev/asker-namespace"
@@ -50,7 +50,7 @@ func (p *Dispatcher) AnswersCauses(ctx context.Context, name string) (bool, erro
 	return p.agentHas(ctx, name, capability.Diagnostics)
 }
 
-// CauseQueries returns the open queries of an asker, from the cache. Withdraw ends one.
+// CauseQueries returns the open queries of an asker, from the cache. Withdraw closes a query.
 func (p *Dispatcher) CauseQueries(ctx context.Context, asker types.NamespacedName) (map[CauseQuery]dispatch.Work, error) {
 	list := &workv1.ManifestWorkList{}
 	if err := p.hubClient.List(ctx, list, client.MatchingFields{askerIndex: asker.String()}, client.UnsafeDisableDeepCopy); err != nil {
@@ -105,7 +105,7 @@ func (p *Dispatcher) Diagnose(ctx context.Context, asker types.NamespacedName, q
 	}
 	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: query.Cluster, Name: content.WorkName()})
 	found := Diagnosis{Cause: dispatch.ReadCause(content, work), CannotApply: dispatch.ReadCannotApply(content, work)}
-	if found.Cause != "" { // so the work is that of this query
+	if found.Cause != "" { // the work matches this query
 		found.AwaitedAction = dispatch.AwaitedAction(work)
 	}
 	return found, err

@@ -11,13 +11,13 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestAnAgentWithoutCapabilitiesAnswersNoCauses(t *testing.T) {
+func TestAnswersCausesRequiresCapability(t *testing.T) {
 	if answers, err := newHub(t).dispatcher().AnswersCauses(t.Context(), "dev-eu"); answers || err != nil {
 		t.Errorf("got %v, %v", answers, err)
 	}
 }
 
-func TestACauseIsBoundedAndOfOneRevision(t *testing.T) {
+func TestCauseIsTruncatedAndBoundToRevision(t *testing.T) {
 	h := newHub(t)
 	dispatcher := h.dispatcher()
 	ask := func(revision string) Diagnosis {

@@ -16,8 +16,9 @@ import (
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 )
 
-// carriers returns the cached work of each chunk of a delivery, or nil where there is none. Shared definitions come last.
-func (p *Dispatcher) carriers(ctx context.Context, d dispatch.Delivery) ([]*workv1.ManifestWork, error) {
+// chunkWorks returns the cached work of each chunk of a delivery, with nil for missing works. Shared definitions come
+// last.
+func (p *Dispatcher) chunkWorks(ctx context.Context, d dispatch.Delivery) ([]*workv1.ManifestWork, error) {
 	var names []string
 	for _, digest := range d.Content.Chunks() {
 		names = append(names, d.Content.ChunkWorkName(digest))
@@ -39,8 +40,8 @@ func (p *Dispatcher) carriers(ctx context.Context, d dispatch.Delivery) ([]*work
 // deliverChunks creates the missing works of chunks. Their parent must be written first, or they would be collected. One that is being
 // deleted is created again when it is gone.
 func (p *Dispatcher) deliverChunks(ctx context.Context, d dispatch.Delivery, mayWrite func() error) error {
-	carriers, err := p.carriers(ctx, d)
-	if err != nil || !slices.Contains(carriers, nil) {
+	works, err := p.chunkWorks(ctx, d)
+	if err != nil || !slices.Contains(works, nil) {
 		return err
 	}
 	if err := mayWrite(); err != nil {
@@ -49,11 +50,11 @@ func (p *Dispatcher) deliverChunks(ctx context.Context, d dispatch.Delivery, may
 	group := errgroup.Group{}
 	group.SetLimit(chunk.ParallelWrites)
 	for i, digest := range d.Content.Chunks() {
-		if carriers[i] == nil {
+		if works[i] == nil {
 			group.Go(func() error { return p.deliverChunk(ctx, d, digest) })
 		}
 	}
-	if d.DefinitionsWorkName() != "" && carriers[len(carriers)-1] == nil {
+	if d.DefinitionsWorkName() != "" && works[len(works)-1] == nil {
 		group.Go(func() error { return p.deliverDefinitions(ctx, d) })
 	}
 	if err := group.Wait(); err != nil {
@@ -79,7 +80,7 @@ func (p *Dispatcher) deliverChunk(ctx context.Context, d dispatch.Delivery, dige
 
 // createChunk creates the work of a chunk unless it exists.
 func (p *Dispatcher) createChunk(ctx context.Context, key types.NamespacedName, pack func() (*unstructured.Unstructured, error)) error {
-	// The cache may not show our own creation yet, and asking is much cheaper than sending a chunk twice.
+	// The cache may not show our own creation yet, and a live read is much cheaper than sending a chunk twice.
 	live := &metav1.PartialObjectMetadata{}
 	live.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
 	live, err := get(ctx, p.hubReader, key, live)
@@ -105,22 +106,22 @@ func (p *Dispatcher) orphanChunks(ctx context.Context, parent types.NamespacedNa
 	} else if work != nil {
 		shared, _ = dispatch.DefinitionsOf(work)
 	}
-	all := true
+	allApplied := true
 	if shared != "" { // the cache may not show it yet
-		known, err := p.orphan(ctx, types.NamespacedName{Namespace: parent.Namespace, Name: shared})
+		applied, err := p.orphan(ctx, types.NamespacedName{Namespace: parent.Namespace, Name: shared})
 		if err != nil {
 			return false, err
 		}
-		all = known
+		allApplied = applied
 	}
 	for i := range list.Items {
 		if work := &list.Items[i]; work.Annotations[dispatch.ParentAnnotation] == parent.Name && work.DeletionTimestamp.IsZero() {
-			known, err := p.orphan(ctx, client.ObjectKeyFromObject(work))
+			applied, err := p.orphan(ctx, client.ObjectKeyFromObject(work))
 			if err != nil {
 				return false, err
 			}
-			all = all && known
+			allApplied = allApplied && applied
 		}
 	}
-	return all, nil
+	return allApplied, nil
 }

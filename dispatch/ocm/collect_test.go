@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/protocol/chunk"
 )
 
-func TestAChunkIsCollectedOnlyIfCacheAndAPIServerAgree(t *testing.T) {
+func TestCollectRequiresCacheAndLiveAgreement(t *testing.T) {
 	const id = "0123456789abcdef"
 	scheme := runtime.NewScheme()
 	if err := workv1.Install(scheme); err != nil {

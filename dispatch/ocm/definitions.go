@@ -22,7 +22,7 @@ func sharesDefinitions(work metav1.Object) bool {
 
 // shouldShare decides the format of a write. A work that is only re-signed keeps its format, if the agent still supports it.
 func (p *Dispatcher) shouldShare(ctx context.Context, d dispatch.Delivery, existing *workv1.ManifestWork) (bool, error) {
-	if existing != nil && isOf(existing, d.Content) {
+	if existing != nil && hasContent(existing, d.Content) {
 		d.ShareDefinitions = sharesDefinitions(existing)
 	}
 	if !d.ShareDefinitions || p.ring() == nil {

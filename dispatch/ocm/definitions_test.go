@@ -21,8 +21,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// signing is a hub with a key and a clock.
-type signing struct {
+// signingHub is a hub with a key and a clock.
+type signingHub struct {
 	*hub
 	*Dispatcher
 	t     *testing.T
@@ -30,21 +30,21 @@ type signing struct {
 	clock time.Time
 }
 
-func newSigning(t *testing.T) *signing {
-	s := &signing{hub: newHub(t), t: t, keys: sign.NewRing(), clock: time.Now()}
+func newSigningHub(t *testing.T) *signingHub {
+	s := &signingHub{hub: newHub(t), t: t, keys: sign.NewRing(), clock: time.Now()}
 	s.Dispatcher = s.dispatcher()
 	s.ring, s.now = func() *sign.Ring { return s.keys }, func() time.Time { return s.clock }
 	return s
 }
 
-func (s *signing) upgradeAgent() {
+func (s *signingHub) upgradeAgent() {
 	cluster := &clusterv1.ManagedCluster{}
 	testkit.Must(s.t, s.api.Get(s.t.Context(), types.NamespacedName{Name: "dev-eu"}, cluster))
 	cluster.Status.ClusterClaims = []clusterv1.ManagedClusterClaim{{Name: capability.ClaimName, Value: capability.Claim()}}
 	testkit.Must(s.t, s.api.Update(s.t.Context(), cluster))
 }
 
-func (s *signing) component(name, image, source string) dispatch.Delivery {
+func (s *signingHub) component(name, image, source string) dispatch.Delivery {
 	content, err := dispatch.NewSignedContent(&unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "core.wheelwright.dev/v1alpha1", "kind": "Component", "metadata": map[string]any{"namespace": "shop", "name": name},
 		"spec": map[string]any{
@@ -58,7 +58,7 @@ func (s *signing) component(name, image, source string) dispatch.Delivery {
 	return d
 }
 
-func (s *signing) deliver(deliveries ...dispatch.Delivery) {
+func (s *signingHub) deliver(deliveries ...dispatch.Delivery) {
 	s.t.Helper()
 	for _, d := range deliveries {
 		testkit.Must(s.t, s.Deliver(s.t.Context(), d))
@@ -66,15 +66,15 @@ func (s *signing) deliver(deliveries ...dispatch.Delivery) {
 }
 
 // shared collects unused definitions, and returns the rest.
-func (s *signing) shared() []workv1.ManifestWork {
+func (s *signingHub) shared() []workv1.ManifestWork {
 	testkit.Must(s.t, s.collect(s.t.Context(), chunkGroup{cluster: "dev-eu", namespace: "shop"}))
 	list := &workv1.ManifestWorkList{}
 	testkit.Must(s.t, s.api.List(s.t.Context(), list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk}))
 	return list.Items
 }
 
-func TestAWorkChangesItsFormatOnlyWithItsContent(t *testing.T) {
-	s := newSigning(t)
+func TestWorkFormatChangesOnlyWithContent(t *testing.T) {
+	s := newSigningHub(t)
 	first, second := s.component("shop-web", "1", "output: {}"), s.component("shop-web", "2", "output: {}")
 	want := func(when string, d dispatch.Delivery, shares bool, writes int) {
 		t.Helper()
@@ -90,12 +90,12 @@ func TestAWorkChangesItsFormatOnlyWithItsContent(t *testing.T) {
 	want("re-signed", first, false, 2)
 	want("with new content", second, true, 4)
 	s.keys, second.ShareDefinitions = s.keys.NextEpoch(), false
-	want("re-signed without the wish", second, true, 5)
+	want("re-signed without ShareDefinitions", second, true, 5)
 	want("with a workflow", s.component("shop-web", "2", "workflow: {}"), false, 6)
 }
 
-func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
-	s := newSigning(t)
+func TestSharedDefinitionsLifecycle(t *testing.T) {
+	s := newSigningHub(t)
 	s.upgradeAgent()
 	const source = `output: text: "<é>"`
 	web, api := s.component("shop-web", "1", source), s.component("shop-api", "1", source)
@@ -120,8 +120,8 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 	}
 
 	testkit.Must(s.t, s.api.Delete(t.Context(), &shared[0]))
-	if reading, err := s.Read(t.Context(), web); err != nil || reading.Reason != dispatch.ReasonNotDispatched {
-		t.Errorf("without its definitions, it reads as %+v (%v)", reading, err)
+	if feedback, err := s.Read(t.Context(), web); err != nil || feedback.Reason != dispatch.ReasonNotDispatched {
+		t.Errorf("without its definitions, got %+v (%v)", feedback, err)
 	}
 	if s.deliver(web); len(s.shared()) != 1 {
 		t.Error("deleted definitions are not restored")
@@ -148,8 +148,8 @@ func TestDefinitionsAreSentOnceAndKeptWhileNeeded(t *testing.T) {
 	}
 }
 
-func TestOnlyDefinitionsThatSaveBytesAreShared(t *testing.T) {
-	s, count := newSigning(t), dispatch.DefinitionCount{}
+func TestWorthSharing(t *testing.T) {
+	s, count := newSigningHub(t), dispatch.DefinitionCount{}
 	large, small := s.component("a", "1", strings.Repeat("a", 3000)).Content, s.component("b", "1", "b").Content
 	for n, want := range []bool{false, false, false, true} {
 		count.Add(large)
@@ -159,9 +159,9 @@ func TestOnlyDefinitionsThatSaveBytesAreShared(t *testing.T) {
 	}
 }
 
-func TestAKeyRotationIsPaced(t *testing.T) {
-	exhausted := func(t *testing.T) (*signing, dispatch.Delivery) {
-		s := newSigning(t)
+func TestKeyRotationIsPaced(t *testing.T) {
+	exhausted := func(t *testing.T) (*signingHub, dispatch.Delivery) {
+		s := newSigningHub(t)
 		d := s.component("shop-web", "1", "output: {}")
 		s.deliver(d)
 		s.answer(t, d)
@@ -188,10 +188,10 @@ func TestAKeyRotationIsPaced(t *testing.T) {
 			t.Error("it is not re-signed in the next window")
 		}
 	})
-	for name, change := range map[string]func(*signing, *dispatch.Delivery){
-		"new content":       func(s *signing, d *dispatch.Delivery) { *d = s.component("shop-web", "2", "output: {}") },
-		"a retired key":     func(s *signing, _ *dispatch.Delivery) { s.keys = s.keys.Retire() },
-		"a restored backup": func(s *signing, _ *dispatch.Delivery) { s.keys = s.keys.NextEpoch() },
+	for name, change := range map[string]func(*signingHub, *dispatch.Delivery){
+		"new content":       func(s *signingHub, d *dispatch.Delivery) { *d = s.component("shop-web", "2", "output: {}") },
+		"a retired key":     func(s *signingHub, _ *dispatch.Delivery) { s.keys = s.keys.Retire() },
+		"a restored backup": func(s *signingHub, _ *dispatch.Delivery) { s.keys = s.keys.NextEpoch() },
 	} {
 		t.Run(name+" does not wait", func(t *testing.T) {
 			s, d := exhausted(t)

@@ -26,11 +26,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// maxAttempts bounds how often one delivery meets another writer before it is left to the next reconcile. The work agent
-// writes the same objects, so a conflict or two under load are normal.
+// maxAttempts bounds the retries on conflict before a delivery is left to the next reconcile. The work agent writes the
+// same objects, so a few conflicts are normal under load.
 const maxAttempts = 5
 
-// Dispatcher delivers objects by ManifestWorks.
+// Dispatcher delivers objects in ManifestWorks.
 type Dispatcher struct {
 	hubClient  client.Client // reads from a cache with Trim and Index
 	hubReader  client.Reader // reads live
@@ -38,38 +38,38 @@ type Dispatcher struct {
 	ring       func() *sign.Ring
 	deadline   time.Duration
 	now        func() time.Time
-	written    resourceversion.Written // of works
+	written    resourceversion.Written // our last write of each work
 	heartbeats heartbeats
 	chunks     *chunk.Cache
 	pacer      pacer
 	epochs     atomic.Pointer[epoch]
 }
 
-// epoch is the signing epoch of a ring. Each reading needs it, and it takes longer to work out than all the rest of one.
+// epoch caches the signing epoch of a ring. Every Read needs it, and computing it would dominate the cost.
 type epoch struct {
 	ring *sign.Ring
 	name string
 }
 
-// Options of New.
+// Options configures a Dispatcher.
 type Options struct {
 	// HubClient writes, and reads from a cache with Trim and Index.
 	HubClient client.Client
-	// HubReader reads live, past the cache.
+	// HubReader reads from the API server.
 	HubReader client.Reader
 	// Features of the hub, from DetectFeatures.
 	Features dispatch.Features
-	// Ring gives the keys that sign. Nothing is signed where it is nil.
+	// Ring returns the signing keys. If nil, nothing is signed.
 	Ring func() *sign.Ring
 	// ProgressDeadline is how long applied content may be unhealthy before it counts as failed.
 	ProgressDeadline time.Duration
 	// AnswerHolds is how long a cluster's answer opens any gate. Default: dispatch.DefaultAnswerHolds.
 	AnswerHolds time.Duration
-	// Now is the clock; nil is time.Now.
+	// Now defaults to time.Now.
 	Now func() time.Time
 }
 
-// New makes a Dispatcher.
+// New returns a Dispatcher.
 func New(options Options) *Dispatcher {
 	now, ring := options.Now, options.Ring
 	if now == nil {
@@ -81,7 +81,7 @@ func New(options Options) *Dispatcher {
 	return &Dispatcher{
 		hubClient: options.HubClient, hubReader: options.HubReader, features: options.Features, ring: ring,
 		deadline: options.ProgressDeadline, now: now, chunks: chunk.NewCache(),
-		heartbeats: heartbeats{holds: cmp.Or(options.AnswerHolds, dispatch.DefaultAnswerHolds)},
+		heartbeats: heartbeats{ttl: cmp.Or(options.AnswerHolds, dispatch.DefaultAnswerHolds)},
 	}
 }
 
@@ -89,7 +89,7 @@ func (p *Dispatcher) terms() dispatch.Terms {
 	return dispatch.Terms{Features: p.features, Ring: p.ring()}
 }
 
-// epoch is the signing epoch of the terms as they are now.
+// epoch returns the current signing epoch.
 func (p *Dispatcher) epoch() string {
 	terms, last := p.terms(), p.epochs.Load()
 	if last == nil || last.ring != terms.Ring {
@@ -99,15 +99,15 @@ func (p *Dispatcher) epoch() string {
 	return last.name
 }
 
-// Deliver makes the cluster's work carry the delivery. It writes nothing when the work carries this content already, and
-// otherwise content, owner, hash and revision in one call, on the condition that the work has not changed since it was
-// read. It returns *dispatch.ClaimedError or dispatch.ErrTerminating where the name is taken, and *dispatch.ClosedError where the
-// cluster takes nothing new.
+// Deliver creates or updates the delivery's work, unless it already has this content. Content, owner, hash and revision
+// are written atomically, with optimistic locking. It returns *dispatch.ClaimedError or dispatch.ErrTerminating if the
+// name is taken, and *dispatch.ClosedError if the cluster accepts no new deliveries.
 func (p *Dispatcher) Deliver(ctx context.Context, d dispatch.Delivery) error {
 	return p.deliver(ctx, d, func() error { return p.checkAccepts(ctx, d) })
 }
 
-// checkAccepts returns a *dispatch.ClosedError if the cluster takes nothing new, or its agent cannot process the content.
+// checkAccepts returns a *dispatch.ClosedError if the cluster accepts no new deliveries, or its agent cannot process
+// the content.
 func (p *Dispatcher) checkAccepts(ctx context.Context, d dispatch.Delivery) error {
 	if err := p.checkOpen(ctx, d.Cluster); err != nil {
 		return err
@@ -175,13 +175,13 @@ func (p *Dispatcher) deliver(ctx context.Context, d dispatch.Delivery, mayWrite 
 }
 
 func (p *Dispatcher) write(ctx context.Context, d dispatch.Delivery, existing *workv1.ManifestWork) error {
-	former := metav1.Object(nil)
+	previous := metav1.Object(nil)
 	if existing != nil {
-		former = existing
+		previous = existing
 	}
 	now := p.now()
-	p.heartbeats.of(d.Cluster).wrote(now)
-	packed, err := dispatch.Pack(d, p.terms(), dispatch.NextSequence(former, now))
+	p.heartbeats.forCluster(d.Cluster).recordWrite(now)
+	packed, err := dispatch.Pack(d, p.terms(), dispatch.NextSequence(previous, now))
 	if err != nil {
 		return err
 	}
@@ -191,7 +191,7 @@ func (p *Dispatcher) write(ctx context.Context, d dispatch.Delivery, existing *w
 	return nil
 }
 
-// put creates the work, or replaces its content on the condition that it is still the one that was read.
+// put creates the work, or replaces its content with optimistic locking.
 func (p *Dispatcher) put(ctx context.Context, packed *unstructured.Unstructured, existing *workv1.ManifestWork) error {
 	if existing == nil {
 		if err := p.hubClient.Create(ctx, packed); err != nil {
@@ -219,31 +219,32 @@ func (p *Dispatcher) put(ctx context.Context, packed *unstructured.Unstructured,
 	return nil
 }
 
-// Read says what is known of a delivery, from the cache.
-func (p *Dispatcher) Read(ctx context.Context, wanted dispatch.Delivery) (dispatch.Reading, error) {
-	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: wanted.Cluster, Name: wanted.Content.WorkName()})
+// Read returns the cached feedback of a delivery.
+func (p *Dispatcher) Read(ctx context.Context, desired dispatch.Delivery) (dispatch.Reading, error) {
+	work, err := getWork(ctx, p.hubClient, types.NamespacedName{Namespace: desired.Cluster, Name: desired.Content.WorkName()})
 	if err != nil || work == nil {
-		return dispatch.Read(wanted, dispatch.Source{}), err
+		return dispatch.Read(desired, dispatch.Source{}), err
 	}
-	return p.readWork(ctx, wanted, work, p.epoch())
+	return p.readWork(ctx, desired, work, p.epoch())
 }
 
-// ReadLive is Read with the work past the cache, for a decision that opens a gate. Whether the cluster is available is taken from the cache: that is minutes
-// late in any case, and Answers is what tells whether it lives. A gate does not wait for a key rotation.
-func (p *Dispatcher) ReadLive(ctx context.Context, wanted dispatch.Delivery) (dispatch.Reading, error) {
-	work, err := getWork(ctx, p.hubReader, types.NamespacedName{Namespace: wanted.Cluster, Name: wanted.Content.WorkName()})
+// ReadLive is like Read but reads the work from the API server, for a decision that opens a gate. Cluster availability
+// still comes from the cache: it lags by minutes anyway, and Answers checks liveness. A gate does not wait for a key
+// rotation.
+func (p *Dispatcher) ReadLive(ctx context.Context, desired dispatch.Delivery) (dispatch.Reading, error) {
+	work, err := getWork(ctx, p.hubReader, types.NamespacedName{Namespace: desired.Cluster, Name: desired.Content.WorkName()})
 	if err != nil || work == nil {
-		return dispatch.Read(wanted, dispatch.Source{}), err
+		return dispatch.Read(desired, dispatch.Source{}), err
 	}
 	if work.Labels[dispatch.KindLabel] == dispatch.KindObject && p.isStillTrusted(work) {
-		return p.readWork(ctx, wanted, work, dispatch.SigningEpochOf(work))
+		return p.readWork(ctx, desired, work, dispatch.SigningEpochOf(work))
 	}
-	return p.readWork(ctx, wanted, work, p.epoch())
+	return p.readWork(ctx, desired, work, p.epoch())
 }
 
 // readWork reads a work that should be signed in an epoch.
-func (p *Dispatcher) readWork(ctx context.Context, wanted dispatch.Delivery, work *workv1.ManifestWork, epoch string) (_ dispatch.Reading, err error) {
-	wanted.ShareDefinitions = sharesDefinitions(work)
+func (p *Dispatcher) readWork(ctx context.Context, desired dispatch.Delivery, work *workv1.ManifestWork, epoch string) (_ dispatch.Reading, err error) {
+	desired.ShareDefinitions = sharesDefinitions(work)
 	source := dispatch.Source{Work: work, SigningEpoch: epoch, Now: p.now(), ProgressDeadline: p.deadline, Stale: p.written.AheadOf(work)}
 	if source.Cluster, err = get(ctx, p.hubClient, types.NamespacedName{Name: work.Namespace}, &clusterv1.ManagedCluster{}); err != nil {
 		return dispatch.Reading{}, fmt.Errorf("reading ManagedCluster %s: %w", work.Namespace, err)
@@ -251,18 +252,18 @@ func (p *Dispatcher) readWork(ctx context.Context, wanted dispatch.Delivery, wor
 	if source.Addon, err = p.addonOf(ctx, work.Namespace); err != nil {
 		return dispatch.Reading{}, err
 	}
-	carriers, err := p.carriers(ctx, wanted)
+	chunkWorks, err := p.chunkWorks(ctx, desired)
 	if err != nil {
 		return dispatch.Reading{}, err
 	}
-	reading := dispatch.ReadChunks(dispatch.Read(wanted, source), carriers)
-	if reading.State == dispatch.Healthy { // which is told of one write alone, by both agents, so they have answered since
-		p.heartbeats.of(wanted.Cluster).heard(dispatch.WrittenAt(work), p.now())
+	feedback := dispatch.ReadChunks(dispatch.Read(desired, source), chunkWorks)
+	if feedback.State == dispatch.Healthy { // health is bound to one write, so both agents have been alive since that write
+		p.heartbeats.forCluster(desired.Cluster).recordHealthy(dispatch.WrittenAt(work), p.now())
 	}
-	return reading, nil
+	return feedback, nil
 }
 
-// checkOpen returns a *dispatch.ClosedError when the cluster takes nothing new.
+// checkOpen returns a *dispatch.ClosedError if the cluster accepts no new deliveries.
 func (p *Dispatcher) checkOpen(ctx context.Context, cluster string) error {
 	addon, err := p.addonOf(ctx, cluster)
 	if err != nil {
@@ -271,7 +272,7 @@ func (p *Dispatcher) checkOpen(ctx context.Context, cluster string) error {
 	return dispatch.CheckOpen(cluster, addon)
 }
 
-// get reads an object, and gives nil where there is none.
+// get reads an object, and returns nil if it does not exist.
 func get[T client.Object](ctx context.Context, reader client.Reader, key types.NamespacedName, into T) (found T, err error) {
 	if err := reader.Get(ctx, key, into); err != nil {
 		return found, client.IgnoreNotFound(err)
@@ -306,12 +307,12 @@ func claimed(d dispatch.Delivery, work *workv1.ManifestWork) error {
 	return &dispatch.ClaimedError{Object: d.Content.Describe(), Cluster: d.Cluster, By: by}
 }
 
-// lostRace: somebody wrote first. The next attempt decides anew from a live read.
+// lostRace reports whether another writer won. The next attempt starts from a live read.
 func lostRace(err error) bool {
 	return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierrors.IsNotFound(err)
 }
 
-// Owned lists the works of an owner, and takes over those of an object that it has replaced. Their annotations are the cache's own.
+// Owned lists an owner's works, and adopts those of a deleted predecessor. The annotations are shared with the cache.
 func (p *Dispatcher) Owned(ctx context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
 	return p.OwnedOn(ctx, owner, metav1.NamespaceAll)
 }
@@ -350,8 +351,8 @@ func workOf(item *workv1.ManifestWork) dispatch.Work {
 	}
 }
 
-// Confirm reads all works of an owner live. It reads them at once: the API server answers that from its cache, when it has made sure that this is up to
-// date, while pages come from etcd, with all works of the fleet read for each.
+// Confirm reads all works of an owner live. It does not paginate: the API server serves an unpaginated consistent list
+// from its watch cache, whereas each page would scan all works of the fleet in etcd.
 func (p *Dispatcher) Confirm(ctx context.Context, owner types.UID) (healthy, others []string, err error) {
 	list, isHealthy := &workv1.ManifestWorkList{}, map[string]bool{}
 	if err := p.hubReader.List(ctx, list, client.MatchingLabels{dispatch.OwnerUIDLabel: string(owner)}); err != nil {
@@ -359,11 +360,11 @@ func (p *Dispatcher) Confirm(ctx context.Context, owner types.UID) (healthy, oth
 	}
 	for i := range list.Items {
 		work := &list.Items[i]
-		before, found := isHealthy[work.Namespace]
-		now := dispatch.IsHealthy(work)
-		isHealthy[work.Namespace] = (before || !found) && now
-		if now {
-			p.heartbeats.of(work.Namespace).heard(dispatch.WrittenAt(work), p.now())
+		healthySoFar, found := isHealthy[work.Namespace]
+		workHealthy := dispatch.IsHealthy(work)
+		isHealthy[work.Namespace] = (healthySoFar || !found) && workHealthy
+		if workHealthy {
+			p.heartbeats.forCluster(work.Namespace).recordHealthy(dispatch.WrittenAt(work), p.now())
 		}
 	}
 	for _, cluster := range slices.Sorted(maps.Keys(isHealthy)) {
@@ -376,8 +377,8 @@ func (p *Dispatcher) Confirm(ctx context.Context, owner types.UID) (healthy, oth
 	return healthy, others, nil
 }
 
-// Withdraw deletes a work and, by the work agent, its object. It returns before the object is gone: the work stays, with a
-// deletion timestamp, for as long as the object does.
+// Withdraw deletes a work, so that the work agent deletes its object. It does not wait: the work stays terminating
+// until the object is gone.
 func (p *Dispatcher) Withdraw(ctx context.Context, work dispatch.Work) error {
 	if work.Deleting {
 		return nil

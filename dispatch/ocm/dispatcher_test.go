@@ -26,7 +26,7 @@ import (
 
 // hub is a fake hub whose cache can be held back, and whose writes can be made to fail.
 type hub struct {
-	api        client.WithWatch // what the hub holds
+	api        client.WithWatch // the API server
 	frozen     *workv1.ManifestWork
 	writes     int
 	beforeNext func() error // runs before the next write
@@ -110,7 +110,7 @@ func (h *hub) work(t *testing.T, d dispatch.Delivery) *workv1.ManifestWork {
 	return work
 }
 
-// answer says of the Component that a delivery is that it is healthy, as both agents do.
+// answer marks the delivery's Component as healthy, as the two agents would.
 func (h *hub) answer(t *testing.T, d dispatch.Delivery) {
 	t.Helper()
 	work := h.work(t, d)
@@ -137,7 +137,7 @@ func deliver(t *testing.T, p *Dispatcher, d dispatch.Delivery) {
 	}
 }
 
-func TestDeliverWritesOnlyWhatChanged(t *testing.T) {
+func TestDeliverSkipsUnchangedContent(t *testing.T) {
 	h := newHub(t)
 	p, a, b := h.dispatcher(), delivery(t, "one", "web:1"), delivery(t, "one", "web:2")
 	deliver(t, p, a)
@@ -158,30 +158,30 @@ func TestDeliverWritesOnlyWhatChanged(t *testing.T) {
 	}
 }
 
-// The epoch is remembered for a ring, and must not outlive it.
-func TestDeliverSignsAnewWithOtherKeys(t *testing.T) {
+// The cached epoch must not outlive its ring.
+func TestDeliverResignsInNewEpoch(t *testing.T) {
 	h := newHub(t)
 	p, ring := h.dispatcher(), sign.NewRing()
 	p.ring = func() *sign.Ring { return ring }
-	question, err := newQuestion(&addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: "dev-eu", Name: dispatch.AddonName, UID: "addon"}},
+	query, err := newQuery(&addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: "dev-eu", Name: dispatch.AddonName, UID: "addon"}},
 		corev1alpha1.QuestionAlive, time.Unix(0, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	deliver(t, p, *question)
-	deliver(t, p, *question)
+	deliver(t, p, *query)
+	deliver(t, p, *query)
 	if h.writes != 1 {
-		t.Errorf("what was signed with the same key was written %d times", h.writes)
+		t.Errorf("got %d writes with an unchanged key, want 1", h.writes)
 	}
 	ring = ring.NextEpoch()
-	deliver(t, p, *question)
-	if got := h.work(t, *question).Labels[dispatch.SigningEpochLabel]; h.writes != 2 || got != ring.SigningEpoch() {
+	deliver(t, p, *query)
+	if got := h.work(t, *query).Labels[dispatch.SigningEpochLabel]; h.writes != 2 || got != ring.SigningEpoch() {
 		t.Errorf("after %d writes the epoch is %s, want %s", h.writes, got, ring.SigningEpoch())
 	}
 }
 
-// Somebody writes between our read and our write: the precondition fails, and the decision is made anew from a live read.
-func TestDeliverMeetsOtherWriters(t *testing.T) {
+// After a concurrent write fails the precondition, Deliver decides again from a live read.
+func TestDeliverWithConcurrentWriters(t *testing.T) {
 	cases := map[string]struct {
 		prepare func(*testing.T, *hub, dispatch.Delivery)
 		between func(*testing.T, *hub, dispatch.Delivery) error
@@ -254,7 +254,7 @@ func TestDeliverGivesUpOnEndlessConflicts(t *testing.T) {
 }
 
 // A→B→A while the cache still shows the first A, healthy: it must not be taken for the second A.
-func TestReadFromACacheOlderThanOurWrite(t *testing.T) {
+func TestReadDetectsStaleCache(t *testing.T) {
 	h := newHub(t)
 	p, a, b := h.dispatcher(), delivery(t, "one", "web:1"), delivery(t, "one", "web:2")
 	deliver(t, p, a)
@@ -275,7 +275,7 @@ func TestReadFromACacheOlderThanOurWrite(t *testing.T) {
 	}
 }
 
-func TestWithdrawDeletesOnlyTheWorkThatWasMeant(t *testing.T) {
+func TestWithdraw(t *testing.T) {
 	h, d := newHub(t), delivery(t, "one", "web:1")
 	p := h.dispatcher()
 	deliver(t, p, d)
@@ -294,48 +294,49 @@ func TestWithdrawDeletesOnlyTheWorkThatWasMeant(t *testing.T) {
 	}
 }
 
-// A backup that is restored, or a finalizer that is removed by hand, leaves works of an object that another one of its name has replaced.
-func TestAnObjectTakesOverFromTheOneThatItReplaces(t *testing.T) {
-	for name, row := range map[string]struct {
-		live  types.UID // of the object, empty where there is none
-		owner string    // name of who wants the works
+// Restoring a backup, or removing a finalizer manually, leaves works whose owner was replaced by an object of the same
+// name.
+func TestAdoptWorksOfPredecessor(t *testing.T) {
+	for name, tc := range map[string]struct {
+		live  types.UID // UID of the live object; empty if it does not exist
+		owner string    // name of the adopting owner
 		taken bool
 	}{
-		"the new one":                 {"new", "shop", true},
-		"one that the cache has only": {"newest", "shop", false},
-		"one that is gone":            {"", "shop", false},
-		"another one":                 {"new", "other", false},
+		"successor":         {"new", "shop", true},
+		"stale successor":   {"newest", "shop", false},
+		"deleted successor": {"", "shop", false},
+		"different name":    {"new", "other", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, before, after := newHub(t), delivery(t, "old", "web:1"), delivery(t, "new", "web:1")
-			before.Owner.Name, after.Owner.Name = "shop", row.owner
+			before.Owner.Name, after.Owner.Name = "shop", tc.owner
 			p := h.dispatcher()
 			deliver(t, p, before)
-			former := h.work(t, before)
-			if row.live != "" {
-				app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: row.owner, UID: row.live}}
+			previous := h.work(t, before)
+			if tc.live != "" {
+				app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: tc.owner, UID: tc.live}}
 				if err := h.api.Create(t.Context(), app); err != nil {
 					t.Fatal(err)
 				}
 			}
 			works, err := p.Owned(t.Context(), after.Owner)
-			if err != nil || len(works) == 1 != row.taken || row.taken && works[0].Owner != after.Owner {
-				t.Errorf("it owns %+v, %v", works, err)
+			if err != nil || len(works) == 1 != tc.taken || tc.taken && works[0].Owner != after.Owner {
+				t.Errorf("Owned() = %+v, %v", works, err)
 			}
-			h.frozen = former // the cache is behind
+			h.frozen = previous // the cache is behind
 			var taken *dispatch.ClaimedError
-			if err := p.Deliver(t.Context(), after); errors.As(err, &taken) == row.taken || row.taken && err != nil {
+			if err := p.Deliver(t.Context(), after); errors.As(err, &taken) == tc.taken || tc.taken && err != nil {
 				t.Errorf("delivering: %v", err)
 			}
-			now := h.work(t, before)
-			if got := now.Labels[dispatch.OwnerUIDLabel]; got == "new" != row.taken || dispatch.Revision(now) != dispatch.Revision(former) {
-				t.Errorf("the work belongs to %s, at revision %s, which was %s", got, dispatch.Revision(now), dispatch.Revision(former))
+			current := h.work(t, before)
+			if got := current.Labels[dispatch.OwnerUIDLabel]; got == "new" != tc.taken || dispatch.Revision(current) != dispatch.Revision(previous) {
+				t.Errorf("the work belongs to %s, at revision %s, which was %s", got, dispatch.Revision(current), dispatch.Revision(previous))
 			}
 		})
 	}
 }
 
-func TestReleaseNamespaceWaitsForItsLastUser(t *testing.T) {
+func TestReleaseNamespaceWaitsForLastUser(t *testing.T) {
 	h, d := newHub(t), delivery(t, "one", "web:1")
 	p := h.dispatcher()
 	if err := p.EnsureNamespace(t.Context(), "dev-eu", "shop"); err != nil {

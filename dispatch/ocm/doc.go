@@ -1,3 +1,5 @@
-// Package ocm dispatches by ManifestWorks on an OCM hub: it writes what package dispatch packs, prunes by owner and reads
-// back. It is the one place that writes works.
+// Package ocm implements dispatch.Dispatcher with ManifestWorks on an OCM hub. It writes the works that package
+// dispatch builds, lists and deletes them by owner, and reads their feedback.
+//
+// Start with Dispatcher.Deliver and Dispatcher.Read. heartbeat.go has the liveness check for gates.
 package ocm

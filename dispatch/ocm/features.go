@@ -13,8 +13,8 @@ import (
 
 const worksCRD = "manifestworks.work.open-cluster-management.io"
 
-// DetectFeatures reads what the hub's ManifestWork API offers from its CRD, never by trying. An upgrade of OCM on the hub
-// is noticed at the next start of the manager; until then spokes are polled.
+// DetectFeatures derives the hub's ManifestWork features from the CRD, without trial writes. An OCM upgrade is detected
+// when the manager next starts; until then, feedback is polled.
 func DetectFeatures(ctx context.Context, hubReader client.Reader) (dispatch.Features, error) {
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	if err := hubReader.Get(ctx, types.NamespacedName{Name: worksCRD}, crd); err != nil {

@@ -42,14 +42,14 @@ func (p *Dispatcher) Amend(ctx context.Context, work dispatch.Work, statement *h
 		operation{"add", "/spec/workload/manifests/0/metadata/annotations", map[string]string{handover.Annotation: signed}})
 }
 
-// Transfer gives a work to another owner. Nothing changes on the cluster.
+// Transfer assigns a work to another owner. Nothing changes on the cluster.
 func (p *Dispatcher) Transfer(ctx context.Context, work dispatch.Work, to dispatch.Owner) error {
 	label := "/metadata/labels/" + strings.ReplaceAll(dispatch.OwnerUIDLabel, "/", "~1")
 	return p.patchWork(ctx, work,
 		operation{"test", label, work.Owner.UID}, operation{"add", label, to.UID}, operation{"add", annotationPath(dispatch.OwnerAnnotation), to.String()})
 }
 
-// operation is one of a JSON patch, which unlike a merge patch keeps the rest of a list.
+// operation is a JSON patch operation. Unlike a merge patch, it preserves the rest of a list.
 type operation struct {
 	Op    string `json:"op"`
 	Path  string `json:"path"`

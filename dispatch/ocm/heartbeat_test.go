@@ -13,9 +13,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Health is told of one write alone. So a cluster that says that of a write which was just made need not be asked whether it lives.
-func TestHealthOfWhatWasJustWrittenIsAnAnswer(t *testing.T) {
-	for _, row := range []struct {
+// Health is bound to one write, so healthy feedback for a recent write makes a heartbeat unnecessary.
+func TestRecentHealthCountsAsHeartbeat(t *testing.T) {
+	for _, tc := range []struct {
 		name    string
 		after   time.Duration
 		healthy bool
@@ -26,34 +26,34 @@ func TestHealthOfWhatWasJustWrittenIsAnAnswer(t *testing.T) {
 		{"WrittenLongAgo", dispatch.DefaultAnswerHolds, true, false},
 		{"WrittenByAClockAhead", -time.Minute, true, false},
 	} {
-		t.Run(row.name, func(t *testing.T) {
+		t.Run(tc.name, func(t *testing.T) {
 			h, ring, now := newHub(t), sign.NewRing(), time.Now()
 			p, d := h.dispatcher(), delivery(t, "one", "web:1")
 			p.now, p.ring = func() time.Time { return now }, func() *sign.Ring { return ring }
 			deliver(t, p, d)
-			if row.healthy {
+			if tc.healthy {
 				h.answer(t, d)
 			}
-			now = now.Add(row.after)
-			if got, err := p.ReadLive(t.Context(), d); err != nil || (got.State == dispatch.Healthy) != row.healthy {
-				t.Fatalf("it reads %+v, %v", got, err)
+			now = now.Add(tc.after)
+			if got, err := p.ReadLive(t.Context(), d); err != nil || (got.State == dispatch.Healthy) != tc.healthy {
+				t.Fatalf("ReadLive() = %+v, %v", got, err)
 			}
 			answers, err := p.Answers(t.Context(), d.Cluster)
-			if err != nil || answers != row.answers {
+			if err != nil || answers != tc.answers {
 				t.Errorf("answers: %t, %v", answers, err)
 			}
-			if asked := h.writes > 1; asked == row.answers {
+			if asked := h.writes > 1; asked == tc.answers {
 				t.Errorf("asked: %t", asked)
 			}
-			if row.answers {
+			if tc.answers {
 				return
 			}
-			question := *p.heartbeats.of(d.Cluster).unanswered()
-			h.answer(t, question)
-			if !p.IsAnswer(h.work(t, question)) {
+			query := *p.heartbeats.forCluster(d.Cluster).pendingQuery()
+			h.answer(t, query)
+			if !p.IsAnswer(h.work(t, query)) {
 				t.Fatal("its answer does not count")
 			}
-			for range 2 { // it is not asked again, whatever else is read of it
+			for range 2 { // further reads must not trigger another query
 				if answers, err := p.Answers(t.Context(), d.Cluster); err != nil || !answers || h.writes != 2 {
 					t.Errorf("after the answer: %t, %v, with %d writes", answers, err, h.writes)
 				}
@@ -65,8 +65,8 @@ func TestHealthOfWhatWasJustWrittenIsAnAnswer(t *testing.T) {
 	}
 }
 
-// What was just written to a cluster says nothing of it until it answers, however it is read.
-func TestAWorkWithoutAnAnswerIsNoHeartbeat(t *testing.T) {
+// A recent write proves nothing until the cluster reports on it.
+func TestUnansweredWorkIsNotHeartbeat(t *testing.T) {
 	h := newHub(t)
 	p, d := h.dispatcher(), delivery(t, "one", "web:1")
 	ring := sign.NewRing()
@@ -80,14 +80,14 @@ func TestAWorkWithoutAnAnswerIsNoHeartbeat(t *testing.T) {
 		if err != nil || len(healthy) == 1 != answered || len(others) == 0 != answered {
 			t.Fatalf("answered %t: healthy %v, others %v, %v", answered, healthy, others, err)
 		}
-		if holds := p.heartbeats.of(d.Cluster).opens(dispatch.Gate{}, p.now()); holds != answered {
+		if holds := p.heartbeats.forCluster(d.Cluster).opens(dispatch.Gate{}, p.now()); holds != answered {
 			t.Errorf("answered %t: the cluster counts as alive: %t", answered, holds)
 		}
 	}
 }
 
-// An agent answers for as long as it is there, and others wait for its answer. They do not fail where there is none.
-func TestAClusterIsAskedWhileItsAddonIsDisabled(t *testing.T) {
+// The agent answers while it runs, and gates wait for that answer. A missing addon is not an error.
+func TestHeartbeatWithDisabledAddon(t *testing.T) {
 	h := newHub(t)
 	p, key := h.dispatcher(), types.NamespacedName{Namespace: "dev-eu", Name: dispatch.AddonName}
 	addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name}}
@@ -105,20 +105,20 @@ func TestAClusterIsAskedWhileItsAddonIsDisabled(t *testing.T) {
 	}
 }
 
-// The answer to a question is an event of its work, and older answers are none.
-func TestAnAnswerIsAnEvent(t *testing.T) {
+// An answer arrives as a work event. Answers to earlier queries do not count.
+func TestIsAnswer(t *testing.T) {
 	h := newHub(t)
 	p, ring := h.dispatcher(), sign.NewRing()
 	p.ring = func() *sign.Ring { return ring }
 	if answers, err := p.Answers(t.Context(), "dev-eu"); err != nil || answers {
 		t.Fatalf("before it was asked: %t, %v", answers, err)
 	}
-	question := *p.heartbeats.of("dev-eu").unanswered()
-	if p.IsAnswer(h.work(t, question)) {
-		t.Error("the question itself counts as an answer")
+	query := *p.heartbeats.forCluster("dev-eu").pendingQuery()
+	if p.IsAnswer(h.work(t, query)) {
+		t.Error("the query itself counts as an answer")
 	}
-	h.answer(t, question)
-	answer := h.work(t, question)
+	h.answer(t, query)
+	answer := h.work(t, query)
 	for range 2 { // several controllers see the event
 		if !p.IsAnswer(answer) {
 			t.Error("the answer does not count")
@@ -127,16 +127,16 @@ func TestAnAnswerIsAnEvent(t *testing.T) {
 	if answers, err := p.Answers(t.Context(), "dev-eu"); err != nil || !answers || h.writes != 1 {
 		t.Errorf("after the answer: %t, %v, with %d writes", answers, err, h.writes)
 	}
-	p.heartbeats.of("dev-eu").open(&dispatch.Delivery{Cluster: "dev-eu", Content: delivery(t, "one", "web:1").Content}, p.now())
+	p.heartbeats.forCluster("dev-eu").open(&dispatch.Delivery{Cluster: "dev-eu", Content: delivery(t, "one", "web:1").Content}, p.now())
 	if p.IsAnswer(answer) {
-		t.Error("an answer to an earlier question counts")
+		t.Error("an answer to an earlier query counts")
 	}
 }
 
-func TestWhichAnswersAGateAccepts(t *testing.T) {
+func TestAnswersForGate(t *testing.T) {
 	start := time.Unix(1000, 0)
 	asked, answered := start, start.Add(20*time.Second)
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		holds time.Duration
 		gate  dispatch.Gate
 		age   time.Duration
@@ -156,41 +156,41 @@ func TestWhichAnswersAGateAccepts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h, now := newHub(t), asked
-			p := New(Options{HubClient: h.api, HubReader: h.api, AnswerHolds: row.holds, Now: func() time.Time { return now }})
+			p := New(Options{HubClient: h.api, HubReader: h.api, AnswerHolds: tc.holds, Now: func() time.Time { return now }})
 			if answers, err := p.Answers(t.Context(), "dev-eu"); err != nil || answers {
 				t.Fatalf("before it was asked: %t, %v", answers, err)
 			}
-			question := *p.heartbeats.of("dev-eu").unanswered()
+			query := *p.heartbeats.forCluster("dev-eu").pendingQuery()
 			now = answered
-			h.answer(t, question)
-			p.IsAnswer(h.work(t, question))
-			now = now.Add(row.age)
-			p.IsAnswer(h.work(t, question)) // a repeated event is no new answer
-			if opens, err := p.AnswersFor(t.Context(), "dev-eu", row.gate); err != nil || opens != row.opens {
-				t.Errorf("it opens: %t, %v", opens, err)
+			h.answer(t, query)
+			p.IsAnswer(h.work(t, query))
+			now = now.Add(tc.age)
+			p.IsAnswer(h.work(t, query)) // a repeated event is not a new answer
+			if opens, err := p.AnswersFor(t.Context(), "dev-eu", tc.gate); err != nil || opens != tc.opens {
+				t.Errorf("AnswersFor() = %t, %v", opens, err)
 			}
-			if again := p.heartbeats.of("dev-eu").unanswered() != nil; again == row.opens {
-				t.Errorf("it is asked again: %t", again)
+			if again := p.heartbeats.forCluster("dev-eu").pendingQuery() != nil; again == tc.opens {
+				t.Errorf("queried again: %t", again)
 			}
 		})
 	}
 }
 
-// With slow feedback, gates that replaced each other's questions would never get an answer.
-func TestAnOpenQuestionIsNotReplaced(t *testing.T) {
+// With slow feedback, gates that replaced each other's queries would never get an answer.
+func TestPendingQueryIsNotReplaced(t *testing.T) {
 	h, now := newHub(t), time.Unix(1000, 0)
 	p := h.dispatcher()
 	p.now = func() time.Time { return now }
 	for range 3 {
 		now = now.Add(5 * time.Second)
 		if opens, err := p.AnswersFor(t.Context(), "dev-eu", dispatch.Gate{WaitEnded: now, Asking: now}); err != nil || opens || h.writes != 1 {
-			t.Fatalf("it opens: %t, %v, with %d writes", opens, err, h.writes)
+			t.Fatalf("AnswersFor() = %t, %v, with %d writes", opens, err, h.writes)
 		}
 	}
 }
 
-// A previous leader whose clock was ahead leaves works whose time of writing is still to come, or has just come.
-func TestWritesOfAnotherProcessAreNoAnswers(t *testing.T) {
+// A previous leader whose clock was ahead leaves works with write times that look recent, or lie in the future.
+func TestHeartbeatIgnoresPreviousLeaderWrites(t *testing.T) {
 	h, ring, now := newHub(t), sign.NewRing(), time.Unix(1000, 0)
 	start := func() *Dispatcher {
 		p := h.dispatcher()
@@ -203,14 +203,14 @@ func TestWritesOfAnotherProcessAreNoAnswers(t *testing.T) {
 	p := start()
 	now = now.Add(time.Second)
 	if got, err := p.ReadLive(t.Context(), d); err != nil || got.State != dispatch.Healthy {
-		t.Fatalf("it reads %+v, %v", got, err)
+		t.Fatalf("ReadLive() = %+v, %v", got, err)
 	}
 	if answers, err := p.Answers(t.Context(), d.Cluster); err != nil || answers {
 		t.Errorf("answers: %t, %v", answers, err)
 	}
 }
 
-func TestFeedbackAnswersFromItsArrival(t *testing.T) {
+func TestFeedbackCountsFromArrival(t *testing.T) {
 	const slow = time.Minute
 	for name, tc := range map[string]struct {
 		// took is the time from the write to its feedback, and age the time since.
@@ -239,13 +239,13 @@ func TestFeedbackAnswersFromItsArrival(t *testing.T) {
 				before.Annotations[dispatch.SequenceAnnotation] = "1"
 			}
 			if tc.isForeign {
-				p.heartbeats.of(d.Cluster).writes = nil
+				p.heartbeats.forCluster(d.Cluster).writes = nil
 			}
 			now = now.Add(tc.took)
 			p.observe(before, after)
 			now = now.Add(tc.age)
-			p.observe(before, after) // health that returns says nothing about when the agent has last worked
-			if opens := p.heartbeats.of(d.Cluster).opens(dispatch.Gate{WaitEnded: written.Add(tc.waitEnded)}, now); opens != tc.opens {
+			p.observe(before, after) // recovered health does not prove recent liveness
+			if opens := p.heartbeats.forCluster(d.Cluster).opens(dispatch.Gate{WaitEnded: written.Add(tc.waitEnded)}, now); opens != tc.opens {
 				t.Errorf("the gate opens: %t, want %t", opens, tc.opens)
 			}
 		})

@@ -12,8 +12,8 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// EnsureNamespace makes sure that a work carries the namespace to the cluster. The work belongs to nobody and leaves the
-// namespace behind when it goes.
+// EnsureNamespace ensures that a work delivers the namespace to the cluster. The work has no owner, and orphans the
+// namespace when it is deleted.
 func (p *Dispatcher) EnsureNamespace(ctx context.Context, cluster, namespace string) error {
 	if namespace == "" {
 		return nil
@@ -40,8 +40,8 @@ func (p *Dispatcher) EnsureNamespace(ctx context.Context, cluster, namespace str
 	return nil
 }
 
-// ReleaseNamespace deletes the namespace's work once no work of ours on that cluster needs it. The namespace itself stays.
-// Should somebody begin to need it at this very moment, their next reconcile writes it again.
+// ReleaseNamespace deletes the namespace's work once no other work on the cluster needs it. The namespace itself stays.
+// If an owner starts to need it concurrently, its next reconcile recreates the work.
 func (p *Dispatcher) ReleaseNamespace(ctx context.Context, cluster, namespace string) error {
 	list := &workv1.ManifestWorkList{}
 	err := p.hubClient.List(ctx, list, client.InNamespace(cluster), client.MatchingFields{namespaceIndex: namespace})

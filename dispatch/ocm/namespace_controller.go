@@ -39,8 +39,8 @@ func neededNamespace(_ context.Context, work client.Object) []reconcile.Request 
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: work.GetNamespace(), Name: namespace}}}
 }
 
-// namespaceMayBeFree passes the end of an object's work and, after a restart, each namespace's work: its last user may have
-// gone meanwhile.
+// namespaceMayBeFree accepts deletions of object and chunk works. It also accepts namespace works in the initial list,
+// because their last user may have been deleted during a restart.
 func namespaceMayBeFree() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool {

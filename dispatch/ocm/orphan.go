@@ -27,15 +27,15 @@ func (p *Dispatcher) OnCluster(ctx context.Context, cluster, kind string) ([]dis
 	return works, nil
 }
 
-// Orphan makes a work leave its objects behind when it is deleted, and tells whether the cluster knows that already: the work agent
-// goes by what it applied last.
+// Orphan sets a work to orphan its objects on deletion. It reports whether the cluster has applied that, because the
+// work agent acts on the spec that it last applied.
 func (p *Dispatcher) Orphan(ctx context.Context, key types.NamespacedName) (bool, error) {
-	ofChunks, err := p.orphanChunks(ctx, key)
+	chunksApplied, err := p.orphanChunks(ctx, key)
 	if err != nil {
 		return false, err
 	}
-	known, err := p.orphan(ctx, key)
-	return known && ofChunks, err
+	applied, err := p.orphan(ctx, key)
+	return applied && chunksApplied, err
 }
 
 func (p *Dispatcher) orphan(ctx context.Context, key types.NamespacedName) (bool, error) {
@@ -44,7 +44,7 @@ func (p *Dispatcher) orphan(ctx context.Context, key types.NamespacedName) (bool
 		return true, err
 	}
 	if option := work.Spec.DeleteOption; option == nil || option.PropagationPolicy != workv1.DeletePropagationPolicyTypeOrphan {
-		// As a patch of one field, so that no newer field of OCM's is lost.
+		// Patch a single field, to preserve fields of newer OCM releases.
 		patch := client.RawPatch(types.MergePatchType, []byte(`{"spec":{"deleteOption":{"propagationPolicy":"Orphan","selectivelyOrphans":null}}}`))
 		if err := p.hubClient.Patch(ctx, work, patch); err != nil && !apierrors.IsNotFound(err) {
 			return false, fmt.Errorf("making work %s leave its objects behind: %w", key, err)

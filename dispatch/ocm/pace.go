@@ -23,20 +23,20 @@ const (
 
 // pacer limits how many bytes re-signing adds to etcd in each window.
 type pacer struct {
-	mutex sync.Mutex
-	ends  time.Time
-	spent int
+	mutex     sync.Mutex
+	windowEnd time.Time
+	spent     int
 }
 
 // reserve returns zero if a work with manifests of this size may be written now, and otherwise when the next window begins.
 func (p *pacer) reserve(size int, now time.Time) time.Time {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if !now.Before(p.ends) {
-		p.ends, p.spent = now.Add(resignWindow), 0
+	if !now.Before(p.windowEnd) {
+		p.windowEnd, p.spent = now.Add(resignWindow), 0
 	}
 	if p.spent >= resignBudget {
-		return p.ends
+		return p.windowEnd
 	}
 	p.spent += versionsPerWrite * (size + workOverhead)
 	return time.Time{}
@@ -66,7 +66,7 @@ func (p *Dispatcher) isStillTrusted(work *workv1.ManifestWork) bool {
 
 // pace returns a *dispatch.PostponedError if a write would only re-sign a work, and has to wait.
 func (p *Dispatcher) pace(ctx context.Context, d dispatch.Delivery, existing *workv1.ManifestWork, mayWrite func() error) error {
-	if !d.Paced || existing == nil || !isOf(existing, d.Content) || !p.isStillTrusted(existing) {
+	if !d.Paced || existing == nil || !hasContent(existing, d.Content) || !p.isStillTrusted(existing) {
 		return nil
 	}
 	until := p.pacer.reserve(d.Content.Size(), p.now())
@@ -77,9 +77,9 @@ func (p *Dispatcher) pace(ctx context.Context, d dispatch.Delivery, existing *wo
 	if err := p.deliverChunks(ctx, d, mayWrite); err != nil {
 		return err
 	}
-	reading, err := p.readWork(ctx, d, existing, dispatch.SigningEpochOf(existing))
+	feedback, err := p.readWork(ctx, d, existing, dispatch.SigningEpochOf(existing))
 	if err != nil {
 		return err
 	}
-	return &dispatch.PostponedError{Until: until, Reading: reading}
+	return &dispatch.PostponedError{Until: until, Reading: feedback}
 }

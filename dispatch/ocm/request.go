@@ -17,7 +17,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// The work of a request belongs to the addon, like that of a diagnostic query. These annotations link it to its WorkflowRequest.
+// The work of a request belongs to the addon, like a diagnostic query. These annotations link it to its WorkflowRequest.
 const (
 	requestAnnotation   = "dispatch.wheelwright.dev/request"
 	requestIDAnnotation = "dispatch.wheelwright.dev/request-id"
@@ -36,7 +36,7 @@ func RequestOf(work metav1.Object) (types.NamespacedName, bool) {
 	return types.NamespacedName{Namespace: namespace, Name: name}, found
 }
 
-// RequestQueries returns the open works of the WorkflowRequests of a name, from the cache. Withdraw ends one.
+// RequestQueries returns the cached open works of all WorkflowRequests with the given name. Withdraw closes a query.
 func (p *Dispatcher) RequestQueries(ctx context.Context, request types.NamespacedName) (map[RequestQuery]dispatch.Work, error) {
 	list := &workv1.ManifestWorkList{}
 	if err := p.hubClient.List(ctx, list, client.MatchingFields{requestIndex: request.String()}, client.UnsafeDisableDeepCopy); err != nil {
@@ -51,11 +51,11 @@ func (p *Dispatcher) RequestQueries(ctx context.Context, request types.Namespace
 	return queries, nil
 }
 
-// Reply is what is known of a request on one cluster.
+// Reply is the state of a request on one cluster.
 type Reply struct {
-	// Answer is the agent's, or the zero value.
+	// Answer is the agent's answer, or the zero value.
 	Answer corev1alpha1.RequestAnswer
-	// Refusal says why the cluster cannot take the request at all, and Unreachable why it cannot answer now.
+	// Refusal explains why the cluster cannot accept the request, and Unreachable why it cannot answer now.
 	Refusal, Unreachable string
 }
 

@@ -13,7 +13,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestARequestIsWrittenOnlyForAReachableAgentThatKnowsIt(t *testing.T) {
+func TestRequestRequiresReachableCapableAgent(t *testing.T) {
 	h, from := newHub(t), types.NamespacedName{Namespace: "shop", Name: "retry"}
 	dispatcher, request := h.dispatcher(), corev1alpha1.ObservedRequest{ID: "id"}
 	send := func(claim string, available metav1.ConditionStatus) Reply {

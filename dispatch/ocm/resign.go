@@ -12,9 +12,9 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// Resign signs the works of an owner again that are of an earlier signing epoch, with the object that each one carries. It is for owners that keep
-// no copy of what they delivered. contentOf makes the content of such an object. Everyone who can write works controls its input, so it must refuse
-// any object for which a signature grants something.
+// Resign re-signs an owner's works from earlier signing epochs, using the object in each work. It is for owners that
+// keep no copy of their deliveries. contentOf builds the content from that object. Anyone who can write works controls
+// its input, so it must reject any object to which a signature would grant privileges.
 func (p *Dispatcher) Resign(ctx context.Context, owner dispatch.Owner, contentOf func(*unstructured.Unstructured) (*dispatch.Content, error)) error {
 	list := &workv1.ManifestWorkList{}
 	if err := p.hubClient.List(ctx, list, client.MatchingFields{ownerIndex: owner.String()}, client.UnsafeDisableDeepCopy); err != nil {
@@ -57,7 +57,7 @@ func (p *Dispatcher) resign(ctx context.Context, owner dispatch.Owner, key clien
 	if err != nil {
 		return err
 	}
-	if !isOf(work, content) {
+	if !hasContent(work, content) {
 		return changed
 	}
 	return p.write(ctx, dispatch.Delivery{Cluster: work.Namespace, Owner: owner, Content: content}, work)

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-func TestOnlyUnchangedWorksAreSignedAgain(t *testing.T) {
+func TestResignRejectsEditedWorks(t *testing.T) {
 	contentOf := func(object *unstructured.Unstructured) (*dispatch.Content, error) {
 		return dispatch.NewObservedContent(object, schema.GroupVersionResource{Group: "example.com", Version: "v1", Resource: "widgets"}, "shop")
 	}

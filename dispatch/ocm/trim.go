@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/worklist"
 )
 
-// Trim reduces a work to what readings need, before a cache keeps it. It drops the spec, managedFields and most of the conditions, and
+// Trim reduces a work to what Read needs, before a cache keeps it. It drops the spec, managedFields and most of the conditions, and
 // shares the strings that the works of different clusters have in common.
 func Trim(object any) (any, error) {
 	work, ok := object.(*workv1.ManifestWork)
@@ -29,7 +29,7 @@ func Trim(object any) (any, error) {
 	for i := range work.Finalizers {
 		common.share(&work.Finalizers[i])
 	}
-	work.Status.Conditions = trimConditions(work.Status.Conditions, func(one metav1.Condition) bool { return one.Type == workv1.WorkApplied })
+	work.Status.Conditions = trimConditions(work.Status.Conditions, func(cond metav1.Condition) bool { return cond.Type == workv1.WorkApplied })
 	for i := range work.Status.ResourceStatus.Manifests {
 		manifest := &work.Status.ResourceStatus.Manifests[i]
 		id := &manifest.ResourceMeta
@@ -39,17 +39,18 @@ func Trim(object any) (any, error) {
 	return work, nil
 }
 
-// trimConditions keeps some conditions in a slice without spare capacity. Only those that are not true need their reason and message.
+// trimConditions filters conditions into a slice without spare capacity. It drops the reason and message of true
+// conditions.
 func trimConditions(conditions []metav1.Condition, keep func(metav1.Condition) bool) []metav1.Condition {
 	count := 0
-	for _, one := range conditions {
-		if !keep(one) {
+	for _, cond := range conditions {
+		if !keep(cond) {
 			continue
 		}
-		if common.share(&one.Type); one.Status == metav1.ConditionTrue {
-			one.Status, one.Reason, one.Message = metav1.ConditionTrue, "", ""
+		if common.share(&cond.Type); cond.Status == metav1.ConditionTrue {
+			cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, "", ""
 		}
-		conditions[count], count = one, count+1
+		conditions[count], count = cond, count+1
 	}
 	return append([]metav1.Condition(nil), conditions[:count]...)
 }

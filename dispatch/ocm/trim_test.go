@@ -9,8 +9,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestTrimmingChangesNoReading(t *testing.T) {
-	s := newSigning(t)
+func TestTrimPreservesFeedback(t *testing.T) {
+	s := newSigningHub(t)
 	d := s.component("shop-web", "1", "output: {}")
 	s.deliver(d)
 	s.answer(t, d)
@@ -18,8 +18,8 @@ func TestTrimmingChangesNoReading(t *testing.T) {
 		work := s.work(t, d)
 		manifest := work.Status.ResourceStatus.Manifests[0].Conditions
 		if failed >= 0 {
-			one := []*metav1.Condition{&work.Status.Conditions[0], &manifest[0], &manifest[1]}[failed]
-			one.Status, one.Message = metav1.ConditionFalse, "denied"
+			cond := []*metav1.Condition{&work.Status.Conditions[0], &manifest[0], &manifest[1]}[failed]
+			cond.Status, cond.Message = metav1.ConditionFalse, "denied"
 		}
 		want, err := s.readWork(t.Context(), d, work, s.epoch())
 		testkit.Must(s.t, err)

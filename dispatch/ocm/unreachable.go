@@ -11,7 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// Unreachable returns the reading that a new delivery would have on a cluster that is unavailable or takes nothing new, and otherwise nil.
+// Unreachable returns the feedback for a new delivery to a cluster that is unavailable or accepts no new deliveries. It
+// returns nil for other clusters.
 func (p *Dispatcher) Unreachable(ctx context.Context, cluster string) (_ *dispatch.Reading, err error) {
 	var source dispatch.Source
 	if source.Cluster, err = get(ctx, p.hubClient, types.NamespacedName{Name: cluster}, &clusterv1.ManagedCluster{}); err != nil {
@@ -23,8 +24,8 @@ func (p *Dispatcher) Unreachable(ctx context.Context, cluster string) (_ *dispat
 	if closed := (*dispatch.ClosedError)(nil); errors.As(dispatch.CheckOpen(cluster, source.Addon), &closed) {
 		return &dispatch.Reading{State: dispatch.Unknown, Reason: closed.Reason, Message: closed.Message}, nil
 	}
-	if reading, is := dispatch.Unavailable(cluster, source); is {
-		return &reading, nil
+	if feedback, ok := dispatch.Unavailable(cluster, source); ok {
+		return &feedback, nil
 	}
 	return nil, nil
 }

@@ -12,8 +12,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// newQuestion is a question to a cluster's agent. Asked at another time, it is another one.
-func newQuestion(addon *addonv1alpha1.ManagedClusterAddOn, question corev1alpha1.Question, asked time.Time) (*dispatch.Delivery, error) {
+// newQuery returns a query for a cluster's agent. The timestamp makes each query distinct.
+func newQuery(addon *addonv1alpha1.ManagedClusterAddOn, question corev1alpha1.Question, asked time.Time) (*dispatch.Delivery, error) {
 	content, err := dispatch.NewQuery(dispatch.InstallNamespace(addon), "wheelwright-"+strings.ToLower(string(question)),
 		corev1alpha1.ObservationSpec{Question: question, Asked: &metav1.MicroTime{Time: asked}})
 	if err != nil {
@@ -30,15 +30,15 @@ func queryDelivery(addon *addonv1alpha1.ManagedClusterAddOn, query *dispatch.Con
 	}
 }
 
-// IsUnused tells whether a cluster that the addon is leaving has no Components any more, by people or by the hub. It is not known as
-// long as the reading is Unknown; the answer is an event of a work of kind question.
+// IsUnused queries whether a cluster whose addon is being disabled has no Components left, from users or from the hub.
+// The feedback is Unknown until the answer arrives as an event of the query's work.
 func (p *Dispatcher) IsUnused(ctx context.Context, addon *addonv1alpha1.ManagedClusterAddOn) (dispatch.Reading, error) {
-	question, err := newQuestion(addon, corev1alpha1.QuestionUnused, addon.DeletionTimestamp.Time)
+	query, err := newQuery(addon, corev1alpha1.QuestionUnused, addon.DeletionTimestamp.Time)
 	if err != nil {
 		return dispatch.Reading{}, err
 	}
-	if err := p.deliver(ctx, *question, func() error { return nil }); err != nil {
+	if err := p.deliver(ctx, *query, func() error { return nil }); err != nil {
 		return dispatch.Reading{}, err
 	}
-	return p.ReadLive(ctx, *question)
+	return p.ReadLive(ctx, *query)
 }
