@@ -1,9 +1,9 @@
-// Package examples holds the examples that programs and tests of this project run.
+// Package examples embeds the example manifests that the demos and tests run. Start with Quickstart.
 package examples
 
 import "embed"
 
-// Quickstart is the folder quickstart: a definition, and an application of it.
+// Quickstart is the folder quickstart: a definition, and an Application that uses it.
 //
 //go:embed quickstart/*.yaml
 var Quickstart embed.FS
@@ -13,12 +13,12 @@ var Quickstart embed.FS
 //go:embed vald/search.yaml
 var Vald []byte
 
-// ValdNamespace is the file vald/namespace.yaml: what that one needs on the hub.
+// ValdNamespace is the file vald/namespace.yaml: the hub prerequisites of the Vald example.
 //
 //go:embed vald/namespace.yaml
 var ValdNamespace []byte
 
-// ValdStandIn is what a cluster needs on which no real Vald is to run: the file vald/valdrelease-crd.yaml, and the folder vald/chart.
+// ValdStandIn holds vald/valdrelease-crd.yaml and vald/chart, for clusters that do not run a real Vald.
 //
 //go:embed vald/valdrelease-crd.yaml vald/chart
 var ValdStandIn embed.FS
