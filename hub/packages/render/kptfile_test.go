@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-func TestKptfileFieldsWithoutEffectAreNamed(t *testing.T) {
+func TestIgnoredKptfileFieldsWarn(t *testing.T) {
 	files := content.Files{
 		"Kptfile": kptfileOf("top", "    kpt.dev/save-on-render-failure: 'true'\npipelines: {}\nupstream: {updateStrategy: fast-forward, git: {branch: a}}\n"+
 			"info: {description: a, licenseFile: b, readinessGates: [{conditionType: a}, {type: b}]}\nstatus: {renderStatus: {}}\n"),
@@ -39,11 +39,11 @@ func TestKptfileFieldsWithoutEffectAreNamed(t *testing.T) {
 	}
 	files = content.Files{"Kptfile": kptfileOf("top", "pipeline:\n  mutators:\n  - image: set-labels\n    selector: {kind: a}\n")}
 	if _, _, err := render.Render(t.Context(), files, function.Builtin{}); err == nil || !strings.Contains(err.Error(), "Kptfile:10: unknown field pipeline.mutators[0].selector") {
-		t.Errorf("an unknown field of the pipeline gives %v", err)
+		t.Errorf("unknown pipeline field: got %v", err)
 	}
 }
 
-func TestTheRootKptfileCanAskForParentsFirst(t *testing.T) {
+func TestTopDownRendering(t *testing.T) {
 	files := content.Files{
 		"Kptfile":   kptfileOf("top", "    kpt.dev/bfs-rendering: 'true'\npipeline:\n  mutators:\n  - image: top\n"),
 		"b/Kptfile": kptfileOf("b", "pipeline:\n  mutators:\n  - image: below\n"), "b/b.yaml": object("b"), "b-2/c.yaml": object("c"),
@@ -54,7 +54,7 @@ func TestTheRootKptfileCanAskForParentsFirst(t *testing.T) {
 	}
 }
 
-func TestASubpackageRendersTheSameAloneAndInItsParent(t *testing.T) {
+func TestSubpackageRendersIndependently(t *testing.T) {
 	workers := function.NewWorkers(worker.Options{Size: 1})
 	defer workers.Close()
 	alone := content.Files{"a.yaml": object("old"), "Kptfile": kptfileOf("sub", `pipeline:
@@ -83,7 +83,7 @@ func TestASubpackageRendersTheSameAloneAndInItsParent(t *testing.T) {
 		}
 	}
 	if path := status.Result.Items[0].Results[0].File.Path; path != "sub/a.yaml" {
-		t.Errorf("the result names %s", path)
+		t.Errorf("result path = %s", path)
 	}
 }
 

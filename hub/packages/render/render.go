@@ -1,4 +1,4 @@
-// Package render runs the functions of a package and of those below it.
+// Package render runs the function pipelines of a package and its subpackages. Render is the entry point.
 package render
 
 import (
@@ -20,9 +20,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Render runs the pipelines of all packages in the files, subpackages first unless the root Kptfile says otherwise, and returns the files that they
-// make. The status has the results of every function up to the first one that failed, and the warnings about each Kptfile under the name of that
-// file. No file changes if there is an error.
+// Render runs the pipelines of all packages in files and returns the result. Subpackages run first unless the root
+// Kptfile requests otherwise. The status lists the function results up to the first failure, and each Kptfile's
+// warnings under its file name. On error, no file changes.
 func Render(ctx context.Context, files content.Files, runtime function.Runtime) (content.Files, *v1alpha1.RenderStatus, error) {
 	resources, err := content.Load(files)
 	if err != nil {
@@ -53,7 +53,7 @@ func Render(ctx context.Context, files content.Files, runtime function.Runtime) 
 	return rendered, r.status, nil
 }
 
-// packageFolders returns the folders with a Kptfile, each after those that it contains, or with topDown before them.
+// packageFolders returns the folders that contain a Kptfile, deepest first, or shallowest first if topDown is set.
 func packageFolders(files content.Files, topDown bool) []string {
 	var folders []string
 	for _, name := range files.Paths() {
@@ -98,7 +98,7 @@ func (r *renderer) inFile(name string) []*content.Resource {
 	return slices.DeleteFunc(slices.Clone(r.resources[from:to]), func(resource *content.Resource) bool { return resource.File != name })
 }
 
-// runPackage runs the pipeline of one package on its objects and on those of the packages below it.
+// runPackage runs the pipeline of one package on its objects, including those of its subpackages.
 func (r *renderer) runPackage(ctx context.Context, folder string) error {
 	pipeline, err := r.pipeline(folder)
 	if err != nil {
@@ -117,14 +117,14 @@ func (r *renderer) runPackage(ctx context.Context, folder string) error {
 	return nil
 }
 
-// pipeline reads the package's Kptfile as the functions before have left it.
+// pipeline decodes the package's Kptfile, including changes made by earlier functions.
 func (r *renderer) pipeline(folder string) (*kptfile.Pipeline, error) {
 	name := path.Join(folder, content.KptfileName)
 	found := r.inFile(name)
 	if len(found) == 0 {
 		return nil, fmt.Errorf("%s is missing: a function has removed it", name)
 	}
-	read, err := kptfile.Decode(found[0])
+	decoded, err := kptfile.Decode(found[0])
 	if err != nil {
 		return nil, err
 	}
@@ -135,12 +135,12 @@ func (r *renderer) pipeline(folder string) (*kptfile.Pipeline, error) {
 	if len(results) > 0 {
 		r.report(name, results, nil)
 	}
-	return &read.Pipeline, nil
+	return &decoded.Pipeline, nil
 }
 
-func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.Function, validates bool) error {
+func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.Function, isValidator bool) error {
 	name := cmp.Or(step.Image, step.Exec, content.KptfileName)
-	results, err := r.apply(ctx, folder, step, validates)
+	results, err := r.apply(ctx, folder, step, isValidator)
 	for _, result := range results {
 		if result.File != nil && result.File.Path != "" {
 			result.File.Path = path.Join(folder, result.File.Path)
@@ -157,10 +157,10 @@ func (r *renderer) runFunction(ctx context.Context, folder string, step kptfile.
 	}
 }
 
-// apply runs a function on the objects that it selects. What a validator changes is dropped.
-func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Function, validates bool) ([]v1alpha1.ResultItem, error) {
+// apply runs a function on the objects that it selects. A validator's changes are discarded.
+func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Function, isValidator bool) ([]v1alpha1.ResultItem, error) {
 	if step.Exec != "" {
-		return nil, errors.New("functions that are programs of the machine are not run: use one with an image")
+		return nil, errors.New("exec functions are not run: use a function with an image")
 	}
 	if step.Image == "" {
 		return nil, errors.New("a function of the pipeline has no image")
@@ -176,7 +176,7 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 	prefix := strings.TrimPrefix(folder+"/", "./")
 	from, to := r.span(prefix)
 	selected, others := split(r.resources[from:to], step)
-	if validates {
+	if isValidator {
 		selected = copies(selected)
 	}
 	for _, resource := range selected { // a subpackage renders the same alone and inside its parent
@@ -184,24 +184,24 @@ func (r *renderer) apply(ctx context.Context, folder string, step kptfile.Functi
 	}
 	list := &function.ResourceList{Items: selected, Config: config, ConfigFile: path.Join(folder, cmp.Or(step.ConfigPath, content.KptfileName))}
 	limit := list.SizeLimit()
-	if err := runner.Run(ctx, list); err != nil || validates {
+	if err := runner.Run(ctx, list); err != nil || isValidator {
 		return list.Results, err
 	}
-	if err := place(list.Items, folder); err != nil {
+	if err := assignFiles(list.Items, folder); err != nil {
 		return list.Results, err
 	}
 	if err := list.CheckSizeWithin(limit); err != nil {
 		return list.Results, err
 	}
-	made := append(others, list.Items...)
-	slices.SortStableFunc(made, func(a, b *content.Resource) int {
+	updated := append(others, list.Items...)
+	slices.SortStableFunc(updated, func(a, b *content.Resource) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Index, b.Index))
 	})
-	r.resources, r.mutated = slices.Replace(r.resources, from, to, made...), true
+	r.resources, r.mutated = slices.Replace(r.resources, from, to, updated...), true
 	return list.Results, nil
 }
 
-// split separates the objects that the function sees from the others.
+// split partitions the objects by whether the function selects them.
 func split(resources []*content.Resource, step kptfile.Function) (selected, others []*content.Resource) {
 	for _, resource := range resources {
 		matches := func(selector kptfile.Selector) bool { return selector.Matches(resource) }
@@ -223,7 +223,7 @@ func copies(resources []*content.Resource) []*content.Resource {
 	return copied
 }
 
-// config returns the function's configuration: the object in the file that the Kptfile names, or a ConfigMap of the values there.
+// config returns the function's configuration: the object in configPath, or a ConfigMap built from configMap.
 func (r *renderer) config(folder string, step kptfile.Function) (*yaml.RNode, error) {
 	if step.ConfigPath != "" {
 		file := path.Join(folder, step.ConfigPath)
@@ -257,8 +257,9 @@ func (r *renderer) config(folder string, step kptfile.Function) (*yaml.RNode, er
 	return config, nil
 }
 
-// place makes paths relative to the root again, gives a file to new objects, and refuses those in files outside of the package.
-func place(resources []*content.Resource, folder string) error {
+// assignFiles makes paths relative to the root again, assigns files to new objects, and rejects paths outside the
+// package.
+func assignFiles(resources []*content.Resource, folder string) error {
 	next := map[string]int{}
 	for _, resource := range resources {
 		if resource.File == "" {
@@ -281,7 +282,7 @@ func place(resources []*content.Resource, folder string) error {
 	return nil
 }
 
-// report notes what came of a function.
+// report records the result of a function.
 func (r *renderer) report(image string, results []v1alpha1.ResultItem, err error) {
 	item := v1alpha1.FunctionResult{Image: image, Results: results}
 	if err != nil {

@@ -69,7 +69,7 @@ func edit(t *testing.T, text string, pairs ...string) string {
 	return text
 }
 
-func TestFunctionsOfTheCatalog(t *testing.T) {
+func TestCatalogFunctions(t *testing.T) {
 	workers := function.NewWorkers(worker.Options{Size: 1})
 	defer workers.Close()
 	for _, test := range []struct {
@@ -79,7 +79,7 @@ func TestFunctionsOfTheCatalog(t *testing.T) {
 		{"gcr.io/kpt-fn/set-namespace:v0.4.1", "{namespace: shop, namespaceMatcher: example}", []string{"namespace: example", "namespace: shop"}},
 		{"set-namespace", "{namespace: shop}", []string{"namespace: example", "namespace: shop", "namespace: monitoring", "namespace: shop"}},
 		{"ghcr.io/kptdev/krm-functions-catalog/apply-setters:v0.2", "{replicas: '3'}", []string{"replicas: 1", "replicas: 3"}},
-		{"apply-setters", "{replicas: 3}", []string{"replicas: 1", "replicas: 3"}}, // a number, as many packages have it
+		{"apply-setters", "{replicas: 3}", []string{"replicas: 1", "replicas: 3"}}, // unquoted numbers are common in packages
 		{"set-image:v0.1", "{name: nginx, newTag: '2'}", []string{"nginx:1", "nginx:2"}},
 		{"set-labels", "{tier: front}", []string{
 			"  namespace: example\nspec:", "  namespace: example\n  labels:\n    tier: front\nspec:",
@@ -116,7 +116,7 @@ func TestFunctionsOfTheCatalog(t *testing.T) {
 	}
 }
 
-func TestReplacementsComeFromAFileOfThePackage(t *testing.T) {
+func TestApplyReplacementsFromConfigPath(t *testing.T) {
 	files := content.Files{
 		"Kptfile":  kptfileOf("web", "pipeline:\n  mutators:\n  - image: apply-replacements\n    configPath: replace.yaml\n"),
 		"web.yaml": workload,
@@ -141,7 +141,7 @@ replacements:
 	}
 }
 
-func TestEveryPackageCanHaveAContext(t *testing.T) {
+func TestEnsureContextInSubpackage(t *testing.T) {
 	pipeline := "pipeline:\n  mutators:\n  - image: ensure-context\n"
 	rendered, _, err := render.Render(t.Context(), content.Files{"Kptfile": kptfileOf("top", ""), "db/Kptfile": kptfileOf("db", pipeline)}, function.Builtin{})
 	if err != nil || !strings.Contains(rendered["db/package-context.yaml"], "  name: db\n") {
@@ -149,7 +149,7 @@ func TestEveryPackageCanHaveAContext(t *testing.T) {
 	}
 }
 
-// recorder is a runtime whose functions note what they see.
+// recorder is a Runtime whose functions record their input.
 type recorder struct {
 	calls []string
 	run   map[string]func(list *function.ResourceList) error
@@ -178,7 +178,7 @@ func object(name string) string {
 	return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: " + name + "\n"
 }
 
-func TestPackagesBelowAreRenderedFirst(t *testing.T) {
+func TestSubpackagesRenderFirst(t *testing.T) {
 	files := content.Files{
 		"Kptfile": kptfileOf("top", "pipeline:\n  mutators:\n  - image: top\n  - image: selected\n    selectors: [{name: c}]\n  - image: others\n    exclude: [{name: c}, {}]\n  validators:\n  - image: check\n"),
 		"a.yaml":  object("a"), "b/Kptfile": kptfileOf("below", "pipeline:\n  mutators:\n  - image: below\n"), "b/b.yaml": object("b"),
@@ -196,11 +196,11 @@ func TestPackagesBelowAreRenderedFirst(t *testing.T) {
 		t.Errorf("calls (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(files, rendered); diff != "" {
-		t.Errorf("functions that change nothing, and a validator that does, changed files:\n%s", diff)
+		t.Errorf("no-op mutators or a validator changed files:\n%s", diff)
 	}
 }
 
-func TestTheFirstFailureEndsTheRunAndNamesItsFunction(t *testing.T) {
+func TestRenderStopsAtFirstFailure(t *testing.T) {
 	for _, test := range []struct {
 		name, image, want string
 		exitCode          int32
@@ -254,7 +254,7 @@ func TestFindingsAreReported(t *testing.T) {
 	}
 }
 
-func TestACancelledRenderingEnds(t *testing.T) {
+func TestRenderCancellation(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	files := content.Files{"Kptfile": kptfileOf("top", "pipeline:\n  mutators:\n  - image: set-namespace\n    configMap: {namespace: a}\n")}
