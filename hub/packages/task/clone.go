@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// clone copies a package into the draft and notes where it came from. What the draft has already stays, and is reported where the
-// package has something else.
+// clone copies a package into the draft and records its upstream. Existing files are kept, and reported as collisions
+// if they differ from the package's.
 func (h Handler) clone(ctx context.Context, files content.Files, spec v1alpha1.PackageCloneTaskSpec, config Config, report *Report) (content.Files, error) {
 	upstream, err := h.find(ctx, config.Namespace, spec.Upstream)
 	if err != nil {
@@ -36,31 +36,31 @@ func (h Handler) clone(ctx context.Context, files content.Files, spec v1alpha1.P
 		}
 	}
 	sides := merge.Sides{Base: content.Files{}, Ours: files, Theirs: upstream.Files}
-	made, _, err := merge.Upgrade(sides, merge.Options{Conflict: v1alpha1.ConflictOurs})
+	cloned, _, err := merge.Upgrade(sides, merge.Options{Conflict: v1alpha1.ConflictOurs})
 	if err != nil {
 		return nil, err
 	}
 	report.Upstream, report.Lock = upstream.Revision, upstream.Lock
-	if made, err = asClone(ctx, made, path.Base(config.Name), config); err != nil {
+	if cloned, err = asClone(ctx, cloned, path.Base(config.Name), config); err != nil {
 		return nil, err
 	}
-	return made, kptfile.Edit(made, ".", origin(upstream.Lock)...)
+	return cloned, kptfile.Edit(cloned, ".", upstreamEdits(upstream.Lock)...)
 }
 
-// asClone gives a copy of a package its name, its origins and, in a deployment, its context.
+// asClone sets the name and origin comments of a copied package, and adds the package context for a deployment.
 func asClone(ctx context.Context, files content.Files, name string, config Config) (content.Files, error) {
 	files, err := withOrigins(files)
 	if err != nil {
 		return nil, err
 	}
-	named := yaml.FilterFunc(func(node *yaml.RNode) (*yaml.RNode, error) {
+	setName := yaml.FilterFunc(func(node *yaml.RNode) (*yaml.RNode, error) {
 		value, err := node.Pipe(yaml.LookupCreate(yaml.ScalarNode, "metadata", "name"))
 		if err == nil {
-			value.YNode().SetString(name) // comments stay
+			value.YNode().SetString(name) // preserves comments
 		}
 		return node, err
 	})
-	if err := kptfile.Edit(files, ".", named); err != nil || !config.Deployment {
+	if err := kptfile.Edit(files, ".", setName); err != nil || !config.Deployment {
 		return files, err
 	}
 	return withContext(ctx, files)
@@ -77,7 +77,7 @@ func (h Handler) find(ctx context.Context, namespace string, upstream v1alpha1.U
 	}
 }
 
-// published returns a revision, and refuses one that may still change.
+// published returns a revision, or a retriable error if it is not published yet.
 func (h Handler) published(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*Package, error) {
 	found, err := h.Source.Revision(ctx, namespace, reference)
 	if err != nil {
@@ -89,7 +89,7 @@ func (h Handler) published(ctx context.Context, namespace string, reference v1al
 	return found, nil
 }
 
-// withContext gives the package the context that its functions read.
+// withContext adds the package context that functions read.
 func withContext(ctx context.Context, files content.Files) (content.Files, error) {
 	resources, err := files.Resources()
 	if err != nil {
@@ -102,41 +102,41 @@ func withContext(ctx context.Context, files content.Files) (content.Files, error
 	return files.Write(list.Items)
 }
 
-// withOrigins notes at every object what it is called upstream, so that an upgrade finds it after it was renamed here.
+// withOrigins records each object's upstream name, so that an upgrade can match it after a local rename.
 func withOrigins(files content.Files) (content.Files, error) {
 	resources, err := files.Resources()
 	if err != nil {
 		return nil, err
 	}
-	for i, noted := range origins.Read(resources) {
-		if noted == "" {
+	for i, recorded := range origins.Read(resources) {
+		if recorded == "" {
 			origins.Set(resources[i], origins.Name(resources[i]))
 		}
 	}
 	return files.Write(resources)
 }
 
-// origin returns the edits of a Kptfile that say where the package came from, or none where that is not in git.
-func origin(lock *v1alpha1.Locator) []yaml.Filter {
+// upstreamEdits returns the Kptfile edits that record the upstream, or nil if the upstream is not in git.
+func upstreamEdits(lock *v1alpha1.Locator) []yaml.Filter {
 	if lock == nil || lock.Git == nil {
 		return nil
 	}
-	place := map[string]string{"repo": lock.Git.Repo, "directory": lock.Git.Directory, "ref": lock.Git.Ref}
-	locked := maps.Clone(place)
+	location := map[string]string{"repo": lock.Git.Repo, "directory": lock.Git.Directory, "ref": lock.Git.Ref}
+	locked := maps.Clone(location)
 	locked["commit"] = lock.Git.Commit
-	return []yaml.Filter{setLocator("upstream", place), setLocator("upstreamLock", locked)}
+	return []yaml.Filter{setLocator("upstream", location), setLocator("upstreamLock", locked)}
 }
 
-// setLocator sets a field of the Kptfile to a place in git. Other settings in the same field, such as updateStrategy, stay.
+// setLocator sets a Kptfile field to a git location. It preserves sibling settings such as updateStrategy.
 func setLocator(field string, git map[string]string) yaml.Filter {
-	place := yaml.NewMapRNode(nil)
-	for _, key := range []string{"repo", "directory", "ref", "commit"} { // in a fixed order, so that equal clones have equal bytes
+	location := yaml.NewMapRNode(nil)
+	for _, key := range []string{"repo", "directory", "ref", "commit"} { // fixed order for deterministic output
 		if value, ok := git[key]; ok {
-			place.YNode().Content = append(place.YNode().Content, yaml.NewStringRNode(key).YNode(), yaml.NewStringRNode(value).YNode())
+			location.YNode().Content = append(location.YNode().Content, yaml.NewStringRNode(key).YNode(), yaml.NewStringRNode(value).YNode())
 		}
 	}
 	return yaml.FilterFunc(func(kptfile *yaml.RNode) (*yaml.RNode, error) {
 		return kptfile, kptfile.PipeE(yaml.LookupCreate(yaml.MappingNode, field),
-			yaml.Tee(yaml.SetField("type", yaml.NewStringRNode("git"))), yaml.SetField("git", place))
+			yaml.Tee(yaml.SetField("type", yaml.NewStringRNode("git"))), yaml.SetField("git", location))
 	})
 }

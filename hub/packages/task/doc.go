@@ -1,5 +1,5 @@
-// Package task carries out the tasks that make the contents of a package: init, clone, edit, upgrade and render. It knows nothing of
-// lifecycles, storage or clusters.
+// Package task runs the tasks that produce the contents of a package: init, clone, edit, upgrade and render. It is
+// independent of lifecycles, storage and clusters.
 //
-// handler.go has the three ways in which tasks are run, and a file for each task has what it does.
+// Start with Handler in handler.go, which has the three entry points. The other files implement one task each.
 package task

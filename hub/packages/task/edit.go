@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// edit begins with the files of another revision of the same package.
+// edit copies the files of another revision of the same package.
 func (h Handler) edit(ctx context.Context, spec v1alpha1.PackageEditTaskSpec, config Config, report *Report) (content.Files, error) {
 	source, err := h.published(ctx, config.Namespace, spec.Source)
 	if err != nil {

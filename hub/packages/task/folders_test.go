@@ -14,7 +14,7 @@ import (
 )
 
 // Each case is cloned. The clone replaces "left" in one file, and the upstream replaces "right" in all.
-func TestUpgradeOfEveryKindOfFile(t *testing.T) {
+func TestUpgradeFileTypes(t *testing.T) {
 	const object = `{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "a", "namespace": "left"}, "data": {"a": "right"}}`
 	const patch = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: a\ndata:\n  a: left\n  b: right\n"
 	for name, test := range map[string]struct {
@@ -39,15 +39,15 @@ func TestUpgradeOfEveryKindOfFile(t *testing.T) {
 				next[file] = strings.ReplaceAll(text, "right", "theirs")
 			}
 			source := catalog{"v1": {Files: test.files, Published: true}, "v2": {Files: next, Published: true}}
-			handler, made, config := task.Handler{Source: source, Runtime: function.Builtin{}, Merges: merge.NewCache()}, &draft{}, task.Config{Name: "mine"}
+			handler, d, config := task.Handler{Source: source, Runtime: function.Builtin{}, Merges: merge.NewCache()}, &draft{}, task.Config{Name: "mine"}
 			v1 := v1alpha1.PackageRevisionRef{Name: "v1"}
 			clone := &v1alpha1.PackageCloneTaskSpec{Upstream: v1alpha1.UpstreamPackage{UpstreamRef: &v1}}
-			if _, err := handler.ApplyTask(t.Context(), made, []v1alpha1.Task{{Type: v1alpha1.TaskTypeClone, Clone: clone}}, config); err != nil {
+			if _, err := handler.ApplyTask(t.Context(), d, []v1alpha1.Task{{Type: v1alpha1.TaskTypeClone, Clone: clone}}, config); err != nil {
 				t.Fatal(err)
 			}
-			made.files[test.edited] = strings.NewReplacer("kpt-merge: left", "kpt-merge: left", "left", "ours").Replace(made.files[test.edited])
-			source["mine"] = &task.Package{Files: made.files, Name: "mine", Published: true}
-			_, err := handler.ApplyTask(t.Context(), made, []v1alpha1.Task{{Type: v1alpha1.TaskTypeUpgrade, Upgrade: &v1alpha1.PackageUpgradeTaskSpec{
+			d.files[test.edited] = strings.NewReplacer("kpt-merge: left", "kpt-merge: left", "left", "ours").Replace(d.files[test.edited])
+			source["mine"] = &task.Package{Files: d.files, Name: "mine", Published: true}
+			_, err := handler.ApplyTask(t.Context(), d, []v1alpha1.Task{{Type: v1alpha1.TaskTypeUpgrade, Upgrade: &v1alpha1.PackageUpgradeTaskSpec{
 				OldUpstream: v1, NewUpstream: v1alpha1.PackageRevisionRef{Name: "v2"}, LocalPackageRevisionRef: v1alpha1.PackageRevisionRef{Name: "mine"},
 			}}}, config)
 			if test.conflict != "" {
@@ -56,7 +56,7 @@ func TestUpgradeOfEveryKindOfFile(t *testing.T) {
 				}
 				return
 			}
-			got, count := made.files[test.edited], strings.Count(test.files[test.edited], "right")
+			got, count := d.files[test.edited], strings.Count(test.files[test.edited], "right")
 			if err != nil || strings.Count(got, "ours") != count || strings.Count(got, "theirs") != count || !strings.Contains(got, test.keeps) {
 				t.Errorf("got %v and\n%s", err, got)
 			}
@@ -71,14 +71,14 @@ func TestFunctionsSeeManifestsOnly(t *testing.T) {
 		"c/Chart.yaml": "name: c", "c/templates/a.yaml": object, "logo.png": "\x00\xff", "values.yaml": "kind: DaemonSet", "settings.json": "{ // [",
 		"k/kustomization.yaml": "configMapGenerator: [{name: a, files: [key=a.yaml]}]", "k/a.yaml": object,
 	}
-	files, made := maps.Clone(untouched), &draft{}
+	files, d := maps.Clone(untouched), &draft{}
 	files["a.json"], files["list.yaml"] = object, "apiVersion: v1\nkind: SecretList\nitems:\n- metadata: {name: a}\n"
-	if _, err := (task.Handler{Runtime: function.Builtin{}}).DoPRResourceMutations(t.Context(), made, files); err != nil {
+	if _, err := (task.Handler{Runtime: function.Builtin{}}).DoPRResourceMutations(t.Context(), d, files); err != nil {
 		t.Fatal(err)
 	}
 	for name := range files {
-		if want, stays := untouched[name]; stays && made.files[name] != want || !stays && !strings.Contains(made.files[name], "shop") {
-			t.Errorf("%s is\n%s", name, made.files[name])
+		if want, stays := untouched[name]; stays && d.files[name] != want || !stays && !strings.Contains(d.files[name], "shop") {
+			t.Errorf("%s is\n%s", name, d.files[name])
 		}
 	}
 }

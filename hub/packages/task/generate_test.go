@@ -16,10 +16,10 @@ type model struct {
 	objects  []item
 	pipeline string
 	texts    map[string]string
-	// executable says whether run.sh is.
+	// executable is the executable bit of run.sh.
 	executable bool
-	// looks seeds the formatting.
-	looks uint64
+	// styleSeed seeds the formatting.
+	styleSeed uint64
 }
 
 type item struct {
@@ -42,7 +42,7 @@ var fileNames = []string{"a.yaml", "b.yaml", "c.yml", "d.json", "list.yaml", "di
 func pick[T any](random *rand.Rand, choices []T) T { return choices[random.IntN(len(choices))] }
 
 func newModel(random *rand.Rand) model {
-	m := model{pipeline: pick(random, pipelines), looks: random.Uint64(), executable: random.IntN(2) == 0}
+	m := model{pipeline: pick(random, pipelines), styleSeed: random.Uint64(), executable: random.IntN(2) == 0}
 	m.texts = map[string]string{"README.md": "about\nthis\n", "run.sh": "echo run\n", "logo.png": "\x89PNG\r\n\x00", "values.yaml": "kind: DaemonSet\n"}
 	for id := range 3 + random.IntN(5) {
 		m.objects = append(m.objects, newItem(random, id))
@@ -51,12 +51,12 @@ func newModel(random *rand.Rand) model {
 }
 
 func newItem(random *rand.Rand, id int) item {
-	made := item{id: id, name: fmt.Sprintf("name%dx", id), namespace: pick(random, []string{"", "old"}), file: pick(random, fileNames), fields: map[string]string{}}
+	object := item{id: id, name: fmt.Sprintf("name%dx", id), namespace: pick(random, []string{"", "old"}), file: pick(random, fileNames), fields: map[string]string{}}
 	for _, key := range []string{"a", "b", "c", "d"} {
-		made.fields[key] = fmt.Sprintf("base%d%s", id, key)
+		object.fields[key] = fmt.Sprintf("base%d%s", id, key)
 	}
-	made.fields["id"] = fmt.Sprintf("id%dx", id)
-	return made
+	object.fields["id"] = fmt.Sprintf("id%dx", id)
+	return object
 }
 
 func (m model) clone() model {
@@ -74,14 +74,14 @@ func (m model) files() content.Files {
 	}
 	maps.Copy(files, m.texts)
 	for n, name := range fileNames {
-		random := rand.New(rand.NewPCG(m.looks, uint64(n)))
+		random := rand.New(rand.NewPCG(m.styleSeed, uint64(n)))
 		crlf, text := random.IntN(4) == 0, pick(random, []string{"", "", "---\n", "# licence\n---\n", "# licence\n\n", "\ufeff"})
 		var documents []string
 		for _, object := range m.objects {
 			if object.file != name {
 				continue
 			}
-			style := rand.New(rand.NewPCG(m.looks, uint64(100+object.id))).IntN(len(styles))
+			style := rand.New(rand.NewPCG(m.styleSeed, uint64(100+object.id))).IntN(len(styles))
 			if path.Ext(name) == ".json" {
 				style, text = style%2, ""
 			}
@@ -125,7 +125,7 @@ var styles = []style{
 	{"apiVersion: v1\nkind: ConfigMap\nmetadata: &meta\n  META\ndata: &data # shared\n  DATA\n", "%s: %s", "\n  ", "\n  "},
 }
 
-// write returns the object in a style. The one with anchors has an alias of the data as well.
+// write formats the object in a style. The style with anchors also adds an alias of the data.
 func (o item) write(number int) string {
 	s := styles[number]
 	meta := []string{fmt.Sprintf(s.field, "name", o.name)}

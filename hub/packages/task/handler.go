@@ -13,62 +13,63 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Draft is the workspace of one package revision. Nobody else sees it.
+// Draft is the private workspace of one package revision.
 type Draft interface {
 	GetResources() content.Files
 	// UpdateResources replaces the files.
 	UpdateResources(files content.Files) error
 }
 
-// Source finds the packages that tasks refer to. Its errors are Retriable where a package can turn up later.
+// Source resolves the packages that tasks refer to. Its errors are Retriable if the package may appear later.
 type Source interface {
 	Revision(ctx context.Context, namespace string, reference v1alpha1.PackageRevisionRef) (*Package, error)
 	Git(ctx context.Context, namespace string, reference v1alpha1.GitPackage) (*Package, error)
 }
 
-// Package is one state of a package that exists.
+// Package is a snapshot of an existing package.
 type Package struct {
 	Files content.Files
-	// Revision is the name of the PackageRevision, and Repository and Name say which package it is of. They are empty for one in git.
+	// Revision names the PackageRevision, and Repository and Name identify its package. All are empty for a package
+	// fetched from git.
 	Revision, Repository, Name string
 	Published                  bool
 	// Number of a published revision.
 	Number int64
-	// Upstream is the revision that this one has as its upstream.
+	// Upstream is the name of the upstream revision.
 	Upstream string
-	// Taken finds what it has from its upstream. It is nil where a package has no history.
+	// Taken returns the content inherited from upstream. It is nil if the package has no history.
 	Taken func(context.Context) (Taken, error)
-	// Lock is where the files are in git, or nil where they are not.
+	// Lock is the git location of the files, or nil if they are not in git.
 	Lock *v1alpha1.Locator
 }
 
-// Config is what tasks know of the package that they make.
+// Config describes the package that tasks produce.
 type Config struct {
-	// Namespace is where the revisions are that tasks name.
+	// Namespace contains the revisions that tasks refer to.
 	Namespace  string
 	Repository string
 	// Name is the package's path in the repository, such as databases/postgres.
 	Name string
-	// Deployment gives the package its context, because it is configured for use.
+	// Deployment marks a deployable package, which gets a package context.
 	Deployment bool
 }
 
-// Report is what a run of tasks has to say beside its error.
+// Report holds the results of running tasks.
 type Report struct {
-	// Collisions are the files that a clone found in the draft already, and did not take over.
+	// Collisions lists the files that a clone skipped because the draft already had them.
 	Collisions []string
 	Render     *v1alpha1.RenderStatus
-	// Upstream is the revision that the package came from, and Lock where that is in git, if a task said so.
+	// Upstream is the upstream revision and Lock is its git location, if a task set them.
 	Upstream string
 	Lock     *v1alpha1.Locator
 }
 
-// Add completes the report with that of the tasks before.
+// Add merges in the report of earlier tasks.
 func (r *Report) Add(before *Report) {
 	r.Collisions = append(before.Collisions, r.Collisions...)
 	if r.Render == nil {
 		r.Render = before.Render
-	} else if before.Render != nil { // functions repeat their results with each run, and an upgrade does not
+	} else if before.Render != nil { // functions report again on every run, but upgrade warnings must be carried over
 		warnings := slices.DeleteFunc(slices.Clone(before.Render.Result.Items), func(item v1alpha1.FunctionResult) bool {
 			return item.Image != string(v1alpha1.TaskTypeUpgrade)
 		})
@@ -79,13 +80,13 @@ func (r *Report) Add(before *Report) {
 	}
 }
 
-// RetriableError is an error that can pass without a change of the tasks.
+// RetriableError is an error that may resolve without a change to the tasks.
 type RetriableError struct{ error }
 
-// Unwrap returns the error itself.
+// Unwrap returns the underlying error.
 func (e RetriableError) Unwrap() error { return e.error }
 
-// Retriable marks an error as one that can pass by itself. It returns nil for nil.
+// Retriable marks an error as transient. It returns nil if err is nil.
 func Retriable(err error) error {
 	if err == nil {
 		return nil
@@ -93,7 +94,7 @@ func Retriable(err error) error {
 	return RetriableError{err}
 }
 
-// ConflictError says that an upgrade needs decisions.
+// ConflictError reports the unresolved conflicts of an upgrade.
 type ConflictError struct {
 	Conflicts []v1alpha1.Conflict
 }
@@ -109,11 +110,11 @@ func (e *ConflictError) Error() string {
 type Handler struct {
 	Source  Source
 	Runtime function.Runtime
-	// Merges keeps the results of upgrades. It may be nil.
+	// Merges caches the results of upgrades. It may be nil.
 	Merges *merge.Cache
 }
 
-// ApplyTask runs the first of the tasks, which makes the package, and renders it.
+// ApplyTask runs the first task, which creates the package, and renders the result.
 func (h Handler) ApplyTask(ctx context.Context, draft Draft, tasks []v1alpha1.Task, config Config) (*Report, error) {
 	if len(tasks) == 0 {
 		tasks = []v1alpha1.Task{{Type: v1alpha1.TaskTypeInit, Init: &v1alpha1.PackageInitTaskSpec{Description: config.Name + " description"}}}
@@ -124,7 +125,7 @@ func (h Handler) ApplyTask(ctx context.Context, draft Draft, tasks []v1alpha1.Ta
 	return h.run(ctx, draft, tasks[:1], config)
 }
 
-// DoPRMutations runs the tasks that are new, in order, up to the first error.
+// DoPRMutations runs the newly appended tasks in order, and stops at the first error.
 func (h Handler) DoPRMutations(ctx context.Context, draft Draft, old, desired []v1alpha1.Task, config Config) (*Report, error) {
 	if len(desired) < len(old) {
 		return nil, fmt.Errorf("%d of %d tasks are missing: completed tasks must stay in the list", len(old)-len(desired), len(old))
@@ -132,7 +133,7 @@ func (h Handler) DoPRMutations(ctx context.Context, draft Draft, old, desired []
 	return h.run(ctx, draft, desired[len(old):], config)
 }
 
-// DoPRResourceMutations replaces the files by those that a client wrote, and renders them.
+// DoPRResourceMutations renders the files that a client wrote, and stores them in the draft.
 func (h Handler) DoPRResourceMutations(ctx context.Context, draft Draft, files content.Files) (*v1alpha1.RenderStatus, error) {
 	rendered, status, err := render.Render(ctx, files, h.Runtime)
 	if err != nil {
@@ -141,7 +142,7 @@ func (h Handler) DoPRResourceMutations(ctx context.Context, draft Draft, files c
 	return status, draft.UpdateResources(rendered)
 }
 
-// run carries out tasks and renders what they made. The draft changes only when all have succeeded.
+// run executes tasks and renders the result. It updates the draft only if all succeed.
 func (h Handler) run(ctx context.Context, draft Draft, tasks []v1alpha1.Task, config Config) (*Report, error) {
 	report := &Report{}
 	if len(tasks) == 0 {
@@ -155,7 +156,7 @@ func (h Handler) run(ctx context.Context, draft Draft, tasks []v1alpha1.Task, co
 		}
 		var err error
 		switch {
-		case task.Type == v1alpha1.TaskTypeRender: // every run ends with one
+		case task.Type == v1alpha1.TaskTypeRender: // every run ends with a render
 		case task.Type == v1alpha1.TaskTypeUpgrade && task.Upgrade != nil:
 			if upgraded, err = h.upgrade(ctx, *task.Upgrade, config, report); err == nil {
 				files = upgraded.Files
@@ -179,7 +180,7 @@ func (h Handler) run(ctx context.Context, draft Draft, tasks []v1alpha1.Task, co
 	return report, draft.UpdateResources(rendered)
 }
 
-// apply returns the files as the task makes them, and changes none of those that it is given.
+// apply returns the result of one task. It does not modify files.
 func (h Handler) apply(ctx context.Context, files content.Files, task v1alpha1.Task, config Config, report *Report) (content.Files, error) {
 	switch {
 	case task.Type == v1alpha1.TaskTypeInit && task.Init != nil:
@@ -189,6 +190,6 @@ func (h Handler) apply(ctx context.Context, files content.Files, task v1alpha1.T
 	case task.Type == v1alpha1.TaskTypeEdit && task.Edit != nil:
 		return h.edit(ctx, *task.Edit, config, report)
 	default:
-		return nil, errors.New("the task is not supported, or does not have the field that its type names")
+		return nil, errors.New("the task is not supported, or lacks the field for its type")
 	}
 }

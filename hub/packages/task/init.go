@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// initialize adds the files of a new package. Files that are there stay.
+// initialize adds the files of a new package, without overwriting existing files.
 func initialize(files content.Files, spec v1alpha1.PackageInitTaskSpec, config Config) (content.Files, error) {
 	name := path.Base(config.Name)
 	if spec.Subpackage != "" {
@@ -24,21 +24,21 @@ func initialize(files content.Files, spec v1alpha1.PackageInitTaskSpec, config C
 	if err != nil {
 		return nil, err
 	}
-	made := maps.Clone(files)
-	if made == nil {
-		made = content.Files{}
+	result := maps.Clone(files)
+	if result == nil {
+		result = content.Files{}
 	}
 	for file, text := range map[string]string{
 		content.KptfileName: kptfile,
 		"README.md":         "# " + name + "\n\n" + strings.TrimSpace(spec.Description) + "\n",
 		content.ContextFile: function.NewContext("example"),
 	} {
-		at := path.Join(spec.Subpackage, file)
-		if _, exists := made[at]; !exists {
-			made[at] = text
+		filePath := path.Join(spec.Subpackage, file)
+		if _, exists := result[filePath]; !exists {
+			result[filePath] = text
 		}
 	}
-	return made, nil
+	return result, nil
 }
 
 func newKptfile(name string, spec v1alpha1.PackageInitTaskSpec) (string, error) {
@@ -47,14 +47,14 @@ func newKptfile(name string, spec v1alpha1.PackageInitTaskSpec) (string, error) 
 		Description string   `json:"description,omitempty"`
 		Keywords    []string `json:"keywords,omitempty"`
 	}
-	about, err := json.Marshal(map[string]info{"info": {spec.Site, spec.Description, spec.Keywords}})
+	infoJSON, err := json.Marshal(map[string]info{"info": {spec.Site, spec.Description, spec.Keywords}})
 	if err != nil {
 		return "", err
 	}
-	written, err := yaml.JSONToYAML(about)
+	infoYAML, err := yaml.JSONToYAML(infoJSON)
 	if err != nil {
 		return "", fmt.Errorf("write the Kptfile: %w", err)
 	}
 	return "apiVersion: " + content.KptfileVersion + "\nkind: Kptfile\nmetadata:\n  name: " + name +
-		"\n  annotations:\n    config.kubernetes.io/local-config: \"true\"\n" + string(written), nil
+		"\n  annotations:\n    config.kubernetes.io/local-config: \"true\"\n" + string(infoYAML), nil
 }

@@ -15,8 +15,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// upgrade merges the changes between two upstream revisions into the local one. Where these are revisions of the package itself, it takes a change
-// back, and keeps those that came later.
+// upgrade merges the changes between two upstream revisions into the local revision. Given two revisions of the package
+// itself, it reverts a change and keeps later ones.
 func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSpec, config Config, report *Report) (*merge.Result, error) {
 	var found [3]*Package
 	for i, reference := range []v1alpha1.PackageRevisionRef{spec.OldUpstream, spec.LocalPackageRevisionRef, spec.NewUpstream} {
@@ -30,13 +30,13 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	if ours.Repository != config.Repository || ours.Name != config.Name {
 		return nil, fmt.Errorf("%s is a revision of %s in %s, and not of this package", spec.LocalPackageRevisionRef.Name, ours.Name, ours.Repository)
 	}
-	goesBack := theirs.Repository == base.Repository && theirs.Name == base.Name && 0 < theirs.Number && theirs.Number < base.Number
+	isRevert := theirs.Repository == base.Repository && theirs.Name == base.Name && 0 < theirs.Number && theirs.Number < base.Number
 	sides, isOwn := merge.Sides{Base: base.Files, Ours: ours.Files, Theirs: theirs.Files}, theirs.Repository == config.Repository && theirs.Name == config.Name
 	options := merge.Options{Strategy: spec.Strategy, Conflict: spec.Conflict, Resolve: spec.Resolve, Cache: h.Merges}
 	var renderBase merge.Render
 	var err error
-	if ours.Taken != nil && base.Revision == ours.Upstream && !goesBack {
-		sides.Base, err = h.taken(ctx, config.Namespace, ours, sides.Base)
+	if ours.Taken != nil && base.Revision == ours.Upstream && !isRevert {
+		sides.Base, err = h.inheritedFiles(ctx, config.Namespace, ours, sides.Base)
 	}
 	if err == nil && !isOwn {
 		renderBase = h.renderOld(ctx)
@@ -58,39 +58,39 @@ func (h Handler) upgrade(ctx context.Context, spec v1alpha1.PackageUpgradeTaskSp
 	case len(merged.Conflicts) > 0:
 		return nil, &ConflictError{Conflicts: merged.Conflicts}
 	case merged.Files[content.KptfileName] == "":
-		return nil, errors.New("nothing would be left of the Kptfile")
+		return nil, errors.New("the upgrade would delete the Kptfile")
 	}
 	merged.Warnings = append(warnings, merged.Warnings...)
 	before := base.Revision
 	report.Upstream, report.Lock = theirs.Revision, theirs.Lock
-	if isOwn { // a revision of its own brings the upstream of that one
+	if isOwn { // inherit the upstream of the package's own revision
 		before, report.Upstream, report.Lock = base.Upstream, theirs.Upstream, nil
 	}
-	if goesBack && ours.Upstream != before { // what came later stays
+	if isRevert && ours.Upstream != before { // later upgrades remain in effect
 		report.Upstream, report.Lock = ours.Upstream, nil
 	}
-	return merged, kptfile.Edit(merged.Files, ".", origin(report.Lock)...)
+	return merged, kptfile.Edit(merged.Files, ".", upstreamEdits(report.Lock)...)
 }
 
-// strategyOf returns the strategy of our Kptfile. A clone also copies the one with which its upstream takes its own upgrades, and that
-// must not discard our edits.
+// strategyOf returns the update strategy in our Kptfile. It ignores a destructive strategy that was merely copied from
+// upstream's Kptfile, because that must not discard local edits.
 func strategyOf(ours, base content.Files) (v1alpha1.MergeStrategy, []merge.Warning, error) {
-	read, err := kptfile.Read(ours)
+	local, err := kptfile.Read(ours)
 	if err != nil {
 		return "", nil, err
 	}
-	strategy := v1alpha1.MergeStrategy(read.Upstream.UpdateStrategy)
+	strategy := v1alpha1.MergeStrategy(local.Upstream.UpdateStrategy)
 	if strategy != v1alpha1.ForceDeleteReplace && strategy != v1alpha1.CopyMerge {
 		return strategy, nil, nil
 	}
-	if upstream, err := kptfile.Read(base); err == nil && upstream.Upstream != read.Upstream {
+	if upstream, err := kptfile.Read(base); err == nil && upstream.Upstream != local.Upstream {
 		return strategy, nil, nil
 	}
 	message := fmt.Sprintf("upstream.updateStrategy %s was copied from upstream, and is not applied: to discard your edits, name it as the strategy of the upgrade", strategy)
 	return "", []merge.Warning{{File: content.KptfileName, Message: message}}, nil
 }
 
-// asClones changes both upstream versions as a clone would, so that what nobody changed is the same on all sides.
+// asClones transforms both upstream versions as a clone would, so that unchanged content is identical on all sides.
 func asClones(ctx context.Context, sides merge.Sides, spec v1alpha1.PackageUpgradeTaskSpec, config Config) (merge.Sides, error) {
 	own, err := content.Parse(content.KptfileName, sides.Ours[content.KptfileName])
 	if err != nil {
@@ -105,8 +105,8 @@ func asClones(ctx context.Context, sides merge.Sides, spec v1alpha1.PackageUpgra
 	return sides, nil
 }
 
-// renderOld runs the mutators of an old version. If one fails, for instance because its image is gone, nothing is known to be output
-// of the pipeline: it then counts as a local edit, and is kept or reported.
+// renderOld runs the mutators of an old version. If one fails, for instance because its image is gone, the pipeline's
+// output cannot be identified. It then counts as a local edit, and is kept or reported.
 func (h Handler) renderOld(ctx context.Context) merge.Render {
 	return func(files content.Files) (content.Files, error) {
 		runtime := mutatorsOf(files, h.Runtime)
@@ -121,7 +121,7 @@ func (h Handler) renderOld(ctx context.Context) merge.Render {
 	}
 }
 
-// mutators is a Runtime that skips the functions that only validate.
+// mutators is a Runtime that skips validators.
 type mutators struct {
 	function.Runtime
 	images map[string]bool
@@ -133,8 +133,8 @@ func mutatorsOf(files content.Files, runtime function.Runtime) mutators {
 		if path.Base(name) != content.KptfileName {
 			continue
 		}
-		if read, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil {
-			for _, step := range read.Pipeline.Mutators {
+		if parsed, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil {
+			for _, step := range parsed.Pipeline.Mutators {
 				found.images[step.Image] = true
 			}
 		}
@@ -168,47 +168,47 @@ func finish(upgraded *merge.Result, rendered content.Files, status *v1alpha1.Ren
 	return finished, nil
 }
 
-// Taken is what a package has from its upstream, whatever was changed in the package itself: the files of a revision, without the changes that were
-// given back since. The upstream need not have a revision with just these files.
+// Taken describes the content that a package inherited from upstream, ignoring local edits: a revision, minus the
+// changes reverted since. The result need not match any upstream revision.
 type Taken struct {
 	Revision  string
 	GivenBack []Change
 }
 
-// Change lies between two revisions of the upstream.
+// Change is the difference between two upstream revisions.
 type Change struct{ With, Without string }
 
-// Without tells what is left when a package gives back what lies between two of its states.
+// Without returns the inherited content after reverting the difference between two states of the package.
 func (t Taken) Without(with, without Taken) Taken {
-	if t.Revision == with.Revision && slices.Equal(t.GivenBack, with.GivenBack) { // nothing came from upstream since
+	if t.Revision == with.Revision && slices.Equal(t.GivenBack, with.GivenBack) { // no upgrade since
 		return without
 	}
-	left := Taken{Revision: t.Revision}
+	remaining := Taken{Revision: t.Revision}
 	for _, change := range t.GivenBack {
 		if !slices.Contains(with.GivenBack, change) {
-			left.GivenBack = append(left.GivenBack, change)
+			remaining.GivenBack = append(remaining.GivenBack, change)
 		}
 	}
 	for _, change := range append([]Change{{with.Revision, without.Revision}}, without.GivenBack...) {
-		if change.With != change.Without && !slices.Contains(left.GivenBack, change) {
-			left.GivenBack = append(left.GivenBack, change)
+		if change.With != change.Without && !slices.Contains(remaining.GivenBack, change) {
+			remaining.GivenBack = append(remaining.GivenBack, change)
 		}
 	}
-	return left
+	return remaining
 }
 
-// taken returns the files that a package has from its upstream, which are base where it has given nothing back. What it has given back is not among
-// them: it would look like a local change, and never come again.
-func (h Handler) taken(ctx context.Context, namespace string, ours *Package, base content.Files) (content.Files, error) {
-	has, err := ours.Taken(ctx)
-	if err != nil || has.Revision == ours.Upstream && len(has.GivenBack) == 0 {
+// inheritedFiles returns the files that a package inherited from upstream, or base if it has reverted nothing. Reverted
+// changes are excluded. Otherwise the revert would look like a local edit, and no upgrade would reapply the change.
+func (h Handler) inheritedFiles(ctx context.Context, namespace string, ours *Package, base content.Files) (content.Files, error) {
+	inherited, err := ours.Taken(ctx)
+	if err != nil || inherited.Revision == ours.Upstream && len(inherited.GivenBack) == 0 {
 		return base, err
 	}
-	files, err := h.upstreamFiles(ctx, namespace, has.Revision)
+	files, err := h.upstreamFiles(ctx, namespace, inherited.Revision)
 	if err != nil {
 		return nil, err
 	}
-	for _, change := range has.GivenBack {
+	for _, change := range inherited.GivenBack {
 		with, err := h.upstreamFiles(ctx, namespace, change.With)
 		if err != nil {
 			return nil, err

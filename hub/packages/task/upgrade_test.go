@@ -22,13 +22,14 @@ func with(files content.Files, pairs ...string) content.Files {
 	return files
 }
 
-// Each case clones base and edits the clone. The upgrade gives a clone of want with the same edit, or of theirs if there is no want.
+// Each case clones base and edits the clone. The upgrade must equal a clone of want, which defaults to theirs, with the
+// same edit.
 func TestUpgradeCases(t *testing.T) {
 	plain := content.Files{"Kptfile": kptfile("web"), "a.yaml": settings("a", "one"), "b.yaml": settings("b", "two"), "notes.md": "notes\n"}
 	namespaced := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-namespace:v0.4.1\n    configMap: {namespace: first}\n")
 	nested := with(plain, "db/Kptfile", kptfile("db"), "db/c.yaml", settings("c", "three"), "db/README.md", "db\n")
 	anchored := with(plain, "a.yaml", "apiVersion: v1\nkind: Service\nmetadata:\n  name: a\n  labels: &l # shared\n    app: a\nspec:\n  selector: *l\nmore:\n  <<: *l\n  own: x\n")
-	noted := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
+	commented := with(plain, "a.yaml", "# licence 1\n---\n"+settings("a", "one # why"))
 	withSetter := with(plain, "Kptfile", kptfile("web")+"pipeline:\n  mutators:\n  - image: apply-setters\n    configMap: {size: large}\n", "a.yaml", settings("a", "small # kpt-set: ${size}"))
 	selecting := with(namespaced, "Kptfile", namespaced["Kptfile"]+"    selectors: [{name: a}]\n")
 	replacing := with(plain, "Kptfile", kptfile("web")+"upstream:\n  updateStrategy: force-delete-replace\n")
@@ -54,17 +55,17 @@ func TestUpgradeCases(t *testing.T) {
 		edit, wantEdit     edit
 		strategy           v1alpha1.MergeStrategy
 		conflict, warning  string
-		refusal            string
+		wantErr            string
 	}{
 		"both add to an anchor": {base: anchored, edit: replace("app: a\n", "app: a\n    team: x\n"), theirs: replaceAll(anchored, "    app: a\n", "    tier: web\n    app: a\n")},
 		"a function gets another version and registry": {base: namespaced, edit: replace("{namespace: first}", "{namespace: mine}"),
 			wantEdit: rendered(replace("{namespace: first}", "{namespace: mine}")),
 			theirs:   replaceAll(namespaced, "gcr.io/kpt-fn/set-namespace:v0.4.1", "ghcr.io/kptdev/krm-functions-catalog/set-namespace:v0.4.5")},
-		"what our configuration rendered is no edit": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: with(namespaced, "b.yaml", "")},
+		"output of our configuration is not an edit": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: with(namespaced, "b.yaml", "")},
 		"the output of a function that we removed stays": {base: namespaced, theirs: replaceAll(namespaced, "one", "theirs"),
 			edit: replace("pipeline:\n  mutators:\n  - image: gcr.io/kpt-fn/set-namespace:v0.4.1\n    configMap: {namespace: first}\n", "")},
 		"the value of a setter that we removed stays": {base: withSetter, theirs: replaceAll(withSetter, "two", "theirs"), edit: replace(" # kpt-set: ${size}", "")},
-		"the output stays where we left a selector":   {base: selecting, theirs: replaceAll(selecting, "one", "theirs"), edit: replace("  name: a\n", "  name: mine\n")},
+		"output stays on a deselected object":         {base: selecting, theirs: replaceAll(selecting, "one", "theirs"), edit: replace("  name: a\n", "  name: mine\n")},
 		"upstream changes the default of a setter that we set": {base: withSetter, edit: rendered(replace("{size: large}", "{size: huge}")),
 			theirs: replaceAll(withSetter, "small", "tiny")},
 		"both configure a function": {base: namespaced, edit: rendered(replace("{namespace: first}", "{namespace: mine}")), theirs: replaceAll(namespaced, "first", "second"),
@@ -81,10 +82,10 @@ func TestUpgradeCases(t *testing.T) {
 		"an edited text is deleted":  {base: plain, edit: replace("notes\n", "ours\n"), theirs: with(plain, "notes.md", ""), conflict: "notes.md  "},
 		"a deleted text is changed":  {base: plain, edit: set("notes.md", ""), theirs: with(plain, "notes.md", "new\n"), warning: "notes.md: upstream changed it"},
 		"a commented object is gone": {base: plain, edit: replace("one", "one # keep"), theirs: with(plain, "a.yaml", ""), conflict: "a.yaml ConfigMap a "},
-		"a licence changes":          {base: noted, edit: replace("one", "ours"), theirs: replaceAll(noted, "licence 1", "licence 2")},
-		"both change a comment": {base: noted, edit: replace("why", "ours"), theirs: replaceAll(noted, "why", "theirs"), want: noted,
+		"a licence changes":          {base: commented, edit: replace("one", "ours"), theirs: replaceAll(commented, "licence 1", "licence 2")},
+		"both change a comment": {base: commented, edit: replace("why", "ours"), theirs: replaceAll(commented, "why", "theirs"), want: commented,
 			warning: "data.key: both changed a comment"},
-		"the Kptfile's strategy holds": {base: plain, theirs: plain, refusal: "with upstream.updateStrategy of the Kptfile: a fast-forward is not possible",
+		"the Kptfile's strategy applies": {base: plain, theirs: plain, wantErr: "with upstream.updateStrategy of the Kptfile: a fast-forward is not possible",
 			edit: func(files content.Files) content.Files {
 				return replaceAll(replaceAll(files, "one", "ours"), strategy, strategy+"  updateStrategy: fast-forward\n")
 			}},
@@ -99,7 +100,7 @@ func TestUpgradeCases(t *testing.T) {
 			}},
 		"upstream's strategy discards no edit": {base: replacing, theirs: replaceAll(replacing, "two", "theirs"), edit: replace("one", "ours"),
 			warning: "Kptfile: upstream.updateStrategy force-delete-replace was copied from upstream"},
-		"an unknown strategy": {base: plain, theirs: plain, edit: replace(strategy, strategy+"  updateStrategy: merge\n"), refusal: `unknown strategy "merge"`},
+		"an unknown strategy": {base: plain, theirs: plain, edit: replace(strategy, strategy+"  updateStrategy: merge\n"), wantErr: `unknown strategy "merge"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			result := upgraded(t, test.base, test.edit(cloned(t, test.base)), test.theirs, "", test.strategy)
@@ -108,8 +109,8 @@ func TestUpgradeCases(t *testing.T) {
 				if c := result.conflicts; len(c) != 1 || c[0].File+" "+c[0].Resource+" "+c[0].Path != test.conflict {
 					t.Errorf("got %v and the conflicts %v", result.err, c)
 				}
-			case test.refusal != "":
-				if result.err == nil || !strings.Contains(result.err.Error(), test.refusal) {
+			case test.wantErr != "":
+				if result.err == nil || !strings.Contains(result.err.Error(), test.wantErr) {
 					t.Errorf("got %v", result.err)
 				}
 			default:
@@ -128,14 +129,14 @@ func TestUpgradeCases(t *testing.T) {
 	}
 }
 
-func TestAnUpgradeWorksIfTheOldPipelineFails(t *testing.T) {
+func TestUpgradeToleratesFailingOldPipeline(t *testing.T) {
 	base := content.Files{"Kptfile": kptfile("web") + "pipeline:\n  mutators:\n" + pipelines[1], "a.yaml": settings("a", "one")}
 	theirs := replaceAll(base, "one", "theirs")
 	ours := replaceAll(cloned(t, base), "set-namespace", "gone")
 	upgraded(t, replaceAll(base, "set-namespace", "gone"), ours, theirs, "", "").expect(t, cloned(t, theirs))
 }
 
-func TestACloneKeepsFilesThatTakeNoOrigin(t *testing.T) {
+func TestCloneKeepsFilesWithoutOrigin(t *testing.T) {
 	var utf16 strings.Builder
 	for _, letter := range settings("a", "one") {
 		utf16.WriteString(string(letter) + "\x00")
@@ -149,7 +150,7 @@ func TestACloneKeepsFilesThatTakeNoOrigin(t *testing.T) {
 	}
 }
 
-func TestTheWarningsOfAnUpgradeOutlastLaterTasks(t *testing.T) {
+func TestUpgradeWarningsSurviveLaterTasks(t *testing.T) {
 	reportOf := func(items ...v1alpha1.FunctionResult) *task.Report {
 		return &task.Report{Render: &v1alpha1.RenderStatus{Result: v1alpha1.ResultList{Items: items}}}
 	}
@@ -160,10 +161,10 @@ func TestTheWarningsOfAnUpgradeOutlastLaterTasks(t *testing.T) {
 	}
 }
 
-func TestAnUpgradeNamesTheBrokenSide(t *testing.T) {
+func TestUpgradeErrorNamesInvalidSide(t *testing.T) {
 	good := content.Files{"Kptfile": kptfile("web")}
 	ours, broken := cloned(t, good), with(good, "a.yaml", "{")
-	for side, result := range map[string]upgrade{"old": upgraded(t, broken, ours, good, "", ""), "new": upgraded(t, good, ours, broken, "", "")} {
+	for side, result := range map[string]upgradeResult{"old": upgraded(t, broken, ours, good, "", ""), "new": upgraded(t, good, ours, broken, "", "")} {
 		if result.err == nil || !strings.Contains(result.err.Error(), "in "+side+": a.yaml:") {
 			t.Errorf("%s: got %v", side, result.err)
 		}

@@ -25,7 +25,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-var seeds = flag.Int("seeds", 25, "how many packages to generate for each law")
+var seeds = flag.Int("seeds", 25, "how many packages to generate for each property")
 
 func forSeeds(t *testing.T, check func(t *testing.T, random *rand.Rand)) {
 	for seed := range *seeds {
@@ -33,7 +33,7 @@ func forSeeds(t *testing.T, check func(t *testing.T, random *rand.Rand)) {
 	}
 }
 
-// functions are the built-in ones, and one that renames objects again each time it runs.
+// functions extends the built-in functions with "prefix", a non-idempotent rename.
 type functions struct{ function.Builtin }
 
 func (f functions) GetRunner(ctx context.Context, step kptfiles.Function) (function.Runner, error) {
@@ -52,15 +52,15 @@ func (f functions) GetRunner(ctx context.Context, step kptfiles.Function) (funct
 
 func cloned(t *testing.T, files content.Files) content.Files {
 	t.Helper()
-	made, handler := &draft{}, task.Handler{Source: catalog{"v": {Files: files, Published: true, Lock: lock("v")}}, Runtime: functions{}}
-	if _, err := handler.ApplyTask(t.Context(), made, []v1alpha1.Task{cloneOf("v")}, shop); err != nil {
+	d, handler := &draft{}, task.Handler{Source: catalog{"v": {Files: files, Published: true, Lock: lock("v")}}, Runtime: functions{}}
+	if _, err := handler.ApplyTask(t.Context(), d, []v1alpha1.Task{cloneOf("v")}, shop); err != nil {
 		t.Fatalf("%v\n%s", err, show(files))
 	}
-	return made.files
+	return d.files
 }
 
-// upgrade is what came of one.
-type upgrade struct {
+// upgradeResult is the result of an upgrade task.
+type upgradeResult struct {
 	files     content.Files
 	conflicts []v1alpha1.Conflict
 	warnings  string
@@ -69,7 +69,7 @@ type upgrade struct {
 
 var merges = merge.NewCache()
 
-func upgraded(t *testing.T, base, ours, theirs content.Files, conflict v1alpha1.ConflictAction, strategy v1alpha1.MergeStrategy) upgrade {
+func upgraded(t *testing.T, base, ours, theirs content.Files, conflict v1alpha1.ConflictAction, strategy v1alpha1.MergeStrategy) upgradeResult {
 	t.Helper()
 	t.Cleanup(func() {
 		if t.Failed() && testing.Verbose() {
@@ -80,13 +80,13 @@ func upgraded(t *testing.T, base, ours, theirs content.Files, conflict v1alpha1.
 		"old": {Files: base, Published: true, Lock: lock("v")}, "new": {Files: theirs, Published: true, Lock: lock("v")},
 		"own": {Files: ours, Published: true, Repository: shop.Repository, Name: shop.Name},
 	}
-	made, next := &draft{}, upgradeOf("old", "new", "own", conflict)
+	d, next := &draft{}, upgradeOf("old", "new", "own", conflict)
 	next.Upgrade.Strategy = strategy
-	report, err := task.Handler{Source: source, Runtime: functions{}, Merges: merges}.ApplyTask(t.Context(), made, []v1alpha1.Task{next}, shop)
+	report, err := task.Handler{Source: source, Runtime: functions{}, Merges: merges}.ApplyTask(t.Context(), d, []v1alpha1.Task{next}, shop)
 	if conflicts := (*task.ConflictError)(nil); errors.As(err, &conflicts) {
-		return upgrade{conflicts: conflicts.Conflicts, err: err}
+		return upgradeResult{conflicts: conflicts.Conflicts, err: err}
 	}
-	result := upgrade{files: made.files, err: err}
+	result := upgradeResult{files: d.files, err: err}
 	if err == nil && len(report.Render.Result.Items) > 0 && report.Render.Result.Items[0].Image == "upgrade" {
 		for _, warning := range report.Render.Result.Items[0].Results {
 			result.warnings += warning.File.Path + ": " + warning.Message + "\n"
@@ -95,7 +95,7 @@ func upgraded(t *testing.T, base, ours, theirs content.Files, conflict v1alpha1.
 	return result
 }
 
-func (u upgrade) expect(t *testing.T, want content.Files) {
+func (u upgradeResult) expect(t *testing.T, want content.Files) {
 	t.Helper()
 	if diff := cmp.Diff(show(want), show(u.files)); u.err != nil || diff != "" {
 		t.Errorf("%v %v (-want +got):\n%s", u.err, u.conflicts, diff)
@@ -109,8 +109,8 @@ func show(files content.Files) (text string) {
 	return text
 }
 
-// meaning returns the metadata and data of the objects by their IDs, and the other files without CR.
-func meaning(t *testing.T, files content.Files) map[string]string {
+// normalize returns the metadata and data of the objects by their IDs, and the other files without CR.
+func normalize(t *testing.T, files content.Files) map[string]string {
 	t.Helper()
 	resources, err := content.Load(files)
 	if err != nil {
@@ -136,7 +136,7 @@ func meaning(t *testing.T, files content.Files) map[string]string {
 	return values
 }
 
-// evolve makes any kind of upstream change. Renamed and deleted objects are among them.
+// evolve applies random upstream changes, including renames and deletions.
 func evolve(random *rand.Rand, old model) model {
 	m := old.clone()
 	for n := range 1 + random.IntN(5) {
@@ -167,7 +167,7 @@ func evolve(random *rand.Rand, old model) model {
 		case 9:
 			m.pipeline = pick(random, pipelines)
 		case 10:
-			m.looks++
+			m.styleSeed++
 		case 11:
 			m.texts["README.md"] += "more\n"
 			m.executable = !old.executable
@@ -176,7 +176,7 @@ func evolve(random *rand.Rand, old model) model {
 	return m
 }
 
-func TestAnUneditedCloneUpgradesToAFreshClone(t *testing.T) {
+func TestUneditedUpgradeEqualsFreshClone(t *testing.T) {
 	forSeeds(t, func(t *testing.T, random *rand.Rand) {
 		old := newModel(random)
 		base, theirs := old.files(), evolve(random, old).files()
@@ -190,15 +190,15 @@ func TestAnUneditedCloneUpgradesToAFreshClone(t *testing.T) {
 // clonedByRelease does what release 0bb26ff did: it sets the comment of each metadata key, and encodes the whole file.
 func clonedByRelease(t *testing.T, files content.Files) content.Files {
 	t.Helper()
-	made := maps.Clone(files)
-	made["Kptfile"] = strings.Replace(made["Kptfile"], "name: web", "name: shop", 1)
+	clone := maps.Clone(files)
+	clone["Kptfile"] = strings.Replace(clone["Kptfile"], "name: web", "name: shop", 1)
 	for _, name := range fileNames {
 		var text strings.Builder
 		encoder, decoder := yaml.NewEncoder(&text), yaml.NewDecoder(strings.NewReader(files[name]))
 		for document := new(yaml.Node); !strings.HasSuffix(name, ".json") && decoder.Decode(document) == nil; document = new(yaml.Node) {
 			object := yaml.NewRNode(document)
 			if metadata := object.Field("metadata"); metadata != nil {
-				if object.YNode().Style == 0 { // it refused objects in braces
+				if object.YNode().Style == 0 { // that release rejected flow-style objects
 					metadata.Key.YNode().LineComment = "# kpt-merge: " + object.GetNamespace() + "/" + object.GetName()
 				}
 				if err := encoder.Encode(document); err != nil {
@@ -207,17 +207,17 @@ func clonedByRelease(t *testing.T, files content.Files) content.Files {
 			}
 		}
 		if _, err := content.Parse(name, text.String()); err == nil && text.Len() > 0 {
-			made[name] = text.String()
+			clone[name] = text.String()
 		}
 	}
-	made, _, err := render.Render(t.Context(), made, functions{})
+	clone, _, err := render.Render(t.Context(), clone, functions{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return made
+	return clone
 }
 
-func TestAnUneditedCloneOfAnEarlierReleaseUpgradesToAFreshClone(t *testing.T) {
+func TestLegacyCloneUpgradeEqualsFreshClone(t *testing.T) {
 	forSeeds(t, func(t *testing.T, random *rand.Rand) {
 		old := newModel(random)
 		base, theirs := old.files(), evolve(random, old).files()
@@ -225,7 +225,7 @@ func TestAnUneditedCloneOfAnEarlierReleaseUpgradesToAFreshClone(t *testing.T) {
 		if result.err != nil {
 			t.Fatal(result.err, result.conflicts)
 		}
-		if diff := cmp.Diff(meaning(t, cloned(t, theirs)), meaning(t, result.files)); diff != "" {
+		if diff := cmp.Diff(normalize(t, cloned(t, theirs)), normalize(t, result.files)); diff != "" {
 			t.Errorf("(-fresh +upgraded):\n%s", diff)
 		}
 	})
@@ -239,7 +239,7 @@ func replaceAll(files content.Files, old, replacement string) content.Files {
 	return replaced
 }
 
-// rewritten returns the files after a change of the object with an ID. Without a file, the object is deleted.
+// rewritten applies change to the object with the given ID. Clearing its File deletes the object.
 func rewritten(t *testing.T, files content.Files, id string, change func(*content.Resource)) content.Files {
 	t.Helper()
 	resources, err := files.Resources()
@@ -258,7 +258,7 @@ func rewritten(t *testing.T, files content.Files, id string, change func(*conten
 }
 
 // The expected outcome comes from the models alone, so it is the same for all styles, line ends and layouts.
-func TestEveryChangeIsInTheResultOrReported(t *testing.T) {
+func TestEveryChangeIsMergedOrReported(t *testing.T) {
 	forSeeds(t, func(t *testing.T, random *rand.Rand) {
 		old := newModel(random)
 		next := evolve(random, old)
@@ -275,7 +275,7 @@ func TestEveryChangeIsInTheResultOrReported(t *testing.T) {
 			id := object.fields["id"]
 			at := slices.IndexFunc(next.objects, func(o item) bool { return o.id == object.id })
 			survives := at >= 0 && next.objects[at].name == object.name
-			isIt := func(o item) bool { return o.id == object.id && o.name == object.name }
+			sameObject := func(o item) bool { return o.id == object.id && o.name == object.name }
 			if random.IntN(4) == 0 {
 				file := pick(random, fileNames)
 				ours = rewritten(t, ours, id, func(r *content.Resource) { r.File, r.Index = file, 100 })
@@ -284,7 +284,7 @@ func TestEveryChangeIsInTheResultOrReported(t *testing.T) {
 			case 0:
 				ours = rewritten(t, ours, id, func(r *content.Resource) { r.File = "" })
 				for _, m := range want {
-					m.objects = slices.DeleteFunc(m.objects, isIt)
+					m.objects = slices.DeleteFunc(m.objects, sameObject)
 				}
 				if survives && !maps.Equal(object.fields, next.objects[at].fields) {
 					warnings = append(warnings, object.name+": upstream changed it, and it stays deleted")
@@ -304,7 +304,7 @@ func TestEveryChangeIsInTheResultOrReported(t *testing.T) {
 				}
 				for action, m := range want {
 					if !contested || action == v1alpha1.ConflictOurs {
-						m.objects[slices.IndexFunc(m.objects, isIt)].fields[key] = value
+						m.objects[slices.IndexFunc(m.objects, sameObject)].fields[key] = value
 					}
 				}
 			}
@@ -330,7 +330,7 @@ func TestEveryChangeIsInTheResultOrReported(t *testing.T) {
 		if result.err != nil {
 			t.Fatal(result.err)
 		}
-		if diff := cmp.Diff(meaning(t, cloned(t, want[action].files())), meaning(t, result.files), cmp.Transformer("sorted", sortedObjects)); diff != "" {
+		if diff := cmp.Diff(normalize(t, cloned(t, want[action].files())), normalize(t, result.files), cmp.Transformer("sorted", sortedObjects)); diff != "" {
 			t.Errorf("with %s (-want +got):\n%s", action, diff)
 		}
 		for _, warning := range warnings {
@@ -351,14 +351,14 @@ func sortedObjects(values map[string]string) map[string][]string {
 }
 
 // When both sides only change values and we rename objects, the result is our text with upstream's values in it.
-func TestWhatNothingTouchedStaysByteForByte(t *testing.T) {
+func TestUntouchedBytesArePreserved(t *testing.T) {
 	forSeeds(t, func(t *testing.T, random *rand.Rand) {
 		old := newModel(random)
 		base := old.files()
 		ours := cloned(t, base)
 		for _, name := range fileNames {
 			if got := regexp.MustCompile(` # kpt-merge: \S+`).ReplaceAllString(ours[name], ""); old.pipeline == "" && got != base[name] {
-				t.Errorf("but for origins, the clone of %q is %q", base[name], got)
+				t.Errorf("ignoring origins, the clone of %q is %q", base[name], got)
 			}
 		}
 		ours["mine.yaml"], ours["mine.sh"] = "apiVersion:   v1\nkind: Namespace\nmetadata: {name: mine,   annotations: {config.kubernetes.io/local-config: 'true'}}", "true"
