@@ -118,7 +118,7 @@ e2e-flux: build ## hands over a chart and a kustomization from Flux's own contro
 ui-test: build ## the dashboard in a real Chromium, which must be installed; leaves pictures of all pages in test/ui/pictures
 	$(call suite,test/ui,20m)
 
-fault: build ## the agent killed anywhere, stopped, cut off, refused and misled, and the hub's manager too
+fault: build ## fault injection for the agent and the hub manager: kills, pauses, network partitions and API errors
 	$(call suite,test/fault,40m) -test.parallel=4
 	$(call suite,test/fault/hub,40m) -test.parallel=4
 	$(call suite,test/fault/restore,40m) -test.parallel=4
@@ -128,7 +128,7 @@ fault: build ## the agent killed anywhere, stopped, cut off, refused and misled,
 test-upgrade: build ## a running fleet is upgraded from the latest release, or from FROM=commit
 	$(call suite,test/upgrade,20m,FROM=$(FROM))
 
-conformance: ## the table of OCM's work agent; WORK_AGENT=/path/to/work runs it against OCM's own binary
+conformance: ## conformance tests of the simulated work agent; WORK_AGENT=/path/to/work runs it against OCM's own binary
 	$(call suite,fleet/ocm/conformance,30m)
 
 kpt: ## packages are rendered and upgraded as with kpt; KPT=/path/to/kpt is a checkout of it, CATALOG=/path/to/catalog one of its function catalog

@@ -40,7 +40,7 @@ esac
 
 # Collecting garbage less often saves a fifth of the processor time, in the API servers too.
 export GOGC=300
-# A program that looks for races waits a second at its end for late ones. The tests have ended their goroutines by then.
+# By default, the race detector waits a second at exit for late reports. The tests have stopped their goroutines by then.
 export GORACE=atexit_sleep_ms=10
 output=$(mktemp)
 trap 'rm -f "$output"' EXIT

@@ -1,4 +1,4 @@
-// Keeps a page up to date: the server says that there is something new, and the page takes over what has changed.
+// Keeps a page up to date: the server sends an event, and the page replaces the parts that changed.
 "use strict";
 
 const connection = document.getElementById("connection");
@@ -10,7 +10,7 @@ function say(text, lost) {
 }
 
 async function refresh() {
-  if (location.pathname.startsWith("/do/")) { // a question must stay as the user has read it, and so must its result
+  if (location.pathname.startsWith("/do/")) { // a confirmation and its result must not change while the user reads them
     say("live", false);
     return;
   }
@@ -37,7 +37,7 @@ async function refresh() {
     }
     Idiomorph.morph(document.getElementById("main"), main, {ignoreActiveValue: true});
     document.title = next.title;
-    tell();
+    showAges();
   } catch {
     lose();
   } finally {
@@ -53,8 +53,8 @@ function lose() {
   say(`connection lost; this is from ${heard.toLocaleTimeString()}`, true);
 }
 
-// tell shows times as ages. The time itself is the title.
-function tell() {
+// showAges shows timestamps as ages, with the exact time as the tooltip.
+function showAges() {
   for (const time of document.querySelectorAll("time")) {
     const at = new Date(time.dateTime);
     const seconds = Math.max(Math.round((Date.now() - at) / 1000), 0);
@@ -64,7 +64,7 @@ function tell() {
   }
 }
 
-// The squares are one stop for the tab key. Arrows move among them.
+// The squares are a single tab stop. Arrow keys move between them.
 document.addEventListener("keydown", event => {
   const square = event.target.closest?.(".squares a");
   const step = {ArrowRight: 1, ArrowLeft: -1}[event.key];
@@ -86,19 +86,19 @@ document.addEventListener("keydown", event => {
   next?.focus();
 });
 
-// A browser keeps few connections to one server, so only tabs that are seen have one. The first message of a new one leads to a refresh.
+// Browsers limit the connections per server, so only visible tabs connect. The first event of a connection triggers a refresh.
 let events;
 function follow() {
   events?.close();
   if (document.hidden) return;
-  const own = events = new EventSource("/events" + location.search); // which can name the namespace
+  const own = events = new EventSource("/events" + location.search); // the query can select a namespace
   events.onmessage = refresh;
   events.onerror = () => {
     lose();
-    if (own.readyState === EventSource.CLOSED) setTimeout(() => own === events && follow(), 5_000); // it was refused, and does not try again by itself
+    if (own.readyState === EventSource.CLOSED) setTimeout(() => own === events && follow(), 5_000); // EventSource does not retry a rejected connection
   };
 }
 document.addEventListener("visibilitychange", follow);
 follow();
-setInterval(tell, 10_000);
-tell();
+setInterval(showAges, 10_000);
+showAges();

@@ -1,4 +1,4 @@
-# What is live, by output name: an object as the API server holds it, or its status alone.
+# Live objects by output name: either the whole object, or only its status.
 workload:
   readyReplicas: 2
 service:

@@ -1,4 +1,4 @@
-# What the Component may do on the cluster: all that an admin of this namespace may, and nothing elsewhere.
+# The Component has admin permissions in this namespace, and none elsewhere.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,10 +1,10 @@
-# Two components on every cluster of the region: the frontend goes out where, and only where, the backend is healthy.
+# Two components on every cluster of the region. A cluster gets the frontend only once its backend is healthy.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: shop
 ---
-# Which clusters this namespace may reach: those of the ManagedClusterSet "default".
+# Allows this namespace to deploy to the clusters of the ManagedClusterSet "default".
 apiVersion: cluster.open-cluster-management.io/v1beta2
 kind: ManagedClusterSetBinding
 metadata:

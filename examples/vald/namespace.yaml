@@ -1,4 +1,4 @@
-# What search.yaml needs on the hub: its namespace, which may reach the clusters of the ManagedClusterSet "default".
+# The namespace of search.yaml on the hub, bound to the ManagedClusterSet "default".
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,5 +1,5 @@
-# The kind ValdRelease with any fields, for clusters on which no real Vald is to run. With Vald's own operator comes its own definition,
-# which knows each field.
+# A schemaless ValdRelease CRD, for clusters that do not run Vald. Vald's operator installs its own CRD,
+# with the full schema.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -8,7 +8,7 @@ kind: Namespace
 metadata:
   name: open-cluster-management-hub
 ---
-# What a cluster joins as.
+# The bootstrap identity of joining clusters.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

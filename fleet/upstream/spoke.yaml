@@ -8,7 +8,7 @@ kind: Namespace
 metadata:
   name: open-cluster-management-agent-addon
 ---
-# OCM's operator makes this role in its code: what addons add to what works may carry.
+# OCM's operator creates this role in code. It aggregates the permissions that addons grant the work agent.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,2 +1,2 @@
-# Stands in for the images of tests' workloads, which no registry has: it starts, and waits to be ended.
+# A placeholder for the images of test workloads, which are in no registry. It runs until it is terminated.
 FROM registry.k8s.io/pause:3.10

@@ -1,4 +1,4 @@
-# The helper's container goes beside the main one, and its restart policy takes the place of the Job's.
+# The helper's container is added to the main one, and its restart policy overrides the Job's.
 context: {name: nightly, namespace: work}
 properties:
   image: busybox

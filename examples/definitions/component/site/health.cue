@@ -1,4 +1,4 @@
-// A path that is not there yet leaves isHealthy undecided, which is not healthy.
+// A missing field leaves isHealthy incomplete, which counts as unhealthy.
 ready: *context.status.workload.ready | 0
 
 isHealthy: ready >= parameters.replicas

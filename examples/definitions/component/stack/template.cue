@@ -1,6 +1,6 @@
-// A site that answers people, and a second one behind it that the first one asks.
+// A frontend site, and the backend that it calls.
 parameters: {
-	// image of the site that people see.
+	// image of the frontend.
 	image: string
 	// backend is the image of the site behind it.
 	backend: string
@@ -23,7 +23,7 @@ outputs: [
 			type: "site"
 			properties: {
 				image: parameters.image
-				// Not rendered before the backend is healthy and tells its host.
+				// Not rendered until the backend is healthy and exports its host.
 				env: BACKEND: "http://\(context.outputs.backend.status.exports.host):8080"
 			}
 		}

@@ -1,4 +1,4 @@
-// Labels every output with its team, and keeps who owns it in a ConfigMap.
+// Labels every output with its team, and records the owner in a ConfigMap.
 phase: "default"
 
 parameters: team: string

@@ -1,4 +1,4 @@
-# The identity of the work agent on a managed cluster, with no more rights than OCM gives it.
+# The identity of the work agent on a managed cluster, with the permissions that OCM grants it.
 # It can apply what an administrator of a namespace can, what the execution role adds, and what
 # ClusterRoles with the label below allow. A custom resource is in none of the first two.
 apiVersion: v1
@@ -6,7 +6,7 @@ kind: Namespace
 metadata:
   name: open-cluster-management-agent
 ---
-# Where addons run that say nothing else; it is there before the first of them.
+# The default namespace of addons, which must exist before the first one is installed.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -18,7 +18,7 @@ metadata:
   name: klusterlet-work-sa
   namespace: open-cluster-management-agent
 ---
-# What the agent needs to be an agent.
+# Permissions for the work agent's own operation.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -117,7 +117,7 @@ subjects:
     name: klusterlet-work-sa
     namespace: open-cluster-management-agent
 ---
-# What OCM's own agent does in its namespace besides: events, and a lease where it elects a leader.
+# OCM's agent also writes events and a leader election lease in its namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

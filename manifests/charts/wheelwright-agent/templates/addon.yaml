@@ -1,4 +1,4 @@
-{{- /* What the agent needs beside the rest when a hub's addon manager installs it. */}}
+{{- /* Additional objects for an agent that a hub's addon manager installs. */}}
 {{- if .Values.trustedKeys }}
 apiVersion: v1
 kind: ConfigMap
@@ -11,7 +11,7 @@ data:
 {{- with .Values.addon.leaseNamespace }}
 {{- if ne . $.Release.Namespace }}
 ---
-# The lease that says that the agent is alive. In its own namespace the agent may keep leases anyway.
+# The agent's liveness lease. In its own namespace, the agent already has these permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -39,7 +39,7 @@ subjects:
 {{- end }}
 {{- if .Values.addon.enabled }}
 ---
-# The pools of nodes, which the hub learns of by a ClusterClaim. This role owns the claims, so that they go with the agent.
+# The agent reports node pools in a ClusterClaim. This role owns the claims, so that they are deleted with the agent.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -18,7 +18,7 @@ spec:
         app.kubernetes.io/name: wheelwright-agent
       {{- with $proxyCA }}
       annotations:
-        # Certificates are read once, so other ones need other pods.
+        # Certificates are read at startup, so a change must restart the pods.
         core.wheelwright.dev/proxy-ca: {{ sha256sum . }}
       {{- end }}
     spec:
@@ -78,12 +78,12 @@ spec:
             {{- end }}
             {{- end }}
             {{- if $proxy }}
-            # The way to the API server leads through no proxy.
+            # Connections to the API server bypass the proxy.
             - name: NO_PROXY
               value: {{ append (get $proxy "NO_PROXY" | splitList "," | compact) "$(KUBERNETES_SERVICE_HOST)" | join "," | quote }}
             {{- end }}
             {{- if $proxyCA }}
-            # Trusted beside the certificates that the image has in /etc/ssl/certs.
+            # Trusted in addition to the image's certificates in /etc/ssl/certs.
             - name: SSL_CERT_FILE
               value: /etc/wheelwright/proxy/ca.crt
             {{- end }}

@@ -1,4 +1,4 @@
-{{- /* Other addons' agents live in OCM's own namespace: it is never ours to make, nor to delete. */}}
+{{- /* OCM's default namespace is shared with other addons, so the chart never creates or deletes it. */}}
 {{- if and .Values.createNamespace (ne .Release.Namespace "open-cluster-management-agent-addon") }}
 apiVersion: v1
 kind: Namespace

@@ -99,7 +99,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            {{- /* What is neither a string nor null is written as JSON: quote alone makes 1e+10 of a large number. */}}
+            {{- /* Values other than strings and null are written as JSON, because quote turns a large number into 1e+10. */}}
             {{- range $name, $value := .Values.env }}
             - name: {{ $name }}
               value: {{ has (kindOf $value) (list "string" "invalid") | ternary $value (toJson $value) | quote }}

@@ -50,7 +50,7 @@
     resources: [repositories]
     verbs: [create]
 {{- end -}}
-# Roles for people. The chart binds none of them: see docs/security.md.
+# Roles for users. The chart binds none of them: see docs/security.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

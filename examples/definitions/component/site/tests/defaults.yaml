@@ -1,4 +1,4 @@
-# What a site is when nothing but the image is given.
+# The defaults of a site that sets only its image.
 context: {name: docs, namespace: web}
 properties:
   image: nginx:1.27

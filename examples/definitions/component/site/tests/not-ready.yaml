@@ -1,4 +1,4 @@
-# A Deployment that has no pods yet says nothing of them.
+# A Deployment without pods omits its replica counts.
 properties:
   image: nginx:1.27
 expect:

@@ -1,4 +1,4 @@
-# A site is healthy when all of its replicas are ready, and tells its address then.
+# A site is healthy when all of its replicas are ready, and then exports its address.
 context: {name: docs, namespace: web}
 properties:
   image: nginx:1.27

@@ -1,4 +1,4 @@
-# While the backend says nothing, the frontend waits and the stack is not healthy.
+# Until the backend has a status, the frontend waits and the stack is not healthy.
 context: {name: shop, namespace: web}
 properties: {image: nginx:1.27, backend: api:2}
 expect:

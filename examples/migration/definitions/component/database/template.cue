@@ -15,7 +15,7 @@ outputs: [{
 		kind:       "Deployment"
 		metadata: {
 			labels: #labels
-			// The Job that migrated to what runs, where there was one.
+			// The Job of the last migration, if any.
 			if context.workflow.migration != _|_ {
 				annotations: "example.com/migrated-by": context.workflow.migration
 			}

@@ -6,7 +6,7 @@ workflow: {
 				command: ["./migrate", "up", parameters.schema]
 			}}
 		},
-		// Where nothing was migrated, the key stays as it is.
+		// If no migration ran, the key is unchanged.
 		{type: "set-workflow-state", properties: migration: context.steps.migrate.job},
 		{type: "dispatch"},
 		{type: "wait-healthy", selector: names: ["database"], timeout: "10m"},

@@ -1,4 +1,4 @@
-# Until a migration has run, nothing says which one it was.
+# No migration is recorded until one has run.
 context: {name: orders, namespace: shop}
 properties: {image: "orders-db:1", schema: "7"}
 status:

@@ -1,4 +1,4 @@
-# What the workflow kept is there in every rendering from then on.
+# Values that the workflow stored are available in every later rendering.
 context: {name: orders, namespace: shop, workflow: {migration: orders-1f3a}}
 properties: {image: "orders-db:1", schema: "7"}
 status:
