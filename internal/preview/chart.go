@@ -126,7 +126,7 @@ func (r *run) archive(ctx context.Context, component *instance, release helm.Pla
 	if found.err != nil { // the cluster may have other credentials, and another network
 		return nil, unknownf("downloading chart %s %s: %v", release.Chart, release.Version, found.err)
 	}
-	// In a registry, the digest may be that of the manifest.
+	// In a registry, the digest may refer to the manifest.
 	if digest := fmt.Sprintf("sha256:%x", sha256.Sum256(found.data)); release.Digest != "" && release.Digest != digest && !registry.IsOCI(release.Chart) {
 		return nil, fmt.Errorf("chart %s has the digest %s, not %s", release.Chart, digest, release.Digest)
 	}
