@@ -18,15 +18,16 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// applicationInspection is a command that looks into an Application on the hub, and into its clusters.
+// applicationInspection holds the flags and clients of commands that inspect an Application on the hub and its
+// clusters.
 type applicationInspection struct {
 	namespace, output string
 	spokes            spokes.Options
 	hubClient         client.Client
-	reached           *spokes.Spokes
+	spokeAccess       *spokes.Spokes
 }
 
-// command makes `application NAME`, which stands below a verb.
+// command returns the `application NAME` subcommand of a verb.
 func (i *applicationInspection) command(short string, run func(*cobra.Command, *corev1alpha1.Application) error) *cobra.Command {
 	command := &cobra.Command{
 		Use: "application NAME", Aliases: kinds.Application.Aliases, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: completeNames(kinds.Application),
@@ -59,7 +60,7 @@ func (i *applicationInspection) connect() (err error) {
 	if i.hubClient, err = clusterClient(i.spokes.Hub); err != nil {
 		return err
 	}
-	i.reached, err = spokes.New(i.spokes)
+	i.spokeAccess, err = spokes.New(i.spokes)
 	return err
 }
 
@@ -74,8 +75,8 @@ func (i *applicationInspection) read(ctx context.Context, name string) (app *cor
 	return app, nil
 }
 
-func (i *applicationInspection) reach(cluster string) (client.Reader, string, error) {
-	config, context, err := i.reached.Config(cluster)
+func (i *applicationInspection) spokeReader(cluster string) (client.Reader, string, error) {
+	config, context, err := i.spokeAccess.Config(cluster)
 	if err != nil {
 		return nil, "", err
 	}
@@ -84,8 +85,8 @@ func (i *applicationInspection) reach(cluster string) (client.Reader, string, er
 }
 
 func whyApplicationCommand() *cobra.Command {
-	ask := &applicationInspection{}
-	command := ask.command("Explain what blocks an Application on its clusters", ask.whyApplication)
+	inspect := &applicationInspection{}
+	command := inspect.command("Explain what blocks an Application on its clusters", inspect.whyApplication)
 	command.Long = "Show the health of an Application, the cause on each unhealthy cluster, and what to do next.\n" +
 		"The exit code is 0 if it is healthy, 1 if it is not, and 2 if that cannot be determined."
 	return command
@@ -94,13 +95,13 @@ func whyApplicationCommand() *cobra.Command {
 func (i *applicationInspection) whyApplication(command *cobra.Command, app *corev1alpha1.Application) error {
 	var answer why.ApplicationAnswer
 	err := whileSlow(command, "asking the clusters of Application "+app.Name, func() (err error) {
-		answer, err = why.ExplainApplication(command.Context(), app, i.reach)
+		answer, err = why.ExplainApplication(command.Context(), app, i.spokeReader)
 		return err
 	})
 	return printAnswer(command, &answer, answer.Healthy, i.output, err)
 }
 
-// maxClusters is how many clusters a tree shows that nobody named.
+// maxClusters limits the clusters in a tree if --cluster is not set.
 const maxClusters = 10
 
 // treeOptions choose what a tree of Applications shows.
@@ -128,29 +129,30 @@ func treeApplicationCommand() *cobra.Command {
 	return command
 }
 
-// readTree reads an Application on the chosen clusters. With onlyOwn, it leaves out those that the Application is not on.
-func (o *treeOptions) readTree(command *cobra.Command, app *corev1alpha1.Application, onlyOwn bool) (*live.Node, error) {
+// readTree reads an Application on the selected clusters. With onlyTargeted, it skips clusters that the Application is
+// not on.
+func (o *treeOptions) readTree(command *cobra.Command, app *corev1alpha1.Application, onlyTargeted bool) (*live.Node, error) {
 	listing, err := readings.Read(command.Context(), o.hubClient, app)
 	if err != nil {
 		return nil, err
 	}
-	shown, left := o.clusters, 0
-	switch own := clustersOf(listing.Rows); {
+	shown, omitted := o.clusters, 0
+	switch targeted := clustersOf(listing.Rows); {
 	case len(shown) == 0:
-		shown, left = own[:min(len(own), maxClusters)], len(own)-maxClusters
-	case onlyOwn && listing.Incomplete == "":
-		shown = slices.DeleteFunc(slices.Clone(shown), func(cluster string) bool { return !slices.Contains(own, cluster) })
+		shown, omitted = targeted[:min(len(targeted), maxClusters)], len(targeted)-maxClusters
+	case onlyTargeted && listing.Incomplete == "":
+		shown = slices.DeleteFunc(slices.Clone(shown), func(cluster string) bool { return !slices.Contains(targeted, cluster) })
 	}
 	var tree *live.Node
-	err = whileSlow(command, "reading what is below Application "+app.Name, func() (err error) {
-		tree, err = live.ApplicationTree(command.Context(), app, shown, o.reach)
+	err = whileSlow(command, "reading the objects of Application "+app.Name, func() (err error) {
+		tree, err = live.ApplicationTree(command.Context(), app, shown, o.spokeReader)
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	if left > 0 {
-		tree.Unread = append(tree.Unread, fmt.Sprintf("and %d more clusters: select them with --cluster", left))
+	if omitted > 0 {
+		tree.Unread = append(tree.Unread, fmt.Sprintf("and %d more clusters: select them with --cluster", omitted))
 	}
 	if len(o.clusters) == 0 && listing.Incomplete != "" {
 		tree.Unread = append(tree.Unread, listing.Incomplete)
@@ -166,7 +168,7 @@ func (o *treeOptions) print(command *cobra.Command, tree *live.Node) error {
 	return printer.Print(command.OutOrStdout(), tree)
 }
 
-// clustersOf are the clusters of an Application, those first where something is not healthy.
+// clustersOf returns the clusters of an Application, unhealthy ones first.
 func clustersOf(rows []readings.Row) []string {
 	healthy := map[string]bool{}
 	for _, row := range rows {

@@ -10,18 +10,18 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// TestAuthorCommands runs what definition authors use, over the examples and over a folder with something wrong.
+// TestAuthorCommands runs schema, vet and test on the examples and on a broken folder.
 func TestAuthorCommands(t *testing.T) {
-	wrong := t.TempDir()
+	broken := t.TempDir()
 	for file, content := range map[string]string{
 		"component/a.cue":           "parameters: {a: int, b: int}\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"T\", a: parameters.a}}]",
 		"component/a.tests/no.yaml": "properties: {a: 1, b: 2}\nexpect: {error: none}",
 	} {
-		place := filepath.Join(wrong, file)
-		if err := os.MkdirAll(filepath.Dir(place), 0o755); err != nil {
+		path := filepath.Join(broken, file)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(place, []byte(content), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -35,10 +35,10 @@ func TestAuthorCommands(t *testing.T) {
 		"schema in another format": {schemaCommand(), []string{"site", "--definitions", definitions, "-o", "xml"}, "", `unknown output "xml": use table or json`},
 		"schema of another kind":   {schemaCommand(), []string{"site", "--definitions", definitions, "--kind", "trait"}, "", `there is no trait "site"`},
 		"vet":                      {vetCommand(), []string{definitions}, "no problems; definitions checked: 7\n", ""},
-		"vet with a finding":       {vetCommand(), []string{wrong}, "component/a.cue:1:22: parameter \"b\" is declared and nothing reads it", "1 problem found in " + wrong},
-		"vet of no folder":         {vetCommand(), []string{filepath.Join(wrong, "none")}, "", "opening the folder of definitions"},
+		"vet with a finding":       {vetCommand(), []string{broken}, "component/a.cue:1:22: parameter \"b\" is declared and nothing reads it", "1 problem found in " + broken},
+		"vet of a missing folder":  {vetCommand(), []string{filepath.Join(broken, "none")}, "", "opening the folder of definitions"},
 		"test":                     {testCommand(), []string{definitions}, "ok      component/site/tests/ready.yaml\n", ""},
-		"test with a failure":      {testCommand(), []string{wrong}, "FAIL    component/a.tests/no.yaml\n    got no error", "1 of 1 cases failed"},
+		"test with a failure":      {testCommand(), []string{broken}, "FAIL    component/a.tests/no.yaml\n    got no error", "1 of 1 cases failed"},
 		"test without cases":       {testCommand(), []string{t.TempDir()}, "", "there are no cases in"},
 	} {
 		t.Run(name, func(t *testing.T) {

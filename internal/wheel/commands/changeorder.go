@@ -19,7 +19,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// changeHub is the part of the hub that a command about changes works on.
+// changeHub holds the hub connection flags of the change commands.
 type changeHub struct {
 	packageHub
 	dryRun bool
@@ -38,7 +38,7 @@ func (h *changeHub) do(command *cobra.Command, name string, run func(context.Con
 	})
 }
 
-// show prints an order after something was done with it.
+// show prints an order, with a notice if this is a dry run.
 func (h *changeHub) show(command *cobra.Command, order *v1alpha1.ChangeOrder) error {
 	if h.dryRun {
 		fmt.Fprintln(command.OutOrStdout(), "Nothing was changed. This is what would happen:")
@@ -46,7 +46,7 @@ func (h *changeHub) show(command *cobra.Command, order *v1alpha1.ChangeOrder) er
 	return changes.View{Width: terminal.Width(command.OutOrStdout()), Now: time.Now()}.Print(command.OutOrStdout(), order)
 }
 
-// change changes an order in the name of the caller, and shows it.
+// change updates an order as the calling user, and prints it.
 func (h *changeHub) change(command *cobra.Command, name string, change func(user string, order *v1alpha1.ChangeOrder) error) error {
 	var changed *v1alpha1.ChangeOrder
 	err := h.do(command, "waiting for the hub", func(ctx context.Context, hub changes.Hub) error {
@@ -68,16 +68,17 @@ func (h *changeHub) change(command *cobra.Command, name string, change func(user
 	return h.show(command, changed)
 }
 
-// create creates an order. One that the hub refuses stays there without its promotion, and is looked at again when it changes.
-func create(ctx context.Context, on changes.Hub, made *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
-	made, err := on.Create(ctx, made)
-	if err == nil && isRefused(made) {
-		return nil, on.Demote(ctx, made, fmt.Errorf("the hub refuses ChangeOrder %s: %s", made.Name, changes.Message(made)))
+// create creates an order. If the hub refuses it, the order is kept but demoted, and is reconciled again when it
+// changes.
+func create(ctx context.Context, hubClient changes.Hub, order *v1alpha1.ChangeOrder) (*v1alpha1.ChangeOrder, error) {
+	order, err := hubClient.Create(ctx, order)
+	if err == nil && isRefused(order) {
+		return nil, hubClient.Demote(ctx, order, fmt.Errorf("the hub refuses ChangeOrder %s: %s", order.Name, changes.Message(order)))
 	}
-	return made, err
+	return order, err
 }
 
-// isRefused tells whether the hub refuses an order as it is now.
+// isRefused reports whether the hub has refused the order's current generation.
 func isRefused(order *v1alpha1.ChangeOrder) bool {
 	return order.Status.Phase == v1alpha1.PhaseRefused && order.Status.ObservedGeneration >= order.Generation
 }
@@ -96,7 +97,7 @@ begins when the one before has proven the change.`,
 	return command
 }
 
-// orderVerb makes a command about one order.
+// orderVerb returns a command that acts on one order.
 func orderVerb(use, short string, changes bool, run func(*cobra.Command, *changeHub, string) error) *cobra.Command {
 	hub := &changeHub{}
 	command := &cobra.Command{
@@ -112,39 +113,39 @@ func orderCreateCommand() *cobra.Command {
 	var wait bool
 	command := orderVerb("create", "Create an order for the newest revision of a Space, and show its plan", true, func(command *cobra.Command, hub *changeHub, name string) error {
 		if wait && spec.PromoteTo == "" {
-			return errors.New("--wait needs --to, since an order that is not promoted goes nowhere")
+			return errors.New("--wait needs --to, since an order that is not promoted does not start")
 		}
 		spec.Workflow.Space = cmp.Or(spec.Workflow.Space, spec.Space)
-		made := &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: hub.namespace, Name: name}, Spec: spec}
-		err := hub.do(command, "waiting for the hub to plan it", func(ctx context.Context, on changes.Hub) error {
-			user, err := on.User(ctx)
+		order := &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: hub.namespace, Name: name}, Spec: spec}
+		err := hub.do(command, "waiting for the hub to plan it", func(ctx context.Context, hubClient changes.Hub) error {
+			user, err := hubClient.User(ctx)
 			if err != nil {
 				return err
 			}
-			made.Spec.Author = user
+			order.Spec.Author = user
 			if spec.PromoteTo != "" {
-				made.Spec.PromotedBy = user
+				order.Spec.PromotedBy = user
 			}
-			made, err = create(ctx, on, made)
+			order, err = create(ctx, hubClient, order)
 			return err
 		})
 		if err != nil {
 			return err
 		}
 		if hub.dryRun {
-			return hub.do(command, "computing the diff", func(ctx context.Context, on changes.Hub) error {
-				return printPlanWithSummary(ctx, command.OutOrStdout(), on, made)
+			return hub.do(command, "computing the diff", func(ctx context.Context, hubClient changes.Hub) error {
+				return printPlanWithSummary(ctx, command.OutOrStdout(), hubClient, order)
 			})
 		}
-		if err := changes.PrintPlan(command.OutOrStdout(), made); err != nil || made.Status.Workflow == nil {
+		if err := changes.PrintPlan(command.OutOrStdout(), order); err != nil || order.Status.Workflow == nil {
 			return err
 		}
 		if wait {
 			return hub.follow(command, name, true)
 		}
-		next := changes.Command(made, "promote")
+		next := changes.Command(order, "promote")
 		if spec.PromoteTo != "" {
-			next = changes.Command(made, "status") + " --watch"
+			next = changes.Command(order, "status") + " --watch"
 		}
 		fmt.Fprintln(command.OutOrStdout(), "Next:", next)
 		return nil
@@ -159,18 +160,18 @@ func orderCreateCommand() *cobra.Command {
 	flags.StringVar(&spec.PromoteTo, "to", "", "promote the change automatically up to this stage")
 	flags.BoolVar(&wait, "wait", false, "wait until the stage of --to is proven; exits with 1 if the change fails or is rolled back, or a --timeout that you set passes")
 	command.MarkFlagsMutuallyExclusive("wait", "dry-run")
-	_ = command.MarkFlagRequired("space") // it exists
+	_ = command.MarkFlagRequired("space") // the flag exists
 	return command
 }
 
 func orderPlanCommand() *cobra.Command {
 	return orderVerb("plan", "Show which Spaces get the change in which stage", false, func(command *cobra.Command, hub *changeHub, name string) error {
-		return hub.do(command, "reading the hub", func(ctx context.Context, on changes.Hub) error {
-			order, err := on.Order(ctx, name)
+		return hub.do(command, "reading the hub", func(ctx context.Context, hubClient changes.Hub) error {
+			order, err := hubClient.Order(ctx, name)
 			if err != nil {
 				return err
 			}
-			return printPlanWithSummary(ctx, command.OutOrStdout(), on, order)
+			return printPlanWithSummary(ctx, command.OutOrStdout(), hubClient, order)
 		})
 	})
 }
@@ -186,8 +187,8 @@ func orderStatusCommand() *cobra.Command {
 			return hub.follow(command, name, false)
 		}
 		var order *v1alpha1.ChangeOrder
-		err := hub.do(command, "reading the hub", func(ctx context.Context, on changes.Hub) (err error) {
-			order, err = on.Order(ctx, name)
+		err := hub.do(command, "reading the hub", func(ctx context.Context, hubClient changes.Hub) (err error) {
+			order, err = hubClient.Order(ctx, name)
 			return err
 		})
 		switch {
@@ -204,8 +205,8 @@ func orderStatusCommand() *cobra.Command {
 	return command
 }
 
-// follow repaints the view on a terminal, and prints each new sentence elsewhere. With forResult, it also ends at the stage that the order is
-// promoted to, and an interruption is no success.
+// follow watches an order. It repaints the view on a terminal, and otherwise prints each new message. With forResult,
+// it also returns once the target stage has settled, and treats an interrupt as a failure.
 func (h *changeHub) follow(command *cobra.Command, name string, forResult bool) error {
 	cluster, err := clusterClient(h.context)
 	if err != nil {
@@ -269,22 +270,22 @@ func orderApproveCommand() *cobra.Command {
 	var reject, force bool
 	command := orderVerb("approve", "Approve, reject or force a stage", true, func(command *cobra.Command, hub *changeHub, name string) error {
 		return hub.change(command, name, func(user string, order *v1alpha1.ChangeOrder) error {
-			// The stage stays the same when the change is made anew, though the order may have gone on since.
+			// Keep the same stage when retrying after a conflict, even if the order has advanced.
 			stage = cmp.Or(stage, order.Status.Next)
-			one := v1alpha1.Decision{Type: v1alpha1.DecisionApprove, Stage: stage, Reason: reason, Contents: order.Status.Contents}
+			decision := v1alpha1.Decision{Type: v1alpha1.DecisionApprove, Stage: stage, Reason: reason, Contents: order.Status.Contents}
 			switch {
 			case reject:
-				one.Type = v1alpha1.DecisionReject
+				decision.Type = v1alpha1.DecisionReject
 			case force:
-				one.Type = v1alpha1.DecisionForce
+				decision.Type = v1alpha1.DecisionForce
 			}
 			if stage == "" {
 				return fmt.Errorf("ChangeOrder %s enters no stage now: name one with --stage", name)
 			}
-			if order.Status.Workflow != nil && !slices.ContainsFunc(order.Status.Stages, func(of v1alpha1.StageStatus) bool { return of.Name == stage }) {
+			if order.Status.Workflow != nil && !slices.ContainsFunc(order.Status.Stages, func(status v1alpha1.StageStatus) bool { return status.Name == stage }) {
 				return fmt.Errorf("ChangeOrder %s has no stage %s: %s lists them", name, stage, changes.Command(order, "plan"))
 			}
-			changes.Decide(order, user, one)
+			changes.Decide(order, user, decision)
 			return nil
 		})
 	})
@@ -315,14 +316,14 @@ func orderAbortCommand() *cobra.Command {
 			return nil
 		})
 	})
-	command.Flags().StringVar(&reason, "reason", "", "why")
-	_ = command.MarkFlagRequired("reason") // it exists
+	command.Flags().StringVar(&reason, "reason", "", "reason for aborting")
+	_ = command.MarkFlagRequired("reason") // the flag exists
 	return command
 }
 
 func orderRetryCommand() *cobra.Command {
 	var space string
-	var decisions decisions
+	var decisions conflictFlags
 	command := orderVerb("retry", "Retry failed Spaces, or resolve their merge conflicts", true, func(command *cobra.Command, hub *changeHub, name string) error {
 		if space == "" {
 			return hub.change(command, name, func(user string, order *v1alpha1.ChangeOrder) error {
@@ -334,19 +335,19 @@ func orderRetryCommand() *cobra.Command {
 			return errors.New("only the hub can tell whether a change merges: leave out --dry-run, or --take, --conflict and --edit to see the conflicts")
 		}
 		return decisions.resolve(command, func(conflict packagev1alpha1.ConflictAction, resolve []packagev1alpha1.ConflictResolution) error {
-			return hub.do(command, "merging the change", func(ctx context.Context, on changes.Hub) error {
-				revision, err := on.HeldRevision(ctx, name, space)
+			return hub.do(command, "merging the change", func(ctx context.Context, hubClient changes.Hub) error {
+				revision, err := hubClient.HeldRevision(ctx, name, space)
 				if err != nil {
 					return err
 				}
-				if _, err = on.Hub.Change(ctx, revision, func(spec *packagev1alpha1.PackageRevisionSpec) {
+				if _, err = hubClient.Hub.Change(ctx, revision, func(spec *packagev1alpha1.PackageRevisionSpec) {
 					spec.Tasks[0].Upgrade.Conflict, spec.Tasks[0].Upgrade.Resolve = conflict, resolve
 				}); err != nil {
 					return err
 				}
 				// A status --watch that follows must not find the old conflict. The decision counts even if this wait fails.
-				_, _ = on.Await(ctx, &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Name: name}}, func(now *v1alpha1.ChangeOrder) bool {
-					return !changes.HasConflict(now, space)
+				_, _ = hubClient.Await(ctx, &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Name: name}}, func(current *v1alpha1.ChangeOrder) bool {
+					return !changes.HasConflict(current, space)
 				})
 				fmt.Fprintf(command.OutOrStdout(), "Space %s can take the change now\n", space)
 				return nil
@@ -360,30 +361,30 @@ func orderRetryCommand() *cobra.Command {
 
 func orderRollbackCommand() *cobra.Command {
 	var fast bool
-	var as string
+	var newName string
 	command := orderVerb("rollback", "Create a ChangeOrder that rolls back another one, last stage first", true, func(command *cobra.Command, hub *changeHub, name string) error {
-		var made *v1alpha1.ChangeOrder
-		err := hub.do(command, "waiting for the hub to plan it", func(ctx context.Context, on changes.Hub) error {
-			user, err := on.User(ctx)
+		var order *v1alpha1.ChangeOrder
+		err := hub.do(command, "waiting for the hub to plan it", func(ctx context.Context, hubClient changes.Hub) error {
+			user, err := hubClient.User(ctx)
 			if err != nil {
 				return err
 			}
-			original, err := on.Order(ctx, name)
+			original, err := hubClient.Order(ctx, name)
 			if err != nil {
 				return err
 			}
 			if !original.Status.Phase.HasEnded() {
 				return fmt.Errorf("ChangeOrder %s is still in progress: %s", name, changes.Command(original, "abort")+" --reason WHY")
 			}
-			made, err = create(ctx, on, changes.Rollback(original, as, user, fast))
+			order, err = create(ctx, hubClient, changes.Rollback(original, newName, user, fast))
 			return err
 		})
 		if err != nil {
 			return err
 		}
-		return hub.show(command, made)
+		return hub.show(command, order)
 	})
-	command.Flags().StringVar(&as, "name", "", "name of the new order; default: that of the other one with -back")
+	command.Flags().StringVar(&newName, "name", "", "name of the new order; default: ORDER-back")
 	command.Flags().BoolVar(&fast, "fast", false, "skip soaks; health is still required")
 	return command
 }
@@ -395,8 +396,8 @@ func orderReportCommand() *cobra.Command {
 			return fmt.Errorf("unknown output %q: use html or json", output)
 		}
 		var report *changes.Report
-		err := hub.do(command, "reading the log", func(ctx context.Context, on changes.Hub) (err error) {
-			report, err = on.Report(ctx, name)
+		err := hub.do(command, "reading the log", func(ctx context.Context, hubClient changes.Hub) (err error) {
+			report, err = hubClient.Report(ctx, name)
 			return err
 		})
 		switch {
@@ -424,15 +425,15 @@ func orderSimulateCommand() *cobra.Command {
 		if chances.Clusters < 0 {
 			return fmt.Errorf("--clusters %d: the number must not be negative", chances.Clusters)
 		}
-		return hub.do(command, "simulating", func(ctx context.Context, on changes.Hub) error {
-			order, err := on.Order(ctx, name)
+		return hub.do(command, "simulating", func(ctx context.Context, hubClient changes.Hub) error {
+			order, err := hubClient.Order(ctx, name)
 			if err != nil {
 				return err
 			}
 			if order.Status.Workflow == nil {
 				return fmt.Errorf("ChangeOrder %s has no plan: %s", name, changes.Message(order))
 			}
-			facts, err := on.Facts(ctx, order)
+			facts, err := hubClient.Facts(ctx, order)
 			if err != nil {
 				return err
 			}

@@ -16,8 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// What cannot be done is refused before the hub is asked.
-func TestChangeOrderCommandsRefuse(t *testing.T) {
+// Invalid flags are rejected before the hub is contacted.
+func TestChangeOrderFlagValidation(t *testing.T) {
 	for args, want := range map[string]string{
 		"retry fix --space prod --take a:b=ours --dry-run":             "leave out --dry-run",
 		"create fix --space a --workflow a --wait":                     "--wait needs --to",
@@ -35,15 +35,15 @@ func TestChangeOrderCommandsRefuse(t *testing.T) {
 	}
 }
 
-// refuse does what the hub does with an order that it cannot plan, as soon as there is one.
+// refuse waits for an order and marks it as refused, as the hub does if planning fails.
 func refuse(ctx context.Context, hubClient client.Client, key client.ObjectKey) error {
-	return answerOrder(ctx, hubClient, key, v1alpha1.ChangeOrderStatus{Phase: v1alpha1.PhaseRefused}, condition.ReasonPlanRefused, "there is no Space shop")
+	return setOrderStatus(ctx, hubClient, key, v1alpha1.ChangeOrderStatus{Phase: v1alpha1.PhaseRefused}, condition.ReasonPlanRefused, "there is no Space shop")
 }
 
-// answerOrder writes the status of an order, as soon as there is one.
-func answerOrder(ctx context.Context, hubClient client.Client, key client.ObjectKey, status v1alpha1.ChangeOrderStatus, reason, message string) error {
+// setOrderStatus waits for an order and writes its status.
+func setOrderStatus(ctx context.Context, hubClient client.Client, key client.ObjectKey, status v1alpha1.ChangeOrderStatus, reason, message string) error {
 	order := &v1alpha1.ChangeOrder{}
-	if missing := testkit.Await(patience, func() string {
+	if missing := testkit.Await(waitTimeout, func() string {
 		if err := hubClient.Get(ctx, key, order); err != nil {
 			return err.Error()
 		}
@@ -57,45 +57,45 @@ func answerOrder(ctx context.Context, hubClient client.Client, key client.Object
 	return hubClient.Status().Update(ctx, order)
 }
 
-func TestAnOrderThatTheHubRefusesFails(t *testing.T) {
+func TestRefusedOrderFails(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	var err error
-	if w.client, err = clusterClient(""); err != nil {
+	if f.client, err = clusterClient(""); err != nil {
 		t.Fatal(err)
 	}
-	old := &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "old"}, Spec: v1alpha1.ChangeOrderSpec{
+	old := &v1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: "old"}, Spec: v1alpha1.ChangeOrderSpec{
 		Space: "shop", Workflow: v1alpha1.WorkflowReference{Space: "stages"}, Author: "alice",
 	}}
-	w.create(old)
+	f.create(old)
 	old.Status.Phase, old.Status.Stages = v1alpha1.PhaseComplete, []v1alpha1.StageStatus{{Name: "dev"}}
-	w.writeStatus(old)
+	f.writeStatus(old)
 	for name, create := range map[string][]string{"fix": {"create", "fix", "--space", "shop", "--workflow", "stages"}, "old-back": {"rollback", "old"}} {
 		refused := make(chan error, 1)
-		go func() { refused <- refuse(t.Context(), w.client, client.ObjectKey{Namespace: w.namespace, Name: name}) }()
-		out, code := w.wheel(changeOrderCommand(), create...)
+		go func() { refused <- refuse(t.Context(), f.client, client.ObjectKey{Namespace: f.namespace, Name: name}) }()
+		out, code := f.wheel(changeOrderCommand(), create...)
 		if err := <-refused; err != nil || code != 1 || !strings.Contains(out, "there is no Space shop") {
 			t.Errorf("%s: %v, exit code %d, %s", create, err, code, out)
 		}
 	}
 	back := &v1alpha1.ChangeOrder{}
-	if err := w.client.Get(t.Context(), client.ObjectKey{Namespace: w.namespace, Name: "old-back"}, back); err != nil || back.Spec.PromoteTo != "" {
+	if err := f.client.Get(t.Context(), client.ObjectKey{Namespace: f.namespace, Name: "old-back"}, back); err != nil || back.Spec.PromoteTo != "" {
 		t.Errorf("the rollback that failed is promoted to %q: %v", back.Spec.PromoteTo, err)
 	}
-	// No hub looks at it again.
-	if out, code := w.wheel(changeOrderCommand(), "status", "old-back", "--watch", "--timeout", "50ms"); code != 1 {
+	// No controller runs, so the status stays stale.
+	if out, code := f.wheel(changeOrderCommand(), "status", "old-back", "--watch", "--timeout", "50ms"); code != 1 {
 		t.Errorf("following it until a timeout: exit code %d, %s", code, out)
 	}
-	if out, code := w.wheel(changeOrderCommand(), "status", "fix", "--watch"); code != 1 || !strings.Contains(out, "there is no Space shop") {
+	if out, code := f.wheel(changeOrderCommand(), "status", "fix", "--watch"); code != 1 || !strings.Contains(out, "there is no Space shop") {
 		t.Errorf("following it: exit code %d, %s", code, out)
 	}
 }
 
-func TestCreateWaitsForTheResult(t *testing.T) {
+func TestChangeOrderCreateWait(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	var err error
-	if w.client, err = clusterClient(""); err != nil {
+	if f.client, err = clusterClient(""); err != nil {
 		t.Fatal(err)
 	}
 	for name, row := range map[string]struct {
@@ -114,12 +114,12 @@ func TestCreateWaitsForTheResult(t *testing.T) {
 			Phase: row.phase, Next: row.next, Workflow: &v1alpha1.PinnedWorkflow{WorkflowSpec: v1alpha1.WorkflowSpec{Stages: []v1alpha1.WorkflowStage{{Name: "dev"}, {Name: "prod"}}}},
 			Stages: []v1alpha1.StageStatus{{Name: "dev", Members: 1, Taken: 1, Healthy: row.healthy, Failed: row.failed}, {Name: "prod", Members: 1}},
 		}
-		answered := make(chan error, 1)
+		updated := make(chan error, 1)
 		go func() {
-			answered <- answerOrder(t.Context(), w.client, client.ObjectKey{Namespace: w.namespace, Name: name}, status, row.reason, "as the hub says")
+			updated <- setOrderStatus(t.Context(), f.client, client.ObjectKey{Namespace: f.namespace, Name: name}, status, row.reason, "as the hub says")
 		}()
-		out, code := w.wheel(changeOrderCommand(), "create", name, "--space", "shop", "--workflow", "shop", "--to", row.to, "--wait")
-		if err := <-answered; err != nil || code != row.code || !strings.Contains(out, row.want) {
+		out, code := f.wheel(changeOrderCommand(), "create", name, "--space", "shop", "--workflow", "shop", "--to", row.to, "--wait")
+		if err := <-updated; err != nil || code != row.code || !strings.Contains(out, row.want) {
 			t.Errorf("%s: %v, exit code %d, %s", name, err, code, out)
 		}
 	}

@@ -32,10 +32,10 @@ Installation steps that remain are warnings.`,
   wheel check --as USER --as-group team-a -n team-a`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			switch found, err := checkHub(command, flags, user, output); {
-			case found.Has(hubcheck.Error):
+			switch findings, err := checkHub(command, flags, user, output); {
+			case findings.Has(hubcheck.Error):
 				return &exitError{code: exitNotHealthy, err: err}
-			case err != nil || found.Has(hubcheck.Unknown):
+			case err != nil || findings.Has(hubcheck.Unknown):
 				return &exitError{code: exitUnknown, err: err}
 			}
 			return nil
@@ -49,7 +49,7 @@ Installation steps that remain are warnings.`,
 	return command
 }
 
-func checkHub(command *cobra.Command, flags hubFlags, user hubcheck.User, output string) (found hubcheck.Findings, err error) {
+func checkHub(command *cobra.Command, flags hubFlags, user hubcheck.User, output string) (findings hubcheck.Findings, err error) {
 	if !slices.Contains([]string{"", "json", "yaml"}, output) {
 		return nil, fmt.Errorf("unknown output %q: use json or yaml, or none", output)
 	}
@@ -66,16 +66,16 @@ func checkHub(command *cobra.Command, flags hubFlags, user hubcheck.User, output
 	config.Timeout = 30 * time.Second
 	if err := whileSlow(command, "checking the hub", func() (err error) {
 		if user.Name != "" {
-			found, err = hubcheck.RunAs(command.Context(), config, user, flags.namespace)
+			findings, err = hubcheck.RunAs(command.Context(), config, user, flags.namespace)
 		} else {
-			found, err = hubcheck.Run(command.Context(), config, flags.namespace)
+			findings, err = hubcheck.Run(command.Context(), config, flags.namespace)
 		}
 		return err
 	}); err != nil {
 		return nil, err
 	}
 	if output != "" {
-		return found, printValue(command, found, output)
+		return findings, printValue(command, findings, output)
 	}
-	return found, found.Print(command.OutOrStdout())
+	return findings, findings.Print(command.OutOrStdout())
 }

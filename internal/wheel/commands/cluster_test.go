@@ -33,7 +33,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/workers"
 )
 
-// clusterConfig reaches the control plane that all tests of this package share. Each test has a namespace of its own.
+// clusterConfig points to the control plane that all tests of this package share. Each test has a namespace of its own.
 // Tests that run the root command, which sets process-wide hints, or that start controllers, do not run in parallel.
 var clusterConfig *rest.Config
 
@@ -46,75 +46,75 @@ func TestMain(m *testing.M) {
 	}, "../../../manifests/crds", testplane.HubCRDs))
 }
 
-// patience is how long a test waits for what it knows must come.
-const patience = 3 * time.Minute
+// waitTimeout limits the wait for an expected state.
+const waitTimeout = 3 * time.Minute
 
-// world is one test's view of the cluster: a namespace, and a client.
-type world struct {
+// fixture holds a test's namespace and client.
+type fixture struct {
 	t         *testing.T
 	client    client.WithWatch
 	namespace string
 }
 
-func newWorld(t *testing.T) *world {
+func newFixture(t *testing.T) *fixture {
 	t.Helper()
-	connected, err := live.Connect(clusterConfig)
+	kubeClient, err := live.Connect(clusterConfig)
 	if err != nil {
 		t.Fatal(err)
 	}
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}
-	w := &world{t: t, client: connected}
-	w.create(namespace)
-	w.namespace = namespace.Name
-	w.grant()
-	return w
+	f := &fixture{t: t, client: kubeClient}
+	f.create(namespace)
+	f.namespace = namespace.Name
+	f.grant()
+	return f
 }
 
-// grant lets Components that are applied by hand do everything in the test's namespace.
-func (w *world) grant() {
-	w.t.Helper()
+// grant gives directly applied Components full access to the test's namespace.
+func (f *fixture) grant() {
+	f.t.Helper()
 	admin, err := kubernetes.NewForConfig(clusterConfig)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	binding := &rbacv1.RoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: "default"},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "cluster-admin"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: w.namespace, Name: "default"}},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: f.namespace, Name: "default"}},
 	}
-	if _, err := admin.RbacV1().RoleBindings(w.namespace).Create(w.t.Context(), binding, metav1.CreateOptions{}); err != nil {
-		w.t.Fatal(err)
-	}
-}
-
-func (w *world) create(object client.Object) {
-	w.t.Helper()
-	if err := w.client.Create(w.t.Context(), object); err != nil {
-		w.t.Fatalf("creating %T %s: %v", object, object.GetName(), err)
+	if _, err := admin.RbacV1().RoleBindings(f.namespace).Create(f.t.Context(), binding, metav1.CreateOptions{}); err != nil {
+		f.t.Fatal(err)
 	}
 }
 
-func (w *world) writeStatus(object client.Object) {
-	w.t.Helper()
-	if err := w.client.Status().Update(w.t.Context(), object); err != nil {
-		w.t.Fatalf("writing the status of %T %s: %v", object, object.GetName(), err)
+func (f *fixture) create(object client.Object) {
+	f.t.Helper()
+	if err := f.client.Create(f.t.Context(), object); err != nil {
+		f.t.Fatalf("creating %T %s: %v", object, object.GetName(), err)
 	}
 }
 
-func (w *world) patch(object client.Object, patch string) {
-	w.t.Helper()
-	if err := w.client.Patch(w.t.Context(), object, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
-		w.t.Fatalf("changing %T %s: %v", object, object.GetName(), err)
+func (f *fixture) writeStatus(object client.Object) {
+	f.t.Helper()
+	if err := f.client.Status().Update(f.t.Context(), object); err != nil {
+		f.t.Fatalf("writing the status of %T %s: %v", object, object.GetName(), err)
 	}
 }
 
-func (w *world) clientset() kubernetes.Interface {
-	w.t.Helper()
-	made, err := kubernetes.NewForConfig(clusterConfig)
+func (f *fixture) patch(object client.Object, patch string) {
+	f.t.Helper()
+	if err := f.client.Patch(f.t.Context(), object, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+		f.t.Fatalf("changing %T %s: %v", object, object.GetName(), err)
+	}
+}
+
+func (f *fixture) clientset() kubernetes.Interface {
+	f.t.Helper()
+	clientset, err := kubernetes.NewForConfig(clusterConfig)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	return made
+	return clientset
 }
 
 // lockedBuffer is written to by a command that runs while the test reads.
@@ -135,7 +135,7 @@ func (b *lockedBuffer) String() string {
 	return b.buffer.String()
 }
 
-// missing is text where it lacks one of the parts, and else "".
+// missing describes the first part that text lacks, or returns "".
 func missing(text string, parts ...string) string {
 	for _, part := range parts {
 		if !strings.Contains(text, part) {
@@ -145,69 +145,69 @@ func missing(text string, parts ...string) string {
 	return ""
 }
 
-// wheel runs a command as people do, in the test's namespace, and gives back what it printed and its exit code.
-func (w *world) wheel(command *cobra.Command, args ...string) (string, int) {
-	w.t.Helper()
+// wheel runs a command in the test's namespace, and returns its output and exit code.
+func (f *fixture) wheel(command *cobra.Command, args ...string) (string, int) {
+	f.t.Helper()
 	var out, errOut bytes.Buffer
 	command.SetOut(&out)
 	command.SetErr(&errOut)
 	command.SilenceUsage, command.SilenceErrors = true, true
-	command.SetArgs(append(args, "-n", w.namespace))
+	command.SetArgs(append(args, "-n", f.namespace))
 	code := 0
-	if err := command.ExecuteContext(w.t.Context()); err != nil {
+	if err := command.ExecuteContext(f.t.Context()); err != nil {
 		code = 1
-		if own := (*exitError)(nil); errors.As(err, &own) {
-			code = own.code
+		if exitErr := (*exitError)(nil); errors.As(err, &exitErr) {
+			code = exitErr.code
 		}
 		out.WriteString(err.Error())
 	}
 	if strings.ContainsAny(out.String()+errOut.String(), "\x1b\x07\u009b\u202e") {
-		w.t.Errorf("what a terminal acts upon is in the output: %q", out.String())
+		f.t.Errorf("output contains terminal control characters: %q", out.String())
 	}
 	return out.String(), code
 }
 
-// in is the same for a part of the test.
-func (w *world) in(t *testing.T) *world {
-	return &world{t: t, client: w.client, namespace: w.namespace}
+// forSubtest returns a copy of the fixture that is bound to t.
+func (f *fixture) forSubtest(t *testing.T) *fixture {
+	return &fixture{t: t, client: f.client, namespace: f.namespace}
 }
 
-// shows waits until the output of a command has all of the parts, whatever the widths of columns, and gives it back.
-func (w *world) shows(command func() *cobra.Command, args []string, parts ...string) string {
-	w.t.Helper()
+// awaitOutput reruns a command until its output contains all parts, ignoring column widths, and returns the output.
+func (f *fixture) awaitOutput(command func() *cobra.Command, args []string, parts ...string) string {
+	f.t.Helper()
 	var out string
-	testkit.Until(w.t, patience, fmt.Sprintf("%q is shown", parts), func() string {
-		out, _ = w.wheel(command(), args...)
+	testkit.Until(f.t, waitTimeout, fmt.Sprintf("%q is shown", parts), func() string {
+		out, _ = f.wheel(command(), args...)
 		return missing(strings.Join(strings.Fields(out), " "), parts...)
 	})
-	w.t.Logf("%s %s\n%s", command().Name(), strings.Join(args, " "), out)
+	f.t.Logf("%s %s\n%s", command().Name(), strings.Join(args, " "), out)
 	return out
 }
 
 // startAgent runs the agent until the end of the test.
-func (w *world) startAgent() {
-	w.t.Helper()
+func (f *fixture) startAgent() {
+	f.t.Helper()
 	scheme, err := agent.NewScheme()
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	mgr, err := ctrl.NewManager(clusterConfig, ctrl.Options{
 		Scheme: scheme, Cache: agent.CacheOptions(), Metrics: metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},
 	})
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	if err := agent.Setup(ctx, mgr, agent.Options{HashKey: []byte("a key of tests")}); err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
-	w.t.Cleanup(func() {
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
+	f.t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
-			w.t.Errorf("the agent ended: %v", err)
+		if err := <-done; err != nil {
+			f.t.Errorf("the agent failed: %v", err)
 		}
 	})
 }

@@ -18,10 +18,10 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/connection"
 )
 
-// completionTimeout is how long a shell waits for a cluster that does not answer.
+// completionTimeout limits how long shell completion waits for a cluster.
 const completionTimeout = 3 * time.Second
 
-// completeFlags lets the shell complete the values of flags of a command and of all below it.
+// completeFlags registers flag completions for a command and its subcommands.
 func completeFlags(command *cobra.Command) {
 	for flag, values := range map[string]func(*cobra.Command) []string{
 		"context": contexts,
@@ -37,32 +37,32 @@ func completeFlags(command *cobra.Command) {
 			continue
 		}
 		_ = command.RegisterFlagCompletionFunc(flag, func(command *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
-			_, _ = useConnectionFlags(command) // a shell has no place for errors
+			_, _ = useConnectionFlags(command) // completion cannot report errors
 			return values(command), cobra.ShellCompDirectiveNoFileComp
-		}) // fails for flags that are not there only
+		}) // fails only for unknown flags
 	}
 	for _, child := range command.Commands() {
 		completeFlags(child)
 	}
 }
 
-// completeNames completes the arguments of a command that takes a name, behind the words that must stand before it.
+// completeNames completes the fixed words in before, and then the names of a kind.
 func completeNames(kind kinds.Kind, before ...string) cobra.CompletionFunc {
 	return func(command *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		_, _ = useConnectionFlags(command) // a shell has no place for errors
+		_, _ = useConnectionFlags(command) // completion cannot report errors
 		chooseNamespace(command)
-		var offered []string
+		var completions []string
 		switch {
 		case len(args) < len(before):
-			offered = before[len(args) : len(args)+1]
+			completions = before[len(args) : len(args)+1]
 		case len(args) == len(before):
-			offered = names(command, kind.GroupVersionKind, command.Flag("namespace").Value.String())
+			completions = names(command, kind.GroupVersionKind, command.Flag("namespace").Value.String())
 		}
-		return offered, cobra.ShellCompDirectiveNoFileComp
+		return completions, cobra.ShellCompDirectiveNoFileComp
 	}
 }
 
-// names of the objects of a kind, or none where the cluster does not tell: a shell has no place for errors.
+// names lists the object names of a kind. It returns nil on errors, which completion cannot report.
 func names(command *cobra.Command, kind schema.GroupVersionKind, namespace string) []string {
 	cluster, err := clusterClient(command.Flag("context").Value.String())
 	if err != nil {
@@ -92,7 +92,7 @@ func contexts(*cobra.Command) []string {
 
 var format = regexp.MustCompile(`\b(wide|name|table|jsonpath=|json|yaml)`)
 
-// formats are those that the flag's description names.
+// formats returns the formats that the usage of --output mentions.
 func formats(command *cobra.Command) []string {
 	return format.FindAllString(command.Flag("output").Usage, -1)
 }

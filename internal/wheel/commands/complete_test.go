@@ -11,37 +11,36 @@ import (
 	clusterv1 "open-cluster-management.io/api/cluster/v1"
 )
 
-// TestCompletion asks as a shell does.
 func TestCompletion(t *testing.T) {
-	w := newWorld(t)
-	w.oneOfEach()
+	f := newFixture(t)
+	f.createAllKinds()
 	hub, err := clusterClient("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := hub.Create(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}}); err != nil {
+	if err := hub.Create(t.Context(), &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: f.namespace}}); err != nil {
 		t.Fatal(err)
 	}
-	in := []string{"-n", w.namespace}
+	namespaceFlag := []string{"-n", f.namespace}
 	for _, tc := range []struct {
 		args []string
 		want string
 	}{
 		{[]string{"get", ""}, "valdoperatorrelease"},
-		{append(in, "get", "application", ""), "application"},
-		{append(in, "get", "vor", ""), "valdoperatorrelease"},
-		{append(in, "why", "component", ""), "component"},
-		{append(in, "tree", "app", ""), "application"},
-		{append(in, "rollout", "status", ""), "application"},
-		{append(in, "rollout", "status", "application", ""), "application"},
-		{append(in, "workflow", "logs", "component", ""), "component"},
-		{[]string{"get", "-n", ""}, w.namespace},
-		{[]string{"tree", "application", "x", "--cluster", ""}, w.namespace},
+		{append(namespaceFlag, "get", "application", ""), "application"},
+		{append(namespaceFlag, "get", "vor", ""), "valdoperatorrelease"},
+		{append(namespaceFlag, "why", "component", ""), "component"},
+		{append(namespaceFlag, "tree", "app", ""), "application"},
+		{append(namespaceFlag, "rollout", "status", ""), "application"},
+		{append(namespaceFlag, "rollout", "status", "application", ""), "application"},
+		{append(namespaceFlag, "workflow", "logs", "component", ""), "component"},
+		{[]string{"get", "-n", ""}, f.namespace},
+		{[]string{"tree", "application", "x", "--cluster", ""}, f.namespace},
 		{[]string{"keys", "--context", ""}, "spoke"},
 		{[]string{"get", "-o", ""}, "jsonpath="},
 		{[]string{"schema", "-o", ""}, "table"},
 	} {
-		if tc.args[0] == "-n" { // behind the command, which has the flag
+		if tc.args[0] == "-n" { // move the flag after the subcommand that defines it
 			tc.args = append(append(slices.Clone(tc.args[2:len(tc.args)-1]), tc.args[:2]...), "")
 		}
 		root, out := rootCommand(), &bytes.Buffer{}
@@ -51,13 +50,13 @@ func TestCompletion(t *testing.T) {
 		if err := root.ExecuteContext(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		var offered []string
+		var completions []string
 		for line := range strings.Lines(out.String()) {
 			word, _, _ := strings.Cut(strings.TrimSpace(line), "\t")
-			offered = append(offered, word)
+			completions = append(completions, word)
 		}
-		if !slices.Contains(offered, tc.want) {
-			t.Errorf("%q: %q is not offered, but %q", tc.args, tc.want, offered)
+		if !slices.Contains(completions, tc.want) {
+			t.Errorf("%q: want %q among %q", tc.args, tc.want, completions)
 		}
 	}
 }

@@ -12,17 +12,17 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 )
 
-// inspection is a command that reads one Component of a cluster, or some, and shows what it found.
+// inspection holds the flags and client of commands that inspect Components on a cluster.
 type inspection struct {
 	spokeFlags
 	output string
-	// outputs are the formats that there are, beside the one for people.
+	// outputs are the supported machine-readable formats.
 	outputs []string
 	// cluster is set when the command runs.
 	cluster client.WithWatch
 }
 
-// command makes `component NAME`, which stands below each verb.
+// command returns the `component NAME` subcommand of a verb.
 func (i *inspection) command(short string, run func(command *cobra.Command, name string) error) *cobra.Command {
 	command := &cobra.Command{
 		Use: "component NAME", Aliases: kinds.Component.Aliases, Short: short, Args: cobra.ExactArgs(1), ValidArgsFunction: completeNames(kinds.Component),
@@ -50,7 +50,7 @@ func (i *inspection) key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: i.namespace, Name: name}
 }
 
-// whileSlow tells on stderr what is going on, where it takes long.
+// whileSlow calls run, and shows progress on stderr if it is slow.
 func whileSlow(command *cobra.Command, name string, run func() error) error {
 	return terminal.WhileSlow(command.ErrOrStderr(), name, run)
 }

@@ -19,11 +19,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/wheel/bypass"
 )
 
-// kubeconfig reads a context of the kubeconfig as kubectl does; an empty one is the current one.
+// kubeconfig loads a context as kubectl does. An empty name selects the current context.
 func kubeconfig(context string) (*rest.Config, error) {
 	config, err := connection.Context(context).ClientConfig()
 	if err != nil {
-		return nil, fmt.Errorf("reading the kubeconfig: %w; set KUBECONFIG or --kubeconfig, or choose a context of it by --context", err)
+		return nil, fmt.Errorf("reading the kubeconfig: %w; set KUBECONFIG or --kubeconfig, or select a context with --context", err)
 	}
 	// client-go drops the impersonation when it falls back to a pod's ServiceAccount.
 	if as := connection.Overrides().AuthInfo; as.Impersonate != "" {
@@ -51,11 +51,11 @@ func addConnectionFlags(command *cobra.Command) {
 	command.Flags().AddFlagSet(flags)
 }
 
-// useConnectionFlags applies those flags to all connections, and returns them as hints repeat them.
+// useConnectionFlags applies the connection flags process-wide, and returns them formatted for suggested commands.
 func useConnectionFlags(command *cobra.Command) (hint string, err error) {
 	var chosen connection.Flags
 	command.Flags().Visit(func(flag *pflag.Flag) {
-		if _, isOurs := flag.Annotations[connectionAnnotation]; !isOurs {
+		if _, isConnectionFlag := flag.Annotations[connectionAnnotation]; !isConnectionFlag {
 			return
 		}
 		values := []string{flag.Value.String()}
@@ -63,11 +63,11 @@ func useConnectionFlags(command *cobra.Command) (hint string, err error) {
 		case "kubeconfig":
 			chosen.Kubeconfig = values[0]
 		case "as":
-			if chosen.User = values[0]; chosen.User == "" { // such as an unset variable, which must not leave the caller's own rights
+			if chosen.User = values[0]; chosen.User == "" { // an unset shell variable must not fall back to the caller's own permissions
 				err = errors.New("--as must name a user")
 			}
 		case "as-group":
-			values, _ = command.Flags().GetStringArray(flag.Name) // that is its type
+			values, _ = command.Flags().GetStringArray(flag.Name) // the flag is a string array
 			chosen.Groups = values
 		}
 		for _, value := range values {
@@ -90,34 +90,34 @@ func shellWord(text string) string {
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-// given is a flag as a command was given it, for hints to repeat.
-func given(command *cobra.Command, name string) string {
+// flagHint formats a flag for suggested commands, or returns "" if it is not set.
+func flagHint(command *cobra.Command, name string) string {
 	if flag := command.Flag(name); flag != nil && flag.Changed {
 		return " --" + name + " " + flag.Value.String()
 	}
 	return ""
 }
 
-// chooseNamespace takes the namespace of the kubeconfig's context where no other is given, as kubectl does.
+// chooseNamespace defaults --namespace to the namespace of the kubeconfig context, as kubectl does.
 func chooseNamespace(command *cobra.Command) {
 	namespace, context := command.Flag("namespace"), command.Flag("context")
 	if namespace == nil || context == nil || namespace.Changed || namespace.DefValue != metav1.NamespaceDefault {
 		return
 	}
-	if chosen, _, err := connection.Context(context.Value.String()).Namespace(); err == nil { // the command itself says what is wrong
-		_ = namespace.Value.Set(chosen) // it is a string
+	if chosen, _, err := connection.Context(context.Value.String()).Namespace(); err == nil { // the command reports kubeconfig errors
+		_ = namespace.Value.Set(chosen) // cannot fail for a string flag
 	}
 }
 
-// clusterClient reaches the cluster of a context.
+// clusterClient returns a client for a kubeconfig context.
 func clusterClient(context string) (client.WithWatch, error) {
 	config, err := kubeconfig(context)
 	if err != nil {
 		return nil, err
 	}
-	connected, err := live.Connect(config)
+	kubeClient, err := live.Connect(config)
 	if err != nil {
 		return nil, err
 	}
-	return bypass.Client{WithWatch: connected, Warnings: os.Stderr}, nil
+	return bypass.Client{WithWatch: kubeClient, Warnings: os.Stderr}, nil
 }

@@ -24,7 +24,7 @@ func dashboardCommand() *cobra.Command {
 		Short: "Show the fleet in a browser",
 		Long: `Show the fleet in a browser.
 
-The page runs on this machine, for you alone, and has the rights of your kubeconfig.
+The page runs on this machine, only for you, with the permissions of your kubeconfig.
 It shows the namespace of the kubeconfig's context if you may not see all of them.`,
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
@@ -51,7 +51,7 @@ It shows the namespace of the kubeconfig's context if you may not see all of the
 			local := dashboard.NewLocal(listener.Addr().String())
 			fmt.Fprintf(command.OutOrStdout(), "The dashboard runs until you press Ctrl-C. Open it with this link, and do not share it:\n\n  %s\n\n", local.Link("/"))
 			if !noOpen {
-				open(local.LinkOnce("/"))
+				openBrowser(local.LinkOnce("/"))
 			}
 			return dashboard.Serve(ctx, listener, local.Handler(pages))
 		},
@@ -64,13 +64,13 @@ It shows the namespace of the kubeconfig's context if you may not see all of the
 	return command
 }
 
-// open tries to show a link. Where there is no browser, people have the link.
-func open(link string) {
+// openBrowser opens a link in the default browser, on a best-effort basis.
+func openBrowser(link string) {
 	opener := map[string]string{"darwin": "open", "linux": "xdg-open"}[runtime.GOOS]
 	if opener == "" {
 		return
 	}
 	browser := exec.Command(opener, link)
-	browser.SysProcAttr = posix.NewSession() // the terminal's Ctrl-C is for the dashboard alone
-	_ = browser.Start()                      // there may be none
+	browser.SysProcAttr = posix.NewSession() // keep Ctrl-C from reaching the browser
+	_ = browser.Start()                      // the link is also printed
 }

@@ -32,19 +32,19 @@ func defApplyCommand() *cobra.Command {
 			if !slices.Contains([]string{"table", "json", "yaml"}, output) {
 				return fmt.Errorf("unknown output %q: use table, json or yaml", output)
 			}
-			read, err := readDefinitions(command.Context(), command.OutOrStdout(), args[0])
+			defs, err := readDefinitions(command.Context(), command.OutOrStdout(), args[0])
 			if err != nil {
 				return err
 			}
 			if options.DryRun && output != "table" {
-				return printDefinitions(command.OutOrStdout(), read, output)
+				return printDefinitions(command.OutOrStdout(), defs, output)
 			}
 			cluster, err := clusterClient(kubeContext)
 			if err != nil {
 				return err
 			}
-			results, err := def.Apply(command.Context(), cluster, read, options)
-			if err != nil && len(results) > 0 { // before the cluster gave no answer any more
+			results, err := def.Apply(command.Context(), cluster, defs, options)
+			if err != nil && len(results) > 0 { // show the partial results
 				err = errors.Join(err, def.Print(command.ErrOrStderr(), results))
 			}
 			if err != nil {
@@ -61,25 +61,25 @@ func defApplyCommand() *cobra.Command {
 	return command
 }
 
-// readDefinitions reads a folder of definitions. It prints what is wrong with them; the error then says how much that is.
+// readDefinitions reads a folder of definitions. It prints any problems, and returns an error with their count.
 func readDefinitions(ctx context.Context, out io.Writer, dir string) ([]def.Definition, error) {
 	bench := offline.NewWorkbench(evaluate.Options{})
 	defer bench.Close()
-	read, problems, err := def.Read(ctx, bench, dir)
+	defs, problems, err := def.Read(ctx, bench, dir)
 	if err != nil {
 		return nil, err
 	}
-	return read, printProblems(out, problems, dir)
+	return defs, printProblems(out, problems, dir)
 }
 
-func printDefinitions(out io.Writer, read []def.Definition, output string) error {
+func printDefinitions(out io.Writer, defs []def.Definition, output string) error {
 	if output == "json" {
-		return def.WriteJSON(out, read)
+		return def.WriteJSON(out, defs)
 	}
-	return def.WriteYAML(out, read)
+	return def.WriteYAML(out, defs)
 }
 
-// printApplied prints what became of definitions and what to do next. The error says how many failed.
+// printApplied prints the results and the next step. It returns an error with the number of failures, if any.
 func printApplied(command *cobra.Command, results []def.Result, output, dir string, options def.ApplyOptions) error {
 	failures := def.Failures(results)
 	if output != "table" {
@@ -101,7 +101,7 @@ func printAppliedTable(out io.Writer, results []def.Result, dir string, options 
 		return err
 	}
 	switch {
-	case def.Failures(results) > 0: // the error says what is next
+	case def.Failures(results) > 0: // the error suggests the next step
 	case options.DryRun:
 		fmt.Fprintf(out, "\nNothing was written. Next: %s def apply %s%s\n", terminal.Program, dir, terminal.Context)
 	default:

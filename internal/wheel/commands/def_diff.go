@@ -20,7 +20,7 @@ func defDiffCommand() *cobra.Command {
 			"The exit code is 0 if none does, 1 if any does, and 2 if that cannot be determined.",
 		Args: cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			read, err := readDefinitions(command.Context(), command.OutOrStdout(), args[0])
+			defs, err := readDefinitions(command.Context(), command.OutOrStdout(), args[0])
 			if err != nil {
 				return &exitError{code: exitUnknown, err: err}
 			}
@@ -28,11 +28,11 @@ func defDiffCommand() *cobra.Command {
 			if err != nil {
 				return &exitError{code: exitUnknown, err: err}
 			}
-			differences, err := def.Diff(command.Context(), cluster, read, all)
+			differences, err := def.Diff(command.Context(), cluster, defs, all)
 			if err != nil {
 				return &exitError{code: exitUnknown, err: err}
 			}
-			return printDifferences(terminal.Printable(command.OutOrStdout()), differences, len(read), args[0])
+			return printDifferences(terminal.Printable(command.OutOrStdout()), differences, len(defs), args[0])
 		},
 	}
 	command.Flags().StringVar(&context, "context", "", "context of the hub, or of a spoke, in the kubeconfig")
@@ -40,12 +40,12 @@ func defDiffCommand() *cobra.Command {
 	return command
 }
 
-func printDifferences(out io.Writer, differences []string, read int, dir string) error {
+func printDifferences(out io.Writer, differences []string, total int, dir string) error {
 	for _, difference := range differences {
 		fmt.Fprintln(out, difference)
 	}
 	if len(differences) == 0 {
-		fmt.Fprintf(out, "All %d definitions of %s match the cluster.\n", read, dir)
+		fmt.Fprintf(out, "All %d definitions of %s match the cluster.\n", total, dir)
 		return nil
 	}
 	fmt.Fprintf(out, "Definitions that differ: %d. Next: %s def apply %s%s\n", len(differences), terminal.Program, dir, terminal.Context)

@@ -41,7 +41,7 @@ func defImportCommand() *cobra.Command {
 	}
 	command.Flags().StringVar(&options.To, "to", "", "folder of definitions to write into")
 	command.Flags().BoolVar(&options.Overwrite, "overwrite", false, "overwrite existing files")
-	_ = command.MarkFlagRequired("to") // fails for flags that are not there only
+	_ = command.MarkFlagRequired("to") // fails only for unknown flags
 	return command
 }
 

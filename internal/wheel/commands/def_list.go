@@ -39,8 +39,8 @@ func defListCommand() *cobra.Command {
 				return printValue(command, listed, output)
 			}
 			rows := [][]string{{"KIND", "NAME", "SOURCE", "VERSION", "DESCRIPTION"}}
-			for _, one := range listed {
-				rows = append(rows, []string{one.Kind, one.Name, one.Source, cmp.Or(one.Version, "-"), one.Description})
+			for _, entry := range listed {
+				rows = append(rows, []string{entry.Kind, entry.Name, entry.Source, cmp.Or(entry.Version, "-"), entry.Description})
 			}
 			return terminal.Table(command.OutOrStdout(), rows)
 		},

@@ -21,7 +21,7 @@ metadata: {name: cache}
 spec: {schematic: {cue: {template: 'output: {apiVersion: "v1", kind: "ConfigMap"}'}}}
 `
 
-// runDef runs wheel def, with no cluster to reach.
+// runDef runs wheel def without a cluster.
 func runDef(t *testing.T, input string, args ...string) (string, error) {
 	t.Helper()
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "none"))
@@ -35,7 +35,7 @@ func runDef(t *testing.T, input string, args ...string) (string, error) {
 	return out.String(), err
 }
 
-// What is imported is vetted, and printed for git without a cluster.
+// Imported definitions can be vetted and printed without a cluster.
 func TestDefImportAndPrint(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "definitions")
 	out, err := runDef(t, velaDefinitions, "import", "-", "--to", dir)
@@ -62,15 +62,15 @@ func TestDefImportAndPrint(t *testing.T) {
 	}
 }
 
-// What is wrong with the folder or the flags is said before a cluster is looked for.
-func TestDefRefuses(t *testing.T) {
+// Errors in the folder or the flags are reported before connecting to a cluster.
+func TestDefErrors(t *testing.T) {
 	broken := t.TempDir()
-	for place, text := range map[string]string{"component/a.cue": "outputs: [", "trait/b.cue": "phase: \"soon\"\n"} {
-		at := filepath.Join(broken, place)
-		if err := os.MkdirAll(filepath.Dir(at), 0o755); err != nil {
+	for file, text := range map[string]string{"component/a.cue": "outputs: [", "trait/b.cue": "phase: \"soon\"\n"} {
+		path := filepath.Join(broken, file)
+		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(at, []byte(text), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -81,16 +81,16 @@ func TestDefRefuses(t *testing.T) {
 	}{
 		"apply of a broken folder": {[]string{"apply", broken},
 			"component/a.cue:1:11: expected ']', found 'EOF'\ntrait/b.cue:1:1: ", "2 problems found in " + broken, 1},
-		"apply of no folder":       {[]string{"apply", filepath.Join(broken, "none")}, "", "opening the folder of definitions", 1},
-		"apply of an empty folder": {[]string{"apply", t.TempDir()}, "", "there are no definitions in", 1},
-		"apply to no cluster":      {[]string{"apply", definitions, "--context", "mars"}, "", "mars", 1},
-		"another output":           {[]string{"apply", definitions, "-o", "xml"}, "", `unknown output "xml": use table, json or yaml`, 1},
-		"diff of a broken folder":  {[]string{"diff", broken}, "component/a.cue:1:11", "2 problems found", 2},
-		"diff with no cluster":     {[]string{"diff", definitions, "--context", "mars"}, "", "mars", 2},
-		"import of no file": {[]string{"import", filepath.Join(broken, "none.yaml"), "--to", t.TempDir()},
+		"apply of a missing folder":     {[]string{"apply", filepath.Join(broken, "none")}, "", "opening the folder of definitions", 1},
+		"apply of an empty folder":      {[]string{"apply", t.TempDir()}, "", "there are no definitions in", 1},
+		"apply with an unknown context": {[]string{"apply", definitions, "--context", "mars"}, "", "mars", 1},
+		"unknown output":                {[]string{"apply", definitions, "-o", "xml"}, "", `unknown output "xml": use table, json or yaml`, 1},
+		"diff of a broken folder":       {[]string{"diff", broken}, "component/a.cue:1:11", "2 problems found", 2},
+		"diff with an unknown context":  {[]string{"diff", definitions, "--context", "mars"}, "", "mars", 2},
+		"import of a missing file": {[]string{"import", filepath.Join(broken, "none.yaml"), "--to", t.TempDir()},
 			"", "opening the definitions to import", 1},
-		"import of nothing": {[]string{"import", "-", "--to", t.TempDir()}, "", "the input holds no objects", 1},
-		"import to nowhere": {[]string{"import", "-"}, "", `required flag(s) "to" not set`, 1},
+		"import of empty input": {[]string{"import", "-", "--to", t.TempDir()}, "", "the input holds no objects", 1},
+		"import without --to":   {[]string{"import", "-"}, "", `required flag(s) "to" not set`, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			out, err := runDef(t, "", tc.args...)
@@ -98,8 +98,8 @@ func TestDefRefuses(t *testing.T) {
 				t.Errorf("got %v, %s", err, out)
 			}
 			code := 1
-			if own := (*exitError)(nil); errors.As(err, &own) {
-				code = own.code
+			if exitErr := (*exitError)(nil); errors.As(err, &exitErr) {
+				code = exitErr.code
 			}
 			if code != tc.code {
 				t.Errorf("exit code %d, want %d", code, tc.code)

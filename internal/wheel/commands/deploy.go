@@ -137,14 +137,14 @@ func (o *deployOptions) run(command *cobra.Command, args []string) (err error) {
 		return o.diff(ctx, command)
 	}
 	outcome, err := o.deploy(ctx, command)
-	why := fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, args[0], o.deployment.Hub.Namespace, terminal.Context)
+	hint := fmt.Sprintf("%s why space %s -n %s%s", terminal.Program, args[0], o.deployment.Hub.Namespace, terminal.Context)
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded) && wait.Interrupted(err) && (o.deployment.Files != nil || o.deployment.Git != nil):
-		return fmt.Errorf("timed out after %s; the hub continues with what is published. Next: %s", o.timeout, why)
+		return fmt.Errorf("timed out after %s; the hub continues with what is published. Next: %s", o.timeout, hint)
 	case err != nil:
 		return err
 	case outcome == rollouts.Failed:
-		return &exitError{code: exitNotHealthy, err: fmt.Errorf("the rollout failed. Next: %s", why)}
+		return &exitError{code: exitNotHealthy, err: fmt.Errorf("the rollout failed. Next: %s", hint)}
 	case outcome == rollouts.Offline:
 		return &exitError{code: exitOffline}
 	}
@@ -155,20 +155,20 @@ func (o *deployOptions) deploy(ctx context.Context, command *cobra.Command) (rol
 	d := &o.deployment
 	d.ReleaseName, d.Terminal = o.source.Release.Name, command.OutOrStdout()
 	d.Report = func(line string) { fmt.Fprintln(command.OutOrStdout(), terminal.Clean(line)) }
-	var noHub error // mistakes in the files come first
-	d.Hub.Client, noHub = clusterClient(o.context)
+	var connectErr error // reported after errors in the files
+	d.Hub.Client, connectErr = clusterClient(o.context)
 	if d.Git == nil {
 		if err := load(ctx, d, o.source, d.Name); err != nil {
 			return "", err
 		}
 	}
-	if noHub != nil {
-		return "", noHub
+	if connectErr != nil {
+		return "", connectErr
 	}
 	return d.Run(ctx)
 }
 
-// load reads the files of a deployment, and reports what is left out and what is exposed.
+// load reads the files of a deployment, and reports resolved versions, skipped files and warnings.
 func load(ctx context.Context, d *deploy.Deployment, source deploy.Source, name string) error {
 	notDelivered, warnings, err := d.Load(ctx, source, name)
 	for _, line := range deploy.Resolutions(d.Files) {

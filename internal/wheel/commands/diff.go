@@ -33,7 +33,7 @@ type diffOptions struct {
 	live   liveDiff
 }
 
-// computeDiff is one of the ways to get a report.
+// computeDiff produces the report for one kind of input.
 type computeDiff func(context.Context, *preview.Differ, packages.Hub) (*preview.Report, error)
 
 func diffCommand() *cobra.Command {
@@ -87,7 +87,7 @@ func (o *diffOptions) named(kind kinds.Kind, short string, compute func(name str
 	return command
 }
 
-// command makes one in which exit code 1 is only for differences.
+// command returns a diff command. Exit code 1 is reserved for differences.
 func (o *diffOptions) command(use, short string, check cobra.PositionalArgs, run func(*cobra.Command, []string) error) *cobra.Command {
 	command := &cobra.Command{
 		Use: use, Short: short, Long: short + ".\nIt changes nothing, and without --live reads only the hub. The values of Secrets are masked.\n" + diffExitCodes,
@@ -98,7 +98,7 @@ func (o *diffOptions) command(use, short string, check cobra.PositionalArgs, run
 	flags := command.Flags()
 	flags.StringVarP(&o.namespace, "namespace", "n", "default", "namespace on the hub")
 	flags.StringVar(&o.context, "context", "", "context of the hub in the kubeconfig")
-	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "how long it may take")
+	flags.DurationVar(&o.timeout, "timeout", 10*time.Minute, "time limit for the diff")
 	flags.StringVarP(&o.output, "output", "o", "", "json or markdown; default: text")
 	o.live.addFlags(command)
 	return command
@@ -205,7 +205,8 @@ func printDiff(command *cobra.Command, report *preview.Report, output string) (e
 	return nil
 }
 
-// printPlanWithSummary prints the plan of an order, and what it changes. The plan stands without that, so a failure is only reported.
+// printPlanWithSummary prints the plan of an order and a summary of its diff. The summary is optional, so a failure to
+// compute it is only printed.
 func printPlanWithSummary(ctx context.Context, out io.Writer, hub changes.Hub, order *changev1alpha1.ChangeOrder) error {
 	if err := changes.PrintPlan(out, order); err != nil || order.Status.Workflow == nil || order.Status.Phase.HasEnded() {
 		return err
@@ -251,13 +252,13 @@ func (o *deployOptions) addDryRun(command *cobra.Command) {
 	o.live.addFlags(command)
 }
 
-// diff is wheel deploy --dry-run.
+// diff implements wheel deploy --dry-run.
 func (o *deployOptions) diff(ctx context.Context, command *cobra.Command) error {
 	d := &o.deployment
-	var noHub error // mistakes in the files come first
-	d.Hub.Client, noHub = clusterClient(o.context)
+	var connectErr error // reported after errors in the files
+	d.Hub.Client, connectErr = clusterClient(o.context)
 	notDelivered, warnings, err := d.Load(ctx, o.source, d.Name)
-	if err = cmp.Or(err, noHub); err != nil {
+	if err = cmp.Or(err, connectErr); err != nil {
 		return err
 	}
 	printResolutions(command, d.Files)

@@ -46,7 +46,7 @@ func (g *gitDiff) run(command *cobra.Command, o *diffOptions) error {
 		}
 	}
 	for _, name := range []string{"git", "repo", "branch"} {
-		if flags.Changed(name) && flags.Lookup(name).Value.String() == "" { // as from a variable that a pipeline does not set
+		if flags.Changed(name) && flags.Lookup(name).Value.String() == "" { // for example, from an unset CI variable
 			return fmt.Errorf("--%s is empty", name)
 		}
 	}
@@ -68,7 +68,7 @@ func (g *gitDiff) run(command *cobra.Command, o *diffOptions) error {
 	}
 	if flags.Changed("namespace") {
 		options.Namespaces = strings.FieldsFunc(o.namespace, func(r rune) bool { return r == ',' || r == ' ' })
-	} else if o.namespace != flags.Lookup("namespace").DefValue { // that of the kubeconfig's context
+	} else if o.namespace != flags.Lookup("namespace").DefValue { // set from the kubeconfig context
 		options.Fallback = o.namespace
 	}
 	return o.show(command, func(ctx context.Context, differ *preview.Differ, hub packages.Hub) (*preview.Report, error) {

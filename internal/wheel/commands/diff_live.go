@@ -16,7 +16,7 @@ import (
 type liveDiff struct {
 	enabled             bool
 	cluster, hubContext string
-	// context is that of the cluster.
+	// context is the cluster's kubeconfig context.
 	context string
 }
 

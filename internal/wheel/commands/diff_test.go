@@ -11,8 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/preview"
 )
 
-// A pipeline takes exit code 1 for differences, so no mistake may end with it.
-func TestDiffExitsWith2AfterAMistake(t *testing.T) {
+// CI interprets exit code 1 as a difference, so errors must not use it.
+func TestDiffErrorsExitWith2(t *testing.T) {
 	for args, want := range map[string]string{
 		"diff":                             "specify what to compare",
 		"diff -f missing.yaml":             "missing.yaml",
@@ -44,7 +44,7 @@ func TestDiffExitsWith2AfterAMistake(t *testing.T) {
 	}
 }
 
-func TestDiffReadsTheFilesOfAFolderAsKubectl(t *testing.T) {
+func TestReadObjectsFromFolderAndStdin(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"a.yaml", "b.yml", "c.json", "d.txt"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(`{"kind": "Application"}`), 0o600); err != nil {

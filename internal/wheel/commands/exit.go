@@ -1,7 +1,7 @@
 package commands
 
-// Exit codes of commands that answer a question by yes or no: `wheel def diff`, as diff has them, `wheel why`, `wheel health`, and
-// `wheel rollout status`. Yes is 0.
+// Exit codes of commands with a yes-or-no result, such as `wheel def diff` (which follows diff), `wheel why`, `wheel
+// health` and `wheel rollout status`.
 const (
 	exitDifferent  = 1
 	exitNotHealthy = 1
@@ -9,14 +9,14 @@ const (
 	exitOffline    = 3
 )
 
-// exitError ends the program with a code of its own.
+// exitError is an error with a specific exit code.
 type exitError struct {
 	code int
-	// err is nil where all is said already.
+	// err is nil if the command has already printed its result.
 	err error
 }
 
-// Error is what is left to say, or "".
+// Error returns the message to print, or "".
 func (e *exitError) Error() string {
 	if e.err == nil {
 		return ""
@@ -24,5 +24,5 @@ func (e *exitError) Error() string {
 	return e.err.Error()
 }
 
-// Unwrap gives the error that the code is for.
+// Unwrap returns the underlying error.
 func (e *exitError) Unwrap() error { return e.err }

@@ -27,7 +27,7 @@ const (
 	demoFolder  = ".wheelwright/demo"
 )
 
-// fleetFlags are what an embedded fleet can be told.
+// fleetFlags configure an embedded fleet.
 type fleetFlags struct {
 	dir     string
 	hubPort int
@@ -71,7 +71,7 @@ func (f *fleetFlags) options(progress fleet.Progress) fleet.Options {
 }
 
 func demoCommand() *cobra.Command {
-	command := demoOf("demo", "Start a hub and two clusters, deliver an application, change it and delete it", demo.Run, demoGoodbye())
+	command := demoOf("demo", "Start a hub and two clusters, deliver an application, change it and delete it", demo.Run, demoEpilogue())
 	command.AddCommand(demoOf("packages", "Publish a package in git, clone and change it, and upgrade it with a conflict", demo.RunPackages, "", insecureGit))
 	command.AddCommand(demoOf("change", "Deliver commits to prod unattended: a good one, a bad one that is rolled back, and its fix", demo.RunGitOps, "", threeStages, insecureGit))
 	command.AddCommand(demoOf("orders", "Promote changes by hand: a good one, a bad one, its fix, and a rollback", demo.RunChange, "", threeStages))
@@ -79,7 +79,7 @@ func demoCommand() *cobra.Command {
 	return command
 }
 
-// threeStages are the clusters of a fleet that changes move through.
+// threeStages configures the clusters for the promotion demos.
 func threeStages(options *fleet.Options) {
 	options.Spokes = demo.GitOpsSpokes()
 }
@@ -88,8 +88,8 @@ func insecureGit(options *fleet.Options) {
 	options.HubFlags = append(options.HubFlags, "--insecure-git")
 }
 
-// demoOf is a command that tells a story on a fleet of its own.
-func demoOf(use, short string, tell func(context.Context, fleet.Fleet, *terminal.Steps) error, goodbye string, edit ...func(*fleet.Options)) *cobra.Command {
+// demoOf returns a command that runs a scenario on a temporary fleet.
+func demoOf(use, short string, scenario func(context.Context, fleet.Fleet, *terminal.Steps) error, epilogue string, modifiers ...func(*fleet.Options)) *cobra.Command {
 	var flags fleetFlags
 	command := &cobra.Command{
 		Use:   use,
@@ -99,8 +99,8 @@ func demoOf(use, short string, tell func(context.Context, fleet.Fleet, *terminal
 			steps := terminal.NewSteps(command.OutOrStdout())
 			defer steps.Close()
 			options := flags.options(steps.Begin)
-			for _, one := range edit {
-				one(&options)
+			for _, configure := range modifiers {
+				configure(&options)
 			}
 			var clusters []string
 			for _, spoke := range options.Spokes {
@@ -108,9 +108,9 @@ func demoOf(use, short string, tell func(context.Context, fleet.Fleet, *terminal
 			}
 			steps.Printf("Starting a hub and the clusters %s: real Kubernetes control planes on this machine.\n", strings.Join(clusters, ", "))
 			err := local.Run(command.Context(), local.At(flags.dir), options, command.ErrOrStderr(),
-				func(ctx context.Context, f *fleet.Embedded) error { return tell(ctx, f, steps) })
+				func(ctx context.Context, f *fleet.Embedded) error { return scenario(ctx, f, steps) })
 			if err == nil {
-				steps.Printf("%s", goodbye)
+				steps.Printf("%s", epilogue)
 			}
 			return err
 		},
@@ -119,24 +119,24 @@ func demoOf(use, short string, tell func(context.Context, fleet.Fleet, *terminal
 	return command
 }
 
-// quickstartFiles are kubectl's flags for the example, in the installation or the checkout.
+// quickstartFiles returns the kubectl -f flags for the quickstart example, in the installation or the checkout.
 func quickstartFiles() string {
 	return fmt.Sprintf("-f %[1]s/definition.yaml -f %[1]s/application.yaml", installation.Path("examples/quickstart"))
 }
 
-func demoGoodbye() string {
+func demoEpilogue() string {
 	return fmt.Sprintf(`
-The demonstration is over and its fleet has ended. To go on by hand:
+The demo is finished, and its fleet is stopped. To explore on your own:
 
-  %[1]s up                                        start such a fleet and keep it running
+  %[1]s up                                        start a fleet and keep it running
   export KUBECONFIG=`+fleetFolder+`/kubeconfig         contexts: hub, dev-eu, prod-eu
-  %[1]s dashboard                                 look at it in a browser
+  %[1]s dashboard                                 open the dashboard
   kubectl --context hub apply %[2]s
-  %[1]s get application shop -n shop              component × cluster, as the hub reads it
-  kubectl --context hub get applications -A           what a person writes
-  kubectl --context hub get manifestworks -A          what travels
-  kubectl --context dev-eu get components -A          what a spoke works on
-  %[1]s down                                      end the fleet
+  %[1]s get application shop -n shop              health by component and cluster
+  kubectl --context hub get applications -A           the Applications on the hub
+  kubectl --context hub get manifestworks -A          their deliveries to the clusters
+  kubectl --context dev-eu get components -A          the Components on a spoke
+  %[1]s down                                      stop the fleet
 `, os.Args[0], quickstartFiles())
 }
 
@@ -177,13 +177,13 @@ func up(ctx context.Context, out io.Writer, flags fleetFlags) error {
 		return err
 	}
 	steps.Printf(`
-The fleet is up. What to do with it:
+The fleet is up. Next steps:
 
   export KUBECONFIG=%s        contexts: %s (%s is current)
   kubectl apply -f %[6]s/namespace.yaml
   %[4]s deploy hello %[6]s/chart -n demo --cluster-selector region=eu
   %[4]s list -A
-  %[4]s down --dir %[5]s         end it
+  %[4]s down --dir %[5]s         stop it
 `, state.Kubeconfig, strings.Join(append([]string{state.Hub}, state.Spokes...), ", "), state.Hub, terminal.Program, flags.dir, installation.Path("examples/deploy"))
 	if flags.git == "" {
 		return nil
@@ -214,7 +214,7 @@ func downCommand() *cobra.Command {
 			defer steps.Close()
 			return steps.Run("ending the fleet", func() error {
 				if err := posix.Kill(state.Pid, syscall.SIGTERM); err != nil {
-					return fmt.Errorf("ending process %d: %w", state.Pid, err)
+					return fmt.Errorf("stopping process %d: %w", state.Pid, err)
 				}
 				if err := folder.AwaitEnd(); err != nil {
 					return err
@@ -247,7 +247,7 @@ func runFleetCommand() *cobra.Command {
 					reporter.Failed(err)
 					return err
 				}
-				defer func() { _ = server.Stop() }() // the process ends
+				defer func() { _ = server.Stop() }() // the process is exiting
 			}
 			err = local.Run(ctx, local.At(flags.dir), flags.options(reporter.Progress), os.Stderr,
 				func(ctx context.Context, _ *fleet.Embedded) error {

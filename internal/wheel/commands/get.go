@@ -17,56 +17,56 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 )
 
-// getting is what one `wheel get` is asked for.
-type getting struct {
-	kinds              []kinds.Kind
-	key                client.ObjectKey
-	context, output    string
-	everywhere, follow bool
-	cluster            client.WithWatch
-	// printer is nil where tables are asked for.
+// getOptions holds the flags and state of `wheel get`.
+type getOptions struct {
+	kinds                 []kinds.Kind
+	key                   client.ObjectKey
+	context, output       string
+	allNamespaces, follow bool
+	cluster               client.WithWatch
+	// printer is nil for table output.
 	printer printers.ResourcePrinter
 }
 
-// listing are the objects of a kind.
+// listing holds the objects of one kind.
 type listing struct {
 	kind kinds.Kind
 	*unstructured.UnstructuredList
 }
 
 func getCommand() *cobra.Command {
-	command := (&getting{kinds: kinds.All}).command()
+	command := (&getOptions{kinds: kinds.All}).command()
 	command.Use, command.Args = "get", cobra.NoArgs
 	command.Short = "List Applications, ValdOperatorReleases, Components, packages, Spaces, ChangeOrders and clusters, or show one"
 	for _, kind := range kinds.All {
-		one := (&getting{kinds: []kinds.Kind{kind}}).command()
-		one.Use, one.Aliases, one.Args = kind.Word()+" [NAME]", kind.Aliases, cobra.MaximumNArgs(1)
-		one.Short = fmt.Sprintf("List the %ss of a namespace, or show one", kind.Kind)
-		one.ValidArgsFunction = completeNames(kind)
-		command.AddCommand(one)
+		subcommand := (&getOptions{kinds: []kinds.Kind{kind}}).command()
+		subcommand.Use, subcommand.Aliases, subcommand.Args = kind.Word()+" [NAME]", kind.Aliases, cobra.MaximumNArgs(1)
+		subcommand.Short = fmt.Sprintf("List the %ss of a namespace, or show one", kind.Kind)
+		subcommand.ValidArgsFunction = completeNames(kind)
+		command.AddCommand(subcommand)
 	}
 	command.AddCommand(getClusterCommand())
 	return command
 }
 
-func (g *getting) command() *cobra.Command {
+func (g *getOptions) command() *cobra.Command {
 	command := &cobra.Command{RunE: g.run}
 	flags := command.Flags()
 	flags.StringVarP(&g.key.Namespace, "namespace", "n", "default", "namespace of the objects")
-	flags.BoolVarP(&g.everywhere, "all-namespaces", "A", false, "list the objects of all namespaces")
+	flags.BoolVarP(&g.allNamespaces, "all-namespaces", "A", false, "list the objects of all namespaces")
 	flags.StringVar(&g.context, "context", "", "context of the cluster in the kubeconfig")
 	flags.StringVarP(&g.output, "output", "o", "", "wide, name, json, yaml or jsonpath=TEMPLATE; default: human-readable output")
 	flags.BoolVarP(&g.follow, "watch", "w", false, "watch, and print a line for each change")
 	return command
 }
 
-func (g *getting) run(command *cobra.Command, args []string) (err error) {
+func (g *getOptions) run(command *cobra.Command, args []string) (err error) {
 	switch {
-	case g.everywhere && len(args) > 0:
+	case g.allNamespaces && len(args) > 0:
 		return fmt.Errorf("-A cannot be combined with a name: omit -A, or the name %s", args[0])
 	case g.follow && len(g.kinds) > 1:
 		return fmt.Errorf("only one kind can be watched at a time: run %s get application --watch, for example", terminal.Program)
-	case g.everywhere:
+	case g.allNamespaces:
 		g.key.Namespace = ""
 	case len(args) > 0:
 		g.key.Name = args[0]
@@ -77,10 +77,10 @@ func (g *getting) run(command *cobra.Command, args []string) (err error) {
 	if g.cluster, err = clusterClient(g.context); err != nil {
 		return err
 	}
-	lists, failed := g.read(command)
+	lists, readErr := g.read(command)
 	switch {
 	case len(lists) == 0:
-		return failed
+		return readErr
 	case g.follow:
 		return g.watch(command, lists[0])
 	case g.printer != nil:
@@ -90,11 +90,11 @@ func (g *getting) run(command *cobra.Command, args []string) (err error) {
 	default:
 		err = g.tables(command, lists)
 	}
-	return errors.Join(err, failed)
+	return errors.Join(err, readErr)
 }
 
-// read gives a list for each kind that the cluster has. The error is about what could not be read.
-func (g *getting) read(command *cobra.Command) (lists []listing, failed error) {
+// read returns a list for each kind that the cluster serves. It can return partial results with an error.
+func (g *getOptions) read(command *cobra.Command) (lists []listing, readErr error) {
 	var missing error
 	err := whileSlow(command, "reading the cluster", func() error {
 		for _, kind := range g.kinds {
@@ -103,14 +103,14 @@ func (g *getting) read(command *cobra.Command) (lists []listing, failed error) {
 			case kinds.IsMissing(err):
 				missing = err
 			case apierrors.IsForbidden(err): // other kinds may be allowed
-				failed = errors.Join(failed, err)
+				readErr = errors.Join(readErr, err)
 			case err != nil:
 				return err
 			default:
 				lists = append(lists, listing{kind, found})
 			}
 		}
-		return failed
+		return readErr
 	})
 	if err == nil && len(lists) == 0 {
 		return nil, missing
@@ -118,8 +118,8 @@ func (g *getting) read(command *cobra.Command) (lists []listing, failed error) {
 	return lists, err
 }
 
-// print writes one object as itself, and more as a List, as kubectl does.
-func (g *getting) print(command *cobra.Command, lists []listing) error {
+// print prints a named object directly, and anything else as a List, as kubectl does.
+func (g *getOptions) print(command *cobra.Command, lists []listing) error {
 	if g.key.Name != "" {
 		return g.printer.PrintObj(&lists[0].Items[0], terminal.Printable(command.OutOrStdout()))
 	}
@@ -130,10 +130,10 @@ func (g *getting) print(command *cobra.Command, lists []listing) error {
 	return g.printer.PrintObj(all, terminal.Printable(command.OutOrStdout()))
 }
 
-// watch shows what there is, and then each change.
-func (g *getting) watch(command *cobra.Command, list listing) error {
+// watch prints the existing objects, and then each change.
+func (g *getOptions) watch(command *cobra.Command, list listing) error {
 	out, table := command.OutOrStdout(), g.table(command, list.kind)
-	tell := func(change watch.EventType, object *unstructured.Unstructured) error {
+	printEvent := func(change watch.EventType, object *unstructured.Unstructured) error {
 		switch {
 		case g.printer != nil:
 			return g.printer.PrintObj(object, terminal.Printable(out))
@@ -148,19 +148,19 @@ func (g *getting) watch(command *cobra.Command, list listing) error {
 		}
 	} else {
 		for i := range list.Items {
-			if err := tell(watch.Added, &list.Items[i]); err != nil {
+			if err := printEvent(watch.Added, &list.Items[i]); err != nil {
 				return err
 			}
 		}
 	}
-	err := list.kind.Watch(command.Context(), g.cluster, g.key, list.GetResourceVersion(), tell)
+	err := list.kind.Watch(command.Context(), g.cluster, g.key, list.GetResourceVersion(), printEvent)
 	if command.Context().Err() != nil {
-		return nil // nothing else ends it
+		return nil // an interrupt is the normal way to stop
 	}
 	return err
 }
 
-// printerOf is kubectl's own printer for a format, or nil for a table.
+// printerOf returns kubectl's printer for a format, or nil for a table.
 func printerOf(output string) (printers.ResourcePrinter, error) {
 	if output == "" || output == "wide" {
 		return nil, nil

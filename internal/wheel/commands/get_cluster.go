@@ -18,9 +18,9 @@ import (
 // clusterKind is not among kinds.All, since clusters have no namespace, and their table joins three kinds.
 var clusterKind = kinds.Kind{GroupVersionKind: clusterv1.GroupVersion.WithKind("ManagedCluster")}
 
-// clusterGetter is what one wheel get cluster is asked for.
+// clusterGetter holds the flags and state of wheel get cluster.
 type clusterGetter struct {
-	getting
+	getOptions
 	namespace, selector string
 }
 

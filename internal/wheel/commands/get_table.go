@@ -21,30 +21,31 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func (g *getting) table(command *cobra.Command, kind kinds.Kind) *kinds.Table {
+func (g *getOptions) table(command *cobra.Command, kind kinds.Kind) *kinds.Table {
 	table := kind.NewTable(command.OutOrStdout())
 	table.Namespaces, table.Wide, table.NameKind = g.key.Namespace == "", g.output == "wide", len(g.kinds) > 1
 	return table
 }
 
-// tables writes a table for each kind of which there are objects. That there are none is no output of a script's concern.
-func (g *getting) tables(command *cobra.Command, lists []listing) error {
-	some := false
+// tables prints a table for each kind that has objects. The notice for an empty result goes to stderr, so scripts do
+// not see it.
+func (g *getOptions) tables(command *cobra.Command, lists []listing) error {
+	printedAny := false
 	for _, list := range lists {
 		if len(list.Items) == 0 {
 			continue
 		}
-		if some {
+		if printedAny {
 			fmt.Fprintln(command.OutOrStdout())
 		}
-		some = true
+		printedAny = true
 		if err := g.table(command, list.kind).Print(list.Items, time.Now()); err != nil {
 			return err
 		}
 	}
 	switch {
-	case some:
-	case g.everywhere:
+	case printedAny:
+	case g.allNamespaces:
 		fmt.Fprintln(command.ErrOrStderr(), "Nothing found on this cluster.")
 	default:
 		fmt.Fprintf(command.ErrOrStderr(), "Nothing found in namespace %s. To list all namespaces, add -A.\n", g.key.Namespace)
@@ -52,8 +53,8 @@ func (g *getting) tables(command *cobra.Command, lists []listing) error {
 	return nil
 }
 
-// detail shows all that a person wants to know of one object first.
-func (g *getting) detail(command *cobra.Command, object *unstructured.Unstructured) error {
+// detail prints the detailed view of one object.
+func (g *getOptions) detail(command *cobra.Command, object *unstructured.Unstructured) error {
 	switch object.GetKind() {
 	case kinds.Application.Kind:
 		app := &corev1alpha1.Application{}
@@ -77,8 +78,8 @@ func (g *getting) detail(command *cobra.Command, object *unstructured.Unstructur
 	return g.table(command, g.kinds[0]).Print([]unstructured.Unstructured{*object}, time.Now())
 }
 
-// application shows each component on each cluster, as the hub reads it.
-func (g *getting) application(command *cobra.Command, app *corev1alpha1.Application) error {
+// application prints the hub's view of each component on each cluster.
+func (g *getOptions) application(command *cobra.Command, app *corev1alpha1.Application) error {
 	listing, err := readings.Read(command.Context(), g.cluster, app)
 	if err != nil {
 		return err
@@ -105,7 +106,7 @@ func (g *getting) application(command *cobra.Command, app *corev1alpha1.Applicat
 }
 
 // numberRevisions replaces the hashes in rows by the number that wheel list shows. Wide output keeps them too.
-func (g *getting) numberRevisions(ctx context.Context, app *corev1alpha1.Application, rows []readings.Row) error {
+func (g *getOptions) numberRevisions(ctx context.Context, app *corev1alpha1.Application, rows []readings.Row) error {
 	var space *changev1alpha1.Space
 	if namespace, name, isReleased := strings.Cut(app.Annotations[changev1alpha1.SpaceAnnotation], "/"); isReleased {
 		space = &changev1alpha1.Space{}

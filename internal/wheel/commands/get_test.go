@@ -21,17 +21,17 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// oneOfEach makes an object of each kind that can be listed, with the kind's word as its name.
-func (w *world) oneOfEach() {
-	w.t.Helper()
+// createAllKinds creates an object of each listable kind, named by nameOf.
+func (f *fixture) createAllKinds() {
+	f.t.Helper()
 	vor := &unstructured.Unstructured{}
 	if err := yaml.Unmarshal(examples.Vald, &vor.Object); err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	vor.SetNamespace(w.namespace)
+	vor.SetNamespace(f.namespace)
 	vor.SetName("valdoperatorrelease")
-	w.create(vor)
-	for _, one := range []struct {
+	f.create(vor)
+	for _, entry := range []struct {
 		kind kinds.Kind
 		spec map[string]any
 	}{
@@ -41,15 +41,15 @@ func (w *world) oneOfEach() {
 		{kinds.Space, map[string]any{"package": map[string]any{"repository": "shop", "name": "web"}}},
 		{kinds.ChangeOrder, map[string]any{"space": "space", "author": "alice", "workflow": map[string]any{"space": "workflow"}}},
 	} {
-		object := &unstructured.Unstructured{Object: map[string]any{"spec": one.spec}}
-		object.SetGroupVersionKind(one.kind.GroupVersionKind)
-		object.SetNamespace(w.namespace)
-		object.SetName(nameOf(one.kind))
-		w.create(object)
+		object := &unstructured.Unstructured{Object: map[string]any{"spec": entry.spec}}
+		object.SetGroupVersionKind(entry.kind.GroupVersionKind)
+		object.SetNamespace(f.namespace)
+		object.SetName(nameOf(entry.kind))
+		f.create(object)
 	}
 }
 
-// nameOf returns the name of the object of a kind that oneOfEach makes.
+// nameOf returns the name that createAllKinds uses for a kind.
 func nameOf(kind kinds.Kind) string {
 	if kind.Kind == kinds.PackageRevision.Kind {
 		return "packagerevision.web.main"
@@ -58,12 +58,12 @@ func nameOf(kind kinds.Kind) string {
 }
 
 // Every kind is listed and shown in the same ways, with the same exit codes.
-func TestGetIsAlikeForAllKinds(t *testing.T) {
-	w := newWorld(t)
-	if out, code := w.wheel(getCommand()); code != 0 || out != "" {
-		t.Errorf("an empty namespace gives %d %s", code, out)
+func TestGetAllKinds(t *testing.T) {
+	f := newFixture(t)
+	if out, code := f.wheel(getCommand()); code != 0 || out != "" {
+		t.Errorf("empty namespace: got %d %s", code, out)
 	}
-	w.oneOfEach()
+	f.createAllKinds()
 	for _, kind := range kinds.All {
 		word, name := kind.Word(), nameOf(kind)
 		full := word + "." + kind.Group + "/" + name + "\n"
@@ -81,38 +81,37 @@ func TestGetIsAlikeForAllKinds(t *testing.T) {
 			{[]string{word, name, "-o", "yaml"}, 0, "\nkind: " + kind.Kind + "\n"},
 			{[]string{word, "-o", "jsonpath={.items[*].metadata.name}"}, 0, word},
 			{[]string{word, name, "-o", "jsonpath={.metadata.name}"}, 0, word},
-			{[]string{word, "nobody"}, 1, kind.Kind + " " + w.namespace + "/nobody is not on this cluster: wheel get " + word + " -A lists those that are"},
+			{[]string{word, "missing"}, 1, kind.Kind + " " + f.namespace + "/missing is not on this cluster: wheel get " + word + " -A lists those that are"},
 			{[]string{word, "-o", "xml"}, 1, `unknown output "xml": use wide, name, json, yaml or jsonpath=TEMPLATE`},
 			{[]string{word, name, "-A"}, 1, "omit -A"},
 			{[]string{word, "-A"}, 0, "NAMESPACE "},
 		} {
-			if out, code := w.wheel(getCommand(), tc.args...); code != tc.code || !strings.Contains(out, tc.want) {
+			if out, code := f.wheel(getCommand(), tc.args...); code != tc.code || !strings.Contains(out, tc.want) {
 				t.Errorf("get %q: exit code %d, want %d, and %q in\n%s", tc.args, code, tc.code, tc.want, out)
 			}
 		}
 	}
-	out, code := w.wheel(getCommand(), "-o", "name")
+	out, code := f.wheel(getCommand(), "-o", "name")
 	if want := "application.core.wheelwright.dev/application\nvaldoperatorrelease.vald.vdaas.org/valdoperatorrelease\ncomponent.core.wheelwright.dev/component\npackagerevision.package.wheelwright.dev/packagerevision.web.main\n" +
 		"space.change.wheelwright.dev/space\nchangeorder.change.wheelwright.dev/changeorder\n"; code != 0 || out != want {
-		t.Errorf("all kinds together give %d %s", code, out)
+		t.Errorf("all kinds: got %d %s", code, out)
 	}
-	w.shows(getCommand, nil, "APPLICATION HEALTHY", "VALDOPERATORRELEASE CLUSTERS", "COMPONENT TYPE")
-	if out, code := w.wheel(getCommand(), "--watch"); code != 1 || !strings.Contains(out, "only one kind can be watched") {
-		t.Errorf("all kinds are watched: %d %s", code, out)
+	f.awaitOutput(getCommand, nil, "APPLICATION HEALTHY", "VALDOPERATORRELEASE CLUSTERS", "COMPONENT TYPE")
+	if out, code := f.wheel(getCommand(), "--watch"); code != 1 || !strings.Contains(out, "only one kind can be watched") {
+		t.Errorf("watching all kinds: got %d %s", code, out)
 	}
 }
 
-// As with kubectl, a context may name the namespace that is meant.
-func TestTheContextChoosesTheNamespace(t *testing.T) {
-	w := newWorld(t)
-	w.oneOfEach()
+func TestNamespaceDefaultsToContext(t *testing.T) {
+	f := newFixture(t)
+	f.createAllKinds()
 	kubeconfig, err := clientcmd.LoadFromFile(os.Getenv("KUBECONFIG"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := kubeconfig.Contexts[kubeconfig.CurrentContext].DeepCopy()
-	own.Namespace = w.namespace
-	kubeconfig.Contexts["own"] = own
+	kubeContext := kubeconfig.Contexts[kubeconfig.CurrentContext].DeepCopy()
+	kubeContext.Namespace = f.namespace
+	kubeconfig.Contexts["own"] = kubeContext
 	t.Setenv("KUBECONFIG", filepath.Join(t.TempDir(), "kubeconfig"))
 	if err := clientcmd.WriteToFile(*kubeconfig, os.Getenv("KUBECONFIG")); err != nil {
 		t.Fatal(err)
@@ -132,39 +131,39 @@ func TestTheContextChoosesTheNamespace(t *testing.T) {
 	}
 }
 
-func TestGetWatches(t *testing.T) {
+func TestGetWatch(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
-	w.oneOfEach()
-	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "component"}}
+	f := newFixture(t)
+	f.createAllKinds()
+	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: "component"}}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	outputs, ended := map[string]*lockedBuffer{}, make(chan error)
+	outputs, done := map[string]*lockedBuffer{}, make(chan error)
 	for _, format := range []string{"", "name"} {
 		command, out := getCommand(), &lockedBuffer{}
 		command.SetOut(out)
-		command.SetArgs([]string{"component", "component", "-n", w.namespace, "--watch", "-o", format})
+		command.SetArgs([]string{"component", "component", "-n", f.namespace, "--watch", "-o", format})
 		outputs[format] = out
-		go func() { ended <- command.ExecuteContext(ctx) }()
+		go func() { done <- command.ExecuteContext(ctx) }()
 	}
-	shows := func(format string, parts ...string) {
+	awaitOutput := func(format string, parts ...string) {
 		t.Helper()
-		testkit.Until(w.t, patience, "a change is shown", func() string { return missing(strings.Join(strings.Fields(outputs[format].String()), " "), parts...) })
+		testkit.Until(f.t, waitTimeout, "a change is shown", func() string { return missing(strings.Join(strings.Fields(outputs[format].String()), " "), parts...) })
 	}
 	const name = "component.core.wheelwright.dev/component"
-	shows("", "NAME TYPE READY REASON AGE MESSAGE component site Unknown NotSeenYet")
-	shows("name", name)
-	w.patch(component, `{"spec": {"type": "shop"}}`)
-	shows("", "component shop Unknown")
-	if err := w.client.Delete(t.Context(), component, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil {
+	awaitOutput("", "NAME TYPE READY REASON AGE MESSAGE component site Unknown NotSeenYet")
+	awaitOutput("name", name)
+	f.patch(component, `{"spec": {"type": "shop"}}`)
+	awaitOutput("", "component shop Unknown")
+	if err := f.client.Delete(t.Context(), component, client.PropagationPolicy(metav1.DeletePropagationBackground)); err != nil {
 		t.Fatal(err)
 	}
-	shows("", "component - False Deleted")
-	shows("name", name+" "+name+" "+name)
+	awaitOutput("", "component - False Deleted")
+	awaitOutput("name", name+" "+name+" "+name)
 	stop()
 	for range outputs {
-		if err := <-ended; err != nil {
-			t.Errorf("an interruption, which is how it ends, is an error: %v", err)
+		if err := <-done; err != nil {
+			t.Errorf("unexpected error after an interrupt: %v", err)
 		}
 	}
 }

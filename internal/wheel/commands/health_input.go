@@ -24,7 +24,7 @@ import (
 // maxLiveObjectsBytes bounds one file of objects.
 const maxLiveObjectsBytes = 128 << 20
 
-// readLiveObjects returns the objects of all files, of which there is at least one.
+// readLiveObjects returns the objects of all files. A file without objects is an error.
 func readLiveObjects(ctx context.Context, stdin io.Reader, files []string) ([]*unstructured.Unstructured, error) {
 	var objects []*unstructured.Unstructured
 	for _, file := range files {
@@ -52,7 +52,8 @@ func readLiveObjects(ctx context.Context, stdin io.Reader, files []string) ([]*u
 	return objects, nil
 }
 
-// checkLiveObject refuses what would be assessed as something else, and so most likely as healthy.
+// checkLiveObject rejects a malformed apiVersion or kind, which would miss its health rule and likely be assessed as
+// healthy.
 func checkLiveObject(live *unstructured.Unstructured) error {
 	version, err := schema.ParseGroupVersion(live.GetAPIVersion())
 	switch {
@@ -73,7 +74,7 @@ func checkLiveObject(live *unstructured.Unstructured) error {
 	return nil
 }
 
-// readDocuments stops waiting for a terminal or a pipe when ctx ends.
+// readDocuments stops waiting for a terminal or a pipe when ctx is canceled.
 func readDocuments(ctx context.Context, stdin io.Reader, name string) ([]yamlstream.Document, error) {
 	var content []byte
 	done := make(chan error, 1)

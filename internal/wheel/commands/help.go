@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// groups are the sections of the help, in its order.
+// groups are the sections of the help, in display order.
 var groups = []struct {
 	title    string
 	commands []string
@@ -51,8 +51,8 @@ func rejectUnknownSubcommands(command *cobra.Command) {
 		switch args := failed.Flags().Args(); {
 		case failed != command: // a subcommand inherits this function
 		case len(args) > 0:
-			if wrong := failed.ValidateArgs(args); wrong != nil {
-				err = wrong
+			if argsErr := failed.ValidateArgs(args); argsErr != nil {
+				err = argsErr
 			}
 		case isGroup:
 			err = fmt.Errorf("%s needs a subcommand before its flags: %s", failed.CommandPath(), subcommands(failed))

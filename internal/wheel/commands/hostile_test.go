@@ -16,11 +16,11 @@ import (
 
 const escapes = "\x1b[2J\x1b]0;owned\a\u009b31m\u202e\r\nsecond line\t"
 
-// TestHostileStatuses shows Components whose status and events hold what nobody should: whoever may write them must not be able to
-// write to the terminal of those who look, or to keep them from looking.
+// Whoever can write a Component's status or events must not be able to inject terminal escapes or break the inspection
+// commands.
 func TestHostileStatuses(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	long := strings.Repeat("x", 10_000) + escapes
 	condition := func(typ, status, message string) metav1.Condition {
 		return metav1.Condition{Type: typ, Status: metav1.ConditionStatus(status), Reason: "Because", Message: message, LastTransitionTime: metav1.Now()}
@@ -37,24 +37,24 @@ func TestHostileStatuses(t *testing.T) {
 		"only-rendered": {ObservedGeneration: 1, Conditions: []metav1.Condition{condition("Rendered", "False", escapes),
 			condition("Workflow", "Unknown", "In the delete workflow")}},
 	} {
-		w.hostile(name, status, long)
+		f.checkHostileStatus(name, status, long)
 	}
-	out, _ := w.wheel(getCommand(), "component")
+	out, _ := f.wheel(getCommand(), "component")
 	if lines := strings.Count(out, "\n"); lines != 9 {
 		t.Errorf("eight Components are shown in %d lines:\n%s", lines, out)
 	}
 }
 
-// hostile makes a Component by hand, with an event, and shows it in every way.
-func (w *world) hostile(name string, status corev1alpha1.ComponentStatus, message string) {
-	w.t.Helper()
-	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}, Spec: corev1alpha1.ComponentSpec{Type: "odd"}}
-	w.create(component)
+// checkHostileStatus creates a Component with the given status and an event, and runs every inspection command on it.
+func (f *fixture) checkHostileStatus(name string, status corev1alpha1.ComponentStatus, message string) {
+	f.t.Helper()
+	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: name}, Spec: corev1alpha1.ComponentSpec{Type: "odd"}}
+	f.create(component)
 	component.Status = status
-	w.writeStatus(component)
-	w.create(&corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: w.namespace, Name: name},
-		InvolvedObject: corev1.ObjectReference{Kind: "Component", Namespace: w.namespace, Name: name, UID: component.UID},
+	f.writeStatus(component)
+	f.create(&corev1.Event{
+		ObjectMeta:     metav1.ObjectMeta{Namespace: f.namespace, Name: name},
+		InvolvedObject: corev1.ObjectReference{Kind: "Component", Namespace: f.namespace, Name: name, UID: component.UID},
 		Reason:         "Odd" + escapes, Message: message[:1000] + escapes, Type: "Normal",
 	})
 	for verb, command := range map[string]func() *cobra.Command{"get": getCommand, "tree": treeCommand, "why": whyCommand, "events": eventsCommand} {
@@ -62,18 +62,18 @@ func (w *world) hostile(name string, status corev1alpha1.ComponentStatus, messag
 		if verb == "why" {
 			want = exitNotHealthy
 		}
-		if out, code := w.wheel(command(), "component", name); code != want || out == "" {
-			w.t.Errorf("%s of %s: exit code %d, and %q", verb, name, code, out)
+		if out, code := f.wheel(command(), "component", name); code != want || out == "" {
+			f.t.Errorf("%s of %s: exit code %d, and %q", verb, name, code, out)
 		}
 	}
-	out, _ := w.wheel(whyCommand(), "component", name)
+	out, _ := f.wheel(whyCommand(), "component", name)
 	if lines := strings.Count(out, "\n"); lines != 2 || len(out) > 2000 {
-		w.t.Errorf("why of %s is %d lines of %d bytes: %s", name, lines, len(out), out)
+		f.t.Errorf("why of %s is %d lines of %d bytes: %s", name, lines, len(out), out)
 	}
-	out, _ = w.wheel(whyCommand(), "component", name, "-o", "json")
+	out, _ = f.wheel(whyCommand(), "component", name, "-o", "json")
 	var answer map[string]any
 	if err := json.Unmarshal([]byte(out), &answer); err != nil || answer["healthy"] != false || answer["because"] == "" {
-		w.t.Errorf("why of %s as JSON is %v, %v", name, answer, err)
+		f.t.Errorf("why of %s as JSON is %v, %v", name, answer, err)
 	}
-	w.t.Logf("%s: %.300s", name, out)
+	f.t.Logf("%s: %.300s", name, out)
 }

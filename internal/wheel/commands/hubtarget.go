@@ -33,7 +33,7 @@ func (o *deployOptions) useHub() error {
 	return nil
 }
 
-// renderHub is wheel render --hub.
+// renderHub implements wheel render --hub.
 func renderHub(command *cobra.Command, options offline.Options, files renderFiles, output string) (err error) {
 	command.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && !slices.Contains([]string{"hub", "filename", "namespace", "output"}, flag.Name) {

@@ -48,11 +48,11 @@ func importCommand() *cobra.Command {
 			}
 			var input []yamlstream.Document
 			for _, file := range inputs {
-				read, err := readImport(file.Path, file.Text)
+				documents, err := readImport(file.Path, file.Text)
 				if err != nil {
 					return err
 				}
-				input = append(input, read...)
+				input = append(input, documents...)
 			}
 			return printConverted(command.OutOrStdout(), command.ErrOrStderr(), velaimport.Convert(input, localCluster))
 		},
@@ -64,39 +64,39 @@ func importCommand() *cobra.Command {
 }
 
 func readImport(name, text string) ([]yamlstream.Document, error) {
-	read, err := yamlstream.Read(strings.NewReader(text))
+	documents, err := yamlstream.Read(strings.NewReader(text))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	for i := range read {
-		if read[i].Err != nil {
-			read[i].Err = fmt.Errorf("%s: %w", name, read[i].Err)
+	for i := range documents {
+		if documents[i].Err != nil {
+			documents[i].Err = fmt.Errorf("%s: %w", name, documents[i].Err)
 		}
 	}
-	return read, nil
+	return documents, nil
 }
 
-// printConverted writes the Applications to out, and what became of each object to report.
+// printConverted writes the Applications to out, and the result for each object to report.
 func printConverted(out, report io.Writer, results []velaimport.Result) error {
-	say := func(format string, args ...any) { fmt.Fprintln(report, terminal.Clean(fmt.Sprintf(format, args...))) }
+	reportf := func(format string, args ...any) { fmt.Fprintln(report, terminal.Clean(fmt.Sprintf(format, args...))) }
 	complete, incomplete := 0, 0
 	for _, result := range results {
 		switch {
 		case result.Err != nil && result.Object == "":
 			incomplete++
-			say("%v", result.Err)
+			reportf("%v", result.Err)
 		case result.Err != nil:
 			incomplete++
-			say("%s: failed: %v", result.Object, result.Err)
+			reportf("%s: failed: %v", result.Object, result.Err)
 			continue
 		case len(result.Applications) == 0:
-			say("%s: skipped", result.Object)
+			reportf("%s: skipped", result.Object)
 		case len(result.Gaps) > 0:
 			incomplete++
-			say("%s: partly converted, and paused", result.Object)
+			reportf("%s: partly converted, and paused", result.Object)
 		default:
 			complete++
-			say("%s: converted", result.Object)
+			reportf("%s: converted", result.Object)
 		}
 		for _, gap := range result.Gaps {
 			fmt.Fprintln(report, "  not converted:", terminal.Clean(gap))

@@ -64,7 +64,7 @@ spec:
 	}
 }
 
-func TestVetWarnsOfADispatcherAndSucceeds(t *testing.T) {
+func TestVetWarnsAboutDispatcher(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "trait"), 0o755); err != nil {
 		t.Fatal(err)
@@ -77,7 +77,7 @@ func TestVetWarnsOfADispatcherAndSucceeds(t *testing.T) {
 	}
 }
 
-func TestImportedSpacesRenderAndAreNotOverwritten(t *testing.T) {
+func TestImportSpacesRenderAndOverwrite(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"app.yaml": `apiVersion: argoproj.io/v1alpha1

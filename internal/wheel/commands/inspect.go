@@ -15,10 +15,10 @@ import (
 	"wheelwright.dev/wheelwright/cli/why"
 )
 
-// readTree reads a Component and all below it.
+// readTree reads a Component and its descendants.
 func (i *inspection) readTree(command *cobra.Command, name string) (*live.Node, error) {
 	var tree *live.Node
-	err := whileSlow(command, "reading what is below Component "+name, func() error {
+	err := whileSlow(command, "reading the objects of Component "+name, func() error {
 		component, err := live.Get(command.Context(), i.cluster, i.key(name))
 		if err != nil {
 			return err
@@ -30,21 +30,21 @@ func (i *inspection) readTree(command *cobra.Command, name string) (*live.Node, 
 }
 
 func treeCommand() *cobra.Command {
-	show := &inspection{outputs: []string{"json", "yaml"}}
+	inspect := &inspection{outputs: []string{"json", "yaml"}}
 	all := false
-	command := show.command("Show the objects of a Component on its cluster, with their health", func(command *cobra.Command, name string) error {
-		tree, err := show.readTree(command, name)
+	command := inspect.command("Show the objects of a Component on its cluster, with their health", func(command *cobra.Command, name string) error {
+		tree, err := inspect.readTree(command, name)
 		if err != nil {
 			return err
 		}
-		if show.output != "" {
-			return printValue(command, tree, show.output)
+		if inspect.output != "" {
+			return printValue(command, tree, inspect.output)
 		}
 		printer := live.Printer{Now: time.Now(), All: all}
 		if err := printer.Print(command.OutOrStdout(), tree); err != nil || tree.Healthy() {
 			return err
 		}
-		_, err = fmt.Fprintf(command.OutOrStdout(), "\nNext: %s why component %s -n %s%s\n", terminal.Program, name, show.namespace, terminal.Context)
+		_, err = fmt.Fprintf(command.OutOrStdout(), "\nNext: %s why component %s -n %s%s\n", terminal.Program, name, inspect.namespace, terminal.Context)
 		return err
 	})
 	command.Flags().BoolVar(&all, "all", false, "show all objects, including healthy ones")
@@ -52,13 +52,13 @@ func treeCommand() *cobra.Command {
 }
 
 func whyCommand() *cobra.Command {
-	ask := &inspection{outputs: []string{"json", "yaml"}}
-	command := ask.command("Explain what blocks a Component, and what to do", nil)
+	inspect := &inspection{outputs: []string{"json", "yaml"}}
+	command := inspect.command("Explain what blocks a Component, and what to do", nil)
 	command.Long = "Explain what a Component waits for or why it failed, and what to do next.\n" +
 		"The exit code is 0 if it is healthy, 1 if it is not, and 2 if that cannot be determined."
 	command.RunE = func(command *cobra.Command, args []string) error {
-		answer, err := ask.why(command, args[0])
-		return printAnswer(command, &answer, answer.Healthy, ask.output, err)
+		answer, err := inspect.why(command, args[0])
+		return printAnswer(command, &answer, answer.Healthy, inspect.output, err)
 	}
 	return withKinds(whySubjectCommand(), command, whyApplicationCommand(), whyOrderCommand(), whySpaceCommand(), whyClusterCommand())
 }
@@ -68,7 +68,7 @@ func (i *inspection) why(command *cobra.Command, name string) (why.Answer, error
 		return why.Answer{}, err
 	}
 	var facts why.Facts
-	err := whileSlow(command, "looking into Component "+name, func() error {
+	err := whileSlow(command, "inspecting Component "+name, func() error {
 		component, err := live.Get(command.Context(), i.cluster, i.key(name))
 		if err != nil {
 			return err
@@ -83,7 +83,7 @@ func (i *inspection) why(command *cobra.Command, name string) (why.Answer, error
 	return why.Explain(facts), nil
 }
 
-// printAnswer prints what there is to say of the question why, or the error. The exit code says it too.
+// printAnswer prints the result of wheel why, and maps it or err to an exit code.
 func printAnswer(command *cobra.Command, answer interface{ Print(io.Writer) error }, healthy bool, output string, err error) error {
 	switch {
 	case err != nil:
@@ -102,26 +102,26 @@ func printAnswer(command *cobra.Command, answer interface{ Print(io.Writer) erro
 }
 
 func eventsCommand() *cobra.Command {
-	show := &inspection{outputs: []string{"json"}}
+	inspect := &inspection{outputs: []string{"json"}}
 	follow := false
-	command := show.command("Show the events of a Component and its objects, oldest first", func(command *cobra.Command, name string) error {
-		tree, err := show.readTree(command, name)
+	command := inspect.command("Show the events of a Component and its objects, oldest first", func(command *cobra.Command, name string) error {
+		tree, err := inspect.readTree(command, name)
 		if err != nil {
 			return err
 		}
 		if follow {
-			return show.follow(command, tree)
+			return inspect.follow(command, tree)
 		}
-		return show.events(command, tree)
+		return inspect.events(command, tree)
 	})
 	command.Flags().BoolVarP(&follow, "watch", "w", false, "watch for new events; with -o json, print one event per line")
 	return withKinds(eventsSubjectCommand(), command)
 }
 
-// events shows what could be read, also where the rest could not.
+// events prints the events that it can read, even after a partial failure.
 func (i *inspection) events(command *cobra.Command, tree *live.Node) error {
 	var entries []events.Entry
-	failed := whileSlow(command, "reading the events", func() (err error) {
+	readErr := whileSlow(command, "reading the events", func() (err error) {
 		entries, err = events.List(command.Context(), i.cluster, tree)
 		return err
 	})
@@ -131,13 +131,13 @@ func (i *inspection) events(command *cobra.Command, tree *live.Node) error {
 		err = printValue(command, entries, i.output)
 	case len(entries) > 0:
 		err = events.Print(command.OutOrStdout(), entries, time.Now())
-	case failed == nil:
+	case readErr == nil:
 		_, err = fmt.Fprintln(command.OutOrStdout(), "There are no events: Kubernetes keeps them for an hour.")
 	}
-	return errors.Join(failed, err)
+	return errors.Join(readErr, err)
 }
 
-// follow ends well when it is interrupted, since nothing else ends it.
+// follow streams events until it is interrupted, which is not an error.
 func (i *inspection) follow(command *cobra.Command, tree *live.Node) error {
 	out := command.OutOrStdout()
 	err := events.Follow(command.Context(), i.cluster, tree, func(entry events.Entry) error {

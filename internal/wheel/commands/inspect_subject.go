@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// subjectCommand makes the form of a verb that takes the name of a deployment.
+// subjectCommand returns the form of a verb that takes a deployment name.
 func (i *applicationInspection) subjectCommand(verb, short string, run func(*cobra.Command, *operations.Target) error) *cobra.Command {
 	var subject operations.Subject
 	command := &cobra.Command{
@@ -45,11 +45,11 @@ func (i *applicationInspection) subjectCommand(verb, short string, run func(*cob
 	return command
 }
 
-// spaceAnswer explains a Space with all that belongs to it.
+// spaceAnswer explains a Space together with its orders, variants and Applications.
 type spaceAnswer struct {
-	// HubAnswer is that of the Space, except that Healthy covers the others too.
+	// HubAnswer describes the Space itself, but its Healthy field covers the whole answer.
 	why.HubAnswer
-	// Orders are those in progress, Variants those that have something to report, and Applications the unhealthy ones.
+	// Only orders in progress, variants with something to report, and unhealthy Applications are included.
 	Orders       []why.HubAnswer         `json:"orders,omitempty"`
 	Variants     []why.HubAnswer         `json:"variants,omitempty"`
 	Applications []why.ApplicationAnswer `json:"applications,omitempty"`
@@ -70,17 +70,17 @@ func (a *spaceAnswer) Print(out io.Writer) error {
 }
 
 func whySubjectCommand() *cobra.Command {
-	ask := &applicationInspection{}
-	command := ask.subjectCommand("why", "Explain what blocks a deployment or another object, and what to do", func(command *cobra.Command, target *operations.Target) error {
+	inspect := &applicationInspection{}
+	command := inspect.subjectCommand("why", "Explain what blocks a deployment or another object, and what to do", func(command *cobra.Command, target *operations.Target) error {
 		if target.Space() == nil {
-			return ask.whyApplication(command, &target.Applications[0])
+			return inspect.whyApplication(command, &target.Applications[0])
 		}
 		var answer spaceAnswer
-		err := whileSlow(command, "looking into Space "+target.Space().Name, func() (err error) {
-			answer, err = ask.explainSpace(command.Context(), target)
+		err := whileSlow(command, "inspecting Space "+target.Space().Name, func() (err error) {
+			answer, err = inspect.explainSpace(command.Context(), target)
 			return err
 		})
-		return printAnswer(command, &answer, answer.Healthy, ask.output, err)
+		return printAnswer(command, &answer, answer.Healthy, inspect.output, err)
 	})
 	command.Long += "\nThe exit code is 0 if it is healthy, 1 if it is not, and 2 if that cannot be determined."
 	return command
@@ -89,30 +89,30 @@ func whySubjectCommand() *cobra.Command {
 func (i *applicationInspection) explainSpace(ctx context.Context, target *operations.Target) (spaceAnswer, error) {
 	var answer spaceAnswer
 	for _, space := range target.Spaces {
-		own := why.ExplainSpace(space)
-		if space == target.Space() { // the upstreams of the others have answers of their own
+		current := why.ExplainSpace(space)
+		if space == target.Space() { // the variants' upstreams are explained separately
 			var err error
-			if own, err = explainWithUpstreams(ctx, i.hubClient, space); err != nil {
+			if current, err = explainWithUpstreams(ctx, i.hubClient, space); err != nil {
 				return answer, err
 			}
 		}
 		for _, app := range target.ReleasedBy(space) {
-			if app.Status.DriftPause = nil; why.FromHub(&app).Healthy { // the answer of the Space has the pause
+			if app.Status.DriftPause = nil; why.FromHub(&app).Healthy { // the Space's answer already reports the pause
 				continue
 			}
-			ofApplication, err := why.ExplainApplication(ctx, &app, i.reach)
+			appAnswer, err := why.ExplainApplication(ctx, &app, i.spokeReader)
 			if err != nil {
 				return answer, err
 			}
-			answer.Applications, own.Next = append(answer.Applications, ofApplication), "" // it would lead to this answer
+			answer.Applications, current.Next = append(answer.Applications, appAnswer), "" // the hint would only point to this answer
 		}
 		switch {
 		case space == target.Space():
-			answer.HubAnswer = own
-		case !own.Healthy || space.Status.DriftPause != nil:
-			answer.Variants = append(answer.Variants, own)
+			answer.HubAnswer = current
+		case !current.Healthy || space.Status.DriftPause != nil:
+			answer.Variants = append(answer.Variants, current)
 		}
-		answer.Healthy = answer.Healthy && own.Healthy
+		answer.Healthy = answer.Healthy && current.Healthy
 	}
 	if len(target.Spaces) == 1 && target.Space().Spec.Upstream == "" || target.Space().DeletionTimestamp != nil {
 		return answer, nil
@@ -154,8 +154,8 @@ func treeSubjectCommand() *cobra.Command {
 				}
 			}
 		}
-		if at := slices.IndexFunc(o.clusters, func(cluster string) bool { return !shown[cluster] }); at >= 0 {
-			return fmt.Errorf("nothing of Space %s is on %s", target.Space().Name, o.clusters[at])
+		if index := slices.IndexFunc(o.clusters, func(cluster string) bool { return !shown[cluster] }); index >= 0 {
+			return fmt.Errorf("nothing of Space %s is on %s", target.Space().Name, o.clusters[index])
 		}
 		return o.print(command, nodes[target.Space().Name])
 	})
@@ -184,11 +184,11 @@ func spaceNode(space *changev1alpha1.Space) *live.Node {
 
 func eventsSubjectCommand() *cobra.Command {
 	o, follow := &subjectOptions{}, false
-	show := &inspection{}
+	inspect := &inspection{}
 	command := o.command("events", "Show the events of a deployment on the hub, or of a Component on its cluster",
 		func(ctx context.Context, command *cobra.Command, operator operations.Operator) error {
-			if show.cluster = operator.Client; show.output != "" && show.output != "json" {
-				return fmt.Errorf("unknown output %q: use json, or none", show.output)
+			if inspect.cluster = operator.Client; inspect.output != "" && inspect.output != "json" {
+				return fmt.Errorf("unknown output %q: use json, or none", inspect.output)
 			}
 			target, err := o.subject.FindToShow(ctx, operator.Client, o.namespace)
 			if err != nil {
@@ -212,16 +212,16 @@ func eventsSubjectCommand() *cobra.Command {
 			}
 			tree := eventSources(objects)
 			if follow {
-				return show.follow(command, tree)
+				return inspect.follow(command, tree)
 			}
-			return show.events(command, tree)
+			return inspect.events(command, tree)
 		})
-	command.Flags().StringVarP(&show.output, "output", "o", "", "json; default: human-readable output")
+	command.Flags().StringVarP(&inspect.output, "output", "o", "", "json; default: human-readable output")
 	command.Flags().BoolVarP(&follow, "watch", "w", false, "watch for new events; with -o json, print one event per line")
 	return command
 }
 
-// eventSources returns a tree that has only what matching events needs.
+// eventSources returns a minimal tree for matching events to objects.
 func eventSources(objects []client.Object) *live.Node {
 	nodes := make([]*live.Node, len(objects))
 	for i, object := range objects {

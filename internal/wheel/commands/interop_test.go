@@ -39,19 +39,19 @@ func TestOIDCAuthProvider(t *testing.T) {
 	response.Body.Close()
 }
 
-func (w *world) createApplicationAs(account string) *corev1alpha1.Application {
-	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: account}}
+func (f *fixture) createApplicationAs(account string) *corev1alpha1.Application {
+	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: account}}
 	app.Spec.ServiceAccountName, app.Spec.Placement.Clusters = account, []string{"dev"}
 	app.Spec.Components = []corev1alpha1.ApplicationComponent{{Name: "web", Type: "web"}}
-	w.create(app)
-	w.t.Cleanup(func() { _ = w.client.Delete(context.Background(), app) })
+	f.create(app)
+	f.t.Cleanup(func() { _ = f.client.Delete(context.Background(), app) })
 	return app
 }
 
 // kstatus reports an object without observedGeneration as ready.
 func TestNewApplicationIsMarkedUnobserved(t *testing.T) {
 	t.Parallel()
-	if got := newWorld(t).createApplicationAs("new").Status.ObservedGeneration; got != -1 {
+	if got := newFixture(t).createApplicationAs("new").Status.ObservedGeneration; got != -1 {
 		t.Errorf("observedGeneration is %d", got)
 	}
 }
@@ -59,13 +59,13 @@ func TestNewApplicationIsMarkedUnobserved(t *testing.T) {
 // The API server rejects this selector just as Kubernetes 1.30 rejects all selectors on fields of custom resources.
 func TestListByUnselectableField(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	for _, account := range []string{"a", "b", "c"} {
-		w.createApplicationAs(account)
+		f.createApplicationAs(account)
 	}
-	newWorld(t).createApplicationAs("b")
+	newFixture(t).createApplicationAs("b")
 	list := &corev1alpha1.ApplicationList{}
-	err := fieldlist.List(t.Context(), w.client, list, client.MatchingFields{"spec.serviceAccountName": "b"}, client.InNamespace(w.namespace))
+	err := fieldlist.List(t.Context(), f.client, list, client.MatchingFields{"spec.serviceAccountName": "b"}, client.InNamespace(f.namespace))
 	if err != nil || len(list.Items) != 1 || list.Items[0].Name != "b" {
 		t.Errorf("got %v, %v", list.Items, err)
 	}

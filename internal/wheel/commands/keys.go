@@ -7,7 +7,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/terminal"
 )
 
-// hubFlags say where the hub's manager is.
+// hubFlags locate the hub's manager.
 type hubFlags struct {
 	namespace, context string
 }
@@ -17,17 +17,17 @@ func (f *hubFlags) add(command *cobra.Command) {
 	command.Flags().StringVar(&f.context, "context", "", "context of the hub in the kubeconfig")
 }
 
-// work does something with the keys, and tells what to do where it was interrupted.
-func (f *hubFlags) work(command *cobra.Command, interrupted string, do func(signing.Hub) error) error {
-	connected, err := clusterClient(f.context)
+// withSigningHub runs a signing key operation, and prints interruptHint if it is interrupted.
+func (f *hubFlags) withSigningHub(command *cobra.Command, interruptHint string, do func(signing.Hub) error) error {
+	hubClient, err := clusterClient(f.context)
 	if err != nil {
 		return err
 	}
 	steps := terminal.NewSteps(command.OutOrStdout())
 	defer steps.Close()
-	err = do(signing.Hub{Client: connected, Namespace: f.namespace, Steps: steps})
+	err = do(signing.Hub{Client: hubClient, Namespace: f.namespace, Steps: steps})
 	if err != nil && command.Context().Err() != nil {
-		steps.Printf("%s\n", interrupted)
+		steps.Printf("%s\n", interruptHint)
 	}
 	return err
 }
@@ -40,13 +40,13 @@ func keysCommand() *cobra.Command {
 		Short: "Show the hub's signing keys, and how many works each has signed",
 		Args:  cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			connected, err := clusterClient(flags.context)
+			hubClient, err := clusterClient(flags.context)
 			if err != nil {
 				return err
 			}
 			var found []signing.Key
-			err = whileSlow(command, "reading what is signed", func() (err error) {
-				found, err = signing.Hub{Client: connected, Namespace: flags.namespace}.Keys(command.Context())
+			err = whileSlow(command, "reading the signed works", func() (err error) {
+				found, err = signing.Hub{Client: hubClient, Namespace: flags.namespace}.Keys(command.Context())
 				return err
 			})
 			if err != nil {
@@ -74,7 +74,7 @@ func rotateCommand() *cobra.Command {
 			"the key when they are available again. If the command is interrupted, run it again: it continues where it stopped.",
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			return flags.work(command, "The rotation is not complete. To continue, run "+terminal.Program+" keys rotate"+terminal.Context+" again.", func(hub signing.Hub) error {
+			return flags.withSigningHub(command, "The rotation is not complete. To continue, run "+terminal.Program+" keys rotate"+terminal.Context+" again.", func(hub signing.Hub) error {
 				return hub.Rotate(command.Context())
 			})
 		},
@@ -100,7 +100,7 @@ func resignCommand() *cobra.Command {
 			"clusters return to the content of the backup.",
 		Args: cobra.NoArgs,
 		RunE: func(command *cobra.Command, _ []string) error {
-			return flags.work(command, "The hub continues in the background. "+terminal.Program+" keys"+terminal.Context+" shows what is signed.", func(hub signing.Hub) error {
+			return flags.withSigningHub(command, "The hub continues in the background. "+terminal.Program+" keys"+terminal.Context+" shows what is signed.", func(hub signing.Hub) error {
 				return hub.Resign(command.Context())
 			})
 		},

@@ -13,11 +13,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/wheel/inventory"
 )
 
-// lister is what one wheel list is asked for.
+// lister holds the flags of wheel list.
 type lister struct {
 	inventory.Query
 	context, output string
-	everywhere      bool
+	allNamespaces   bool
 }
 
 func listCommand() *cobra.Command {
@@ -30,7 +30,7 @@ func listCommand() *cobra.Command {
 	}
 	flags := command.Flags()
 	flags.StringVarP(&l.Namespace, "namespace", "n", "default", "namespace of the deployments")
-	flags.BoolVarP(&l.everywhere, "all-namespaces", "A", false, "list the deployments of all namespaces")
+	flags.BoolVarP(&l.allNamespaces, "all-namespaces", "A", false, "list the deployments of all namespaces")
 	flags.StringVar(&l.Cluster, "cluster", "", "show what this cluster runs, which can be an earlier version during a rollout")
 	flags.StringVar(&l.context, "context", "", "context of the hub in the kubeconfig")
 	flags.StringVarP(&l.output, "output", "o", "", "wide, json or yaml; default: human-readable output")
@@ -43,7 +43,7 @@ func (l *lister) run(command *cobra.Command, _ []string) error {
 		return fmt.Errorf("unknown output %q: use wide, json or yaml, or none", l.output)
 	case command.Flags().Changed("cluster") && l.Cluster == "":
 		return errors.New("--cluster must name a cluster")
-	case l.everywhere:
+	case l.allNamespaces:
 		l.Namespace = ""
 	}
 	hubClient, err := clusterClient(l.context)

@@ -19,15 +19,15 @@ import (
 )
 
 // seed creates an object with its status, in which HOME stands for the test's namespace and NOW for the time.
-func (w *world) seed(text string) *unstructured.Unstructured {
-	w.t.Helper()
+func (f *fixture) seed(text string) *unstructured.Unstructured {
+	f.t.Helper()
 	now, _ := metav1.Now().MarshalQueryParameter()
 	object := &unstructured.Unstructured{}
-	testkit.Must(w.t, yaml.Unmarshal([]byte(strings.NewReplacer("HOME", w.namespace, "NOW", `"`+now+`"`).Replace(text)), &object.Object))
+	testkit.Must(f.t, yaml.Unmarshal([]byte(strings.NewReplacer("HOME", f.namespace, "NOW", `"`+now+`"`).Replace(text)), &object.Object))
 	status := object.Object["status"]
-	w.create(object)
+	f.create(object)
 	object.Object["status"] = status
-	w.writeStatus(object)
+	f.writeStatus(object)
 	return object
 }
 
@@ -36,33 +36,33 @@ func trueCondition(typ string) string {
 }
 
 func TestListAndGetCluster(t *testing.T) {
-	w := newWorld(t)
+	f := newFixture(t)
 	t.Cleanup(func() { // the root command sets these for the process
 		connection.Use(connection.Flags{})
 		terminal.Namespace, terminal.Context = "", ""
 	})
-	w.seed(`{apiVersion: cluster.open-cluster-management.io/v1, kind: ManagedCluster, spec: {hubAcceptsClient: true},
+	f.seed(`{apiVersion: cluster.open-cluster-management.io/v1, kind: ManagedCluster, spec: {hubAcceptsClient: true},
   metadata: {name: HOME, labels: {team: HOME, cluster.open-cluster-management.io/clusterset: default}},
   status: {version: {kubernetes: v1.33.1}, clusterClaims: [{name: ` + version.ClaimName + `, value: v0.9.0}], conditions: [` + trueCondition("ManagedClusterConditionAvailable") + `]}}`)
-	w.seed(`{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: shop, namespace: HOME}, spec: {package: {repository: default, name: shop}},
+	f.seed(`{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: shop, namespace: HOME}, spec: {package: {repository: default, name: shop}},
   status: {observedGeneration: 1, conditions: [` + trueCondition("Ready") + `,
     {type: SourceReady, status: 'False', reason: InvalidSource, message: "commit 9999999 of main: \e[2Joops.yaml", lastTransitionTime: NOW}]}}`)
-	w.seed(`{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: shop-prod, namespace: HOME},
+	f.seed(`{apiVersion: change.wheelwright.dev/v1alpha1, kind: Space, metadata: {name: shop-prod, namespace: HOME},
   spec: {package: {repository: default, name: shop-prod}, upstream: shop, target: {clusters: [other]}},
   status: {observedGeneration: 1, clusters: {desired: 1, healthy: 1}, conditions: [` + trueCondition("Ready") + `, ` + trueCondition("Healthy") + `],
     release: {revision: 2, packageRevision: p, contents: c, time: NOW, generation: 1, hash: feedfacefeedface},
     versions: [{revision: 2, baseRevision: 5, hash: feedfacefeedface, commit: abcdef0123, charts: [{name: shop, version: 1.2.0}], images: ["shop:7"]}]}}`)
-	w.seed(`{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application, metadata: {name: web, namespace: HOME},
+	f.seed(`{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application, metadata: {name: web, namespace: HOME},
   spec: {components: [{name: web, type: webservice, properties: {image: "web:1"}}], placement: {clusters: [HOME]}},
   status: {observedGeneration: 1, acceptedGeneration: 1, counts: {clusters: 1, desired: 1, healthy: 1}, rollout: {revision: 3, updated: 1, healthy: 1},
     deliveries: {clusters: [HOME], components: [{fullName: web-web, clusters: "0", healthy: "0", revision: 3, digest: d}]}, conditions: [` + trueCondition("Ready") + `]}}`)
-	w.seed(`{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application, metadata: {name: worker, namespace: HOME},
+	f.seed(`{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application, metadata: {name: worker, namespace: HOME},
   spec: {components: [{name: main, type: worker}], placement: {clusters: [edge]}},
   status: {observedGeneration: 1, acceptedGeneration: 1, counts: {clusters: 1, desired: 1, unhealthy: 1}, rollout: {revision: 4, updated: 1},
     unhealthyComponents: [{component: main, cluster: edge, state: Unhealthy, reason: Unhealthy, revision: c0ffee, cause: the label is invalid, cannotApply: true}],
     deliveries: {clusters: [edge], components: [{fullName: worker-main, clusters: "0", revision: 4, digest: d}]},
     conditions: [{type: Ready, status: 'False', reason: Progressing, message: 0 of 1 healthy, lastTransitionTime: NOW}]}}`)
-	testplane.Grant(t, clusterConfig, w.namespace, "reader", rbacv1.PolicyRule{APIGroups: []string{"core.wheelwright.dev"}, Resources: []string{"applications"}, Verbs: []string{"list"}})
+	testplane.Grant(t, clusterConfig, f.namespace, "reader", rbacv1.PolicyRule{APIGroups: []string{"core.wheelwright.dev"}, Resources: []string{"applications"}, Verbs: []string{"list"}})
 
 	shop, web := "shop prod 5 shop-1.2.0 abcdef0 1/1 Blocked", "web - 3 - 1/1 Healthy"
 	for _, tc := range []struct {
@@ -92,8 +92,8 @@ func TestListAndGetCluster(t *testing.T) {
 		{"list -A --as stranger", 1, []string{"omit -A"}, nil},
 		{"get cluster --as stranger", 1, []string{"wheelwright-fleet-viewer"}, nil},
 	} {
-		out, code := w.wheel(rootCommand(), strings.Fields(strings.ReplaceAll(tc.args, "HOME", w.namespace))...)
-		words := strings.ReplaceAll(strings.Join(strings.Fields(out), " "), w.namespace, "HOME")
+		out, code := f.wheel(rootCommand(), strings.Fields(strings.ReplaceAll(tc.args, "HOME", f.namespace))...)
+		words := strings.ReplaceAll(strings.Join(strings.Fields(out), " "), f.namespace, "HOME")
 		if problem := missing(words, tc.has...); problem != "" || code != tc.code {
 			t.Errorf("%s: exit code %d, want %d; %s\n%s", tc.args, code, tc.code, problem, out)
 		}
@@ -104,13 +104,13 @@ func TestListAndGetCluster(t *testing.T) {
 		}
 	}
 
-	out, _ := w.wheel(rootCommand(), "list", "-o", "json")
+	out, _ := f.wheel(rootCommand(), "list", "-o", "json")
 	var rows []overview.Row
 	testkit.Must(t, json.Unmarshal([]byte(out), &rows))
 	if len(rows) != 3 || rows[0].Commit != "abcdef0123" || rows[0].State != overview.Blocked || rows[0].Reason != "InvalidSource" || rows[1].Kind != "Application" {
 		t.Errorf("the JSON is %s", out)
 	}
-	if out, _ := newWorld(t).wheel(rootCommand(), "list", "-o", "json"); out != "[]\n" {
+	if out, _ := newFixture(t).wheel(rootCommand(), "list", "-o", "json"); out != "[]\n" {
 		t.Errorf("the JSON of an empty namespace is %q", out)
 	}
 }

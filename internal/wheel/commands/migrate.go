@@ -18,7 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// helmMigration signs records with the agent's key. It is not a request to the agent, so only those who can read that key can do it.
+// helmMigration signs Helm records with the agent's key. It does not go through the agent, so it requires read access
+// to that key.
 type helmMigration struct {
 	context, agentNamespace string
 	dryRun                  bool
@@ -81,7 +82,8 @@ func (m helmMigration) run(ctx context.Context, out io.Writer, spokeClient clien
 	return err
 }
 
-// unsignedRecords are those of Components that act with the agent's permissions. The records of a ServiceAccount need no signature.
+// unsignedRecords returns the unsigned records of Components that use the agent's permissions. Components with a
+// ServiceAccount need no signature.
 func unsignedRecords(ctx context.Context, spokeClient client.Client, hasher keyedhash.Hasher, namespace string) ([]corev1.Secret, error) {
 	records := &corev1.SecretList{}
 	if err := spokeClient.List(ctx, records, client.InNamespace(namespace), client.MatchingLabels{"owner": "helm"}); err != nil {

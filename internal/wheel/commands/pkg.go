@@ -59,7 +59,7 @@ func pkgInitCommand() *cobra.Command {
 		Short: "Initialize a package in a folder or on the hub; existing files are kept",
 		Args:  cobra.ExactArgs(1),
 		RunE: func(command *cobra.Command, args []string) error {
-			return hub.make(command, args[0], v1alpha1.Task{Type: v1alpha1.TaskTypeInit, Init: &spec})
+			return hub.createPackage(command, args[0], v1alpha1.Task{Type: v1alpha1.TaskTypeInit, Init: &spec})
 		},
 	}
 	command.Flags().StringVar(&spec.Description, "description", "", "one or two sentences on what the package is for")
@@ -87,7 +87,7 @@ made in the folder DIR, or with --repository as PACKAGE in that Repository.`,
 			if source.Git != nil && secret != "" {
 				source.Git.SecretRef = &v1alpha1.SecretRef{Name: secret}
 			}
-			return hub.make(command, args[1], v1alpha1.Task{Type: v1alpha1.TaskTypeClone, Clone: &v1alpha1.PackageCloneTaskSpec{Upstream: source}})
+			return hub.createPackage(command, args[1], v1alpha1.Task{Type: v1alpha1.TaskTypeClone, Clone: &v1alpha1.PackageCloneTaskSpec{Upstream: source}})
 		},
 	}
 	command.Flags().StringVar(&secret, "secret", "", "Secret on the hub with the credentials for SOURCE in git")
@@ -116,13 +116,13 @@ func pkgRenderCommand() *cobra.Command {
 	return command
 }
 
-// isFolder tells folders from revisions on the hub, whose names have no slash.
+// isFolder distinguishes folders from revisions on the hub, whose names have no slash.
 func isFolder(name string) bool {
 	info, err := os.Stat(name)
 	return err == nil && info.IsDir() || strings.ContainsAny(name, `/\`) || name == "."
 }
 
-// runTask carries out one task on the package in a folder, and says what came of it.
+// runTask runs one task on the package in a folder, and prints the result.
 func runTask(command *cobra.Command, dir string, next v1alpha1.Task) error {
 	workspace, err := packages.Open(dir)
 	if err != nil {
@@ -153,8 +153,9 @@ func runTask(command *cobra.Command, dir string, next v1alpha1.Task) error {
 	return nil
 }
 
-// noteFindings reads what the hub found when it rendered the revision, for run to print. The command has succeeded, so an error is only a warning.
-func (h *packageHub) noteFindings(ctx context.Context, hub packages.Hub, revision *v1alpha1.PackageRevision) {
+// collectFindings buffers the function results of a rendered revision for run to print. The command has succeeded, so
+// an error is only a warning.
+func (h *packageHub) collectFindings(ctx context.Context, hub packages.Hub, revision *v1alpha1.PackageRevision) {
 	if revision.Status.Resources == "" {
 		return
 	}
@@ -166,7 +167,7 @@ func (h *packageHub) noteFindings(ctx context.Context, hub packages.Hub, revisio
 	}
 }
 
-// printFindings prints what functions found. Errors are printed by the caller.
+// printFindings prints function results, except informational ones. The caller prints errors.
 func printFindings(out io.Writer, results v1alpha1.ResultList) {
 	for _, function := range results.Items {
 		for _, result := range function.Results {

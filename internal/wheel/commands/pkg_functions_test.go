@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestFoldersUseAFunctionRunner(t *testing.T) {
+func TestPkgFunctionRunner(t *testing.T) {
 	programs := t.TempDir()
 	t.Chdir(t.TempDir())
 	if err := os.Mkdir("web", 0o700); err != nil {
@@ -57,17 +57,17 @@ func TestFoldersUseAFunctionRunner(t *testing.T) {
 	}
 }
 
-func TestWarningsOfTheHubArePrinted(t *testing.T) {
+func TestPkgPrintsHubWarnings(t *testing.T) {
 	startPackages(t)
-	w := newWorld(t)
-	w.create(&unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "Repository", "metadata": map[string]any{"namespace": w.namespace, "name": "blueprints"},
+	f := newFixture(t)
+	f.create(&unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "Repository", "metadata": map[string]any{"namespace": f.namespace, "name": "blueprints"},
 	}})
 	dir := t.TempDir()
 	if err := os.WriteFile(dir+"/Kptfile", []byte("apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: web\npipelines: {}\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	run := func(args ...string) string { return runRoot(t, append([]string{"pkg", "-n", w.namespace}, args...)...) }
+	run := func(args ...string) string { return runRoot(t, append([]string{"pkg", "-n", f.namespace}, args...)...) }
 	const draft, warning = "blueprints.web.main", "Kptfile: warning: unknown field pipelines is ignored"
 	if got := run("init", "web", "-r", "blueprints"); strings.Contains(got, "warning") {
 		t.Errorf("init prints %s", got)

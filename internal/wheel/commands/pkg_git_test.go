@@ -45,20 +45,20 @@ done`
 	return server, address
 }
 
-func TestACatalogWithVersions(t *testing.T) {
+func TestPkgVersionedCatalog(t *testing.T) {
 	startPackages(t)
-	w := newWorld(t)
+	f := newFixture(t)
 	server, address := serveCatalog(t)
 	for name, spec := range map[string]v1alpha1.RepositorySpec{
 		"catalog":     {Type: v1alpha1.RepositoryTypeGit, Git: &v1alpha1.GitRepository{Repo: address}},
 		"deployments": {},
 	} {
-		w.create(&v1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}, Spec: spec})
+		f.create(&v1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: f.namespace, Name: name}, Spec: spec})
 	}
-	run := func(args string) string { return runRoot(t, append(strings.Fields(args), "-n", w.namespace)...) }
-	shows := func(args string, wants ...string) {
+	run := func(args string) string { return runRoot(t, append(strings.Fields(args), "-n", f.namespace)...) }
+	awaitOutput := func(args string, wants ...string) {
 		t.Helper()
-		testkit.Eventually(t, patience, func() string {
+		testkit.Eventually(t, waitTimeout, func() string {
 			got := strings.Join(strings.Fields(run(args)), " ")
 			for _, want := range wants {
 				if !strings.Contains(got, want) {
@@ -68,44 +68,44 @@ func TestACatalogWithVersions(t *testing.T) {
 			return ""
 		})
 	}
-	does := func(args, want string) {
+	expect := func(args, want string) {
 		t.Helper()
 		if got := run("pkg " + args); !strings.Contains(got, want) || strings.Contains(got, "wheel: ") != strings.HasPrefix(want, "wheel: ") {
 			t.Fatalf("%s: got %s, want %q", args, got, want)
 		}
 	}
-	shows("get packagerevision", "catalog.web.v1-0-0 v1.0.0 Published True", "catalog.web.v2-0-0 v2.0.0 Published True")
-	does("diff catalog.web.v2-0-0", "+  replicas: 2")
-	does("log catalog.web.v2-0-0", "catalog.web.v1.0.0")
+	awaitOutput("get packagerevision", "catalog.web.v1-0-0 v1.0.0 Published True", "catalog.web.v2-0-0 v2.0.0 Published True")
+	expect("diff catalog.web.v2-0-0", "+  replicas: 2")
+	expect("log catalog.web.v2-0-0", "catalog.web.v1.0.0")
 
-	does("clone catalog.web.v1.0.0 shop -r deployments", "is a draft now")
-	does("propose deployments.shop.main", "is proposed")
-	does("approve deployments.shop.main", "is published")
-	does("clone catalog.web.v2.0.0 shop -r deployments", "wheel: package shop exists in repository deployments already")
-	does("upgrade deployments.shop.main --to catalog.web.v2-0-0", "deployments.shop.draft-2 is a draft now")
-	does("diff deployments.shop.draft-2", "ref: web/v2.0.0")
-	does("clone ftp://127.0.0.1/a.git/web@v1 bad -r deployments", "wheel: task clone: invalid address")
-	does("clone https://127.0.0.1/a/web bad -r deployments", `wheel: task clone: "https://127.0.0.1/a/web" cannot be the name`)
+	expect("clone catalog.web.v1.0.0 shop -r deployments", "is a draft now")
+	expect("propose deployments.shop.main", "is proposed")
+	expect("approve deployments.shop.main", "is published")
+	expect("clone catalog.web.v2.0.0 shop -r deployments", "wheel: package shop exists in repository deployments already")
+	expect("upgrade deployments.shop.main --to catalog.web.v2-0-0", "deployments.shop.draft-2 is a draft now")
+	expect("diff deployments.shop.draft-2", "ref: web/v2.0.0")
+	expect("clone ftp://127.0.0.1/a.git/web@v1 bad -r deployments", "wheel: task clone: invalid address")
+	expect("clone https://127.0.0.1/a/web bad -r deployments", `wheel: task clone: "https://127.0.0.1/a/web" cannot be the name`)
 
-	// A new package does not replace the folder. A draft that was made from it does.
-	does("init web -r catalog", "is a draft now")
-	does("diff catalog.web.main", "--- a/deployment.yaml")
-	does("propose catalog.web.main", "is proposed")
+	// A new package cannot replace the folder in git, but a draft derived from it can.
+	expect("init web -r catalog", "is a draft now")
+	expect("diff catalog.web.main", "--- a/deployment.yaml")
+	expect("propose catalog.web.main", "is proposed")
 	draft := &v1alpha1.PackageRevision{}
-	if err := w.client.Get(t.Context(), client.ObjectKey{Namespace: w.namespace, Name: "catalog.web.main"}, draft); err != nil {
+	if err := f.client.Get(t.Context(), client.ObjectKey{Namespace: f.namespace, Name: "catalog.web.main"}, draft); err != nil {
 		t.Fatal(err)
 	}
-	w.patch(draft, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": "bob", "resources": %q}}}`, draft.Status.Resources)) // the command would wait too
-	shows("get packagerevision", "has changes that belong to no revision", "wheel pkg edit catalog.web.v2-0-0")
-	w.patch(draft, `{"spec": {"lifecycle": "Proposed", "approval": null}}`)
-	testkit.UntilTrue(t, patience, "the hub has released the revision number, which the next draft is named after", func() bool {
-		testkit.Must(t, w.client.Get(t.Context(), client.ObjectKeyFromObject(draft), draft))
+	f.patch(draft, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": "bob", "resources": %q}}}`, draft.Status.Resources)) // the command would wait too
+	awaitOutput("get packagerevision", "has changes that belong to no revision", "wheel pkg edit catalog.web.v2-0-0")
+	f.patch(draft, `{"spec": {"lifecycle": "Proposed", "approval": null}}`)
+	testkit.UntilTrue(t, waitTimeout, "the hub has released the revision number, which the next draft is named after", func() bool {
+		testkit.Must(t, f.client.Get(t.Context(), client.ObjectKeyFromObject(draft), draft))
 		return draft.Status.Revision == 0
 	})
-	does("edit catalog.web.v2-0-0", "catalog.web.draft-1 is a draft now")
-	does("pull catalog.web.draft-1 next", "files changed")
+	expect("edit catalog.web.v2-0-0", "catalog.web.draft-1 is a draft now")
+	expect("pull catalog.web.draft-1 next", "files changed")
 
-	// What keeps a draft from being proposed does not keep the folder from following it.
+	// The local folder stays in sync with a draft that cannot be proposed.
 	write := func(name, text string) {
 		t.Helper()
 		if err := os.WriteFile(filepath.Join("next", name), []byte(text), 0o600); err != nil {
@@ -114,23 +114,23 @@ func TestACatalogWithVersions(t *testing.T) {
 	}
 	const kptfile = "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata:\n  name: web\n"
 	write("Kptfile", kptfile+"info:\n  readinessGates:\n  - conditionType: reviewed\n")
-	does("push next", "must be True: reviewed")
+	expect("push next", "must be True: reviewed")
 	write("Kptfile", kptfile)
 	write("more.yaml", "{apiVersion: v1, kind: Service, metadata: {name: more}, spec: {ports: [{port: http}]}}\n")
-	does("push next", "wheel: catalog.web.draft-1 has the files of next, but cannot be proposed")
+	expect("push next", "wheel: catalog.web.draft-1 has the files of next, but cannot be proposed")
 	write("more.yaml", "{apiVersion: v1, kind: Service, metadata: {name: more}, spec: {ports: [{port: 80}]}}\n")
-	does("push next", "has the files of next")
-	does("propose catalog.web.draft-1", "is proposed")
-	does("approve catalog.web.draft-1", "is published")
+	expect("push next", "has the files of next")
+	expect("propose catalog.web.draft-1", "is proposed")
+	expect("approve catalog.web.draft-1", "is published")
 	if files, err := server.Git(t.Context(), "catalog", "diff", "--name-status", "web/v2.0.0", "web/v1"); err != nil || files != "M\tweb/Kptfile\nA\tweb/more.yaml" {
 		t.Errorf("the publication changes %q: %v", files, err)
 	}
 
-	does("delete catalog.web.v1-0-0 --published", "wheel: catalog.web.v1-0-0 cannot be deleted, since it is the upstream of deployments.shop.main")
-	shows("get packagerevision", "catalog.web.v1-0-0 v1.0.0 Published True")
+	expect("delete catalog.web.v1-0-0 --published", "wheel: catalog.web.v1-0-0 cannot be deleted, since it is the upstream of deployments.shop.main")
+	awaitOutput("get packagerevision", "catalog.web.v1-0-0 v1.0.0 Published True")
 }
 
-func TestAFolderIsClonedFromAHostWithAPrivateCA(t *testing.T) {
+func TestPkgCloneWithPrivateCA(t *testing.T) {
 	server, _ := serveCatalog(t)
 	backend, err := url.Parse(server.URL)
 	if err != nil {
@@ -138,7 +138,7 @@ func TestAFolderIsClonedFromAHostWithAPrivateCA(t *testing.T) {
 	}
 	host := httptest.NewTLSServer(&httputil.ReverseProxy{Rewrite: func(request *httputil.ProxyRequest) {
 		request.SetURL(backend)
-		request.Out.URL.Path = strings.Replace(request.Out.URL.Path, "/project/_git/catalog/", "/catalog.git/", 1) // as Azure DevOps has it
+		request.Out.URL.Path = strings.Replace(request.Out.URL.Path, "/project/_git/catalog/", "/catalog.git/", 1) // Azure DevOps URL layout
 	}})
 	defer host.Close()
 	if err := os.WriteFile("ca.crt", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: host.Certificate().Raw}), 0o600); err != nil {

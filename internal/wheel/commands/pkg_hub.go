@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// packageHub is the part of the hub that a command about packages works on.
+// packageHub holds the hub connection flags of the package commands.
 type packageHub struct {
 	namespace, context    string
 	repository, workspace string
@@ -35,14 +35,14 @@ func (h *packageHub) addWorkspaceFlag(command *cobra.Command) {
 	command.Flags().StringVar(&h.workspace, "workspace", "", "name of the new draft on the hub; default: main, or draft-NUMBER for the next revision")
 }
 
-// addNewFlags adds those of commands that make a package.
+// addNewFlags adds the flags of commands that create a package.
 func (h *packageHub) addNewFlags(command *cobra.Command) {
 	command.Flags().StringVarP(&h.repository, "repository", "r", "", "Repository of the hub to create the package in, instead of a folder")
 	h.addWorkspaceFlag(command)
 	h.addFlags(command)
 }
 
-// run connects to the hub and says what goes on where that takes a while.
+// run connects to the hub and calls run with the timeout, showing progress if it is slow.
 func (h *packageHub) run(command *cobra.Command, name string, run func(context.Context, packages.Hub) error) error {
 	cluster, err := clusterClient(h.context)
 	if err != nil {
@@ -54,8 +54,8 @@ func (h *packageHub) run(command *cobra.Command, name string, run func(context.C
 	return whileSlow(command, name, func() error { return run(ctx, packages.Hub{Client: cluster, Namespace: h.namespace}) })
 }
 
-// make carries out the first task of a package, in a folder or on the hub.
-func (h *packageHub) make(command *cobra.Command, name string, first v1alpha1.Task) error {
+// createPackage runs the first task of a package, in a folder or on the hub.
+func (h *packageHub) createPackage(command *cobra.Command, name string, first v1alpha1.Task) error {
 	if h.repository == "" {
 		return runTask(command, name, first)
 	}
@@ -67,22 +67,22 @@ func (h *packageHub) make(command *cobra.Command, name string, first v1alpha1.Ta
 }
 
 func (h *packageHub) create(command *cobra.Command, spec v1alpha1.PackageRevisionSpec) error {
-	var made *v1alpha1.PackageRevision
+	var draft *v1alpha1.PackageRevision
 	err := h.run(command, "waiting for the hub to create the package", func(ctx context.Context, hub packages.Hub) (err error) {
-		if made, err = hub.Create(ctx, spec); err == nil {
-			h.noteFindings(ctx, hub, made)
+		if draft, err = hub.Create(ctx, spec); err == nil {
+			h.collectFindings(ctx, hub, draft)
 		}
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(command.OutOrStdout(), "%s is a draft now. To change it: %s pkg pull %s DIR%s%s\n", made.Name, terminal.Program, made.Name, terminal.Namespace, terminal.Context)
+	fmt.Fprintf(command.OutOrStdout(), "%s is a draft now. To change it: %s pkg pull %s DIR%s%s\n", draft.Name, terminal.Program, draft.Name, terminal.Namespace, terminal.Context)
 	return nil
 }
 
-// next makes a draft of the revision after a published one.
-func (h *packageHub) next(command *cobra.Command, name string, first func(*v1alpha1.PackageRevision) (v1alpha1.Task, error)) error {
+// createNextDraft creates a draft that follows a published revision.
+func (h *packageHub) createNextDraft(command *cobra.Command, name string, first func(*v1alpha1.PackageRevision) (v1alpha1.Task, error)) error {
 	var spec v1alpha1.PackageRevisionSpec
 	err := h.run(command, "reading the hub", func(ctx context.Context, hub packages.Hub) error {
 		local, err := hub.Get(ctx, name)
@@ -108,7 +108,7 @@ func (h *packageHub) next(command *cobra.Command, name string, first func(*v1alp
 }
 
 func (h *packageHub) upgrade(command *cobra.Command, spec v1alpha1.PackageUpgradeTaskSpec) error {
-	return h.next(command, spec.LocalPackageRevisionRef.Name, func(local *v1alpha1.PackageRevision) (v1alpha1.Task, error) {
+	return h.createNextDraft(command, spec.LocalPackageRevisionRef.Name, func(local *v1alpha1.PackageRevision) (v1alpha1.Task, error) {
 		if spec.OldUpstream.Name == "" {
 			spec.OldUpstream.Name = local.Status.Upstream
 		}
@@ -119,7 +119,7 @@ func (h *packageHub) upgrade(command *cobra.Command, spec v1alpha1.PackageUpgrad
 	})
 }
 
-// changeRevision changes the spec of a revision, waits until the hub has acted upon it, and says so.
+// changeRevision updates the spec of a revision, waits for the hub to reconcile it, and prints a confirmation.
 func (h *packageHub) changeRevision(
 	command *cobra.Command, name, done string, change func(*v1alpha1.PackageRevision, *v1alpha1.PackageRevisionSpec) error,
 ) error {
@@ -134,7 +134,7 @@ func (h *packageHub) changeRevision(
 		}
 		rendersAgain := len(next.Tasks) > len(revision.Spec.Tasks)
 		if revision, err = hub.Change(ctx, revision, func(spec *v1alpha1.PackageRevisionSpec) { *spec = *next }); err == nil && rendersAgain {
-			h.noteFindings(ctx, hub, revision)
+			h.collectFindings(ctx, hub, revision)
 		}
 		return err
 	})

@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestPublishAFolder(t *testing.T) {
-	namespace := newWorld(t).namespace
+func TestPkgPublish(t *testing.T) {
+	namespace := newFixture(t).namespace
 	startPackages(t)
 	hubClient, err := clusterClient("")
 	if err == nil {
@@ -25,7 +25,7 @@ func TestPublishAFolder(t *testing.T) {
 	}
 	expect := func(want string, args ...string) string {
 		t.Helper()
-		got := runRoot(t, append(append([]string{"pkg"}, args...), "-n", namespace, "--timeout", patience.String())...)
+		got := runRoot(t, append(append([]string{"pkg"}, args...), "-n", namespace, "--timeout", waitTimeout.String())...)
 		if !strings.Contains(got, want) {
 			t.Fatalf("%v prints %q, want %q", args, got, want)
 		}
@@ -65,7 +65,7 @@ func TestPublishAFolder(t *testing.T) {
 	expect("revision 3 was published after the one that you pulled", "publish", stale)
 }
 
-func TestDeployRefusesGitFlagsThatWouldBeIgnored(t *testing.T) {
+func TestDeployRejectsUnusedGitFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"deploy shop . --branch main":                                      "--branch needs the URL",
 		"deploy shop . --git https://git.example.com/shop":                 "cannot be combined",

@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// revisionCommand makes a command about a package revision on the hub.
+// revisionCommand returns a command that acts on a package revision on the hub.
 func revisionCommand(use, short string, run func(*cobra.Command, *packageHub, []string) error) *cobra.Command {
 	hub := &packageHub{}
 	command := &cobra.Command{
@@ -39,7 +39,7 @@ func pkgEditCommand() *cobra.Command {
 	var workspace string
 	command := revisionCommand("edit REVISION", "Create a draft from a published revision", func(command *cobra.Command, hub *packageHub, args []string) error {
 		hub.workspace = workspace
-		return hub.next(command, args[0], func(*v1alpha1.PackageRevision) (v1alpha1.Task, error) {
+		return hub.createNextDraft(command, args[0], func(*v1alpha1.PackageRevision) (v1alpha1.Task, error) {
 			return v1alpha1.Task{Type: v1alpha1.TaskTypeEdit, Edit: &v1alpha1.PackageEditTaskSpec{Source: v1alpha1.PackageRevisionRef{Name: args[0]}}}, nil
 		})
 	})
@@ -48,9 +48,9 @@ func pkgEditCommand() *cobra.Command {
 }
 
 func pkgPullCommand() *cobra.Command {
-	var decisions decisions
+	var conflicts conflictFlags
 	command := revisionCommand("pull REVISION DIR", "Download a revision into a folder, and merge it with local changes", func(command *cobra.Command, hub *packageHub, args []string) error {
-		return decisions.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
+		return conflicts.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
 			changed := 0
 			warn := func(warning merge.Warning) {
 				fmt.Fprintf(&hub.findings, "%s: warning: %s\n", warning.File, warning.Message)
@@ -69,7 +69,7 @@ func pkgPullCommand() *cobra.Command {
 			return err
 		})
 	})
-	decisions.addFlags(command)
+	conflicts.addFlags(command)
 	return command
 }
 
@@ -94,7 +94,7 @@ func pkgPushCommand() *cobra.Command {
 		}
 		changed := 0
 		var notDelivered, gates []string
-		noteFindings := hub.noteFindings
+		collectFindings := hub.collectFindings
 		err = hub.run(command, "waiting for the hub to render "+name, func(ctx context.Context, hub packages.Hub) error {
 			revision, err := hub.Get(ctx, name)
 			if err != nil {
@@ -104,7 +104,7 @@ func pkgPushCommand() *cobra.Command {
 				return err
 			}
 			revision, err = hub.Get(ctx, name)
-			noteFindings(ctx, hub, revision)
+			collectFindings(ctx, hub, revision)
 			notDelivered, gates = revision.Status.NotDelivered, revision.Status.UnmetGates
 			return err
 		})
@@ -147,7 +147,7 @@ func pkgDiffCommand() *cobra.Command {
 	return command
 }
 
-// compare returns what the revision changes of another one, or what a folder changes of the revision.
+// compare returns the diff from another revision to this one, or from this one to a folder.
 func compare(ctx context.Context, hub packages.Hub, revision *v1alpha1.PackageRevision, with string) (string, error) {
 	files, err := hub.Files(ctx, revision.Status.Resources)
 	if err != nil {
@@ -223,7 +223,7 @@ func pkgUndoCommand() *cobra.Command {
 
 func pkgProposeCommand() *cobra.Command {
 	return revisionCommand("propose REVISION", "Propose a draft for publication", func(command *cobra.Command, hub *packageHub, args []string) error {
-		return hub.move(command, args[0], "proposed. To publish it: "+terminal.Program+" pkg approve "+args[0]+terminal.Namespace+terminal.Context, func(user string, _ *v1alpha1.PackageRevision, spec *v1alpha1.PackageRevisionSpec) error {
+		return hub.transition(command, args[0], "proposed. To publish it: "+terminal.Program+" pkg approve "+args[0]+terminal.Namespace+terminal.Context, func(user string, _ *v1alpha1.PackageRevision, spec *v1alpha1.PackageRevisionSpec) error {
 			spec.Lifecycle, spec.ProposedBy = v1alpha1.Proposed, user
 			return nil
 		})
@@ -233,7 +233,7 @@ func pkgProposeCommand() *cobra.Command {
 func pkgApproveCommand() *cobra.Command {
 	var contents string
 	command := revisionCommand("approve REVISION", "Publish a proposed revision", func(command *cobra.Command, hub *packageHub, args []string) error {
-		return hub.move(command, args[0], "published", func(user string, revision *v1alpha1.PackageRevision, spec *v1alpha1.PackageRevisionSpec) error {
+		return hub.transition(command, args[0], "published", func(user string, revision *v1alpha1.PackageRevision, spec *v1alpha1.PackageRevisionSpec) error {
 			if revision.Status.Lifecycle != v1alpha1.Proposed {
 				return fmt.Errorf("%s is %s, and only a Proposed revision can be approved: %s pkg propose %s%s%s",
 					revision.Name, revision.Status.Lifecycle, terminal.Program, revision.Name, terminal.Namespace, terminal.Context)
@@ -290,8 +290,8 @@ func pkgDeleteCommand() *cobra.Command {
 	return command
 }
 
-// move brings a revision to another stage in the name of the caller.
-func (h *packageHub) move(
+// transition changes the lifecycle of a revision as the calling user.
+func (h *packageHub) transition(
 	command *cobra.Command, name, done string, change func(string, *v1alpha1.PackageRevision, *v1alpha1.PackageRevisionSpec) error,
 ) error {
 	user := ""

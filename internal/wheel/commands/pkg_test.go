@@ -37,7 +37,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// runRoot runs the whole program with these arguments, and returns all that it prints.
+// runRoot runs the root command, and returns its combined output.
 func runRoot(t *testing.T, args ...string) string {
 	t.Helper()
 	command := rootCommand()
@@ -51,7 +51,7 @@ func runRoot(t *testing.T, args ...string) string {
 	return out.String()
 }
 
-// applyFile does what 'kubectl apply' does, which not every machine has, and prints what it does of new objects.
+// applyFile emulates kubectl apply and its output for new objects, since kubectl may not be installed.
 func applyFile(t *testing.T, file string) string {
 	t.Helper()
 	objects, err := apply.Path(file)
@@ -77,12 +77,12 @@ var (
 	progressLines = regexp.MustCompile(`(?m)^ *[✓✗…] .*\n`)
 )
 
-// printed is an output without what differs each time: ages, and the progress of what takes long on a busy machine.
-func printed(output string) string {
+// normalizeOutput removes timing-dependent output: ages and progress lines.
+func normalizeOutput(output string) string {
 	return ages.ReplaceAllString(progressLines.ReplaceAllString(strings.TrimSpace(output), ""), "1s")
 }
 
-// startPackages runs the hub's controllers of packages as long as the test runs.
+// startPackages runs the hub's package controllers until the test ends.
 func startPackages(t *testing.T) {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -99,22 +99,22 @@ func startPackages(t *testing.T) {
 	if err := packages.Setup(ctx, mgr, packages.Options{Workers: 2, Runtime: function.Builtin{}, GitDir: t.TempDir(), InsecureGit: true}); err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan error)
-	go func() { ended <- mgr.Start(ctx) }()
+	done := make(chan error)
+	go func() { done <- mgr.Start(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
-	// The controllers work once they have looked at something. Otherwise the first command waits for them, and says so.
+	// Wait for a first reconcile. Otherwise the first command would print a progress line while the controllers start.
 	first := &v1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: "default", GenerateName: "first-"}}
 	if err := mgr.GetClient().Create(t.Context(), first); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if err := mgr.GetAPIReader().Get(t.Context(), client.ObjectKeyFromObject(first), first); err != nil || first.Status.ObservedGeneration == 0 {
-			return fmt.Sprint("the controllers do not work: ", err)
+			return fmt.Sprint("the controllers are not ready: ", err)
 		}
 		return ""
 	})
@@ -130,8 +130,8 @@ func inCopyOfExamples(t *testing.T) {
 	t.Chdir(dir)
 }
 
-// Every command of the page does what the page says that it does.
-func TestThePageOnPackages(t *testing.T) {
+// Each command in docs/packages.md must print the documented output.
+func TestPackagesDoc(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/packages.md")
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +140,7 @@ func TestThePageOnPackages(t *testing.T) {
 	inCopyOfExamples(t)
 	commands := 0
 	for block := range strings.SplitSeq(string(page), "\n    $ ") {
-		if commands++; commands == 1 { // what comes before the first command
+		if commands++; commands == 1 { // the text before the first command
 			continue
 		}
 		line, rest, _ := strings.Cut(block, "\n")
@@ -160,7 +160,7 @@ func TestThePageOnPackages(t *testing.T) {
 		} else if out, err := exec.Command("sh", "-c", line).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", line, err, out)
 		}
-		if diff := cmp.Diff(printed(want.String()), printed(got)); diff != "" {
+		if diff := cmp.Diff(normalizeOutput(want.String()), normalizeOutput(got)); diff != "" {
 			t.Errorf("%s (-page +program):\n%s", line, diff)
 		}
 	}
@@ -174,7 +174,7 @@ type hubOnly struct{ fleet.Fleet }
 
 func (hubOnly) Hub() fleet.Cluster { return fleet.Cluster{Name: "hub", Config: clusterConfig} }
 
-func TestTheDemonstrationOfPackages(t *testing.T) {
+func TestPackagesDemo(t *testing.T) {
 	startPackages(t)
 	var out bytes.Buffer
 	steps := terminal.NewSteps(&out)
@@ -185,12 +185,12 @@ func TestTheDemonstrationOfPackages(t *testing.T) {
 	}
 }
 
-// Two people work on one draft, and change their minds.
-func TestPeopleWorkOnADraft(t *testing.T) {
+// Two users edit one draft, and then undo, reject and delete it.
+func TestPkgSharedDraft(t *testing.T) {
 	startPackages(t)
-	w := newWorld(t)
-	w.create(&unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "Repository", "metadata": map[string]any{"namespace": w.namespace, "name": "blueprints"},
+	f := newFixture(t)
+	f.create(&unstructured.Unstructured{Object: map[string]any{
+		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "Repository", "metadata": map[string]any{"namespace": f.namespace, "name": "blueprints"},
 	}})
 	inCopyOfExamples(t)
 	change := func(folder, from, to string) {
@@ -214,9 +214,9 @@ func TestPeopleWorkOnADraft(t *testing.T) {
 		{args: "pull " + draft + " ann", want: "files changed in ann: 2"},
 		{args: "pull " + draft + " ben", want: "files changed in ben: 2"},
 		{func() { change("ann", "replicas: 1", "replicas: 3") }, "push ann", draft + " has the files of ann"},
-		{func() { change("ben", "nginx:1.27", "caddy") }, "push ben", "has changed since you pulled it: merge the changes with wheel pkg pull " + draft + " ben --namespace " + w.namespace},
+		{func() { change("ben", "nginx:1.27", "caddy") }, "push ben", "has changed since you pulled it: merge the changes with wheel pkg pull " + draft + " ben --namespace " + f.namespace},
 		{args: "pull " + draft + " ben", want: "files changed in ben: 1"},
-		{args: "push ben", want: "Next: wheel pkg propose " + draft + " --namespace " + w.namespace},
+		{args: "push ben", want: "Next: wheel pkg propose " + draft + " --namespace " + f.namespace},
 		{args: "diff " + draft + " --with ann", want: "-        image: caddy"},
 		{args: "log " + draft + " -o json", want: `"change": "init"`},
 		{args: "undo " + draft, want: "as it was before its last change"},
@@ -237,7 +237,7 @@ func TestPeopleWorkOnADraft(t *testing.T) {
 		}
 		args := append([]string{"pkg"}, strings.Fields(step.args)...)
 		if !strings.HasPrefix(step.args, "push") || strings.Contains(step.args, "--revision") {
-			args = append(args, "-n", w.namespace)
+			args = append(args, "-n", f.namespace)
 		}
 		if got := runRoot(t, args...); !strings.Contains(got, step.want) {
 			t.Errorf("%s: got %s, want %q", step.args, got, step.want)
@@ -245,8 +245,8 @@ func TestPeopleWorkOnADraft(t *testing.T) {
 	}
 }
 
-// A package in git is cloned into a folder, and knows there what it came from.
-func TestPackagesInGitAreCopiedIntoFolders(t *testing.T) {
+// A folder that is cloned from git records its upstream.
+func TestPkgCloneFromGit(t *testing.T) {
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
 	if err != nil {
 		t.Fatal(err)
@@ -292,11 +292,11 @@ func TestPackagesInGitAreCopiedIntoFolders(t *testing.T) {
 		t.Error(got)
 	}
 	if from, err := localpackages.Upstream("shop"); err != nil || !strings.HasPrefix(from, url+"/web@") {
-		t.Errorf("it comes from %s: %v", from, err)
+		t.Errorf("got upstream %s: %v", from, err)
 	}
 }
 
-func TestConflictsForScripts(t *testing.T) {
+func TestPkgConflictsAsJSON(t *testing.T) {
 	inCopyOfExamples(t)
 	runRoot(t, "pkg", "clone", "examples/packages/web-v1", "shop")
 	if out, err := exec.Command("sed", "-i", "s/nginx:1.27/caddy/", "shop/deployment.yaml").CombinedOutput(); err != nil {
@@ -315,8 +315,8 @@ func TestConflictsForScripts(t *testing.T) {
 	}
 }
 
-// With --edit, people write a side before each conflict. An editor that fails changes nothing.
-func TestConflictsAreDecidedInTheEditor(t *testing.T) {
+// With --edit, the user picks a side for each conflict. If the editor fails, nothing changes.
+func TestPkgResolveConflictsInEditor(t *testing.T) {
 	inCopyOfExamples(t)
 	runRoot(t, "pkg", "clone", "examples/packages/web-v1", "shop")
 	if out, err := exec.Command("sed", "-i", "s/nginx:1.27/caddy/; s/replicas: 1/replicas: 3/", "shop/deployment.yaml").CombinedOutput(); err != nil {
@@ -335,11 +335,11 @@ func TestConflictsAreDecidedInTheEditor(t *testing.T) {
 	}
 	text, err := os.ReadFile("shop/deployment.yaml")
 	if err != nil || !strings.Contains(string(text), "nginx:1.28") || !strings.Contains(string(text), "replicas: 3") {
-		t.Errorf("it is\n%s\n%v", text, err)
+		t.Errorf("got\n%s\n%v", text, err)
 	}
 }
 
-func TestWhatIsNoPackageIsRefused(t *testing.T) {
+func TestPkgInvalidInput(t *testing.T) {
 	inCopyOfExamples(t)
 	if err := os.Symlink("/etc/passwd", "examples/packages/web-v1/passwd"); err != nil {
 		t.Fatal(err)
@@ -357,6 +357,6 @@ func TestWhatIsNoPackageIsRefused(t *testing.T) {
 		}
 	}
 	if _, err := os.Stat("shop"); err == nil {
-		t.Error("a command that failed has made a folder")
+		t.Error("a failed command created a folder")
 	}
 }

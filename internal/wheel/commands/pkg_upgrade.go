@@ -15,47 +15,48 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// decisions say what to do about conflicts.
-type decisions struct {
+// conflictFlags select how merge conflicts are resolved.
+type conflictFlags struct {
 	conflict, output string
 	take             []string
 	edit             bool
 }
 
-func (d *decisions) addFlags(command *cobra.Command) {
+func (f *conflictFlags) addFlags(command *cobra.Command) {
 	flags := command.Flags()
-	flags.StringVar(&d.conflict, "conflict", string(v1alpha1.ConflictFail), "side to take where both changed a value: ours, theirs, or fail to list the conflicts")
-	flags.StringArrayVar(&d.take, "take", nil, "side to take for one conflict, as FILE:PATH=ours or FILE:PATH=theirs")
-	flags.BoolVar(&d.edit, "edit", false, "choose the side of each conflict in your editor")
-	flags.StringVarP(&d.output, "output", "o", "", "format of the conflicts: json; default: human-readable output")
+	flags.StringVar(&f.conflict, "conflict", string(v1alpha1.ConflictFail), "side to take where both changed a value: ours, theirs, or fail to list the conflicts")
+	flags.StringArrayVar(&f.take, "take", nil, "side to take for one conflict, as FILE:PATH=ours or FILE:PATH=theirs")
+	flags.BoolVar(&f.edit, "edit", false, "choose the side of each conflict in your editor")
+	flags.StringVarP(&f.output, "output", "o", "", "format of the conflicts: json; default: human-readable output")
 }
 
-// resolve runs a merge with the decisions. Conflicts that are left are printed, or decided in the editor, after which it runs again.
-func (d *decisions) resolve(command *cobra.Command, merge func(v1alpha1.ConflictAction, []v1alpha1.ConflictResolution) error) error {
-	if d.output != "" && d.output != "json" {
-		return fmt.Errorf("unknown output format %q: choose json", d.output)
+// resolve runs a merge with the resolutions from the flags. It prints the remaining conflicts, or with --edit resolves
+// them in the editor and merges again.
+func (f *conflictFlags) resolve(command *cobra.Command, merge func(v1alpha1.ConflictAction, []v1alpha1.ConflictResolution) error) error {
+	if f.output != "" && f.output != "json" {
+		return fmt.Errorf("unknown output format %q: choose json", f.output)
 	}
 	var resolutions []v1alpha1.ConflictResolution
-	for _, choice := range d.take {
+	for _, choice := range f.take {
 		resolution, err := parseResolution(choice)
 		if err != nil {
 			return err
 		}
 		resolutions = append(resolutions, resolution)
 	}
-	err := merge(v1alpha1.ConflictAction(d.conflict), resolutions)
+	err := merge(v1alpha1.ConflictAction(f.conflict), resolutions)
 	var conflicts *task.ConflictError
 	if !errors.As(err, &conflicts) {
 		return err
 	}
-	if d.edit {
+	if f.edit {
 		chosen, err := chooseInEditor(command, conflicts.Conflicts)
 		if err != nil {
 			return err
 		}
-		return merge(v1alpha1.ConflictAction(d.conflict), append(resolutions, chosen...))
+		return merge(v1alpha1.ConflictAction(f.conflict), append(resolutions, chosen...))
 	}
-	if err := printConflicts(command, conflicts.Conflicts, d.output); err != nil {
+	if err := printConflicts(command, conflicts.Conflicts, f.output); err != nil {
 		return err
 	}
 	return fmt.Errorf("%w, with --conflict, --take or --edit", conflicts)
@@ -64,7 +65,7 @@ func (d *decisions) resolve(command *cobra.Command, merge func(v1alpha1.Conflict
 func pkgUpgradeCommand() *cobra.Command {
 	var spec v1alpha1.PackageUpgradeTaskSpec
 	var strategy string
-	var decisions decisions
+	var conflicts conflictFlags
 	var hub packageHub
 	command := &cobra.Command{
 		Use:   "upgrade DIR [--from OLD] --to NEW | REVISION --to NEW",
@@ -86,7 +87,7 @@ The command lists them and changes nothing, until you choose a side for all or f
 			if command.Flags().Changed("strategy") { // otherwise the Kptfile can name one
 				spec.Strategy = v1alpha1.MergeStrategy(strategy)
 			}
-			return decisions.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
+			return conflicts.resolve(command, func(conflict v1alpha1.ConflictAction, resolve []v1alpha1.ConflictResolution) error {
 				spec.Conflict, spec.Resolve = conflict, resolve
 				if !isFolder(args[0]) {
 					return hub.upgrade(command, spec)
@@ -109,8 +110,8 @@ The command lists them and changes nothing, until you choose a side for all or f
 	flags.StringVar(&spec.NewUpstream.Name, "to", "", "the new version of the upstream package")
 	flags.StringVar(&strategy, "strategy", string(v1alpha1.ResourceMerge),
 		"resource-merge, fast-forward, force-delete-replace or copy-merge; without the flag, upstream.updateStrategy of the Kptfile comes before the default")
-	_ = command.MarkFlagRequired("to") // fails for flags that are not there only
-	decisions.addFlags(command)
+	_ = command.MarkFlagRequired("to") // fails only for unknown flags
+	conflicts.addFlags(command)
 	hub.addFlags(command)
 	hub.addWorkspaceFlag(command)
 	return command
@@ -118,21 +119,21 @@ The command lists them and changes nothing, until you choose a side for all or f
 
 // parseResolution reads FILE:PATH=SIDE. A path can contain "=", and a file cannot contain ":".
 func parseResolution(text string) (v1alpha1.ConflictResolution, error) {
-	at := strings.LastIndex(text, "=")
-	if at < 0 {
+	index := strings.LastIndex(text, "=")
+	if index < 0 {
 		return v1alpha1.ConflictResolution{}, fmt.Errorf("--take %s must have the form FILE:PATH=ours or FILE:PATH=theirs", text)
 	}
-	file, path, _ := strings.Cut(text[:at], ":")
-	return v1alpha1.ConflictResolution{File: file, Path: path, Take: v1alpha1.ConflictAction(text[at+1:])}, nil
+	file, path, _ := strings.Cut(text[:index], ":")
+	return v1alpha1.ConflictResolution{File: file, Path: path, Take: v1alpha1.ConflictAction(text[index+1:])}, nil
 }
 
-// chooseInEditor lets a person write the side before each conflict, as git does with what a rebase picks.
+// chooseInEditor lets the user pick a side for each conflict, in the style of git rebase --interactive.
 func chooseInEditor(command *cobra.Command, conflicts []v1alpha1.Conflict) ([]v1alpha1.ConflictResolution, error) {
 	var list strings.Builder
 	list.WriteString("# Write ours or theirs at the beginning of each line.\n")
 	for _, conflict := range conflicts {
 		fmt.Fprintf(&list, "\n# %s\n#   base:   %s\n#   ours:   %s\n#   theirs: %s\nours %s\n",
-			conflict.Resource, brief(conflict.Base), brief(conflict.Ours), brief(conflict.Theirs), placeOf(conflict))
+			conflict.Resource, brief(conflict.Base), brief(conflict.Ours), brief(conflict.Theirs), locationOf(conflict))
 	}
 	text, err := editText(command, list.String())
 	if err != nil {
@@ -143,8 +144,8 @@ func chooseInEditor(command *cobra.Command, conflicts []v1alpha1.Conflict) ([]v1
 		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
 			continue
 		}
-		side, place, _ := strings.Cut(line, " ")
-		if len(chosen) == len(conflicts) || place != placeOf(conflicts[len(chosen)]) {
+		side, location, _ := strings.Cut(line, " ")
+		if len(chosen) == len(conflicts) || location != locationOf(conflicts[len(chosen)]) {
 			return nil, fmt.Errorf("%q is not the next conflict: change the first word of each line only", line)
 		}
 		conflict := conflicts[len(chosen)]
@@ -182,13 +183,13 @@ func printConflicts(command *cobra.Command, conflicts []v1alpha1.Conflict, forma
 	}
 	rows := [][]string{{"FILE:PATH", "RESOURCE", "BASE", "OURS", "THEIRS"}}
 	for _, conflict := range conflicts {
-		rows = append(rows, []string{placeOf(conflict), conflict.Resource, brief(conflict.Base), brief(conflict.Ours), brief(conflict.Theirs)})
+		rows = append(rows, []string{locationOf(conflict), conflict.Resource, brief(conflict.Base), brief(conflict.Ours), brief(conflict.Theirs)})
 	}
 	return terminal.Table(command.OutOrStdout(), rows)
 }
 
-// placeOf names a conflict as --take does.
-func placeOf(conflict v1alpha1.Conflict) string {
+// locationOf names a conflict as --take does.
+func locationOf(conflict v1alpha1.Conflict) string {
 	if conflict.Path == "" {
 		return conflict.File
 	}

@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// fromContext is the value of --status without a file. The file may also stand behind the flag as a word of its own.
+// fromContext is the value of --status without a file. The file may also follow the flag as a separate argument.
 const fromContext = "context"
 
 func renderCommand() *cobra.Command {
@@ -118,7 +118,7 @@ func renderCommand() *cobra.Command {
 	return command
 }
 
-// rendered is an object, and what it comes from.
+// rendered is an object with a description of its source.
 type rendered struct {
 	from   string
 	object map[string]any
@@ -132,30 +132,30 @@ func objectsOf(result *offline.Result) []rendered {
 	return objects
 }
 
-// printObjects prints what kubectl apply -f - takes: a stream of YAML documents, or a List in JSON.
+// printObjects prints input for kubectl apply -f -: a stream of YAML documents, or a JSON List.
 func printObjects(command *cobra.Command, objects []rendered, output string) error {
 	if output != "yaml" {
 		items := make([]any, 0, len(objects))
-		for _, one := range objects {
-			items = append(items, one.object)
+		for _, item := range objects {
+			items = append(items, item.object)
 		}
 		return printValue(command, map[string]any{"apiVersion": "v1", "kind": "List", "items": items}, output)
 	}
 	out := bufio.NewWriter(command.OutOrStdout())
-	for i, one := range objects {
+	for i, item := range objects {
 		if i > 0 {
 			fmt.Fprintln(out, "---")
 		}
-		text, err := marshalYAML(one.object)
+		text, err := marshalYAML(item.object)
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "# %s\n%s", terminal.Clean(one.from), text)
+		fmt.Fprintf(out, "# %s\n%s", terminal.Clean(item.from), text)
 	}
 	return out.Flush()
 }
 
-// marshalYAML is yaml.Marshal, without its detour through JSON text where that changes nothing.
+// marshalYAML is like yaml.Marshal, but skips the JSON round trip if that would not affect the result.
 func marshalYAML(object map[string]any) ([]byte, error) {
 	if isPlainJSON(object) {
 		return goyaml.Marshal(object)

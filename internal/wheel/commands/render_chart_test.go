@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestRenderAChart(t *testing.T) {
+func TestRenderChart(t *testing.T) {
 	configMap := func(value string) string {
 		return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  value: 'is " + value + "'\n"
 	}
@@ -73,7 +73,7 @@ func TestRenderAChart(t *testing.T) {
 	}
 }
 
-func TestDefinitionsSeeTheVersionOfTheManagedCluster(t *testing.T) {
+func TestRenderUsesManagedClusterVersion(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "definitions/component/probe"), 0o700); err != nil {
 		t.Fatal(err)
@@ -98,7 +98,7 @@ func TestDefinitionsSeeTheVersionOfTheManagedCluster(t *testing.T) {
 	}
 }
 
-func TestRenderTakesHelmsValueFlags(t *testing.T) {
+func TestRenderHelmValueFlags(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "web/templates"), 0o700); err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestRenderForAManagedCluster(t *testing.T) {
+func TestRenderManagedCluster(t *testing.T) {
 	write := func(text string) string {
 		file := filepath.Join(t.TempDir(), "file.yaml")
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {

@@ -46,7 +46,7 @@ func wantRendered(t *testing.T, expand *strings.Replacer, cases map[string]strin
 	}
 }
 
-func TestRenderTakesPatchesAndATargetNamespace(t *testing.T) {
+func TestRenderPatchesAndTargetNamespace(t *testing.T) {
 	dir := t.TempDir()
 	writeAll(t, dir, webChart)
 	writeAll(t, dir, map[string]string{
@@ -73,8 +73,8 @@ func TestRenderTakesPatchesAndATargetNamespace(t *testing.T) {
 	})
 }
 
-// serveChart is a registry with the chart web for the user reader, and a repository whose index lists it at a registry. By default, that is
-// the server itself.
+// serveChart serves the chart web as a registry with basic auth, and a repository index that points to the registry
+// listed, or to the server itself if listed is empty.
 func serveChart(t *testing.T, listed string) (host string) {
 	archive, err := manifestset.Chart(webChart, "web")
 	testkit.Must(t, err)
@@ -114,7 +114,7 @@ func serveChart(t *testing.T, listed string) (host string) {
 	return server.Listener.Addr().String()
 }
 
-func TestAChartIsDownloadedFromARegistryWithAUserName(t *testing.T) {
+func TestRenderRegistryChartWithBasicAuth(t *testing.T) {
 	dir := t.TempDir()
 	for _, variable := range []string{"HELM_CONFIG_HOME", "HELM_CACHE_HOME", "DOCKER_CONFIG"} {
 		t.Setenv(variable, dir)

@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestRenderAPart(t *testing.T) {
+func TestRenderPart(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"web/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "web/values.yaml": "{a: 0, b: 0, c: 0}", "web/values-prod.yaml": "a: 1", "clusters/eu-1.yaml": "b: 2",

@@ -43,7 +43,7 @@ func newRenderer(command *cobra.Command, bench *offline.Workbench, options offli
 	}
 }
 
-// printResolutions says what ranges, tags and branches resolved to. It keeps them out of the standard output.
+// printResolutions prints the resolved versions of ranges, tags and branches to stderr.
 func printResolutions(command *cobra.Command, files content.Files) {
 	for _, line := range deploy.Resolutions(files) {
 		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), line)
@@ -54,14 +54,14 @@ func printResolutions(command *cobra.Command, files content.Files) {
 func renderSource(
 	command *cobra.Command, bench *offline.Workbench, options offline.Options, source deploy.Source, files renderFiles, cluster, output string,
 ) error {
-	what := cmp.Or(source.Path, source.Chart.Name)
+	sourceName := cmp.Or(source.Path, source.Chart.Name)
 	if command.Flags().Changed("status") {
 		if cluster != "" {
 			return errors.New("--status cannot be used with --managed-cluster: set cluster in the file of --values")
 		}
-		return fmt.Errorf("--status needs a file with one Component, which %s is not", what)
+		return fmt.Errorf("--status needs a file with one Component, which %s is not", sourceName)
 	}
-	if os.Getenv("GOGC") == "" { // nearly all that is parsed is garbage at once, and the command is short
+	if os.Getenv("GOGC") == "" { // the command is short-lived, and nearly all parsed data becomes garbage immediately
 		defer debug.SetGCPercent(debug.SetGCPercent(400))
 	}
 	const name = "release-name" // as in helm template
@@ -98,7 +98,7 @@ func renderSource(
 		return err
 	}
 	if len(objects) == 0 {
-		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", what, "renders no objects")
+		fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", sourceName, "renders no objects")
 	}
 	return printObjects(command, objects, output)
 }

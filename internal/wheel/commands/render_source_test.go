@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestRenderAcceptsWhatIsDeployable(t *testing.T) {
+func TestRenderDeploySources(t *testing.T) {
 	const examples = "../../../examples/deploy/"
 	values := filepath.Join(t.TempDir(), "values.yaml")
 	if err := os.WriteFile(values, []byte("replicas: 7"), 0o600); err != nil {
@@ -46,7 +46,7 @@ func TestRenderAcceptsWhatIsDeployable(t *testing.T) {
 	}
 }
 
-func TestMarshalYAMLMatchesTheJSONRoute(t *testing.T) {
+func TestMarshalYAMLMatchesJSONRoundTrip(t *testing.T) {
 	for _, value := range []any{
 		nil, true, int64(1 << 62), 1e6, 0.5, "", "no", "1e3", "012", "2024-01-01", "a: b", "two\nlines\n", "<&>", "é\u2028\x00", "\xff", strings.Repeat("word ", 40),
 		[]any{}, []any(nil), map[string]any{}, map[string]any(nil), []string{"a"}, map[string]any{"10": 1, "9": 2, "y": []any{"~"}},

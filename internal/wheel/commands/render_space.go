@@ -14,7 +14,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// renderSpaces is wheel render --space.
+// renderSpaces implements wheel render --space.
 func renderSpaces(command *cobra.Command, bench *offline.Workbench, options offline.Options, file, cluster, output string) (err error) {
 	command.LocalNonPersistentFlags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && !slices.Contains([]string{"space", "managed-cluster", "namespace", "output"}, flag.Name) {
@@ -47,7 +47,7 @@ func renderSpaces(command *cobra.Command, bench *offline.Workbench, options offl
 	return printObjects(command, objects, output)
 }
 
-// readSpaces skips the other objects that wheel import prints beside Spaces.
+// readSpaces reads the Spaces in a file. It skips other kinds, which wheel import also prints.
 func readSpaces(command *cobra.Command, file string) (spaces []*changev1alpha1.Space, err error) {
 	text, err := readImportFile(command.InOrStdin(), file)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 
 const definitions = "../../../examples/definitions"
 
-// wheel runs `wheel render` with args.
+// wheelRender runs `wheel render` with args.
 func wheelRender(t *testing.T, args ...string) (output, warnings string, err error) {
 	t.Helper()
 	command := renderCommand()
@@ -30,16 +30,16 @@ func wheelRender(t *testing.T, args ...string) (output, warnings string, err err
 // asKubectl reads objects as kubectl diff -f - and kubectl apply -f - do.
 func asKubectl(t *testing.T, output string) []*resource.Info {
 	t.Helper()
-	read, err := resource.NewLocalBuilder().Unstructured().Stream(strings.NewReader(output), "stdin").Flatten().Do().Infos()
+	infos, err := resource.NewLocalBuilder().Unstructured().Stream(strings.NewReader(output), "stdin").Flatten().Do().Infos()
 	if err != nil {
-		t.Fatalf("kubectl does not take it: %v\n%s", err, output)
+		t.Fatalf("invalid kubectl input: %v\n%s", err, output)
 	}
-	return read
+	return infos
 }
 
-func TestKubectlTakesWhatIsRendered(t *testing.T) {
+func TestRenderOutputIsKubectlInput(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	for _, format := range []string{"yaml", "json"} {
 		output, warnings, err := wheelRender(t, "-f", definitions+"/site.yaml", "-o", format)
 		if err != nil || warnings != "" {
@@ -49,11 +49,11 @@ func TestKubectlTakesWhatIsRendered(t *testing.T) {
 		if len(objects) != 3 {
 			t.Errorf("kubectl reads %d objects in %s", len(objects), output)
 		}
-		for _, one := range objects {
-			object := one.Object.(*unstructured.Unstructured)
-			object.SetNamespace(w.namespace)
-			if err := w.client.Create(t.Context(), object, client.DryRunAll); err != nil {
-				t.Errorf("the API server refuses it: %v", err)
+		for _, info := range objects {
+			object := info.Object.(*unstructured.Unstructured)
+			object.SetNamespace(f.namespace)
+			if err := f.client.Create(t.Context(), object, client.DryRunAll); err != nil {
+				t.Errorf("dry-run create: %v", err)
 			}
 		}
 	}
@@ -62,7 +62,7 @@ func TestKubectlTakesWhatIsRendered(t *testing.T) {
 	}
 }
 
-func TestRenderCommandNamesWhatWaits(t *testing.T) {
+func TestRenderWarnsAboutPendingOutputs(t *testing.T) {
 	output, warnings, err := wheelRender(t, "-f", definitions+"/stack.yaml")
 	if err != nil || warnings != "warning: output frontend waits for context.outputs.backend.status.exports.host\n" {
 		t.Errorf("got %v, warnings %q", err, warnings)
@@ -80,15 +80,15 @@ func TestRenderCommandNamesWhatWaits(t *testing.T) {
 	}
 }
 
-// The file may stand behind --status with an equals sign or without one; or there is none.
+// The file for --status is optional, and so is the equals sign.
 func TestRenderCommandStatus(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args []string
 		want string
 	}{
-		"as a word":      {[]string{"--status", definitions + "/site-live.yaml"}, "isHealthy: true"},
-		"with an equals": {[]string{"--status=" + definitions + "/site-live.yaml"}, "isHealthy: true"},
-		"without a file": {[]string{"--status"}, "isHealthy: false"},
+		"separate argument": {[]string{"--status", definitions + "/site-live.yaml"}, "isHealthy: true"},
+		"equals sign":       {[]string{"--status=" + definitions + "/site-live.yaml"}, "isHealthy: true"},
+		"without a file":    {[]string{"--status"}, "isHealthy: false"},
 	} {
 		output, _, err := wheelRender(t, append([]string{"-f", definitions + "/site.yaml"}, tc.args...)...)
 		if err != nil || !strings.Contains(output, tc.want) {
@@ -97,14 +97,14 @@ func TestRenderCommandStatus(t *testing.T) {
 	}
 }
 
-func TestRenderCommandRefuses(t *testing.T) {
+func TestRenderCommandErrors(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args []string
 		want string
 	}{
 		"no component":      {nil, `required flag(s) "filename" not set`},
 		"an unknown output": {[]string{"-f", definitions + "/site.yaml", "-o", "xml"}, `unknown output "xml": use yaml or json`},
-		"a word too many":   {[]string{"-f", definitions + "/site.yaml", "more"}, `unknown command "more"`},
+		"extra argument":    {[]string{"-f", definitions + "/site.yaml", "more"}, `unknown command "more"`},
 		"no file":           {[]string{"-f", "none.yaml"}, "none.yaml"},
 	} {
 		if _, _, err := wheelRender(t, tc.args...); err == nil || !strings.Contains(err.Error(), tc.want) {

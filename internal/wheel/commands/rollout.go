@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// applicationFlags say where an Application is.
+// applicationFlags locate an Application.
 type applicationFlags struct{ namespace, context string }
 
 func rolloutCommand() *cobra.Command {
@@ -30,7 +30,7 @@ func rolloutCommand() *cobra.Command {
 	return command
 }
 
-// rolloutVerb is a command for one Application.
+// rolloutVerb returns a command that acts on one Application.
 func rolloutVerb(verb, short string, run func(*cobra.Command, client.WithWatch, client.ObjectKey) error) *cobra.Command {
 	var flags applicationFlags
 	command := &cobra.Command{
@@ -89,11 +89,11 @@ func checkRefreshed(ctx context.Context, hubClient client.WithWatch, key client.
 			return false, fmt.Errorf("there is no Application %s", key)
 		}
 		space, isReleased := operations.SpaceOf(app)
-		isSeen := app.Status.ObservedGeneration == app.Generation
-		if isReleased && isSeen && len(app.Status.NewerDefinitions) > 0 {
+		isObserved := app.Status.ObservedGeneration == app.Generation
+		if isReleased && isObserved && len(app.Status.NewerDefinitions) > 0 {
 			return false, fmt.Errorf("the Application %s still has its former definitions: Space %s may have reverted the refresh, so try again", key, space.Name)
 		}
-		return !isReleased || isSeen, nil
+		return !isReleased || isObserved, nil
 	})
 }
 
@@ -118,14 +118,14 @@ func rolloutConfirm() *cobra.Command {
 		}
 		return nil
 	}
-	command.ValidArgsFunction = func(command *cobra.Command, args []string, begun string) ([]string, cobra.ShellCompDirective) {
+	command.ValidArgsFunction = func(command *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 		switch {
 		case len(args) == 0:
 			return []string{"application", "space"}, cobra.ShellCompDirectiveNoFileComp
 		case args[0] == "space":
-			return completeNames(kinds.Space, "space")(command, args, begun)
+			return completeNames(kinds.Space, "space")(command, args, toComplete)
 		}
-		return completeNames(kinds.Application, "application")(command, args, begun)
+		return completeNames(kinds.Application, "application")(command, args, toComplete)
 	}
 	command.Flags().StringSliceVar(&clusters, "clusters", nil, "clusters to confirm; default: all that wait now")
 	command.Flags().StringSliceVar(&objects, "objects", nil, "for a Space that targets the hub, objects to confirm, such as Space/shop/web; default: all that wait now")

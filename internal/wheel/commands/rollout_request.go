@@ -34,11 +34,11 @@ func rolloutWorkflow() *cobra.Command {
 	return command
 }
 
-func requestCommand(asked corev1alpha1.WorkflowAction, short string) *cobra.Command {
-	run := request.Request{Action: asked}
+func requestCommand(requested corev1alpha1.WorkflowAction, short string) *cobra.Command {
+	run := request.Request{Action: requested}
 	var hubContext string
 	command := &cobra.Command{
-		Use: action.Word(asked) + " " + subjectUsage, Short: short,
+		Use: action.Word(requested) + " " + subjectUsage, Short: short,
 		Long: short + ".\nNAME is a Space with its variants, or an Application. A component is named as on the clusters.\n" +
 			"Waits for the result on each cluster. Exits with 1 if the action fails or applies nowhere, and with 3 if only unavailable clusters are left.",
 		Args: func(_ *cobra.Command, args []string) (err error) {
@@ -69,7 +69,7 @@ func requestCommand(asked corev1alpha1.WorkflowAction, short string) *cobra.Comm
 	flags.StringVar(&hubContext, "context", "", "context of the hub in the kubeconfig")
 	flags.StringSliceVar(&run.Clusters, "clusters", nil, "clusters to act on; default: all")
 	flags.DurationVar(&run.Timeout, "timeout", 10*time.Minute, "how long the request is valid, and its result is waited for")
-	if asked == corev1alpha1.ActionRestart {
+	if requested == corev1alpha1.ActionRestart {
 		flags.StringVar(&run.Step, "step", "", "step to restart from; earlier steps keep their results")
 	}
 	return command

@@ -1,4 +1,3 @@
-// Package commands defines the commands of wheel. Each parses its flags, connects to clusters, calls the logic in cli and prints the result.
 package commands
 
 import (
@@ -25,14 +24,14 @@ func Run() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	ctrl.SetLogger(logr.Discard())
-	klog.SetLogger(logr.Discard()) // client-go's
+	klog.SetLogger(logr.Discard()) // for client-go
 	root := rootCommand()
 	root.SetArgs(aliasAsName(os.Args[1:]))
-	if filepath.Base(os.Args[0]) == "kubectl_complete-wheel" { // as kubectl calls it, to complete kubectl wheel
+	if filepath.Base(os.Args[0]) == "kubectl_complete-wheel" { // kubectl's completion hook for plugins
 		root.SetArgs(append([]string{cobra.ShellCompRequestCmd}, os.Args[1:]...))
 	}
 	if err := root.ExecuteContext(ctx); err != nil {
-		return explain(ctx, err)
+		return reportError(ctx, err)
 	}
 	return 0
 }
@@ -47,7 +46,7 @@ func rootCommand() *cobra.Command {
 
 		PersistentPreRunE: func(command *cobra.Command, _ []string) error {
 			hint, err := useConnectionFlags(command)
-			terminal.Namespace, terminal.Context = given(command, "namespace"), given(command, "context")+hint
+			terminal.Namespace, terminal.Context = flagHint(command, "namespace"), flagHint(command, "context")+hint
 			chooseNamespace(command)
 			if err != nil {
 				return command.FlagErrorFunc()(command, err)
@@ -71,16 +70,16 @@ func rootCommand() *cobra.Command {
 	return root
 }
 
-// explain says what went wrong, in one place for all commands, and returns the exit code.
-func explain(ctx context.Context, err error) int {
-	const interrupted = 130 // as shells have it: 128 + SIGINT
+// reportError prints the error of any command, and returns the exit code.
+func reportError(ctx context.Context, err error) int {
+	const interrupted = 130 // shell convention: 128 + SIGINT
 	if ctx.Err() != nil && (errors.Is(err, context.Canceled) || wait.Interrupted(err)) {
 		fmt.Fprintln(os.Stderr, terminal.Program+": interrupted; nothing is left running")
 		return interrupted
 	}
 	code := 1
-	if own := (*exitError)(nil); errors.As(err, &own) {
-		code = own.code
+	if exitErr := (*exitError)(nil); errors.As(err, &exitErr) {
+		code = exitErr.code
 	}
 	if message := err.Error(); message != "" {
 		fmt.Fprintln(terminal.Printable(os.Stderr), terminal.Program+":", message)

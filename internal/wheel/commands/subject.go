@@ -21,7 +21,7 @@ const (
 	takesNameAnnotation = "takes-name"
 )
 
-// subjectOptions are what all commands have that take the name of a deployment.
+// subjectOptions are shared by all commands that take a deployment name.
 type subjectOptions struct {
 	subject            operations.Subject
 	namespace, context string
@@ -29,7 +29,7 @@ type subjectOptions struct {
 	timeout time.Duration
 }
 
-// command makes one that runs with an Operator, within the timeout.
+// command returns a command that calls run with an Operator and the timeout.
 func (o *subjectOptions) command(verb, short string, run func(context.Context, *cobra.Command, operations.Operator) error) *cobra.Command {
 	command := &cobra.Command{
 		Use: verb + " " + subjectUsage, Short: short, ValidArgsFunction: completeSubject,
@@ -46,11 +46,11 @@ func (o *subjectOptions) command(verb, short string, run func(context.Context, *
 			if err != nil {
 				return err
 			}
-			hubClient, err := live.Connect(config) // not clusterClient, which forces gates for users who may
+			hubClient, err := live.Connect(config) // not clusterClient, which forces gates for authorized users
 			if err != nil {
 				return err
 			}
-			ctx, cancel := o.limit(command.Context())
+			ctx, cancel := o.withTimeout(command.Context())
 			defer cancel()
 			return run(ctx, command, operations.Operator{
 				Client: hubClient, Namespace: o.namespace, Report: func(line string) { fmt.Fprintln(command.OutOrStdout(), line) },
@@ -62,7 +62,7 @@ func (o *subjectOptions) command(verb, short string, run func(context.Context, *
 	return command
 }
 
-func (o *subjectOptions) limit(ctx context.Context) (context.Context, context.CancelFunc) {
+func (o *subjectOptions) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	if o.timeout > 0 {
 		return context.WithTimeout(ctx, o.timeout)
 	}
@@ -110,26 +110,26 @@ func aliasAsName(args []string) []string {
 }
 
 // completeSubject offers the names of Spaces and Applications, and the kinds that can come before a name.
-func completeSubject(command *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+func completeSubject(command *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 	namesOf := func(kind kinds.Kind) []string {
-		found, _ := completeNames(kind)(command, nil, typed)
+		found, _ := completeNames(kind)(command, nil, toComplete)
 		return found
 	}
-	var offered []string
+	var completions []string
 	switch subject, _ := operations.ParseSubject(append(slices.Clone(args), "name")); {
 	case len(args) == 0:
-		if offered = append(namesOf(kinds.Space), namesOf(kinds.Application)...); !command.HasSubCommands() {
-			offered = append(offered, "application", "space")
+		if completions = append(namesOf(kinds.Space), namesOf(kinds.Application)...); !command.HasSubCommands() {
+			completions = append(completions, "application", "space")
 		}
 	case subject.Kind == operations.KindSpace:
-		offered = namesOf(kinds.Space)
+		completions = namesOf(kinds.Space)
 	case subject.Kind == operations.KindApplication:
-		offered = namesOf(kinds.Application)
+		completions = namesOf(kinds.Application)
 	}
-	return slices.Compact(slices.Sorted(slices.Values(offered))), cobra.ShellCompDirectiveNoFileComp
+	return slices.Compact(slices.Sorted(slices.Values(completions))), cobra.ShellCompDirectiveNoFileComp
 }
 
-// exitFor is the result of a command whose outcome was printed already.
+// exitFor maps a rollout outcome to an exit code, without a message.
 func exitFor(outcome rollouts.Outcome) error {
 	switch outcome {
 	case rollouts.Failed:

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAnAliasWithoutANameIsTheName(t *testing.T) {
+func TestAliasAsName(t *testing.T) {
 	for args, want := range map[string]string{
 		"why app": "why -- app", "tree -n app app": "tree -n app -- app", "events comp -o json": "events -o json -- comp",
 		"why app shop": "", "why application -n app": "", "why app --help": "", "why shop": "", "get app": "",

@@ -33,22 +33,22 @@ func testCommand() *cobra.Command {
 	return command
 }
 
-// printResults prints a line for each case and what is wrong with those that fail. The error says how many do.
+// printResults prints each case and its failures. It returns an error with the number of failed cases, if any.
 func printResults(out io.Writer, results []offline.CaseResult, dir string) error {
 	if len(results) == 0 {
 		return fmt.Errorf("there are no cases in %s: expected component/<name>/tests/<case>.yaml, or component/<name>.tests/<case>.yaml beside a file", dir)
 	}
 	failed := 0
 	for _, result := range results {
-		word := "ok"
+		label := "ok"
 		switch {
 		case len(result.Failures) > 0:
-			word = "FAIL"
+			label = "FAIL"
 			failed++
 		case result.Updated:
-			word = "updated"
+			label = "updated"
 		}
-		fmt.Fprintf(out, "%-8s%s\n", word, result.File)
+		fmt.Fprintf(out, "%-8s%s\n", label, result.File)
 		for _, failure := range result.Failures {
 			fmt.Fprintln(out, "    "+strings.ReplaceAll(failure, "\n", "\n    "))
 		}

@@ -38,7 +38,7 @@ func uninstallCommand() *cobra.Command {
 				return err
 			}
 		}
-		ctx, cancel := o.limit(command.Context()) // the time that the user took does not count
+		ctx, cancel := o.withTimeout(command.Context()) // restart the timeout after the prompt
 		defer cancel()
 		if err := operator.Uninstall(ctx, target); err != nil {
 			return err
@@ -121,12 +121,12 @@ func printRemoval(ctx context.Context, command *cobra.Command, hubClient client.
 	return nil
 }
 
-// confirm asks a question that only yes answers.
-func confirm(command *cobra.Command, question string) error {
-	fmt.Fprint(command.ErrOrStderr(), question+" [y/N] ")
+// confirm prompts the user, and returns an error unless the answer is yes.
+func confirm(command *cobra.Command, prompt string) error {
+	fmt.Fprint(command.ErrOrStderr(), prompt+" [y/N] ")
 	answers := make(chan string, 1)
 	go func() { // a read cannot be interrupted
-		line, _ := bufio.NewReader(io.LimitReader(command.InOrStdin(), 1024)).ReadString('\n') // the end of the input is no answer
+		line, _ := bufio.NewReader(io.LimitReader(command.InOrStdin(), 1024)).ReadString('\n') // a read error leaves the answer empty or partial
 		answers <- line
 	}()
 	select {

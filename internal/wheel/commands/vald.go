@@ -89,5 +89,5 @@ func addValdFlags(command *cobra.Command, options *vald.Options) {
 	command.Flags().StringVarP(&options.File, "filename", "f", "", "file of the ValdOperatorRelease, YAML or JSON")
 	command.Flags().StringVar(&options.Environment, "env-file", "", "file with the hub's variables, a NAME=value in each line; without it they have their defaults")
 	command.Flags().StringSliceVar(&options.Capability, "capability", nil, "node pools that the clusters have: general, agent; without it, all of them")
-	_ = command.MarkFlagRequired("filename") // fails for flags that are not there only
+	_ = command.MarkFlagRequired("filename") // fails only for unknown flags
 }

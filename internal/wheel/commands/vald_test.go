@@ -30,7 +30,7 @@ func valdRender(t *testing.T, args ...string) (output, warnings string, err erro
 	return out.String(), errOut.String(), err
 }
 
-// write puts content into a file of the test's own.
+// write writes content to a temporary file, and returns its path.
 func write(t *testing.T, content string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "file")
@@ -62,7 +62,7 @@ func TestValdRenderCommand(t *testing.T) {
 	}
 }
 
-func TestKubectlTakesTheRenderedValdReleases(t *testing.T) {
+func TestValdRenderOutputIsKubectlInput(t *testing.T) {
 	for _, format := range []string{"yaml", "json"} {
 		output, _, err := valdRender(t, "-f", valdExample, "-o", format)
 		if err != nil {
@@ -72,7 +72,7 @@ func TestKubectlTakesTheRenderedValdReleases(t *testing.T) {
 			t.Errorf("kubectl reads %d objects in %s", len(objects), output)
 		}
 		if format == "yaml" && !strings.Contains(output, "\n---\n# cluster: dev-eu\n") {
-			t.Errorf("it does not say for which clusters they are: %s", output)
+			t.Errorf("output lacks the cluster comment: %s", output)
 		}
 	}
 }
@@ -92,7 +92,7 @@ func TestValdRenderCommandWarns(t *testing.T) {
 	}
 }
 
-func TestValdRenderCommandRefuses(t *testing.T) {
+func TestValdRenderCommandErrors(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args []string
 		want string
@@ -116,11 +116,11 @@ func TestValdRenderCommandRefuses(t *testing.T) {
 	}
 }
 
-// What Vald's own definition of the kind accepts is accepted, also where Vald cannot run with it. What it refuses is refused, by an API
-// server and by the command in the same words.
-func TestValdOperatorReleasesAreCheckedWhenApplied(t *testing.T) {
+// Validation matches Vald's own CRD, even for values that Vald cannot run with. The API server and the command report
+// the same errors.
+func TestValdOperatorReleaseValidation(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t)
+	f := newFixture(t)
 	example := string(examples.Vald)
 	for _, tc := range []struct{ from, to, refusal string }{
 		{"distanceType: cos", "distanceType: l3", ""},
@@ -142,13 +142,13 @@ func TestValdOperatorReleasesAreCheckedWhenApplied(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(content), &object.Object); err != nil {
 			t.Fatal(err)
 		}
-		object.SetNamespace(w.namespace)
-		if err := w.client.Create(t.Context(), object, client.DryRunAll); (err != nil) != (tc.refusal != "") || err != nil && !strings.Contains(err.Error(), tc.refusal) {
-			t.Errorf("with %q, the API server says %v", tc.to, err)
+		object.SetNamespace(f.namespace)
+		if err := f.client.Create(t.Context(), object, client.DryRunAll); (err != nil) != (tc.refusal != "") || err != nil && !strings.Contains(err.Error(), tc.refusal) {
+			t.Errorf("with %q, the API server returned %v", tc.to, err)
 		}
 		_, _, err := valdRender(t, "-f", write(t, content))
 		if refused := err != nil && strings.Contains(err.Error(), "an API server refuses it"); refused != (tc.refusal != "") || refused && !strings.Contains(err.Error(), tc.refusal) {
-			t.Errorf("with %q, the command says %v", tc.to, err)
+			t.Errorf("with %q, the command returned %v", tc.to, err)
 		}
 	}
 }

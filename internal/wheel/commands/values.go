@@ -72,7 +72,7 @@ func (f renderFiles) chartValues() (names []string) {
 	return names
 }
 
-// context returns the file with the context of definitions, for a path that is not a chart. The last one counts.
+// context returns the file with the context of definitions, for a path that is not a chart. The last one wins.
 func (f renderFiles) context() (string, error) {
 	switch {
 	case f.hasFilename():
@@ -83,7 +83,7 @@ func (f renderFiles) context() (string, error) {
 	return f[len(f)-1].name, nil
 }
 
-// diffDeployCommand is wheel deploy --dry-run.
+// diffDeployCommand returns an alias for wheel deploy --dry-run.
 func diffDeployCommand() *cobra.Command {
 	command := deployCommand()
 	command.Use = "deploy NAME (PATH | --chart CHART --version VERSION)"

@@ -19,14 +19,14 @@ import (
 
 func variantCommand() *cobra.Command {
 	command := &cobra.Command{Use: "variant", Aliases: []string{"space"}, Short: "Manage variants of a component, each for its own clusters"}
-	list := (&getting{kinds: []kinds.Kind{kinds.Space}}).command()
+	list := (&getOptions{kinds: []kinds.Kind{kinds.Space}}).command()
 	list.Use, list.Args, list.Short = "list", cobra.NoArgs, "List the Spaces of a namespace, with the state of their releases"
 	command.AddCommand(variantCreateCommand(), variantPromoteCommand(), list)
 	return command
 }
 
-// variant is what a new Space is asked to be.
-type variant struct {
+// variantOptions holds the flags of wheel variant create.
+type variantOptions struct {
 	changeHub
 	from, pkg, namespace, account string
 	labels                        map[string]string
@@ -36,7 +36,7 @@ type variant struct {
 }
 
 func variantCreateCommand() *cobra.Command {
-	v := &variant{}
+	v := &variantOptions{}
 	command := &cobra.Command{
 		Use:   "create NAME --from SPACE | --package PACKAGE --repository REPOSITORY",
 		Short: "Create a Space from a clone of another one's package, or the base Space of a package",
@@ -55,13 +55,13 @@ func variantCreateCommand() *cobra.Command {
 	flags.StringVar(&v.selector, "cluster-selector", "", "labels of the clusters to deliver to, such as env=prod")
 	flags.StringVar(&v.namespace, "target-namespace", "", "namespace to deliver to; default: that of the Space")
 	flags.StringVar(&v.account, "service-account", "", "ServiceAccount on the clusters to deliver with")
-	flags.BoolVar(&v.publish, "publish", false, "publish the copy at once, which delivers it")
+	flags.BoolVar(&v.publish, "publish", false, "publish the copy immediately, which delivers it")
 	command.MarkFlagsOneRequired("from", "package")
 	command.MarkFlagsMutuallyExclusive("clusters", "cluster-selector")
 	return command
 }
 
-func (v *variant) create(command *cobra.Command, name string) error {
+func (v *variantOptions) create(command *cobra.Command, name string) error {
 	space := &v1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: v.packageHub.namespace, Name: name, Labels: v.labels}}
 	space.Spec = v1alpha1.SpaceSpec{
 		Package: v1alpha1.SpacePackage{Repository: v.repository, Name: cmp.Or(v.pkg, name)}, Upstream: v.from, TargetNamespace: v.namespace, ServiceAccountName: v.account,
@@ -71,9 +71,9 @@ func (v *variant) create(command *cobra.Command, name string) error {
 		return err
 	}
 	space.Spec.Target = target
-	var made *packagev1alpha1.PackageRevision
+	var revision *packagev1alpha1.PackageRevision
 	err = v.do(command, "waiting for the hub to copy the package", func(ctx context.Context, hub changes.Hub) (err error) {
-		made, err = hub.CreateVariant(ctx, space, v.publish)
+		revision, err = hub.CreateVariant(ctx, space, v.publish)
 		return err
 	})
 	switch {
@@ -81,10 +81,10 @@ func (v *variant) create(command *cobra.Command, name string) error {
 		return err
 	case v.dryRun:
 		fmt.Fprintf(command.OutOrStdout(), "Nothing was changed. Space %s could be created\n", name)
-	case made == nil || v.publish:
+	case revision == nil || v.publish:
 		fmt.Fprintf(command.OutOrStdout(), "Space %s is created\n", name)
 	default:
-		fmt.Fprintf(command.OutOrStdout(), "Space %s is created. Its package is a draft. To change it: %s pkg pull %s DIR%s%s\n", name, terminal.Program, made.Name, terminal.Namespace, terminal.Context)
+		fmt.Fprintf(command.OutOrStdout(), "Space %s is created. Its package is a draft. To change it: %s pkg pull %s DIR%s%s\n", name, terminal.Program, revision.Name, terminal.Namespace, terminal.Context)
 	}
 	return nil
 }
@@ -106,14 +106,14 @@ func parseTarget(clusters []string, selector string) (*corev1alpha1.ApplicationP
 
 func variantPromoteCommand() *cobra.Command {
 	hub := &changeHub{}
-	var decisions decisions
+	var decisions conflictFlags
 	command := &cobra.Command{
 		Use: "promote SPACE", Short: "Upgrade one Space to the newest revision of its upstream, without a ChangeOrder", Args: cobra.ExactArgs(1), ValidArgsFunction: completeNames(kinds.Space),
 		RunE: func(command *cobra.Command, args []string) error {
 			return decisions.resolve(command, func(conflict packagev1alpha1.ConflictAction, resolve []packagev1alpha1.ConflictResolution) error {
 				var published *packagev1alpha1.PackageRevision
-				err := hub.do(command, "waiting for the hub to merge and publish the change", func(ctx context.Context, on changes.Hub) (err error) {
-					published, err = on.PromoteVariant(ctx, args[0], packagev1alpha1.PackageUpgradeTaskSpec{Conflict: conflict, Resolve: resolve})
+				err := hub.do(command, "waiting for the hub to merge and publish the change", func(ctx context.Context, hubClient changes.Hub) (err error) {
+					published, err = hubClient.PromoteVariant(ctx, args[0], packagev1alpha1.PackageUpgradeTaskSpec{Conflict: conflict, Resolve: resolve})
 					return err
 				})
 				if errors.Is(err, changes.ErrUpToDate) {

@@ -25,17 +25,17 @@ func versionCommand() *cobra.Command {
 				return fmt.Errorf("unknown output %q: use json or yaml, or none", output)
 			}
 			found := &versions.Versions{Client: version.Version}
-			var failed error // the client's version is known all the same
+			var hubErr error // the client version is printed regardless
 			if !onlyClient {
-				failed = whileSlow(command, "asking the hub", func() error { return flags.versions(command, found) })
+				hubErr = whileSlow(command, "asking the hub", func() error { return flags.versions(command, found) })
 			}
 			for _, warning := range found.Warnings() {
 				fmt.Fprintln(terminal.Printable(command.ErrOrStderr()), "warning:", warning)
 			}
 			if output != "" {
-				return errors.Join(printValue(command, found, output), failed)
+				return errors.Join(printValue(command, found, output), hubErr)
 			}
-			return errors.Join(found.Print(command.OutOrStdout()), failed)
+			return errors.Join(found.Print(command.OutOrStdout()), hubErr)
 		},
 	}
 	flags.add(command)
@@ -45,9 +45,9 @@ func versionCommand() *cobra.Command {
 }
 
 func (f *hubFlags) versions(command *cobra.Command, found *versions.Versions) error {
-	connected, err := clusterClient(f.context)
+	hubClient, err := clusterClient(f.context)
 	if err != nil {
 		return err
 	}
-	return found.Read(command.Context(), connected, f.namespace)
+	return found.Read(command.Context(), hubClient, f.namespace)
 }

@@ -42,7 +42,7 @@ func vetCommand() *cobra.Command {
 	}
 }
 
-// printProblems prints a line for each problem. The error says how many there are.
+// printProblems prints each problem, and returns an error with their count, if any.
 func printProblems(out io.Writer, problems []cue.Problem, dir string) error {
 	for _, problem := range problems {
 		fmt.Fprintln(out, problem)

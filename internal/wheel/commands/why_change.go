@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/cli/why"
 )
 
-// whyOnHub makes a command that explains something on the hub.
+// whyOnHub returns a command that explains a hub object.
 func whyOnHub(use, short string, explain func(context.Context, changes.Hub, string) (why.HubAnswer, error)) *cobra.Command {
 	hub, output := &changeHub{}, ""
 	command := &cobra.Command{
@@ -21,8 +21,8 @@ func whyOnHub(use, short string, explain func(context.Context, changes.Hub, stri
 				return fmt.Errorf("unknown output %q: use json or yaml, or none", output)
 			}
 			var answer why.HubAnswer
-			err := hub.do(command, "reading the hub", func(ctx context.Context, on changes.Hub) (err error) {
-				answer, err = explain(ctx, on, args[0])
+			err := hub.do(command, "reading the hub", func(ctx context.Context, hubClient changes.Hub) (err error) {
+				answer, err = explain(ctx, hubClient, args[0])
 				return err
 			})
 			return printAnswer(command, &answer, answer.Healthy, output, err)
@@ -41,7 +41,7 @@ func whyOrderCommand() *cobra.Command {
 		}
 		answer := why.ExplainOrder(order)
 		if held := order.Status.Held; len(held) > 0 && changes.HasConflict(order, held[0].Space) {
-			if revision, err := hub.Get(ctx, held[0].PackageRevision); err == nil { // without access to packages, the order's own words remain
+			if revision, err := hub.Get(ctx, held[0].PackageRevision); err == nil { // without access to packages, keep the order's message
 				answer.ShowConflicts(revision)
 			}
 		}

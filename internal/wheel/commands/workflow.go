@@ -16,10 +16,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// answerTimeout is how long the agent is waited for.
+// answerTimeout limits the wait for the agent's response.
 const answerTimeout = 30 * time.Second
 
-// spokeFlags say where a Component or a WorkflowRun is.
+// spokeFlags locate a Component or a WorkflowRun.
 type spokeFlags struct {
 	namespace, context, step string
 }
@@ -57,15 +57,15 @@ func workflowVerb(verb, short string) *cobra.Command {
 			ctx, cancel := context.WithTimeout(command.Context(), answerTimeout)
 			defer cancel()
 			key := client.ObjectKey{Namespace: flags.namespace, Name: args[1]}
-			ask := workflows.Ask
+			send := workflows.Ask
 			if isWorkflowRun(args[0]) {
-				ask = workflows.AskRun
+				send = workflows.AskRun
 			}
-			came, err := ask(ctx, spokeClient, key, workflows.Request{Verb: verb, Step: flags.step})
+			result, err := send(ctx, spokeClient, key, workflows.Request{Verb: verb, Step: flags.step})
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(command.OutOrStdout(), terminal.Clean(came.Message))
+			_, err = fmt.Fprintln(command.OutOrStdout(), terminal.Clean(result.Message))
 			return err
 		},
 	}
@@ -123,7 +123,7 @@ func workflowArgs(_ *cobra.Command, args []string) error {
 
 func isWorkflowRun(word string) bool { return word == "workflowrun" || word == "wrun" }
 
-func completeWorkflows(command *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+func completeWorkflows(command *cobra.Command, args []string, toComplete string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
 		return []string{"component", "workflowrun"}, cobra.ShellCompDirectiveNoFileComp
 	}
@@ -131,5 +131,5 @@ func completeWorkflows(command *cobra.Command, args []string, typed string) ([]s
 	if isWorkflowRun(args[0]) {
 		kind = kinds.Kind{GroupVersionKind: corev1alpha1.GroupVersion.WithKind("WorkflowRun")}
 	}
-	return completeNames(kind, args[0])(command, args, typed)
+	return completeNames(kind, args[0])(command, args, toComplete)
 }
