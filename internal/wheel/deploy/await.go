@@ -29,21 +29,21 @@ func (d *Deployment) await(ctx context.Context, space *v1alpha1.Space, revision 
 	}
 	released := space.DeepCopy()
 	for _, object := range released.Status.Objects {
-		var one rollouts.Outcome
+		var objectOutcome rollouts.Outcome
 		if object.Kind == "Application" {
 			key := client.ObjectKey{Namespace: release.Namespace(space), Name: object.Name}
-			one, err = d.awaitApplication(ctx, key, released)
+			objectOutcome, err = d.awaitApplication(ctx, key, released)
 		} else {
-			one, err = d.follow(ctx, space, func() (rollouts.Outcome, string) { return readHealth(space) })
+			objectOutcome, err = d.follow(ctx, space, func() (rollouts.Outcome, string) { return readHealth(space) })
 		}
-		if err != nil || one == rollouts.Failed {
-			return one, err
+		if err != nil || objectOutcome == rollouts.Failed {
+			return objectOutcome, err
 		}
-		if one == rollouts.Offline {
-			outcome = one
+		if objectOutcome == rollouts.Offline {
+			outcome = objectOutcome
 		}
 	}
-	// What became healthy may be a newer revision of somebody else.
+	// Another user's newer revision may be the one that became healthy.
 	if last, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return readRelease(space, revision) }); last != rollouts.Healthy {
 		return last, err
 	}
@@ -53,7 +53,8 @@ func (d *Deployment) await(ctx context.Context, space *v1alpha1.Space, revision 
 	return outcome, nil
 }
 
-// awaitApplication shows it under the name and the revision that the user knows: those of the Space, or of its base.
+// awaitApplication waits for an Application's rollout. Progress uses the name and revision of the Space, or of its
+// base, which the user knows.
 func (d *Deployment) awaitApplication(ctx context.Context, key client.ObjectKey, space *v1alpha1.Space) (rollouts.Outcome, error) {
 	label, revision := key.Name, space.Status.Release.Revision
 	if len(space.Status.Objects) == 1 {
@@ -103,9 +104,9 @@ func (d *Deployment) awaitRemoval(ctx context.Context, space *v1alpha1.Space) (r
 		if app.Spec.Retirement == nil {
 			continue
 		}
-		err := rollouts.Follow(ctx, d.Hub.Client, client.ObjectKeyFromObject(&app), func(event watch.EventType, now *corev1alpha1.Application) (bool, error) {
-			if event != watch.Deleted && now.Status.ObservedGeneration == now.Generation {
-				report(now.Status.Conditions)
+		err := rollouts.Follow(ctx, d.Hub.Client, client.ObjectKeyFromObject(&app), func(event watch.EventType, current *corev1alpha1.Application) (bool, error) {
+			if event != watch.Deleted && current.Status.ObservedGeneration == current.Generation {
+				report(current.Status.Conditions)
 				return true, nil
 			}
 			return event == watch.Deleted, nil
@@ -121,8 +122,8 @@ func (d *Deployment) awaitRemoval(ctx context.Context, space *v1alpha1.Space) (r
 func (d *Deployment) follow(ctx context.Context, space *v1alpha1.Space, read func() (rollouts.Outcome, string)) (outcome rollouts.Outcome, err error) {
 	errDone, display := errors.New("done"), progress.New(d.Terminal, d.Report)
 	defer display.Close()
-	err = kinds.Follow(ctx, kinds.Space, d.Hub.Client, client.ObjectKeyFromObject(space), func(now *v1alpha1.Space) error {
-		*space = *now
+	err = kinds.Follow(ctx, kinds.Space, d.Hub.Client, client.ObjectKeyFromObject(space), func(current *v1alpha1.Space) error {
+		*space = *current
 		var message string
 		if outcome, message = read(); message != "" {
 			display.Update(fmt.Sprintf("Space %s: %s", space.Name, message))
@@ -141,7 +142,7 @@ func (d *Deployment) follow(ctx context.Context, space *v1alpha1.Space, read fun
 // readRelease returns Healthy once the Space has released the revision with its current spec.
 func readRelease(space *v1alpha1.Space, revision *packagev1alpha1.PackageRevision) (rollouts.Outcome, string) {
 	released, ready := space.Status.Release, meta.FindStatusCondition(space.Status.Conditions, condition.Ready)
-	isOurs := released != nil && released.UID == revision.UID
+	isReleased := released != nil && released.UID == revision.UID
 	pending, number := space.Status.PendingRevision, revision.Status.Revision
 	isPending := pending == number || pending == 0 && ready != nil && legacy.IsPendingRevision(ready.Message, number)
 	switch {
@@ -149,13 +150,13 @@ func readRelease(space *v1alpha1.Space, revision *packagev1alpha1.PackageRevisio
 		return rollouts.Failed, "it is being deleted"
 	case ready == nil || space.Status.ObservedGeneration != space.Generation:
 		return "", ""
-	case isOurs && space.Status.Pause == nil && released.Generation == space.Generation:
+	case isReleased && space.Status.Pause == nil && released.Generation == space.Generation:
 		return rollouts.Healthy, ""
-	case isOurs && space.Status.Pause != nil && !released.Paused && isOnlyPaused(space):
+	case isReleased && space.Status.Pause != nil && !released.Paused && isOnlyPaused(space):
 		return rollouts.Healthy, "" // it was complete before the pause
 	case released != nil && released.Revision > revision.Status.Revision:
 		return rollouts.Failed, fmt.Sprintf("revision %d was superseded by revision %d", revision.Status.Revision, released.Revision)
-	case !isOurs && !isPending:
+	case !isReleased && !isPending:
 		return "", "" // the status is still about an earlier revision
 	case ready.Reason == condition.ReasonReleaseRefused, space.Status.Pause != nil:
 		return rollouts.Failed, ready.Message
@@ -169,7 +170,7 @@ func isOnlyPaused(space *v1alpha1.Space) bool {
 	return edits == 0 || edits == 1 && space.Spec.Paused
 }
 
-// readHealth is for the objects of a release that are not Applications.
+// readHealth returns the outcome for released objects other than Applications.
 func readHealth(space *v1alpha1.Space) (rollouts.Outcome, string) {
 	switch healthy := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy); {
 	case healthy == nil:

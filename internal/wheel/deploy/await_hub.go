@@ -23,9 +23,10 @@ import (
 )
 
 const (
-	// held is the outcome of a Space that waits for a gate, a window or a person, or for a dependency that does. That could take days.
+	// held is the outcome of a Space that waits for a gate, a window or an approval, directly or through a dependency.
+	// That can take days.
 	held rollouts.Outcome = "Held"
-	// dependent is a Space in progress whose dependencies decide whether waiting for it ends.
+	// dependent is the outcome of a progressing Space whose dependencies must be checked before waiting for it.
 	dependent rollouts.Outcome = "Dependent"
 )
 
@@ -35,17 +36,17 @@ func (d *Deployment) awaitFleet(ctx context.Context, fleet *v1alpha1.Space) (rol
 	if err != nil || outcome != rollouts.Healthy {
 		return outcome, err
 	}
-	w := &walk{Deployment: d, unready: map[client.ObjectKey][]*v1alpha1.Space{client.ObjectKeyFromObject(fleet): nil}, results: map[rollouts.Outcome][]*v1alpha1.Space{}}
+	w := &fleetWaiter{Deployment: d, unready: map[client.ObjectKey][]*v1alpha1.Space{client.ObjectKeyFromObject(fleet): nil}, results: map[rollouts.Outcome][]*v1alpha1.Space{}}
 	if _, err := w.visitMembers(ctx, fleet); err != nil {
 		return "", err
 	}
-	all := condition.Count(len(w.unready)-1, "Space")
+	total := condition.Count(len(w.unready)-1, "Space")
 	if failed := w.results[rollouts.Failed]; len(failed) > 0 {
 		return "", fmt.Errorf("the commit is applied to the hub, but %d of %s failed. Next: %s why space %s -n %s%s",
-			len(failed), all, terminal.Program, failed[0].Name, failed[0].Namespace, terminal.Context)
+			len(failed), total, terminal.Program, failed[0].Name, failed[0].Namespace, terminal.Context)
 	}
 	if waiting := len(w.results[held]); waiting > 0 {
-		d.reportf("%d of %s not delivered yet, because of a gate, a window, an approval or a dependency: %s get spaces -A%s", waiting, all, terminal.Program, terminal.Context)
+		d.reportf("%d of %s not delivered yet, because of a gate, a window, an approval or a dependency: %s get spaces -A%s", waiting, total, terminal.Program, terminal.Context)
 	}
 	if len(w.results[rollouts.Offline]) > 0 {
 		return rollouts.Offline, nil
@@ -53,16 +54,16 @@ func (d *Deployment) awaitFleet(ctx context.Context, fleet *v1alpha1.Space) (rol
 	return rollouts.Healthy, nil
 }
 
-// walk waits for each Space of a fleet once.
-type walk struct {
+// fleetWaiter waits for each Space of a fleet once.
+type fleetWaiter struct {
 	*Deployment
-	// unready has an entry for each visited Space: those of it and its members that did not become ready.
+	// unready maps each visited Space to the Spaces in its subtree that did not become ready.
 	unready map[client.ObjectKey][]*v1alpha1.Space
 	results map[rollouts.Outcome][]*v1alpha1.Space
 }
 
 // visit waits for a Space and then for its members, and returns those that did not become ready.
-func (w *walk) visit(ctx context.Context, key client.ObjectKey) (unready []*v1alpha1.Space, err error) {
+func (w *fleetWaiter) visit(ctx context.Context, key client.ObjectKey) (unready []*v1alpha1.Space, err error) {
 	if known, isVisited := w.unready[key]; isVisited {
 		return known, nil
 	}
@@ -83,7 +84,7 @@ func (w *walk) visit(ctx context.Context, key client.ObjectKey) (unready []*v1al
 	return unready, err
 }
 
-func (w *walk) visitMembers(ctx context.Context, space *v1alpha1.Space) (unready []*v1alpha1.Space, err error) {
+func (w *fleetWaiter) visitMembers(ctx context.Context, space *v1alpha1.Space) (unready []*v1alpha1.Space, err error) {
 	members, err := w.membersOf(ctx, space)
 	for _, key := range members {
 		found, err := w.visit(ctx, key)
@@ -95,8 +96,8 @@ func (w *walk) visitMembers(ctx context.Context, space *v1alpha1.Space) (unready
 	return unready, err
 }
 
-// awaitDependent waits for the Spaces that one depends on, and then for that one, unless they hold it up.
-func (w *walk) awaitDependent(ctx context.Context, space *v1alpha1.Space) (rollouts.Outcome, error) {
+// awaitDependent waits for a Space's dependencies, and then for the Space itself, unless they block it.
+func (w *fleetWaiter) awaitDependent(ctx context.Context, space *v1alpha1.Space) (rollouts.Outcome, error) {
 	for _, dependency := range space.Status.DependsOn {
 		key := client.ObjectKey{Namespace: cmp.Or(dependency.Namespace, space.Namespace), Name: dependency.Name}
 		if dependency.Kind == corev1alpha1.DependencyApplication {
@@ -116,8 +117,8 @@ func (w *walk) awaitDependent(ctx context.Context, space *v1alpha1.Space) (rollo
 		if err != nil {
 			return "", err
 		}
-		if at := slices.IndexFunc(unready, func(other *v1alpha1.Space) bool { return w.shareClusters(ctx, space, other) }); at >= 0 {
-			w.reportf("Space %s: it waits for Space %s", space.Name, client.ObjectKeyFromObject(unready[at]))
+		if i := slices.IndexFunc(unready, func(other *v1alpha1.Space) bool { return w.shareClusters(ctx, space, other) }); i >= 0 {
+			w.reportf("Space %s: it waits for Space %s", space.Name, client.ObjectKeyFromObject(unready[i]))
 			return held, nil
 		}
 	}
@@ -125,7 +126,7 @@ func (w *walk) awaitDependent(ctx context.Context, space *v1alpha1.Space) (rollo
 }
 
 // shareClusters is true unless two Spaces are known to have no cluster in common.
-func (w *walk) shareClusters(ctx context.Context, a, b *v1alpha1.Space) bool {
+func (w *fleetWaiter) shareClusters(ctx context.Context, a, b *v1alpha1.Space) bool {
 	var clusters [2][]string
 	for i, space := range []*v1alpha1.Space{a, b} {
 		if space.Spec.Target == nil { // its variants are unknown
@@ -210,7 +211,7 @@ func readSource(space *v1alpha1.Space) (isPublished bool, outcome rollouts.Outco
 	}
 }
 
-// readMember returns the outcome of a Space of the fleet, once more time would not change it.
+// readMember returns the outcome of a Space in the fleet, or "" while it is still progressing.
 func readMember(space *v1alpha1.Space, stopIfDependent bool) (rollouts.Outcome, string) {
 	if space.TargetsHub() {
 		return readApplied(space)

@@ -26,7 +26,7 @@ func TestDescribeRollout(t *testing.T) {
 	}
 }
 
-func TestDescribeOrderHasALineForEachStage(t *testing.T) {
+func TestDescribeOrderStages(t *testing.T) {
 	order := &v1alpha1.ChangeOrder{}
 	order.Status.Stages = []v1alpha1.StageStatus{
 		{Name: "review", Taken: 1}, {Name: "dev", Taken: 1, Clusters: v1alpha1.ClusterCounts{Desired: 2, Healthy: 1}}, {Name: "prod", Clusters: v1alpha1.ClusterCounts{Desired: 9}},

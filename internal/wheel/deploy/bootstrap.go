@@ -26,7 +26,7 @@ const (
 	hubBinding  = "wheelwright-hub"
 )
 
-// planHub completes a Space that targets the hub, and refuses what does not apply to one.
+// planHub sets the defaults of a Space that targets the hub, and rejects flags that do not apply to it.
 func (d *Deployment) planHub(space *spaceChange) error {
 	spec := &space.desired.Spec
 	switch {
@@ -63,8 +63,8 @@ func (d *Deployment) bootstrap(ctx context.Context, space *spaceChange) error {
 	case len(binding.Subjects) == 0:
 		return fmt.Errorf("the ClusterRoleBinding %s has no subjects: install the hub's chart again", hubBinding)
 	}
-	own := rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: account.Namespace, Name: account.Name}
-	if err := d.ensureAccount(ctx, own, space.current == nil && d.ServiceAccount == ""); err != nil {
+	applier := rbacv1.Subject{Kind: rbacv1.ServiceAccountKind, Namespace: account.Namespace, Name: account.Name}
+	if err := d.ensureAccount(ctx, applier, space.current == nil && d.ServiceAccount == ""); err != nil {
 		return err
 	}
 	hub := binding.Subjects[0]
@@ -72,7 +72,7 @@ func (d *Deployment) bootstrap(ctx context.Context, space *spaceChange) error {
 	if git := space.desired.Spec.Git; err == nil && git != nil && git.SecretRef != nil {
 		// The hub fetches with the Secret, and the account needs it to apply Spaces that name it, such as this one.
 		name := git.SecretRef.Name
-		err = d.grant(ctx, "wheelwright-"+account.Name+"-reads-"+name, authorizationv1.ResourceAttributes{Verb: "get", Resource: "secrets", Name: name}, hub, own)
+		err = d.grant(ctx, "wheelwright-"+account.Name+"-reads-"+name, authorizationv1.ResourceAttributes{Verb: "get", Resource: "secrets", Name: name}, hub, applier)
 	}
 	return err
 }
@@ -91,7 +91,7 @@ func (d *Deployment) ensureAccount(ctx context.Context, account rbacv1.Subject, 
 	if err := d.Hub.Client.Get(ctx, client.ObjectKey{Name: applierRole}, &rbacv1.ClusterRole{}); err != nil {
 		return fmt.Errorf("the hub's chart may be too old for --hub: %w", err)
 	}
-	// The account comes last, so that a run which was interrupted before it continues.
+	// Create the account last, so that a rerun completes an interrupted setup.
 	binding := &rbacv1.ClusterRoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Name: applierRole + ":" + account.Namespace + ":" + account.Name},
 		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: applierRole}, Subjects: []rbacv1.Subject{account},
@@ -128,12 +128,12 @@ func (d *Deployment) grant(ctx context.Context, name string, permission authoriz
 	if len(lacking) == 0 {
 		return nil
 	}
-	named := metav1.ObjectMeta{Namespace: d.Hub.Namespace, Name: name}
+	objectMeta := metav1.ObjectMeta{Namespace: d.Hub.Namespace, Name: name}
 	rule := rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{permission.Resource}, ResourceNames: []string{permission.Name}, Verbs: []string{permission.Verb}}
-	if err := d.createIfMissing(ctx, "Role", &rbacv1.Role{ObjectMeta: named, Rules: []rbacv1.PolicyRule{rule}}); err != nil {
+	if err := d.createIfMissing(ctx, "Role", &rbacv1.Role{ObjectMeta: objectMeta, Rules: []rbacv1.PolicyRule{rule}}); err != nil {
 		return err
 	}
-	binding := &rbacv1.RoleBinding{ObjectMeta: named, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name}, Subjects: subjects}
+	binding := &rbacv1.RoleBinding{ObjectMeta: objectMeta, RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name}, Subjects: subjects}
 	if err := d.createIfMissing(ctx, "RoleBinding", binding); err != nil {
 		return err
 	}

@@ -22,22 +22,22 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/helmchart"
 )
 
-// downloads lets a command read its source twice.
+// downloads caches dependencies, because a command may read its source twice.
 var downloads = dependency.NewCache()
 
-// tokenUser is the user name with which registries take an identity token as the password.
+// tokenUser is the user name that registries expect with an identity token as the password.
 const tokenUser = "00000000-0000-0000-0000-000000000000"
 
 // caller downloads dependencies from any host, with the user's configuration of Helm, Docker and git.
 type caller struct {
-	// chart is that of --chart. Its flags apply to its own repository.
+	// chart is set by --chart. Its access flags apply only to its own repository.
 	chart   RemoteChart
 	gitDir  string
 	remotes *git.Remotes
 	opened  map[string]*git.Remote
 }
 
-// CallerAccess downloads dependencies as the user. The function removes its temporary files.
+// CallerAccess returns an Access with the user's credentials, and a function that removes its temporary files.
 func CallerAccess() (dependency.Access, func()) {
 	access := &caller{}
 	return access, access.close
@@ -92,46 +92,46 @@ func (c *caller) Repository(name string) (string, error) {
 	return "", fmt.Errorf("the chart repository %s is unknown: run helm repo add %[1]s URL", name)
 }
 
-func (c *caller) Credentials(ctx context.Context, address *url.URL) (found dependency.Credentials, err error) {
+func (c *caller) Credentials(ctx context.Context, address *url.URL) (creds dependency.Credentials, err error) {
 	caFile := ""
 	if address.Scheme == "oci" {
-		found, err = registryLogin(ctx, address.Host)
+		creds, err = registryLogin(ctx, address.Host)
 	} else {
-		found, caFile, err = repositoryLogin(address)
+		creds, caFile, err = repositoryLogin(address)
 	}
 	if err != nil {
-		return found, err
+		return creds, err
 	}
-	if flags := c.chart.Access; c.isOfChart(address) {
+	if flags := c.chart.Access; c.isChartRepository(address) {
 		if flags.Username != "" {
-			found.Username, found.Password = flags.Username, flags.Password
+			creds.Username, creds.Password = flags.Username, flags.Password
 		}
 		if flags.CAFile != "" {
 			caFile = flags.CAFile
 		}
 	}
 	if caFile == "" {
-		return found, nil
+		return creds, nil
 	}
 	bundle, err := os.ReadFile(caFile)
-	found.CA = string(bundle)
-	return found, err
+	creds.CA = string(bundle)
+	return creds, err
 }
 
-// isOfChart reports whether an address is in the repository of --chart.
-func (c *caller) isOfChart(address *url.URL) bool {
+// isChartRepository reports whether an address is in the repository of --chart.
+func (c *caller) isChartRepository(address *url.URL) bool {
 	repository, _ := c.chart.location()
 	if name, isAlias := helmchart.RepositoryAlias(repository); isAlias {
-		repository, _ = c.Repository(name) // the download reports it
+		repository, _ = c.Repository(name) // the download reports the error
 	}
 	return dependency.Longest([]string{repository}, address) >= 0
 }
 
-// repositoryLogin returns what helm repo add has stored for an address.
-func repositoryLogin(address *url.URL) (found dependency.Credentials, caFile string, err error) {
+// repositoryLogin returns the credentials that helm repo add stored for an address.
+func repositoryLogin(address *url.URL) (creds dependency.Credentials, caFile string, err error) {
 	file, err := helmRepositories()
 	if err != nil {
-		return found, "", err
+		return creds, "", err
 	}
 	var prefixes []string
 	for _, entry := range file.Repositories {
@@ -139,13 +139,13 @@ func repositoryLogin(address *url.URL) (found dependency.Credentials, caFile str
 	}
 	i := dependency.Longest(prefixes, address)
 	if i < 0 {
-		return found, "", nil
+		return creds, "", nil
 	}
 	entry := file.Repositories[i]
 	return dependency.Credentials{Username: entry.Username, Password: entry.Password}, entry.CAFile, nil
 }
 
-// registryLogin returns what helm registry login, or else docker login, has stored for a host.
+// registryLogin returns the credentials for a host from helm registry login, or else from docker login.
 func registryLogin(ctx context.Context, host string) (dependency.Credentials, error) {
 	helm, err := credentials.NewStore(cli.New().RegistryConfig, credentials.StoreOptions{})
 	if err != nil {
@@ -170,7 +170,7 @@ func (c *caller) Git(ctx context.Context, address string) (_ dependency.GitRepos
 		if c.gitDir, err = os.MkdirTemp("", "wheel-git-"); err != nil {
 			return nil, err
 		}
-		if c.remotes, err = git.NewRemotes(c.gitDir, true); err != nil { // whoever runs this program may read what is on this machine
+		if c.remotes, err = git.NewRemotes(c.gitDir, true); err != nil { // the user may read local repositories
 			return nil, err
 		}
 		c.opened = map[string]*git.Remote{}

@@ -26,7 +26,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func TestDependenciesAreDownloadedAsTheCaller(t *testing.T) {
+func TestDependenciesUseCallerCredentials(t *testing.T) {
 	served, home := t.TempDir(), t.TempDir()
 	for _, version := range []string{"1.0.0", "1.1.0", "2.0.0"} {
 		_, err := chartutil.Save(&chart.Chart{Metadata: &chart.Metadata{APIVersion: "v2", Name: "db", Version: version}}, served)
@@ -87,7 +87,7 @@ func TestDependenciesAreDownloadedAsTheCaller(t *testing.T) {
 	}
 }
 
-func TestDependencySecretsReplaceThoseOfTheSpace(t *testing.T) {
+func TestApplyDependencySecrets(t *testing.T) {
 	const repository = "https://git.example.com/shop.git"
 	source, err := (&Git{Repo: repository, DependencySecrets: []string{"oci://example.com/acme=registry"}}).applyTo(nil)
 	testkit.Must(t, err)
@@ -97,23 +97,23 @@ func TestDependencySecretsReplaceThoseOfTheSpace(t *testing.T) {
 		t.Errorf("the credentials are %s", got)
 	}
 	if source, err = (&Git{Repo: repository, DependencySecrets: []string{""}}).applyTo(source); err != nil || source.Dependencies != nil {
-		t.Errorf("an empty flag gives %+v, %v", source, err)
+		t.Errorf("empty flag: got %+v, %v", source, err)
 	}
 	for _, pair := range []string{"registry", "https://example.com", "https://example.com="} {
 		if _, err := (&Git{Repo: repository, DependencySecrets: []string{pair}}).applyTo(&v1alpha1.GitSource{}); !strings.Contains(fmt.Sprint(err), "URL=SECRET") {
-			t.Errorf("%s gives %v", pair, err)
+			t.Errorf("%s: got %v", pair, err)
 		}
 	}
 }
 
-func TestAnotherRepositoryGetsNoCredentialsForStatuses(t *testing.T) {
+func TestRepoChangeClearsCommitStatusCredentials(t *testing.T) {
 	const repository = "https://git.example.com/acme/shop.git"
 	statuses := v1alpha1.CommitStatusSpec{Provider: v1alpha1.ProviderGitea, APIURL: "https://git.example.com/api/v1", SecretRef: &packagev1alpha1.SecretRef{Name: "git"}}
 	for repo, keeps := range map[string]bool{repository: true, "https://other.example.com/acme/shop.git": false} {
 		source, err := (&Git{Repo: repo}).applyTo(&v1alpha1.GitSource{Repo: repository, CommitStatus: &statuses})
 		testkit.Must(t, err)
 		if got := source.CommitStatus; got.Provider != statuses.Provider || (got.SecretRef != nil) != keeps || (got.APIURL != "") != keeps {
-			t.Errorf("%s gets %+v", repo, got)
+			t.Errorf("%s: got %+v", repo, got)
 		}
 	}
 }

@@ -36,7 +36,7 @@ type Access struct {
 
 var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
-// resolve returns the properties that refer to the chart, and adds it to files if it travels in the package.
+// resolve returns the properties that refer to the chart, and adds it to files unless the clusters pull it.
 func (c RemoteChart) resolve(ctx context.Context, files content.Files) (helmProperties, error) {
 	if registry.IsOCI(c.Repository) {
 		c.Name, c.Repository = strings.TrimSuffix(c.Repository, "/")+"/"+c.Name, ""

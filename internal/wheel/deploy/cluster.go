@@ -20,10 +20,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-const nameCluster = "pass the ManagedCluster to render for with --managed-cluster FILE"
+const managedClusterHint = "pass the ManagedCluster to render for with --managed-cluster FILE"
 
-// anyCluster stands in where the user names none.
-var anyCluster = &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "cluster-name"}}
+// placeholderCluster is used if --managed-cluster is not set.
+var placeholderCluster = &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: "cluster-name"}}
 
 // ReadCluster reads a ManagedCluster from a file.
 func ReadCluster(ctx context.Context, file string) (*clusterv1.ManagedCluster, error) {
@@ -48,21 +48,21 @@ func ReadCluster(ctx context.Context, file string) (*clusterv1.ManagedCluster, e
 
 // kubernetesVersion is the version to render for.
 func (r *Renderer) kubernetesVersion() string {
-	return cmp.Or(cmp.Or(r.Cluster, anyCluster).Status.Version.Kubernetes, agentrender.DefaultVersion)
+	return cmp.Or(cmp.Or(r.Cluster, placeholderCluster).Status.Version.Kubernetes, agentrender.DefaultVersion)
 }
 
 // forCluster applies the overrides and cluster values of an Application, as the hub does.
 func (r *Renderer) forCluster(app *corev1alpha1.Application) (*corev1alpha1.Application, error) {
-	resolved, err := application.ForCluster(app, cmp.Or(r.Cluster, anyCluster))
+	resolved, err := application.ForCluster(app, cmp.Or(r.Cluster, placeholderCluster))
 	if r.Cluster != nil {
 		return resolved, err
 	}
 	if errors.As(err, new(*application.BlockedError)) {
-		return nil, fmt.Errorf("%w; %s", err, nameCluster)
+		return nil, fmt.Errorf("%w; %s", err, managedClusterHint)
 	}
 	for _, override := range app.Spec.Overrides {
 		if override.Clusters != nil || override.ClusterSelector != nil {
-			r.Warn(fmt.Sprintf("Application %s has overrides for some clusters: %s", app.Name, nameCluster))
+			r.Warn(fmt.Sprintf("Application %s has overrides for some clusters: %s", app.Name, managedClusterHint))
 			break
 		}
 	}

@@ -1,5 +1,3 @@
-// Package deploy publishes a folder or a chart as a package and delivers it through a Space. It is an ordinary client of the hub, so
-// permissions, approval policies, ChangeOrders and ChangeWindows apply to it.
 package deploy
 
 import (
@@ -24,7 +22,7 @@ type Deployment struct {
 	// Name of the Space, and of the package of a new Space.
 	Name  string
 	Files content.Files
-	// UntrimmedHash is the hash of Files with those that are not delivered, which earlier releases uploaded too.
+	// UntrimmedHash also covers the undelivered files, which earlier releases uploaded too.
 	UntrimmedHash string
 	// Git is set instead of Files if the hub is to follow a repository.
 	Git *Git
@@ -36,7 +34,7 @@ type Deployment struct {
 	Reason string
 	// Report receives progress, one line at a time.
 	Report func(string)
-	// Terminal, if it is one, shows waits on lines that update in place, instead of through Report.
+	// Terminal, if it is a TTY, shows progress in place instead of through Report.
 	Terminal io.Writer
 
 	Target         *corev1alpha1.ApplicationPlacement
@@ -54,7 +52,7 @@ type Deployment struct {
 	isDryRun bool
 }
 
-// Load reads the source as the files to publish. It returns what the user must know before they are: what is left out, and what is exposed.
+// Load reads the source into Files. It returns the skipped files and the warnings to show before publishing.
 func (d *Deployment) Load(ctx context.Context, source Source, name string) (notDelivered, warnings []string, err error) {
 	folder, err := d.withParts(ctx, source).Read(ctx, name)
 	if err != nil {
@@ -106,7 +104,7 @@ func (d *Deployment) Run(ctx context.Context) (rollouts.Outcome, error) {
 	return d.await(ctx, space.desired, revision)
 }
 
-// publish returns the published revision with the files. It saves the Space early where the order matters.
+// publish returns the published revision with the files. It saves the Space early if the order matters.
 func (d *Deployment) publish(ctx context.Context, space *spaceChange) (*packagev1alpha1.PackageRevision, error) {
 	if d.Git != nil {
 		return d.fetch(ctx, space)
@@ -115,7 +113,7 @@ func (d *Deployment) publish(ctx context.Context, space *spaceChange) (*packagev
 	if err != nil {
 		return nil, err
 	}
-	if latest != nil && d.isIn(latest) {
+	if latest != nil && d.matchesRevision(latest) {
 		d.reportNotDelivered(latest)
 		d.reportf("%s is unchanged at revision %d", d.Name, latest.Status.Revision)
 		return latest, nil

@@ -36,7 +36,8 @@ type Git struct {
 	// ValuesFiles are in the repository, whereas those of Release are local.
 	ValuesFiles []string
 	Release     Release
-	// Changed reports whether a flag was set. That tells an option of Release that is turned off from one that is left out. It may be nil.
+	// Changed reports whether a flag was set, to distinguish a disabled option of Release from an omitted one. It may
+	// be nil.
 	Changed func(flag string) bool
 }
 
@@ -116,7 +117,7 @@ func (g *Git) applyTo(current *v1alpha1.GitSource) (*v1alpha1.GitSource, error) 
 	return source, nil
 }
 
-// planSource sets the source of the Space. Whoever changes it becomes the proposer of its commits.
+// planSource sets the source of the Space. The user who changes it becomes the proposer of its commits.
 func (d *Deployment) planSource(ctx context.Context, space *v1alpha1.Space) error {
 	if d.Git == nil {
 		if space.Spec.Git != nil && !d.isDryRun { // a dry run can preview a checkout
@@ -133,7 +134,7 @@ func (d *Deployment) planSource(ctx context.Context, space *v1alpha1.Space) erro
 	return err
 }
 
-// fetch saves the Space, has the hub fetch at once, and returns the published revision with the newest commit.
+// fetch saves the Space, requests an immediate fetch, and returns the published revision with the newest commit.
 func (d *Deployment) fetch(ctx context.Context, change *spaceChange) (*packagev1alpha1.PackageRevision, error) {
 	if err := d.save(ctx, change); err != nil {
 		return nil, err

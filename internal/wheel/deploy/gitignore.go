@@ -29,7 +29,7 @@ func newGitIgnore(location string) *gitIgnore {
 	if info, statErr := os.Stat(dir); location == "" || err != nil || statErr != nil || !info.IsDir() {
 		return &gitIgnore{}
 	}
-	alone := &gitIgnore{root: dir, folder: ".", patterns: map[string][]gitignore.Pattern{}}
+	standalone := &gitIgnore{root: dir, folder: ".", patterns: map[string][]gitignore.Pattern{}}
 	for root := dir; ; root = filepath.Dir(root) {
 		if _, err := os.Stat(filepath.Join(root, ".git")); err == nil {
 			folder, _ := filepath.Rel(root, dir) // both are absolute
@@ -37,17 +37,17 @@ func newGitIgnore(location string) *gitIgnore {
 			inTree.patterns = map[string][]gitignore.Pattern{".": slices.Concat(
 				userPatterns(), readPatterns(filepath.Join(root, ".git", "info", "exclude"), nil), readPatterns(filepath.Join(root, ".gitignore"), nil))}
 			if root != dir && inTree.matches(inTree.folder, true) { // a download or the output of a build, which is passed on purpose
-				return alone
+				return standalone
 			}
 			return inTree
 		}
 		if root == filepath.Dir(root) {
-			return alone
+			return standalone
 		}
 	}
 }
 
-// ignores takes a path that is relative to the folder.
+// ignores reports whether git ignores a path, which is relative to the folder.
 func (g *gitIgnore) ignores(name string) bool {
 	return g.root != "" && g.matches(path.Join(g.folder, name), false)
 }

@@ -15,7 +15,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestGitKeepsTheOptionsThatAreNotNamed(t *testing.T) {
+func TestGitKeepsUnsetOptions(t *testing.T) {
 	const all = `{"patches":[{"patch":"a"}],"targetNamespace":"shop","createNamespace":true,"test":true,"testTimeout":"1m0s"}`
 	for _, test := range []struct {
 		before, flags string
@@ -44,7 +44,7 @@ func TestGitKeepsTheOptionsThatAreNotNamed(t *testing.T) {
 	}
 }
 
-func TestAForgottenTargetNamespaceMovesNoRelease(t *testing.T) {
+func TestOmittedTargetNamespaceIsRejected(t *testing.T) {
 	latest := &packagev1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{packagerevision.TargetNamespaceAnnotation: "shop"}}}
 	if err := (&Deployment{}).checkReleaseName(latest); err == nil || !strings.Contains(err.Error(), "--target-namespace shop") {
 		t.Errorf("got %v", err)

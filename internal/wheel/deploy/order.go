@@ -12,7 +12,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// checkOrder refuses hooks and waves before anything is published. The hub checks them only for a Space that exists.
+// checkOrder validates hooks and waves before anything is published. The hub checks them only for a Space that exists.
 func checkOrder(ctx context.Context, folder *manifestset.Folder) (warnings []string, err error) {
 	isAnnotated := slices.ContainsFunc(folder.Files.Paths(), func(name string) bool {
 		return strings.Contains(folder.Files[name], "argocd.argoproj.io/") || strings.Contains(folder.Files[name], "helm.sh/hook")
@@ -28,7 +28,8 @@ func checkOrder(ctx context.Context, folder *manifestset.Folder) (warnings []str
 	return syncorder.Warnings(set.Objects), err
 }
 
-// withDependencies returns a Space's list of dependencies with these Spaces, or unchanged for nil. Entries that stay keep their settings.
+// withDependencies replaces a Space's dependencies with names, unless names is nil. Existing entries keep their
+// settings.
 func withDependencies(listed *[]corev1alpha1.ApplicationDependency, names []string) *[]corev1alpha1.ApplicationDependency {
 	switch {
 	case names == nil:

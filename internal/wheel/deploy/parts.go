@@ -20,7 +20,7 @@ import (
 func (d *Deployment) withParts(ctx context.Context, source Source) Source {
 	spaces := &v1alpha1.SpaceList{}
 	if source.Path == "" || d.Hub.Client == nil || d.Hub.Client.List(ctx, spaces, client.InNamespace(d.Hub.Namespace)) != nil {
-		return source // later steps report a hub that cannot be read, and mistakes in the files come first
+		return source // later steps report hub errors, after any errors in the files
 	}
 	byName := map[string]*v1alpha1.Space{}
 	for i := range spaces.Items {

@@ -41,14 +41,14 @@ func peerWarnings(ctx context.Context, folder *manifestset.Folder) []string {
 	return peers.Lines()
 }
 
-// watchingPeers returns a renderer that notes the objects of other tools, and a function that warns of them.
-func (r *Renderer) watchingPeers() (*Renderer, func()) {
-	peers, watching := manifestset.PeerWarnings{}, *r
-	watching.Emit = func(from string, object *unstructured.Unstructured) {
+// withPeerWarnings returns a renderer that collects the objects of other tools, and a function that warns about them.
+func (r *Renderer) withPeerWarnings() (*Renderer, func()) {
+	peers, wrapped := manifestset.PeerWarnings{}, *r
+	wrapped.Emit = func(from string, object *unstructured.Unstructured) {
 		peers.Add(object.GroupVersionKind().Group, object.GetKind(), object.GetName())
 		r.Emit(from, object)
 	}
-	return &watching, func() {
+	return &wrapped, func() {
 		for _, line := range peers.Lines() {
 			r.Warn(line)
 		}

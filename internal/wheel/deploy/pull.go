@@ -28,11 +28,11 @@ func (c RemoteChart) pull(dir string) error {
 		return errors.New("set both --username and --password, or neither")
 	}
 	settings := cli.New()
-	address, home, err := c.locate(settings)
+	address, trustedHost, err := c.locate(settings)
 	if err != nil {
 		return err
 	}
-	registries, err := c.Access.registryClient(settings, home, hostOf(address))
+	registries, err := c.Access.registryClient(settings, trustedHost, hostOf(address))
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (c RemoteChart) pull(dir string) error {
 }
 
 // locate returns the URL of the chart, and the host that the user named for it.
-func (c RemoteChart) locate(settings *cli.EnvSettings) (address, home string, err error) {
+func (c RemoteChart) locate(settings *cli.EnvSettings) (address, trustedHost string, err error) {
 	if c.Repository != "" {
 		address, err = repo.FindChartInAuthRepoURL(c.Repository, c.Access.Username, c.Access.Password, c.Name, c.Version, "", "", c.Access.CAFile, getter.All(settings))
 		return address, hostOf(c.Repository), err
@@ -69,9 +69,9 @@ func (c RemoteChart) locate(settings *cli.EnvSettings) (address, home string, er
 	}
 	name, _, _ := strings.Cut(c.Name, "/")
 	if entry := repositories.Get(name); entry != nil {
-		home = hostOf(entry.URL)
+		trustedHost = hostOf(entry.URL)
 	}
-	return resolved.String(), home, nil
+	return resolved.String(), trustedHost, nil
 }
 
 func hostOf(address string) string {
@@ -100,7 +100,7 @@ func pullListed(registries *registry.Client, address, version, dir string) error
 }
 
 // registryClient uses Username only if the registry is at the host that the user named, and otherwise the logins of Helm and Docker.
-func (a Access) registryClient(settings *cli.EnvSettings, home, host string) (*registry.Client, error) {
+func (a Access) registryClient(settings *cli.EnvSettings, trustedHost, host string) (*registry.Client, error) {
 	connection, err := transport.New(&transport.Config{TLS: transport.TLSConfig{CAFile: a.CAFile}})
 	if err != nil {
 		return nil, fmt.Errorf("reading --ca-file: %w", err)
@@ -112,7 +112,7 @@ func (a Access) registryClient(settings *cli.EnvSettings, home, host string) (*r
 	if a.PlainHTTP {
 		options = append(options, registry.ClientOptPlainHTTP())
 	}
-	if a.Username != "" && host == home { // Helm's own option for a user name applies only to logins
+	if a.Username != "" && host == trustedHost { // Helm's own option for a user name applies only to logins
 		credential := auth.StaticCredential(host, auth.Credential{Username: a.Username, Password: a.Password})
 		options = append(options, registry.ClientOptAuthorizer(auth.Client{Client: client, Credential: credential}))
 	}

@@ -31,15 +31,15 @@ type Renderer struct {
 	Bench *offline.Workbench
 	// Options name the folder of definitions, the file of context values and the default namespace.
 	Options offline.Options
-	// Cluster is the one to render for. It may be nil.
+	// Cluster is the cluster to render for. It may be nil.
 	Cluster *clusterv1.ManagedCluster
-	// Part is what to render of the package.
+	// Part selects the part of the package to render.
 	Part manifestset.Part
 	// Emit receives each object, and where it comes from.
 	Emit func(from string, object *unstructured.Unstructured)
 	Warn func(string)
 
-	// overrides are those of the Space that is rendered.
+	// overrides come from the Space being rendered.
 	overrides []corev1alpha1.Override
 }
 
@@ -49,7 +49,7 @@ func (r *Renderer) Render(ctx context.Context, name string, folder *manifestset.
 	if err != nil {
 		return err
 	}
-	r, warnOfPeers := r.watchingPeers()
+	r, warnOfPeers := r.withPeerWarnings()
 	defer warnOfPeers()
 	notices := folder.Notices
 	if r.Part.Path == "" && r.Part.ValuesFiles == nil { // otherwise, other parts use the other files
@@ -107,7 +107,7 @@ type documents struct {
 
 // add keeps an object that Wheelwright evaluates, and emits any other.
 func (d *documents) add(object *content.Resource, emit func(string, *unstructured.Unstructured) error) error {
-	own := cmp.Or(d.definitions, &corev1alpha1.OwnDefinitions{})
+	definitions := cmp.Or(d.definitions, &corev1alpha1.OwnDefinitions{})
 	switch group := corev1alpha1.GroupVersion.Group; object.GetKind() + "." + object.Group() {
 	case "Application." + group:
 		app, err := decode[corev1alpha1.Application](object)
@@ -119,11 +119,11 @@ func (d *documents) add(object *content.Resource, emit func(string, *unstructure
 		return err
 	case "ComponentDefinition." + group:
 		def, err := decode[corev1alpha1.ComponentDefinition](object)
-		d.definitions, own.Components = own, append(own.Components, corev1alpha1.OwnDefinition{Name: def.Name, DefinitionContent: def.Spec.DefinitionContent})
+		d.definitions, definitions.Components = definitions, append(definitions.Components, corev1alpha1.OwnDefinition{Name: def.Name, DefinitionContent: def.Spec.DefinitionContent})
 		return err
 	case "TraitDefinition." + group:
 		def, err := decode[corev1alpha1.TraitDefinition](object)
-		d.definitions, own.Traits = own, append(own.Traits, corev1alpha1.OwnTraitDefinition{Name: def.Name, TraitContent: def.Spec.TraitContent})
+		d.definitions, definitions.Traits = definitions, append(definitions.Traits, corev1alpha1.OwnTraitDefinition{Name: def.Name, TraitContent: def.Spec.TraitContent})
 		return err
 	}
 	fields, err := object.Map()
@@ -167,11 +167,11 @@ func (r *Renderer) renderApplication(ctx context.Context, app *corev1alpha1.Appl
 	return nil
 }
 
-func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.Component, own *corev1alpha1.OwnDefinitions, files content.Files) error {
-	component.Status.Lifecycle = &corev1alpha1.LifecycleChange{Cluster: cmp.Or(r.Cluster, anyCluster).Name}
+func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.Component, definitions *corev1alpha1.OwnDefinitions, files content.Files) error {
+	component.Status.Lifecycle = &corev1alpha1.LifecycleChange{Cluster: cmp.Or(r.Cluster, placeholderCluster).Name}
 	options := r.Options
 	options.KubernetesVersion = r.kubernetesVersion()
-	result, err := r.Bench.RenderComponent(ctx, component, own, options)
+	result, err := r.Bench.RenderComponent(ctx, component, definitions, options)
 	if err != nil {
 		return err
 	}
@@ -184,7 +184,7 @@ func (r *Renderer) renderComponent(ctx context.Context, component *corev1alpha1.
 	return r.RenderRelease(ctx, result, files)
 }
 
-// RenderRelease emits the objects of the chart, if the result is that of the built-in type helm.
+// RenderRelease emits the chart's objects if the result comes from the built-in type helm.
 func (r *Renderer) RenderRelease(_ context.Context, result *offline.Result, files content.Files) error {
 	work := result.Work()
 	if helm, _ := builtin.Find(builtin.Component, "helm"); work.Definition.Hash() != helm.Hash() {
@@ -231,8 +231,8 @@ func (r *Renderer) renderChart(files content.Files, namespace string, properties
 		if document.Hooks != nil {
 			hooks++
 		} else if document.Template != "" || !properties.SkipCRDs {
-			decoded, failed := decodeObjects(document.JSON, chart.Name)
-			objects, err = append(objects, decoded...), cmp.Or(err, failed)
+			decoded, decodeErr := decodeObjects(document.JSON, chart.Name)
+			objects, err = append(objects, decoded...), cmp.Or(err, decodeErr)
 		}
 	}
 	if hooks > 0 {

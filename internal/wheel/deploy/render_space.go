@@ -32,12 +32,12 @@ func (r *Renderer) RenderSpace(ctx context.Context, checkout string, space *chan
 	if err != nil {
 		return err
 	}
-	own := *r
-	own.Part, own.overrides, own.Options.Namespace = source.Parts[0], overrides, cmp.Or(space.Spec.TargetNamespace, space.Namespace, r.Options.Namespace)
-	return own.Render(ctx, space.Name, folder)
+	renderer := *r
+	renderer.Part, renderer.overrides, renderer.Options.Namespace = source.Parts[0], overrides, cmp.Or(space.Spec.TargetNamespace, space.Namespace, r.Options.Namespace)
+	return renderer.Render(ctx, space.Name, folder)
 }
 
-// addOverrides gives each Application the entries of a Space's overrides for its components.
+// addOverrides adds a Space's overrides to the Applications that have their components.
 func addOverrides(apps []*corev1alpha1.Application, overrides []corev1alpha1.Override) error {
 	for _, override := range overrides {
 		for _, change := range override.Components {

@@ -48,9 +48,9 @@ func failuresOf(app *corev1alpha1.Application) []corev1alpha1.AwaitingClusters {
 	}
 	return slices.DeleteFunc(slices.Clone(status.AwaitingAction), func(waiting corev1alpha1.AwaitingClusters) bool {
 		// A cluster that the rollout has not reached may still have the failure of an earlier revision.
-		return !action.IsFailure(waiting.Reason) || waiting.Deleting || !slices.ContainsFunc(status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-			return class.Of(reading.Reason) != class.Waiting &&
-				application.ComponentName(app, reading.Component) == waiting.FullName && slices.Contains(waiting.Clusters, reading.Cluster)
+		return !action.IsFailure(waiting.Reason) || waiting.Deleting || !slices.ContainsFunc(status.UnhealthyComponents, func(feedback corev1alpha1.ComponentReading) bool {
+			return class.Of(feedback.Reason) != class.Waiting &&
+				application.ComponentName(app, feedback.Component) == waiting.FullName && slices.Contains(waiting.Clusters, feedback.Cluster)
 		})
 	})
 }

@@ -15,19 +15,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// isIn reports whether a revision was made from the same files, and not edited since.
-func (d *Deployment) isIn(revision *v1alpha1.PackageRevision) bool {
+// matchesRevision reports whether a revision was created from the same files, and not edited since.
+func (d *Deployment) matchesRevision(revision *v1alpha1.PackageRevision) bool {
 	recorded := revision.Annotations[packagerevision.SourceAnnotation]
 	return recorded == packagerevision.Source(d.Files.SourceHash(), revision) || d.UntrimmedHash != "" && recorded == packagerevision.Source(d.UntrimmedHash, revision)
 }
 
 // latest returns the newest published revision of a package, or nil.
-func (d *Deployment) latest(ctx context.Context, of changev1alpha1.SpacePackage) (*v1alpha1.PackageRevision, error) {
-	return d.Hub.Before(ctx, &v1alpha1.PackageRevision{Spec: v1alpha1.PackageRevisionSpec{Repository: of.Repository, PackageName: of.Name}})
+func (d *Deployment) latest(ctx context.Context, pkg changev1alpha1.SpacePackage) (*v1alpha1.PackageRevision, error) {
+	return d.Hub.Before(ctx, &v1alpha1.PackageRevision{Spec: v1alpha1.PackageRevisionSpec{Repository: pkg.Repository, PackageName: pkg.Name}})
 }
 
-// propose returns a proposal with the files. Its name follows from them, so a repeated run continues where the last one stopped.
-func (d *Deployment) propose(ctx context.Context, of changev1alpha1.SpacePackage, latest *v1alpha1.PackageRevision, user string) (*v1alpha1.PackageRevision, error) {
+// propose returns a proposed revision with the files. Its name derives from their hash, so a rerun continues where the
+// last one stopped.
+func (d *Deployment) propose(ctx context.Context, pkg changev1alpha1.SpacePackage, latest *v1alpha1.PackageRevision, user string) (*v1alpha1.PackageRevision, error) {
 	number, first := int64(1), v1alpha1.Task{Type: v1alpha1.TaskTypeInit, Init: &v1alpha1.PackageInitTaskSpec{}}
 	if latest != nil {
 		if err := d.checkReleaseName(latest); err != nil {
@@ -41,17 +42,17 @@ func (d *Deployment) propose(ctx context.Context, of changev1alpha1.SpacePackage
 		}
 	}
 	workspace := fmt.Sprintf("deploy-%d-%.8s", number, d.Files.SourceHash())
-	key := client.ObjectKey{Namespace: d.Hub.Namespace, Name: of.Repository + "." + strings.ReplaceAll(of.Name, "/", ".") + "." + workspace}
+	key := client.ObjectKey{Namespace: d.Hub.Namespace, Name: pkg.Repository + "." + strings.ReplaceAll(pkg.Name, "/", ".") + "." + workspace}
 	draft := &v1alpha1.PackageRevision{}
 	switch err := d.Hub.Client.Get(ctx, key, draft); {
 	case apierrors.IsNotFound(err):
-		draft, err = d.create(ctx, v1alpha1.PackageRevisionSpec{Repository: of.Repository, PackageName: of.Name, WorkspaceName: workspace, Tasks: []v1alpha1.Task{first}})
+		draft, err = d.create(ctx, v1alpha1.PackageRevisionSpec{Repository: pkg.Repository, PackageName: pkg.Name, WorkspaceName: workspace, Tasks: []v1alpha1.Task{first}})
 		if err != nil {
 			return nil, err
 		}
 	case err != nil:
 		return nil, fmt.Errorf("reading PackageRevision %s: %w", key.Name, err)
-	case !d.isIn(draft):
+	case !d.matchesRevision(draft):
 		return nil, fmt.Errorf("PackageRevision %s exists with other files: publish it, or delete it with %s", key.Name, d.command("pkg delete "+key.Name))
 	}
 	return d.Hub.Change(ctx, draft, func(spec *v1alpha1.PackageRevisionSpec) {
@@ -71,7 +72,7 @@ func (d *Deployment) checkReleaseName(latest *v1alpha1.PackageRevision) error {
 	return nil
 }
 
-// create makes a draft with the files, and deletes it again if the hub refuses them.
+// create creates a draft with the files, and deletes it if the hub rejects them.
 func (d *Deployment) create(ctx context.Context, spec v1alpha1.PackageRevisionSpec) (*v1alpha1.PackageRevision, error) {
 	draft, err := d.Hub.Create(ctx, spec)
 	if err != nil {

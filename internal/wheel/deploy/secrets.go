@@ -8,7 +8,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// withSecrets returns a Space's list of Secrets with these names, or unchanged for nil. Entries that stay keep their settings.
+// withSecrets replaces a Space's Secrets with names, unless names is nil. Existing entries keep their settings.
 func withSecrets(listed *[]corev1alpha1.SecretReference, names []string) *[]corev1alpha1.SecretReference {
 	switch {
 	case names == nil:
@@ -19,8 +19,8 @@ func withSecrets(listed *[]corev1alpha1.SecretReference, names []string) *[]core
 	secrets := make([]corev1alpha1.SecretReference, len(names))
 	for i, name := range names {
 		secrets[i].Name = name
-		if at := slices.IndexFunc(ptr.Deref(listed, nil), func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); at >= 0 {
-			secrets[i] = (*listed)[at]
+		if j := slices.IndexFunc(ptr.Deref(listed, nil), func(secret corev1alpha1.SecretReference) bool { return secret.Name == name }); j >= 0 {
+			secrets[i] = (*listed)[j]
 		}
 	}
 	return &secrets

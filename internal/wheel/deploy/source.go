@@ -27,14 +27,14 @@ type Source struct {
 	Path    string
 	Chart   RemoteChart
 	Release Release
-	// Parts are what Spaces select of Path. Without any, it is delivered as a whole.
+	// Parts are the parts of Path that Spaces select. Without any, it is delivered as a whole.
 	Parts []manifestset.Part
 
 	// helm is the spec.git.helm of a Space that follows the repository of Path.
 	helm *changev1alpha1.GitHelm
 	// build is its spec.git.build.
 	build *changev1alpha1.GitBuild
-	// root is that of the repository. It defaults to the git work tree of Path.
+	// root is the repository root. It defaults to the git work tree of Path.
 	root string
 }
 
@@ -78,7 +78,7 @@ func checkOptions(options manifestset.HelmOptions) error {
 
 type helmProperties = manifestset.HelmProperties
 
-// Read makes a complete package of the source. A chart gets an Application with one component of type helm.
+// Read builds a complete package from the source. A chart gets an Application with one component of type helm.
 func (s Source) Read(ctx context.Context, name string) (*manifestset.Folder, error) {
 	access := &caller{chart: s.Chart}
 	defer access.close()

@@ -21,14 +21,14 @@ import (
 
 const defaultRepository = "default"
 
-// spaceChange is a Space as it is, nil if it does not exist, and as it should be.
+// spaceChange holds the current and desired state of a Space. current is nil if it does not exist.
 type spaceChange struct{ current, desired *v1alpha1.Space }
 
 func (c *spaceChange) changes() bool {
 	return c.current == nil || !equality.Semantic.DeepEqual(c.current.Spec, c.desired.Spec) || c.current.AllowsVald() != c.desired.AllowsVald()
 }
 
-// prepare plans the Space and has the API server check it. Only then it creates the Repository, if that is missing.
+// prepare plans the Space, validates it with a dry run, and only then creates a missing Repository.
 func (d *Deployment) prepare(ctx context.Context) (*spaceChange, error) {
 	spaces, repositories := &v1alpha1.SpaceList{}, &packagev1alpha1.RepositoryList{}
 	for _, list := range []client.ObjectList{spaces, repositories} {
@@ -73,7 +73,7 @@ func (d *Deployment) prepare(ctx context.Context) (*spaceChange, error) {
 // plan decides what the Space should be, given the objects of its namespace.
 func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha1.Repository) (*spaceChange, error) {
 	space := &spaceChange{desired: &v1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: d.Hub.Namespace, Name: d.Name}}}
-	if i := slices.IndexFunc(spaces, func(one v1alpha1.Space) bool { return one.Name == d.Name }); i >= 0 {
+	if i := slices.IndexFunc(spaces, func(existing v1alpha1.Space) bool { return existing.Name == d.Name }); i >= 0 {
 		space.current, space.desired = &spaces[i], spaces[i].DeepCopy()
 	}
 	spec := &space.desired.Spec
@@ -98,7 +98,7 @@ func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha
 	}
 	spec.ServiceAccountName = cmp.Or(d.ServiceAccount, spec.ServiceAccountName)
 	spec.Secrets, spec.DependsOn = withSecrets(spec.Secrets, d.Secrets), withDependencies(spec.DependsOn, d.DependsOn)
-	if space.current == nil { // an existing Space keeps what it has, or a new wheel would change its workloads
+	if space.current == nil { // existing Spaces keep their setting, so upgrading wheel does not change workloads
 		spec.DeletionProtection = ptr.To(true)
 	}
 	spec.DeletionProtection = cmp.Or(d.DeletionProtection, spec.DeletionProtection)
@@ -112,9 +112,9 @@ func (d *Deployment) plan(spaces []v1alpha1.Space, repositories []packagev1alpha
 // chooseRepository never picks or creates a Repository without review in a namespace that has one with review.
 func chooseRepository(name string, repositories []packagev1alpha1.Repository) (string, error) {
 	var reviewed []string
-	for _, one := range repositories {
-		if one.Spec.ApprovalPolicy == packagev1alpha1.ApprovalSecondPerson {
-			reviewed = append(reviewed, one.Name)
+	for _, repository := range repositories {
+		if repository.Spec.ApprovalPolicy == packagev1alpha1.ApprovalSecondPerson {
+			reviewed = append(reviewed, repository.Name)
 		}
 	}
 	switch {
@@ -127,7 +127,7 @@ func chooseRepository(name string, repositories []packagev1alpha1.Repository) (s
 }
 
 func hasRepository(repositories []packagev1alpha1.Repository, name string) bool {
-	return slices.ContainsFunc(repositories, func(one packagev1alpha1.Repository) bool { return one.Name == name })
+	return slices.ContainsFunc(repositories, func(repository packagev1alpha1.Repository) bool { return repository.Name == name })
 }
 
 func (d *Deployment) save(ctx context.Context, space *spaceChange) error {

@@ -21,8 +21,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Status follows the newest change of a Space to its end: through its source, its ChangeOrders, and the rollouts of it and its variants.
-// It changes nothing. Of the Deployment, it needs Hub, Report and Terminal.
+// Status follows a Space's newest change through its source, its ChangeOrders, and the rollouts of the Space and its
+// variants. It is read-only, and uses only the fields Hub, Report and Terminal.
 func (d *Deployment) Status(ctx context.Context, target *operations.Target) (rollouts.Outcome, error) {
 	space := target.Space()
 	d.Name, d.Hub.Namespace = space.Name, space.Namespace
@@ -33,7 +33,7 @@ func (d *Deployment) Status(ctx context.Context, target *operations.Target) (rol
 	if space.TargetsHub() {
 		return d.awaitFleet(ctx, space)
 	}
-	// The variants of its stages may be newer than the target.
+	// Find the target again: the hub may have created stage variants since.
 	if target, err = (operations.Subject{Kind: operations.KindSpace, Name: space.Name}).Find(ctx, d.Hub.Client, space.Namespace); err != nil {
 		return "", err
 	}
@@ -51,12 +51,12 @@ func (d *Deployment) Status(ctx context.Context, target *operations.Target) (rol
 			continue
 		}
 		delivers = true
-		own, err := d.awaitNewest(ctx, member)
+		memberOutcome, err := d.awaitNewest(ctx, member)
 		if err != nil {
 			return "", err
 		}
-		if own != rollouts.Healthy && outcome != rollouts.Failed {
-			outcome = own
+		if memberOutcome != rollouts.Healthy && outcome != rollouts.Failed {
+			outcome = memberOutcome
 		}
 	}
 	if !delivers {
@@ -106,7 +106,7 @@ func (d *Deployment) awaitNewest(ctx context.Context, space *v1alpha1.Space) (ro
 	case latest == nil:
 		d.reportf("Space %s has no published revision", space.Name)
 		return rollouts.Failed, nil
-	case !gate.IsCleared(space, latest): // no order is left that could bring it
+	case !gate.IsCleared(space, latest): // no remaining order can promote it
 		d.reportf("Space %s: revision %d has not passed the gate of %s", space.Name, latest.Status.Revision, gate.NameStages(space.Status.Protection.Stages))
 		return rollouts.Failed, nil
 	}
@@ -117,7 +117,7 @@ func (d *Deployment) awaitNewest(ctx context.Context, space *v1alpha1.Space) (ro
 func (d *Deployment) awaitOrders(ctx context.Context, target *operations.Target) (rollouts.Outcome, error) {
 	space, settled := target.Space(), map[string]bool{}
 	for {
-		seen, err := d.awaitAutomation(ctx, space)
+		resourceVersion, err := d.awaitAutomation(ctx, space)
 		if err != nil {
 			return "", err
 		}
@@ -136,7 +136,7 @@ func (d *Deployment) awaitOrders(ctx context.Context, target *operations.Target)
 		case space.Spec.AutomaticOrders == nil || automatic == nil:
 			return rollouts.Healthy, nil
 		case automatic.Uncloned != "":
-			if outcome, err := d.awaitClone(ctx, space, automatic.Uncloned, seen); outcome != rollouts.Healthy {
+			if outcome, err := d.awaitClone(ctx, space, automatic.Uncloned, resourceVersion); outcome != rollouts.Healthy {
 				return outcome, err
 			}
 		case automatic.Pending == "":
@@ -145,7 +145,7 @@ func (d *Deployment) awaitOrders(ctx context.Context, target *operations.Target)
 			}
 			return rollouts.Healthy, nil
 		default: // the hub is about to create an order, and writes the status then
-			if _, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return healthyIf(space.ResourceVersion != seen), "" }); err != nil {
+			if _, err := d.follow(ctx, space, func() (rollouts.Outcome, string) { return healthyIf(space.ResourceVersion != resourceVersion), "" }); err != nil {
 				return "", err
 			}
 		}
@@ -153,7 +153,7 @@ func (d *Deployment) awaitOrders(ctx context.Context, target *operations.Target)
 }
 
 // awaitClone waits for a variant that holds up the next order, and then for the base's status to change from a resource version.
-func (d *Deployment) awaitClone(ctx context.Context, base *v1alpha1.Space, name, seen string) (rollouts.Outcome, error) {
+func (d *Deployment) awaitClone(ctx context.Context, base *v1alpha1.Space, name, resourceVersion string) (rollouts.Outcome, error) {
 	variant := &v1alpha1.Space{}
 	switch err := d.Hub.Client.Get(ctx, client.ObjectKey{Namespace: base.Namespace, Name: name}, variant); {
 	case err == nil:
@@ -163,7 +163,7 @@ func (d *Deployment) awaitClone(ctx context.Context, base *v1alpha1.Space, name,
 	case !apierrors.IsNotFound(err):
 		return "", fmt.Errorf("reading Space %s: %w", name, err)
 	}
-	return d.follow(ctx, base, func() (rollouts.Outcome, string) { return healthyIf(base.ResourceVersion != seen), "" })
+	return d.follow(ctx, base, func() (rollouts.Outcome, string) { return healthyIf(base.ResourceVersion != resourceVersion), "" })
 }
 
 // awaitAutomation updates a Space until its automatic orders have taken its newest revision into account. It returns its resource version.
@@ -197,11 +197,11 @@ func healthyIf(isDone bool) rollouts.Outcome {
 func (d *Deployment) awaitOrder(ctx context.Context, order *v1alpha1.ChangeOrder, space *v1alpha1.Space) (outcome rollouts.Outcome, err error) {
 	errDone, display := errors.New("done"), progress.New(d.Terminal, d.Report)
 	defer display.Close()
-	err = changes.Hub{Hub: d.Hub}.Follow(ctx, order.Name, func(now *v1alpha1.ChangeOrder) error {
-		if now.Status.Phase != "" {
-			display.Update(describeOrder(now)...)
+	err = changes.Hub{Hub: d.Hub}.Follow(ctx, order.Name, func(current *v1alpha1.ChangeOrder) error {
+		if current.Status.Phase != "" {
+			display.Update(describeOrder(current)...)
 		}
-		if outcome = readOrder(now, space); outcome != "" {
+		if outcome = readOrder(current, space); outcome != "" {
 			return errDone
 		}
 		return nil
@@ -221,7 +221,7 @@ func describeOrder(order *v1alpha1.ChangeOrder) []string {
 	case order.Spec.Reverts != "", operations.NeedsAttention(order):
 	case status.Phase == v1alpha1.PhaseComplete:
 		lines[0] = fmt.Sprintf("%s: revision %d has passed all stages", order.Spec.Space, status.RevisionNumber)
-	case isMoving && !status.Phase.HasEnded(): // the lines of the stages say enough
+	case isMoving && !status.Phase.HasEnded(): // the stage lines have the details
 		lines[0] = fmt.Sprintf("%s: promoting revision %d", order.Spec.Space, status.RevisionNumber)
 	}
 	for _, stage := range order.Status.Stages {
@@ -236,7 +236,8 @@ func describeOrder(order *v1alpha1.ChangeOrder) []string {
 	return lines
 }
 
-// readOrder returns Healthy if an order has gone as far as it may, has passed a variant, or has made way for another order.
+// readOrder returns Healthy if an order has reached its target stage, has passed the variant, or was superseded or
+// withdrawn.
 func readOrder(order *v1alpha1.ChangeOrder, space *v1alpha1.Space) rollouts.Outcome {
 	status := order.Status
 	ready := meta.FindStatusCondition(status.Conditions, condition.Ready)

@@ -17,8 +17,8 @@ import (
 // StoredOnly begins a line about files that a package has and that no cluster gets. "Not delivered" is for files that are not uploaded.
 const StoredOnly = "Stored on the hub, but not applied to clusters: "
 
-// harmless are hidden files that hold only patterns, names or nothing.
-var harmless = []string{".gitignore", ".gitattributes", ".gitkeep", ignore.HelmIgnore, content.IgnoreFile, content.ExecutablesFile}
+// safeHiddenFiles hold only patterns, names or nothing.
+var safeHiddenFiles = []string{".gitignore", ".gitattributes", ".gitkeep", ignore.HelmIgnore, content.IgnoreFile, content.ExecutablesFile}
 
 // Warnings names the files of a folder that the user may not want on the hub. location is where it was read from, or empty.
 func Warnings(folder *manifestset.Folder, location string) []string {
@@ -35,7 +35,7 @@ func Warnings(folder *manifestset.Folder, location string) []string {
 		isInChart := layout.Roles[name] == content.RoleChart
 		isDependency := isInChart && path.Base(path.Dir(name)) == "charts" && path.Ext(name) == ".tgz" || path.Base(name) == "Chart.lock"
 		switch {
-		case !isInChart && !folder.IsPackage, isDependency, slices.Contains(harmless, path.Base(name)): // other files are there because they are used
+		case !isInChart && !folder.IsPackage, isDependency, slices.Contains(safeHiddenFiles, path.Base(name)): // other files are there because they are used
 		case strings.Contains("/"+name, "/."):
 			hidden = append(hidden, onDisk(name))
 		case git.ignores(onDisk(name)):

@@ -59,7 +59,7 @@ func TestLoadWarnsOfPrivateFiles(t *testing.T) {
 }
 
 // Earlier releases uploaded the files that are not delivered.
-func TestAFolderThatWasPublishedWholeIsUnchanged(t *testing.T) {
+func TestUntrimmedRevisionIsUnchanged(t *testing.T) {
 	source := Source{Path: writeFiles(t, content.Files{"db.yaml": secretManifest, "README.md": "text"})}
 	whole, err := source.Read(t.Context(), "web")
 	testkit.Must(t, err)
@@ -68,7 +68,7 @@ func TestAFolderThatWasPublishedWholeIsUnchanged(t *testing.T) {
 	d := &Deployment{}
 	_, _, err = d.Load(t.Context(), source, "web")
 	testkit.Must(t, err)
-	if _, isKept := d.Files["README.md"]; isKept || !d.isIn(revision) {
-		t.Errorf("the files are %v, and unchanged: %v", d.Files.Paths(), d.isIn(revision))
+	if _, isKept := d.Files["README.md"]; isKept || !d.matchesRevision(revision) {
+		t.Errorf("the files are %v, and unchanged: %v", d.Files.Paths(), d.matchesRevision(revision))
 	}
 }
