@@ -21,42 +21,42 @@ import (
 )
 
 // checkGates reports, for each Space behind a gate, how the user could change what it runs without passing the gate.
-func (c *userCheck) checkGates(ctx context.Context, found *Findings) error {
+func (c *userCheck) checkGates(ctx context.Context, findings *Findings) error {
 	list := &changev1alpha1.SpaceList{}
 	if err := c.hub.List(ctx, list, client.InNamespace(c.namespace)); err != nil {
 		return err
 	}
 	gated := slices.DeleteFunc(list.Items, func(space changev1alpha1.Space) bool { return !space.IsGated() || space.Spec.Target == nil })
 	if len(gated) == 0 {
-		found.add(Warning, "no Space of namespace "+c.namespace+" is behind a gate",
+		findings.add(Warning, "no Space of namespace "+c.namespace+" is behind a gate",
 			"to protect a stage, set spec.workflow and spec.enforceWorkflow on the base Space; a workflow in a package binds only the orders that name it")
 		return nil
 	}
-	writable, err := c.writableNamespaces(ctx, gated, found)
+	writable, err := c.writableNamespaces(ctx, gated, findings)
 	if err != nil {
 		return err
 	}
 	for _, space := range gated {
-		var ways Findings
-		if err := c.findBypasses(ctx, &space, writable, &ways); err != nil {
+		var bypasses Findings
+		if err := c.findBypasses(ctx, &space, writable, &bypasses); err != nil {
 			return err
 		}
-		if len(ways) == 0 {
-			ways.add(OK, c.user.Name+" cannot bypass its gate", "")
+		if len(bypasses) == 0 {
+			bypasses.add(OK, c.user.Name+" cannot bypass its gate", "")
 		}
-		for _, way := range ways {
-			found.add(way.Result, fmt.Sprintf("Space %s: %s", space.Name, way.Message), way.Fix)
+		for _, bypass := range bypasses {
+			findings.add(bypass.Result, fmt.Sprintf("Space %s: %s", space.Name, bypass.Message), bypass.Fix)
 		}
 	}
 	return nil
 }
 
-func (c *userCheck) findBypasses(ctx context.Context, space *changev1alpha1.Space, writable []writableNamespace, found *Findings) error {
-	if err := c.checkStage(ctx, space, found); err != nil {
+func (c *userCheck) findBypasses(ctx context.Context, space *changev1alpha1.Space, writable []writableNamespace, findings *Findings) error {
+	if err := c.checkStage(ctx, space, findings); err != nil {
 		return err
 	}
 	var granted []string
-	for _, p := range administrative(space) {
+	for _, p := range adminPermissions(space) {
 		if allowed, err := c.has(ctx, p); err != nil {
 			return err
 		} else if allowed && !slices.Contains(granted, p.resource) {
@@ -64,13 +64,13 @@ func (c *userCheck) findBypasses(ctx context.Context, space *changev1alpha1.Spac
 		}
 	}
 	if len(granted) > 0 {
-		found.add(Error, c.user.Name+" can write what the gate depends on: "+strings.Join(granted, ", "), "grant these only to the hub's administrators")
+		findings.add(Error, c.user.Name+" can write what the gate depends on: "+strings.Join(granted, ", "), "grant these only to the hub's administrators")
 	}
-	return c.checkClusters(ctx, space, writable, found)
+	return c.checkClusters(ctx, space, writable, findings)
 }
 
-// checkStage reports the ways that lead through the Space itself.
-func (c *userCheck) checkStage(ctx context.Context, space *changev1alpha1.Space, found *Findings) error {
+// checkStage reports bypasses through the Space itself.
+func (c *userCheck) checkStage(ctx context.Context, space *changev1alpha1.Space, findings *Findings) error {
 	protection := space.Status.Protection
 	if !space.IsProtected() {
 		for _, p := range []permission{{verbs: []string{"update"}, resource: revisions + "/approval"}, {verbs: write, resource: spaces}} {
@@ -78,7 +78,7 @@ func (c *userCheck) checkStage(ctx context.Context, space *changev1alpha1.Space,
 			if allowed, err := c.has(ctx, p); err != nil {
 				return err
 			} else if allowed {
-				found.add(Error, "its workflow is not enforced, so "+c.user.Name+" can change it without an order", "set spec.enforceWorkflow on Space "+protection.Base)
+				findings.add(Error, "its workflow is not enforced, so "+c.user.Name+" can change it without an order", "set spec.enforceWorkflow on Space "+protection.Base)
 				return nil
 			}
 		}
@@ -96,15 +96,15 @@ func (c *userCheck) checkStage(ctx context.Context, space *changev1alpha1.Space,
 	approves, err := c.has(ctx, onStages("approve")...)
 	switch {
 	case forces:
-		found.add(Warning, c.user.Name+" can skip its gate, which a ChangeRecord logs", "grant the verb force only to those who handle incidents")
+		findings.add(Warning, c.user.Name+" can skip its gate, which a ChangeRecord logs", "grant the verb force only to those who handle incidents")
 	case approves:
-		found.add(OK, c.user.Name+" can approve its stage, which a ChangeRecord logs", "")
+		findings.add(OK, c.user.Name+" can approve its stage, which a ChangeRecord logs", "")
 	}
 	return err
 }
 
-// administrative lists the permissions that change what a Space runs, or the evidence of its gate, without any admission check.
-func administrative(space *changev1alpha1.Space) []permission {
+// adminPermissions lists the permissions that change what a Space runs, or the evidence of its gate, without any admission check.
+func adminPermissions(space *changev1alpha1.Space) []permission {
 	const ocm, core = ".cluster.open-cluster-management.io", ".core.wheelwright.dev"
 	target := release.Namespace(space)
 	all := []permission{
@@ -137,7 +137,7 @@ func administrative(space *changev1alpha1.Space) []permission {
 	return all
 }
 
-// writableNamespace is one from which the user can deliver without a Space.
+// writableNamespace is a namespace from which the user can deliver without a Space.
 type writableNamespace struct {
 	name  string
 	reach rollout.Reach
@@ -146,14 +146,14 @@ type writableNamespace struct {
 }
 
 // writableNamespaces returns the namespaces with a cluster set in which the user can write Applications or ValdOperatorReleases.
-func (c *userCheck) writableNamespaces(ctx context.Context, gated []changev1alpha1.Space, found *Findings) (writable []writableNamespace, err error) {
+func (c *userCheck) writableNamespaces(ctx context.Context, gated []changev1alpha1.Space, findings *Findings) (writable []writableNamespace, err error) {
 	names := sets.New(c.namespace)
 	for _, space := range gated {
 		names.Insert(release.Namespace(&space))
 	}
 	bindings := &clusterv1beta2.ManagedClusterSetBindingList{}
 	if err := c.hub.List(ctx, bindings); apierrors.IsForbidden(err) {
-		found.add(Unknown, "only these namespaces were checked for access to the gated clusters: "+strings.Join(sets.List(names), ", "),
+		findings.add(Unknown, "only these namespaces were checked for access to the gated clusters: "+strings.Join(sets.List(names), ", "),
 			"run the check as a user who can list the ManagedClusterSetBindings of all namespaces")
 	} else if err != nil {
 		return nil, err
@@ -197,8 +197,8 @@ func (c *userCheck) hasDefaultAccount(ctx context.Context) bool {
 	})
 }
 
-// checkClusters reports the ways to the Space's clusters that do not lead through the Space.
-func (c *userCheck) checkClusters(ctx context.Context, space *changev1alpha1.Space, writable []writableNamespace, found *Findings) error {
+// checkClusters reports access to the Space's clusters that bypasses the Space.
+func (c *userCheck) checkClusters(ctx context.Context, space *changev1alpha1.Space, writable []writableNamespace, findings *Findings) error {
 	target := release.Namespace(space)
 	fleet, selected, err := rollout.Select(ctx, c.hub, target, *space.Spec.Target)
 	if err != nil {
@@ -211,16 +211,16 @@ func (c *userCheck) checkClusters(ctx context.Context, space *changev1alpha1.Spa
 		}
 		message := fmt.Sprintf("%s can deliver from namespace %s, which is bound to its cluster %s", c.user.Name, namespace.name, selected.Clusters[i])
 		if namespace.restricted && namespace.name != target {
-			found.add(Warning, message+", as a ServiceAccount of that namespace", "check that those accounts cannot write to namespace "+target+" on the cluster")
+			findings.add(Warning, message+", as a ServiceAccount of that namespace", "check that those accounts cannot write to namespace "+target+" on the cluster")
 		} else {
-			found.add(Error, message, "bind the cluster's set only to namespaces in which deployers have no write access, and name one in spec.targetNamespace")
+			findings.add(Error, message, "bind the cluster's set only to namespaces in which deployers have no write access, and name one in spec.targetNamespace")
 		}
 	}
 	for _, cluster := range selected.Clusters {
 		if allowed, err := c.has(ctx, permission{verbs: write, resource: works, namespace: cluster}); err != nil {
 			return err
 		} else if allowed {
-			found.add(Error, c.user.Name+" can write ManifestWorks for its cluster "+cluster, "grant this only to the hub's administrators")
+			findings.add(Error, c.user.Name+" can write ManifestWorks for its cluster "+cluster, "grant this only to the hub's administrators")
 			break
 		}
 	}

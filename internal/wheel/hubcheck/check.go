@@ -1,4 +1,3 @@
-// Package hubcheck examines a hub before or after Wheelwright is installed (Run), and what a user can do on it (RunAs). It only reads.
 package hubcheck
 
 import (
@@ -93,16 +92,16 @@ type check struct {
 func runAll(ctx context.Context, checks []check) (Findings, error) {
 	var all Findings
 	for _, check := range checks {
-		var found Findings
-		switch err := check.run(ctx, &found); {
+		var findings Findings
+		switch err := check.run(ctx, &findings); {
 		case meta.IsNoMatchError(err):
-			found.add(Unknown, "the hub lacks an API that this check needs", "fix the errors above, and run the check again")
+			findings.add(Unknown, "the hub lacks an API that this check needs", "fix the errors above, and run the check again")
 		case apierrors.IsForbidden(err):
-			found.add(Unknown, err.Error(), "run the check as a user who can read this resource")
+			findings.add(Unknown, err.Error(), "run the check as a user who can read this resource")
 		case err != nil:
-			found.add(Unknown, err.Error(), "check the hub's API server and OCM's webhooks, and run the check again")
+			findings.add(Unknown, err.Error(), "check the hub's API server and OCM's webhooks, and run the check again")
 		}
-		for _, finding := range found {
+		for _, finding := range findings {
 			finding.Check = check.name
 			all = append(all, finding)
 		}

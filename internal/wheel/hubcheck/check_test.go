@@ -38,20 +38,20 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-func expect(t *testing.T, as *rest.Config, parts ...string) {
+func expect(t *testing.T, caller *rest.Config, parts ...string) {
 	t.Helper()
 	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
-		found, err := Run(ctx, as, namespace)
+		findings, err := Run(ctx, caller, namespace)
 		if err != nil {
 			return err
 		}
-		for _, finding := range found {
+		for _, finding := range findings {
 			if (finding.Result == OK) != (finding.Fix == "") {
-				return fmt.Errorf("only problems have a fix, and all of them: %+v", finding)
+				return fmt.Errorf("want a fix if and only if the result is not OK: %+v", finding)
 			}
 		}
 		var out strings.Builder
-		testkit.Must(t, found.Print(&out))
+		testkit.Must(t, findings.Print(&out))
 		for _, part := range parts {
 			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), part) {
 				return fmt.Errorf("%q is not in:\n%s", part, &out)
@@ -61,7 +61,7 @@ func expect(t *testing.T, as *rest.Config, parts ...string) {
 	})
 }
 
-func TestEachStepOfAnInstallation(t *testing.T) {
+func TestInstallationSteps(t *testing.T) {
 	ctx := t.Context()
 	hubClient, err := client.New(config, client.Options{})
 	testkit.Must(t, err)

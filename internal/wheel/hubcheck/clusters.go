@@ -23,13 +23,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func (h *hub) checkAddon(ctx context.Context, found *Findings) error {
-	clusters, all := &clusterv1.ManagedClusterList{}, &addonv1alpha1.ManagedClusterAddOnList{}
-	if err := cmp.Or(h.List(ctx, clusters), h.List(ctx, all)); err != nil {
+func (h *hub) checkAddon(ctx context.Context, findings *Findings) error {
+	clusters, addonList := &clusterv1.ManagedClusterList{}, &addonv1alpha1.ManagedClusterAddOnList{}
+	if err := cmp.Or(h.List(ctx, clusters), h.List(ctx, addonList)); err != nil {
 		return err
 	}
 	addons := map[string]*addonv1alpha1.ManagedClusterAddOn{}
-	for _, addon := range all.Items {
+	for _, addon := range addonList.Items {
 		if addon.Name == dispatch.AddonName {
 			addons[addon.Namespace] = &addon
 		}
@@ -38,34 +38,34 @@ func (h *hub) checkAddon(ctx context.Context, found *Findings) error {
 	for _, cluster := range clusters.Items {
 		switch name, addon := cluster.Name, addons[cluster.Name]; {
 		case !cluster.Spec.HubAcceptsClient:
-			found.add(Warning, "cluster "+name+" is not accepted", command("clusteradm accept --clusters %s", name))
+			findings.add(Warning, "cluster "+name+" is not accepted", command("clusteradm accept --clusters %s", name))
 		case addon == nil:
 			disabled = append(disabled, name)
 		case !rollout.IsAvailable(&cluster):
-			found.add(Error, "cluster "+name+" is unreachable", "on that cluster, check the klusterlet: kubectl get pods -n open-cluster-management-agent")
+			findings.add(Error, "cluster "+name+" is unreachable", "on that cluster, check the klusterlet: kubectl get pods -n open-cluster-management-agent")
 		case dispatch.CheckOpen(name, addon) != nil:
-			found.add(Error, dispatch.CheckOpen(name, addon).Error(), command("find the cause with kubectl describe managedclusteraddon %s -n %s", addon.Name, name))
+			findings.add(Error, dispatch.CheckOpen(name, addon).Error(), command("find the cause with kubectl describe managedclusteraddon %s -n %s", addon.Name, name))
 		case !meta.IsStatusConditionTrue(addon.Status.Conditions, addonv1alpha1.ManagedClusterAddOnConditionAvailable):
-			found.add(Error, "the agent on cluster "+name+" is unavailable",
+			findings.add(Error, "the agent on cluster "+name+" is unavailable",
 				"on that cluster, check its pod: kubectl describe pods -l app.kubernetes.io/name=wheelwright-agent -n "+dispatch.InstallNamespace(addon))
 		default:
 			available = append(available, name)
 		}
 	}
 	if len(clusters.Items) == 0 {
-		found.add(Warning, "no cluster has joined the hub", command("on each cluster, run the join command printed by clusteradm get token"))
+		findings.add(Warning, "no cluster has joined the hub", command("on each cluster, run the join command printed by clusteradm get token"))
 	}
 	if len(disabled) > 0 {
-		found.add(Warning, "not enabled on "+condition.Count(len(disabled), "cluster"),
+		findings.add(Warning, "not enabled on "+condition.Count(len(disabled), "cluster"),
 			command("clusteradm addon enable --names %s --clusters %s", dispatch.AddonName, strings.Join(disabled, ",")))
 	}
 	if len(available) > 0 {
-		found.add(OK, "available on "+condition.Count(len(available), "cluster"), "")
+		findings.add(OK, "available on "+condition.Count(len(available), "cluster"), "")
 	}
 	return nil
 }
 
-func (h *hub) checkBindings(ctx context.Context, found *Findings) error {
+func (h *hub) checkBindings(ctx context.Context, findings *Findings) error {
 	bindings, clusterSets, clusters := &clusterv1beta2.ManagedClusterSetBindingList{}, &clusterv1beta2.ManagedClusterSetList{}, &clusterv1.ManagedClusterList{}
 	delivering, err := h.deliveringNamespaces(ctx)
 	if err := cmp.Or(err, h.List(ctx, bindings), h.List(ctx, clusterSets), h.List(ctx, clusters)); err != nil {
@@ -76,7 +76,7 @@ func (h *hub) checkBindings(ctx context.Context, found *Findings) error {
 		name := binding.Spec.ClusterSet
 		bound[binding.Namespace] = name
 		if !slices.ContainsFunc(clusterSets.Items, func(set clusterv1beta2.ManagedClusterSet) bool { return set.Name == name }) {
-			found.add(Warning, fmt.Sprintf("namespace %s is bound to cluster set %s, which does not exist", binding.Namespace, name),
+			findings.add(Warning, fmt.Sprintf("namespace %s is bound to cluster set %s, which does not exist", binding.Namespace, name),
 				command("clusteradm create clusterset %s", name))
 		}
 	}
@@ -86,17 +86,17 @@ func (h *hub) checkBindings(ctx context.Context, found *Findings) error {
 		case err != nil:
 			return err
 		case bound[namespace] == "":
-			found.add(Error, "namespace "+namespace+" has something to deliver, but is bound to no cluster set", command(bind, namespace))
+			findings.add(Error, "namespace "+namespace+" has something to deliver, but is bound to no cluster set", command(bind, namespace))
 		case !slices.ContainsFunc(clusters.Items, func(cluster clusterv1.ManagedCluster) bool { return reach.Has(&cluster) }):
-			found.add(Error, "the cluster sets of namespace "+namespace+" contain no cluster", command("clusteradm clusterset set %s --clusters CLUSTER", bound[namespace]))
+			findings.add(Error, "the cluster sets of namespace "+namespace+" contain no cluster", command("clusteradm clusterset set %s --clusters CLUSTER", bound[namespace]))
 		}
 	}
 	switch {
-	case len(*found) > 0:
+	case len(*findings) > 0:
 	case len(bound) == 0:
-		found.add(Warning, "no namespace is bound to a cluster set", command(bind, "NAMESPACE"))
+		findings.add(Warning, "no namespace is bound to a cluster set", command(bind, "NAMESPACE"))
 	default:
-		found.add(OK, "bound to "+condition.Count(len(bound), "namespace"), "")
+		findings.add(OK, "bound to "+condition.Count(len(bound), "namespace"), "")
 	}
 	return nil
 }

@@ -28,7 +28,7 @@ func (h *hub) installCommand() string {
 		charts.Hub, installation.Path(chartPath), h.namespace, strings.Replace(terminal.Context, "--context", "--kube-context", 1))
 }
 
-func (h *hub) checkCRDs(ctx context.Context, found *Findings) error {
+func (h *hub) checkCRDs(ctx context.Context, findings *Findings) error {
 	chart, err := charts.Load(charts.Hub)
 	if err != nil {
 		return err
@@ -53,14 +53,14 @@ func (h *hub) checkCRDs(ctx context.Context, found *Findings) error {
 	}
 	switch total := len(chart.CRDObjects()); {
 	case len(missing) == total:
-		found.add(Warning, "not installed", h.installCommand())
+		findings.add(Warning, "not installed", h.installCommand())
 	case len(newer) > 0: // applying this program's CRDs would drop stored fields
-		found.add(Unknown, "newer than this program: "+strings.Join(newer, ", "), "run the check with the wheel of the hub's version")
+		findings.add(Unknown, "newer than this program: "+strings.Join(newer, ", "), "run the check with the wheel of the hub's version")
 	case len(missing)+len(outdated) > 0:
-		found.add(Error, "missing, or different from this program's: "+strings.Join(append(missing, outdated...), ", "),
+		findings.add(Error, "missing, or different from this program's: "+strings.Join(append(missing, outdated...), ", "),
 			command("kubectl apply --server-side --force-conflicts -f %s", installation.Path(chartPath+"/crds")))
 	default:
-		found.add(OK, fmt.Sprintf("all %d are up to date", total), "")
+		findings.add(OK, fmt.Sprintf("all %d are up to date", total), "")
 	}
 	return nil
 }
@@ -98,7 +98,7 @@ func fieldsOf(crd *apiextensionsv1.CustomResourceDefinition) sets.Set[string] {
 	return fields
 }
 
-func (h *hub) checkManager(ctx context.Context, found *Findings) error {
+func (h *hub) checkManager(ctx context.Context, findings *Findings) error {
 	addons := &addonv1alpha1.ClusterManagementAddOnList{}
 	if err := h.listOptional(ctx, addons); err != nil {
 		return err
@@ -107,19 +107,19 @@ func (h *hub) checkManager(ctx context.Context, found *Findings) error {
 	manager := &appsv1.Deployment{}
 	switch err := h.Get(ctx, client.ObjectKey{Namespace: h.namespace, Name: charts.Hub}, manager); {
 	case apierrors.IsNotFound(err) && registered:
-		found.add(Error, "the addon is registered, but the hub manager is not in namespace "+h.namespace,
+		findings.add(Error, "the addon is registered, but the hub manager is not in namespace "+h.namespace,
 			"pass its namespace with --namespace, or run "+h.installCommand())
 	case apierrors.IsNotFound(err):
-		found.add(Warning, "not installed", h.installCommand())
+		findings.add(Warning, "not installed", h.installCommand())
 	case err != nil:
 		return err
 	case !registered:
-		found.add(Error, "the ClusterManagementAddOn "+dispatch.AddonName+" is missing", h.installCommand())
+		findings.add(Error, "the ClusterManagementAddOn "+dispatch.AddonName+" is missing", h.installCommand())
 	case manager.Status.AvailableReplicas == 0:
-		found.add(Error, "no replica is available",
+		findings.add(Error, "no replica is available",
 			command("find the cause with kubectl describe deployments,pods -n %s -l app.kubernetes.io/name=%s", h.namespace, charts.Hub))
 	default:
-		found.add(OK, fmt.Sprintf("%d of %d replicas are available", manager.Status.AvailableReplicas, manager.Status.Replicas), "")
+		findings.add(OK, fmt.Sprintf("%d of %d replicas are available", manager.Status.AvailableReplicas, manager.Status.Replicas), "")
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ type userCheck struct {
 	asUser    client.Writer
 	user      User
 	namespace string
-	// allowed has the answers so far, since Spaces share namespaces and clusters.
+	// allowed caches access reviews, since Spaces share namespaces and clusters.
 	allowed map[authorizationv1.ResourceAttributes]bool
 }
 
@@ -122,23 +122,23 @@ func (c *userCheck) hasAnyVerb(ctx context.Context, p permission) (bool, error) 
 	return false, nil
 }
 
-func (c *userCheck) checkPermissions(ctx context.Context, found *Findings) error {
-	in := func(resource string, verbs ...string) permission {
+func (c *userCheck) checkPermissions(ctx context.Context, findings *Findings) error {
+	namespaced := func(resource string, verbs ...string) permission {
 		return permission{verbs: verbs, resource: resource, namespace: c.namespace}
 	}
-	publish := []permission{in(revisions, "create"), in(revisions, edit...), in(revisions+"/approval", "update")}
+	publish := []permission{namespaced(revisions, "create"), namespaced(revisions, edit...), namespaced(revisions+"/approval", "update")}
 	var can, cannot []string
 	for _, action := range []struct {
 		name  string
 		needs []permission
 	}{
-		{"view", []permission{in(applications, read...), in(spaces, read...), in(orders, read...), in(revisions, read...)}},
+		{"view", []permission{namespaced(applications, read...), namespaced(spaces, read...), namespaced(orders, read...), namespaced(revisions, read...)}},
 		{"publish packages", publish},
-		{"deploy", slices.Concat(publish, []permission{in(spaces, "create"), in(applications, "create")})},
-		{"deploy Vald", []permission{in(valdReleases, "create")}},
-		{"create and promote orders", []permission{in(orders, "create"), in(revisions+"/approval", "update")}},
-		{"approve every stage", []permission{in(orders, edit...), in(stages, "approve")}},
-		{"force every stage", []permission{in(orders, edit...), in(stages, "force")}},
+		{"deploy", slices.Concat(publish, []permission{namespaced(spaces, "create"), namespaced(applications, "create")})},
+		{"deploy Vald", []permission{namespaced(valdReleases, "create")}},
+		{"create and promote orders", []permission{namespaced(orders, "create"), namespaced(revisions+"/approval", "update")}},
+		{"approve every stage", []permission{namespaced(orders, edit...), namespaced(stages, "approve")}},
+		{"force every stage", []permission{namespaced(orders, edit...), namespaced(stages, "force")}},
 	} {
 		switch allowed, err := c.has(ctx, action.needs...); {
 		case err != nil:
@@ -150,29 +150,29 @@ func (c *userCheck) checkPermissions(ctx context.Context, found *Findings) error
 		}
 	}
 	if len(can) == 0 {
-		found.add(Warning, fmt.Sprintf("%s has no role in namespace %s", c.user.Name, c.namespace),
+		findings.add(Warning, fmt.Sprintf("%s has no role in namespace %s", c.user.Name, c.namespace),
 			"name the user's groups with --as-group, or run "+command("kubectl create rolebinding NAME -n %s --clusterrole wheelwright-viewer --user USER", c.namespace))
 		return nil
 	}
-	found.add(OK, fmt.Sprintf("%s can: %s", c.user.Name, strings.Join(can, ", ")), "")
+	findings.add(OK, fmt.Sprintf("%s can: %s", c.user.Name, strings.Join(can, ", ")), "")
 	if len(cannot) > 0 {
-		found.add(OK, fmt.Sprintf("%s cannot: %s", c.user.Name, strings.Join(cannot, ", ")), "")
+		findings.add(OK, fmt.Sprintf("%s cannot: %s", c.user.Name, strings.Join(cannot, ", ")), "")
 	}
-	return c.checkFleetAccess(ctx, found)
+	return c.checkFleetAccess(ctx, findings)
 }
 
-func (c *userCheck) checkFleetAccess(ctx context.Context, found *Findings) error {
+func (c *userCheck) checkFleetAccess(ctx context.Context, findings *Findings) error {
 	readsClusters, err := c.has(ctx, permission{verbs: read, resource: clusters})
 	if err != nil {
 		return err
 	}
 	if !readsClusters {
-		found.add(Warning, c.user.Name+" cannot read cluster labels, which diffs need",
+		findings.add(Warning, c.user.Name+" cannot read cluster labels, which diffs need",
 			command("kubectl create clusterrolebinding NAME --clusterrole wheelwright-fleet-viewer --group system:authenticated"))
 	}
 	readsWorks, err := c.has(ctx, permission{verbs: read, resource: works})
 	if readsWorks {
-		found.add(Warning, c.user.Name+" can read all ManifestWorks, which contain the manifests and chart values of every namespace",
+		findings.add(Warning, c.user.Name+" can read all ManifestWorks, which contain the manifests and chart values of every namespace",
 			"grant this only to the hub's administrators; the viewer role does not need it")
 	}
 	return err

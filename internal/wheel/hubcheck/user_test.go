@@ -27,26 +27,26 @@ import (
 func expectAs(t *testing.T, caller *rest.Config, user User, parts ...string) {
 	t.Helper()
 	testkit.Retry(t, time.Minute, func(ctx context.Context) error {
-		found, err := RunAs(ctx, caller, user, "pay")
+		findings, err := RunAs(ctx, caller, user, "pay")
 		if err != nil {
 			return err
 		}
 		var out strings.Builder
-		testkit.Must(t, found.Print(&out))
+		testkit.Must(t, findings.Print(&out))
 		for _, part := range parts {
 			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), part) {
 				return fmt.Errorf("%q is not in:\n%s", part, &out)
 			}
 		}
-		if found.Has(Error) != strings.Contains(strings.Join(parts, " "), "error gates") {
+		if findings.Has(Error) != strings.Contains(strings.Join(parts, " "), "error gates") {
 			return fmt.Errorf("unexpected errors:\n%s", &out)
 		}
 		return nil
 	})
 }
 
-// It is parallel so that it runs after TestEachStepOfAnInstallation, which needs an empty hub.
-func TestUsersOfTheProtectedExample(t *testing.T) {
+// This test is parallel so that it runs after TestInstallationSteps, which needs an empty hub.
+func TestRunAsProtectedExample(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	assets, err := build.ControlPlane(ctx, nil)
@@ -85,7 +85,7 @@ func TestUsersOfTheProtectedExample(t *testing.T) {
 	self.Impersonate = rest.ImpersonationConfig{UserName: developer.Name, Groups: developer.Groups}
 	expectAs(t, self, User{Name: developer.Name}, "developer can: view", "unknown gates: only these namespaces were checked", "cannot bypass")
 
-	// The way around the gate can be in any namespace.
+	// A bypass can come from any namespace.
 	other := metav1.ObjectMeta{Namespace: "kube-public", Name: "prod-clusters"}
 	testkit.Must(t, admin.Create(ctx, &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: other, Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: other.Name}}))
 	testkit.Must(t, admin.Create(ctx, &rbacv1.RoleBinding{

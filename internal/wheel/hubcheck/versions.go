@@ -32,29 +32,29 @@ func older(text string, minimum *version.Version) bool {
 	return err == nil && parsed.LessThan(minimum)
 }
 
-func (h *hub) checkKubernetes(ctx context.Context, found *Findings) error {
+func (h *hub) checkKubernetes(ctx context.Context, findings *Findings) error {
 	if older(h.version, oldestHub) {
-		found.add(Error, "the hub runs "+h.version, fmt.Sprintf("upgrade it to Kubernetes %s or newer", oldestHub))
+		findings.add(Error, "the hub runs "+h.version, fmt.Sprintf("upgrade it to Kubernetes %s or newer", oldestHub))
 	} else {
-		found.add(OK, "the hub runs "+h.version, "")
+		findings.add(OK, "the hub runs "+h.version, "")
 	}
 	clusters := &clusterv1.ManagedClusterList{}
 	err := h.listOptional(ctx, clusters)
 	for _, cluster := range clusters.Items {
 		if runs := cluster.Status.Version.Kubernetes; older(runs, oldestSpoke) {
-			found.add(Warning, fmt.Sprintf("cluster %s runs %s, which the agent does not support", cluster.Name, runs),
+			findings.add(Warning, fmt.Sprintf("cluster %s runs %s, which the agent does not support", cluster.Name, runs),
 				fmt.Sprintf("upgrade it to Kubernetes %s or newer", oldestSpoke))
 		}
 	}
 	return err
 }
 
-func (h *hub) checkOCM(ctx context.Context, found *Findings) error {
+func (h *hub) checkOCM(ctx context.Context, findings *Findings) error {
 	for _, list := range []client.ObjectList{
 		&clusterv1.ManagedClusterList{}, &clusterv1beta2.ManagedClusterSetList{}, &workv1.ManifestWorkList{}, &addonv1alpha1.AddOnDeploymentConfigList{},
 	} {
 		if err := h.List(ctx, list, client.Limit(1)); meta.IsNoMatchError(err) {
-			found.add(Error, "this cluster is not an Open Cluster Management hub: "+err.Error(), command("clusteradm init --wait"))
+			findings.add(Error, "this cluster is not an Open Cluster Management hub: "+err.Error(), command("clusteradm init --wait"))
 			return nil
 		} else if err != nil {
 			return err
@@ -70,10 +70,10 @@ func (h *hub) checkOCM(ctx context.Context, found *Findings) error {
 	if len(managers.Items) > 0 {
 		image, _, _ = unstructured.NestedString(managers.Items[0].Object, "spec", "registrationImagePullSpec")
 	}
-	found.add(assessOCM(image))
+	findings.add(assessOCM(image))
 	features, err := ocm.DetectFeatures(ctx, h)
 	if err == nil && !features.FeedbackWatch {
-		found.add(Warning, "work agents poll for feedback, so health can take two minutes to arrive", "upgrade OCM to 1.3 or newer")
+		findings.add(Warning, "work agents poll for feedback, so health can take two minutes to arrive", "upgrade OCM to 1.3 or newer")
 	}
 	return err
 }
