@@ -26,7 +26,7 @@ import (
 // Cluster is a row of wheel get cluster.
 type Cluster struct {
 	*clusterv1.ManagedCluster
-	// State is Ready, or what keeps deliveries from the cluster.
+	// State is Ready, or the reason why deliveries cannot reach the cluster.
 	State string
 	// Load is nil if the user may not list Applications.
 	Load *overview.Load
@@ -42,21 +42,21 @@ func ManagedClusters(ctx context.Context, hubReader client.Reader, name string, 
 	case apierrors.IsForbidden(err):
 		return nil, fmt.Errorf("you may not list clusters: ask for a ClusterRoleBinding to wheelwright-fleet-viewer (%w)", err)
 	case err != nil:
-		return nil, fatal("ManagedClusters", err)
+		return nil, listError("ManagedClusters", err)
 	case name != "" && len(list.Items) == 0:
 		return nil, noSuchCluster(name)
 	}
 	return pointers(list.Items), nil
 }
 
-// Describe adds their health to clusters. It counts the Applications of a namespace, or of all if that is empty. For a user who may not
-// list all, it counts those of ownNamespace.
+// Describe returns clusters with their health. It counts the Applications in namespace, or in all namespaces if that is
+// empty. If the user may not list all of them, it falls back to ownNamespace.
 func Describe(
 	ctx context.Context, hubReader client.Reader, managed []*clusterv1.ManagedCluster, namespace, ownNamespace string,
 ) (clusters []Cluster, warnings []string, err error) {
 	addons, apps := &addonv1alpha1.ManagedClusterAddOnList{}, &corev1alpha1.ApplicationList{}
 	addonsErr := hubReader.List(ctx, addons, client.MatchingFields{"metadata.name": dispatch.AddonName})
-	if err := fatal("ManagedClusterAddOns", addonsErr); err != nil {
+	if err := listError("ManagedClusterAddOns", addonsErr); err != nil {
 		return nil, nil, err
 	} else if addonsErr != nil {
 		warnings = append(warnings, "you may not list ManagedClusterAddOns, so the health of the agents is unknown")
@@ -67,7 +67,7 @@ func Describe(
 			warnings = append(warnings, "only the Applications of namespace "+ownNamespace+" are counted")
 		}
 	}
-	if err := fatal("Applications", appsErr); err != nil {
+	if err := listError("Applications", appsErr); err != nil {
 		return nil, nil, err
 	} else if appsErr != nil {
 		warnings = append(warnings, "no Applications are counted: name a namespace that you may read with -n")
@@ -87,7 +87,7 @@ func Describe(
 	return clusters, append(warnings, unknown...), nil
 }
 
-// stateOf takes a nil addon for a cluster that has none.
+// stateOf returns Cluster.State. addon is nil if the cluster has none.
 func stateOf(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClusterAddOn, knowsAddons bool) string {
 	switch {
 	case cluster.DeletionTimestamp != nil:
@@ -108,7 +108,7 @@ func stateOf(cluster *clusterv1.ManagedCluster, addon *addonv1alpha1.ManagedClus
 
 // PrintClusters writes the table of wheel get cluster.
 func PrintClusters(out io.Writer, clusters []Cluster, format Format) error {
-	return terminal.Table(uncut{out}, cellsOf(clusters, []column[Cluster]{
+	return terminal.Table(untruncated{out}, cellsOf(clusters, []column[Cluster]{
 		{"NAME", true, func(c Cluster) string { return c.Name }},
 		{"STATUS", true, func(c Cluster) string { return c.State }},
 		{"HEALTHY", true, func(c Cluster) string {
@@ -133,7 +133,7 @@ func agentVersion(cluster Cluster) string {
 	return ""
 }
 
-// labelsOf leaves out the long labels that OCM sets, unless all are wanted.
+// labelsOf formats a cluster's labels. It omits OCM's long labels unless all is set.
 func labelsOf(cluster Cluster, all bool) string {
 	var pairs []string
 	for _, key := range slices.Sorted(maps.Keys(cluster.Labels)) {

@@ -1,4 +1,3 @@
-// Package inventory reads and prints the tables of wheel list and wheel get cluster.
 package inventory
 
 import (
@@ -44,11 +43,11 @@ func Rows(ctx context.Context, hubReader client.Reader, query Query) (rows []ove
 		return nil, nil, fmt.Errorf("reading ManagedCluster %s: %w", query.Cluster, err)
 	}
 	isGone := apierrors.IsNotFound(err)
-	rows, more := overview.OnCluster(objects, overview.Cluster{Name: query.Cluster, Unreachable: isGone || err == nil && !rollout.IsAvailable(cluster)})
+	rows, clusterWarnings := overview.OnCluster(objects, overview.Cluster{Name: query.Cluster, Unreachable: isGone || err == nil && !rollout.IsAvailable(cluster)})
 	if isGone && len(rows) == 0 {
 		return nil, nil, noSuchCluster(query.Cluster)
 	}
-	return rows, append(warnings, more...), nil
+	return rows, append(warnings, clusterWarnings...), nil
 }
 
 func noSuchCluster(name string) error {
@@ -62,15 +61,15 @@ func Read(ctx context.Context, hubReader client.Reader, namespace string) (objec
 	var group errgroup.Group
 	group.Go(func() error {
 		spacesErr = hubReader.List(ctx, spaces, client.InNamespace(namespace))
-		return fatal("Spaces", spacesErr)
+		return listError("Spaces", spacesErr)
 	})
 	group.Go(func() error {
 		appsErr = hubReader.List(ctx, apps, client.InNamespace(namespace))
-		return fatal("Applications", appsErr)
+		return listError("Applications", appsErr)
 	})
 	group.Go(func() error {
 		ordersErr = listUnfinished(ctx, hubReader, orders, namespace)
-		return fatal("ChangeOrders", ordersErr)
+		return listError("ChangeOrders", ordersErr)
 	})
 	switch err := group.Wait(); {
 	case err != nil:
@@ -94,8 +93,8 @@ func Read(ctx context.Context, hubReader client.Reader, namespace string) (objec
 	return objects, warnings, err
 }
 
-// fatal returns nil for a denial, since the other kinds may be allowed.
-func fatal(kinds string, err error) error {
+// listError wraps a List error. It ignores Forbidden, since other kinds may be allowed.
+func listError(kinds string, err error) error {
 	switch {
 	case err == nil || apierrors.IsForbidden(err):
 		return nil
@@ -105,7 +104,7 @@ func fatal(kinds string, err error) error {
 	return fmt.Errorf("listing %s: %w", kinds, err)
 }
 
-// listUnfinished leaves out the orders that explain nothing, which are most.
+// listUnfinished lists orders, except completed and superseded ones, which are the majority and do not affect the rows.
 func listUnfinished(ctx context.Context, hubReader client.Reader, orders *changev1alpha1.ChangeOrderList, namespace string) error {
 	var unfinished []fields.Selector
 	for _, phase := range []changev1alpha1.ChangeOrderPhase{changev1alpha1.PhaseComplete, changev1alpha1.PhaseUnverified, changev1alpha1.PhaseSuperseded} {
@@ -119,19 +118,19 @@ func listUnfinished(ctx context.Context, hubReader client.Reader, orders *change
 	return err
 }
 
-// addTargetNamespaces adds the Applications that the Spaces have released to other namespaces, where the user may read them. Rows lack
-// only details without them.
-func addTargetNamespaces(ctx context.Context, hubReader client.Reader, objects *overview.Objects, own string) error {
+// addTargetNamespaces adds the Applications that the Spaces have released to other namespaces, if the user may read
+// them. They only add details to the rows.
+func addTargetNamespaces(ctx context.Context, hubReader client.Reader, objects *overview.Objects, sourceNamespace string) error {
 	released := map[string][]string{}
 	for _, space := range objects.Spaces {
-		if target := space.Spec.TargetNamespace; target != "" && target != own && space.Status.Release != nil {
+		if target := space.Spec.TargetNamespace; target != "" && target != sourceNamespace && space.Status.Release != nil {
 			released[target] = append(released[target], string(space.UID))
 		}
 	}
 	for namespace, uids := range released {
 		apps := &corev1alpha1.ApplicationList{}
 		err := hubReader.List(ctx, apps, client.InNamespace(namespace), client.HasLabels{changev1alpha1.SpaceUIDLabel})
-		if err := fatal("Applications", err); err != nil {
+		if err := listError("Applications", err); err != nil {
 			return err
 		}
 		for _, app := range pointers(apps.Items) {

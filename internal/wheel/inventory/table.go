@@ -15,7 +15,7 @@ import (
 // Format chooses the optional columns of a table.
 type Format struct {
 	Namespaces, Wide bool
-	// Now is what ages count from.
+	// Now is the reference time for ages.
 	Now time.Time
 }
 
@@ -29,11 +29,11 @@ type column[T any] struct {
 func cellsOf[T any](items []T, columns []column[T]) [][]string {
 	columns = slices.DeleteFunc(columns, func(c column[T]) bool { return !c.isShown })
 	table := make([][]string, len(items)+1)
-	for at, c := range columns {
+	for index, c := range columns {
 		table[0] = append(table[0], c.name)
 		for i, item := range items {
 			text := c.cell(item)
-			if text == "" && at < len(columns)-1 {
+			if text == "" && index < len(columns)-1 {
 				text = "-"
 			}
 			table[i+1] = append(table[i+1], text)
@@ -42,14 +42,14 @@ func cellsOf[T any](items []T, columns []column[T]) [][]string {
 	return table
 }
 
-// uncut hides that a writer is a terminal, so that a table wraps instead of losing the end of its messages.
-type uncut struct{ io.Writer }
+// untruncated hides that a writer is a terminal, so that long rows wrap instead of being truncated.
+type untruncated struct{ io.Writer }
 
 // PrintRows writes the table of wheel list.
 func PrintRows(out io.Writer, rows []overview.Row, format Format) error {
 	type row = overview.Row
 	hasStages := slices.ContainsFunc(rows, func(r row) bool { return r.Stage != "" })
-	return terminal.Table(uncut{out}, cellsOf(rows, []column[row]{
+	return terminal.Table(untruncated{out}, cellsOf(rows, []column[row]{
 		{"NAMESPACE", format.Namespaces, func(r row) string { return r.Namespace }},
 		{"NAME", true, func(r row) string { return r.Name }},
 		{"STAGE", hasStages, func(r row) string { return stage(rows, r) }},
