@@ -48,32 +48,32 @@ type application struct {
 // readArgo converts Applications and ApplicationSets that are declared together, and keeps the order of their sync waves.
 func (c *converter) readArgo(ctx context.Context, objects []object, cluster string, parent *origin) {
 	waves := map[int][]*origin{}
-	for _, found := range objects {
-		if found.namespace == "" {
-			found.namespace = argoNamespace
+	for _, obj := range objects {
+		if obj.namespace == "" {
+			obj.namespace = argoNamespace
 			if parent != nil && parent.kind == kindApplication {
-				found.namespace = parent.namespace
+				obj.namespace = parent.namespace
 			}
 		}
-		o := c.declare(found, cluster, parent)
+		o := c.declare(obj, cluster, parent)
 		if o == nil {
 			continue
 		}
 		var owned struct {
 			Metadata struct{ OwnerReferences []reference }
 		}
-		if unmarshal(found.json, &owned) == nil && slices.ContainsFunc(objects, func(other object) bool {
+		if unmarshal(obj.json, &owned) == nil && slices.ContainsFunc(objects, func(other object) bool {
 			return other.kind == kindApplicationSet && slices.ContainsFunc(owned.Metadata.OwnerReferences, func(owner reference) bool { return owner.Name == other.name })
 		}) {
 			o.skipped = "its ApplicationSet is converted instead"
 			continue
 		}
 		if o.waits = true; o.kind == kindApplicationSet {
-			convert(o, found.json, func(set *applicationSet) error { return c.readApplicationSet(ctx, o, set) })
+			convert(o, obj.json, func(set *applicationSet) error { return c.readApplicationSet(ctx, o, set) })
 		} else {
-			convert(o, found.json, func(app *application) error { return c.readApplication(ctx, o, app, nil) })
+			convert(o, obj.json, func(app *application) error { return c.readApplication(ctx, o, app, nil) })
 		}
-		wave, err := strconv.Atoi(cmp.Or(strings.TrimSpace(found.resource.GetAnnotations()[syncorder.WaveAnnotation]), "0"))
+		wave, err := strconv.Atoi(cmp.Or(strings.TrimSpace(obj.resource.GetAnnotations()[syncorder.WaveAnnotation]), "0"))
 		if err != nil {
 			o.gap("its annotation %s is not a number", syncorder.WaveAnnotation)
 		}
@@ -117,7 +117,8 @@ func (c *converter) orderWaves() {
 	}
 }
 
-// readApplication takes the clusters that its placeholders stand for, or nil if it has none.
+// readApplication converts an Application. generated selects the clusters for its placeholders, and is nil if it has
+// none.
 func (c *converter) readApplication(ctx context.Context, o *origin, app *application, generated *selection) error {
 	spec, destination := app.Spec, app.Spec.Destination.get()
 	if annotations := app.Metadata.Annotations.value; len(annotations) == 1 && annotations[syncorder.WaveAnnotation] != "" {
@@ -139,16 +140,16 @@ func (c *converter) readApplication(ctx context.Context, o *origin, app *applica
 	}
 	readSyncPolicy(o, app)
 	for i, rule := range spec.IgnoreDifferences.get() {
-		place, paths := fmt.Sprintf("spec.ignoreDifferences[%d]", i), rule.JSONPointers
+		fieldPath, paths := fmt.Sprintf("spec.ignoreDifferences[%d]", i), rule.JSONPointers
 		for _, expression := range rule.JQPathExpressions {
 			if pointer, isSimple := pointerOf(expression); isSimple {
 				paths = append(paths, pointer)
 			} else {
-				o.gap("%s.jqPathExpressions: write %s as a JSON pointer in spec.ignoreFields", place, expression)
+				o.gap("%s.jqPathExpressions: write %s as a JSON pointer in spec.ignoreFields", fieldPath, expression)
 			}
 		}
 		anyIsEmpty := func(value string) string { return strings.TrimPrefix(value, "*") }
-		base.ignoreFields = appendRule(o, base.ignoreFields, place,
+		base.ignoreFields = appendRule(o, base.ignoreFields, fieldPath,
 			corev1alpha1.IgnoreRule{Group: anyIsEmpty(rule.Group), Kind: anyIsEmpty(rule.Kind), Namespace: rule.Namespace, Name: rule.Name, Paths: paths})
 	}
 	sources := spec.Sources.get()
@@ -202,7 +203,7 @@ func (c *converter) destination(o *origin, name, server string, generated *selec
 	return named(dnsLabel(strings.TrimPrefix(address, "https://"))), nil
 }
 
-// syncOptions has the advice for those that make a difference. The others describe what a Space does in any case.
+// syncOptions maps Argo CD sync options to advice. It is empty for options that match a Space's default behavior.
 var syncOptions = map[string]string{
 	"CreateNamespace": "", "ServerSideApply": "", "RespectIgnoreDifferences": "", "ApplyOutOfSyncOnly": "", "PruneLast": "", "FailOnSharedResource": "",
 	"SkipDryRunOnMissingResource": "", "PrunePropagationPolicy": "", "Validate": "", "ClientSideApplyMigration": "",
@@ -250,5 +251,5 @@ func pointerOf(expression string) (pointer string, isSimple bool) {
 
 // hasFile reports whether a directory has a file whose name matches, also in subdirectories if isRecursive is set.
 func (c *converter) hasFile(dir string, isRecursive bool, matches func(name string) bool) bool {
-	return slices.ContainsFunc(c.repository.below(dir), func(name string) bool { return (isRecursive || path.Dir(name) == dir) && matches(name) })
+	return slices.ContainsFunc(c.repository.filesUnder(dir), func(name string) bool { return (isRecursive || path.Dir(name) == dir) && matches(name) })
 }

@@ -55,7 +55,7 @@ type generator struct {
 // parameters are one result of a generator. They are nested for Go templates, and otherwise flat.
 type parameters struct {
 	values values
-	// clusters are those that its placeholders stand for, or nil.
+	// clusters selects the clusters for the placeholders. It is nil without placeholders.
 	clusters *selection
 }
 
@@ -123,8 +123,8 @@ func (r setReader) shaped(nested values) values {
 	return flattened("", nested)
 }
 
-// within replaces the templates in a field of a generator.
-func within[T any](ctx context.Context, r setReader, value T, p values) (result T, err error) {
+// renderField renders the templates in a generator field.
+func renderField[T any](ctx context.Context, r setReader, value T, p values) (result T, err error) {
 	if p == nil {
 		return value, nil
 	}
@@ -136,27 +136,27 @@ func within[T any](ctx context.Context, r setReader, value T, p values) (result 
 }
 
 // withValues adds the field values of a generator, which can refer to the other parameters.
-func (r setReader) withValues(ctx context.Context, p parameters, own, outer values) (parameters, error) {
+func (r setReader) withValues(ctx context.Context, p parameters, extra, outer values) (parameters, error) {
 	if r.isGo && p.clusters != nil {
-		if err := checkPlain(own, nil); err != nil {
+		if err := checkPlain(extra, nil); err != nil {
 			return p, err
 		}
 	}
-	own, err := within(ctx, r, own, merged(outer, p.values))
-	if len(own) > 0 {
-		p.values = merged(p.values, r.shaped(values{"values": own}))
+	extra, err := renderField(ctx, r, extra, merged(outer, p.values))
+	if len(extra) > 0 {
+		p.values = merged(p.values, r.shaped(values{"values": extra}))
 	}
 	return p, err
 }
 
 func (r setReader) fromList(ctx context.Context, g generator, outer values) ([]parameters, error) {
-	list, err := within(ctx, r, g.List.get(), outer)
+	list, err := renderField(ctx, r, g.List.get(), outer)
 	if err != nil {
 		return nil, err
 	}
-	more, err := decodeElements("elementsYaml", list.ElementsYAML)
+	elements, err := decodeElements("elementsYaml", list.ElementsYAML)
 	var all []parameters
-	for _, element := range slices.Concat(list.Elements, more) {
+	for _, element := range slices.Concat(list.Elements, elements) {
 		all = append(all, parameters{values: r.shaped(element)})
 	}
 	return all, err
@@ -168,13 +168,13 @@ func decodeElements(name, text string) ([]values, error) {
 		return nil, err
 	}
 	var list []values
-	var one values
+	var single values
 	encoded, err := yaml.YAMLToJSON([]byte(text))
 	switch {
 	case err == nil && unmarshal(encoded, &list) == nil:
 		return list, nil
-	case err == nil && unmarshal(encoded, &one) == nil:
-		return []values{one}, nil
+	case err == nil && unmarshal(encoded, &single) == nil:
+		return []values{single}, nil
 	}
 	return nil, fmt.Errorf("%s is not a valid map or list of maps", name)
 }
@@ -193,9 +193,9 @@ func withLabel(key, value string) selection {
 // metadataKey matches the references to a cluster's labels and annotations in the JSON of an ApplicationSet.
 var metadataKey = regexp.MustCompile(`metadata\.(labels|annotations)(?:\.([\w./-]*\w)|\s+\\"([\w./-]+)\\")`)
 
-// fromClusters has one result for each cluster if the fleet is known. Otherwise, it has one with placeholders for all that it selects.
+// fromClusters returns one result per cluster if the fleet is known, and otherwise a single result with placeholders.
 func (r setReader) fromClusters(ctx context.Context, g generator, outer values) ([]parameters, error) {
-	selector, err := within(ctx, r, g.Clusters.get().Selector, outer)
+	selector, err := renderField(ctx, r, g.Clusters.get().Selector, outer)
 	if err != nil {
 		return nil, err
 	}
@@ -219,8 +219,8 @@ func (r setReader) fromClusters(ctx context.Context, g generator, outer values) 
 	for i := range r.ManagedClusters {
 		if cluster := &r.ManagedClusters[i]; clusters.matches(cluster) {
 			pairs := map[string]values{"labels": {}, "annotations": {}}
-			for kind, own := range map[string]map[string]string{"labels": cluster.Labels, "annotations": cluster.Annotations} {
-				for key, value := range own {
+			for kind, entries := range map[string]map[string]string{"labels": cluster.Labels, "annotations": cluster.Annotations} {
+				for key, value := range entries {
 					pairs[kind][key] = value
 				}
 			}
@@ -236,9 +236,9 @@ func (r setReader) fromClusters(ctx context.Context, g generator, outer values) 
 
 func (r setReader) fromGit(ctx context.Context, g generator, outer values) ([]parameters, error) {
 	git := g.Git.get()
-	own := git.Values
+	extra := git.Values
 	git.Values = nil
-	git, err := within(ctx, r, git, outer)
+	git, err := renderField(ctx, r, git, outer)
 	if err != nil {
 		return nil, err
 	}
@@ -256,7 +256,7 @@ func (r setReader) fromGit(ctx context.Context, g generator, outer values) ([]pa
 			matched = append(matched, name)
 		}
 	}
-	if !r.isOwn(source.Repo, matched[:min(len(matched), 1)]...) {
+	if !r.isCheckoutRepo(source.Repo, matched[:min(len(matched), 1)]...) {
 		return nil, fmt.Errorf("its git generator reads %s: run wheel import in a checkout of that, and pass this file", source.Repo)
 	}
 	if !slices.Contains([]string{"", "HEAD", "main", "master", r.repository.branch}, git.Revision) {
@@ -276,7 +276,7 @@ func (r setReader) fromGit(ctx context.Context, g generator, outer values) ([]pa
 			}
 		}
 		for _, element := range elements {
-			p, err := r.withValues(ctx, parameters{values: merged(r.shaped(element), r.pathParameters(git.PathParamPrefix, name, isFiles))}, own, outer)
+			p, err := r.withValues(ctx, parameters{values: merged(r.shaped(element), r.pathParameters(git.PathParamPrefix, name, isFiles))}, extra, outer)
 			if all = append(all, p); err != nil || len(all) > maxGenerated {
 				return all, err
 			}
@@ -285,7 +285,8 @@ func (r setReader) fromGit(ctx context.Context, g generator, outer values) ([]pa
 	return all, nil
 }
 
-// isMatched lets an exclusion win. In the pattern of a file, * also matches slashes, as in git.
+// isMatched reports whether name matches the patterns. Exclusions win. In file patterns, * also matches slashes, as in
+// git.
 func isMatched(patterns []gitPath, name string, isFile bool) (matches bool) {
 	for _, pattern := range patterns {
 		text := strings.TrimPrefix(pattern.Path, "./")

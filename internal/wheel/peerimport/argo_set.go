@@ -59,22 +59,22 @@ func (c *converter) readApplicationSet(ctx context.Context, o *origin, set *appl
 			return fmt.Errorf("rendering spec.template: %w", err)
 		}
 		for _, bound := range r.byDirectory(app, p.clusters) {
-			found := object{group: groupArgo, kind: kindApplication, namespace: o.namespace, file: o.file, json: []byte(bound.text)}
+			obj := object{group: groupArgo, kind: kindApplication, namespace: o.namespace, file: o.file, json: []byte(bound.text)}
 			var named header
-			if unmarshal(found.json, &named) == nil {
-				found.name = named.Metadata.Name
+			if unmarshal(obj.json, &named) == nil {
+				obj.name = named.Metadata.Name
 			}
-			if found.name += bound.variant; placeholders.MatchString(found.name) && bound.variant == "" && len(all) > 1 {
-				found.name = r.distinct(found.name)
+			if obj.name += bound.variant; placeholders.MatchString(obj.name) && bound.variant == "" && len(all) > 1 {
+				obj.name = r.distinct(obj.name)
 			}
-			child := c.declare(found, o.cluster, o)
+			child := c.declare(obj, o.cluster, o)
 			if child == nil {
 				continue
 			}
 			child.name, child.waits = named.Metadata.Name, true
-			convert(child, found.json, func(app *application) error { return c.readApplication(ctx, child, app, bound.clusters) })
+			convert(child, obj.json, func(app *application) error { return c.readApplication(ctx, child, app, bound.clusters) })
 			for _, d := range child.deliveries {
-				// A name that has only the cluster's name left says nothing.
+				// Fall back to the set's name if the name consists only of placeholders.
 				d.name = cmp.Or(dnsLabel(placeholders.ReplaceAllString(d.name, "")), o.name)
 				d.variant = cmp.Or(bound.variant, d.variant)
 			}
@@ -86,7 +86,7 @@ func (c *converter) readApplicationSet(ctx context.Context, o *origin, set *appl
 	return nil
 }
 
-// distinct tells apart Applications whose names differ only on the clusters, because each generator selects others.
+// distinct adds a suffix to a name that would otherwise be unique only once its placeholders are resolved.
 func (r setReader) distinct(name string) string {
 	return fmt.Sprintf("%s-%d", name, len(r.set.children))
 }
@@ -121,17 +121,17 @@ func (r setReader) application(ctx context.Context, template values, patch strin
 }
 
 var (
-	ofCluster = regexp.MustCompile(`(^|[\s($])\.(name|nameNormalized|server|metadata)\b`)
+	clusterReference = regexp.MustCompile(`(^|[\s($])\.(name|nameNormalized|server|metadata)\b`)
 	// plainAction prints a value as it is, so it works for a placeholder too.
 	plainAction = regexp.MustCompile(`^-?\s*(\$?\.[\w.]+|index\s+\$?\.metadata\.(labels|annotations)\s+"[^"]+")\s*(\|\s*s?quote\s*)?-?$`)
 )
 
-// checkPlain refuses templates that compute with the values of a cluster, which only the hub knows.
+// checkPlain rejects templates that compute with cluster values, which only the hub knows.
 func checkPlain(templates any, all []parameters) error {
 	var derived []string
 	for _, p := range all {
-		own, _ := p.values["values"].(values)
-		for key, value := range own {
+		extra, _ := p.values["values"].(values)
+		for key, value := range extra {
 			if placeholders.Match(toJSON(value)) {
 				derived = append(derived, ".values."+key)
 			}
@@ -139,8 +139,8 @@ func checkPlain(templates any, all []parameters) error {
 	}
 	_, err := mapStrings(templates, func(text string) (string, error) {
 		for _, action := range templateAction.FindAllStringSubmatch(text, -1) {
-			isOfCluster := ofCluster.MatchString(action[1]) || slices.ContainsFunc(derived, func(key string) bool { return strings.Contains(action[1], key) })
-			if isOfCluster && !plainAction.MatchString(action[1]) {
+			usesCluster := clusterReference.MatchString(action[1]) || slices.ContainsFunc(derived, func(key string) bool { return strings.Contains(action[1], key) })
+			if usesCluster && !plainAction.MatchString(action[1]) {
 				return "", fmt.Errorf("its template computes with a value of the cluster in %.80s: %s", action[0], adviceManagedClusters)
 			}
 		}
@@ -149,13 +149,14 @@ func checkPlain(templates any, all []parameters) error {
 	return err
 }
 
-// boundApplication is a generated Application whose placeholders stand for some clusters. Without those, it has none.
+// boundApplication is a generated Application with the clusters for its placeholders. clusters is nil if it has no
+// placeholders.
 type boundApplication struct {
 	text, variant string
 	clusters      *selection
 }
 
-// byDirectory returns an Application for each directory of the checkout that the path of one with placeholders can name.
+// byDirectory expands an Application whose path has placeholders into one for each matching directory in the checkout.
 func (r setReader) byDirectory(text string, clusters *selection) []boundApplication {
 	whole := []boundApplication{{text: text, clusters: clusters}}
 	var app application
@@ -169,7 +170,7 @@ func (r setReader) byDirectory(text string, clusters *selection) []boundApplicat
 	}
 	dir, err := inRepository(sources[i].Path.value)
 	top, _, _ := strings.Cut(dir, "/")
-	if err != nil || !r.isOwn(sources[i].RepoURL.value, top) || placeholders.MatchString(inFileName(dir)) {
+	if err != nil || !r.isCheckoutRepo(sources[i].RepoURL.value, top) || placeholders.MatchString(inFileName(dir)) {
 		return whole
 	}
 	names := placeholders.FindAllString(dir, -1)
@@ -189,19 +190,19 @@ func (r setReader) byDirectory(text string, clusters *selection) []boundApplicat
 	return bound
 }
 
-// bind gives placeholders values, and narrows the clusters to those that have them.
-func bind(text string, clusters selection, names, found []string) (boundApplication, error) {
+// bind substitutes values for placeholders, and narrows the selection to the clusters with those values.
+func bind(text string, clusters selection, names, matches []string) (boundApplication, error) {
 	bindings := map[string]string{}
 	for i, name := range names {
-		having := named(found[i])
+		matching := named(matches[i])
 		if key, isLabel := strings.CutPrefix(keyOf(name), directive.LabelPrefix); isLabel {
-			having = withLabel(key, found[i])
+			matching = withLabel(key, matches[i])
 		}
 		var isPossible bool
-		if clusters, isPossible = clusters.and(having); !isPossible || len(validation.IsValidLabelValue(found[i])) > 0 {
+		if clusters, isPossible = clusters.and(matching); !isPossible || len(validation.IsValidLabelValue(matches[i])) > 0 {
 			return boundApplication{}, errors.New("no cluster has these values")
 		}
-		text, bindings[name] = strings.ReplaceAll(text, name, found[i]), found[i]
+		text, bindings[name] = strings.ReplaceAll(text, name, matches[i]), matches[i]
 	}
 	return boundApplication{text, dnsLabel(strings.Join(slices.Sorted(maps.Values(bindings)), "-")), &clusters}, nil
 }

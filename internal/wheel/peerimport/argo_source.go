@@ -64,17 +64,17 @@ func (c *converter) argoGit(o *origin, source argoSource) changev1alpha1.GitSour
 	return git
 }
 
-func (c *converter) readArgoSource(ctx context.Context, o *origin, d *delivery, source argoSource, all []argoSource) error {
+func (c *converter) readArgoSource(ctx context.Context, o *origin, d *delivery, source argoSource, sources []argoSource) error {
 	address := source.RepoURL.get()
 	if name := source.Chart.get(); name != "" || strings.HasPrefix(address, "oci://") && source.Helm.isSet() {
 		if !strings.Contains(address, "://") {
 			address = "oci://" + address
 		}
 		source.Path.get() // it has no effect with a chart
-		d.git, d.isLocal = c.own(), true
+		d.git, d.isLocal = c.checkoutSource(), true
 		d.git.Helm = &changev1alpha1.GitHelm{}
 		c.remoteChart(d.git.Helm, address, name, source.TargetRevision.get())
-		return c.readArgoChart(ctx, o, d, source.Helm.get(), all)
+		return c.readArgoChart(ctx, o, d, source.Helm.get(), sources)
 	}
 	if address == "" || strings.HasPrefix(address, "oci://") {
 		return errors.New("its source is no git repository, and a Space follows only git: commit the files, or publish them with wheel pkg publish")
@@ -92,12 +92,12 @@ func (c *converter) readArgoSource(ctx context.Context, o *origin, d *delivery, 
 	if d.isLocal && c.hasFile(dir, false, func(name string) bool { return strings.HasPrefix(path.Base(name), ".argocd-source") }) {
 		o.gap("the overrides in %s/.argocd-source*.yaml are not read: copy them to the Application, and import it again", dir)
 	}
-	isHelm, isKustomize, isDirectory := source.Helm.isGiven(), source.Kustomize.isGiven(), source.Directory.isGiven()
+	isHelm, isKustomize, isDirectory := source.Helm.isNonZero(), source.Kustomize.isNonZero(), source.Directory.isNonZero()
 	isDetected := d.isLocal && !isHelm && !isKustomize && !isDirectory
 	switch {
 	case isHelm || isDetected && c.repository.isFile(path.Join(dir, content.ChartFile)):
 		d.git.Helm = &changev1alpha1.GitHelm{}
-		return c.readArgoChart(ctx, o, d, source.Helm.get(), all)
+		return c.readArgoChart(ctx, o, d, source.Helm.get(), sources)
 	case isKustomize || isDetected && c.kustomizationIn(dir) != "":
 		d.git.Build = &changev1alpha1.GitBuild{Kustomize: c.argoKustomize(o, d, source.Kustomize.get())}
 	default:
@@ -127,7 +127,7 @@ func (c *converter) readChildren(ctx context.Context, o *origin, d *delivery, di
 	if err != nil {
 		return true
 	}
-	rest := c.leaveOut(o, d.git.Build, output.objects)
+	rest := c.excludeObjects(o, d.git.Build, output.objects)
 	c.readObjects(ctx, output.objects, d.receiver(o), o)
 	return len(rest) > 0 || output.isPartial
 }
@@ -182,30 +182,30 @@ func (c *converter) readArgoDirectory(o *origin, d *delivery, source argoSource,
 	if errors.Join(includeErr, excludeErr) != nil || strings.Count(options.Include+options.Exclude, "*") > 16 {
 		return errors.New("spec.source.directory has a pattern that is invalid, or has more than 16 wildcards")
 	}
-	var chosen []string
-	isAll := true
-	for _, name := range c.repository.below(dir) {
+	var selected []string
+	selectsAll := true
+	for _, name := range c.repository.filesUnder(dir) {
 		relative := relativeTo(dir, name)
-		isChosen := (options.Recurse || path.Dir(name) == dir) && include.Match(relative) && !exclude.Match(relative)
+		isSelected := (options.Recurse || path.Dir(name) == dir) && include.Match(relative) && !exclude.Match(relative)
 		text, _ := c.repository.read(name) // the build reports it
 		switch objects, err := content.Parse(name, text); {
-		case isChosen && path.Ext(name) == ".jsonnet":
+		case isSelected && path.Ext(name) == ".jsonnet":
 			o.gap("%s: %s", name, adviceJsonnet)
 		case !content.IsManifestName(name) || err == nil && len(objects) == 0 && !isKustomizationName(name):
-		case isChosen:
-			chosen = append(chosen, relative)
+		case isSelected:
+			selected = append(selected, relative)
 		default:
-			isAll = false
+			selectsAll = false
 		}
 	}
 	switch {
-	case isAll:
+	case selectsAll:
 	case options.Include+options.Exclude == "":
 		d.git.Build.Kustomize = &changev1alpha1.GitKustomize{Resources: []string{"*.{yaml,yml,json}"}}
-	case len(chosen) == 0:
+	case len(selected) == 0:
 		return fmt.Errorf("spec.source.directory selects no file of %s", dir)
 	default:
-		d.git.Build.Kustomize = &changev1alpha1.GitKustomize{Resources: chosen}
+		d.git.Build.Kustomize = &changev1alpha1.GitKustomize{Resources: selected}
 		o.note(noteResources)
 	}
 	return nil
@@ -215,7 +215,7 @@ const noteResources = "its files are listed in spec.git.build.kustomize.resource
 
 var buildVariable = regexp.MustCompile(`\$\{?(ARGOCD_\w+|KUBE_VERSION|KUBE_API_VERSIONS)\}?`)
 
-func (c *converter) readArgoChart(ctx context.Context, o *origin, d *delivery, from argoHelm, all []argoSource) error {
+func (c *converter) readArgoChart(ctx context.Context, o *origin, d *delivery, from argoHelm, sources []argoSource) error {
 	helm, environment := d.git.Helm, map[string]string{"ARGOCD_APP_NAME": o.name, "ARGOCD_APP_NAMESPACE": d.namespace}
 	expand := func(text string) string {
 		return buildVariable.ReplaceAllStringFunc(text, func(found string) string {
@@ -239,7 +239,7 @@ func (c *converter) readArgoChart(ctx context.Context, o *origin, d *delivery, f
 	o.note("Argo CD keeps no Helm release, so adopting the chart is an install: its install hooks run, and lookup finds the live objects")
 	var files []string
 	for _, name := range from.ValueFiles {
-		if file, err := c.argoValuesFile(o, d, expand(name), all); err != nil {
+		if file, err := c.argoValuesFile(o, d, expand(name), sources); err != nil {
 			o.gap("the values file %s: %v", c.withoutCredentials(name), err)
 		} else {
 			files = append(files, file)
@@ -269,10 +269,10 @@ func (c *converter) readArgoChart(ctx context.Context, o *origin, d *delivery, f
 	return nil
 }
 
-// argoValuesFile returns the path of a values file in the repository that the delivery follows. A remote chart follows that of its values.
-func (c *converter) argoValuesFile(o *origin, d *delivery, name string, all []argoSource) (string, error) {
+// argoValuesFile returns the path of a values file in the repository that the delivery follows. A remote chart follows its values repository.
+func (c *converter) argoValuesFile(o *origin, d *delivery, name string, sources []argoSource) (string, error) {
 	alias, rest, _ := strings.Cut(name, "/")
-	i := slices.IndexFunc(all, func(source argoSource) bool { return source.Ref.value != "" && "$"+source.Ref.value == alias })
+	i := slices.IndexFunc(sources, func(source argoSource) bool { return source.Ref.value != "" && "$"+source.Ref.value == alias })
 	isRemote := d.git.Helm.Chart != ""
 	switch {
 	case strings.Contains(name, "://"), i < 0 && isRemote:
@@ -288,7 +288,7 @@ func (c *converter) argoValuesFile(o *origin, d *delivery, name string, all []ar
 	if err != nil {
 		return "", err
 	}
-	git := c.argoGit(o, all[i])
+	git := c.argoGit(o, sources[i])
 	known, _, _ := strings.Cut(file, "/")
 	isLocal := c.locate(o, &git, ".", known) && !placeholders.MatchString(git.Repo)
 	switch {
@@ -338,7 +338,7 @@ func (c *converter) readChartChildren(ctx context.Context, o *origin, d *deliver
 		return true
 	}
 	hasChildren, hasOrder := false, false
-	for _, name := range c.repository.below(path.Join(dir, "templates")) {
+	for _, name := range c.repository.filesUnder(path.Join(dir, "templates")) {
 		text, _ := c.repository.read(name) // the writer reports it
 		hasChildren, hasOrder = hasChildren || hasArgo(text), hasOrder || strings.Contains(text, "argocd.argoproj.io/hook") || strings.Contains(text, "argocd.argoproj.io/sync-wave")
 	}
@@ -363,9 +363,9 @@ func (c *converter) readChartChildren(ctx context.Context, o *origin, d *deliver
 	}
 	c.readObjects(ctx, objects, d.receiver(o), o)
 	kinds := map[string]string{}
-	for _, found := range objects {
-		if hasOthers = hasOthers || !found.isOfTool(); found.isOfTool() {
-			kinds[found.kind] = found.group
+	for _, obj := range objects {
+		if hasOthers = hasOthers || !obj.isToolConfig(); obj.isToolConfig() {
+			kinds[obj.kind] = obj.group
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(kinds)) {

@@ -57,7 +57,7 @@ func TestArgoAppOfApps(t *testing.T) {
 	result.hasInOrder(result.steps, "applications.argoproj.io root -n argocd", "applications.argoproj.io db -n argocd", "APPLY", `"finalizers":null}}' && kubectl delete`)
 }
 
-func TestObjectsAreFoundHoweverTheyAreWritten(t *testing.T) {
+func TestInputEncodings(t *testing.T) {
 	app := argoApp("web", "path: web, directory: {recurse: false}, helm: {}", "")
 	utf16 := "\xff\xfe" + strings.Join(strings.Split(app, ""), "\x00") + "\x00"
 	parsed, err := parse("app.yaml", app)

@@ -53,7 +53,7 @@ func isKustomizationName(name string) bool {
 	return slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name))
 }
 
-// readKustomization returns nil for an invalid one, which its build reports.
+// readKustomization parses a kustomization. It returns nil if that is invalid; the build reports the error.
 func readKustomization(name, text string) *types.Kustomization {
 	k := &types.Kustomization{}
 	if !isKustomizationName(name) || new(content.Limits).Check(name, text) != nil || k.Unmarshal([]byte(text)) != nil {
@@ -73,11 +73,12 @@ func (c *converter) kustomizationIn(dir string) string {
 	return ""
 }
 
-// sources are the files of a delivery, without what they download.
+// sources holds the files of a delivery, without remote dependencies.
 type sources struct {
 	manifestset.Repository
 	files content.Files
-	// isPartial is set if a kustomization has lost remote resources or charts, and hasDependencies if a chart lists any.
+	// isPartial is set if remote resources or charts were dropped from a kustomization. hasDependencies is set if a
+	// chart has dependencies.
 	isPartial, hasDependencies bool
 }
 
@@ -112,34 +113,35 @@ func (c *converter) sourcesOf(git changev1alpha1.GitSource, valuesFiles []string
 	return s, nil
 }
 
-// dropDownloads removes what a kustomization would download, so that the rest can be built, and reports whether there was any.
-func (c *converter) dropDownloads(dir string, k *types.Kustomization) (hadAny bool) {
+// dropDownloads removes a kustomization's remote references, so that the rest can be built. It reports whether there
+// were any.
+func (c *converter) dropDownloads(dir string, k *types.Kustomization) (dropped bool) {
 	isRemote := func(reference string) bool {
 		if local := path.Join(dir, reference); !dependency.IsRemote(reference) || c.repository.isDir(local) || c.repository.isFile(local) {
 			return false
 		}
 		c.downloadsFrom(reference)
-		hadAny = true
+		dropped = true
 		return true
 	}
 	k.Resources, k.Components = slices.DeleteFunc(k.Resources, isRemote), slices.DeleteFunc(k.Components, isRemote)
 	for _, chart := range k.HelmCharts {
 		c.downloadsFrom(chart.Repo)
-		hadAny = true
+		dropped = true
 	}
 	k.HelmCharts, k.HelmGlobals = nil, nil
-	if hadAny && k.Resources == nil {
+	if dropped && k.Resources == nil {
 		k.Resources = []string{}
 	}
-	if hadAny { // kustomize refuses an empty kustomization
+	if dropped { // kustomize refuses an empty kustomization
 		k.SortOptions = &types.SortOptions{Order: types.LegacySortOrder}
 	}
-	return hadAny
+	return dropped
 }
 
 const noteDownloads = "its remote bases and charts were not downloaded, so check their objects with wheel render"
 
-// errDownloads is the failure of a build that may need what it would download.
+// errDownloads is returned if a build may have failed for lack of its remote references.
 var errDownloads = errors.New("it cannot be built without its remote bases or charts, which are not downloaded")
 
 // built is the output of a directory.
@@ -181,21 +183,21 @@ func (c *converter) check(ctx context.Context, d *delivery, valuesFiles []string
 	if build := d.git.Build; build != nil && reflect.DeepEqual(build.Kustomize, &changev1alpha1.GitKustomize{}) {
 		simple := *d.git.DeepCopy()
 		simple.Build.Kustomize = nil
-		if c.refusal(ctx, simple, nil) == nil {
+		if c.validateSource(ctx, simple, nil) == nil {
 			build.Kustomize = nil
 		}
 	}
 	if build := d.git.Build; build != nil && build.Kustomize == nil && len(build.Variables)+len(build.Exclude) == 0 {
 		d.git.Build = nil
 	}
-	if err := c.refusal(ctx, d.git, valuesFiles); errors.Is(err, errDownloads) {
+	if err := c.validateSource(ctx, d.git, valuesFiles); errors.Is(err, errDownloads) {
 		d.origin.note(noteDownloads)
 	} else if err != nil {
 		d.origin.gap("the hub would refuse it: %v", err)
 	}
 }
 
-func (c *converter) refusal(ctx context.Context, git changev1alpha1.GitSource, valuesFiles []string) error {
+func (c *converter) validateSource(ctx context.Context, git changev1alpha1.GitSource, valuesFiles []string) error {
 	s, err := c.sourcesOf(git, valuesFiles)
 	if err != nil {
 		return err
@@ -217,28 +219,28 @@ func (c *converter) refusal(ctx context.Context, git changev1alpha1.GitSource, v
 	return err
 }
 
-// leaveOut excludes the objects that other Spaces replace, or that cannot be delivered, and returns the rest.
-func (c *converter) leaveOut(o *origin, settings *changev1alpha1.GitBuild, objects []object) (rest []object) {
-	for _, found := range objects {
+// excludeObjects excludes the objects that other Spaces replace, or that cannot be delivered, and returns the rest.
+func (c *converter) excludeObjects(o *origin, settings *changev1alpha1.GitBuild, objects []object) (rest []object) {
+	for _, obj := range objects {
 		var selector changev1alpha1.ObjectSelector
 		switch {
-		case found.isOfTool() && found.group == groupArgo:
-			selector = changev1alpha1.ObjectSelector{Group: found.group, Kind: found.kind}
-		case found.isOfTool():
-			selector = changev1alpha1.ObjectSelector{Group: found.group}
-		case found.resource.GetLabels()["app.kubernetes.io/part-of"] == "flux" && found.resource.GetLabels()["app.kubernetes.io/instance"] != "":
+		case obj.isToolConfig() && obj.group == groupArgo:
+			selector = changev1alpha1.ObjectSelector{Group: obj.group, Kind: obj.kind}
+		case obj.isToolConfig():
+			selector = changev1alpha1.ObjectSelector{Group: obj.group}
+		case obj.resource.GetLabels()["app.kubernetes.io/part-of"] == "flux" && obj.resource.GetLabels()["app.kubernetes.io/instance"] != "":
 			selector = changev1alpha1.ObjectSelector{LabelSelector: "app.kubernetes.io/part-of=flux,app.kubernetes.io/instance"}
 			o.note("Flux's own controllers are left out")
-		case manifestset.HasCiphertext(found.resource):
-			selector = changev1alpha1.ObjectSelector{Kind: found.kind, Namespace: found.namespace, Name: found.name}
-			if encrypted := c.declare(found, o.cluster, o); encrypted != nil {
+		case manifestset.HasCiphertext(obj.resource):
+			selector = changev1alpha1.ObjectSelector{Kind: obj.kind, Namespace: obj.namespace, Name: obj.name}
+			if encrypted := c.declare(obj, o.cluster, o); encrypted != nil {
 				encrypted.gap("it is encrypted with SOPS, and is left as it is on the cluster. Create it on the hub, and deliver it with spec.secrets")
 			}
-			if found.resource.Field("sops") == nil {
-				o.gap("%s %s is generated from an encrypted file, so its name may differ from that on the cluster: refer to a Secret with a fixed name", found.kind, found.name)
+			if obj.resource.Field("sops") == nil {
+				o.gap("%s %s is generated from an encrypted file, so its name may differ from that on the cluster: refer to a Secret with a fixed name", obj.kind, obj.name)
 			}
 		default:
-			if rest = append(rest, found); found.kind == "Secret" && found.group == "" {
+			if rest = append(rest, obj); obj.kind == "Secret" && obj.group == "" {
 				o.note("it delivers Secrets from git, which the hub stores unencrypted. Prefer spec.secrets")
 			}
 			continue

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 )
 
-// These bound what is read of a repository in all, and for one Space.
+// Read limits for the whole repository, and for one Space.
 const (
 	maxEntries  = 500_000
 	maxReadSize = 512 << 20
@@ -36,7 +36,7 @@ type checkout struct {
 
 	cache map[string]string
 	size  int64
-	// listed are all files and directories, sorted, without what is behind links.
+	// listedFiles and listedDirs are sorted, and do not follow symlinks.
 	listedFiles, listedDirs []string
 }
 
@@ -54,9 +54,9 @@ func openCheckout(root string, inputs []Input) (*checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	for above := dir; !isNamed && above != filepath.Dir(above); above = filepath.Dir(above) {
-		if _, err := os.Lstat(filepath.Join(above, ".git")); err == nil {
-			dir = above
+	for parent := dir; !isNamed && parent != filepath.Dir(parent); parent = filepath.Dir(parent) {
+		if _, err := os.Lstat(filepath.Join(parent, ".git")); err == nil {
+			dir = parent
 			break
 		}
 	}
@@ -82,7 +82,7 @@ func resolved(name string) (string, error) {
 
 func (c *checkout) close() { _ = c.root.Close() } // it was only read
 
-// readGit finds the addresses of the repository, with that of origin first. A directory without them is read all the same.
+// readGit reads the current branch and the remote URLs, origin first. The directory need not be a git repository.
 func (c *checkout) readGit() {
 	repository, err := git.PlainOpenWithOptions(c.dir, &git.PlainOpenOptions{EnableDotGitCommonDir: true})
 	if err != nil {
@@ -102,7 +102,7 @@ func (c *checkout) list() error {
 	return fs.WalkDir(c.root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case (errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist)) && name != ".":
-			return nil // reading it for a Space reports that
+			return nil // reported later if a Space needs the file
 		case err != nil:
 			return fmt.Errorf("reading the repository: %w", err)
 		case len(c.listedFiles)+len(c.listedDirs) > maxEntries:
@@ -118,7 +118,7 @@ func (c *checkout) list() error {
 	})
 }
 
-// relative returns the path in the repository of one on disk, if it is inside.
+// relative converts a path on disk to a repository path, and reports whether it is inside the repository.
 func (c *checkout) relative(name string) (string, bool) {
 	name, err := resolved(name)
 	if err == nil {
@@ -146,8 +146,8 @@ func (c *checkout) isFile(name string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// below returns the listed files in a directory and its subdirectories.
-func (c *checkout) below(dir string) []string {
+// filesUnder returns the listed files in a directory and its subdirectories.
+func (c *checkout) filesUnder(dir string) []string {
 	return slices.DeleteFunc(slices.Clone(c.listedFiles), func(name string) bool { return !isWithin(name, dir) })
 }
 
@@ -181,7 +181,8 @@ func (c *checkout) read(name string) (string, error) {
 	return string(data), err
 }
 
-// files returns those of some files and directories that exist, and all that they refer to, as the hub takes them from a commit.
+// files reads the given paths and everything that they reference, as the hub does from a commit. Missing paths are
+// skipped.
 func (c *checkout) files(paths ...string) (content.Files, error) {
 	files, seen, size := content.Files{}, map[string]bool{}, 0
 	for pending := slices.Clone(paths); len(pending) > 0; pending = pending[1:] {

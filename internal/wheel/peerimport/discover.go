@@ -54,13 +54,13 @@ func Recognizes(name, text string) bool {
 	return isFleetFile(name) || strings.Contains(text, "fluxcd.") && mentionsFlux.MatchString(text) || hasArgo(text) || hasFleet(text)
 }
 
-func (o object) isOfFlux() bool {
+func (o object) isFlux() bool {
 	return strings.HasSuffix(o.group, ".fluxcd.io") || o.group == "fluxcd.controlplane.io"
 }
 
-// isOfTool reports whether an object configures one of the tools, so that no Space should deliver it.
-func (o object) isOfTool() bool {
-	return o.isOfFlux() || o.group == groupFleet || o.group == groupArgo && slices.Contains([]string{kindApplication, kindApplicationSet, "AppProject"}, o.kind)
+// isToolConfig reports whether an object configures one of the tools, so that no Space should deliver it.
+func (o object) isToolConfig() bool {
+	return o.isFlux() || o.group == groupFleet || o.group == groupArgo && slices.Contains([]string{kindApplication, kindApplicationSet, "AppProject"}, o.kind)
 }
 
 type entryType int
@@ -72,7 +72,8 @@ const (
 	entryFile
 )
 
-// entry is a place where reading starts, because no kustomization includes it. Objects that are read earlier may turn out to deliver it.
+// entry is a starting point for reading: a path that no kustomization includes. An object that is read earlier may turn
+// out to deliver it.
 type entry struct {
 	typ entryType
 	// path is a file or a directory, and file the one that a build of it reads.
@@ -82,7 +83,7 @@ type entry struct {
 	rank        int
 }
 
-// The ranks of entries, in the order in which they are read. An object elsewhere names the path of the last.
+// Entry ranks, in reading order. rankNamed is for paths that another object refers to.
 const (
 	rankBootstrap = iota
 	rankOfCluster
@@ -111,13 +112,13 @@ func (c *converter) readInputs(ctx context.Context) error {
 	}
 	hasFluxRoot := false
 	for _, e := range entries {
-		for _, name := range sortedKeys(c.flux) { // those that wait for their inputs may deliver this entry
+		for _, name := range sortedKeys(c.flux) { // a waiting Kustomization may deliver this entry
 			c.flux[name].run(ctx, e.rank == rankNamed || e.rank == rankOther && hasFluxRoot)
 		}
 		isFollowed := func(dir string) bool { return isWithin(e.path, dir) && dir != "." && c.kustomizationIn(dir) != "" }
 		switch {
 		case c.used[e.file]:
-		case e.typ != entryBootstrap && (e.hasOnlyFlux && hasFluxRoot && !isOfCluster(e.path) || slices.ContainsFunc(slices.Collect(maps.Keys(c.followed)), isFollowed)):
+		case e.typ != entryBootstrap && (e.hasOnlyFlux && hasFluxRoot && !isClusterPath(e.path) || slices.ContainsFunc(slices.Collect(maps.Keys(c.followed)), isFollowed)):
 			c.add(&origin{kind: kindPath, name: e.path, skipped: "nothing that is converted refers to it. To convert it all the same, pass its path"})
 		default:
 			before := len(c.result.origins)
@@ -128,12 +129,12 @@ func (c *converter) readInputs(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// search returns the entries of a directory, with those first that are likely to deliver the others.
+// search returns the entries of a directory. Entries that are likely to deliver others come first.
 func (c *converter) search(dir string) []entry {
 	texts, included, charts := map[string]string{}, map[string][]string{}, map[string]bool{}
 	var entries []entry
 	var names []string
-	for _, name := range c.repository.below(dir) {
+	for _, name := range c.repository.filesUnder(dir) {
 		isHidden := strings.Contains("/"+relativeTo(dir, name), "/.")
 		if isHidden || !content.IsManifestName(name) && !isKustomizationName(name) {
 			continue
@@ -249,7 +250,7 @@ func sortEntries(entries []entry, texts map[string]string) []entry {
 	// Flux's own settings name the cluster's directory, and are delivered from there.
 	for name, text := range texts {
 		for _, match := range mentionsPath.FindAllStringSubmatch(text, -1) {
-			if dir, err := inRepository(match[1]); err == nil && !isWithin(name, dir) && (isOfCluster(name) || !isOfCluster(dir)) {
+			if dir, err := inRepository(match[1]); err == nil && !isWithin(name, dir) && (isClusterPath(name) || !isClusterPath(dir)) {
 				isNamed[dir] = true
 			}
 		}
@@ -260,7 +261,7 @@ func sortEntries(entries []entry, texts map[string]string) []entry {
 			return rankBootstrap
 		case isNamed[e.path] || outermost(isNamed, e.path) != "":
 			return rankNamed
-		case isOfCluster(e.path):
+		case isClusterPath(e.path):
 			return rankOfCluster
 		}
 		return rankOther
@@ -274,12 +275,13 @@ func sortEntries(entries []entry, texts map[string]string) []entry {
 	return entries
 }
 
-// isOfCluster reports whether a path is where teams keep the first objects of a cluster.
-func isOfCluster(name string) bool {
+// isClusterPath reports whether a path is in a conventional directory for a cluster's bootstrap objects.
+func isClusterPath(name string) bool {
 	return slices.ContainsFunc(strings.Split(name, "/"), func(element string) bool { return element == "clusters" || element == "cluster" })
 }
 
-// clusterOf returns the cluster of a path such as clusters/prod/apps.yaml. If the path is the cluster's own directory, all of it counts.
+// clusterOf returns the cluster for a path such as clusters/prod/apps.yaml. With isWhole, the whole path is the
+// cluster's directory.
 func (c *converter) clusterOf(name string, isWhole bool) string {
 	_, rest, found := strings.Cut("/"+name, "/clusters/")
 	first, _, isDeeper := strings.Cut(rest, "/")
@@ -316,7 +318,7 @@ func (c *converter) readEntry(ctx context.Context, e entry) {
 	switch {
 	case err != nil:
 		c.add(&origin{kind: kindPath, name: e.path}).gap("%v", err)
-	case e.typ == entryBootstrap || slices.ContainsFunc(objects, func(found object) bool { return syncs(found, e.path) }):
+	case e.typ == entryBootstrap || slices.ContainsFunc(objects, func(obj object) bool { return syncs(obj, e.path) }):
 		c.fluxOn(c.clusterOf(e.path, true)).bootstrap(ctx, e.path, objects)
 	default:
 		c.readLoose(ctx, e.path, objects, c.clusterOf(e.path, false))
@@ -333,15 +335,15 @@ func (c *converter) readFile(ctx context.Context, name, text, cluster string) {
 }
 
 // readLoose reads objects that no tool delivers.
-func (c *converter) readLoose(ctx context.Context, place string, objects []object, cluster string) {
+func (c *converter) readLoose(ctx context.Context, location string, objects []object, cluster string) {
 	var others []string
-	for _, found := range objects {
-		if !found.isOfTool() {
-			others = append(others, found.kind+" "+found.name)
+	for _, obj := range objects {
+		if !obj.isToolConfig() {
+			others = append(others, obj.kind+" "+obj.name)
 		}
 	}
 	if len(others) > 0 && len(others) < len(objects) {
-		c.add(&origin{kind: kindPath, name: place, skipped: "no tool delivers these objects in it, and so no Space does: " + manifestset.Enumerate(others)})
+		c.add(&origin{kind: kindPath, name: location, skipped: "no tool delivers these objects in it, and so no Space does: " + manifestset.Enumerate(others)})
 	}
 	c.readObjects(ctx, objects, cluster, nil)
 	if flux := c.flux[cluster]; flux != nil {
@@ -351,25 +353,25 @@ func (c *converter) readLoose(ctx context.Context, place string, objects []objec
 
 // readObjects passes objects to their readers. parent delivers them, and may be nil.
 func (c *converter) readObjects(ctx context.Context, objects []object, cluster string, parent *origin) {
-	hasFlux := c.flux[cluster] != nil || slices.ContainsFunc(objects, object.isOfFlux)
+	hasFlux := c.flux[cluster] != nil || slices.ContainsFunc(objects, object.isFlux)
 	var argo []object
-	for _, found := range objects {
+	for _, obj := range objects {
 		switch {
-		case found.group == "" && (found.kind == "ConfigMap" || found.kind == "Secret"):
+		case obj.group == "" && (obj.kind == "ConfigMap" || obj.kind == "Secret"):
 			if hasFlux || parent == nil {
-				c.fluxOn(cluster).addData(found)
+				c.fluxOn(cluster).addData(obj)
 			}
-		case !found.isOfTool():
-		case otherKinds[found.kind] != "":
-			if o := c.declare(found, cluster, parent); o != nil {
-				o.gap("it has no equivalent in a Space: %s", otherKinds[found.kind])
+		case !obj.isToolConfig():
+		case otherKinds[obj.kind] != "":
+			if o := c.declare(obj, cluster, parent); o != nil {
+				o.gap("it has no equivalent in a Space: %s", otherKinds[obj.kind])
 			}
-		case found.isOfFlux():
-			c.fluxOn(cluster).add(found, parent)
-		case found.group == groupArgo:
-			argo = append(argo, found)
+		case obj.isFlux():
+			c.fluxOn(cluster).add(obj, parent)
+		case obj.group == groupArgo:
+			argo = append(argo, obj)
 		default:
-			c.addFleetObject(found, cluster, parent)
+			c.addFleetObject(obj, cluster, parent)
 		}
 	}
 	c.readArgo(ctx, argo, cluster, parent)

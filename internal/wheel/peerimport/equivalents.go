@@ -7,7 +7,7 @@ import (
 
 // equivalent is the advice for fields that are not converted.
 type equivalent struct {
-	// kinds and paths are lists with spaces. Without kinds, the entry is for all.
+	// kinds and paths are space-separated lists. Empty kinds matches all.
 	kinds, paths string
 	// isHarmless is set if the same objects are delivered without the fields.
 	isHarmless bool
@@ -118,7 +118,7 @@ func (e equivalent) isFor(kind string) bool {
 	return e.kinds == "" || slices.Contains(strings.Fields(e.kinds), kind)
 }
 
-func lookUp(kind, path string) (equivalent, bool) {
+func findEquivalent(kind, path string) (equivalent, bool) {
 	for _, entry := range equivalents {
 		if entry.isFor(kind) && slices.Contains(strings.Fields(entry.paths), path) {
 			return entry, true
@@ -127,7 +127,7 @@ func lookUp(kind, path string) (equivalent, bool) {
 	return equivalent{}, false
 }
 
-func knowsBelow(kind, path string) bool {
+func hasNestedEquivalent(kind, path string) bool {
 	return slices.ContainsFunc(equivalents, func(entry equivalent) bool {
 		return entry.isFor(kind) && strings.Contains(" "+entry.paths, " "+path+".")
 	})

@@ -38,8 +38,9 @@ func (f field[T]) get() T {
 // isSet does not count as a use.
 func (f field[T]) isSet() bool { return f.isUsed != nil }
 
-// isGiven reports whether the field has a value other than the zero value. Argo CD treats one that has not as absent, which uses it up.
-func (f field[T]) isGiven() bool {
+// isNonZero reports whether the field has a non-zero value. Argo CD treats a zero value as absent, so that is marked as
+// used.
+func (f field[T]) isNonZero() bool {
 	if reflect.ValueOf(&f.value).Elem().IsZero() {
 		f.get()
 		return false
@@ -150,8 +151,8 @@ func (o *origin) reportUnused(path string, input any, decoded reflect.Value) {
 
 var (
 	listIndex = regexp.MustCompile(`\[\d+\]`)
-	// samePlace lets one entry of the tables cover all places of a field.
-	samePlace = strings.NewReplacer("spec.sources.", "spec.source.", "targetCustomizations.", "", "targets.", "")
+	// canonicalPath lets one table entry cover all locations of a field.
+	canonicalPath = strings.NewReplacer("spec.sources.", "spec.source.", "targetCustomizations.", "", "targets.", "")
 )
 
 // report names a field that is not converted, with its nearest equivalent. It never prints the value.
@@ -159,8 +160,8 @@ func (o *origin) report(path string, value any) {
 	if encoded := string(toJSON(value)); slices.Contains([]string{"null", `""`, "{}", "[]"}, encoded) || slices.Contains(serverFields, path) {
 		return
 	}
-	place := samePlace.Replace(listIndex.ReplaceAllString(path, ""))
-	known, isKnown := lookUp(o.kind, place)
+	canonical := canonicalPath.Replace(listIndex.ReplaceAllString(path, ""))
+	known, isKnown := findEquivalent(o.kind, canonical)
 	fields, isMap := value.(map[string]any)
 	switch {
 	case isKnown && (value == false || value == json.Number("0")): // the default of all known fields
@@ -169,7 +170,7 @@ func (o *origin) report(path string, value any) {
 	case isKnown:
 		o.hasUnknownEffect = true
 		o.gap("%s: %s", path, known.advice)
-	case isMap && knowsBelow(o.kind, place):
+	case isMap && hasNestedEquivalent(o.kind, canonical):
 		for _, key := range slices.Sorted(maps.Keys(fields)) {
 			o.report(path+"."+key, fields[key])
 		}

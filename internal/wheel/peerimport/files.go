@@ -21,7 +21,7 @@ import (
 // File is one file of a directory that wheel deploy --hub can apply.
 type File struct{ Name, Text string }
 
-// toYAML is for values that were decoded from JSON, and for API types.
+// toYAML encodes decoded JSON or an API type, which cannot fail.
 func toYAML[T any](value T) string {
 	text, _ := yaml.Marshal(value)
 	return string(text)

@@ -54,14 +54,14 @@ type customization struct {
 	DoNotDeploy field[bool]
 }
 
-// fleetReader has what was found. Bundles are converted last, when their GitRepos are known.
+// fleetReader collects Fleet's files and objects. Bundles are converted last, when their GitRepos are known.
 type fleetReader struct {
 	files   []string
 	repos   []*fleetRepo
 	bundles []*bundle
 }
 
-// fleetRepo is a converted GitRepo, or what is assumed without one.
+// fleetRepo is a converted GitRepo, or an assumed one if the input has none.
 type fleetRepo struct {
 	*origin
 	git                changev1alpha1.GitSource
@@ -78,7 +78,7 @@ type bundle struct {
 	spec   *fleetFile
 }
 
-// targeted returns false for a target that selects none, or only by a cluster group.
+// targeted returns the clusters of a target. selectsAny is false if it selects nothing, or only a cluster group.
 func (c *converter) targeted(target fleetTarget) (s selection, selectsAny bool, err error) {
 	target.Name.get()
 	if target.ClusterSelector.isSet() {
@@ -90,16 +90,16 @@ func (c *converter) targeted(target fleetTarget) (s selection, selectsAny bool, 
 	return s, s.names != nil || target.ClusterSelector.isSet(), err
 }
 
-func (c *converter) addFleetObject(found object, cluster string, parent *origin) {
-	if found.kind != kindGitRepo {
-		c.add(&origin{kind: kindPath, name: found.file}).gap("%s %s has no equivalent: import a GitRepo and its fleet.yaml files", found.kind, found.name)
+func (c *converter) addFleetObject(obj object, cluster string, parent *origin) {
+	if obj.kind != kindGitRepo {
+		c.add(&origin{kind: kindPath, name: obj.file}).gap("%s %s has no equivalent: import a GitRepo and its fleet.yaml files", obj.kind, obj.name)
 		return
 	}
-	o := c.declare(found, cluster, parent)
+	o := c.declare(obj, cluster, parent)
 	if o == nil {
 		return
 	}
-	convert(o, found.json, func(object *gitRepo) error {
+	convert(o, obj.json, func(object *gitRepo) error {
 		spec := object.Spec
 		repo := &fleetRepo{origin: o, namespace: spec.TargetNamespace.get(), account: spec.ServiceAccount.get(), patterns: spec.Paths.get()}
 		repo.git, o.isSuspended = changev1alpha1.GitSource{Repo: c.withoutCredentials(spec.Repo.get()), Branch: spec.Branch.get()}, spec.Paused.get()
@@ -143,7 +143,7 @@ func (c *converter) readFleet(ctx context.Context) {
 	for i := 0; i < len(c.fleet.repos); i++ { // a bundle can have further GitRepos
 		repo := c.fleet.repos[i]
 		dirs := c.bundleDirs(repo)
-		if len(dirs) == 0 || !c.isOwn(repo.git.Repo, dirs...) {
+		if len(dirs) == 0 || !c.isCheckoutRepo(repo.git.Repo, dirs...) {
 			repo.gap("its files are not in this checkout: run wheel import in one of %s, and pass this file", repo.git.Repo)
 			continue
 		}
@@ -152,7 +152,7 @@ func (c *converter) readFleet(ctx context.Context) {
 			c.readBundle(ctx, repo, dir)
 		}
 	}
-	assumed := &fleetRepo{git: c.own(), targets: []selection{{}}}
+	assumed := &fleetRepo{git: c.checkoutSource(), targets: []selection{{}}}
 	for _, name := range c.fleet.files {
 		if !covered[path.Dir(name)] {
 			if assumed.origin == nil {
@@ -174,12 +174,12 @@ func (c *converter) bundleDirs(repo *fleetRepo) (dirs []string) {
 		patterns = []string{"."}
 	}
 	for _, pattern := range patterns {
-		pattern, _ := inRepository(pattern) // one that is outside matches nothing
+		pattern, _ := inRepository(pattern) // a path outside the repository matches nothing
 		for _, dir := range c.repository.listedDirs {
 			if isMatch, _ := path.Match(pattern, dir); !isMatch || dir == "." && pattern != "." {
 				continue
 			}
-			for _, name := range c.repository.below(dir) {
+			for _, name := range c.repository.filesUnder(dir) {
 				if isFleetFile(name) {
 					dirs = appendNew(dirs, path.Dir(name))
 				}
@@ -226,7 +226,8 @@ func (b *bundle) fleetName() string {
 	return cmp.Or(b.spec.Name.get(), strings.ReplaceAll(path.Join(b.repo.name, b.dir), "/", "-"))
 }
 
-// bundleCase is a customization with the clusters for which it is the first that matches. The last case has none.
+// bundleCase is a customization with the clusters that match it first. The last case is the default, without a
+// customization.
 type bundleCase struct {
 	name     string
 	custom   *customization
@@ -273,9 +274,9 @@ func (c *converter) readTargets(ctx context.Context, b *bundle) error {
 		d, err := c.readOptions(ctx, b, b.origin, b.spec.bundleOptions, bundleOptions{})
 		for _, next := range cases {
 			if d != nil && next.custom != nil && d.git.Helm != nil {
-				own := fleetValues(b.origin, next.custom.Helm.Values.get(), b.spec.Helm.DisablePreProcess.get())
+				customValues := fleetValues(b.origin, next.custom.Helm.Values.get(), b.spec.Helm.DisablePreProcess.get())
 				for _, s := range next.clusters {
-					d.overrides = append(d.overrides, valuesOverride{s, own})
+					d.overrides = append(d.overrides, valuesOverride{s, customValues})
 				}
 			}
 		}

@@ -51,7 +51,7 @@ func (c *converter) readOptions(ctx context.Context, b *bundle, o *origin, base,
 	forced := cmp.Or(b.repo.namespace, custom.Namespace.or(base.Namespace).get())
 	d := &delivery{git: *b.repo.git.DeepCopy(), isLocal: true, namespace: cmp.Or(forced, custom.DefaultNamespace.or(base.DefaultNamespace).get())}
 	if c.Repo != "" {
-		d.git.Repo = c.own().Repo
+		d.git.Repo = c.checkoutSource().Repo
 	}
 	if d.serviceAccount = cmp.Or(b.repo.account, custom.ServiceAccount.or(base.ServiceAccount).get()); d.serviceAccount != "" {
 		o.gap("Fleet's ServiceAccount is in its own namespace: create %s in the Space's namespace on the clusters, with the same permissions", d.serviceAccount)
@@ -61,10 +61,10 @@ func (c *converter) readOptions(ctx context.Context, b *bundle, o *origin, base,
 		for _, operation := range patch.Operations {
 			rule.Paths = append(rule.Paths, operation.Path)
 		}
-		if place := fmt.Sprintf("diff.comparePatches[%d]", i); literal.MatchString(rule.Name) {
-			d.ignoreFields = appendRule(o, d.ignoreFields, place, rule)
+		if fieldPath := fmt.Sprintf("diff.comparePatches[%d]", i); literal.MatchString(rule.Name) {
+			d.ignoreFields = appendRule(o, d.ignoreFields, fieldPath, rule)
 		} else {
-			o.gap("%s.name: spec.ignoreFields takes no patterns, so write a rule for each object", place)
+			o.gap("%s.name: spec.ignoreFields takes no patterns, so write a rule for each object", fieldPath)
 		}
 	}
 	overlay, err := inRepository(b.dir, custom.Kustomize.Dir.or(base.Kustomize.Dir).get())
@@ -93,9 +93,9 @@ func (c *converter) readOptions(ctx context.Context, b *bundle, o *origin, base,
 	if err != nil {
 		return d, nil // the writer reports it
 	}
-	rest := c.leaveOut(o, d.git.Build, output.objects)
+	rest := c.excludeObjects(o, d.git.Build, output.objects)
 	c.readObjects(ctx, output.objects, o.cluster, o)
-	if forced != "" && slices.ContainsFunc(rest, func(found object) bool { return found.namespace != "" && found.namespace != forced }) {
+	if forced != "" && slices.ContainsFunc(rest, func(obj object) bool { return obj.namespace != "" && obj.namespace != forced }) {
 		d.git.Build.Kustomize = cmp.Or(d.git.Build.Kustomize, &changev1alpha1.GitKustomize{})
 		d.git.Build.Kustomize.Namespace = forced
 	}
@@ -124,8 +124,8 @@ func (c *converter) locateFleetChart(b *bundle, o *origin, d *delivery, chart, r
 }
 
 func (c *converter) readFleetHelm(b *bundle, o *origin, d *delivery, base, custom bundleOptions) {
-	own, over := base.Helm, custom.Helm
-	d.git.Helm = &changev1alpha1.GitHelm{ReleaseName: over.ReleaseName.or(own.ReleaseName).get()}
+	baseHelm, customHelm := base.Helm, custom.Helm
+	d.git.Helm = &changev1alpha1.GitHelm{ReleaseName: customHelm.ReleaseName.or(baseHelm.ReleaseName).get()}
 	if name := b.fleetName(); d.git.Helm.ReleaseName == "" {
 		if b.repo.isAssumed && !b.spec.Name.isSet() || !simpleName.MatchString(name) || len(name) > maxReleaseName {
 			o.gap("Fleet names the release after the GitRepo and the directory: pass the GitRepo's file too, or set spec.git.helm.releaseName from helm list")
@@ -133,10 +133,10 @@ func (c *converter) readFleetHelm(b *bundle, o *origin, d *delivery, base, custo
 			d.git.Helm.ReleaseName = name
 		}
 	}
-	isRaw := over.DisablePreProcess.or(own.DisablePreProcess).get()
-	d.values = fleetValues(o, own.Values.get(), isRaw)
+	isRaw := customHelm.DisablePreProcess.or(baseHelm.DisablePreProcess).get()
+	d.values = fleetValues(o, baseHelm.Values.get(), isRaw)
 	// In Fleet, a values file takes precedence over the values beside it, and a customization over both.
-	for _, name := range slices.Concat(own.ValuesFiles.get(), over.ValuesFiles.get()) {
+	for _, name := range slices.Concat(baseHelm.ValuesFiles.get(), customHelm.ValuesFiles.get()) {
 		name, err := inRepository(b.dir, name)
 		text, _ := c.repository.read(name) // the writer reports it
 		if err != nil {
@@ -145,20 +145,20 @@ func (c *converter) readFleetHelm(b *bundle, o *origin, d *delivery, base, custo
 			o.gap("%s has templates, which are not replaced in a values file: write them with fromCluster", name)
 		}
 	}
-	if customized := fleetValues(o, over.Values.get(), isRaw); len(customized) > 0 {
-		if d.set("values", customized); len(over.ValuesFiles.get()) > 0 {
+	if customized := fleetValues(o, customHelm.Values.get(), isRaw); len(customized) > 0 {
+		if d.set("values", customized); len(customHelm.ValuesFiles.get()) > 0 {
 			o.note("the values of a customization now take precedence over its values files")
 		}
 	}
-	if seconds := over.TimeoutSeconds.or(own.TimeoutSeconds).get(); seconds > 0 {
+	if seconds := customHelm.TimeoutSeconds.or(baseHelm.TimeoutSeconds).get(); seconds > 0 {
 		d.set("timeout", fmt.Sprintf("%ds", seconds))
 		d.set("wait", true)
 	}
-	if history := over.MaxHistory.or(own.MaxHistory).get(); history > 0 {
+	if history := customHelm.MaxHistory.or(baseHelm.MaxHistory).get(); history > 0 {
 		d.set("maxHistory", history)
 	}
-	d.setIf("rollbackOnFailure", over.Atomic.or(own.Atomic).get())
-	d.setIf("skipSchemaValidation", over.SkipSchemaValidation.or(own.SkipSchemaValidation).get())
+	d.setIf("rollbackOnFailure", customHelm.Atomic.or(baseHelm.Atomic).get())
+	d.setIf("skipSchemaValidation", customHelm.SkipSchemaValidation.or(baseHelm.SkipSchemaValidation).get())
 }
 
 const fleetLabelPrefix = "global.fleet.clusterLabels."
@@ -241,7 +241,7 @@ var secretKind = regexp.MustCompile(`(?m)^kind: *["']?Secret\b`)
 
 // bundleFiles returns the manifests and charts of a directory, without those of the bundles below it.
 func (c *converter) bundleFiles(dir string) []string {
-	all, nested := c.repository.below(dir), map[string]bool{}
+	all, nested := c.repository.filesUnder(dir), map[string]bool{}
 	for _, name := range all {
 		if isFleetFile(name) && path.Dir(name) != dir {
 			nested[path.Dir(name)] = true
@@ -252,8 +252,8 @@ func (c *converter) bundleFiles(dir string) []string {
 	})
 }
 
-// fleetManifests applies Fleet's overlays, in which a file replaces that of the same name, or patches it if its name has _patch. It returns nil
-// if the whole directory is delivered as it is.
+// fleetManifests applies Fleet's overlays: a file replaces the one with the same name, or patches it if its name
+// contains _patch. It returns nil if the whole directory is delivered unchanged.
 func (c *converter) fleetManifests(b *bundle, o *origin, overlays []string) (*changev1alpha1.GitKustomize, error) {
 	all := c.bundleFiles(b.dir)
 	if slices.ContainsFunc(all, isKustomizationName) {
@@ -274,7 +274,7 @@ func (c *converter) fleetManifests(b *bundle, o *origin, overlays []string) (*ch
 			}
 		}
 	}
-	manifests := slices.DeleteFunc(c.repository.below(b.dir), func(name string) bool { return !content.IsManifestName(name) || name == b.file })
+	manifests := slices.DeleteFunc(c.repository.filesUnder(b.dir), func(name string) bool { return !content.IsManifestName(name) || name == b.file })
 	if len(overlays) == 0 && len(chosen) == len(manifests) {
 		return nil, nil
 	}
@@ -304,7 +304,7 @@ func (c *converter) fleetManifests(b *bundle, o *origin, overlays []string) (*ch
 	return settings, nil
 }
 
-// overlayPatch names the object that a patch of Fleet finds by its file's name.
+// overlayPatch converts a Fleet patch, which selects its object by file name, to a patch with an explicit target.
 func (c *converter) overlayPatch(name string, objects []object) (patch changev1alpha1.KustomizePatch, err error) {
 	if len(objects) != 1 || objects[0].kind == "Secret" {
 		return patch, errors.New("it patches a Secret, or a file without exactly one object, and is not copied: use a kustomization")

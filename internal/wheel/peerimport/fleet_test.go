@@ -48,7 +48,7 @@ targetCustomizations:
 	result.hasInOrder(result.steps, `apps -n fleet-default --type merge -p '{"spec":{"keepResources":true}}'`, `"paused":true`, "\n    kubectl delete gitrepos.fleet.cattle.io apps")
 }
 
-func TestEachClusterIsInTheFirstSelectionThatMatchesIt(t *testing.T) {
+func TestSelectionFirstMatchWins(t *testing.T) {
 	var selections []selection
 	for _, text := range []string{"a=1,b=1", "a in (1,2),!c", "b", "c notin (1)"} {
 		selector, err := metav1.ParseToLabelSelector(text)

@@ -19,7 +19,7 @@ import (
 // fluxSystem is the name and the namespace of the source and the Kustomization that flux bootstrap creates.
 const fluxSystem = "flux-system"
 
-// reference names an object. An empty namespace is that of the object that has the reference.
+// reference names an object. The namespace defaults to the referring object's.
 type reference struct{ APIVersion, Kind, Namespace, Name string }
 
 func (r reference) from(o *origin) reference {
@@ -93,7 +93,7 @@ type waitingKustomization struct {
 
 type declaredRelease struct {
 	*origin
-	found object
+	obj object
 }
 
 type kustomizationOutput struct {
@@ -114,63 +114,63 @@ func (c *converter) fluxOn(cluster string) *fluxCluster {
 }
 
 // syncs reports whether an object is a Kustomization of a directory.
-func syncs(found object, dir string) bool {
+func syncs(obj object, dir string) bool {
 	var k kustomization
-	if !found.isOfFlux() || found.kind != kindKustomization || unmarshal(found.json, &k) != nil {
+	if !obj.isFlux() || obj.kind != kindKustomization || unmarshal(obj.json, &k) != nil {
 		return false
 	}
 	name, err := inRepository(k.Spec.Path.get())
-	return err == nil && name == dir && (dir != "." || found.name == fluxSystem) // the root is the default in any repository
+	return err == nil && name == dir && (dir != "." || obj.name == fluxSystem) // the root is the default in any repository
 }
 
 // bootstrap starts with the Kustomization that delivers a cluster's own directory. The other objects there are read from its output, which
 // has its patches and variables.
 func (f *fluxCluster) bootstrap(ctx context.Context, dir string, objects []object) {
-	i := slices.IndexFunc(objects, func(found object) bool { return syncs(found, dir) })
+	i := slices.IndexFunc(objects, func(obj object) bool { return syncs(obj, dir) })
 	root := object{group: "kustomize.toolkit.fluxcd.io", kind: kindKustomization, namespace: fluxSystem, name: fluxSystem, file: path.Join(dir, bootstrapFile),
 		json: toJSON(values{"spec": values{"path": dir, "prune": true, "sourceRef": values{"kind": "GitRepository", "name": fluxSystem}}})}
 	if i >= 0 {
 		root = objects[i]
 	}
 	var k kustomization
-	_ = unmarshal(root.json, &k) // adding it reports that
+	_ = unmarshal(root.json, &k) // add reports the error
 	f.add(root, nil)
-	for _, found := range objects {
-		if found.group == "" && (found.kind == "ConfigMap" || found.kind == "Secret") {
-			f.addData(found)
-		} else if found.isOfFlux() && found.kind == "GitRepository" && found.name == k.Spec.SourceRef.value.Name {
-			f.add(found, nil)
+	for _, obj := range objects {
+		if obj.group == "" && (obj.kind == "ConfigMap" || obj.kind == "Secret") {
+			f.addData(obj)
+		} else if obj.isFlux() && obj.kind == "GitRepository" && obj.name == k.Spec.SourceRef.value.Name {
+			f.add(obj, nil)
 		}
 	}
 	f.run(ctx, true)
 }
 
-// add returns nil for an object that it has already.
-func (f *fluxCluster) add(found object, parent *origin) *origin {
-	if found.namespace == "" && parent == nil {
-		found.namespace = "default"
+// add registers a Flux object. It returns nil for a duplicate.
+func (f *fluxCluster) add(obj object, parent *origin) *origin {
+	if obj.namespace == "" && parent == nil {
+		obj.namespace = "default"
 	}
-	o := f.declare(found, f.name, parent)
-	key := reference{Kind: found.kind, Namespace: found.namespace, Name: found.name}
+	o := f.declare(obj, f.name, parent)
+	key := reference{Kind: obj.kind, Namespace: obj.namespace, Name: obj.name}
 	if o == nil {
-		// A HelmRelease that was read before its Kustomization lacks the patches and variables of that.
+		// A HelmRelease that was read before its Kustomization lacks that Kustomization's patches and variables.
 		if i := slices.IndexFunc(f.releases, func(release declaredRelease) bool { return release.origin == f.origins[key] }); i >= 0 && parent != nil && f.releases[i].parent == parent {
-			f.releases[i].found = found
+			f.releases[i].obj = obj
 		}
 		return nil
 	}
 	f.origins[key] = o
 	switch o.kind {
 	case kindKustomization:
-		if spec, finish := decode[kustomization](o, found.json); spec != nil {
+		if spec, finish := decode[kustomization](o, obj.json); spec != nil {
 			f.waiting = append(f.waiting, waitingKustomization{o, spec, finish})
 		}
 	case kindHelmRelease:
-		f.releases = append(f.releases, declaredRelease{o, found})
+		f.releases = append(f.releases, declaredRelease{o, obj})
 	case "GitRepository", "HelmRepository", "OCIRepository", "HelmChart":
-		f.sources[key] = f.readSource(o, found.json)
+		f.sources[key] = f.readSource(o, obj.json)
 	case "ArtifactGenerator":
-		convert(o, found.json, func(generator *artifactGenerator) error { return f.readGenerator(o, generator) })
+		convert(o, obj.json, func(generator *artifactGenerator) error { return f.readGenerator(o, generator) })
 	case "FluxInstance":
 		o.skipped = "it installs Flux itself"
 	default:
@@ -179,20 +179,20 @@ func (f *fluxCluster) add(found object, parent *origin) *origin {
 	return o
 }
 
-// addData never keeps the values of a Secret.
-func (f *fluxCluster) addData(found object) {
+// addData records a ConfigMap, or only the keys of a Secret.
+func (f *fluxCluster) addData(obj object) {
 	var fields struct{ Data, StringData map[string]string }
-	if unmarshal(found.json, &fields) != nil {
-		return // what refers to it reports it as missing
+	if unmarshal(obj.json, &fields) != nil {
+		return // referring objects report it as missing
 	}
-	data, namespace := map[string]string{}, cmp.Or(found.namespace, "default")
+	data, namespace := map[string]string{}, cmp.Or(obj.namespace, "default")
 	for _, key := range slices.Concat(slices.Collect(maps.Keys(fields.Data)), slices.Collect(maps.Keys(fields.StringData))) {
-		if data[key] = ""; found.kind == "ConfigMap" {
+		if data[key] = ""; obj.kind == "ConfigMap" {
 			data[key] = fields.Data[key]
 		}
 	}
-	if found.kind == "Secret" || !manifestset.HasCiphertext(found.resource) {
-		f.data[reference{Kind: found.kind, Namespace: namespace, Name: found.name}] = data
+	if obj.kind == "Secret" || !manifestset.HasCiphertext(obj.resource) {
+		f.data[reference{Kind: obj.kind, Namespace: namespace, Name: obj.name}] = data
 	}
 }
 
@@ -230,7 +230,7 @@ func (f *fluxCluster) hasInputs(k waitingKustomization) bool {
 func (f *fluxCluster) finish(ctx context.Context) {
 	f.run(ctx, true)
 	for _, declared := range f.releases {
-		convert(declared.origin, declared.found.json, func(release *helmRelease) error { return f.readRelease(declared, release) })
+		convert(declared.origin, declared.obj.json, func(release *helmRelease) error { return f.readRelease(declared, release) })
 	}
 	for o, references := range f.dependsOn {
 		for _, needed := range references {
@@ -248,7 +248,7 @@ func (f *fluxCluster) finish(ctx context.Context) {
 	}
 }
 
-// readCommon converts what is the same for both kinds.
+// readCommon converts the fields that Kustomizations and HelmReleases share.
 func (f *fluxCluster) readCommon(o *origin, spec fluxCommon, d *delivery) {
 	d.clusters, d.variant, d.family, o.isSuspended = named(f.name), f.name, o.name, spec.Suspend.get()
 	for _, entry := range spec.DependsOn.get() {
@@ -265,8 +265,8 @@ func (f *fluxCluster) readCommon(o *origin, spec fluxCommon, d *delivery) {
 	}
 }
 
-// actAs keeps the account of a tenant. A Space uses one of its own namespace, so the objects must then name theirs.
-func actAs(o *origin, d *delivery, account string) {
+// setServiceAccount keeps the account of a tenant. A Space uses one of its own namespace, so the objects must then name theirs.
+func setServiceAccount(o *origin, d *delivery, account string) {
 	switch {
 	case account == "":
 	case o.namespace == fluxSystem && (account == "kustomize-controller" || account == "helm-controller"):
@@ -311,7 +311,7 @@ func (f *fluxCluster) readKustomization(ctx context.Context, o *origin, k *kusto
 		o.note("spec.prune is off, but a Space deletes the objects that leave git, unless they have the annotation component.oam.dev/gc-strategy: retain")
 	}
 	d.git.Build.Variables = output.variables.known
-	actAs(o, d, account)
+	setServiceAccount(o, d, account)
 	o.deliver(d)
 	return nil
 }
@@ -323,18 +323,18 @@ func (f *fluxCluster) readOutput(ctx context.Context, o *origin, d *delivery, ou
 		texts = append(texts, f.repository.cache[name])
 	}
 	output.variables.findEscaped(texts)
-	rest := f.leaveOut(o, d.git.Build, output.objects)
+	rest := f.excludeObjects(o, d.git.Build, output.objects)
 	f.readObjects(ctx, output.objects, f.name, o)
 	output.variables.report(o, rest)
 	f.checkIgnored(o, output)
 	var namespaces []string
-	for _, found := range rest {
-		if found.namespace != "" {
-			namespaces = appendNew(namespaces, found.namespace)
+	for _, obj := range rest {
+		if obj.namespace != "" {
+			namespaces = appendNew(namespaces, obj.namespace)
 		}
 		for _, key := range slices.Sorted(maps.Keys(fluxPolicies)) {
-			if value := strings.ToLower(cmp.Or(found.resource.GetAnnotations()[key], found.resource.GetLabels()[key])); fluxPolicies[key][value] != "" {
-				o.gap("%s %s has %s: %s. Annotate it with %s", found.kind, found.name, key, value, fluxPolicies[key][value])
+			if value := strings.ToLower(cmp.Or(obj.resource.GetAnnotations()[key], obj.resource.GetLabels()[key])); fluxPolicies[key][value] != "" {
+				o.gap("%s %s has %s: %s. Annotate it with %s", obj.kind, obj.name, key, value, fluxPolicies[key][value])
 			}
 		}
 	}
@@ -373,7 +373,7 @@ func (f *fluxCluster) kustomizeOf(o *origin, k *kustomization, d *delivery) *cha
 	return settings
 }
 
-// components leaves out those that are missing, if that is allowed.
+// components returns the kustomize components, without missing ones if mayBeMissing is set.
 func (c *converter) components(o *origin, d *delivery, names []string, mayBeMissing bool) []string {
 	if !mayBeMissing {
 		return names
@@ -398,7 +398,7 @@ func metadataPatch(labels, annotations map[string]string) changev1alpha1.Kustomi
 var literal = regexp.MustCompile(`^[\w.:-]*$`)
 
 // ignoreRules converts rules whose targets are regular expressions.
-func ignoreRules(o *origin, place string, rules []fluxIgnore) (converted []corev1alpha1.IgnoreRule) {
+func ignoreRules(o *origin, fieldPath string, rules []fluxIgnore) (converted []corev1alpha1.IgnoreRule) {
 	for i, rule := range rules {
 		alternatives := func(expression string) []string {
 			if expression == ".*" {
@@ -408,12 +408,12 @@ func ignoreRules(o *origin, place string, rules []fluxIgnore) (converted []corev
 		}
 		groups, kinds, namespaces, names := alternatives(rule.Target.Group), alternatives(rule.Target.Kind), alternatives(rule.Target.Namespace), alternatives(rule.Target.Name)
 		if len(groups) > 1 || len(namespaces) > 1 || len(kinds)*len(names) > maxRules || !literal.MatchString(strings.Join(slices.Concat(groups, kinds, namespaces, names), "")) {
-			o.gap("%s[%d].target: spec.ignoreFields takes no patterns, so write a rule for each object", place, i)
+			o.gap("%s[%d].target: spec.ignoreFields takes no patterns, so write a rule for each object", fieldPath, i)
 			continue
 		}
 		for _, kind := range kinds {
 			for _, name := range names {
-				converted = appendRule(o, converted, fmt.Sprintf("%s[%d]", place, i),
+				converted = appendRule(o, converted, fmt.Sprintf("%s[%d]", fieldPath, i),
 					corev1alpha1.IgnoreRule{Group: groups[0], Kind: kind, Namespace: namespaces[0], Name: name, Paths: rule.Paths})
 			}
 		}
@@ -426,12 +426,12 @@ const maxRules = 32
 
 var ignorable = regexp.MustCompile(`^/metadata/(labels|annotations|finalizers)(/|$)`)
 
-// appendRule adds a rule with those of its paths that can be ignored.
-func appendRule(o *origin, rules []corev1alpha1.IgnoreRule, place string, rule corev1alpha1.IgnoreRule) []corev1alpha1.IgnoreRule {
+// appendRule adds a rule, without the paths that cannot be ignored.
+func appendRule(o *origin, rules []corev1alpha1.IgnoreRule, fieldPath string, rule corev1alpha1.IgnoreRule) []corev1alpha1.IgnoreRule {
 	rule.Paths = slices.DeleteFunc(slices.Clone(rule.Paths), func(pointer string) bool {
 		switch top, _, _ := strings.Cut(strings.TrimPrefix(pointer, "/"), "/"); {
 		case !strings.HasPrefix(pointer, "/") || top == "":
-			o.gap("%s: a rule cannot ignore a whole object. Annotate it with component.oam.dev/apply-strategy: once", place)
+			o.gap("%s: a rule cannot ignore a whole object. Annotate it with component.oam.dev/apply-strategy: once", fieldPath)
 		case top == "status" || top == "apiVersion" || top == "kind" || top == "metadata" && !ignorable.MatchString(pointer):
 			o.note("%s needs no rule in spec.ignoreFields, because its drift is not corrected", pointer)
 		default:

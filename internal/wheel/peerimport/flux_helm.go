@@ -79,7 +79,7 @@ func (f *fluxCluster) readRelease(declared declaredRelease, release *helmRelease
 	// The agent finds the records in Flux's storage namespace, and creates the Space's own namespace in any case.
 	spec.StorageNamespace.get()
 	d.namespace = cmp.Or(target, o.namespace)
-	actAs(o, d, spec.ServiceAccountName.get())
+	setServiceAccount(o, d, spec.ServiceAccountName.get())
 	if creates := spec.Install.CreateNamespace.get(); d.namespace != cmp.Or(target, o.namespace) {
 		helm.TargetNamespace, helm.CreateNamespace = target, creates
 	}
@@ -88,7 +88,7 @@ func (f *fluxCluster) readRelease(declared declaredRelease, release *helmRelease
 	}
 	if parent != nil {
 		d.healthRules = append(d.healthRules, parent.healthRules...)
-		parent.variables.report(o, []object{declared.found})
+		parent.variables.report(o, []object{declared.obj})
 	}
 	f.readValues(o, d, release, parent)
 	readActions(o, d, release)
@@ -137,7 +137,7 @@ func (f *fluxCluster) readChart(o *origin, d *delivery, release *helmRelease, pa
 	if s == nil || s.url == "" {
 		return fmt.Errorf("the input has no valid %s: pass its file too", chart.source)
 	}
-	d.git, d.isLocal = f.own(), true
+	d.git, d.isLocal = f.checkoutSource(), true
 	if parent != nil { // the hub needs a repository to follow, even if it reads no file there
 		d.git = *parent.git.DeepCopy()
 		d.git.Directory, d.git.Build = "", nil
@@ -203,19 +203,19 @@ func (f *fluxCluster) readValues(o *origin, d *delivery, release *helmRelease, p
 	for i, from := range release.Spec.ValuesFrom.get() {
 		source, key := reference{Kind: from.Kind, Name: from.Name}.from(o), cmp.Or(from.ValuesKey, "values.yaml")
 		text, isKnown := f.data[source][key]
-		switch place := fmt.Sprintf("spec.valuesFrom[%d]", i); {
+		switch fieldPath := fmt.Sprintf("spec.valuesFrom[%d]", i); {
 		case from.TargetPath != "": // it is set last
 		case from.Kind == "Secret":
-			o.gap("%s: the values in %s are not copied. Give each its own key there, and read it with fromSource", place, source)
+			o.gap("%s: the values in %s are not copied. Give each its own key there, and read it with fromSource", fieldPath, source)
 		case !isKnown && from.Optional:
 			o.note("the repository does not have the optional %s, so its values are left out", source)
 		case !isKnown:
-			o.gap("%s: the repository does not have %s. Commit its values, and add the file to spec.git.helm.valuesFiles", place, source)
+			o.gap("%s: the repository does not have %s. Commit its values, and add the file to spec.git.helm.valuesFiles", fieldPath, source)
 		default:
 			if file := f.fileWith(text, parent, d); file != "" && d.values == nil {
 				d.git.Helm.ValuesFiles = append(d.git.Helm.ValuesFiles, file)
 			} else if parsed, err := parseValues(source.String(), text); err != nil {
-				o.gap("%s: %v", place, err)
+				o.gap("%s: %v", fieldPath, err)
 			} else {
 				d.values = merged(d.values, parsed)
 				o.note("the values of %s are copied, so edit them in the Space from now on", source)
@@ -232,15 +232,15 @@ func (f *fluxCluster) readValues(o *origin, d *delivery, release *helmRelease, p
 }
 
 // readTargetPath lets the agent read one value on the cluster.
-func readTargetPath(o *origin, d *delivery, from valuesReference, place string) {
+func readTargetPath(o *origin, d *delivery, from valuesReference, fieldPath string) {
 	directive := values{"fromSource": values{"kind": from.Kind, "name": from.Name, "path": cmp.Or(from.ValuesKey, "values.yaml")}}
 	switch err := strvals.ParseJSON(from.TargetPath+"="+string(toJSON(directive)), d.values); {
 	case err != nil:
-		o.gap("%s: the targetPath %s is not valid for these values", place, from.TargetPath)
+		o.gap("%s: the targetPath %s is not valid for these values", fieldPath, from.TargetPath)
 	case d.namespace != o.namespace:
-		o.gap("%s: fromSource reads %s %s in namespace %s, so copy it there", place, from.Kind, from.Name, d.namespace)
+		o.gap("%s: fromSource reads %s %s in namespace %s, so copy it there", fieldPath, from.Kind, from.Name, d.namespace)
 	case strings.Contains(from.TargetPath, "[") && len(d.git.Helm.ValuesFiles) > 0:
-		o.gap("%s sets one item of a list, and would replace the list of a values file: write the whole list", place)
+		o.gap("%s sets one item of a list, and would replace the list of a values file: write the whole list", fieldPath)
 	}
 	o.note("values from a targetPath are read with fromSource, as strings, and their ConfigMap or Secret must exist")
 }
@@ -248,7 +248,7 @@ func readTargetPath(o *origin, d *delivery, from valuesReference, place string) 
 // reportVariables looks for variables without a value in a ConfigMap of the same Kustomization.
 func (f *fluxCluster) reportVariables(o *origin, parent *kustomizationOutput, source reference) {
 	if parent != nil {
-		if i := slices.IndexFunc(parent.objects, func(found object) bool { return found.kind == source.Kind && found.name == source.Name }); i >= 0 {
+		if i := slices.IndexFunc(parent.objects, func(obj object) bool { return obj.kind == source.Kind && obj.name == source.Name }); i >= 0 {
 			parent.variables.report(o, parent.objects[i:i+1])
 		}
 	}

@@ -40,12 +40,12 @@ type sourceObject struct {
 type fluxSource struct {
 	*origin
 	isUsed bool
-	// git and ignore are those of a GitRepository.
+	// git and ignore are set for a GitRepository.
 	git    changev1alpha1.GitSource
 	ignore string
-	// url and the rest are those of a HelmRepository or an OCIRepository.
+	// These are set for a HelmRepository or an OCIRepository.
 	url, version, digest, secret, certificates string
-	// chart is that of a HelmChart.
+	// chart is set for a HelmChart.
 	chart chartSource
 }
 
@@ -93,7 +93,7 @@ func (f *fluxCluster) readSource(o *origin, text []byte) *fluxSource {
 		case "OCIRepository":
 			s.version, s.digest = cmp.Or(spec.Ref.Semver.get(), spec.Ref.Tag.get()), spec.Ref.Digest.get()
 		default:
-			spec.Type.get() // the scheme of the URL says the same
+			spec.Type.get() // redundant with the URL scheme
 		}
 		s.url, s.secret, s.certificates = spec.URL.get(), spec.SecretRef.get().Name, spec.CertSecretRef.get().Name
 		return nil
@@ -101,74 +101,74 @@ func (f *fluxCluster) readSource(o *origin, text []byte) *fluxSource {
 	return s
 }
 
-// source returns a source that an object refers to. One that the input lacks is looked for in the whole repository.
-func (f *fluxCluster) source(user *origin, wanted reference) *fluxSource {
+// source returns the source that an object refers to. If the input lacks it, the whole repository is searched.
+func (f *fluxCluster) source(referrer *origin, ref reference) *fluxSource {
 	for _, name := range f.repository.listedFiles {
-		if f.sources[wanted] != nil || wanted.Name == fluxSystem {
+		if f.sources[ref] != nil || ref.Name == fluxSystem {
 			break
 		}
 		if extension := path.Ext(name); extension != ".yaml" && extension != ".yml" {
 			continue
 		}
 		text, _ := f.repository.read(name) // another file may have it
-		if !strings.Contains(text, "source.toolkit.fluxcd.io/") || !strings.Contains(text, wanted.Name) {
+		if !strings.Contains(text, "source.toolkit.fluxcd.io/") || !strings.Contains(text, ref.Name) {
 			continue
 		}
 		objects, _ := parse(name, text)
-		for _, found := range objects {
-			if found.isOfFlux() && found.kind == wanted.Kind && found.name == wanted.Name && cmp.Or(found.namespace, wanted.Namespace) == wanted.Namespace {
-				found.namespace = wanted.Namespace
-				if o := f.add(found, nil); o != nil {
+		for _, obj := range objects {
+			if obj.isFlux() && obj.kind == ref.Kind && obj.name == ref.Name && cmp.Or(obj.namespace, ref.Namespace) == ref.Namespace {
+				obj.namespace = ref.Namespace
+				if o := f.add(obj, nil); o != nil {
 					o.note("the input does not have it, so it is read from %s without any overlay", name)
 				}
 			}
 		}
 	}
-	s := f.sources[wanted]
+	s := f.sources[ref]
 	if s != nil {
-		if s.isUsed, user.isSuspended = true, user.isSuspended || s.isSuspended; len(s.gaps) > 0 {
-			user.gap("its source %s is not converted completely", s.origin)
+		if s.isUsed, referrer.isSuspended = true, referrer.isSuspended || s.isSuspended; len(s.gaps) > 0 {
+			referrer.gap("its source %s is not converted completely", s.origin)
 		}
 	}
 	return s
 }
 
 // locateSource sets a delivery to a directory of a GitRepository, or of an artifact that is copied from one.
-func (f *fluxCluster) locateSource(o *origin, d *delivery, wanted reference, dir string) error {
+func (f *fluxCluster) locateSource(o *origin, d *delivery, ref reference, dir string) error {
 	dir, err := inRepository(dir)
 	if err != nil {
 		return err
 	}
-	if made, isArtifact := f.artifacts[wanted]; isArtifact {
-		if wanted, dir, err = made.origin(dir); err != nil {
+	if generated, isArtifact := f.artifacts[ref]; isArtifact {
+		if ref, dir, err = generated.origin(dir); err != nil {
 			return err
 		}
 	}
-	if wanted.Kind == "OCIRepository" && wanted.Name == fluxSystem && dir != "." { // a pipeline pushes this repository, or a directory of it
-		for above := o.file; above != path.Dir(above); above = path.Dir(above) {
-			if root := path.Dir(above); f.repository.isDir(path.Join(root, dir)) {
-				o.note("its files come from %s, which is taken for a copy of the directory %s of this repository. The Spaces follow git", wanted, root)
-				d.git = f.own()
+	if ref.Kind == "OCIRepository" && ref.Name == fluxSystem && dir != "." { // a pipeline pushes this repository, or a directory of it
+		for current := o.file; current != path.Dir(current); current = path.Dir(current) {
+			if root := path.Dir(current); f.repository.isDir(path.Join(root, dir)) {
+				o.note("its files come from %s, which is taken for a copy of the directory %s of this repository. The Spaces follow git", ref, root)
+				d.git = f.checkoutSource()
 				d.isLocal = f.locate(o, &d.git, path.Join(root, dir))
 				return nil
 			}
 		}
 	}
-	if wanted.Kind != "GitRepository" {
-		return fmt.Errorf("its files come from %s, and a Space follows only git: commit them, or publish them with wheel pkg publish", wanted)
+	if ref.Kind != "GitRepository" {
+		return fmt.Errorf("its files come from %s, and a Space follows only git: commit them, or publish them with wheel pkg publish", ref)
 	}
-	switch s := f.source(o, wanted); {
+	switch s := f.source(o, ref); {
 	case s != nil && s.git.Repo != "":
 		d.git = *s.git.DeepCopy()
-		if d.isLocal = f.locate(o, &d.git, dir); !d.isLocal && wanted.Name == fluxSystem && f.repository.isDir(dir) { // Flux reads it from this repository
+		if d.isLocal = f.locate(o, &d.git, dir); !d.isLocal && ref.Name == fluxSystem && f.repository.isDir(dir) { // Flux reads it from this repository
 			d.git.Repo, d.isLocal = cmp.Or(f.withoutCredentials(f.Repo), d.git.Repo), true
 		}
-	case f.repository.isDir(dir) && (dir != "." || wanted.Name == fluxSystem):
-		o.note("the input has no %s, so the Spaces follow the default branch of this repository", wanted)
-		d.git = f.own()
+	case f.repository.isDir(dir) && (dir != "." || ref.Name == fluxSystem):
+		o.note("the input has no %s, so the Spaces follow the default branch of this repository", ref)
+		d.git = f.checkoutSource()
 		d.isLocal = f.locate(o, &d.git, dir)
 	default:
-		return fmt.Errorf("the input has no %s, and the repository no directory %s: pass the source's file too, or the repository's root with --root", wanted, dir)
+		return fmt.Errorf("the input has no %s, and the repository no directory %s: pass the source's file too, or the repository's root with --root", ref, dir)
 	}
 	return nil
 }
@@ -220,9 +220,9 @@ func (f *fluxCluster) readGenerator(o *origin, generator *artifactGenerator) err
 	for _, source := range generator.Spec.Sources.get() {
 		sources["@"+source.Alias] = reference{Kind: source.Kind, Namespace: source.Namespace, Name: source.Name}.from(o)
 	}
-	for _, made := range generator.Spec.Artifacts.get() {
+	for _, generated := range generator.Spec.Artifacts.get() {
 		var copies artifact
-		for _, rule := range made.Copy {
+		for _, rule := range generated.Copy {
 			alias, from, _ := strings.Cut(rule.From, "/")
 			from, isTree := strings.CutSuffix("/"+from, "/**")
 			to := strings.TrimPrefix(rule.To, "@artifact")
@@ -233,11 +233,11 @@ func (f *fluxCluster) readGenerator(o *origin, generator *artifactGenerator) err
 			from, fromErr = inRepository(from)
 			to, toErr = inRepository(to)
 			if !isTree || strings.ContainsAny(from, "*?[{") || errors.Join(fromErr, toErr) != nil {
-				return fmt.Errorf("the artifact %s is not made of whole directories: set spec.git.directory of its Spaces by hand", made.Name)
+				return fmt.Errorf("the artifact %s is not made of whole directories: set spec.git.directory of its Spaces by hand", generated.Name)
 			}
 			copies = append(copies, copiedDirectory{sources[alias], from, to})
 		}
-		f.artifacts[reference{Kind: "ExternalArtifact", Name: made.Name}.from(o)] = copies
+		f.artifacts[reference{Kind: "ExternalArtifact", Name: generated.Name}.from(o)] = copies
 	}
 	return nil
 }

@@ -19,13 +19,13 @@ func fluxKustomization(name, spec string) string {
 	return fluxObject(kindKustomization, "namespace: flux-system, name: "+name, "prune: true, sourceRef: {kind: GitRepository, name: flux-system}, "+spec)
 }
 
-// asWheelwright has the settings in which a HelmRelease then needs no override.
-const asWheelwright = "driftDetection: {mode: enabled}, upgrade: {crds: CreateReplace}, "
+// noOverrides holds the HelmRelease settings that match Wheelwright's defaults.
+const noOverrides = "driftDetection: {mode: enabled}, upgrade: {crds: CreateReplace}, "
 
-func TestFluxClustersShareEqualSpacesAndKeepTheirOrder(t *testing.T) {
+func TestFluxSharedSpacesAndOrder(t *testing.T) {
 	files := content.Files{
 		"infra/all.yaml": fluxObject("OCIRepository", "name: dns, namespace: dns", "url: 'oci://registry.example.com/dns', ref: {semver: 1.x}") +
-			fluxObject(kindHelmRelease, "name: dns, namespace: dns", asWheelwright+"chartRef: {kind: OCIRepository, name: dns}"),
+			fluxObject(kindHelmRelease, "name: dns, namespace: dns", noOverrides+"chartRef: {kind: OCIRepository, name: dns}"),
 		"apps/web/kustomization.yaml": "resources: [all.yaml]\nconfigMapGenerator: [{name: values, files: [values.yaml], options: {disableNameSuffixHash: true}}]",
 		"apps/web/values.yaml":        "replicas: 2\n",
 		"apps/web/all.yaml": fluxObject("HelmRepository", "name: charts", "url: 'https://charts.example.com/'") + fluxObject("Alert", "name: chat", "summary: a") +
@@ -66,7 +66,7 @@ func TestFluxSecretsAreNeverCopied(t *testing.T) {
 		"vars/all.yaml": configMap("vars") + "data: {SIZE: small}\n---\napiVersion: v1\nkind: Secret\nmetadata: {name: vars}\nstringData: {TOKEN: hunter2, DOMAIN: hunter2}\n" +
 			"---\napiVersion: v1\nkind: Secret\nmetadata: {name: sealed}\ndata: {a: 'ENC[AES256_GCM,data:hunter2]'}\nsops: {mac: a}\n",
 		"app/all.yaml": configMap("a, namespace: shop") + "data: {a: '${SIZE} ${DOMAIN} ${DS_PROMETHEUS}'}\n" + fluxObject(kindHelmRelease, "name: web, namespace: shop",
-			asWheelwright+`chart: {spec: {chart: chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}, values: {a: "${TOKEN:=none}"},
+			noOverrides+`chart: {spec: {chart: chart, sourceRef: {kind: GitRepository, name: flux-system, namespace: flux-system}}}, values: {a: "${TOKEN:=none}"},
   valuesFrom: [{kind: Secret, name: values}], dependsOn: [{name: elsewhere}]`),
 	}), Options{Variables: map[string]string{"DOMAIN": "example.com"}})
 	result.hasSpaces(map[string]string{
@@ -83,10 +83,10 @@ func TestFluxSecretsAreNeverCopied(t *testing.T) {
 	}
 }
 
-func TestAFieldThatIsNotConvertedPausesWhatItsObjectCreates(t *testing.T) {
+func TestUnconvertedFieldPausesChildren(t *testing.T) {
 	release := func(name, values string) string {
 		return fluxObject("HelmRepository", "name: "+name, "url: 'https://charts.example.com'") + fluxObject(kindHelmRelease, "name: "+name,
-			asWheelwright+"chart: {spec: {chart: web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: "+name+"}}}, values: {"+values+"}")
+			noOverrides+"chart: {spec: {chart: web, version: 1.0.0, sourceRef: {kind: HelmRepository, name: "+name+"}}}, values: {"+values+"}")
 	}
 	result := importFiles(t, content.Files{
 		"clusters/eu/ks.yaml": fluxKustomization("a", "path: a, targetNamespace: shop, kubeConfig: {secretRef: {name: other}}") +
@@ -98,7 +98,7 @@ func TestAFieldThatIsNotConvertedPausesWhatItsObjectCreates(t *testing.T) {
 	result.reports("--cluster us has no effect")
 }
 
-func TestArtifactsStandForTheDirectoriesThatTheyCopy(t *testing.T) {
+func TestFluxArtifactGenerator(t *testing.T) {
 	user := func(name, path string) string {
 		return fluxObject(kindKustomization, "name: "+name, "prune: true, path: "+path+", sourceRef: {kind: ExternalArtifact, name: "+name+"}")
 	}

@@ -9,12 +9,13 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 )
 
-// variables are those of a Kustomization.
+// variables holds the postBuild variables of a Kustomization.
 type variables struct {
 	known map[string]string
-	// secret has the Secret that declares each of the others.
+	// secret maps each secret variable to the Secret that declares it.
 	secret map[string]reference
-	// missing are the ConfigMaps and Secrets that the repository does not have, and isRequired says whether one of them must exist.
+	// missing lists the ConfigMaps and Secrets that are not in the repository. isRequired is set if any of them is not
+	// optional.
 	missing    []string
 	isRequired bool
 	// escaped are the names that the files have only as $${NAME}, which the build turns into what looks like a reference.
@@ -86,8 +87,8 @@ func (v variables) forBuild() map[string]string {
 // report names the variables that some objects still refer to. Without objects, any variable may be in use.
 func (v variables) report(o *origin, objects []object) {
 	var secret, unknown []string
-	for _, found := range objects {
-		for _, name := range manifestset.VariablesIn(found.resource) {
+	for _, obj := range objects {
+		for _, name := range manifestset.VariablesIn(obj.resource) {
 			if v.escaped[name] {
 				continue
 			}

@@ -20,7 +20,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// unknownRepo is written if nothing says where the repository is.
+// unknownRepo is the placeholder for an unknown repository URL.
 const unknownRepo = "https://git.example.com/REPLACE.git"
 
 var (
@@ -39,15 +39,15 @@ func (c *converter) withoutCredentials(address string) string {
 	return clean
 }
 
-// own returns the source of the checkout itself.
-func (c *converter) own() changev1alpha1.GitSource {
+// checkoutSource returns the source of the checkout itself.
+func (c *converter) checkoutSource() changev1alpha1.GitSource {
 	known := append([]string{c.Repo}, c.repository.remotes...)
 	return changev1alpha1.GitSource{Repo: c.withoutCredentials(cmp.Or(cmp.Or(known...), unknownRepo))}
 }
 
-// isOwn reports whether an address is that of the checkout, or of the repository that it is a fork or mirror of. If the checkout has no address
-// on a server, it counts if it has all the paths that are needed.
-func (c *converter) isOwn(address string, paths ...string) bool {
+// isCheckoutRepo reports whether address is the checkout's repository, or one that it forks or mirrors. A checkout
+// without a network remote matches if it has all the given paths.
+func (c *converter) isCheckoutRepo(address string, paths ...string) bool {
 	base := func(address string) string { return path.Base(gitsource.Location(address)) }
 	known := slices.DeleteFunc(append([]string{c.Repo}, c.repository.remotes...), func(address string) bool { return address == "" })
 	if slices.ContainsFunc(known, func(other string) bool { return base(other) == base(address) }) {
@@ -68,12 +68,12 @@ func (c *converter) locate(o *origin, source *changev1alpha1.GitSource, dir stri
 	if dir != "." || len(paths) == 0 {
 		paths = append(paths, dir)
 	}
-	isOwn := source.Repo == c.own().Repo || c.isOwn(source.Repo, paths...)
+	isOwn := source.Repo == c.checkoutSource().Repo || c.isCheckoutRepo(source.Repo, paths...)
 	if !isOwn {
 		return false
 	}
 	if c.Repo != "" {
-		source.Repo = c.own().Repo
+		source.Repo = c.checkoutSource().Repo
 	}
 	if source.Semver == "" && slices.Contains([]string{"", "main", "master", c.repository.branch}, source.Branch) {
 		return true
@@ -140,7 +140,7 @@ func (c *converter) remoteChart(helm *changev1alpha1.GitHelm, repository, name, 
 	}
 }
 
-// downloadsFrom notes the host of an address that the hub will download from.
+// downloadsFrom records the host of an address that the hub will download from.
 func (c *converter) downloadsFrom(address string) {
 	if parsed, err := url.Parse(address); err == nil && parsed.Host != "" {
 		c.hosts[parsed.Host] = true

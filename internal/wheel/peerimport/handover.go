@@ -64,7 +64,7 @@ func (r *Result) Handover(apply string) []string {
 	if len(objects) == 0 {
 		return nil
 	}
-	// An object would undo what is done to those that it creates, so it comes first.
+	// Parents come first, because they would revert changes to their children.
 	slices.SortStableFunc(objects, func(a, b *origin) int {
 		return cmp.Or(cmp.Compare(a.cluster, b.cluster), cmp.Compare(a.depth(), b.depth()))
 	})
@@ -95,12 +95,12 @@ func (o *origin) depth() int {
 	return o.parent.depth() + 1
 }
 
-// isReplaced reports whether Spaces deliver all that an object does. The objects that it creates have steps of their own, except for bundles.
+// isReplaced reports whether Spaces fully replace an object. Its children have their own steps, except for bundles.
 func (o *origin) isReplaced() bool {
 	return len(o.allGaps()) == 0 && !slices.ContainsFunc(o.children, func(child *origin) bool { return child.kind == kindBundle && !child.isReplaced() })
 }
 
-// anyIsReplaced reports whether an object must be suspended, for its own sake or for one that it creates.
+// anyIsReplaced reports whether an object must be suspended, because it or a descendant is replaced.
 func (o *origin) anyIsReplaced() bool {
 	return o.isReplaced() || slices.ContainsFunc(o.children, func(child *origin) bool { return child.hasSpaces() && child.anyIsReplaced() })
 }

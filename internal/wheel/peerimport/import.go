@@ -1,7 +1,3 @@
-// Package peerimport converts what Flux, Argo CD and Rancher Fleet deliver into Spaces.
-//
-// A reader for each tool turns its objects into origins and deliveries (model.go), and one writer turns those into Spaces (spaces.go). The
-// readers decode into structs that record which fields were used (field.go), so every other field is reported. Nothing is downloaded.
 package peerimport
 
 import (
@@ -19,7 +15,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// maxOrigins ends a repository whose objects generate each other without end.
+// maxOrigins stops the conversion if objects generate each other endlessly.
 const maxOrigins = 20000
 
 // Input is a directory, or a file with its content.
@@ -29,7 +25,7 @@ type Input struct {
 	Text  string
 }
 
-// Options say what to convert, and what the repository does not record.
+// Options selects the inputs, and supplies settings that the repository does not record.
 type Options struct {
 	Inputs []Input
 	// Root of the repository. It defaults to the git work tree of the first input.
@@ -42,13 +38,13 @@ type Options struct {
 	Clusters map[string]string
 	// ManagedClusters are the whole fleet, or nil if it is unknown.
 	ManagedClusters []clusterv1.ManagedCluster
-	// Variables are those of Flux that the repository has no value for.
+	// Variables supplies Flux variables that have no value in the repository.
 	Variables map[string]string
 	// Values are the texts of values files for the charts that generate Argo CD Applications, and that no Application refers to.
 	Values []string
 	// ClusterSet is bound to each namespace.
 	ClusterSet string
-	// Paused pauses the Spaces that are complete too.
+	// Paused pauses all Spaces, not only incomplete ones.
 	Paused bool
 }
 
@@ -71,7 +67,7 @@ func (r *Result) Spaces() []*changev1alpha1.Space {
 	return spaces
 }
 
-// converter has what the readers share.
+// converter holds the state that the readers share.
 type converter struct {
 	Options
 	repository *checkout
@@ -80,7 +76,7 @@ type converter struct {
 	followed, used map[string]bool
 	// declared has each object's origin, by cluster, kind, namespace and name.
 	declared map[string]*origin
-	// hosts are those that the hub will download from.
+	// hosts is the set of hosts that the hub will download from.
 	hosts map[string]bool
 	// unused are the flags that have had no effect so far.
 	unused map[string]bool

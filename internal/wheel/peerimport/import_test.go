@@ -39,7 +39,7 @@ func write(t *testing.T, files content.Files) string {
 	return dir
 }
 
-// imported is a result as its user sees it.
+// imported holds a Result and its printed output.
 type imported struct {
 	*testing.T
 	*Result
@@ -108,7 +108,7 @@ func (i imported) reports(parts ...string) {
 	}
 }
 
-func TestEveryFieldThatNoReaderUsesIsReported(t *testing.T) {
+func TestUnusedFieldsAreReported(t *testing.T) {
 	type sample struct {
 		header
 		Spec struct {
@@ -141,7 +141,7 @@ func TestEveryFieldThatNoReaderUsesIsReported(t *testing.T) {
 	}
 }
 
-func TestUntrustedInputStaysInsideTheRepository(t *testing.T) {
+func TestUntrustedInputIsContained(t *testing.T) {
 	outside := write(t, content.Files{"values.yaml": "password: hunter2", "a.yaml": configMap("hunter2")})
 	dir := write(t, chart("chart", content.Files{
 		"apps.yaml": argoApp("up", "path: ../outside", "") + argoApp("linked", "path: link", "") + argoApp("values", "path: chart, helm: {valueFiles: [../../values.yaml]}", "") +

@@ -28,12 +28,12 @@ const (
 // chartComponent is the name of the component that a Space has for its chart.
 const chartComponent = "chart"
 
-// origin is an object of the previous tool, and what became of it.
+// origin is an object of the previous tool, with the result of its conversion.
 type origin struct {
 	kind, namespace, name string
 	// cluster is where the tool runs, and file where the object is declared.
 	cluster, file string
-	// text is the object as JSON. It tells a repeated declaration from a conflicting one.
+	// text is the object as JSON. It distinguishes a repeated declaration from a conflicting one.
 	text string
 
 	// A gap is what could not be converted, and pauses the Spaces. A note is a difference that leaves the delivered objects as they are.
@@ -68,7 +68,8 @@ func (o *origin) String() string {
 	return readable(strings.TrimSpace(o.kind + " " + strings.TrimPrefix(o.namespace+"/"+o.name, "/")))
 }
 
-// allGaps includes those of an ApplicationSet or a GitRepo, which shape all that they generate, and the unknown fields of other creators.
+// allGaps returns the object's gaps, including inherited ones: all gaps of a generating ApplicationSet or GitRepo, and
+// the unconverted fields of other ancestors.
 func (o *origin) allGaps() []string {
 	if p := o.parent; p != nil && slices.Contains([]string{kindApplicationSet, kindGitRepo, kindBundle}, p.kind) {
 		return slices.Concat(p.allGaps(), o.gaps)
@@ -91,34 +92,34 @@ func (c *converter) add(o *origin) *origin {
 }
 
 // declare returns the origin of an object, or nil if that object has one already.
-func (c *converter) declare(found object, cluster string, parent *origin) *origin {
-	o := &origin{kind: found.kind, namespace: found.namespace, name: found.name, cluster: cluster, file: found.file, text: string(found.json), parent: parent}
-	key := strings.Join([]string{cluster, found.group, o.String()}, " ")
+func (c *converter) declare(obj object, cluster string, parent *origin) *origin {
+	o := &origin{kind: obj.kind, namespace: obj.namespace, name: obj.name, cluster: cluster, file: obj.file, text: string(obj.json), parent: parent}
+	key := strings.Join([]string{cluster, obj.group, o.String()}, " ")
 	switch first := c.declared[key]; {
 	case len(c.result.origins) >= maxOrigins:
-	case found.name == "":
+	case obj.name == "":
 		c.add(o).gap("it has no metadata.name")
 	case first == nil:
 		c.declared[key] = o
 		return c.add(o)
-	case first.text != o.text && (parent == nil || !parent.isBelow(first)) && (first.parent == nil) == (parent == nil):
+	case first.text != o.text && (parent == nil || !parent.descendsFrom(first)) && (first.parent == nil) == (parent == nil):
 		c.add(o).gap("%s declares it differently from %s, which is converted: import the directory of each installation by itself", o.file, first.file)
-	case first.parent == nil && parent != nil && !parent.isBelow(first): // it was read before the object that creates it
+	case first.parent == nil && parent != nil && !parent.descendsFrom(first): // it was read before the object that creates it
 		first.parent, parent.children = parent, append(parent.children, first)
 	}
 	return nil
 }
 
-// isBelow reports whether an origin is another one, or is created by it, directly or not.
-func (o *origin) isBelow(other *origin) bool {
-	return o != nil && (o == other || o.parent.isBelow(other))
+// descendsFrom reports whether o is other or one of its descendants.
+func (o *origin) descendsFrom(other *origin) bool {
+	return o != nil && (o == other || o.parent.descendsFrom(other))
 }
 
 // delivery is one directory or chart for some clusters. Equal deliveries for different clusters share a Space.
 type delivery struct {
 	origin *origin
-	// name and namespace are those that the Space should have. variant tells it from others of that name. Deliveries that have a family
-	// can share a Space of that name.
+	// name and namespace are the desired ones for the Space. variant distinguishes deliveries with the same name.
+	// Deliveries of one family can share a Space with the family's name.
 	name, namespace, variant, family string
 	clusters                         selection
 	git                              changev1alpha1.GitSource
@@ -153,7 +154,7 @@ func (o *origin) deliver(d *delivery) {
 	o.deliveries = append(o.deliveries, d)
 }
 
-// receiver is the cluster of the tool that acts on the objects which a delivery has.
+// receiver returns the cluster whose tool would reconcile the delivered objects.
 func (d *delivery) receiver(o *origin) string {
 	if len(d.clusters.names) == 1 {
 		return d.clusters.names[0]
@@ -177,12 +178,12 @@ func (d *delivery) setIf(property string, isSet bool) {
 }
 
 // merged merges values as Helm does. It changes neither.
-func merged(base, over values) values {
+func merged(base, override values) values {
 	result := values{}
 	for key, value := range base {
 		result[key] = value
 	}
-	for key, value := range over {
+	for key, value := range override {
 		inner, isMap := result[key].(values)
 		if other, ok := value.(values); ok && isMap {
 			value = merged(inner, other)
@@ -192,7 +193,7 @@ func merged(base, over values) values {
 	return result
 }
 
-// toJSON is for values that were decoded from JSON, and for API types.
+// toJSON encodes decoded JSON or an API type, which cannot fail.
 func toJSON[T any](value T) []byte {
 	encoded, _ := json.Marshal(value)
 	return encoded

@@ -2,17 +2,17 @@ package peerimport
 
 import "slices"
 
-// order has the dependencies between deliveries.
+// order is the dependency graph of the deliveries.
 type order struct {
 	after map[*delivery][]*delivery
 	// sorted has each delivery after its dependencies.
 	sorted []*delivery
-	// earlier has all direct and indirect dependencies of the deliveries that are sorted.
-	earlier map[*delivery]map[*delivery]bool
+	// transitive has all direct and indirect dependencies of the deliveries that are sorted.
+	transitive map[*delivery]map[*delivery]bool
 }
 
 func newOrder(origins []*origin) *order {
-	r := &order{after: map[*delivery][]*delivery{}, earlier: map[*delivery]map[*delivery]bool{}}
+	r := &order{after: map[*delivery][]*delivery{}, transitive: map[*delivery]map[*delivery]bool{}}
 	for _, o := range origins {
 		for _, d := range o.deliveries {
 			r.visit(d, map[*delivery]bool{})
@@ -22,11 +22,11 @@ func newOrder(origins []*origin) *order {
 }
 
 func (r *order) visit(d *delivery, path map[*delivery]bool) {
-	if r.earlier[d] != nil {
+	if r.transitive[d] != nil {
 		return
 	}
 	path[d] = true
-	earlier := map[*delivery]bool{}
+	transitive := map[*delivery]bool{}
 	for _, needed := range needs(d.origin) {
 		_, overlap := d.clusters.and(needed.clusters)
 		switch {
@@ -35,26 +35,26 @@ func (r *order) visit(d *delivery, path map[*delivery]bool) {
 			d.origin.gap("it and %s wait for each other: choose their order in spec.dependsOn", needed.origin)
 		default:
 			r.visit(needed, path)
-			r.after[d], earlier[needed] = append(r.after[d], needed), true
-			for other := range r.earlier[needed] {
-				earlier[other] = true
+			r.after[d], transitive[needed] = append(r.after[d], needed), true
+			for other := range r.transitive[needed] {
+				transitive[other] = true
 			}
 		}
 	}
 	delete(path, d)
-	if direct := r.after[d]; len(direct) > maxDependencies { // those that another one waits for are ready in any case
+	if direct := r.after[d]; len(direct) > maxDependencies { // drop dependencies that others imply
 		r.after[d] = slices.DeleteFunc(slices.Clone(direct), func(needed *delivery) bool {
-			return slices.ContainsFunc(direct, func(other *delivery) bool { return r.earlier[other][needed] })
+			return slices.ContainsFunc(direct, func(other *delivery) bool { return r.transitive[other][needed] })
 		})
 	}
 	if count := len(r.after[d]); count > maxDependencies {
 		d.origin.gap("it waits for %d Spaces, and spec.dependsOn has the first %d: keep those that it needs", count, maxDependencies)
 		r.after[d] = r.after[d][:maxDependencies]
 	}
-	r.earlier[d], r.sorted = earlier, append(r.sorted, d)
+	r.transitive[d], r.sorted = transitive, append(r.sorted, d)
 }
 
-// needs returns what an object waits for. It exists only after the dependencies of the objects that create it are ready.
+// needs returns the deliveries that an object waits for, including the dependencies of its ancestors.
 func needs(o *origin) (needed []*delivery) {
 	for creator := o; creator != nil; creator = creator.parent {
 		for _, other := range creator.after {

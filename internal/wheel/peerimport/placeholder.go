@@ -14,7 +14,7 @@ var placeholders = regexp.MustCompile(`wheelcluster((?:[0-9a-f]{2})+)x`)
 // serverKey is the one value of a cluster that fromCluster does not have.
 const serverKey = "server"
 
-// placeholder takes a key of fromCluster, such as labels.region.
+// placeholder returns the placeholder for a fromCluster key, such as labels.region.
 func placeholder(key string) string { return "wheelcluster" + hex.EncodeToString([]byte(key)) + "x" }
 
 func keyOf(placeholder string) string {
@@ -24,7 +24,7 @@ func keyOf(placeholder string) string {
 
 // readable writes placeholders as in a template of fromCluster.
 func readable(text string) string {
-	return placeholders.ReplaceAllStringFunc(text, func(found string) string { return "${" + keyOf(found) + "}" })
+	return placeholders.ReplaceAllStringFunc(text, func(match string) string { return "${" + keyOf(match) + "}" })
 }
 
 // withDirectives replaces the strings that have placeholders with fromCluster.
@@ -50,12 +50,12 @@ func withDirectives(value any) any {
 	return value
 }
 
-// inFileName writes placeholders as spec.valuesFiles has them. It leaves those that it cannot have.
+// inFileName rewrites placeholders in the syntax of spec.valuesFiles. Unsupported ones are left unchanged.
 func inFileName(name string) string {
-	return placeholders.ReplaceAllStringFunc(name, func(found string) string {
-		if key := keyOf(found); key == directive.ClusterName || strings.HasPrefix(key, directive.LabelPrefix) {
-			return readable(found)
+	return placeholders.ReplaceAllStringFunc(name, func(match string) string {
+		if key := keyOf(match); key == directive.ClusterName || strings.HasPrefix(key, directive.LabelPrefix) {
+			return readable(match)
 		}
-		return found
+		return match
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/manifestset"
 )
 
-// Counts are those of the input's objects, and of the Spaces.
+// Counts holds the totals of input objects and resulting Spaces.
 type Counts struct{ Converted, Partly, NotConverted, Skipped, Spaces, Paused int }
 
 func (c Counts) String() string {
@@ -16,12 +16,12 @@ func (c Counts) String() string {
 		c.Converted, c.Partly, c.NotConverted, c.Skipped, c.Spaces, c.Paused)
 }
 
-// hasSpaces reports whether anything has come of an object, or of those that it generates.
+// hasSpaces reports whether an object or any of its descendants has a delivery.
 func (o *origin) hasSpaces() bool {
 	return len(o.deliveries) > 0 || slices.ContainsFunc(o.children, (*origin).hasSpaces)
 }
 
-// Report returns the lines that say what became of each object, and the totals.
+// Report returns the conversion result of each object, and the totals.
 func (r *Result) Report() (lines []string, counts Counts) {
 	spacesOf, clusters := map[*origin][]string{}, map[string]bool{}
 	for _, s := range r.spaces {
@@ -33,30 +33,30 @@ func (r *Result) Report() (lines []string, counts Counts) {
 		}
 	}
 	var notes []string
-	noted := map[string][]string{}
+	objectsByNote := map[string][]string{}
 	for _, o := range r.origins {
-		name, outcome, gaps := o.String(), "converted", o.allGaps()
+		name, status, gaps := o.String(), "converted", o.allGaps()
 		switch {
 		case len(gaps) > 0 && o.hasSpaces():
-			counts.Partly, outcome = counts.Partly+1, "partly converted"
+			counts.Partly, status = counts.Partly+1, "partly converted"
 		case len(gaps) > 0:
-			counts.NotConverted, outcome = counts.NotConverted+1, "not converted"
+			counts.NotConverted, status = counts.NotConverted+1, "not converted"
 		case o.skipped != "":
-			counts.Skipped, outcome = counts.Skipped+1, "skipped: "+o.skipped
+			counts.Skipped, status = counts.Skipped+1, "skipped: "+o.skipped
 		default:
 			counts.Converted++
 		}
 		if spaces := spacesOf[o]; len(spaces) > 0 {
-			if outcome += " to Space " + strings.Join(spaces, ", "); len(gaps) > 0 {
-				outcome += ", which is paused"
+			if status += " to Space " + strings.Join(spaces, ", "); len(gaps) > 0 {
+				status += ", which is paused"
 			} else if o.isSuspended {
-				outcome += ", which is paused as it was"
+				status += ", which is paused as it was"
 			}
 		}
 		if len(clusters) > 1 && o.cluster != "" {
-			outcome = "on " + o.cluster + ", " + outcome
+			status = "on " + o.cluster + ", " + status
 		}
-		lines = append(lines, name+": "+outcome)
+		lines = append(lines, name+": "+status)
 		if len(o.gaps) == 0 && len(gaps) > 0 {
 			lines = append(lines, "  see "+o.parent.String())
 		}
@@ -64,10 +64,10 @@ func (r *Result) Report() (lines []string, counts Counts) {
 			lines = append(lines, "  not converted: "+gap)
 		}
 		for _, note := range o.notes {
-			if noted[note] == nil {
+			if objectsByNote[note] == nil {
 				notes = append(notes, note)
 			}
-			noted[note] = appendNew(noted[note], name)
+			objectsByNote[note] = appendNew(objectsByNote[note], name)
 		}
 	}
 	for _, gap := range r.Gaps {
@@ -77,7 +77,7 @@ func (r *Result) Report() (lines []string, counts Counts) {
 		lines = append(lines, "", "Differences:")
 	}
 	for _, note := range notes {
-		lines = append(lines, "  "+note, "    in "+manifestset.Enumerate(noted[note]))
+		lines = append(lines, "  "+note, "    in "+manifestset.Enumerate(objectsByNote[note]))
 	}
 	for _, note := range r.Notes {
 		lines = append(lines, "  "+readable(note))

@@ -13,7 +13,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxSelections bounds how many selectors "the first match wins" may take.
+// maxSelections limits the selectors that first-match semantics may expand to.
 const maxSelections = 64
 
 const adviceManagedClusters = "pass the output of kubectl get managedclusters -o yaml with --managed-clusters"
@@ -156,7 +156,8 @@ func (s selection) matches(cluster *clusterv1.ManagedCluster) bool {
 
 var errNoClusters = errors.New("no cluster is selected")
 
-// placement returns a selection as a Space has it: either names or labels. One that needs both is resolved with the fleet, if that is known.
+// placement converts a selection to a Space's target, which has either names or labels. A mixed selection is resolved
+// against the fleet, if that is known.
 func (c *converter) placement(o *origin, s selection) (*corev1alpha1.ApplicationPlacement, error) {
 	isMixed := len(s.notNames) > 0 || s.names != nil && len(s.requirements) > 0
 	switch {

@@ -26,7 +26,7 @@ const (
 	maxDependencies = 16
 )
 
-// repositoryName is that of the Repository in each namespace.
+// repositoryName is the name of the Repository in each namespace.
 const repositoryName = "default"
 
 // space is a Space, and the deliveries that share it.
@@ -72,7 +72,7 @@ func (c *converter) writeSpaces(ctx context.Context) {
 		}
 		next.deliveries, spaceOf[d] = append(next.deliveries, d), next
 	}
-	c.result.name()
+	c.result.assignNames()
 	for _, s := range c.result.spaces {
 		s.finish()
 		s.object.Spec.Paused = s.object.Spec.Paused || c.Paused
@@ -148,7 +148,7 @@ func checkLimits(spec *changev1alpha1.SpaceSpec) error {
 	helm, build := cmp.Or(spec.Git.Helm, &changev1alpha1.GitHelm{}), cmp.Or(spec.Git.Build, &changev1alpha1.GitBuild{})
 	kustomize := cmp.Or(build.Kustomize, &changev1alpha1.GitKustomize{})
 	for _, limit := range []struct {
-		what       string
+		unit       string
 		count, max int
 	}{
 		{"values files", max(len(helm.ValuesFiles), length(spec.ValuesFiles)), 16}, {"patches", len(helm.Patches) + len(kustomize.Patches), 64},
@@ -157,7 +157,7 @@ func checkLimits(spec *changev1alpha1.SpaceSpec) error {
 		{"components", len(kustomize.Components), 32}, {"images", len(kustomize.Images), 64}, {"bytes", len(toJSON(spec)), 1 << 20},
 	} {
 		if limit.count > limit.max {
-			return fmt.Errorf("its Space would have %d %s, and the limit is %d: move some into the repository's files", limit.count, limit.what, limit.max)
+			return fmt.Errorf("its Space would have %d %s, and the limit is %d: move some into the repository's files", limit.count, limit.unit, limit.max)
 		}
 	}
 	return nil
@@ -183,15 +183,15 @@ func dnsLabel(text string) string {
 	return shortened(strings.Trim(notInLabel.ReplaceAllString(strings.ToLower(text), "-"), "-"), validation.DNS1123LabelMaxLength)
 }
 
-func shortened(name string, most int) string {
-	if len(name) <= most {
+func shortened(name string, limit int) string {
+	if len(name) <= limit {
 		return name
 	}
-	return fmt.Sprintf("%s-%.3x", strings.TrimRight(name[:most-7], "-"), sha256.Sum256([]byte(name)))
+	return fmt.Sprintf("%s-%.3x", strings.TrimRight(name[:limit-7], "-"), sha256.Sum256([]byte(name)))
 }
 
-// name gives each Space the name of its object, with as few suffixes as make it unique in its namespace.
-func (r *Result) name() {
+// assignNames names each Space after its object, adding only the suffixes needed to be unique in its namespace.
+func (r *Result) assignNames() {
 	shared := map[string]int{}
 	for _, s := range r.spaces {
 		if len(s.deliveries) > 1 {
@@ -205,24 +205,24 @@ func (r *Result) name() {
 		}
 		s.object.Name = cmp.Or(dnsLabel(s.object.Name), "space")
 	}
-	for _, suffix := range []func(s *space, namesakes []*space) string{
-		func(s *space, namesakes []*space) string {
-			if s.object.Spec.Git.Helm == nil && slices.ContainsFunc(namesakes, func(other *space) bool { return other.object.Spec.Git.Helm != nil }) {
+	for _, suffix := range []func(s *space, colliding []*space) string{
+		func(s *space, colliding []*space) string {
+			if s.object.Spec.Git.Helm == nil && slices.ContainsFunc(colliding, func(other *space) bool { return other.object.Spec.Git.Helm != nil }) {
 				return "resources"
 			}
 			return ""
 		},
 		func(s *space, _ []*space) string { return s.deliveries[0].variant },
-		func(s *space, namesakes []*space) string { return fmt.Sprint(slices.Index(namesakes, s) + 1) },
+		func(s *space, colliding []*space) string { return fmt.Sprint(slices.Index(colliding, s) + 1) },
 		func(s *space, _ []*space) string { return fmt.Sprint(slices.Index(r.spaces, s) + 1) },
 	} {
 		byName := map[string][]*space{}
 		for _, s := range r.spaces {
 			byName[s.String()] = append(byName[s.String()], s)
 		}
-		for _, namesakes := range byName {
-			for i := 0; len(namesakes) > 1 && i < len(namesakes); i++ {
-				namesakes[i].object.Name = dnsLabel(namesakes[i].object.Name + "-" + suffix(namesakes[i], namesakes))
+		for _, colliding := range byName {
+			for i := 0; len(colliding) > 1 && i < len(colliding); i++ {
+				colliding[i].object.Name = dnsLabel(colliding[i].object.Name + "-" + suffix(colliding[i], colliding))
 			}
 		}
 	}
@@ -236,19 +236,19 @@ func (r *Result) name() {
 
 func (s *space) String() string { return s.object.Namespace + "/" + s.object.Name }
 
-// finish sets what depends on the names.
+// finish sets the fields that depend on Space names.
 func (s *space) finish() {
 	s.object.TypeMeta = metav1.TypeMeta{APIVersion: changev1alpha1.GroupVersion.String(), Kind: "Space"}
 	spec := &s.object.Spec
 	spec.Package = changev1alpha1.SpacePackage{Repository: repositoryName, Name: s.object.Name}
 	var entries []corev1alpha1.ApplicationDependency
 	for _, other := range slices.SortedFunc(slices.Values(s.after), func(a, b *space) int { return cmp.Compare(a.String(), b.String()) }) {
-		entry, theirs := corev1alpha1.ApplicationDependency{Name: other.object.Name}, other.object.Spec.Target
+		entry, otherTarget := corev1alpha1.ApplicationDependency{Name: other.object.Name}, other.object.Spec.Target
 		if other.object.Namespace != s.object.Namespace {
 			entry.Namespace = other.object.Namespace
 		}
-		// A required dependency that does not select a cluster would hold the Space there for good.
-		isEverywhere := string(toJSON(theirs)) == string(toJSON(spec.Target)) || spec.Target.Clusters != nil && len(without(spec.Target.Clusters, theirs.Clusters)) == 0
+		// A required dependency that does not select a cluster would block the Space there forever.
+		isEverywhere := string(toJSON(otherTarget)) == string(toJSON(spec.Target)) || spec.Target.Clusters != nil && len(without(spec.Target.Clusters, otherTarget.Clusters)) == 0
 		entry.Optional = !isEverywhere
 		entries = append(entries, entry)
 	}
