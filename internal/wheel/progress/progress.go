@@ -1,4 +1,5 @@
-// Package progress shows the state of something that a command waits for.
+// Package progress shows the status of an operation that a command waits for. New returns a Display for a terminal or a
+// log.
 package progress
 
 import (
@@ -31,7 +32,7 @@ func New(out io.Writer, report func(string)) Display {
 type log struct {
 	report  func(string)
 	summary string
-	// details are those already reported, because the cause of a step that retries alternates between a few messages.
+	// details remembers the reported lines, because a retrying step alternates between a few messages.
 	details *lru.Cache
 }
 
