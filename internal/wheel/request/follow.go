@@ -23,19 +23,19 @@ import (
 )
 
 const (
-	// hubGrace is how long after a request's expiry the hub is waited for.
+	// hubGrace is how long to wait for the hub after a request expires.
 	hubGrace = 30 * time.Second
-	// statusPatience is how long the Application's status may take to show a result. OCM's work agent may only poll.
-	statusPatience = 90 * time.Second
+	// statusTimeout limits the wait for the Application's status to show a result. OCM's work agent may be polling.
+	statusTimeout = 90 * time.Second
 )
 
 // follow updates request until it has ended, or only unreachable clusters are left.
 func (r Request) follow(ctx context.Context, request *corev1alpha1.WorkflowRequest) error {
-	limited, cancel := context.WithTimeout(ctx, r.Timeout+hubGrace)
+	timeoutCtx, cancel := context.WithTimeout(ctx, r.Timeout+hubGrace)
 	defer cancel()
 	errDone, reported := errors.New("done"), lru.New(4*corev1alpha1.MaxRequestTargets)
-	err := kinds.Follow(limited, operations.RequestKind, r.Hub, client.ObjectKeyFromObject(request), func(now *corev1alpha1.WorkflowRequest) error {
-		*request = *now
+	err := kinds.Follow(timeoutCtx, operations.RequestKind, r.Hub, client.ObjectKeyFromObject(request), func(current *corev1alpha1.WorkflowRequest) error {
+		*request = *current
 		for _, target := range request.Status.Targets {
 			line := fmt.Sprintf("%s on %s: %s", target.Component, target.Cluster, describe(target))
 			if _, known := reported.Get(line); !known && (target.Result != corev1alpha1.RequestSent || target.Message != "") {
@@ -43,16 +43,16 @@ func (r Request) follow(ctx context.Context, request *corev1alpha1.WorkflowReque
 				r.Report(line)
 			}
 		}
-		if request.Status.ObservedGeneration == request.Generation && !slices.ContainsFunc(request.Status.Targets, isUnderWay) {
+		if request.Status.ObservedGeneration == request.Generation && !slices.ContainsFunc(request.Status.Targets, isInProgress) {
 			return errDone
 		}
 		return nil
 	})
 	switch ready := meta.FindStatusCondition(request.Status.Conditions, condition.Ready); {
-	case !errors.Is(err, errDone) && limited.Err() != nil && ctx.Err() == nil:
+	case !errors.Is(err, errDone) && timeoutCtx.Err() != nil && ctx.Err() == nil:
 		return fmt.Errorf("the hub has not completed WorkflowRequest %s within %s: check that its manager is running", request.Name, r.Timeout)
 	case !errors.Is(err, errDone):
-		return fmt.Errorf("following WorkflowRequest %s, which stays valid until it times out or is deleted: %w", request.Name, errors.Join(err, limited.Err()))
+		return fmt.Errorf("following WorkflowRequest %s, which stays valid until it times out or is deleted: %w", request.Name, errors.Join(err, timeoutCtx.Err()))
 	case ready != nil && ready.Reason == condition.ReasonRequestRefused:
 		return fmt.Errorf("the hub refused WorkflowRequest %s: %s", request.Name, ready.Message)
 	}
@@ -62,7 +62,7 @@ func (r Request) follow(ctx context.Context, request *corev1alpha1.WorkflowReque
 	return nil
 }
 
-func isUnderWay(target corev1alpha1.WorkflowRequestTarget) bool {
+func isInProgress(target corev1alpha1.WorkflowRequestTarget) bool {
 	return !target.Result.IsFinal() && !target.Unreachable
 }
 
@@ -74,13 +74,13 @@ var resultWords = map[corev1alpha1.RequestResult]string{
 
 func describe(target corev1alpha1.WorkflowRequestTarget) string {
 	word, known := resultWords[target.Result]
-	if !known { // of a newer hub
+	if !known { // from a newer hub
 		word = string(target.Result)
 	}
 	return strings.TrimSuffix(word+": "+target.Message, ": ")
 }
 
-// awaitStatus waits until the Application no longer reports the failures that a retry has ended. Otherwise the next command of a script,
+// awaitStatus waits until the Application no longer reports the failures that a retry has fixed. Otherwise the next command of a script,
 // such as wheel rollout status, could still fail for them.
 func (r Request) awaitStatus(ctx context.Context, request *corev1alpha1.WorkflowRequest) {
 	isRecovered := func(component, cluster string) bool {
@@ -88,14 +88,14 @@ func (r Request) awaitStatus(ctx context.Context, request *corev1alpha1.Workflow
 			return target.Result == corev1alpha1.RequestSucceeded && target.Component == component && target.Cluster == cluster
 		})
 	}
-	ctx, cancel := context.WithTimeout(ctx, statusPatience)
+	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	key := client.ObjectKey{Namespace: request.Namespace, Name: request.Spec.Application}
 	err := rollouts.Follow(ctx, r.Hub, key, func(event watch.EventType, app *corev1alpha1.Application) (bool, error) {
 		return event == watch.Deleted || !slices.ContainsFunc(app.Status.AwaitingAction, func(waiting corev1alpha1.AwaitingClusters) bool {
 			return action.IsFailure(waiting.Reason) && slices.ContainsFunc(waiting.Clusters, func(cluster string) bool { return isRecovered(waiting.FullName, cluster) })
-		}) && !slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-			return reading.Reason == condition.ReasonProgressDeadlineExceeded && isRecovered(application.ComponentName(app, reading.Component), reading.Cluster)
+		}) && !slices.ContainsFunc(app.Status.UnhealthyComponents, func(feedback corev1alpha1.ComponentReading) bool {
+			return feedback.Reason == condition.ReasonProgressDeadlineExceeded && isRecovered(application.ComponentName(app, feedback.Component), feedback.Cluster)
 		}), nil
 	})
 	if err != nil {
@@ -106,7 +106,7 @@ func (r Request) awaitStatus(ctx context.Context, request *corev1alpha1.Workflow
 // tally counts the targets of all requests.
 type tally struct {
 	succeeded, failed, unreachable int
-	// expires is when the requests for unreachable clusters do.
+	// expires is the expiry time of the requests for unreachable clusters.
 	expires time.Time
 }
 
@@ -124,7 +124,7 @@ func (t *tally) add(request *corev1alpha1.WorkflowRequest) {
 	}
 }
 
-func (r Request) conclude(total tally, apps []corev1alpha1.Application) (rollouts.Outcome, error) {
+func (r Request) summarize(total tally, apps []corev1alpha1.Application) (rollouts.Outcome, error) {
 	word := action.Word(r.Action)
 	if total.unreachable > 0 {
 		r.Report(fmt.Sprintf("The request stays open for %s on unavailable clusters until %s", condition.Count(total.unreachable, "Component"), total.expires.UTC().Format(time.RFC3339)))
@@ -139,9 +139,9 @@ func (r Request) conclude(total tally, apps []corev1alpha1.Application) (rollout
 		return rollouts.Healthy, nil
 	}
 	for _, app := range apps {
-		if back := app.Status.Rollback; back != nil {
+		if rollback := app.Status.Rollback; rollback != nil {
 			return rollouts.Failed, fmt.Errorf("there is nothing to %s: revision %d of Application %s was rolled back; deliver a change, or turn off onFailure to try it again",
-				word, back.FromRevision, app.Name)
+				word, rollback.FromRevision, app.Name)
 		}
 	}
 	return rollouts.Failed, fmt.Errorf("there is nothing to %s", word)

@@ -1,5 +1,3 @@
-// Package request acts on workflows from the hub. It creates WorkflowRequests and follows them; the API server and the hub decide what a
-// user may do.
 package request
 
 import (
@@ -38,8 +36,8 @@ type Request struct {
 	Report func(string)
 }
 
-// Run makes one WorkflowRequest for each Application that needs one, and follows them. The outcome is Healthy only if the action has
-// succeeded on every cluster that it applies to, and there is one. With Failed, the error says why.
+// Run creates a WorkflowRequest for each Application that needs one, and follows them. The outcome is Healthy only if
+// the action applies to at least one cluster, and succeeds on all of those. Failed comes with an error.
 func (r Request) Run(ctx context.Context) (rollouts.Outcome, error) {
 	target, err := r.Subject.Find(ctx, r.Hub, r.Namespace)
 	if err != nil {
@@ -81,7 +79,7 @@ func (r Request) Run(ctx context.Context) (rollouts.Outcome, error) {
 	if failure != nil {
 		return "", failure
 	}
-	return r.conclude(total, apps)
+	return r.summarize(total, apps)
 }
 
 // plan returns the requests to create. An Application that is healthy everywhere gets one only if a cluster is named.
