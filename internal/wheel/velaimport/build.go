@@ -37,7 +37,7 @@ func (c *converter) build() ([]*corev1alpha1.Application, error) {
 		app := &corev1alpha1.Application{
 			TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"},
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: targets[0].namespace, Name: metadata.Name, Labels: c.ownKeys(metadata.Labels), Annotations: c.ownKeys(metadata.Annotations),
+				Namespace: targets[0].namespace, Name: metadata.Name, Labels: c.userKeys(metadata.Labels), Annotations: c.userKeys(metadata.Annotations),
 			},
 			Spec: corev1alpha1.ApplicationSpec{Placement: targets.placement(), ServiceAccountName: metadata.Annotations[accountAnnotation]},
 		}
@@ -63,19 +63,19 @@ func (c *converter) build() ([]*corev1alpha1.Application, error) {
 	return applications, nil
 }
 
-// ownKeys returns labels or annotations without those of KubeVela and kubectl.
-func (c *converter) ownKeys(all map[string]string) map[string]string {
-	own := map[string]string{}
+// userKeys returns labels or annotations without the keys of KubeVela and kubectl.
+func (c *converter) userKeys(all map[string]string) map[string]string {
+	filtered := map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(all)) {
 		switch prefix, _, _ := strings.Cut(key, "/"); {
 		case key == accountAnnotation, prefix == "kubectl.kubernetes.io":
 		case prefix == "oam.dev", strings.HasSuffix(prefix, ".oam.dev"):
 			c.note("metadata key %s is left out: it has no effect in Wheelwright", key)
 		default:
-			own[key] = all[key]
+			filtered[key] = all[key]
 		}
 	}
-	return own
+	return filtered
 }
 
 // fill sets the components, and an override for the targets that differ from them.
@@ -91,20 +91,20 @@ func (c *converter) fill(app *corev1alpha1.Application, targets group) error {
 		}
 		app.Spec.Components = append(app.Spec.Components, converted)
 	}
-	for _, one := range targets {
-		changes, err := c.changes(bases, one.components)
+	for _, dep := range targets {
+		changes, err := c.changes(bases, dep.components)
 		if err != nil {
 			return err
 		}
 		same := slices.IndexFunc(app.Spec.Overrides, func(other corev1alpha1.Override) bool { return reflect.DeepEqual(other.Components, changes) })
 		switch {
 		case len(changes) == 0:
-		case one.selector != nil:
-			app.Spec.Overrides = append(app.Spec.Overrides, corev1alpha1.Override{ClusterSelector: &metav1.LabelSelector{MatchLabels: one.selector}, Components: changes})
+		case dep.selector != nil:
+			app.Spec.Overrides = append(app.Spec.Overrides, corev1alpha1.Override{ClusterSelector: &metav1.LabelSelector{MatchLabels: dep.selector}, Components: changes})
 		case same >= 0:
-			app.Spec.Overrides[same].Clusters = append(app.Spec.Overrides[same].Clusters, one.cluster)
+			app.Spec.Overrides[same].Clusters = append(app.Spec.Overrides[same].Clusters, dep.cluster)
 		default:
-			app.Spec.Overrides = append(app.Spec.Overrides, corev1alpha1.Override{Clusters: []string{one.cluster}, Components: changes})
+			app.Spec.Overrides = append(app.Spec.Overrides, corev1alpha1.Override{Clusters: []string{dep.cluster}, Components: changes})
 		}
 	}
 	return nil
@@ -114,30 +114,30 @@ func (c *converter) fill(app *corev1alpha1.Application, targets group) error {
 func (c *converter) bases(targets group) []component {
 	var bases []component
 	for _, target := range targets {
-		for _, one := range target.components {
-			if i := indexOf(c.source.Spec.Components, one.Name); i >= 0 && c.source.Spec.Components[i].Type == one.Type {
-				one.Properties, one.Traits = c.source.Spec.Components[i].Properties, c.source.Spec.Components[i].Traits
+		for _, comp := range target.components {
+			if i := indexOf(c.source.Spec.Components, comp.Name); i >= 0 && c.source.Spec.Components[i].Type == comp.Type {
+				comp.Properties, comp.Traits = c.source.Spec.Components[i].Properties, c.source.Spec.Components[i].Traits
 			}
-			if indexOf(bases, one.Name) < 0 {
-				bases = append(bases, one)
+			if indexOf(bases, comp.Name) < 0 {
+				bases = append(bases, comp)
 			}
 		}
 	}
 	return bases
 }
 
-func (c *converter) changes(bases, wanted []component) ([]corev1alpha1.ComponentOverride, error) {
+func (c *converter) changes(bases, desired []component) ([]corev1alpha1.ComponentOverride, error) {
 	var changes []corev1alpha1.ComponentOverride
 	for _, base := range bases {
-		i := indexOf(wanted, base.Name)
-		if i >= 0 && wanted[i].Type != base.Type {
-			c.gap("component %q: type %s on some clusters, where it is disabled instead; add a component of that type for them", base.Name, wanted[i].Type)
+		i := indexOf(desired, base.Name)
+		if i >= 0 && desired[i].Type != base.Type {
+			c.gap("component %q: type %s on some clusters, where it is disabled instead; add a component of that type for them", base.Name, desired[i].Type)
 		}
-		if i < 0 || wanted[i].Type != base.Type {
+		if i < 0 || desired[i].Type != base.Type {
 			changes = append(changes, corev1alpha1.ComponentOverride{Name: shortName(base.Name), Disabled: ptr.To(true)})
 			continue
 		}
-		change, differs, err := difference(base, wanted[i])
+		change, differs, err := difference(base, desired[i])
 		for j := 0; j < len(change.Traits) && err == nil; j++ {
 			change.Traits[j].Type, err = c.typeOf(builtin.Trait, change.Traits[j].Type)
 		}
@@ -152,40 +152,40 @@ func (c *converter) changes(bases, wanted []component) ([]corev1alpha1.Component
 }
 
 // component converts a component. Its fullName makes context.name what it is in KubeVela, so that it adopts the running objects.
-func (c *converter) component(one component, all []component) (corev1alpha1.ApplicationComponent, error) {
-	converted := corev1alpha1.ApplicationComponent{Name: shortName(one.Name), FullName: one.Name, Properties: extension(one.Properties)}
-	if checkName("name", one.Name) != nil { // such as those of vela adopt
+func (c *converter) component(comp component, all []component) (corev1alpha1.ApplicationComponent, error) {
+	converted := corev1alpha1.ApplicationComponent{Name: shortName(comp.Name), FullName: comp.Name, Properties: extension(comp.Properties)}
+	if checkName("name", comp.Name) != nil { // such as those of vela adopt
 		converted.FullName = converted.Name
 		if err := checkName("name", converted.Name); err != nil {
 			return converted, err
 		}
-		if one.Type != "k8s-objects" { // whose objects have their own names
-			c.gap("the name of component %q, which is %s here; check the names of its objects", one.Name, converted.Name)
+		if comp.Type != "k8s-objects" { // whose objects have their own names
+			c.gap("the name of component %q, which is %s here; check the names of its objects", comp.Name, converted.Name)
 		}
 	}
-	if !isMap(one.Properties) {
+	if !isMap(comp.Properties) {
 		return converted, errProperties
 	}
 	var err error
-	if converted.Type, err = c.typeOf(builtin.Component, one.Type); err != nil {
+	if converted.Type, err = c.typeOf(builtin.Component, comp.Type); err != nil {
 		return converted, err
 	}
 	if nearest := nearestComponent[converted.Type]; nearest != "" {
-		c.gap("component %q of type %s, which KubeVela implements in Go; %s", one.Name, one.Type, nearest)
+		c.gap("component %q of type %s, which KubeVela implements in Go; %s", comp.Name, comp.Type, nearest)
 	}
-	for _, each := range one.Traits {
-		typ, err := c.typeOf(builtin.Trait, each.Type)
+	for _, sourceTrait := range comp.Traits {
+		typ, err := c.typeOf(builtin.Trait, sourceTrait.Type)
 		if err != nil {
 			return converted, err
 		}
-		if !isMap(each.Properties) {
+		if !isMap(sourceTrait.Properties) {
 			return converted, fmt.Errorf("trait %s: %w", typ, errProperties)
 		}
-		converted.Traits = append(converted.Traits, corev1alpha1.ComponentTrait{Type: typ, Properties: extension(each.Properties)})
+		converted.Traits = append(converted.Traits, corev1alpha1.ComponentTrait{Type: typ, Properties: extension(sourceTrait.Properties)})
 	}
-	for _, name := range appendOnce(nil, one.DependsOn...) {
+	for _, name := range appendOnce(nil, comp.DependsOn...) {
 		if indexOf(all, name) < 0 {
-			c.gap("component %q: its dependency on %q, which is not deployed with it; %s", one.Name, name, useStages)
+			c.gap("component %q: its dependency on %q, which is not deployed with it; %s", comp.Name, name, useStages)
 			continue
 		}
 		converted.DependsOn = append(converted.DependsOn, corev1alpha1.Dependency{Name: shortName(name)})
@@ -194,13 +194,13 @@ func (c *converter) component(one component, all []component) (corev1alpha1.Appl
 }
 
 // typeOf returns a type without KubeVela's revision, as in webservice@v2.
-func (c *converter) typeOf(kind, written string) (string, error) {
-	typ, revision, pinned := strings.Cut(written, "@")
+func (c *converter) typeOf(kind, reference string) (string, error) {
+	typ, revision, pinned := strings.Cut(reference, "@")
 	if pinned {
 		c.gap("revision %s of definition %s; import that revision: an Application locks the definitions that it first finds", revision, typ)
 	}
 	if _, err := definition.ParseReference(typ); err != nil {
-		return "", fmt.Errorf("type %q is not the name of a definition", written)
+		return "", fmt.Errorf("type %q is not the name of a definition", reference)
 	}
 	if _, shadowed := builtin.Find(kind, typ); shadowed {
 		c.note("install KubeVela's definition of %s first, with wheel def import: the built-in type of that name renders other objects", typ)

@@ -36,32 +36,32 @@ var (
 	}
 )
 
-// checkComponents rejects components that cannot be told apart, and reports their fields that have no conversion.
+// checkComponents rejects duplicate component names, and reports fields that have no conversion.
 func (c *converter) checkComponents() error {
 	components := c.source.Spec.Components
-	for i, one := range components {
-		if slices.ContainsFunc(components[:i], func(other component) bool { return other.Name == one.Name }) {
-			return fmt.Errorf("two components are named %q", one.Name)
+	for i, comp := range components {
+		if slices.ContainsFunc(components[:i], func(other component) bool { return other.Name == comp.Name }) {
+			return fmt.Errorf("two components are named %q", comp.Name)
 		}
-		if len(one.Inputs)+len(one.Outputs) > 0 {
-			c.gap("component %q: inputs and outputs; %s", one.Name, useExports)
+		if len(comp.Inputs)+len(comp.Outputs) > 0 {
+			c.gap("component %q: inputs and outputs; %s", comp.Name, useExports)
 		}
 	}
 	return nil
 }
 
 func (c *converter) checkPolicies() {
-	for _, one := range c.source.Spec.Policies {
-		if one.Type != "topology" && one.Type != "override" {
-			c.reportPolicy(one)
+	for _, p := range c.source.Spec.Policies {
+		if p.Type != "topology" && p.Type != "override" {
+			c.reportPolicy(p)
 		}
 	}
 }
 
-func (c *converter) reportPolicy(one policy) {
-	if one.Type == "take-over" {
-		c.note("policy %q is left out: Wheelwright always takes over objects that belong to no component", one.Name)
+func (c *converter) reportPolicy(p policy) {
+	if p.Type == "take-over" {
+		c.note("policy %q is left out: Wheelwright always takes over objects that belong to no component", p.Name)
 		return
 	}
-	c.gap("policy %q of type %s; %s", one.Name, one.Type, cmp.Or(nearestPolicy[one.Type], "render its objects with a component or a trait"))
+	c.gap("policy %q of type %s; %s", p.Name, p.Type, cmp.Or(nearestPolicy[p.Type], "render its objects with a component or a trait"))
 }

@@ -1,5 +1,3 @@
-// Package velaimport converts Applications of KubeVela v1. It follows their workflow to find which components each cluster gets, and
-// expresses the result as a placement and overrides.
 package velaimport
 
 import (
@@ -32,7 +30,7 @@ type Result struct {
 	Applications []*corev1alpha1.Application
 	// Gaps are the parts that were not converted, each with its nearest equivalent. If there are any, the Applications are paused.
 	Gaps []string
-	// Notes are what to know before applying the Applications, or why an object was skipped.
+	// Notes are hints to read before applying the Applications, or the reason why an object was skipped.
 	Notes []string
 	// Err is why an object cannot be read or converted at all.
 	Err error
@@ -42,19 +40,19 @@ type Result struct {
 // localCluster is the ManagedCluster that KubeVela calls local.
 func Convert(input []yamlstream.Document, localCluster string) []Result {
 	shared := map[string]*unstructured.Unstructured{}
-	for _, one := range input {
-		if object := (&unstructured.Unstructured{Object: one.Object}); isShared(object) {
+	for _, document := range input {
+		if object := (&unstructured.Unstructured{Object: document.Object}); isShared(object) {
 			shared[sharedKey(object.GetKind(), object.GetNamespace(), object.GetName())] = object
 		}
 	}
 	var results []Result
 	referenced := map[string]bool{}
-	for _, one := range input {
-		object := &unstructured.Unstructured{Object: one.Object}
+	for _, document := range input {
+		object := &unstructured.Unstructured{Object: document.Object}
 		result := Result{Object: strings.TrimSpace(object.GetKind() + " " + strings.TrimPrefix(object.GetNamespace()+"/"+object.GetName(), "/"))}
 		switch kind := object.GroupVersionKind(); {
-		case one.Err != nil:
-			result.Err = one.Err
+		case document.Err != nil:
+			result.Err = document.Err
 		case isShared(object):
 			continue
 		case kind.Group == velaGroup && kind.Kind == "Application":
@@ -131,7 +129,7 @@ func (c *converter) convert(object *unstructured.Unstructured) ([]*corev1alpha1.
 	if paused {
 		c.note("it is paused, because it has the label %s: unset spec.paused to deliver it", pauseLabel)
 	}
-	delete(c.source.Metadata.Labels, pauseLabel) // it is converted, so no note must say that it is left out
+	delete(c.source.Metadata.Labels, pauseLabel) // already converted, so it must not be reported as left out
 	applications, err := c.build()
 	for _, app := range applications {
 		app.Spec.Paused = paused || len(c.result.Gaps) > 0 // a gap can be an approval, or a policy that protects objects
@@ -140,21 +138,21 @@ func (c *converter) convert(object *unstructured.Unstructured) ([]*corev1alpha1.
 }
 
 // decode reads JSON, and reports each field that into does not have as a gap.
-func (c *converter) decode(where string, encoded []byte, into any) error {
+func (c *converter) decode(prefix string, encoded []byte, into any) error {
 	if len(encoded) == 0 {
 		return nil
 	}
 	unknown, err := strictjson.UnmarshalStrict(encoded, into, strictjson.DisallowUnknownFields)
 	if err != nil {
-		if wrong := (*json.UnmarshalTypeError)(nil); errors.As(err, &wrong) && wrong.Type.Kind() == reflect.String {
-			return fmt.Errorf("%s%s must be a string, not of type %s: put it in quotes", where, wrong.Field, wrong.Value)
-		} else if wrong != nil {
-			return fmt.Errorf("%s%s cannot be of type %s", where, cmp.Or(wrong.Field, "properties"), wrong.Value)
+		if typeErr := (*json.UnmarshalTypeError)(nil); errors.As(err, &typeErr) && typeErr.Type.Kind() == reflect.String {
+			return fmt.Errorf("%s%s must be a string, not of type %s: put it in quotes", prefix, typeErr.Field, typeErr.Value)
+		} else if typeErr != nil {
+			return fmt.Errorf("%s%s cannot be of type %s", prefix, cmp.Or(typeErr.Field, "properties"), typeErr.Value)
 		}
-		return fmt.Errorf("%s%w", where, err)
+		return fmt.Errorf("%s%w", prefix, err)
 	}
 	for _, field := range unknown {
-		c.gap("%s%v; it has no equivalent", where, field)
+		c.gap("%s%v; it has no equivalent", prefix, field)
 	}
 	return nil
 }
@@ -186,10 +184,10 @@ func (c *converter) note(format string, args ...any) {
 	c.result.Notes = appendOnce(c.result.Notes, fmt.Sprintf(format, args...))
 }
 
-func appendOnce(list []string, more ...string) []string {
-	for _, one := range more {
-		if !slices.Contains(list, one) {
-			list = append(list, one)
+func appendOnce(list []string, items ...string) []string {
+	for _, item := range items {
+		if !slices.Contains(list, item) {
+			list = append(list, item)
 		}
 	}
 	return list

@@ -119,7 +119,7 @@ func TestConvert(t *testing.T) {
 	}
 }
 
-func TestNothingIsDroppedSilently(t *testing.T) {
+func TestGapsAreReported(t *testing.T) {
 	const components = `components: [` + db + `], `
 	for spec, want := range map[string]string{
 		components + `policies: [{name: p, type: garbage-collect}]`:                                           "gc-strategy: retain",
@@ -144,7 +144,7 @@ func TestNothingIsDroppedSilently(t *testing.T) {
 	}
 }
 
-func TestUnusedPartsAreNamed(t *testing.T) {
+func TestUnusedPartsAreReported(t *testing.T) {
 	const release = `workflow: {ref: release}`
 	for spec, want := range map[string]string{
 		release:                              "",
@@ -186,7 +186,7 @@ func TestInvalidApplications(t *testing.T) {
 	}
 }
 
-func TestAPausedApplicationStaysPaused(t *testing.T) {
+func TestPauseLabel(t *testing.T) {
 	for value, want := range map[string]bool{"true": true, "false": false} {
 		input, err := yamlstream.Read(strings.NewReader(`
 apiVersion: core.oam.dev/v1beta1

@@ -28,16 +28,16 @@ func (c *converter) overridden(components []component, override overrideProperti
 			c.gap("dependsOn, inputs and outputs in the override of %q; set dependsOn or fromDependency on the component", patch.Name)
 		}
 		matched := patch.Name == ""
-		for i, one := range components {
-			otherType := patch.Type != "" && patch.Type != one.Type
-			if !pattern.MatchString(one.Name) || otherType && patch.Name == "" {
+		for i, comp := range components {
+			otherType := patch.Type != "" && patch.Type != comp.Type
+			if !pattern.MatchString(comp.Name) || otherType && patch.Name == "" {
 				continue
 			}
 			if matched = true; otherType {
-				one = component{Name: one.Name, Type: patch.Type}
+				comp = component{Name: comp.Name, Type: patch.Type}
 			}
-			if components[i], err = c.merged(one, patch); err != nil {
-				return nil, fmt.Errorf("component %q: %w", one.Name, err)
+			if components[i], err = c.merged(comp, patch); err != nil {
+				return nil, fmt.Errorf("component %q: %w", comp.Name, err)
 			}
 		}
 		if !matched {
@@ -48,8 +48,8 @@ func (c *converter) overridden(components []component, override overrideProperti
 			components = append(components, added)
 		}
 	}
-	return slices.DeleteFunc(components, func(one component) bool {
-		return override.Selector != nil && !slices.Contains(override.Selector, one.Name)
+	return slices.DeleteFunc(components, func(comp component) bool {
+		return override.Selector != nil && !slices.Contains(override.Selector, comp.Name)
 	}), nil
 }
 
@@ -58,20 +58,20 @@ func (c *converter) merged(base, patch component) (result component, err error) 
 		return base, err
 	}
 	base.Traits = slices.Clone(base.Traits)
-	for i, one := range base.Traits {
-		if indexOfTrait(base.Traits, one.Type) != i {
-			c.gap("component %q: an override with two traits of type %s, of which KubeVela keeps the last; check spec.overrides", base.Name, one.Type)
+	for i, t := range base.Traits {
+		if indexOfTrait(base.Traits, t.Type) != i {
+			c.gap("component %q: an override with two traits of type %s, of which KubeVela keeps the last; check spec.overrides", base.Name, t.Type)
 		}
 	}
-	for _, one := range patch.Traits {
-		switch i := indexOfTrait(base.Traits, one.Type); {
-		case one.Disable:
-			base.Traits = slices.DeleteFunc(base.Traits, func(other trait) bool { return other.Type == one.Type })
+	for _, t := range patch.Traits {
+		switch i := indexOfTrait(base.Traits, t.Type); {
+		case t.Disable:
+			base.Traits = slices.DeleteFunc(base.Traits, func(other trait) bool { return other.Type == t.Type })
 		case i < 0:
-			base.Traits = append(base.Traits, one)
+			base.Traits = append(base.Traits, t)
 		default:
-			if base.Traits[i].Properties, err = merge(base.Traits[i].Properties, one.Properties); err != nil {
-				return base, fmt.Errorf("trait %s: %w", one.Type, err)
+			if base.Traits[i].Properties, err = merge(base.Traits[i].Properties, t.Properties); err != nil {
+				return base, fmt.Errorf("trait %s: %w", t.Type, err)
 			}
 		}
 	}
@@ -87,29 +87,29 @@ func merge(base, patch json.RawMessage) (json.RawMessage, error) {
 	return jsonpatch.MergePatch(orEmpty(base), orEmpty(patch))
 }
 
-// difference returns the override that turns base into wanted, which has the same type, and whether they differ.
-func difference(base, wanted component) (override corev1alpha1.ComponentOverride, differs bool, err error) {
+// difference returns the override that turns base into desired, which has the same type, and whether they differ.
+func difference(base, desired component) (override corev1alpha1.ComponentOverride, differs bool, err error) {
 	override.Name = shortName(base.Name)
-	if override.Properties, err = mergePatch(base.Properties, wanted.Properties); err != nil {
+	if override.Properties, err = mergePatch(base.Properties, desired.Properties); err != nil {
 		return override, false, err
 	}
-	for _, one := range base.Traits {
-		if indexOfTrait(wanted.Traits, one.Type) < 0 {
-			override.Traits = append(override.Traits, corev1alpha1.TraitOverride{Type: one.Type, Disabled: ptr.To(true)})
+	for _, t := range base.Traits {
+		if indexOfTrait(desired.Traits, t.Type) < 0 {
+			override.Traits = append(override.Traits, corev1alpha1.TraitOverride{Type: t.Type, Disabled: ptr.To(true)})
 		}
 	}
-	for position, one := range wanted.Traits {
-		if indexOfTrait(wanted.Traits, one.Type) != position {
+	for position, t := range desired.Traits {
+		if indexOfTrait(desired.Traits, t.Type) != position {
 			continue // overrides change only the first one of a type
 		}
-		i, properties := indexOfTrait(base.Traits, one.Type), extension(one.Properties)
+		i, properties := indexOfTrait(base.Traits, t.Type), extension(t.Properties)
 		if i >= 0 {
-			if properties, err = mergePatch(base.Traits[i].Properties, one.Properties); err != nil {
+			if properties, err = mergePatch(base.Traits[i].Properties, t.Properties); err != nil {
 				return override, false, err
 			}
 		}
 		if i < 0 || properties != nil {
-			override.Traits = append(override.Traits, corev1alpha1.TraitOverride{Type: one.Type, Properties: properties})
+			override.Traits = append(override.Traits, corev1alpha1.TraitOverride{Type: t.Type, Properties: properties})
 		}
 	}
 	return override, override.Properties != nil || len(override.Traits) > 0, nil
@@ -121,7 +121,7 @@ func mergePatch(from, to json.RawMessage) (*runtime.RawExtension, error) {
 }
 
 func indexOfTrait(traits []trait, typ string) int {
-	return slices.IndexFunc(traits, func(one trait) bool { return one.Type == typ })
+	return slices.IndexFunc(traits, func(t trait) bool { return t.Type == typ })
 }
 
 func isMap(properties json.RawMessage) bool { return orEmpty(properties)[0] == '{' }
@@ -133,7 +133,7 @@ func orEmpty(properties json.RawMessage) json.RawMessage {
 	return properties
 }
 
-// extension is nil for properties that are empty.
+// extension wraps properties in a RawExtension, or returns nil if they are empty.
 func extension(properties json.RawMessage) *runtime.RawExtension {
 	if string(orEmpty(properties)) == "{}" {
 		return nil

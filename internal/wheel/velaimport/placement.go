@@ -13,22 +13,23 @@ import (
 // group has the final state of targets in one namespace that one placement can select. No cluster is in two of its targets.
 type group []deployment
 
-// groups combines the deployments by target, where a later version of a component replaces an earlier one, and then the targets.
+// groups merges the deployments by target, with later components replacing earlier ones, and groups the targets by
+// placement.
 func (c *converter) groups() []group {
-	own := c.source.Metadata.Namespace
-	if own == "" && slices.ContainsFunc(c.deployments, func(one deployment) bool { return one.namespace != "" }) {
-		own = "default" // otherwise two of the Applications could end up in one namespace
+	defaultNamespace := c.source.Metadata.Namespace
+	if defaultNamespace == "" && slices.ContainsFunc(c.deployments, func(d deployment) bool { return d.namespace != "" }) {
+		defaultNamespace = "default" // otherwise two of the Applications could end up in one namespace
 	}
 	var final []deployment
-	for _, one := range c.deployments {
-		one.namespace = cmp.Or(one.namespace, own)
+	for _, d := range c.deployments {
+		d.namespace = cmp.Or(d.namespace, defaultNamespace)
 		i := slices.IndexFunc(final, func(other deployment) bool {
-			return other.namespace == one.namespace && other.cluster == one.cluster && maps.Equal(other.selector, one.selector)
+			return other.namespace == d.namespace && other.cluster == d.cluster && maps.Equal(other.selector, d.selector)
 		})
 		if i < 0 {
-			i, final = len(final), append(final, deployment{target: one.target})
+			i, final = len(final), append(final, deployment{target: d.target})
 		}
-		for _, next := range one.components {
+		for _, next := range d.components {
 			if j := indexOf(final[i].components, next.Name); j >= 0 {
 				next.DependsOn = final[i].components[j].DependsOn
 				final[i].components[j] = next
@@ -38,48 +39,49 @@ func (c *converter) groups() []group {
 		}
 	}
 	var groups []group
-	for _, one := range final {
-		if len(one.components) == 0 {
+	for _, d := range final {
+		if len(d.components) == 0 {
 			continue
 		}
-		if i := slices.IndexFunc(groups, func(g group) bool { return g.accepts(one) }); i >= 0 {
-			groups[i] = append(groups[i], one)
+		if i := slices.IndexFunc(groups, func(g group) bool { return g.accepts(d) }); i >= 0 {
+			groups[i] = append(groups[i], d)
 		} else {
-			groups = append(groups, group{one})
+			groups = append(groups, group{d})
 		}
 	}
 	return groups
 }
 
-// accepts is true for named clusters, and for selectors that differ in the value of one label.
-func (g group) accepts(one deployment) bool {
+// accepts reports whether d can join the group: named clusters can, and so can selectors that differ in the value of
+// one label.
+func (g group) accepts(d deployment) bool {
 	first := g[0]
-	if first.namespace != one.namespace || (first.selector == nil) != (one.selector == nil) {
+	if first.namespace != d.namespace || (first.selector == nil) != (d.selector == nil) {
 		return false
 	}
-	sameKeys := maps.EqualFunc(first.selector, one.selector, func(string, string) bool { return true })
-	return sameKeys && len(append(slices.Clone(g), one).varyingLabels()) <= 1
+	sameKeys := maps.EqualFunc(first.selector, d.selector, func(string, string) bool { return true })
+	return sameKeys && len(append(slices.Clone(g), d).varyingLabels()) <= 1
 }
 
 func (g group) varyingLabels() []string {
 	return slices.DeleteFunc(slices.Collect(maps.Keys(g[0].selector)), func(key string) bool {
-		return !slices.ContainsFunc(g, func(one deployment) bool { return one.selector[key] != g[0].selector[key] })
+		return !slices.ContainsFunc(g, func(d deployment) bool { return d.selector[key] != g[0].selector[key] })
 	})
 }
 
 func (g group) placement() corev1alpha1.ApplicationPlacement {
 	var placement corev1alpha1.ApplicationPlacement
 	if g[0].selector == nil {
-		for _, one := range g {
-			placement.Clusters = append(placement.Clusters, one.cluster)
+		for _, d := range g {
+			placement.Clusters = append(placement.Clusters, d.cluster)
 		}
 		return placement
 	}
 	placement.ClusterSelector = &metav1.LabelSelector{MatchLabels: maps.Clone(g[0].selector)}
 	for _, key := range g.varyingLabels() {
 		in := metav1.LabelSelectorRequirement{Key: key, Operator: metav1.LabelSelectorOpIn}
-		for _, one := range g {
-			in.Values = append(in.Values, one.selector[key])
+		for _, d := range g {
+			in.Values = append(in.Values, d.selector[key])
 		}
 		delete(placement.ClusterSelector.MatchLabels, key)
 		placement.ClusterSelector.MatchExpressions = append(placement.ClusterSelector.MatchExpressions, in)

@@ -46,45 +46,46 @@ func (c *converter) followWorkflow() error {
 
 // reportUnused names the components and policies that have no effect in KubeVela either.
 func (c *converter) reportUnused() {
-	for _, one := range c.undeployed() {
-		c.note("component %q is left out: no step deploys it", one.Name)
+	for _, item := range c.undeployed() {
+		c.note("component %q is left out: no step deploys it", item.Name)
 	}
-	for _, one := range c.source.Spec.Policies {
-		if (one.Type == "topology" || one.Type == "override") && !slices.Contains(c.usedPolicies, one.Name) {
-			c.note("policy %q is left out: no deploy step uses it", one.Name)
+	for _, item := range c.source.Spec.Policies {
+		if (item.Type == "topology" || item.Type == "override") && !slices.Contains(c.usedPolicies, item.Name) {
+			c.note("policy %q is left out: no deploy step uses it", item.Name)
 		}
 	}
 }
 
 // deployByDefault sends all components, with all overrides, to each topology.
 func (c *converter) deployByDefault() error {
-	policies := slices.DeleteFunc(slices.Clone(c.source.Spec.Policies), func(one policy) bool { return one.Type != "topology" && one.Type != "override" })
-	topologies := slices.DeleteFunc(slices.Clone(policies), func(one policy) bool { return one.Type != "topology" })
+	policies := slices.DeleteFunc(slices.Clone(c.source.Spec.Policies), func(p policy) bool { return p.Type != "topology" && p.Type != "override" })
+	topologies := slices.DeleteFunc(slices.Clone(policies), func(p policy) bool { return p.Type != "topology" })
 	if len(topologies) > 1 {
 		c.gap("the order of its %d topology policies; %s", len(topologies), useStages)
 	}
 	return c.deploy(policies)
 }
 
-// followSteps returns the components that a step after these ones waits for. after are those that these steps wait for.
+// followSteps follows steps that wait for the components in after. It returns the components that a subsequent step
+// waits for.
 func (c *converter) followSteps(steps []step, sequential bool, subMode string, after []string) ([]string, error) {
 	var last []string
-	for _, one := range steps {
+	for _, s := range steps {
 		waits := slices.Clone(after)
 		if sequential && last != nil {
 			waits = slices.Clone(last)
 		}
-		for _, name := range one.DependsOn {
+		for _, name := range s.DependsOn {
 			if _, earlier := c.applied[name]; !earlier {
-				c.gap("step %q: dependsOn %q, which is not an earlier step; use dependsOn of the component", one.Name, name)
+				c.gap("step %q: dependsOn %q, which is not an earlier step; use dependsOn of the component", s.Name, name)
 			}
 			waits = appendOnce(waits, c.applied[name]...)
 		}
-		applied, err := c.followStep(one, subMode, waits)
+		applied, err := c.followStep(s, subMode, waits)
 		if err != nil {
-			return nil, fmt.Errorf("step %q: %w", one.Name, err)
+			return nil, fmt.Errorf("step %q: %w", s.Name, err)
 		}
-		if c.applied[one.Name] = applied; sequential {
+		if c.applied[s.Name] = applied; sequential {
 			last = applied
 		} else {
 			last = appendOnce(slices.Clone(last), applied...)
@@ -96,48 +97,48 @@ func (c *converter) followSteps(steps []step, sequential bool, subMode string, a
 	return last, nil
 }
 
-func (c *converter) followStep(one step, subMode string, after []string) (applied []string, err error) {
-	switch one.Type {
+func (c *converter) followStep(s step, subMode string, after []string) (applied []string, err error) {
+	switch s.Type {
 	case "deploy":
-		applied, err = after, c.deployStep(one)
+		applied, err = after, c.deployStep(s)
 	case "apply-component":
-		applied, err = c.applyComponent(one, after)
+		applied, err = c.applyComponent(s, after)
 	case "apply-application", "apply-application-in-parallel", "apply-remaining":
-		if len(one.Properties) > 0 {
-			c.gap("step %q: its properties; remove the components that it should not apply", one.Name)
+		if len(s.Properties) > 0 {
+			c.gap("step %q: its properties; remove the components that it should not apply", s.Name)
 		}
 		applied = c.applyRemaining(after)
 	case "step-group":
-		applied, err = c.followSteps(one.SubSteps, cmp.Or(one.Mode, subMode) == "StepByStep", subMode, after)
+		applied, err = c.followSteps(s.SubSteps, cmp.Or(s.Mode, subMode) == "StepByStep", subMode, after)
 	default:
-		c.unknownSteps = c.unknownSteps || one.Type != "suspend"
-		c.gap("step %q of type %s; %s", one.Name, one.Type, cmp.Or(nearestStep[one.Type], useWorkflow))
+		c.unknownSteps = c.unknownSteps || s.Type != "suspend"
+		c.gap("step %q of type %s; %s", s.Name, s.Type, cmp.Or(nearestStep[s.Type], useWorkflow))
 		return after, nil
 	}
-	if one.If != "" {
-		c.gap("step %q: if; to leave out a component on some clusters, disable it in spec.overrides", one.Name)
+	if s.If != "" {
+		c.gap("step %q: if; to leave out a component on some clusters, disable it in spec.overrides", s.Name)
 	}
-	if one.Timeout != "" {
-		c.gap("step %q: timeout; use progressDeadlineSeconds of the component", one.Name)
+	if s.Timeout != "" {
+		c.gap("step %q: timeout; use progressDeadlineSeconds of the component", s.Name)
 	}
-	if len(one.Inputs)+len(one.Outputs) > 0 {
-		c.gap("step %q: inputs and outputs; %s", one.Name, useExports)
+	if len(s.Inputs)+len(s.Outputs) > 0 {
+		c.gap("step %q: inputs and outputs; %s", s.Name, useExports)
 	}
 	return applied, err
 }
 
-func (c *converter) deployStep(one step) error {
+func (c *converter) deployStep(s step) error {
 	var properties deployProperties
-	if err := c.decode(fmt.Sprintf("step %q: ", one.Name), one.Properties, &properties); err != nil {
+	if err := c.decode(fmt.Sprintf("step %q: ", s.Name), s.Properties, &properties); err != nil {
 		return err
 	}
 	if properties.Auto != nil && !*properties.Auto {
-		c.gap("step %q: auto: false; %s", one.Name, nearestStep["suspend"])
+		c.gap("step %q: auto: false; %s", s.Name, nearestStep["suspend"])
 	}
 	var policies []policy
 	for _, name := range properties.Policies {
 		found := policy{Name: name}
-		if i := slices.IndexFunc(c.source.Spec.Policies, func(own policy) bool { return own.Name == name }); i >= 0 {
+		if i := slices.IndexFunc(c.source.Spec.Policies, func(p policy) bool { return p.Name == name }); i >= 0 {
 			found = c.source.Spec.Policies[i]
 		} else if err := c.sharedObject("Policy", name, &found); err != nil {
 			return err
@@ -152,34 +153,34 @@ func (c *converter) deployStep(one step) error {
 func (c *converter) deploy(policies []policy) error {
 	components := c.source.Spec.Components
 	var targets []target
-	for _, one := range policies {
-		c.usedPolicies = append(c.usedPolicies, one.Name)
-		where := fmt.Sprintf("policy %q: ", one.Name)
-		switch one.Type {
+	for _, p := range policies {
+		c.usedPolicies = append(c.usedPolicies, p.Name)
+		prefix := fmt.Sprintf("policy %q: ", p.Name)
+		switch p.Type {
 		case "topology":
 			var topology topologyProperties
-			if err := c.decode(where, one.Properties, &topology); err != nil {
+			if err := c.decode(prefix, p.Properties, &topology); err != nil {
 				return err
 			}
 			targets = append(targets, c.targetsOf(topology)...)
 		case "override":
 			var override overrideProperties
-			err := c.decode(where, one.Properties, &override)
+			err := c.decode(prefix, p.Properties, &override)
 			if err != nil {
 				return err
 			}
 			if components, err = c.overridden(components, override); err != nil {
-				return fmt.Errorf("%s%w", where, err)
+				return fmt.Errorf("%s%w", prefix, err)
 			}
 		default:
-			c.reportPolicy(one)
+			c.reportPolicy(p)
 		}
 	}
-	if !slices.ContainsFunc(policies, func(one policy) bool { return one.Type == "topology" }) {
+	if !slices.ContainsFunc(policies, func(p policy) bool { return p.Type == "topology" }) {
 		targets = c.targetsOf(topologyProperties{})
 	}
-	for _, one := range targets {
-		c.deployments = append(c.deployments, deployment{one, components})
+	for _, t := range targets {
+		c.deployments = append(c.deployments, deployment{t, components})
 	}
 	return nil
 }
@@ -206,9 +207,9 @@ func (c *converter) targetsOf(topology topologyProperties) []target {
 	return targets
 }
 
-func (c *converter) applyComponent(one step, after []string) ([]string, error) {
+func (c *converter) applyComponent(s step, after []string) ([]string, error) {
 	var properties applyComponentProperties
-	if err := c.decode(fmt.Sprintf("step %q: ", one.Name), one.Properties, &properties); err != nil {
+	if err := c.decode(fmt.Sprintf("step %q: ", s.Name), s.Properties, &properties); err != nil {
 		return nil, err
 	}
 	i := indexOf(c.source.Spec.Components, properties.Component)
@@ -221,9 +222,9 @@ func (c *converter) applyComponent(one step, after []string) ([]string, error) {
 
 func (c *converter) applyRemaining(after []string) []string {
 	var applied []string
-	for _, one := range c.undeployed() {
-		c.apply(one, topologyProperties{}, after)
-		applied = append(applied, one.Name)
+	for _, comp := range c.undeployed() {
+		c.apply(comp, topologyProperties{}, after)
+		applied = append(applied, comp.Name)
 	}
 	if len(applied) == 0 {
 		return after
@@ -232,20 +233,20 @@ func (c *converter) applyRemaining(after []string) []string {
 }
 
 // apply deploys one component. The first time, the order of the steps becomes its dependencies; later that could form a cycle.
-func (c *converter) apply(one component, where topologyProperties, after []string) {
+func (c *converter) apply(comp component, topology topologyProperties, after []string) {
 	c.appliesComponents = true
-	if indexOf(c.undeployed(), one.Name) >= 0 {
-		one.DependsOn = appendOnce(slices.Clone(one.DependsOn), after...)
+	if indexOf(c.undeployed(), comp.Name) >= 0 {
+		comp.DependsOn = appendOnce(slices.Clone(comp.DependsOn), after...)
 	}
-	c.deployments = append(c.deployments, deployment{c.targetsOf(where)[0], []component{one}})
+	c.deployments = append(c.deployments, deployment{c.targetsOf(topology)[0], []component{comp}})
 }
 
 func (c *converter) undeployed() []component {
-	return slices.DeleteFunc(slices.Clone(c.source.Spec.Components), func(one component) bool {
-		return slices.ContainsFunc(c.deployments, func(done deployment) bool { return indexOf(done.components, one.Name) >= 0 })
+	return slices.DeleteFunc(slices.Clone(c.source.Spec.Components), func(comp component) bool {
+		return slices.ContainsFunc(c.deployments, func(done deployment) bool { return indexOf(done.components, comp.Name) >= 0 })
 	})
 }
 
 func indexOf(components []component, name string) int {
-	return slices.IndexFunc(components, func(one component) bool { return one.Name == name })
+	return slices.IndexFunc(components, func(comp component) bool { return comp.Name == name })
 }

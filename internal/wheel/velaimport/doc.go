@@ -1,0 +1,3 @@
+// Package velaimport converts KubeVela v1 Applications. It follows their workflow to find which components each cluster gets, and
+// expresses the result as a placement and overrides. Start at Convert.
+package velaimport
