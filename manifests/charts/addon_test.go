@@ -24,18 +24,18 @@ import (
 func install(t *testing.T, namespace string, values addonfactory.Values, config addonv1alpha1.AddOnDeploymentConfigSpec) map[string]runtime.Object {
 	t.Helper()
 	configured := func(*clusterv1.ManagedCluster, *addonv1alpha1.ManagedClusterAddOn) (addonfactory.Values, error) {
-		all := values
+		merged := values
 		for _, translate := range []addonfactory.AddOnDeploymentConfigToValuesFunc{
 			addonfactory.ToAddOnNodePlacementValues, addonfactory.ToAddOnProxyConfigValues,
 			addonfactory.ToAddOnResourceRequirementsValues, addonpkg.CustomizedValues,
 		} {
-			some, err := translate(addonv1alpha1.AddOnDeploymentConfig{Spec: config})
+			translated, err := translate(addonv1alpha1.AddOnDeploymentConfig{Spec: config})
 			if err != nil {
 				return nil, err
 			}
-			all = addonfactory.MergeValues(all, some)
+			merged = addonfactory.MergeValues(merged, translated)
 		}
-		return all, nil
+		return merged, nil
 	}
 	addon, err := addonfactory.NewAgentAddonFactory("wheelwright", charts.FS, charts.Agent).
 		WithGetValuesFuncs(configured).
@@ -63,7 +63,7 @@ func install(t *testing.T, namespace string, values addonfactory.Values, config 
 	return objects
 }
 
-func TestAnAddonManagerInstallsTheAgent(t *testing.T) {
+func TestAddonManagerInstallsAgent(t *testing.T) {
 	objects := install(t, "wheelwright-system", addonfactory.Values{
 		"createNamespace": true, "trustedKeys": `{"keys":["a"]}`, "image": "mirror/wheelwright:v1",
 		"addon": map[string]any{"enabled": true, "leaseNamespace": "open-cluster-management-agent-addon"},
@@ -84,8 +84,8 @@ func TestAnAddonManagerInstallsTheAgent(t *testing.T) {
 		"--leader-elect", "--health-probe-bind-address=:8081", "--metrics-bind-address=:8443", "--zap-log-level=info",
 		"--cluster-name=dev-eu", "--addon-lease-namespace=open-cluster-management-agent-addon",
 	}
-	if difference := cmp.Diff(want, container.Args); difference != "" {
-		t.Errorf("arguments (-want +got):\n%s", difference)
+	if diff := cmp.Diff(want, container.Args); diff != "" {
+		t.Errorf("arguments (-want +got):\n%s", diff)
 	}
 	keys := objects["ConfigMap wheelwright-trusted-keys"].(*corev1.ConfigMap)
 	if keys.Data["keys.json"] != `{"keys":["a"]}` {
@@ -93,8 +93,8 @@ func TestAnAddonManagerInstallsTheAgent(t *testing.T) {
 	}
 }
 
-// The namespace that all addons share is neither made nor deleted with this one.
-func TestTheSharedNamespaceIsNotOurs(t *testing.T) {
+// The addon must neither create nor delete the namespace that all addons share.
+func TestSharedNamespaceIsNotRendered(t *testing.T) {
 	objects := install(t, addonfactory.AddonDefaultInstallNamespace,
 		addonfactory.Values{"createNamespace": true}, addonv1alpha1.AddOnDeploymentConfigSpec{})
 	for name := range objects {
@@ -103,11 +103,11 @@ func TestTheSharedNamespaceIsNotOurs(t *testing.T) {
 		}
 	}
 	if objects["Deployment wheelwright-agent"].(*appsv1.Deployment).Namespace != addonfactory.AddonDefaultInstallNamespace {
-		t.Error("the agent is not installed where the addon is")
+		t.Error("the agent is not in the addon's namespace")
 	}
 }
 
-func TestAnAddOnDeploymentConfigIsHonoured(t *testing.T) {
+func TestAddOnDeploymentConfig(t *testing.T) {
 	tolerations := []corev1.Toleration{{Key: "edge", Operator: corev1.TolerationOpExists}}
 	requirements := func(memory string) corev1.ResourceRequirements {
 		return corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)}}
@@ -135,17 +135,17 @@ func TestAnAddOnDeploymentConfigIsHonoured(t *testing.T) {
 		t.Errorf("there are %d replicas", *deployment.Spec.Replicas)
 	}
 	wantArgs := []string{"--zap-log-level=1", "--helm-chart-directory=/charts"}
-	if difference := cmp.Diff(wantArgs, container.Args[len(container.Args)-2:]); difference != "" {
-		t.Errorf("last arguments (-want +got):\n%s", difference)
+	if diff := cmp.Diff(wantArgs, container.Args[len(container.Args)-2:]); diff != "" {
+		t.Errorf("last arguments (-want +got):\n%s", diff)
 	}
-	if difference := cmp.Diff([]corev1.LocalObjectReference{{Name: "registry"}}, pod.ImagePullSecrets); difference != "" {
-		t.Errorf("image pull secrets (-want +got):\n%s", difference)
+	if diff := cmp.Diff([]corev1.LocalObjectReference{{Name: "registry"}}, pod.ImagePullSecrets); diff != "" {
+		t.Errorf("image pull secrets (-want +got):\n%s", diff)
 	}
-	if difference := cmp.Diff(tolerations, pod.Tolerations); difference != "" || pod.NodeSelector["disk"] != "ssd" {
-		t.Errorf("node selector %v, tolerations (-want +got):\n%s", pod.NodeSelector, difference)
+	if diff := cmp.Diff(tolerations, pod.Tolerations); diff != "" || pod.NodeSelector["disk"] != "ssd" {
+		t.Errorf("node selector %v, tolerations (-want +got):\n%s", pod.NodeSelector, diff)
 	}
-	if difference := cmp.Diff(requirements("2Gi"), container.Resources); difference != "" {
-		t.Errorf("resources (-want +got):\n%s", difference)
+	if diff := cmp.Diff(requirements("2Gi"), container.Resources); diff != "" {
+		t.Errorf("resources (-want +got):\n%s", diff)
 	}
 	env := map[string]string{}
 	for _, variable := range container.Env {
@@ -155,11 +155,11 @@ func TestAnAddOnDeploymentConfigIsHonoured(t *testing.T) {
 		"POD_NAMESPACE": "", "HTTPS_PROXY": "https://10.11.12.13:3129", "NO_PROXY": "example.com,$(KUBERNETES_SERVICE_HOST)",
 		"SSL_CERT_FILE": "/etc/wheelwright/proxy/ca.crt",
 	}
-	if difference := cmp.Diff(want, env); difference != "" {
-		t.Errorf("environment (-want +got):\n%s", difference)
+	if diff := cmp.Diff(want, env); diff != "" {
+		t.Errorf("environment (-want +got):\n%s", diff)
 	}
 	if objects["ConfigMap wheelwright-agent-proxy"].(*corev1.ConfigMap).Data["ca.crt"] != "a certificate\n" {
-		t.Error("the proxy's certificate is not delivered as it was given")
+		t.Error("the proxy CA bundle was altered")
 	}
 	var ports []int
 	for _, rule := range objects["NetworkPolicy wheelwright-agent"].(*networkingv1.NetworkPolicy).Spec.Egress {
@@ -167,13 +167,13 @@ func TestAnAddOnDeploymentConfigIsHonoured(t *testing.T) {
 			ports = append(ports, port.Port.IntValue())
 		}
 	}
-	if difference := cmp.Diff([]int{53, 53, 5353, 5353, 443, 6443, 3129, 16443}, ports); difference != "" {
-		t.Errorf("ports that the agent may reach (-want +got):\n%s", difference)
+	if diff := cmp.Diff([]int{53, 53, 5353, 5353, 443, 6443, 3129, 16443}, ports); diff != "" {
+		t.Errorf("ports that the agent may reach (-want +got):\n%s", diff)
 	}
 }
 
-// A value that the chart cannot be rendered with is refused by its name.
-func TestACustomizedVariableOfAnotherTypeIsRefused(t *testing.T) {
+// The error must name the invalid variable.
+func TestCustomizedVariableTypeMismatch(t *testing.T) {
 	for name, value := range map[string]string{
 		"extraArgs": "--helm-chart-directory=/charts", "networkPolicy": "- egress", "replicas": "two", "createNamespace": "[", "tolerations": "",
 	} {

@@ -1,9 +1,9 @@
-// Package charts holds the Helm charts by which Wheelwright is installed. They are the one source of what is delivered: the
-// kustomizations in manifests/hub and manifests/agent are rendered from them, and an addon manager renders the agent's for each
-// cluster.
+// Package charts embeds the Helm charts that install Wheelwright. See Load and Render. The charts are the single source
+// of truth: the kustomizations in manifests/hub and manifests/agent are rendered from them, and the addon manager
+// renders the agent chart for each cluster.
 //
-// Their crds folders hold copies of manifests/crds; which ones is up to the folder. They are no templates, since both charts bring some
-// of the same, and since uninstalling a chart must not delete what people made of these kinds.
+// Each crds folder holds copies of the files in manifests/crds that its chart needs. CRDs are not templates, because
+// the charts share some, and because uninstalling a chart must not delete users' custom resources.
 package charts
 
 import (
@@ -18,18 +18,18 @@ import (
 	"helm.sh/helm/v3/pkg/engine"
 )
 
-// Folders of the charts in FS, which are their names too.
+// Chart names, which are also their folders in FS.
 const (
 	Hub   = "wheelwright-hub"
 	Agent = "wheelwright-agent"
 )
 
-// FS holds the charts. Their templates have files that begin with _, which go:embed leaves out unless asked for all.
+// FS holds the charts. The all: prefix includes template files that begin with _.
 //
 //go:embed all:wheelwright-hub all:wheelwright-agent
 var FS embed.FS
 
-// Load reads one of the charts.
+// Load loads the named chart.
 func Load(name string) (*chart.Chart, error) {
 	var files []*loader.BufferedFile
 	err := fs.WalkDir(FS, name, func(path string, entry fs.DirEntry, err error) error {
@@ -46,13 +46,13 @@ func Load(name string) (*chart.Chart, error) {
 	return loader.LoadFiles(files)
 }
 
-// Render returns what a chart's templates give for a release in a namespace, by their paths. Values stand in the place of
-// those in the chart's values.yaml. CRDs are no templates: the chart's CRDObjects has them.
+// Render renders a chart's templates for a release in a namespace, and returns them by path. values override the
+// chart's values.yaml. CRDs are not included: see the chart's CRDObjects.
 func Render(chart *chart.Chart, namespace string, values map[string]any) (map[string]string, error) {
 	release := chartutil.ReleaseOptions{Name: chart.Name(), Namespace: namespace, IsInstall: true}
-	all, err := chartutil.ToRenderValues(chart, values, release, chartutil.DefaultCapabilities)
+	renderValues, err := chartutil.ToRenderValues(chart, values, release, chartutil.DefaultCapabilities)
 	if err != nil {
 		return nil, err
 	}
-	return engine.Render(chart, all)
+	return engine.Render(chart, renderValues)
 }

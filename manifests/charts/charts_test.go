@@ -23,16 +23,16 @@ import (
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
-var both = []string{charts.Hub, charts.Agent}
+var allCharts = []string{charts.Hub, charts.Agent}
 
-// Whatever values are given, the pods run where only restricted ones may, and in its own namespace nothing else runs.
+// Pods must meet the restricted Pod Security Standard, and request CPU and memory.
 func TestPodsAreRestricted(t *testing.T) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range both {
-		for reason, values := range map[string]map[string]any{
+	for _, name := range allCharts {
+		for variant, values := range map[string]map[string]any{
 			"Defaults": nil,
 			"Proxy":    {"global": map[string]any{"proxyConfig": map[string]any{"HTTPS_PROXY": "https://proxy:3129", "PROXY_CA_BUNDLE": "PEM"}}},
 		} {
@@ -40,21 +40,21 @@ func TestPodsAreRestricted(t *testing.T) {
 			level := api.LevelVersion{Level: api.LevelRestricted, Version: api.LatestVersion()}
 			for _, result := range evaluator.EvaluatePod(level, &pod.ObjectMeta, &pod.Spec) {
 				if !result.Allowed {
-					t.Errorf("%s, %s: %s: %s", name, reason, result.ForbiddenReason, result.ForbiddenDetail)
+					t.Errorf("%s, %s: %s: %s", name, variant, result.ForbiddenReason, result.ForbiddenDetail)
 				}
 			}
 			for _, container := range pod.Spec.Containers {
 				if container.Resources.Requests.Cpu().IsZero() || container.Resources.Requests.Memory().IsZero() {
-					t.Errorf("%s, %s: container %s requests no CPU or no memory", name, reason, container.Name)
+					t.Errorf("%s, %s: container %s requests no CPU or no memory", name, variant, container.Name)
 				}
 			}
 		}
 	}
 }
 
-func TestEveryCRDIsInAChart(t *testing.T) {
+func TestChartsIncludeAllCRDs(t *testing.T) {
 	var delivered []string
-	for _, name := range both {
+	for _, name := range allCharts {
 		chart, err := charts.Load(name)
 		if err != nil {
 			t.Fatal(err)
@@ -74,7 +74,7 @@ func TestEveryCRDIsInAChart(t *testing.T) {
 	}
 }
 
-// kubectl apply -k takes the kustomizations, and gets from them what Helm installs.
+// kubectl apply -k must install the same objects as Helm.
 func TestKustomizationsBuild(t *testing.T) {
 	for folder, name := range map[string]string{"hub": charts.Hub, "agent": charts.Agent} {
 		built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), filepath.Join("..", folder))
@@ -85,7 +85,7 @@ func TestKustomizationsBuild(t *testing.T) {
 		for _, resource := range built.Resources() {
 			kinds = append(kinds, resource.GetKind()+" "+resource.GetName())
 			if strategy, err := resource.GetFieldValue("spec.installStrategy"); err == nil {
-				t.Errorf("an upgrade takes back how %s is installed, and makes it %v", resource.GetName(), strategy)
+				t.Errorf("an upgrade would reset the installStrategy of %s to %v", resource.GetName(), strategy)
 			}
 		}
 		for _, want := range []string{"Namespace wheelwright-system", "Deployment " + name, "ServiceAccount " + name, "NetworkPolicy " + name} {
@@ -96,9 +96,9 @@ func TestKustomizationsBuild(t *testing.T) {
 	}
 }
 
-// A second replica is spread and protected, a single one is no reason to keep a node from being drained.
+// Only multiple replicas get a PodDisruptionBudget, so that a single replica does not block a node drain.
 func TestReplicas(t *testing.T) {
-	for _, name := range both {
+	for _, name := range allCharts {
 		for replicas, protected := range map[int]bool{1: false, 2: true} {
 			chart, err := charts.Load(name)
 			if err != nil {
@@ -115,28 +115,28 @@ func TestReplicas(t *testing.T) {
 	}
 }
 
-// Helm reads numbers as floating-point ones, and the hub does not start with a value such as 1.073741824e+10.
-func TestVariablesOfTheHub(t *testing.T) {
-	given, err := chartutil.ReadValues([]byte(`env: {PV_MIN_SIZE_BYTES: 10737418240, PV_BUFFER_RATIO: 1.5, ENABLE_INGRESS: false, VRS_LOG_LEVEL: info,
+// Helm parses numbers as floats, and the hub does not start with a value such as 1.073741824e+10.
+func TestHubEnv(t *testing.T) {
+	values, err := chartutil.ReadValues([]byte(`env: {PV_MIN_SIZE_BYTES: 10737418240, PV_BUFFER_RATIO: 1.5, ENABLE_INGRESS: false, VRS_LOG_LEVEL: info,
   DEFAULT_VRS_PATH: null, GATEWAY_INGRESS_ANNOTATIONS: {a: b}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
 	got := map[string]string{}
-	for _, variable := range render[appsv1.Deployment](t, charts.Hub, given).Spec.Template.Spec.Containers[0].Env {
+	for _, variable := range render[appsv1.Deployment](t, charts.Hub, values).Spec.Template.Spec.Containers[0].Env {
 		got[variable.Name] = variable.Value
 	}
 	want := map[string]string{
 		"POD_NAMESPACE": "", "PV_MIN_SIZE_BYTES": "10737418240", "PV_BUFFER_RATIO": "1.5", "ENABLE_INGRESS": "false", "VRS_LOG_LEVEL": "info",
 		"DEFAULT_VRS_PATH": "", "GATEWAY_INGRESS_ANNOTATIONS": `{"a":"b"}`,
 	}
-	if difference := cmp.Diff(want, got); difference != "" {
-		t.Errorf("environment (-want +got):\n%s", difference)
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("environment (-want +got):\n%s", diff)
 	}
 }
 
-// The agent's own directories of charts come from volumes that its operator names.
-func TestMoreVolumes(t *testing.T) {
+// Extra volumes provide the agent's local chart directories.
+func TestAgentMountsExtraVolumes(t *testing.T) {
 	for _, proxy := range []map[string]any{nil, {"HTTPS_PROXY": "https://proxy:3129", "PROXY_CA_BUNDLE": "PEM"}} {
 		pod := render[appsv1.Deployment](t, charts.Agent, map[string]any{
 			"global":            map[string]any{"proxyConfig": proxy},
@@ -161,7 +161,7 @@ func TestHubMountsExtraVolumes(t *testing.T) {
 	}
 }
 
-func TestTheWebhookReceiverIsOptional(t *testing.T) {
+func TestWebhookReceiverIsOptional(t *testing.T) {
 	for _, isEnabled := range []bool{false, true} {
 		values := map[string]any{}
 		if isEnabled {
@@ -170,13 +170,13 @@ func TestTheWebhookReceiverIsOptional(t *testing.T) {
 		pod := render[appsv1.Deployment](t, charts.Hub, values).Spec.Template
 		hub, ingress := pod.Spec.Containers[0], render[networkingv1.NetworkPolicy](t, charts.Hub, values).Spec.Ingress[0].Ports
 		port, mount, volume := hub.Ports[len(hub.Ports)-1], hub.VolumeMounts[len(hub.VolumeMounts)-1], pod.Spec.Volumes[len(pod.Spec.Volumes)-1]
-		for part, isThere := range map[string]bool{
+		for part, isPresent := range map[string]bool{
 			"address":        slices.Contains(hub.Args, fmt.Sprint("--webhook-bind-address=:", port.ContainerPort)) && port.Name == "webhook",
 			"secrets":        slices.Contains(hub.Args, "--webhook-secrets="+mount.MountPath) && mount.Name == volume.Name && volume.Secret.SecretName == "hooks",
 			"network policy": ingress[len(ingress)-1].Port.String() == "webhook",
 		} {
-			if isThere != isEnabled {
-				t.Errorf("enabled is %t, and the %s is %t", isEnabled, part, isThere)
+			if isPresent != isEnabled {
+				t.Errorf("enabled is %t, and the %s is %t", isEnabled, part, isPresent)
 			}
 		}
 	}
@@ -188,7 +188,7 @@ func TestTheWebhookReceiverIsOptional(t *testing.T) {
 
 // The hub resolves git hosts, and the agent chart repositories.
 func TestNetworkPoliciesAllowDNS(t *testing.T) {
-	for _, name := range both {
+	for _, name := range allCharts {
 		open := sets.New[string]()
 		for _, rule := range render[networkingv1.NetworkPolicy](t, name, nil).Spec.Egress {
 			for _, port := range rule.Ports {
@@ -201,7 +201,7 @@ func TestNetworkPoliciesAllowDNS(t *testing.T) {
 	}
 }
 
-// render decodes the one object of a type that a chart makes with some values.
+// render renders a chart with values, and returns its object of type T.
 func render[T any](t *testing.T, name string, values map[string]any) *T {
 	t.Helper()
 	chart, err := charts.Load(name)

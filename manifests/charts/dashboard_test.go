@@ -12,8 +12,8 @@ import (
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
-// Nobody gets a dashboard who does not ask for one, and its pod is restricted.
-func TestTheDashboardIsOptional(t *testing.T) {
+// The dashboard is opt-in, and its pod meets the restricted Pod Security Standard.
+func TestDashboardIsOptional(t *testing.T) {
 	chart, err := charts.Load(charts.Hub)
 	if err != nil {
 		t.Fatal(err)

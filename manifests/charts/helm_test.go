@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 	}, testplane.HubCRDs))
 }
 
-// A hub may be one of its own spokes. Whatever people made of our kinds outlives both charts.
+// A hub may be one of its own spokes. Custom resources must survive uninstalling both charts.
 func TestHelmInstallsBothOnOneCluster(t *testing.T) {
 	cluster, err := client.New(plane.RESTConfig(), client.Options{})
 	if err != nil {
@@ -44,7 +44,7 @@ func TestHelmInstallsBothOnOneCluster(t *testing.T) {
 	if err := helm.Init(settings.RESTClientGetter(), namespace, "secret", t.Logf); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range both {
+	for _, name := range allCharts {
 		chart, err := charts.Load(name)
 		if err != nil {
 			t.Fatal(err)
@@ -65,17 +65,17 @@ func TestHelmInstallsBothOnOneCluster(t *testing.T) {
 		}
 		t.Run("metrics of "+name, func(t *testing.T) { checkMetrics(t, name) })
 	}
-	own := &corev1alpha1.TraitDefinition{}
-	own.Name, own.Spec.Files = "own", map[string]string{"trait.cue": "patch: {}"}
-	if err := cluster.Create(t.Context(), own); err != nil {
+	definition := &corev1alpha1.TraitDefinition{}
+	definition.Name, definition.Spec.Files = "own", map[string]string{"trait.cue": "patch: {}"}
+	if err := cluster.Create(t.Context(), definition); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range both {
+	for _, name := range allCharts {
 		if _, err := action.NewUninstall(helm).Run(name); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := cluster.Get(t.Context(), client.ObjectKeyFromObject(own), own); err != nil || own.DeletionTimestamp != nil {
-		t.Errorf("what people made went with the charts: %v", err)
+	if err := cluster.Get(t.Context(), client.ObjectKeyFromObject(definition), definition); err != nil || definition.DeletionTimestamp != nil {
+		t.Errorf("uninstalling the charts deleted a custom resource: %v", err)
 	}
 }

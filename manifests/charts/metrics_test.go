@@ -21,27 +21,28 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/program"
 )
 
-// checkMetrics checks that an installed program may serve secure metrics, and answers those alone that have the role delivered for that.
+// checkMetrics checks that an installed program can serve secure metrics, and only to clients with its metrics-reader
+// role.
 func checkMetrics(t *testing.T, program string) {
-	awaitRight(t, program, authorizationv1.SubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
+	awaitPermission(t, program, authorizationv1.SubjectAccessReviewSpec{ResourceAttributes: &authorizationv1.ResourceAttributes{
 		Verb: "create", Group: authorizationv1.GroupName, Resource: "subjectaccessreviews",
 	}})
 	address := serve(t, login(t, program))
-	reader, stranger := account(t, program+"-reader"), account(t, program+"-stranger")
+	reader, unauthorized := account(t, program+"-reader"), account(t, program+"-stranger")
 	bind(t, reader, program+"-metrics-reader")
-	awaitRight(t, reader, authorizationv1.SubjectAccessReviewSpec{
+	awaitPermission(t, reader, authorizationv1.SubjectAccessReviewSpec{
 		NonResourceAttributes: &authorizationv1.NonResourceAttributes{Path: "/metrics", Verb: "get"},
 	})
-	for who, c := range map[string]struct {
+	for name, c := range map[string]struct {
 		token string
 		want  int
 	}{
-		"nobody":     {"", http.StatusUnauthorized},
-		"a stranger": {login(t, stranger).BearerToken, http.StatusForbidden},
-		"a reader":   {login(t, reader).BearerToken, http.StatusOK},
+		"anonymous":    {"", http.StatusUnauthorized},
+		"unauthorized": {login(t, unauthorized).BearerToken, http.StatusForbidden},
+		"reader":       {login(t, reader).BearerToken, http.StatusOK},
 	} {
 		if got := scrape(t, address, c.token); got != c.want {
-			t.Errorf("%s gets %d, want %d", who, got, c.want)
+			t.Errorf("%s: got status %d, want %d", name, got, c.want)
 		}
 	}
 }
@@ -58,14 +59,14 @@ func serve(t *testing.T, config *rest.Config) string {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
+	done := make(chan error, 1)
 	go func() {
-		defer close(ended)
-		ended <- server.Start(ctx)
+		defer close(done)
+		done <- server.Start(ctx)
 	}()
 	t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
+		if err := <-done; err != nil {
 			t.Error(err)
 		}
 	})
@@ -74,7 +75,7 @@ func serve(t *testing.T, config *rest.Config) string {
 			return "https://" + address + "/metrics"
 		}
 		select {
-		case err := <-ended:
+		case err := <-done:
 			t.Fatal(err)
 		case <-time.After(time.Millisecond):
 		}
@@ -99,7 +100,7 @@ func scrape(t *testing.T, url, token string) int {
 	return response.StatusCode
 }
 
-// login acts as a ServiceAccount.
+// login returns a config that authenticates as a ServiceAccount.
 func login(t *testing.T, account string) *rest.Config {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "kubeconfig")
@@ -115,8 +116,8 @@ func login(t *testing.T, account string) *rest.Config {
 
 func account(t *testing.T, name string) string {
 	t.Helper()
-	made := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}}
-	if _, err := admin(t).CoreV1().ServiceAccounts(namespace).Create(t.Context(), made, metav1.CreateOptions{}); err != nil {
+	serviceAccount := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	if _, err := admin(t).CoreV1().ServiceAccounts(namespace).Create(t.Context(), serviceAccount, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	return name
@@ -134,10 +135,10 @@ func bind(t *testing.T, account, role string) {
 	}
 }
 
-func awaitRight(t *testing.T, account string, asked authorizationv1.SubjectAccessReviewSpec) {
+func awaitPermission(t *testing.T, account string, review authorizationv1.SubjectAccessReviewSpec) {
 	t.Helper()
-	asked.User = "system:serviceaccount:" + namespace + ":" + account
-	testplane.AwaitRight(t, plane.RESTConfig(), asked)
+	review.User = "system:serviceaccount:" + namespace + ":" + account
+	testplane.AwaitRight(t, plane.RESTConfig(), review)
 }
 
 func admin(t *testing.T) kubernetes.Interface {

@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
-func TestEachAlertLinksToARunbookEntry(t *testing.T) {
+func TestAlertsLinkToRunbook(t *testing.T) {
 	runbook, err := os.ReadFile("../../docs/monitoring.md")
 	if err != nil {
 		t.Fatal(err)

@@ -16,60 +16,60 @@ import (
 	"wheelwright.dev/wheelwright/manifests/charts"
 )
 
-// everything turns on all that has permissions of its own.
-var everything = map[string]any{
+// allFeatures enables every feature that adds permissions.
+var allFeatures = map[string]any{
 	"clusterAdmin": true,
 	"trustedKeys":  "{}", "clusterName": "dev-eu", "addon": map[string]any{"enabled": true, "leaseNamespace": "open-cluster-management-agent-addon"},
 }
 
-// The page explains exactly what is delivered: a rule that is added or changed needs a row that says why.
-func TestEveryPermissionIsExplained(t *testing.T) {
+// docs/permissions.md must match the charts exactly: each RBAC rule needs a row with its reason.
+func TestPermissionsAreDocumented(t *testing.T) {
 	content, err := os.ReadFile("../../docs/permissions.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	explained := map[string]bool{}
+	documented := map[string]bool{}
 	for line := range strings.Lines(string(content)) {
 		cells := strings.Split(strings.TrimSpace(line), " | ")
 		if len(cells) == 4 && strings.HasPrefix(cells[0], "| `") {
-			explained[strings.Join(cells[:3], " | ")] = len(strings.Trim(cells[3], " |")) > 0
+			documented[strings.Join(cells[:3], " | ")] = len(strings.Trim(cells[3], " |")) > 0
 		}
 	}
-	for _, name := range both {
+	for _, name := range allCharts {
 		for _, permission := range permissions(t, name) {
-			if !explained[permission] {
+			if !documented[permission] {
 				t.Errorf("docs/permissions.md does not say why %s needs this:\n%s | … |", name, permission)
 			}
-			delete(explained, permission)
+			delete(documented, permission)
 		}
 	}
-	for permission := range explained {
-		t.Errorf("docs/permissions.md explains what is not delivered: %s", permission)
+	for permission := range documented {
+		t.Errorf("docs/permissions.md lists a permission that no chart grants: %s", permission)
 	}
 }
 
-// The hub manager never sees the Secrets of the fleet's clusters that OCM and others keep on the hub.
-func TestTheHubReadsNoSecretsFleetWide(t *testing.T) {
-	delivered := map[string]bool{}
+// The hub manager must not be able to read the cluster Secrets that OCM and others keep on the hub.
+func TestHubHasNoClusterWideSecretAccess(t *testing.T) {
+	inChart := map[string]bool{}
 	for _, object := range rbac(t, charts.Hub) {
 		role, ok := object.(*rbacv1.ClusterRole)
 		if !ok {
 			continue
 		}
-		delivered[role.Name] = true
+		inChart[role.Name] = true
 		if role.AggregationRule != nil {
-			t.Errorf("ClusterRole %s collects the rules of others, whatever they allow", role.Name)
+			t.Errorf("ClusterRole %s aggregates other roles, which may allow anything", role.Name)
 		}
 		for _, rule := range role.Rules {
 			core := slices.Contains(rule.APIGroups, "") || slices.Contains(rule.APIGroups, "*")
 			if core && role.Name != secretsRole && (slices.Contains(rule.Resources, "secrets") || slices.Contains(rule.Resources, "*")) {
-				t.Errorf("ClusterRole %s allows to %v secrets in all namespaces", role.Name, rule.Verbs)
+				t.Errorf("ClusterRole %s allows %v on secrets in all namespaces", role.Name, rule.Verbs)
 			}
 		}
 	}
 	for _, object := range rbac(t, charts.Hub) {
-		if binding, ok := object.(*rbacv1.ClusterRoleBinding); ok && !delivered[binding.RoleRef.Name] {
-			t.Errorf("ClusterRoleBinding %s gives the rights of %s, which are not ours to know", binding.Name, binding.RoleRef.Name)
+		if binding, ok := object.(*rbacv1.ClusterRoleBinding); ok && !inChart[binding.RoleRef.Name] {
+			t.Errorf("ClusterRoleBinding %s binds the external role %s, whose rules are unknown", binding.Name, binding.RoleRef.Name)
 		}
 		if binding, ok := object.(*rbacv1.ClusterRoleBinding); ok && binding.RoleRef.Name == secretsRole {
 			t.Errorf("ClusterRoleBinding %s lets the hub read the Secrets of all namespaces", binding.Name)
@@ -80,19 +80,19 @@ func TestTheHubReadsNoSecretsFleetWide(t *testing.T) {
 // secretsRole is for RoleBindings that users create.
 const secretsRole = "wheelwright-hub-secrets"
 
-// extends names the role whose rules each role for people starts with. The page lists only what it adds.
+// extends maps each user-facing role to the role whose rules it starts with. The docs list only the additional rules.
 var extends = map[string]string{
 	"wheelwright-deployer": "wheelwright-viewer", "wheelwright-approver": "wheelwright-viewer", "wheelwright-admin": "wheelwright-deployer",
 }
 
-// permissions of a chart as the first three cells of their rows: role, resources and verbs. The roles of others that it binds
-// count too.
+// permissions returns a chart's RBAC rules as the first three cells of their table rows: role, resources and verbs. It
+// includes external roles that the chart binds.
 func permissions(t *testing.T, name string) []string {
 	var rows []string
-	delivered := map[string]bool{}
+	inChart := map[string]bool{}
 	rulesOf := map[string][]rbacv1.PolicyRule{}
 	add := func(role string, rules []rbacv1.PolicyRule) {
-		delivered[role], rulesOf[role] = true, rules
+		inChart[role], rulesOf[role] = true, rules
 		inherited := rulesOf[extends[role]]
 		if len(inherited) > 0 && (len(rules) < len(inherited) || !reflect.DeepEqual(rules[:len(inherited)], inherited)) {
 			t.Fatalf("%s does not start with the rules of %s", role, extends[role])
@@ -113,14 +113,14 @@ func permissions(t *testing.T, name string) []string {
 		}
 	}
 	for _, role := range bound {
-		if !delivered[role] {
+		if !inChart[role] {
 			rows = append(rows, fmt.Sprintf("| `%s` | all of it | all of them", role))
 		}
 	}
 	return rows
 }
 
-// resources of a rule with their group, and the names that it is limited to.
+// resources formats a rule's resources, API groups and resource names.
 func resources(rule rbacv1.PolicyRule) string {
 	text := strings.Join(append(rule.Resources, rule.NonResourceURLs...), ", ")
 	if group := strings.Join(rule.APIGroups, ", "); group != "" {
@@ -132,14 +132,14 @@ func resources(rule rbacv1.PolicyRule) string {
 	return text
 }
 
-// rbac are the roles and bindings of a chart, typed.
+// rbac returns the typed roles and bindings of a chart.
 func rbac(t *testing.T, name string) []runtime.Object {
 	t.Helper()
 	chart, err := charts.Load(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rendered, err := charts.Render(chart, "wheelwright-system", everything)
+	rendered, err := charts.Render(chart, "wheelwright-system", allFeatures)
 	if err != nil {
 		t.Fatal(err)
 	}
