@@ -1,3 +1,4 @@
+// Package api_test checks the generated CRDs with the API server's own validators. Start at TestSchemaValidation.
 package api_test
 
 import (
@@ -30,7 +31,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// kind is one of Wheelwright's kinds, with the checks that the API server makes of its CRD.
+// kind holds the Go type of a Wheelwright kind, and the API server's validators for its CRD.
 type kind struct {
 	decoded reflect.Type
 	schema  *schema.Structural
@@ -48,36 +49,36 @@ func readKinds(t *testing.T) map[string]kind {
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		testkit.Must(t, err)
-		written, crd := &apiextensionsv1.CustomResourceDefinition{}, &apiextensions.CustomResourceDefinition{}
-		testkit.Must(t, yaml.Unmarshal(text, written))
-		version := written.Spec.Versions[0]
-		written.Status.StoredVersions = []string{version.Name}
-		apiextensionsv1.SetObjectDefaults_CustomResourceDefinition(written)
-		testkit.Must(t, apiextensionsv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(written, crd, nil))
+		external, crd := &apiextensionsv1.CustomResourceDefinition{}, &apiextensions.CustomResourceDefinition{}
+		testkit.Must(t, yaml.Unmarshal(text, external))
+		version := external.Spec.Versions[0]
+		external.Status.StoredVersions = []string{version.Name}
+		apiextensionsv1.SetObjectDefaults_CustomResourceDefinition(external)
+		testkit.Must(t, apiextensionsv1.Convert_v1_CustomResourceDefinition_To_apiextensions_CustomResourceDefinition(external, crd, nil))
 		testkit.Must(t, crdvalidation.ValidateCustomResourceDefinition(t.Context(), crd).ToAggregate())
 		properties := crd.Spec.Validation.OpenAPIV3Schema
 		object, err := scheme.New(runtimeschema.GroupVersionKind{Group: crd.Spec.Group, Version: version.Name, Kind: crd.Spec.Names.Kind})
 		testkit.Must(t, err)
-		one := kind{decoded: reflect.TypeOf(object).Elem()}
-		one.schema, err = schema.NewStructural(properties)
+		k := kind{decoded: reflect.TypeOf(object).Elem()}
+		k.schema, err = schema.NewStructural(properties)
 		testkit.Must(t, err)
-		one.fields, _, err = validation.NewSchemaValidator(properties)
+		k.fields, _, err = validation.NewSchemaValidator(properties)
 		testkit.Must(t, err)
-		one.rules = cel.NewValidator(one.schema, true, celconfig.PerCallLimit)
-		found[crd.Spec.Names.Kind] = one
+		k.rules = cel.NewValidator(k.schema, true, celconfig.PerCallLimit)
+		found[crd.Spec.Names.Kind] = k
 	}
 	return found
 }
 
-// refusals are what the API server has against an object, which may replace an older one.
-func (k kind) refusals(t *testing.T, object, old map[string]any) []string {
+// validate returns the API server's validation errors for an object. old is nil on create.
+func (k kind) validate(t *testing.T, object, old map[string]any) []string {
 	defaulting.Default(object, k.schema)
-	broken, _ := k.rules.Validate(t.Context(), nil, k.schema, object, old, celconfig.RuntimeCELCostBudget)
-	var said []string
-	for _, one := range append(validation.ValidateCustomResource(nil, object, k.fields), broken...) {
-		said = append(said, one.Field+": "+one.Detail)
+	ruleErrs, _ := k.rules.Validate(t.Context(), nil, k.schema, object, old, celconfig.RuntimeCELCostBudget)
+	var messages []string
+	for _, fieldErr := range append(validation.ValidateCustomResource(nil, object, k.fields), ruleErrs...) {
+		messages = append(messages, fieldErr.Field+": "+fieldErr.Detail)
 	}
-	return said
+	return messages
 }
 
 func (k kind) decode(object map[string]any) error {
@@ -85,17 +86,17 @@ func (k kind) decode(object map[string]any) error {
 	return errors.Join(err, json.Unmarshal(text, reflect.New(k.decoded).Interface()))
 }
 
-// visit finds all fields that have no others in them, each with a function that makes an object of which only this field is set.
-func visit(typ reflect.Type, path string, with func(any) map[string]any, found func(path string, with func(any) map[string]any)) {
+// visit calls found for each leaf field, with a function that builds an object in which only that field is set.
+func visit(typ reflect.Type, path string, build func(any) map[string]any, found func(path string, build func(any) map[string]any)) {
 	for typ.Kind() == reflect.Pointer {
 		typ = typ.Elem()
 	}
 	within := func(typ reflect.Type, name string, wrap func(any) any) {
-		visit(typ, path+name, func(value any) map[string]any { return with(wrap(value)) }, found)
+		visit(typ, path+name, func(value any) map[string]any { return build(wrap(value)) }, found)
 	}
 	switch {
 	case reflect.PointerTo(typ).Implements(reflect.TypeFor[json.Unmarshaler]()), typ == reflect.TypeFor[[]byte]():
-		found(path, with)
+		found(path, build)
 	case typ.Kind() == reflect.Slice:
 		within(typ.Elem(), "[]", func(value any) any { return []any{value} })
 	case typ.Kind() == reflect.Map:
@@ -106,17 +107,18 @@ func visit(typ reflect.Type, path string, with func(any) map[string]any, found f
 			if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
 				within(field.Type, "."+name, func(value any) any { return map[string]any{name: value} })
 			} else {
-				visit(field.Type, path, with, found)
+				visit(field.Type, path, build, found)
 			}
 		}
 	default:
-		found(path, with)
+		found(path, build)
 	}
 }
 
-// Lists are decoded as a whole: one object that the API server accepts, and Go does not, stops a controller for everybody. The formats of
-// CRDs accept more than Go, so that fields such as times need a rule or a pattern. Statuses are not tried: only controllers write them.
-func TestWhatTheAPIServerAcceptsCanBeDecoded(t *testing.T) {
+// Lists are decoded as a whole, so one object that the API server accepts and Go cannot decode stops a controller for
+// all users. CRD formats are more lenient than Go, so fields such as times need a rule or a pattern. Statuses are
+// skipped: only controllers write them.
+func TestAcceptedValuesDecode(t *testing.T) {
 	values := []any{
 		true, int64(2), int64(1 << 40), int64(-1 << 40), "AAAA", "AAA", "", "1m", "1d",
 		"2026-01-31T09:30:00Z", "2026-01-31t09:30:00z", "2026-01-31T09:30:00.000000Z", "2026-01-31t09:30:00.000000z",
@@ -130,30 +132,30 @@ func TestWhatTheAPIServerAcceptsCanBeDecoded(t *testing.T) {
 		inSpec := func(value any) map[string]any {
 			return map[string]any{"metadata": map[string]any{"name": "a"}, "spec": value}
 		}
-		visit(spec.Type, name+".spec", inSpec, func(path string, with func(any) map[string]any) {
-			isDecoded := func(value any) bool { return kind.decode(with(value)) == nil }
+		visit(spec.Type, name+".spec", inSpec, func(path string, build func(any) map[string]any) {
+			isDecoded := func(value any) bool { return kind.decode(build(value)) == nil }
 			valid := values[slices.IndexFunc(values, isDecoded)]
-			other := kind.refusals(t, with(valid), nil) // since all other fields are missing
+			baseline := kind.validate(t, build(valid), nil) // since all other fields are missing
 			for _, value := range values {
-				isRefused := func() bool {
-					return slices.ContainsFunc(kind.refusals(t, with(value), nil), func(said string) bool { return !slices.Contains(other, said) })
+				isRejected := func() bool {
+					return slices.ContainsFunc(kind.validate(t, build(value), nil), func(message string) bool { return !slices.Contains(baseline, message) })
 				}
-				if !isDecoded(value) && !isRefused() {
-					t.Errorf("%s can be %#v, which cannot be decoded: %v", path, value, kind.decode(with(value)))
+				if !isDecoded(value) && !isRejected() {
+					t.Errorf("%s can be %#v, which cannot be decoded: %v", path, value, kind.decode(build(value)))
 				}
 			}
 		})
 	}
 }
 
-// The API server checks what it stores, and not what it has stored. One object that cannot be decoded stops the hub's cache.
-func TestOrdersOfAnOlderHubAreRead(t *testing.T) {
+// The API server does not revalidate stored objects, and one that cannot be decoded stops the hub's cache.
+func TestLegacyChangeOrderDecodes(t *testing.T) {
 	if err := json.Unmarshal([]byte(`{"status": {"revision": "shop.shop.v2", "number": 2}}`), &changev1alpha1.ChangeOrder{}); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestWhatSchemasRefuse(t *testing.T) {
+func TestSchemaValidation(t *testing.T) {
 	application := func(strategy string) string {
 		return "{metadata: {name: shop}, spec: {components: [{name: web, type: web}], placement: {clusters: [a], rolloutStrategy: " + strategy + "}}}"
 	}
@@ -167,8 +169,8 @@ func TestWhatSchemasRefuse(t *testing.T) {
 		return "{metadata: {name: shop}, spec: {package: {repository: r, name: shop}, target: " + target + "}}"
 	}
 	repository := func(spec string) string { return "{metadata: {name: shop}, spec: " + spec + "}" }
-	order := func(more string) string {
-		return "{metadata: {name: change}, spec: {space: shop, workflow: {space: workflow}, author: alice, " + more + "}}"
+	order := func(extra string) string {
+		return "{metadata: {name: change}, spec: {space: shop, workflow: {space: workflow}, author: alice, " + extra + "}}"
 	}
 	parse := func(text string) (object map[string]any) {
 		raw, err := yaml.YAMLToJSON([]byte(text))
@@ -178,9 +180,9 @@ func TestWhatSchemasRefuse(t *testing.T) {
 		return object
 	}
 	kinds := readKinds(t)
-	for name, row := range map[string]struct{ kind, object, old, says string }{
+	for name, row := range map[string]struct{ kind, object, old, want string }{
 		"a strategy":              {"Application", application("{type: Progressive, progressive: {maxConcurrency: 10%, minSuccessTime: 1h30m, maxFailures: 2, progressDeadline: 15m}}"), "", ""},
-		"a strategy that is none": {"Application", application("{all: {minSuccessTime: '0', maxFailures: 0, progressDeadline: None}}"), "", ""},
+		"zero strategy settings":  {"Application", application("{all: {minSuccessTime: '0', maxFailures: 0, progressDeadline: None}}"), "", ""},
 		"settings without a type": {"Application", application("{progressive: {maxConcurrency: 1}}"), "", "settings of another type"},
 		"another type's settings": {"Application", application("{type: ProgressivePerGroup, progressive: {maxConcurrency: 1}}"), "", "settings of another type"},
 		"a time in days":          {"Application", application("{progressive: {minSuccessTime: 1d}}"), "", "minSuccessTime must be a time such as"},
@@ -188,31 +190,31 @@ func TestWhatSchemasRefuse(t *testing.T) {
 		"a deadline in min":       {"Application", application("{all: {progressDeadline: 15min}}"), "", "progressDeadline must be None, or a time such as"},
 		"a Space for the hub":     {"Space", space("{hub: true}"), "", ""},
 		"a Space for clusters":    {"Space", space("{hub: false, clusters: [a]}"), "", ""},
-		"a Space for nothing":     {"Space", space("{hub: false}"), "", "exactly one of"},
+		"a Space with no target":  {"Space", space("{hub: false}"), "", "exactly one of"},
 		"the hub and clusters":    {"Space", space("{hub: true, clusters: [a]}"), "", "hub cannot be combined"},
 		"the hub in batches":      {"Space", space("{hub: true, rolloutStrategy: {type: All}}"), "", "hub cannot be combined"},
 		"an app for the hub":      {"Application", placed("{hub: true}"), "", "only a Space can set hub"},
-		"an app for nothing":      {"Application", placed("{}"), "", "exactly one of"},
+		"an empty placement":      {"Application", placed("{}"), "", "exactly one of"},
 		"a limit in percent":      {"Application", limited("10%"), "", ""},
-		"a limit of none":         {"Application", limited("0"), "", ""},
+		"a zero limit":            {"Application", limited("0"), "", ""},
 		"a negative limit":        {"Application", limited("-1"), "", "removalLimit must be"},
 		"a limit in words":        {"Application", limited("half"), "", "removalLimit must be"},
-		"an order by its name":    {"ChangeWindow", "{metadata: {name: freeze}, spec: {reason: r, exceptions: [fix-login]}}", "", "exceptions[0] in body should match"},
+		"unqualified exception":   {"ChangeWindow", "{metadata: {name: freeze}, spec: {reason: r, exceptions: [fix-login]}}", "", "exceptions[0] in body should match"},
 		"another git address":     {"Repository", repository("{type: git, git: {repo: b}}"), repository("{type: git, git: {repo: a}}"), "git.repo and git.directory cannot change"},
 		"another git directory":   {"Repository", repository("{type: git, git: {repo: a, directory: b}}"), repository("{type: git, git: {repo: a}}"), "git.directory cannot change"},
-		"no git any more":         {"Repository", repository("{type: cluster}"), repository("{type: git, git: {repo: a}}"), "type, git.repo"},
+		"git removed":             {"Repository", repository("{type: cluster}"), repository("{type: git, git: {repo: a}}"), "type, git.repo"},
 		"another git branch":      {"Repository", repository("{type: git, git: {repo: a, branch: b}}"), repository("{type: git, git: {repo: a}}"), ""},
 		"a repository with a dot": {"Repository", "{metadata: {name: team.shop}}", "", "at most 63 characters and no dots"},
-		"an order in haste":       {"ChangeOrder", order("fast: true"), "", "fast is only for an order that reverts another one"},
-		"a revert in haste":       {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a, fast: true"), ""},
-		"a revert that speeds up": {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a"), "what a ChangeOrder carries, and where, cannot change"},
-		"a revert of another one": {"ChangeOrder", order("reverts: b"), order("reverts: a"), "cannot change: create another one"},
-		"an order with less":      {"ChangeOrder", order("inScopeSpaces: [a]"), order("inScopeSpaces: [a, b]"), "cannot change: create another one"},
-		"an order that goes on":   {"ChangeOrder", order("inScopeSpaces: [a], fast: false, promoteTo: b, promotedBy: bob"), order("inScopeSpaces: [a]"), ""},
+		"fast without reverts":    {"ChangeOrder", order("fast: true"), "", "fast is only for an order that reverts another one"},
+		"fast revert":             {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a, fast: true"), ""},
+		"fast added later":        {"ChangeOrder", order("reverts: a, fast: true"), order("reverts: a"), "what a ChangeOrder carries, and where, cannot change"},
+		"reverts changed":         {"ChangeOrder", order("reverts: b"), order("reverts: a"), "cannot change: create another one"},
+		"scope narrowed":          {"ChangeOrder", order("inScopeSpaces: [a]"), order("inScopeSpaces: [a, b]"), "cannot change: create another one"},
+		"order promoted":          {"ChangeOrder", order("inScopeSpaces: [a], fast: false, promoteTo: b, promotedBy: bob"), order("inScopeSpaces: [a]"), ""},
 	} {
-		said := kinds[row.kind].refusals(t, parse(row.object), parse(row.old))
-		if row.says == "" && len(said) > 0 || !strings.Contains(strings.Join(said, "\n"), row.says) {
-			t.Errorf("%s: got %q, want %q", name, said, row.says)
+		messages := kinds[row.kind].validate(t, parse(row.object), parse(row.old))
+		if row.want == "" && len(messages) > 0 || !strings.Contains(strings.Join(messages, "\n"), row.want) {
+			t.Errorf("%s: got %q, want %q", name, messages, row.want)
 		}
 	}
 }
