@@ -2,7 +2,7 @@ package v1alpha1
 
 import "k8s.io/apimachinery/pkg/types"
 
-// RollbackLabel is on the package revisions that a rollback made, with the value "true".
+// RollbackLabel is on the package revisions that a rollback created, with the value "true".
 const RollbackLabel = "change.wheelwright.dev/rollback"
 
 // SpaceWorkflow is a ChangeWorkflow that is declared in a Space instead of in its package.
@@ -16,7 +16,7 @@ type SpaceWorkflow struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(s, !has(s.maxConcurrency) || type(s.maxConcurrency) != int || (s.maxConcurrency > 0 && s.maxConcurrency <= 2147483647))",message="maxConcurrency must be a positive number or a percentage"
 	// +kubebuilder:validation:XValidation:rule="self.all(s, !has(s.maxFailures) || type(s.maxFailures) != int || (s.maxFailures >= 0 && s.maxFailures <= 2147483647))",message="maxFailures must be a number or a percentage"
 	Stages []WorkflowStage `json:"stages"`
-	// final says when a change is complete.
+	// final defines when a change is complete.
 	// +optional
 	Final WorkflowFinal `json:"final,omitempty"`
 }
@@ -62,7 +62,7 @@ type AutomaticOrdersStatus struct {
 	// message says why the newest revision has no order, if it has none.
 	// +optional
 	Message string `json:"message,omitempty"`
-	// comparison says whether the newest revision undoes the change of the running order.
+	// comparison shows if the newest revision undoes the change of the running order.
 	// +optional
 	Comparison *RevisionComparison `json:"comparison,omitempty"`
 }

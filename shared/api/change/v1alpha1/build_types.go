@@ -59,15 +59,15 @@ type GitKustomize struct {
 	// +kubebuilder:validation:items:MaxLength=1024
 	// +optional
 	Components []string `json:"components,omitempty"`
-	// namespace replaces that of all objects.
+	// namespace is set on all objects.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`
-	// namePrefix replaces that of the kustomization.
+	// namePrefix overrides the kustomization's.
 	// +kubebuilder:validation:MaxLength=200
 	// +optional
 	NamePrefix string `json:"namePrefix,omitempty"`
-	// nameSuffix replaces that of the kustomization.
+	// nameSuffix overrides the kustomization's.
 	// +kubebuilder:validation:MaxLength=200
 	// +optional
 	NameSuffix string `json:"nameSuffix,omitempty"`

@@ -6,35 +6,37 @@ import (
 )
 
 const (
-	// OrderLabel is on package revisions that the hub made for a ChangeOrder, with its name. Only the hub sets it.
+	// OrderLabel names the ChangeOrder that the hub created a package revision for. Only the hub sets it.
 	OrderLabel = "change.wheelwright.dev/order"
-	// OrderUIDLabel is there too, since another ChangeOrder can have the same name later.
+	// OrderUIDLabel holds that order's UID, since its name can be reused.
 	OrderUIDLabel = "change.wheelwright.dev/order-uid"
-	// StoppedLabel is on published package revisions whose ChangeOrder was deleted when it was aborted or paused, or may have been aborted since: the hub
-	// had lost them, and has found them in git again, without the OrderUIDLabel. They reach no further cluster.
+	// StoppedLabel marks published package revisions whose ChangeOrder was deleted while aborted or paused. It also
+	// marks revisions that the hub recovered from git without the OrderUIDLabel, whose order may have been aborted.
+	// They reach no further cluster.
 	StoppedLabel = "change.wheelwright.dev/stopped"
-	// OrderFinalizer keeps a ChangeOrder until its package revisions that are not published are deleted.
+	// OrderFinalizer keeps a ChangeOrder until its unpublished package revisions are deleted.
 	OrderFinalizer = "change.wheelwright.dev/order"
 )
 
-// DecisionType is what a person decides about a ChangeOrder.
+// DecisionType is the type of a Decision.
 // +kubebuilder:validation:Enum=Approve;Reject;Force;Retry;Abort
 type DecisionType string
 
 const (
-	// DecisionApprove is one of the approvals that a stage asks for. It takes the permission to approve the stage.
+	// DecisionApprove counts toward a stage's required approvals. It needs the permission to approve the stage.
 	DecisionApprove DecisionType = "Approve"
-	// DecisionReject keeps a stage from beginning until the same person approves it.
+	// DecisionReject blocks a stage until the same user approves it.
 	DecisionReject DecisionType = "Reject"
-	// DecisionForce lets a stage begin whatever its prerequisites, soak and approvals. It takes the permission to force the stage.
+	// DecisionForce starts a stage regardless of its prerequisites, soak and approvals. It needs the permission to
+	// force the stage.
 	DecisionForce DecisionType = "Force"
-	// DecisionRetry tries again what failed.
+	// DecisionRetry retries failures.
 	DecisionRetry DecisionType = "Retry"
 	// DecisionAbort ends the order.
 	DecisionAbort DecisionType = "Abort"
 )
 
-// Decision is what a person has decided. Decisions are never changed or removed.
+// Decision is a user's action on an order. It cannot be changed or removed.
 // +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a decision cannot be changed: add another one"
 // +kubebuilder:validation:XValidation:rule="self.type in ['Retry', 'Abort'] || has(self.stage)",message="name the stage that the decision is about"
 // +kubebuilder:validation:XValidation:rule="self.type in ['Retry', 'Approve'] || has(self.reason)",message="a reason is required"
@@ -48,7 +50,7 @@ type Decision struct {
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Stage string `json:"stage,omitempty"`
-	// by is the user name of the person.
+	// by is the user who decided.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	By string `json:"by"`
@@ -56,7 +58,7 @@ type Decision struct {
 	// +kubebuilder:validation:MaxLength=1000
 	// +optional
 	Reason string `json:"reason,omitempty"`
-	// contents is status.contents as the person saw it.
+	// contents is the reviewed status.contents.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Contents string `json:"contents,omitempty"`
@@ -68,7 +70,7 @@ type WorkflowReference struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=45
 	Space string `json:"space"`
-	// name of the document. It can be left out where the package has only one.
+	// name of the document. It can be omitted if the package has only one.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	Name string `json:"name,omitempty"`
@@ -80,7 +82,7 @@ type WorkflowReference struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.promoteTo) || has(self.promotedBy)",message="promotedBy must name who promotes the change"
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.decisions) || has(self.decisions)",message="a decision cannot be removed"
 type ChangeOrderSpec struct {
-	// description of the change for people.
+	// description of the change.
 	// +kubebuilder:validation:MaxLength=1000
 	// +optional
 	Description string `json:"description,omitempty"`
@@ -92,7 +94,7 @@ type ChangeOrderSpec struct {
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	PackageRevision string `json:"packageRevision,omitempty"`
-	// workflow that the change follows. The order keeps it as it is when the order is created.
+	// workflow that the change follows. It is pinned when the order is created.
 	Workflow WorkflowReference `json:"workflow"`
 	// forcedStages lets the order change Spaces of these stages by another workflow than the one that their base enforces. The author needs
 	// the verb force on each. It cannot change.
@@ -111,13 +113,13 @@ type ChangeOrderSpec struct {
 	// +kubebuilder:validation:MaxLength=50
 	// +optional
 	Reverts string `json:"reverts,omitempty"`
-	// fast leaves out the soaks of an order that reverts another one.
+	// fast skips the soaks of an order that reverts another one.
 	// +optional
 	Fast bool `json:"fast,omitempty"`
 	// automatic is set on the orders that the hub creates: for a new revision, or to roll back a stage. Only the hub sets it.
 	// +optional
 	Automatic bool `json:"automatic,omitempty"`
-	// author is the user name of the person who creates the order. Approvals of the author do not count.
+	// author is the user who creates the order. The author's approvals do not count.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Author string `json:"author"`
@@ -125,14 +127,14 @@ type ChangeOrderSpec struct {
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	PromoteTo string `json:"promoteTo,omitempty"`
-	// promotedBy is the user name of the person who set promoteTo.
+	// promotedBy is the user who set promoteTo.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	PromotedBy string `json:"promotedBy,omitempty"`
-	// paused keeps the change where it is, also on the clusters that have not received it yet.
+	// paused stops the promotion, and the rollout to clusters that lack the change.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
-	// decisions of people, in the order in which they were made.
+	// decisions by users, oldest first.
 	// +listType=map
 	// +listMapKey=number
 	// +kubebuilder:validation:MaxItems=200
@@ -141,30 +143,30 @@ type ChangeOrderSpec struct {
 	Decisions []Decision `json:"decisions,omitempty"`
 }
 
-// ChangeOrderPhase sums up where an order is.
+// ChangeOrderPhase is the phase of an order.
 type ChangeOrderPhase string
 
-// Phases of a ChangeOrder. The last five are final.
+// Phases of a ChangeOrder. The last four are final.
 const (
-	// PhaseRefused: the order cannot begin as it is. Ready says why.
+	// PhaseRefused means that the order cannot start. The Ready condition has the reason.
 	PhaseRefused ChangeOrderPhase = "Refused"
-	// PhaseWaiting for a person, a gate or a time.
+	// PhaseWaiting means that the order waits for a user, a gate or a time.
 	PhaseWaiting ChangeOrderPhase = "Waiting"
-	// PhasePromoting: Spaces are getting the change.
+	// PhasePromoting means that Spaces are receiving the change.
 	PhasePromoting ChangeOrderPhase = "Promoting"
-	// PhaseComplete: all stages have the change, and the final prerequisites hold.
+	// PhaseComplete means that all stages have the change, and the final prerequisites hold.
 	PhaseComplete ChangeOrderPhase = "Complete"
-	// PhaseUnverified: all stages have the change, and the workflow asks for no proof that they are healthy with it.
+	// PhaseUnverified means that all stages have the change, and the workflow requires no final health check.
 	PhaseUnverified ChangeOrderPhase = "CompleteUnverified"
-	// PhaseAborted by a person, or by the hub after a failure: with the reason RolledBack, or Superseded when a newer revision takes its place.
-	// The reason is Withdrawn if a newer revision undoes the change.
+	// PhaseAborted means that a user aborted the order, or the hub did after a failure: with the reason RolledBack, or
+	// Superseded if a newer revision replaces it. The reason is Withdrawn if a newer revision undoes the change.
 	PhaseAborted ChangeOrderPhase = "Aborted"
-	// PhaseSuperseded: a Space has moved on to a newer revision, so that nothing can be proven about this one, or the one that it carries
-	// was deleted.
+	// PhaseSuperseded means that a Space has moved to a newer revision, so this one cannot be verified, or that the
+	// order's revision was deleted.
 	PhaseSuperseded ChangeOrderPhase = "Superseded"
 )
 
-// HasEnded tells whether nothing more happens to an order in this phase.
+// HasEnded reports whether the phase is final.
 func (p ChangeOrderPhase) HasEnded() bool {
 	return p == PhaseComplete || p == PhaseUnverified || p == PhaseAborted || p == PhaseSuperseded
 }
@@ -179,22 +181,22 @@ type PinnedWorkflow struct {
 	WorkflowSpec `json:",inline"`
 }
 
-// StageStatus is where a stage is.
+// StageStatus is a stage's state.
 type StageStatus struct {
 	Name string `json:"name"`
 	// spaces that the stage had when the order was created.
 	// +listType=atomic
 	// +optional
 	Spaces []string `json:"spaces,omitempty"`
-	// joined Spaces came later, and left ones are not in the stage any more.
+	// joined lists Spaces added to the stage later, and left those removed.
 	// +listType=atomic
 	// +optional
 	Joined []string `json:"joined,omitempty"`
 	// +listType=atomic
 	// +optional
 	Left []string `json:"left,omitempty"`
-	// members is how many Spaces are in the stage now. Of those, taken have the change, released deliver it, healthy are proven to be healthy with
-	// it, and failed are not healthy with it, or cannot take it.
+	// members counts the stage's current Spaces. Of those, taken have the change, released deliver it, healthy are
+	// verified healthy with it, and failed are unhealthy or cannot merge it.
 	// +optional
 	Members int32 `json:"members"`
 	// +optional
@@ -205,10 +207,10 @@ type StageStatus struct {
 	Healthy int32 `json:"healthy"`
 	// +optional
 	Failed int32 `json:"failed"`
-	// clusters of these Spaces, those without the change among the waiting.
+	// clusters of these Spaces. Any without the change count as waiting.
 	// +optional
 	Clusters ClusterCounts `json:"clusters,omitempty"`
-	// begun is when the first Space of the stage began to take the change.
+	// begun is when promotion to the stage's first Space started.
 	// +optional
 	Begun *metav1.Time `json:"begun,omitempty"`
 	// message says why the stage cannot begin, or cannot continue. It is empty if nothing blocks it.
@@ -222,7 +224,7 @@ type HeldSpace struct {
 	Stage   string `json:"stage"`
 	Reason  string `json:"reason"`
 	Message string `json:"message"`
-	// packageRevision to look at, if the change could not be merged.
+	// packageRevision to inspect, if the change could not be merged.
 	// +optional
 	PackageRevision string `json:"packageRevision,omitempty"`
 }
@@ -233,10 +235,10 @@ type ChangeOrderStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
 	// +optional
 	Phase ChangeOrderPhase `json:"phase,omitempty"`
-	// packageRevision is the PackageRevision that is carried, revisionNumber its number, and contents the name of its files.
+	// packageRevision is the PackageRevision being promoted, revisionNumber its number, and contents the name of its files.
 	// +optional
 	PackageRevision string `json:"packageRevision,omitempty"`
-	// packageRevisionUID is the UID of that PackageRevision. Another one can have its name and number later.
+	// packageRevisionUID is the UID of that PackageRevision. Its name and number can be reused.
 	// +optional
 	PackageRevisionUID types.UID `json:"packageRevisionUID,omitempty"`
 	// +optional
@@ -277,14 +279,14 @@ type ChangeOrderStatus struct {
 	// endTime is when the order ended.
 	// +optional
 	EndTime *metav1.Time `json:"endTime,omitempty"`
-	// conditions have Ready, which is True when the order is complete. Its message says in a sentence what it waits for.
+	// conditions has Ready, which is True when the order is complete. Its message explains what the order waits for.
 	// +listType=map
 	// +listMapKey=type
 	// +optional
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// ChangeOrder brings one change from the base of a component to its variants, in the stages of a ChangeWorkflow.
+// ChangeOrder promotes a change from the base of a component to its variants, in the stages of a ChangeWorkflow.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status

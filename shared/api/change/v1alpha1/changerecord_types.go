@@ -2,30 +2,33 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// RecordType is what a ChangeRecord tells of.
+// RecordType is the type of a ChangeRecord.
 type RecordType string
 
-// Types of records. Those of decisions have the names of the decisions.
+// Record types. The record of a decision has the decision's type.
 const (
-	// RecordPlanned: the order was accepted, with this plan.
+	// RecordPlanned records that the order was accepted, with its plan.
 	RecordPlanned RecordType = "Planned"
-	// RecordPromoted: Spaces began to take the change.
+	// RecordPromoted records that the promotion to Spaces started.
 	RecordPromoted RecordType = "Promoted"
-	// RecordPublished: Spaces have taken the change.
+	// RecordPublished records that Spaces published the change.
 	RecordPublished RecordType = "Published"
-	// RecordFailed: a Space could not take the change, or is not healthy with it.
+	// RecordFailed records that a Space could not merge the change, or is unhealthy with it.
 	RecordFailed RecordType = "Failed"
-	// RecordHeld: the order kept a revision from being published, which needs a new approval however the order ends.
+	// RecordHeld records that the order blocked a revision's publication. The revision needs a new approval however the
+	// order ends.
 	RecordHeld RecordType = "Held"
-	// RecordEnded: the order ended.
+	// RecordEnded records that the order ended.
 	RecordEnded RecordType = "Ended"
-	// RecordBypassed: a user published or deleted a revision of a gated Space by hand, or ordered a change of it by another workflow.
+	// RecordBypassed records that a user manually published or deleted a revision of a gated Space, or changed it
+	// through another workflow.
 	RecordBypassed RecordType = "Bypassed"
-	// RecordEdited: a user edited or deleted a gated Space or an object that it released, or edited the workflow or what its stages select.
+	// RecordEdited records that a user edited or deleted a gated Space or an object that it released, or edited the
+	// workflow or its stage selection.
 	RecordEdited RecordType = "Edited"
 )
 
-// RecordedSpace is how a Space stood at the time of a record.
+// RecordedSpace is a Space's state at the time of a record.
 type RecordedSpace struct {
 	Name string `json:"name"`
 	// revision of its package, and the name of the files.
@@ -43,7 +46,7 @@ type RecordedSpace struct {
 	Message string `json:"message,omitempty"`
 }
 
-// ChangeRecordSpec is one thing that happened to a ChangeOrder, or to a gated Space without one.
+// ChangeRecordSpec is an event of a ChangeOrder, or of a gated Space without an order.
 type ChangeRecordSpec struct {
 	// order is the name of the ChangeOrder, and orderUID its UID. They are empty for a change without an order.
 	Order    string `json:"order"`
@@ -53,17 +56,17 @@ type ChangeRecordSpec struct {
 	Type RecordType       `json:"type"`
 	// +optional
 	Stage string `json:"stage,omitempty"`
-	// by is who caused it.
+	// by is the acting user.
 	// +optional
 	By string `json:"by,omitempty"`
 	// +optional
 	Message string `json:"message,omitempty"`
-	// contents is the name of the files that the order carries, and workflowHash the hash of the workflow.
+	// contents is the name of the order's files, and workflowHash the hash of the workflow.
 	// +optional
 	Contents string `json:"contents,omitempty"`
 	// +optional
 	WorkflowHash string `json:"workflowHash,omitempty"`
-	// spaces that it is about.
+	// spaces that it affects.
 	// +listType=atomic
 	// +optional
 	Spaces []RecordedSpace `json:"spaces,omitempty"`
@@ -71,7 +74,7 @@ type ChangeRecordSpec struct {
 	// +listType=atomic
 	// +optional
 	Evidence []RecordedSpace `json:"evidence,omitempty"`
-	// measurements of the checks that it rests on.
+	// measurements of the supporting checks.
 	// +listType=atomic
 	// +optional
 	Measurements []Measurement `json:"measurements,omitempty"`

@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Weekday is a day, in English, of which the first three letters count.
+// Weekday is a three-letter English day name.
 // +kubebuilder:validation:Enum=Mon;Tue;Wed;Thu;Fri;Sat;Sun
 type Weekday string
 
@@ -23,7 +23,7 @@ type WeeklyHours struct {
 	TimeZone string `json:"timeZone,omitempty"`
 }
 
-// ChangeWindowSpec says when Spaces may change.
+// ChangeWindowSpec sets when Spaces may change.
 // +kubebuilder:validation:XValidation:rule="!has(self.hours) || !(has(self.from) || has(self.until))",message="set either hours, or from and until"
 type ChangeWindowSpec struct {
 	// reason is shown to users whose changes are blocked.
@@ -37,7 +37,7 @@ type ChangeWindowSpec struct {
 	// hours in which the Spaces may change. Without them, the Spaces may not change at all as long as the ChangeWindow exists.
 	// +optional
 	Hours *WeeklyHours `json:"hours,omitempty"`
-	// from and until limit a stop. By default it begins at once, and ends when the ChangeWindow is deleted.
+	// from and until limit a freeze. By default it starts immediately, and lasts until the window is deleted.
 	// +kubebuilder:validation:XValidation:rule="self > timestamp('1970-01-01T00:00:00Z')",message="from must be a time such as 2026-01-31T09:30:00Z"
 	// +optional
 	From *metav1.Time `json:"from,omitempty"`

@@ -61,7 +61,7 @@ const (
 	CheckInconclusive CheckResult = "Inconclusive"
 )
 
-// Measurement sums up what one check has measured for one Space.
+// Measurement summarizes the results of one check for one Space.
 type Measurement struct {
 	// check is the name of the check.
 	Check string `json:"check"`

@@ -1,5 +1,6 @@
-// Package v1alpha1 has the kinds that describe how changes of configuration move through a fleet: Spaces, which are the variants of a
-// component, ChangeOrders, which bring one change from one to the next, ChangeWindows and ChangeRecords.
+// Package v1alpha1 defines the API for promoting changes through a fleet. Start at Space, a variant of a component, and
+// ChangeOrder, which promotes a change between Spaces. ChangeWindow limits when Spaces change, and ChangeRecord is the
+// audit log.
 //
 // +kubebuilder:object:generate=true
 // +groupName=change.wheelwright.dev

@@ -4,7 +4,7 @@ const (
 	// ChangedByAnnotation names the user who edits or deletes a Space, an object that it released, or a revision of its package. Users can
 	// set it only to their own name. An enforced workflow requires it, since the hub has no other way to name the user in a ChangeRecord.
 	ChangedByAnnotation = "change.wheelwright.dev/changed-by"
-	// ChangedAtAnnotation gets a new value with each edit by wheel. Where the workflow is not enforced, it shows that ChangedByAnnotation
+	// ChangedAtAnnotation gets a new value with each edit by wheel. If the workflow is not enforced, it shows that ChangedByAnnotation
 	// is not left over from an earlier edit.
 	ChangedAtAnnotation = "change.wheelwright.dev/changed-at"
 	// GatedStagesAnnotation is on the objects that a protected Space released, with its stages, separated by commas.
@@ -57,7 +57,7 @@ type RecordedState struct {
 // ClosedWindow is a ChangeWindow that selected a Space while it was closed.
 type ClosedWindow struct {
 	Name string `json:"name"`
-	// whereSpace is the selector that it had. If that is edited, the Space is selected anew.
+	// whereSpace is its selector at that time. An edit reevaluates the selection.
 	WhereSpace string `json:"whereSpace"`
 }
 

@@ -11,7 +11,7 @@ import (
 const (
 	// FetchAnnotation on a Space that follows git triggers a fetch whenever its value changes.
 	FetchAnnotation = "change.wheelwright.dev/fetch"
-	// SourceLabel is on the package revisions that the hub made from a commit or as a clone, with the name of the Space. Only the hub sets it.
+	// SourceLabel is on the package revisions that the hub created from a commit or as a clone, with the name of the Space. Only the hub sets it.
 	SourceLabel = "change.wheelwright.dev/source"
 )
 
@@ -139,7 +139,7 @@ type GitHelm struct {
 	TestTimeout *metav1.Duration `json:"testTimeout,omitempty"`
 }
 
-// GitSourceStatus is what the hub last read from git. The condition SourceReady says what became of it.
+// GitSourceStatus is what the hub last read from git. The condition SourceReady reports the result.
 type GitSourceStatus struct {
 	// ref is the branch or tag, such as refs/heads/main.
 	// +optional

@@ -80,7 +80,7 @@ type SpaceSpec struct {
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	TargetNamespace string `json:"targetNamespace,omitempty"`
-	// serviceAccountName is that of the Applications that are released. With target.hub, it is the account in this namespace that applies
+	// serviceAccountName is set on the released Applications. With target.hub, it is the account in this namespace that applies
 	// the objects, and you must be allowed to impersonate it.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
@@ -118,10 +118,10 @@ type SpaceSpec struct {
 	// are still published. Under an enforced workflow, changing it needs no approver.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
-	// deletionProtection is that of the released Applications that do not set it. Defaults to the hub's setting.
+	// deletionProtection is the default for released Applications. Defaults to the hub's setting.
 	// +optional
 	DeletionProtection *bool `json:"deletionProtection,omitempty"`
-	// removalLimit is that of the released Applications that do not set it.
+	// removalLimit is the default for released Applications.
 	// +kubebuilder:validation:XIntOrString
 	// +kubebuilder:validation:XValidation:rule="type(self) == int ? self >= 0 && self <= 2147483647 : self.matches('^(100|[1-9]?[0-9])%$')",message="removalLimit must be a number of clusters, or a percentage such as 10%"
 	// +optional
@@ -151,16 +151,16 @@ type Release struct {
 	Revision int64 `json:"revision"`
 	// packageRevision is its name.
 	PackageRevision string `json:"packageRevision"`
-	// uid of the PackageRevision. Another one can have its name and number later.
+	// uid of the PackageRevision. Its name and number can be reused.
 	// +optional
 	UID types.UID `json:"uid,omitempty"`
 	// contents is the name of the PackageRevisionResources with its files, which never change.
 	Contents string `json:"contents"`
 	// time when the delivery began.
 	Time metav1.Time `json:"time"`
-	// generation of the Space that it was made with.
+	// generation of the Space at release time.
 	Generation int64 `json:"generation"`
-	// paused: clusters that do not have it yet do not get it for now.
+	// paused is true while the rollout to more clusters is on hold.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 	// restores is the number of the earlier revision whose files it has, if wheel rollout undo published it.
@@ -193,7 +193,7 @@ type ReleasedObject struct {
 	Kind string    `json:"kind"`
 	Name string    `json:"name"`
 	UID  types.UID `json:"uid"`
-	// generation that the object had when the hub wrote it last.
+	// generation of the object after the hub's last write.
 	Generation int64 `json:"generation"`
 	// paused means that the package itself has the annotation that pauses a ValdOperatorRelease.
 	// +optional
@@ -219,7 +219,7 @@ type ClusterCounts struct {
 	Offline int32 `json:"offline,omitempty"`
 }
 
-// HealthGaps sums up the short losses of health that have paused soaks of a release instead of restarting them.
+// HealthGaps summarizes short losses of health that have paused soaks of a release instead of restarting them.
 type HealthGaps struct {
 	// healthySince is when the release became healthy, before the first gap.
 	HealthySince metav1.Time `json:"healthySince"`
@@ -261,7 +261,7 @@ type SpaceStatus struct {
 	// driftPause is set while clusters do not repair the drift of its Applications.
 	// +optional
 	DriftPause *corev1alpha1.DriftPause `json:"driftPause,omitempty"`
-	// objects that it consists of.
+	// objects of the release.
 	// +listType=atomic
 	// +optional
 	Objects []ReleasedObject `json:"objects,omitempty"`
@@ -294,13 +294,14 @@ type SpaceStatus struct {
 	// protection is set if the spec.workflow of the Space's base has a stage with a gate.
 	// +optional
 	Protection *SpaceProtection `json:"protection,omitempty"`
-	// closedWindows hold the Space until they open, even if its labels change. The hub notes them under an enforced workflow.
+	// closedWindows hold the Space until they open, even if its labels change. The hub sets them under an enforced workflow.
 	// +listType=atomic
 	// +optional
 	ClosedWindows []ClosedWindow `json:"closedWindows,omitempty"`
-	// conditions are Ready, Removing while clusters are about to lose workloads, and of the release: Synced if it is on all clusters, Succeeded if it has been healthy on all of them, and Healthy if it
-	// is so now. The last transition time tells since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if
-	// stages have targets.
+	// conditions are Ready, and Removing while clusters are about to lose workloads. The release is Synced if it is on
+	// all clusters, Succeeded if it has been healthy on all of them, and Healthy if it is now; see lastTransitionTime
+	// for since when. SourceReady is present with spec.git or spec.cloneUpstream, and VariantsReady if stages have
+	// targets.
 	// +listType=map
 	// +listMapKey=type
 	// +optional

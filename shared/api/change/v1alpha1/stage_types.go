@@ -34,7 +34,7 @@ type StageTarget struct {
 	// placementRef refers to an OCM Placement in the target namespace.
 	// +optional
 	PlacementRef *corev1alpha1.PlacementReference `json:"placementRef,omitempty"`
-	// rolloutStrategy is that of the target of a Space. It is validated when the hub writes the variant.
+	// rolloutStrategy is as in a Space's target. It is validated when the hub writes the variant.
 	// +kubebuilder:pruning:PreserveUnknownFields
 	// +kubebuilder:validation:Schemaless
 	// +kubebuilder:validation:Type=object

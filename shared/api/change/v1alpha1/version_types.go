@@ -2,17 +2,17 @@ package v1alpha1
 
 import "k8s.io/apimachinery/pkg/types"
 
-// ReleaseVersion describes a release in the terms of its authors. It is informational: the hub decides nothing by it.
+// ReleaseVersion describes a release by its charts, commit and images. It is only informational.
 type ReleaseVersion struct {
 	// revision is the number of the released revision in the Space's own package.
 	Revision int64 `json:"revision"`
 	// uid of that PackageRevision.
 	// +optional
 	UID types.UID `json:"uid,omitempty"`
-	// hash is that of the release.
+	// hash of the release.
 	// +optional
 	Hash string `json:"hash,omitempty"`
-	// baseRevision is the revision of the base Space that it was made from, which is the number that wheel deploy printed. It is absent
+	// baseRevision is the revision of the base Space that it derives from, which is the number that wheel deploy printed. It is absent
 	// if that revision cannot be found.
 	// +optional
 	BaseRevision int64 `json:"baseRevision,omitempty"`

@@ -7,25 +7,26 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Prerequisite is what must hold of every Space of a stage before the next stage can begin. That these Spaces have the change is always
-// required.
+// Prerequisite is a condition that every Space of a stage must meet before the next stage starts. Having the change is
+// always required.
 type Prerequisite string
 
 // Prerequisites.
 const (
-	// PrerequisiteReleased: the Space delivers the change.
+	// PrerequisiteReleased requires that the Space delivers the change.
 	PrerequisiteReleased Prerequisite = "released"
-	// PrerequisiteHealthy: its clusters are healthy with it, now.
+	// PrerequisiteHealthy requires that its clusters are currently healthy with the change.
 	PrerequisiteHealthy Prerequisite = "healthy"
 )
 
-// OfflinePolicy is what clusters that are unreachable mean for the next stage.
+// OfflinePolicy defines how unreachable clusters affect the next stage.
 type OfflinePolicy string
 
 const (
-	// OfflineHold keeps the next stage from beginning.
+	// OfflineHold blocks the next stage.
 	OfflineHold OfflinePolicy = "Hold"
-	// OfflineOwe lets it begin if all other clusters are healthy, and at least one is. The clusters get the change when they return.
+	// OfflineOwe lets the next stage start if at least one cluster is reachable, and all reachable ones are healthy.
+	// The others get the change when they reconnect.
 	OfflineOwe OfflinePolicy = "Owe"
 )
 
@@ -56,23 +57,25 @@ type WorkflowStage struct {
 	// +kubebuilder:validation:MaxItems=128
 	// +optional
 	Overrides []corev1alpha1.Override `json:"overrides,omitempty"`
-	// prerequisites for entering the stage, of the Spaces in the stage before it.
+	// prerequisites that the previous stage's Spaces must meet.
 	// +listType=atomic
 	// +optional
 	Prerequisites []Prerequisite `json:"prerequisites,omitempty"`
-	// soak is how long the Spaces of the stage before must have been healthy.
+	// soak is how long the previous stage's Spaces must have been healthy.
 	// +optional
 	Soak *metav1.Duration `json:"soak,omitempty"`
-	// checks are Prometheus queries about the Spaces of the stage before, which must stay within thresholds during the soak.
+	// checks are Prometheus queries about the previous stage's Spaces, which must stay within thresholds during the
+	// soak.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=10
 	// +optional
 	Checks []Check `json:"checks,omitempty"`
-	// onFailure is Stop or Rollback. Defaults to Stop. Rollback applies when the stage's Spaces are unhealthy with the change or fail a check,
-	// and to the stage before when one of this stage's checks fails. The stage must then be healthy before the order goes on.
+	// onFailure is Stop or Rollback. Defaults to Stop. Rollback applies if the stage's Spaces are unhealthy with the
+	// change or fail a check, and to the previous stage if one of this stage's checks fails. The stage must then be
+	// healthy before the order continues.
 	// +optional
 	OnFailure StageFailurePolicy `json:"onFailure,omitempty"`
-	// approvals is how many people must approve that the stage begins.
+	// approvals is how many users must approve the stage.
 	// +optional
 	Approvals int32 `json:"approvals,omitempty"`
 	// maxConcurrency is how many Spaces of the stage can be in progress at a time, as a number or a percentage. Defaults to all.
@@ -87,7 +90,7 @@ type WorkflowStage struct {
 	Offline OfflinePolicy `json:"offline,omitempty"`
 }
 
-// WorkflowFinal says when a change is complete.
+// WorkflowFinal defines when a change is complete.
 type WorkflowFinal struct {
 	// prerequisites of the Spaces in the last stage.
 	// +listType=atomic
