@@ -78,7 +78,7 @@ type ApplicationComponent struct {
 	DependsOn []Dependency `json:"dependsOn,omitempty"`
 
 	// progressDeadlineSeconds is the time for the component to become healthy on a cluster, before it counts as failed there. Default
-	// 600. A progressDeadline of the rolloutStrategy comes first.
+	// 600. A progressDeadline of the rolloutStrategy wins.
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=604800
 	// +optional
@@ -302,7 +302,7 @@ type Retirement struct {
 	// +kubebuilder:validation:items:MaxLength=253
 	// +optional
 	After []string `json:"after,omitempty"`
-	// namespace of these Applications. Another one than its own is allowed only if they belong to the same Space.
+	// namespace of these Applications. A different namespace is allowed only if they belong to the same Space.
 	// +kubebuilder:validation:MaxLength=63
 	// +optional
 	Namespace string `json:"namespace,omitempty"`
@@ -350,12 +350,12 @@ type NewerDefinition struct {
 	Components []string `json:"components"`
 }
 
-// ApplicationRevision is what an Application was at one of its revisions. It is kept in a ControllerRevision.
+// ApplicationRevision is a snapshot of an Application at one revision. It is stored in a ControllerRevision.
 type ApplicationRevision struct {
 	Components []ApplicationComponent `json:"components"`
 	Parameters *runtime.RawExtension  `json:"parameters,omitempty"`
 	Overrides  []Override             `json:"overrides,omitempty"`
-	// ServiceAccountName is the one that it named. Without one, its Components have the hub's default.
+	// ServiceAccountName is copied from the spec. If it is empty, the Components use the hub's default.
 	ServiceAccountName string `json:"serviceAccountName,omitempty"`
 	// Secrets are the names of the Secrets that it listed, sorted.
 	Secrets []string `json:"secrets,omitempty"`
@@ -559,7 +559,7 @@ type ApplicationStatus struct {
 	// +optional
 	DriftPause *DriftPause `json:"driftPause,omitempty"`
 
-	// deliveries is what each cluster has been given. Like the counts, it is updated at most once a second.
+	// deliveries summarizes each cluster's content. Like the counts, it is updated at most once a second.
 	// +optional
 	Deliveries *ApplicationDeliveries `json:"deliveries,omitempty"`
 

@@ -16,8 +16,8 @@ const (
 	ApplicationComponentLabel = "core.wheelwright.dev/application-component"
 )
 
-// ComposedByAnnotation is on a Component that is made by another one, and holds the types of those above it, separated by commas,
-// the outermost first.
+// ComposedByAnnotation is set on a nested Component. It lists the types of its ancestors, comma-separated and outermost
+// first.
 const ComposedByAnnotation = "core.wheelwright.dev/composed-by"
 
 // Dependency refers to a component that must be healthy first.
@@ -290,7 +290,7 @@ type ComponentStatus struct {
 	// +optional
 	SkippedConditions []string `json:"skippedConditions,omitempty"`
 
-	// deletionStage is what the deletion of the Component is at: Handover, Workflow or Objects.
+	// deletionStage is the progress of the deletion: Handover, Workflow or Objects.
 	// +optional
 	DeletionStage DeletionStage `json:"deletionStage,omitempty"`
 
@@ -301,7 +301,7 @@ type ComponentStatus struct {
 	Conditions []metav1.Condition `json:"conditions,omitempty"`
 }
 
-// DeletionStage is what the deletion of a Component is at.
+// DeletionStage is the progress of a Component's deletion.
 type DeletionStage string
 
 const (

@@ -1,6 +1,6 @@
 package v1alpha1
 
-// ContentFormat says what stored content is.
+// ContentFormat is the format of content.
 // +kubebuilder:validation:Enum=Objects;Chart
 type ContentFormat string
 

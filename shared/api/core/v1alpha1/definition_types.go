@@ -29,7 +29,8 @@ type ComponentDefinitionSpec struct {
 	DefinitionContent `json:",inline"`
 }
 
-// The kinds of definitions stay on a cluster where the addon is disabled: it can be the hub, which needs them. Hence their annotation.
+// The definition CRDs have the deletion-orphan annotation, so that disabling the addon keeps them: the cluster may also
+// be the hub.
 
 // ComponentDefinition describes a type of component in CUE: its parameters, the objects that it renders, when it is healthy, and
 // the values that it exports.

@@ -4,7 +4,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // ApplicationDeliveries summarizes the ManifestWorks of an Application, for users who may not read them.
 type ApplicationDeliveries struct {
-	// clusters that have anything of the Application, sorted by name.
+	// clusters that have any of its Components, sorted by name.
 	// +listType=atomic
 	// +optional
 	Clusters []string `json:"clusters,omitempty"`
@@ -38,7 +38,7 @@ type DeliveredComponent struct {
 	// defaultServiceAccountName is the hub's default account, if it was delivered with one.
 	// +optional
 	DefaultServiceAccountName string `json:"defaultServiceAccountName,omitempty"`
-	// digest of its content on all of these clusters. wheel diff checks against it what it rebuilds from the stored revision.
+	// digest of its content on all of these clusters. wheel diff uses it to verify content rebuilt from the revision.
 	Digest string `json:"digest"`
 	// lastWriteTime is when the hub last wrote it to any of these clusters.
 	// +optional

@@ -17,7 +17,7 @@ type ApplicationDependency struct {
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$`
 	Name string `json:"name"`
 
-	// namespace on the hub. Defaults to that of the object that has this entry.
+	// namespace on the hub. Defaults to the dependent's namespace.
 	// +kubebuilder:validation:MaxLength=63
 	// +kubebuilder:validation:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	// +optional

@@ -1,5 +1,6 @@
-// Package v1alpha1 holds the kinds of core.wheelwright.dev/v1alpha1: what a person writes on the hub (Application,
-// definitions of components, traits and workflow steps) and what the spoke agent works on (Component, Observation, ResourceTracker).
+// Package v1alpha1 defines the core.wheelwright.dev/v1alpha1 API. Users write Applications and the definitions of
+// components, traits and workflow steps on the hub. The agent works with Components, Observations and ResourceTrackers
+// on a spoke. Start at Application.
 //
 // +kubebuilder:object:generate=true
 // +groupName=core.wheelwright.dev

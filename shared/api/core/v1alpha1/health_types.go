@@ -47,7 +47,7 @@ type HealthRule struct {
 	Ignore bool `json:"ignore,omitempty"`
 }
 
-// HealthAssessment records how the agent assessed a Component, so that an upgrade of the agent can be told from a loss of health.
+// HealthAssessment records how the agent assessed a Component, to distinguish an agent upgrade from a loss of health.
 type HealthAssessment struct {
 	// version of the agent's built-in assessment.
 	Version int32 `json:"version"`

@@ -2,7 +2,7 @@ package v1alpha1
 
 import "k8s.io/apimachinery/pkg/runtime"
 
-// Raw is the JSON of a field that holds any, or nil where it is not set.
+// Raw returns the JSON of a schemaless field, or nil if it is not set.
 func Raw(field *runtime.RawExtension) []byte {
 	if field == nil {
 		return nil

@@ -74,7 +74,7 @@ type TrackedResource struct {
 	Applied bool `json:"applied,omitempty"`
 }
 
-// JobResult is how a Job has ended.
+// JobResult is the result of a Job.
 // +kubebuilder:validation:Enum=Complete;Failed
 type JobResult string
 
@@ -93,7 +93,7 @@ type JobRun struct {
 	// +optional
 	Version string `json:"version,omitempty"`
 
-	// uid is that of the Job. It is empty if the agent has not seen the Job.
+	// uid of the Job. It is empty if the agent has not seen the Job.
 	// +optional
 	UID types.UID `json:"uid,omitempty"`
 

@@ -5,7 +5,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// WorkflowAction is what a user asks of the workflow of a Component.
+// WorkflowAction is an action on the workflow of a Component.
 // +kubebuilder:validation:Enum=Retry;Restart;Skip;Terminate;Resume;Suspend;PauseDriftRepair
 type WorkflowAction string
 
@@ -27,7 +27,7 @@ const (
 	ActionPauseDriftRepair WorkflowAction = "PauseDriftRepair"
 )
 
-// DriftPause sums up the open WorkflowRequests with the action PauseDriftRepair.
+// DriftPause summarizes open WorkflowRequests with the action PauseDriftRepair.
 type DriftPause struct {
 	// until is when the last of them expires.
 	Until metav1.Time `json:"until"`
@@ -41,7 +41,7 @@ type DriftPause struct {
 	Clusters []string `json:"clusters"`
 }
 
-// RequestResult is how far a request has come for one Component on one cluster.
+// RequestResult is the state of a request for one Component on one cluster.
 type RequestResult string
 
 // Results of a request. All but the first three are final.
@@ -56,7 +56,7 @@ const (
 	RequestSucceeded RequestResult = "Succeeded"
 	// RequestFailed means that the agent has applied the action, and the Component has failed again.
 	RequestFailed RequestResult = "Failed"
-	// RequestNotApplicable means that the workflow is in no state for the action.
+	// RequestNotApplicable means that the action does not apply to the workflow's state.
 	RequestNotApplicable RequestResult = "NotApplicable"
 	// RequestRefused means that the agent is too old or does not accept the request, or that the Component has changed since.
 	RequestRefused RequestResult = "Refused"
@@ -166,7 +166,7 @@ type WorkflowRequestTarget struct {
 	Message string `json:"message,omitempty"`
 }
 
-// WorkflowRequestStatus is what the clusters have done.
+// WorkflowRequestStatus holds the per-cluster results.
 type WorkflowRequestStatus struct {
 	// observedGeneration is the generation that this status refers to. It is -1 until the hub has seen the request.
 	// +optional
@@ -220,7 +220,7 @@ type WorkflowRequestList struct {
 	Items           []WorkflowRequest `json:"items"`
 }
 
-// ObservedRequest is a WorkflowRequest as it travels to one Component.
+// ObservedRequest is a WorkflowRequest as it is sent to one Component.
 type ObservedRequest struct {
 	// id is the UID of the WorkflowRequest.
 	ID string `json:"id"`
@@ -243,7 +243,7 @@ type ObservedRequest struct {
 	State string `json:"state,omitempty"`
 }
 
-// RequestAnswer is the answer to the question Request.
+// RequestAnswer is the answer to the query Request.
 type RequestAnswer struct {
 	// revision of the Observation that was answered.
 	Revision string `json:"revision"`
