@@ -2,7 +2,7 @@ package v1alpha1
 
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-// Commit is the git commit that a revision was made from.
+// Commit is the source git commit of a revision.
 type Commit struct {
 	// repo is the address of the repository.
 	Repo string `json:"repo"`

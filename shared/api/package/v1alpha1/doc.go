@@ -1,5 +1,5 @@
-// Package v1alpha1 has the kinds that describe packages of configuration on the hub: repositories, revisions of packages, and their
-// files. Fields that Porch has too are named as there.
+// Package v1alpha1 defines the API for configuration packages on the hub. Start at PackageRevision, which belongs to a
+// Repository, and keeps its files in a PackageRevisionResources. Fields that also exist in Porch have the same names.
 //
 // +kubebuilder:object:generate=true
 // +groupName=package.wheelwright.dev

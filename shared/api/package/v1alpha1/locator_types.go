@@ -8,7 +8,7 @@ type GitLock struct {
 	Commit    string `json:"commit"`
 }
 
-// Locator is where a package is.
+// Locator is a package location.
 type Locator struct {
 	// type is git.
 	Type string `json:"type"`

@@ -17,7 +17,7 @@ const ChangeCauseAnnotation = "kubernetes.io/change-cause"
 // GitFinalizer keeps a deleted revision until its tag is gone from git.
 const GitFinalizer = "package.wheelwright.dev/git"
 
-// MaxHistory is how many states of the contents of a draft are kept, beside the present one.
+// MaxHistory is the number of earlier versions of a draft's contents that are kept.
 const MaxHistory = 10
 
 // Lifecycle is the stage that a package revision is in.
@@ -46,13 +46,13 @@ const (
 	RenderFailureKeep RenderFailureAction = "Keep"
 )
 
-// Approval names who approves what.
+// Approval records a user's review.
 type Approval struct {
-	// by is the user name of the person who approves.
+	// by is the approving user.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	By string `json:"by"`
-	// resources is status.resources as the person saw it.
+	// resources is the reviewed status.resources.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Resources string `json:"resources"`
@@ -91,7 +91,8 @@ type PackageRevisionSpec struct {
 	// +kubebuilder:default=Draft
 	// +optional
 	Lifecycle Lifecycle `json:"lifecycle,omitempty"`
-	// tasks make the contents, in order. The first one is init, clone, edit or upgrade. Tasks that have run stay as they are.
+	// tasks build the contents, in order. The first one is init, clone, edit or upgrade. Tasks that have run are
+	// immutable.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=100
 	// +optional
@@ -104,11 +105,11 @@ type PackageRevisionSpec struct {
 	// +kubebuilder:default=Refuse
 	// +optional
 	OnRenderFailure RenderFailureAction `json:"onRenderFailure,omitempty"`
-	// proposedBy is the user name of the person who proposes the revision. It is set together with the lifecycle Proposed.
+	// proposedBy is the user who proposes the revision. It is set together with the lifecycle Proposed.
 	// +kubebuilder:validation:MaxLength=253
 	// +optional
 	ProposedBy string `json:"proposedBy,omitempty"`
-	// approval names who approves what. It is set together with the lifecycle Published.
+	// approval records the review. It is set together with the lifecycle Published.
 	// +optional
 	Approval *Approval `json:"approval,omitempty"`
 	// commit that the files were read from, if the package follows git. Only the hub sets it.
@@ -116,7 +117,7 @@ type PackageRevisionSpec struct {
 	Commit *Commit `json:"commit,omitempty"`
 }
 
-// Change is one state that the contents of a draft had.
+// Change is one version of a draft's contents.
 type Change struct {
 	// resources is the name of the PackageRevisionResources.
 	Resources string `json:"resources"`
@@ -129,7 +130,7 @@ type Change struct {
 type PackageRevisionStatus struct {
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
-	// lifecycle that the revision has.
+	// lifecycle is the current state.
 	// +optional
 	Lifecycle Lifecycle `json:"lifecycle,omitempty"`
 	// revision is the number of a published revision. A revision gets it just before it is published.
@@ -138,16 +139,16 @@ type PackageRevisionStatus struct {
 	// tasks is how many have run.
 	// +optional
 	Tasks int32 `json:"tasks,omitempty"`
-	// taskHash is of the tasks that have run.
+	// taskHash covers the completed tasks.
 	// +optional
 	TaskHash string `json:"taskHash,omitempty"`
-	// pushed is the spec.resources that the contents were made from last.
+	// pushed is the last spec.resources that was applied.
 	// +optional
 	Pushed string `json:"pushed,omitempty"`
 	// resources is the name of the PackageRevisionResources with the contents.
 	// +optional
 	Resources string `json:"resources,omitempty"`
-	// history lists the contents that the draft has and had, the newest first.
+	// history lists the draft's current and earlier contents, newest first.
 	// +listType=atomic
 	// +optional
 	History []Change `json:"history,omitempty"`
@@ -156,11 +157,11 @@ type PackageRevisionStatus struct {
 	// +listType=atomic
 	// +optional
 	UnmetGates []string `json:"unmetGates,omitempty"`
-	// invalid names an object that an API server would refuse, with its file and line. The revision cannot be proposed as long as there is one.
+	// invalid names an object that an API server would reject, with its file and line. The revision cannot be proposed while it is set.
 	// +optional
 	Invalid string `json:"invalid,omitempty"`
-	// unusable is why the contents cannot be used as they are, such as by the Space whose package this is. The revision cannot be proposed as long as
-	// there is a reason.
+	// unusable explains why the contents cannot be used, for example by the package's Space. The revision cannot be
+	// proposed while it is set.
 	// +optional
 	Unusable string `json:"unusable,omitempty"`
 	// notDelivered lists the files that a Space does not deliver to clusters, grouped by reason.
@@ -170,7 +171,7 @@ type PackageRevisionStatus struct {
 	// upstream is the PackageRevision that the package was cloned from or last upgraded to.
 	// +optional
 	Upstream string `json:"upstream,omitempty"`
-	// upstreamLock is where that is in git.
+	// upstreamLock is its location in git.
 	// +optional
 	UpstreamLock *Locator `json:"upstreamLock,omitempty"`
 	// selfLock is where the package was published.
@@ -187,7 +188,7 @@ type PackageRevisionStatus struct {
 	// conflictCount is how many conflicts the last upgrade has.
 	// +optional
 	ConflictCount int32 `json:"conflictCount,omitempty"`
-	// renderStatus has the functions that failed. The results of all are in the PackageRevisionResources.
+	// renderStatus has the functions that failed. All results are in the PackageRevisionResources.
 	// +optional
 	RenderStatus *RenderStatus `json:"renderStatus,omitempty"`
 	// publishedBy is the user who approved the revision.

@@ -6,7 +6,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// PushPrefix begins the names of contents that clients write, which have no dot. All others are the hub's.
+// PushPrefix is the name prefix of contents that clients write. These names have no dot. The hub writes all others.
 const PushPrefix = "push-"
 
 // IsPushed reports whether contents with this name were written by a client.
@@ -29,7 +29,7 @@ type PackageRevisionResourcesSpec struct {
 	// chunks is set if the archive is too large for one object. archive is then a placeholder that clients without chunk support reject.
 	// +optional
 	Chunks *ArchiveChunks `json:"chunks,omitempty"`
-	// renderStatus is of the rendering that made the files.
+	// renderStatus is the result of rendering the files.
 	// +optional
 	RenderStatus *RenderStatus `json:"renderStatus,omitempty"`
 }

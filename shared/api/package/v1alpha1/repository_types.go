@@ -15,7 +15,7 @@ const (
 // +kubebuilder:validation:XValidation:rule="(has(self.type) && self.type == 'git') == has(self.git)",message="a repository of type git, and only such a one, has the field git"
 // +kubebuilder:validation:XValidation:rule="has(self.type) == has(oldSelf.type) && (!has(self.type) || self.type == oldSelf.type) && (!has(self.git) || !has(oldSelf.git) || self.git.repo == oldSelf.git.repo && has(self.git.directory) == has(oldSelf.git.directory) && (!has(self.git.directory) || self.git.directory == oldSelf.git.directory))",message="type, git.repo and git.directory cannot change: create another Repository"
 type RepositorySpec struct {
-	// type is git where published revisions are read from and written to a git repository, and cluster where they are kept in the hub.
+	// type is git to read and write published revisions in a git repository, or cluster to store them on the hub.
 	// +kubebuilder:default=cluster
 	// +optional
 	Type RepositoryType `json:"type,omitempty"`
@@ -26,11 +26,11 @@ type RepositorySpec struct {
 	// functions read, such as its name.
 	// +optional
 	Deployment bool `json:"deployment,omitempty"`
-	// approvalPolicy is who may approve what is proposed here, among those with permission to approve.
+	// approvalPolicy restricts which users with the approve permission may approve a revision.
 	// +kubebuilder:default=Anyone
 	// +optional
 	ApprovalPolicy ApprovalPolicy `json:"approvalPolicy,omitempty"`
-	// git is the repository of type git.
+	// git is required for the type git.
 	// +optional
 	Git *GitRepository `json:"git,omitempty"`
 }
@@ -40,9 +40,9 @@ type RepositorySpec struct {
 type ApprovalPolicy string
 
 const (
-	// ApprovalAnyone lets people approve what they proposed themselves.
+	// ApprovalAnyone lets users approve their own proposals.
 	ApprovalAnyone ApprovalPolicy = "Anyone"
-	// ApprovalSecondPerson asks for somebody else than the one who proposed the revision.
+	// ApprovalSecondPerson requires an approver other than the proposer.
 	ApprovalSecondPerson ApprovalPolicy = "SecondPerson"
 )
 

@@ -1,6 +1,6 @@
 package v1alpha1
 
-// RenderStatus is what came of running a package's functions.
+// RenderStatus is the result of running a package's functions.
 type RenderStatus struct {
 	// result of each function, up to the first one that failed.
 	// +optional
@@ -12,7 +12,7 @@ type RenderStatus struct {
 
 // ResultList is kpt's FunctionResultList.
 type ResultList struct {
-	// exitCode is 0 where every function succeeded.
+	// exitCode is 0 if every function succeeded.
 	// +optional
 	ExitCode int32 `json:"exitCode"`
 	// +listType=atomic

@@ -12,20 +12,20 @@ const (
 	TaskTypeRender  TaskType = "render"
 )
 
-// Task is one step in the making of a package revision. Tasks run in order, each once. The first error ends the run.
+// Task is one step in building a package revision. Tasks run in order, each once. The first error stops the run.
 // +kubebuilder:validation:XValidation:rule="self.type == 'render' ? [has(self.init), has(self.clone), has(self.edit), has(self.upgrade)].filter(x, x).size() == 0 : (self.type == 'init' ? has(self.init) : self.type == 'clone' ? has(self.clone) : self.type == 'edit' ? has(self.edit) : has(self.upgrade)) && [has(self.init), has(self.clone), has(self.edit), has(self.upgrade)].filter(x, x).size() == 1",message="a task has exactly the field that its type names, and a render task has none"
 type Task struct {
 	Type TaskType `json:"type"`
-	// init makes a new package.
+	// init creates a package.
 	// +optional
 	Init *PackageInitTaskSpec `json:"init,omitempty"`
-	// clone copies a package, and notes where it came from so that it can be upgraded.
+	// clone copies a package, and records its upstream for later upgrades.
 	// +optional
 	Clone *PackageCloneTaskSpec `json:"clone,omitempty"`
-	// edit begins a new revision with the contents of another one of the same package.
+	// edit starts a new revision from another revision of the same package.
 	// +optional
 	Edit *PackageEditTaskSpec `json:"edit,omitempty"`
-	// upgrade merges what changed upstream into a revision.
+	// upgrade merges upstream changes into a revision.
 	// +optional
 	Upgrade *PackageUpgradeTaskSpec `json:"upgrade,omitempty"`
 }
@@ -49,7 +49,7 @@ type PackageInitTaskSpec struct {
 
 // PackageCloneTaskSpec names the package to copy.
 type PackageCloneTaskSpec struct {
-	// upstreamRef is where the package is.
+	// upstreamRef is the package to copy.
 	Upstream UpstreamPackage `json:"upstreamRef"`
 }
 
@@ -100,8 +100,8 @@ type PackageEditTaskSpec struct {
 	Source PackageRevisionRef `json:"sourceRef"`
 }
 
-// PackageUpgradeTaskSpec names the three revisions of an upgrade: what the local one was made from, what it shall be made from, and
-// the local one itself.
+// PackageUpgradeTaskSpec names the three revisions of an upgrade: the old upstream, the new upstream and the local
+// revision.
 type PackageUpgradeTaskSpec struct {
 	// oldUpstreamRef is the revision that the local one was cloned from or last upgraded to.
 	OldUpstream PackageRevisionRef `json:"oldUpstreamRef"`
@@ -109,30 +109,30 @@ type PackageUpgradeTaskSpec struct {
 	NewUpstream PackageRevisionRef `json:"newUpstreamRef"`
 	// localPackageRevisionRef is the published revision to upgrade.
 	LocalPackageRevisionRef PackageRevisionRef `json:"localPackageRevisionRef"`
-	// strategy is how local changes and those of the new upstream come together. Defaults to upstream.updateStrategy of the local Kptfile,
-	// or else resource-merge.
+	// strategy selects how local and upstream changes are merged. Defaults to upstream.updateStrategy of the local
+	// Kptfile, or else resource-merge.
 	// +optional
 	Strategy MergeStrategy `json:"strategy,omitempty"`
-	// conflict is what to do where both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
+	// conflict is what to do if both sides changed the same value: fail lists the conflicts and changes nothing, ours keeps the
 	// local values, theirs takes those of the new upstream.
 	// +kubebuilder:default=fail
 	// +optional
 	Conflict ConflictAction `json:"conflict,omitempty"`
-	// resolve decides single conflicts.
+	// resolve sets per-conflict sides.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=500
 	// +optional
 	Resolve []ConflictResolution `json:"resolve,omitempty"`
 }
 
-// MergeStrategy is how an upgrade brings local changes and those of the new upstream together. The names and their meanings are kpt's.
+// MergeStrategy selects how an upgrade merges local and upstream changes. The strategies are the same as in kpt.
 // +kubebuilder:validation:Enum=resource-merge;fast-forward;force-delete-replace;copy-merge
 type MergeStrategy string
 
 const (
 	// ResourceMerge merges field by field.
 	ResourceMerge MergeStrategy = "resource-merge"
-	// FastForward takes the new upstream, and refuses if there are local changes.
+	// FastForward takes the new upstream, and fails if there are local changes.
 	FastForward MergeStrategy = "fast-forward"
 	// ForceDeleteReplace takes the new upstream, and drops local changes except those of the Kptfile.
 	ForceDeleteReplace MergeStrategy = "force-delete-replace"
@@ -150,28 +150,28 @@ const (
 	ConflictTheirs ConflictAction = "theirs"
 )
 
-// ConflictResolution decides one conflict.
+// ConflictResolution resolves a conflict.
 type ConflictResolution struct {
 	// file and path as in the conflict.
 	File string `json:"file"`
 	// +optional
 	Path string `json:"path,omitempty"`
-	// resource as in the conflict. It can be left out where the file has one resource.
+	// resource as in the conflict. It can be omitted if the file has one resource.
 	// +optional
 	Resource string `json:"resource,omitempty"`
-	// take is ours for the local value, or theirs for that of the new upstream.
+	// take is ours for the local value, or theirs for the new upstream's.
 	// +kubebuilder:validation:Enum=ours;theirs
 	Take ConflictAction `json:"take"`
 }
 
-// Conflict is a value that both sides of an upgrade changed, and not to the same.
+// Conflict is a value that the two sides of an upgrade changed differently.
 type Conflict struct {
 	// file of the package.
 	File string `json:"file"`
-	// resource is the kind and name of the object. It is empty where the conflict is about a whole file.
+	// resource is the kind and name of the object. It is empty if the conflict is about a whole file.
 	// +optional
 	Resource string `json:"resource,omitempty"`
-	// path of the field, such as spec.template.spec.containers[name=web].image. It is empty where the conflict is about the whole
+	// path of the field, such as spec.template.spec.containers[name=web].image. It is empty if the conflict is about the whole
 	// resource.
 	// +optional
 	Path string `json:"path,omitempty"`
