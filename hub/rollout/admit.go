@@ -25,26 +25,26 @@ func (p *pass) admit(ctx context.Context) error {
 		p.readmit, p.decision = p.decision != nil, nil
 		return nil
 	}
-	var failure error
+	var errs error
 	for {
 		now := p.options.Now()
-		failure = errors.Join(failure, p.startSoaks(ctx, now), p.verifyGate(ctx, now))
+		errs = errors.Join(errs, p.startSoaks(ctx, now), p.verifyGate(ctx, now))
 		decided := p.schedule.decide(p.progress.Members, p.options.Now())
 		p.decision = &decided
 		admitted := make([]*clusterState, len(decided.next))
 		for i, name := range decided.next {
 			admitted[i] = p.byName[name]
 			if err := p.include(ctx, admitted[i]); err != nil {
-				return errors.Join(failure, err)
+				return errors.Join(errs, err)
 			}
 		}
 		for _, c := range admitted {
 			p.setState(c, stateStarted)
 		}
-		failure = errors.Join(failure, p.deliver(ctx, admitted))
-		// A cluster that accepts nothing passes its turn on.
+		errs = errors.Join(errs, p.deliver(ctx, admitted))
+		// An admitted cluster that turns out to be unreachable frees its slot.
 		if !slices.ContainsFunc(admitted, func(c *clusterState) bool { return c.observed == Offline }) {
-			return failure
+			return errs
 		}
 	}
 }
@@ -70,66 +70,68 @@ func (p *pass) startSoaks(ctx context.Context, now time.Time) error {
 			}
 		}
 	}
-	unverified, unanswered := p.answering(ctx, withoutSilent(unverified), false, now)
-	verified, unread := p.healthyLive(ctx, unverified)
+	unverified, queryErr := p.responsive(ctx, withoutSilent(unverified), false, now)
+	verified, readErr := p.healthyLive(ctx, unverified)
 	for _, c := range verified {
-		*c.record.success, c.asked = success{since: now}, false
+		*c.record.success, c.queried = success{since: now}, false
 	}
-	return errors.Join(unanswered, unread)
+	return errors.Join(queryErr, readErr)
 }
 
-// verifyGate verifies the clusters whose success would let others start now. None is asked earlier, since its answer would be too old.
+// verifyGate verifies the clusters whose success would admit others now. They are not queried earlier, because the
+// answers would be stale.
 func (p *pass) verifyGate(ctx context.Context, now time.Time) error {
-	witnesses := p.witnesses(now)
-	if len(witnesses) == 0 {
+	evidence := p.evidence(now)
+	if len(evidence) == 0 {
 		return nil
 	}
-	setPhases(witnesses, Progressing)
-	anyway := len(p.schedule.decide(p.progress.Members, now).next)
-	setPhases(witnesses, Succeeded)
-	opens := func() bool { return len(p.schedule.decide(p.progress.Members, now).next) > anyway }
+	setPhases(evidence, Progressing)
+	baseline := len(p.schedule.decide(p.progress.Members, now).next)
+	setPhases(evidence, Succeeded)
+	opens := func() bool { return len(p.schedule.decide(p.progress.Members, now).next) > baseline }
 	if !opens() {
-		for _, c := range witnesses {
-			c.record.success.asking, c.asked = time.Time{}, false
+		for _, c := range evidence {
+			c.record.success.queriedAt, c.queried = time.Time{}, false
 		}
 		return nil
 	}
-	// A group answers one cluster at a time. Earlier answers, which may have expired, and health are checked only after the last one.
-	var answered, unasked []*clusterState
-	for _, c := range withoutSilent(witnesses) {
-		if c.asked {
+	// The clusters of a group answer one by one. Wait for the last answer before rechecking health and the earlier
+	// answers, which may have expired.
+	var answered, unqueried []*clusterState
+	for _, c := range withoutSilent(evidence) {
+		if c.queried {
 			answered = append(answered, c)
 		} else {
-			unasked = append(unasked, c)
+			unqueried = append(unqueried, c)
 		}
 	}
-	witnesses = nil
-	var failure error
-	for _, some := range [][]*clusterState{unasked, answered} {
-		some, err := p.answering(ctx, some, p.schedule.soak > 0, now)
-		if witnesses, failure = append(witnesses, some...), errors.Join(failure, err); !opens() {
-			return failure
+	evidence = nil
+	var errs error
+	for _, batch := range [][]*clusterState{unqueried, answered} {
+		batch, err := p.responsive(ctx, batch, p.schedule.soak > 0, now)
+		if evidence, errs = append(evidence, batch...), errors.Join(errs, err); !opens() {
+			return errs
 		}
 	}
-	witnesses, err := p.healthyLive(ctx, witnesses)
+	evidence, err := p.healthyLive(ctx, evidence)
 	if opens() {
-		for _, c := range witnesses {
-			*c.record.success = success{since: c.member.Since, used: now}
+		for _, c := range evidence {
+			*c.record.success = success{since: c.member.Since, usedAt: now}
 		}
 	}
-	return errors.Join(failure, err)
+	return errors.Join(errs, err)
 }
 
-// witnesses are the clusters that have been healthy for minSuccessTime, and have not let others start yet.
-func (p *pass) witnesses(now time.Time) []*clusterState {
+// evidence returns the clusters that have been healthy for minSuccessTime and have not opened a gate yet.
+func (p *pass) evidence(now time.Time) []*clusterState {
 	var found []*clusterState
 	for _, c := range p.members {
 		if c.member.Phase != Succeeded {
 			continue
 		}
 		if soaked := c.member.Since.Add(p.schedule.soak); now.Before(soaked) {
-			c.record.success.asking = time.Time{}
-		} else if c.record.success.used.Before(soaked) {
+			c.record.success.queriedAt = time.Time{}
+		} else if c.record.success.usedAt.Before(soaked) {
 			found = append(found, c)
 		}
 	}
@@ -142,30 +144,31 @@ func setPhases(clusters []*clusterState, phase Phase) {
 	}
 }
 
-// withoutSilent drops the clusters that are known to owe an answer, and sets them back to Progressing.
+// withoutSilent drops the clusters with an outstanding heartbeat, and resets them to Progressing.
 func withoutSilent(clusters []*clusterState) []*clusterState {
 	return slices.DeleteFunc(clusters, func(c *clusterState) bool {
-		if c.asked && !c.answered {
+		if c.queried && !c.answered {
 			c.member.Phase = Progressing
 		}
 		return c.member.Phase != Succeeded
 	})
 }
 
-// answering returns the clusters that have answered, and asks the others. After a soak, only a question that was asked since then counts.
-func (p *pass) answering(ctx context.Context, clusters []*clusterState, afterSoak bool, now time.Time) ([]*clusterState, error) {
+// responsive returns the clusters that have answered a heartbeat, and queries the others. After a soak, only a query
+// sent since its end counts.
+func (p *pass) responsive(ctx context.Context, clusters []*clusterState, afterSoak bool, now time.Time) ([]*clusterState, error) {
 	return passing(clusters, func(c *clusterState) (bool, error) {
-		if len(c.standings) == 0 { // it has nothing to confirm, and may have no agent
+		if len(c.statuses) == 0 { // it has nothing to confirm, and may have no agent
 			return true, nil
 		}
-		known := c.record.success
-		known.asking = cmp.Or(known.asking, now)
-		gate := dispatch.Gate{Asking: known.asking}
+		succeeded := c.record.success
+		succeeded.queriedAt = cmp.Or(succeeded.queriedAt, now)
+		gate := dispatch.Gate{Asking: succeeded.queriedAt}
 		if afterSoak { // its own minSuccessTime is over, and so is that of the rest of its group
-			gate.WaitEnded = known.asking
+			gate.WaitEnded = succeeded.queriedAt
 		}
 		silent, err := p.silent(ctx, keyOf(p.plan.Owner), gate, c.name)
-		c.asked, c.answered = true, len(silent) == 0
+		c.queried, c.answered = true, len(silent) == 0
 		return c.answered, err
 	})
 }

@@ -17,17 +17,17 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// Announcement is what an owner of Components wants, as the owners that it may exchange objects with see it.
+// Announcement publishes an owner's desired Components to the owners that it may exchange objects with.
 type Announcement struct {
 	Owner      dispatch.Owner
 	Generation int64
 	// Objects are wanted on Clusters. An owner that is leaving all clusters has neither.
 	Objects  []Object
 	Clusters sets.Set[string]
-	// ObjectsOn replaces Objects for the clusters that it has.
+	// ObjectsOn overrides Objects per cluster.
 	ObjectsOn map[string][]Object
-	// Named are the works whose Component the user named. They pass to this owner from one that no longer wants them, as all do
-	// between siblings.
+	// Named lists the works whose Component the user named explicitly. They are transferred to this owner from any
+	// owner that drops them. Between siblings, all works are.
 	Named sets.Set[string]
 	// Siblings change together with the owner. Their Components are successors of its own.
 	Siblings []Peer
@@ -46,7 +46,7 @@ func (a *Announcement) hasSibling(owner dispatch.Owner) bool {
 	return slices.ContainsFunc(a.Siblings, func(peer Peer) bool { return peer.Key == keyOf(owner) })
 }
 
-// Peer is another owner, at the lowest generation that counts.
+// Peer identifies another owner, and the minimum generation of its announcement.
 type Peer struct {
 	Key        types.NamespacedName
 	Generation int64
@@ -58,10 +58,10 @@ func keyOf(owner dispatch.Owner) types.NamespacedName {
 
 // announcements are not persisted: every owner announces itself after a restart, and a missing announcement delays removals.
 type announcements struct {
-	mutex sync.Mutex
-	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
-	by    map[types.NamespacedName]*Announcement
-	// watchers are the owners that wait for something, and watched is the reverse.
+	mutex   sync.Mutex
+	queue   workqueue.TypedRateLimitingInterface[reconcile.Request]
+	byOwner map[types.NamespacedName]*Announcement
+	// watchers maps each subject to the owners that wait for it. watched is the reverse index.
 	watchers map[subject]sets.Set[types.NamespacedName]
 	watched  map[types.NamespacedName][]subject
 }
@@ -78,13 +78,13 @@ func (e *Engine) Announce(next Announcement) {
 	a, key := &e.announcements, keyOf(next.Owner)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if a.by == nil {
-		a.by, a.watched = map[types.NamespacedName]*Announcement{}, map[types.NamespacedName][]subject{}
+	if a.byOwner == nil {
+		a.byOwner, a.watched = map[types.NamespacedName]*Announcement{}, map[types.NamespacedName][]subject{}
 		a.watchers = map[subject]sets.Set[types.NamespacedName]{}
 	}
-	last := a.by[key]
+	last := a.byOwner[key]
 	a.unwatch(key)
-	a.by[key] = &next
+	a.byOwner[key] = &next
 	same := func(a, b []Object) bool {
 		return slices.EqualFunc(a, b, func(a, b Object) bool { return a.Content == b.Content || a.Content.Hash() == b.Content.Hash() })
 	}
@@ -94,12 +94,12 @@ func (e *Engine) Announce(next Announcement) {
 	}
 }
 
-// ForgetAnnouncement is for an owner that is gone.
+// ForgetAnnouncement drops the announcement of a deleted owner.
 func (e *Engine) ForgetAnnouncement(key types.NamespacedName) {
 	e.announcements.mutex.Lock()
 	defer e.announcements.mutex.Unlock()
 	e.announcements.unwatch(key)
-	delete(e.announcements.by, key)
+	delete(e.announcements.byOwner, key)
 	e.wakeWatchers(subject{key: key})
 }
 
@@ -113,7 +113,7 @@ func (e *Engine) HandoverSource() source.Source {
 	})
 }
 
-// NoticeWork wakes the owners that wait for a work of another one.
+// NoticeWork enqueues the owners that wait for another owner's work.
 func (e *Engine) NoticeWork(work client.Object) {
 	e.announcements.mutex.Lock()
 	defer e.announcements.mutex.Unlock()
@@ -127,7 +127,7 @@ func (e *Engine) wakeWatchers(changed subject) {
 	delete(e.announcements.watchers, changed)
 }
 
-// wake needs the mutex.
+// wake enqueues a full reconcile of the owner. The caller must hold the announcements mutex.
 func (e *Engine) wake(owner types.NamespacedName, after time.Duration) {
 	request := reconcile.Request{NamespacedName: owner}
 	if e.NoticeAll([]reconcile.Request{request}); e.announcements.queue != nil {
@@ -141,7 +141,7 @@ func (e *Engine) recheck(owner dispatch.Owner, after time.Duration) {
 	e.wake(keyOf(owner), after)
 }
 
-// watch must come before the subject is read, so that no change is missed.
+// watch must be called before the subject is read, so that no change is missed.
 func (a *announcements) watch(watcher dispatch.Owner, watched subject) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -163,11 +163,11 @@ func (a *announcements) unwatch(watcher types.NamespacedName) {
 	delete(a.watched, watcher)
 }
 
-// of returns the announcement of a peer, or nil if it has not made one for that generation.
-func (a *announcements) of(peer Peer) *Announcement {
+// get returns the announcement of a peer, or nil if there is none for that generation yet.
+func (a *announcements) get(peer Peer) *Announcement {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if found := a.by[peer.Key]; found != nil && found.Generation >= peer.Generation {
+	if found := a.byOwner[peer.Key]; found != nil && found.Generation >= peer.Generation {
 		return found
 	}
 	return nil

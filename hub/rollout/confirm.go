@@ -13,69 +13,70 @@ import (
 // Evidence is an owner that must be healthy before a gate opens.
 type Evidence struct {
 	Owner dispatch.Owner
-	// Selected are the clusters that count. Others keep what they have for as long as they cannot be reached.
+	// Selected lists the clusters that count. Deselected clusters can still have works while they are unreachable.
 	Selected []string
-	// Owed is how many of them need not confirm.
+	// Owed is the number of pending clusters, which need not confirm.
 	Owed int
 }
 
-// Unconfirmed gives the index of an owner whose clusters do not confirm at this moment that it is healthy, or -1. The asker is among those that
-// Awaiting gives when all clusters have answered.
+// Unconfirmed returns the index of an owner whose clusters do not currently confirm its health, or -1. Awaiting returns
+// the requester once all clusters have answered.
 //
-// The clusters of all owners are asked together, because one round can take minutes with work agents that poll. Health is read from the hub's API
-// only after they have answered.
-func (e *Engine) Unconfirmed(ctx context.Context, asker types.NamespacedName, gate dispatch.Gate, evidence []Evidence) (int, error) {
+// The clusters of all owners are queried together, because a round trip can take minutes with polling work agents.
+// Health is read live only after they have answered.
+func (e *Engine) Unconfirmed(ctx context.Context, requester types.NamespacedName, gate dispatch.Gate, evidence []Evidence) (int, error) {
 	clusters, all := make([]sets.Set[string], len(evidence)), sets.New[string]()
-	for i, one := range evidence {
-		works, err := e.Works(ctx, one.Owner)
+	for i, item := range evidence {
+		works, err := e.Works(ctx, item.Owner)
 		if err != nil {
 			return i, err
 		}
-		clusters[i] = sets.KeySet(works).Intersection(sets.New(one.Selected...))
+		clusters[i] = sets.KeySet(works).Intersection(sets.New(item.Selected...))
 		all.Insert(clusters[i].UnsortedList()...)
 	}
-	names, err := e.silent(ctx, asker, gate, all.UnsortedList()...)
+	names, err := e.silent(ctx, requester, gate, all.UnsortedList()...)
 	silent := sets.New(names...)
-	for i, one := range evidence {
-		if clusters[i].Intersection(silent).Len() > one.Owed {
+	for i, item := range evidence {
+		if clusters[i].Intersection(silent).Len() > item.Owed {
 			return i, err
 		}
 	}
 	answered := all.Difference(silent)
-	for i, one := range evidence {
-		healthy, missing, err := e.healthyOn(ctx, one.Owner.UID, one.Selected)
+	for i, item := range evidence {
+		healthy, missing, err := e.healthyOn(ctx, item.Owner.UID, item.Selected)
 		if err != nil {
 			return i, err
 		}
-		silent, err := e.silent(ctx, asker, gate, slices.DeleteFunc(healthy, answered.Has)...) // owed ones, and those that the cache does not show
-		if err != nil || missing+len(silent) > one.Owed {
+		silent, err := e.silent(ctx, requester, gate, slices.DeleteFunc(healthy, answered.Has)...) // pending clusters, and clusters missing from the cache
+		if err != nil || missing+len(silent) > item.Owed {
 			return i, err
 		}
 	}
 	return -1, nil
 }
 
-// Confirm counts the selected clusters of an owner on which not everything is healthy at this moment, or which have not answered lately. The asker
-// is among those that Awaiting gives when all have answered.
-func (e *Engine) Confirm(ctx context.Context, asker types.NamespacedName, owner types.UID, selected []string) (missing int, err error) {
+// Confirm counts an owner's selected clusters that are not fully healthy or have not answered recently. Awaiting
+// returns the requester once all have answered.
+func (e *Engine) Confirm(ctx context.Context, requester types.NamespacedName, owner types.UID, selected []string) (missing int, err error) {
 	healthy, missing, err := e.healthyOn(ctx, owner, selected)
 	if err != nil {
 		return 0, err
 	}
-	silent, err := e.silent(ctx, asker, dispatch.Gate{}, healthy...)
+	silent, err := e.silent(ctx, requester, dispatch.Gate{}, healthy...)
 	return missing + len(silent), err
 }
 
-// healthyOn gives the selected clusters on which everything of an owner is healthy according to the hub's API itself, and counts the others.
+// healthyOn returns the selected clusters on which all of an owner's works are healthy in a live read, and counts the
+// others.
 func (e *Engine) healthyOn(ctx context.Context, owner types.UID, selected []string) (healthy []string, missing int, err error) {
 	healthy, others, err := e.dispatcher.Confirm(ctx, owner)
 	if err != nil {
 		return nil, 0, err
 	}
-	inside := sets.New(selected...)
-	isOutside := func(cluster string) bool { return !inside.Has(cluster) }
-	healthy, others = slices.DeleteFunc(healthy, isOutside), slices.DeleteFunc(others, isOutside)
-	if len(healthy) == 0 { // nothing at all proves nothing
+	selection := sets.New(selected...)
+	isDeselected := func(cluster string) bool { return !selection.Has(cluster) }
+	healthy, others = slices.DeleteFunc(healthy, isDeselected), slices.DeleteFunc(others, isDeselected)
+	if len(healthy) == 0 { // an empty set is not evidence
 		return nil, max(len(others), 1), nil
 	}
 	return healthy, len(others), nil

@@ -11,38 +11,38 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Deliver brings objects to all targets as far as dependencies allow, and returns how each one stands. A cluster that cannot be written
-// does not hold up the others.
+// Deliver delivers objects to all targets as far as dependencies allow, and returns their statuses. A write failure on
+// one cluster does not block the others.
 func (e *Engine) Deliver(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([]Standing, error) {
-	found, err := e.deliverAll(ctx, owner, targets, works)
-	return slices.Concat(found...), err
+	statuses, err := e.deliverAll(ctx, owner, targets, works)
+	return slices.Concat(statuses...), err
 }
 
-// deliverAll returns the standings of each target.
+// deliverAll returns the object statuses of each target.
 func (e *Engine) deliverAll(ctx context.Context, owner dispatch.Owner, targets []Target, works Works) ([][]Standing, error) {
-	found := make([][]Standing, len(targets))
+	statuses := make([][]Standing, len(targets))
 	err := InParallel(len(targets), func(i int) (err error) {
 		target := targets[i]
-		on := &cluster{Engine: e, owner: owner, Target: target, works: works[target.Cluster], done: make(map[string]done, len(target.Objects))}
-		found[i], err = on.deliver(ctx)
+		c := &cluster{Engine: e, owner: owner, Target: target, works: works[target.Cluster], processed: make(map[string]processed, len(target.Objects))}
+		statuses[i], err = c.deliver(ctx)
 		return err
 	})
-	return found, err
+	return statuses, err
 }
 
-// cluster is one that an owner's objects are brought to.
+// cluster holds the state of delivering an owner's objects to one cluster.
 type cluster struct {
 	*Engine
 	Target
 	owner dispatch.Owner
-	// works that the owner has there already.
-	works []dispatch.Work
-	done  map[string]done
-	// statement is for the objects that are written, once handoverFor has made it.
+	// works lists the owner's existing works on the cluster.
+	works     []dispatch.Work
+	processed map[string]processed
+	// statement is attached to the written objects. handoverFor computes it lazily.
 	statement *handover.Statement
-	// definitions counts those of all objects, once one is written.
+	// definitions counts the definitions of all objects. It is computed on the first write.
 	definitions dispatch.DefinitionCount
-	// awaiting is set once the prerequisites are found not to be healthy, and passedGate once they are found to be.
+	// awaiting caches a failed prerequisite check, and passedGate a successful one.
 	awaiting   *dispatch.Reading
 	passedGate bool
 }
@@ -52,79 +52,79 @@ func (c *cluster) deliver(ctx context.Context) ([]Standing, error) {
 		return nil, nil // it needs no namespace
 	}
 	var failures []error
-	closed := (*dispatch.ClosedError)(nil) // said of each object that would have to be written
+	closed := (*dispatch.ClosedError)(nil) // reported per object instead
 	err := c.dispatcher.EnsureNamespace(ctx, c.Cluster, c.owner.Namespace)
 	if err != nil && !errors.Is(err, dispatch.ErrTerminating) && !errors.As(err, &closed) {
 		failures = append(failures, err)
 	}
-	standings := make([]Standing, 0, len(c.Objects))
+	statuses := make([]Standing, 0, len(c.Objects))
 	for _, object := range c.Objects {
-		standing, err := c.deliverObject(ctx, object)
+		status, err := c.deliverObject(ctx, object)
 		if err != nil {
 			failures = append(failures, err)
-			standing.Reading = waiting(standing.Reading, condition.ReasonDispatchFailed, err.Error())
+			status.Reading = waiting(status.Reading, condition.ReasonDispatchFailed, err.Error())
 		}
-		standing.Object, standing.Cluster = object.Name, c.Cluster
-		standing.WasHealthy = c.history.note(object.Content.WorkName(), standing.Reading) && c.has(object)
-		c.done[object.Name] = done{object, standing.Reading.State}
-		standings = append(standings, standing)
+		status.Object, status.Cluster = object.Name, c.Cluster
+		status.WasHealthy = c.history.record(object.Content.WorkName(), status.Reading) && c.has(object)
+		c.processed[object.Name] = processed{object, status.Reading.State}
+		statuses = append(statuses, status)
 	}
-	return standings, errors.Join(failures...)
+	return statuses, errors.Join(failures...)
 }
 
-// done is an object that had its turn.
-type done struct {
+// processed is an object that was already handled in this pass.
+type processed struct {
 	Object
 	state dispatch.State
 }
 
 func (c *cluster) delivery(object Object) dispatch.Delivery {
 	return dispatch.Delivery{
-		Cluster: c.Cluster, Owner: c.owner, Content: object.Content, Existing: c.held, History: c.history.of(object.Content.WorkName(), c.gapDeadline),
+		Cluster: c.Cluster, Owner: c.owner, Content: object.Content, Existing: c.held, History: c.history.forWork(object.Content.WorkName(), c.gapDeadline),
 	}
 }
 
-// deliverObject delivers an object unless its cluster has it already. It is written only when all that it depends on is healthy at its current
-// revision; one that is already there stays when an upstream degrades, and is signed anew.
+// deliverObject delivers an object unless the cluster already has it. New content is written only when all dependencies
+// are healthy at their current revision. Existing content stays when a dependency degrades, and is still re-signed.
 func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, error) {
 	delivery := c.delivery(object)
-	reading, err := c.dispatcher.Read(ctx, delivery)
-	standing := Standing{Reading: reading}
-	if err != nil || (reading.Reason != dispatch.ReasonNotDispatched && reading.Reason != condition.ReasonClaimed) {
-		return standing, err
+	feedback, err := c.dispatcher.Read(ctx, delivery)
+	status := Standing{Reading: feedback}
+	if err != nil || (feedback.Reason != dispatch.ReasonNotDispatched && feedback.Reason != condition.ReasonClaimed) {
+		return status, err
 	}
 	if len(c.prerequisites) > 0 && !c.has(object) {
 		awaiting, err := c.awaitPrerequisites(ctx)
 		if err != nil {
-			return undelivered(err, standing)
+			return undelivered(err, status)
 		}
 		if awaiting != nil {
-			return Standing{Reading: waiting(reading, awaiting.Reason, awaiting.Message), awaitsPrerequisite: true}, nil
+			return Standing{Reading: waiting(feedback, awaiting.Reason, awaiting.Message), awaitsPrerequisite: true}, nil
 		}
 	}
 	if len(object.DependsOn) > 0 && !c.has(object) {
-		missing, err := c.missing(ctx, object)
+		message, err := c.dependencyWait(ctx, object)
 		if err != nil {
-			return undelivered(err, standing)
+			return undelivered(err, status)
 		}
-		if missing != "" {
-			standing.Reading = waiting(reading, condition.ReasonWaitingForDependency, missing)
-			return standing, nil
+		if message != "" {
+			status.Reading = waiting(feedback, condition.ReasonWaitingForDependency, message)
+			return status, nil
 		}
 	}
 	delivery.Annotations, delivery.ShareDefinitions, delivery.Paced = c.annotations(object), c.sharesDefinitions(object), c.options.PaceResigning
 	if delivery.Handover, err = c.handoverFor(ctx, object); err != nil {
-		return standing, err
+		return status, err
 	}
 	if err := c.dispatcher.Deliver(ctx, delivery); err != nil {
-		return undelivered(err, standing)
+		return undelivered(err, status)
 	}
-	if c.stopAsking(object); c.passedGate {
-		c.stopAsking(prerequisitesGate)
+	if c.resetQuery(object); c.passedGate {
+		c.resetQuery(prerequisitesGate)
 	}
 	written := Standing{Reading: waiting(dispatch.Reading{}, dispatch.ReasonNotApplied, "just dispatched"), Written: true}
 	if c.hasFailedWith(object) {
-		written.Reading = waiting(dispatch.Reading{}, condition.ReasonProgressDeadlineExceeded, "just written again; it was not healthy in time before")
+		written.Reading = waiting(dispatch.Reading{}, condition.ReasonProgressDeadlineExceeded, "just dispatched again after exceeding its progress deadline")
 	}
 	return written, nil
 }
@@ -132,37 +132,37 @@ func (c *cluster) deliverObject(ctx context.Context, object Object) (Standing, e
 func (c *cluster) sharesDefinitions(object Object) bool {
 	if c.definitions == nil {
 		c.definitions = dispatch.DefinitionCount{}
-		for _, one := range c.Objects {
-			c.definitions.Add(one.Content)
+		for _, other := range c.Objects {
+			c.definitions.Add(other.Content)
 		}
 	}
 	return c.definitions.WorthSharing(object.Content)
 }
 
-// has tells whether the object is there with this content, whatever it is signed with.
+// has reports whether the cluster has the object's content, regardless of its signature.
 func (c *cluster) has(object Object) bool {
 	return slices.ContainsFunc(c.works, func(work dispatch.Work) bool {
 		return work.Name == object.Content.WorkName() && object.Content.Is(work.Annotations[dispatch.ContentHashAnnotation])
 	})
 }
 
-// hasFailedWith tells whether the cluster has failed with what the object is in this revision. Another signature, or another account, does
-// not mean that it is better.
+// hasFailedWith reports whether the cluster has failed with this revision of the object. A new signature or service
+// account does not clear the failure.
 func (c *cluster) hasFailedWith(object Object) bool {
 	return c.failed && (c.has(object) || slices.ContainsFunc(c.works, func(work dispatch.Work) bool {
 		return work.Name == object.Content.WorkName() && isWrittenFor(work, c.Revision, c.variant)
 	}))
 }
 
-// missing says what an object waits for before it may be written, or "".
-func (c *cluster) missing(ctx context.Context, object Object) (string, error) {
+// dependencyWait explains why an object may not be written yet, or returns "".
+func (c *cluster) dependencyWait(ctx context.Context, object Object) (string, error) {
 	for _, dependency := range object.DependsOn {
-		open, err := c.isOpen(ctx, c.done[dependency])
+		open, err := c.isOpen(ctx, c.processed[dependency])
 		if err != nil {
 			return "", err
 		}
 		if !open {
-			c.stopAsking(object)
+			c.resetQuery(object)
 			return fmt.Sprintf("waiting for %s to be healthy at its current revision on this cluster", dependency), nil
 		}
 	}
@@ -174,34 +174,35 @@ func (c *cluster) missing(ctx context.Context, object Object) (string, error) {
 
 const unconfirmedDependencies = "waiting for the cluster to confirm that its dependencies are still healthy"
 
-// isOpen decides a gate from the hub's API itself, but asks it only when the cache says that it may open.
-func (c *cluster) isOpen(ctx context.Context, upstream done) (bool, error) {
-	if upstream.state != dispatch.Healthy {
+// isOpen confirms a dependency's health with a live read. It skips the read unless the cache shows it healthy.
+func (c *cluster) isOpen(ctx context.Context, dependency processed) (bool, error) {
+	if dependency.state != dispatch.Healthy {
 		return false, nil
 	}
-	live, err := c.dispatcher.ReadLive(ctx, c.delivery(upstream.Object))
+	live, err := c.dispatcher.ReadLive(ctx, c.delivery(dependency.Object))
 	return live.State == dispatch.Healthy, err
 }
 
-// undelivered says why a cluster was not written to. What an event will end is no error.
-func undelivered(err error, before Standing) (Standing, error) {
-	taken, closed := (*dispatch.ClaimedError)(nil), (*dispatch.ClosedError)(nil)
+// undelivered converts a delivery error into an object status. Conditions that an event will resolve are not returned
+// as errors.
+func undelivered(err error, status Standing) (Standing, error) {
+	claimed, closed := (*dispatch.ClaimedError)(nil), (*dispatch.ClosedError)(nil)
 	postponed := (*dispatch.PostponedError)(nil)
 	switch {
 	case errors.As(err, &postponed):
-		before.Reading, before.retryAt = postponed.Reading, postponed.Until
+		status.Reading, status.retryAt = postponed.Reading, postponed.Until
 	case errors.As(err, &closed):
-		before.Reading = waiting(before.Reading, closed.Reason, closed.Message)
-	case errors.As(err, &taken):
-		before.Reading, before.ClaimedBy = waiting(dispatch.Reading{}, condition.ReasonClaimed, taken.Error()), taken.By
+		status.Reading = waiting(status.Reading, closed.Reason, closed.Message)
+	case errors.As(err, &claimed):
+		status.Reading, status.ClaimedBy = waiting(dispatch.Reading{}, condition.ReasonClaimed, claimed.Error()), claimed.By
 	case errors.Is(err, dispatch.ErrTerminating):
-		before.Reading = waiting(before.Reading, dispatch.ReasonTerminating, err.Error())
+		status.Reading = waiting(status.Reading, dispatch.ReasonTerminating, err.Error())
 	default:
-		return before, err
+		return status, err
 	}
-	return before, nil
+	return status, nil
 }
 
-func waiting(reading dispatch.Reading, reason, message string) dispatch.Reading {
-	return dispatch.Reading{State: dispatch.Unknown, Reason: reason, Message: message, Revision: reading.Revision}
+func waiting(feedback dispatch.Reading, reason, message string) dispatch.Reading {
+	return dispatch.Reading{State: dispatch.Unknown, Reason: reason, Message: message, Revision: feedback.Revision}
 }

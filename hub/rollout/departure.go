@@ -17,23 +17,23 @@ import (
 // Policy decides when a cluster that an owner no longer selects is emptied. With the zero value, that is right after the settling time.
 type Policy struct {
 	Strategy clusterv1alpha1.RolloutStrategy
-	// Members are the selected clusters with their phases. They have their turns first.
+	// Members are the selected clusters with their phases. They roll out before any removal.
 	Members []Member
-	// Held stops all of it. See HeldBy.
+	// Held suspends all removals. See HeldBy.
 	Held *Problem
 	// Limit is the number or percentage of clusters that can be emptied without confirmation. Nil is no limit.
 	Limit *intstr.IntOrString
-	// Pending is what the owner's status has of Left.Pending. It is read after a restart.
+	// Pending is Left.Pending as stored in the owner's status. It is read after a restart.
 	Pending   *corev1alpha1.ClusterRemoval
 	Confirmed []corev1alpha1.ClusterRemoval
-	// unanswered: the members have not proven yet that they are alive.
+	// unanswered is set until the members have proven liveness.
 	unanswered bool
 }
 
-// HeldBy returns what holds the removals of an owner with these annotations, or nil.
+// HeldBy returns the reason why an owner's removals are suspended, or nil.
 func HeldBy(paused bool, annotations map[string]string) *Problem {
-	if why := annotations[corev1alpha1.HoldRemovalAnnotation]; why != "" {
-		return &Problem{condition.ReasonPaused, why}
+	if message := annotations[corev1alpha1.HoldRemovalAnnotation]; message != "" {
+		return &Problem{condition.ReasonPaused, message}
 	}
 	if paused {
 		return &Problem{condition.ReasonPaused, "the rollout is paused"}
@@ -41,86 +41,88 @@ func HeldBy(paused bool, annotations map[string]string) *Problem {
 	return nil
 }
 
-// leaver is a cluster that has works of an owner, and is not selected.
-type leaver struct {
+// departingCluster is a deselected cluster that still has works of an owner.
+type departingCluster struct {
 	cluster string
-	// retained: nothing can be removed there now. It counts toward the limit, since it would be emptied later.
+	// retained is set if nothing can be removed now. The cluster still counts toward the limit, since it would be
+	// emptied later.
 	retained bool
-	// withdrawn: all of its works are being deleted already.
+	// withdrawn is set if all of its works are already being deleted.
 	withdrawn bool
-	// unprotected: some of its works do not have deletion protection yet.
+	// unprotected is set if some of its works do not have deletion protection yet.
 	unprotected bool
 	// dependents is set while other owners have to leave first.
 	dependents *Problem
-	// settle is how long it must have been out.
+	// settle is how long the cluster must have been deselected.
 	settle time.Duration
 	turn   Turn
 }
 
-// departures is what is known of an owner's leavers from earlier reconciles. Losing it in a restart can only delay a removal.
+// departures carries the state of an owner's departing clusters across reconciles. Losing it in a restart can only
+// delay a removal.
 type departures struct {
-	// known is false until the first reconcile.
-	known bool
+	// initialized is false until the first reconcile.
+	initialized bool
 	// since is when each cluster left the selection, or became available again.
 	since map[string]time.Time
-	// begun are the clusters that are being emptied.
-	begun sets.Set[string]
-	// quiet is since when no cluster has been changing. It is zero if none has since the first one left.
-	quiet time.Time
-	busy  bool
-	// id is that of the removal that exceeds the limit, if there is one.
+	// started holds the clusters that are being emptied.
+	started sets.Set[string]
+	// idleSince is when the last cluster finished changing. It is zero if none has changed since the first departure.
+	idleSince time.Time
+	busy      bool
+	// id identifies the removal that exceeds the limit, if any.
 	id string
 }
 
-// depart decides which leavers are emptied now: those that are Deleting in the result. They are sorted by name, populated is the number of
-// all clusters with works, and unusedID is for a removal that needs confirmation.
-func (p Policy) depart(before departures, leavers []leaver, populated int, unusedID string, now time.Time) (departures, Left) {
-	next := departures{known: true, since: map[string]time.Time{}, begun: sets.New[string]()}
-	if len(leavers) == 0 {
+// depart decides which clusters to empty now, and marks them Deleting in the result. departing must be sorted by name.
+// populated is the number of clusters with works, and unusedID identifies a new removal that needs confirmation.
+func (p Policy) depart(previous departures, departing []departingCluster, populated int, unusedID string, now time.Time) (departures, Left) {
+	next := departures{initialized: true, since: map[string]time.Time{}, started: sets.New[string]()}
+	if len(departing) == 0 {
 		return next, Left{}
 	}
 	var left Left
-	if next.id = p.removalID(before, leavers, populated, unusedID); next.id != "" {
+	if next.id = p.removalID(previous, departing, populated, unusedID); next.id != "" {
 		left.Pending = &corev1alpha1.ClusterRemoval{ID: next.id}
 	}
 	confirmed := p.confirmedBy(next.id)
-	leavers = slices.DeleteFunc(slices.Clone(leavers), func(one leaver) bool { return one.retained })
-	for _, one := range leavers {
-		if one.withdrawn || before.begun.Has(one.cluster) {
-			next.begun.Insert(one.cluster)
+	departing = slices.DeleteFunc(slices.Clone(departing), func(c departingCluster) bool { return c.retained })
+	for _, c := range departing {
+		if c.withdrawn || previous.started.Has(c.cluster) {
+			next.started.Insert(c.cluster)
 		}
 	}
-	free, why, until := p.pace(before, &next, populated, now)
-	for _, one := range leavers {
-		next.since[one.cluster] = cmp.Or(before.since[one.cluster], now)
-		leaving := Leaving{Cluster: one.cluster, At: next.since[one.cluster].Add(one.settle)}
+	free, message, until := p.pace(previous, &next, populated, now)
+	for _, c := range departing {
+		next.since[c.cluster] = cmp.Or(previous.since[c.cluster], now)
+		leaving := Leaving{Cluster: c.cluster, At: next.since[c.cluster].Add(c.settle)}
 		switch {
-		case one.withdrawn:
+		case c.withdrawn:
 			leaving.Problem = deleting
-		case left.Pending != nil && one.turn == Unreplaced && !confirmed.Has(one.cluster):
-			left.Pending.Clusters = append(left.Pending.Clusters, one.cluster)
+		case left.Pending != nil && c.turn == Unreplaced && !confirmed.Has(c.cluster):
+			left.Pending.Clusters = append(left.Pending.Clusters, c.cluster)
 			leaving.Problem = Problem{condition.ReasonConfirmationRequired, fmt.Sprintf("the removal exceeds the limit of %s and needs confirmation", p.Limit)}
 		case p.Held != nil:
 			leaving.Problem = *p.Held
 		case now.Before(leaving.At):
 			leaving.Problem = Problem{condition.ReasonSettling, "waiting for the settling time, until " + leaving.At.UTC().Format(time.RFC3339)}
 			left.Next = Earlier(left.Next, leaving.At)
-		case one.turn == SuccessorPending:
+		case c.turn == SuccessorPending:
 			leaving.Problem = Problem{condition.ReasonWaitingForRollout, "waiting for the new release to arrive there"}
-		case one.unprotected:
+		case c.unprotected:
 			leaving.Problem = Problem{condition.ReasonWaiting, "waiting for deletion protection to be applied there, which needs an agent that supports it"}
-		case one.dependents != nil:
-			leaving.Problem = *one.dependents
-		case next.begun.Has(one.cluster), one.turn == SuccessorArrived:
+		case c.dependents != nil:
+			leaving.Problem = *c.dependents
+		case next.started.Has(c.cluster), c.turn == SuccessorArrived:
 			leaving.Problem = deleting
 		case free > 0:
 			leaving.Problem, free = deleting, free-1
 		default:
-			leaving.Problem = Problem{condition.ReasonWaitingForRollout, why}
+			leaving.Problem = Problem{condition.ReasonWaitingForRollout, message}
 			left.Next = Earlier(left.Next, until)
 		}
 		if leaving.Problem == deleting {
-			next.begun.Insert(one.cluster)
+			next.started.Insert(c.cluster)
 			next.busy = true
 		}
 		left.Leaving = append(left.Leaving, leaving)
@@ -130,17 +132,17 @@ func (p Policy) depart(before departures, leavers []leaver, populated int, unuse
 
 var deleting = Problem{condition.ReasonDeleting, "the removal is in progress"}
 
-// removalID identifies the removal if it needs confirmation. Once it does, that lasts until no leaver is left: otherwise, confirming some
-// clusters would bring the others under the limit.
-func (p Policy) removalID(before departures, leavers []leaver, populated int, unusedID string) string {
-	id := before.id
-	if !before.known && p.Pending != nil {
+// removalID returns the ID of the removal if it needs confirmation. The requirement lasts until no departing cluster is
+// left. Otherwise, confirming some clusters would bring the rest under the limit.
+func (p Policy) removalID(previous departures, departing []departingCluster, populated int, unusedID string) string {
+	id := previous.id
+	if !previous.initialized && p.Pending != nil {
 		id = p.Pending.ID
 	}
 	emptied, imminent := 0, false
-	for _, one := range leavers {
-		if one.turn == Unreplaced {
-			emptied, imminent = emptied+1, imminent || !one.retained
+	for _, c := range departing {
+		if c.turn == Unreplaced {
+			emptied, imminent = emptied+1, imminent || !c.retained
 		}
 	}
 	confirmed := p.confirmedBy(id)
@@ -163,7 +165,7 @@ func (p Policy) confirmedBy(id string) sets.Set[string] {
 	return clusters
 }
 
-// Exceeds tells whether more clusters are emptied than a limit allows. A percentage is rounded down, and an invalid limit allows nothing.
+// Exceeds reports whether more clusters are emptied than a limit allows. A percentage is rounded down, and an invalid limit allows nothing.
 func Exceeds(emptied, populated int, limit intstr.IntOrString) bool {
 	allowed, err := intstr.GetScaledValueFromIntOrPercent(&limit, populated, false)
 	return err != nil || emptied > allowed
@@ -171,23 +173,23 @@ func Exceeds(emptied, populated int, limit intstr.IntOrString) bool {
 
 // pace returns how many more clusters the strategy allows to be emptied now, why the others wait, and until when if that is known. A
 // batch starts when the selected clusters and the previous batch have been done for minSuccessTime.
-func (p Policy) pace(before departures, next *departures, populated int, now time.Time) (free int, why string, until time.Time) {
+func (p Policy) pace(previous departures, next *departures, populated int, now time.Time) (free int, message string, until time.Time) {
 	size := p.batchSize(populated)
 	if size == 0 {
 		return populated, "", time.Time{}
 	}
 	rolling := decide(p.Strategy, p.Members, now).stopped ||
 		slices.ContainsFunc(p.Members, func(member Member) bool { return member.Phase == Waiting || member.Phase == Progressing })
-	next.busy, next.quiet = rolling || len(next.begun) > 0, before.quiet
-	if before.busy || !before.known { // a batch may have ended just before a restart
-		next.quiet = now
+	next.busy, next.idleSince = rolling || len(next.started) > 0, previous.idleSince
+	if previous.busy || !previous.initialized { // a batch may have ended just before a restart
+		next.idleSince = now
 	}
-	until = next.quiet.Add(configOf(p.Strategy).MinSuccessTime.Duration)
+	until = next.idleSince.Add(configOf(p.Strategy).MinSuccessTime.Duration)
 	switch {
 	case rolling:
 		return 0, "waiting for the selected clusters to be healthy", time.Time{}
 	case next.busy:
-		return 0, "waiting for the removal from " + Quoted(sets.List(next.begun)), time.Time{}
+		return 0, "waiting for the removal from " + Quoted(sets.List(next.started)), time.Time{}
 	case now.Before(until):
 		return 0, "waiting for minSuccessTime, until " + until.UTC().Format(time.RFC3339), until
 	case p.unanswered:
@@ -196,8 +198,8 @@ func (p Policy) pace(before departures, next *departures, populated int, now tim
 	return size, "waiting for the previous clusters", time.Time{}
 }
 
-// batchSize is how many clusters the strategy changes at a time, or 0 if it changes all at once. Leavers are in no decision group any more,
-// so the largest remaining group gives the size.
+// batchSize returns how many clusters the strategy changes at a time, or 0 for all. Departing clusters no longer belong
+// to a decision group, so the size is that of the largest remaining group.
 func (p Policy) batchSize(populated int) int {
 	switch p.Strategy.Type {
 	case clusterv1alpha1.Progressive:

@@ -18,94 +18,95 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// shrinking is an owner that is healthy on all of its clusters, and then selects fewer. Its policy holds what its status would.
-type shrinking struct {
-	*waves
+// departureFixture is an owner that is healthy on all clusters and then selects fewer. Its policy stands in for the
+// owner's status.
+type departureFixture struct {
+	*rollFixture
 	policy Policy
-	// liveError is what reading the selection from the API fails with.
+	// liveError is returned by SelectLive.
 	liveError error
 }
 
-func newShrinking(t *testing.T, clusters string) *shrinking {
-	s := &shrinking{waves: newWaves(t, clusterv1alpha1.RolloutStrategy{}, clusters)}
-	s.selects(clusters)
-	s.by.Take()
-	return s
+func newDepartureFixture(t *testing.T, clusters string) *departureFixture {
+	f := &departureFixture{rollFixture: newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, clusters)}
+	f.reconcile(clusters)
+	f.fake.Take()
+	return f
 }
 
-func (s *shrinking) try(clusters string) (Left, error) {
-	s.t.Helper()
-	works, err := s.Works(s.t.Context(), shop)
+func (f *departureFixture) tryReconcile(clusters string) (Left, error) {
+	f.t.Helper()
+	works, err := f.Works(f.t.Context(), shop)
 	if err != nil {
-		s.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	selected := strings.Fields(clusters)
-	plan := Plan{Owner: shop, Revision: "1", Objects: web(s.t, "1"), Fleet: s.fleet, Members: Selection{Clusters: selected}.Members()}
-	progress, err := s.Roll(s.t.Context(), plan, works)
+	plan := Plan{Owner: shop, Revision: "1", Objects: web(f.t, "1"), Fleet: f.fleet, Members: Selection{Clusters: selected}.Members()}
+	progress, err := f.Roll(f.t.Context(), plan, works)
 	if err != nil {
-		s.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	s.policy.Members = progress.Members
-	left, err := s.Remove(s.t.Context(), Removal{
-		Owner: shop.UID, Works: works, Wanted: progress.Wanted, Fleet: s.fleet, Policy: s.policy, IsCurrent: isCurrent,
+	f.policy.Members = progress.Members
+	left, err := f.Remove(f.t.Context(), Removal{
+		Owner: shop.UID, Works: works, Wanted: progress.Wanted, Fleet: f.fleet, Policy: f.policy, IsCurrent: isCurrent,
 		SelectLive: func(context.Context) (Fleet, sets.Set[string], error) {
-			return s.fleet, sets.New(selected...), s.liveError
+			return f.fleet, sets.New(selected...), f.liveError
 		},
 	})
-	s.policy.Pending = left.Pending
+	f.policy.Pending = left.Pending
 	return left, err
 }
 
-func (s *shrinking) selects(clusters string) Left {
-	s.t.Helper()
-	left, err := s.try(clusters)
+func (f *departureFixture) reconcile(clusters string) Left {
+	f.t.Helper()
+	left, err := f.tryReconcile(clusters)
 	if err != nil {
-		s.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	return left
 }
 
-// after reconciles now and after a time, and checks what was deleted.
-func (s *shrinking) after(wait time.Duration, clusters string, log ...string) Left {
-	s.t.Helper()
-	s.selects(clusters)
-	s.now = s.now.Add(wait)
-	left := s.selects(clusters)
-	s.want("with "+clusters, log...)
+// after reconciles before and after a wait, and checks the deletions.
+func (f *departureFixture) after(wait time.Duration, clusters string, log ...string) Left {
+	f.t.Helper()
+	f.reconcile(clusters)
+	f.now = f.now.Add(wait)
+	left := f.reconcile(clusters)
+	f.want("with "+clusters, log...)
 	return left
 }
 
-func (s *shrinking) confirm(clusters ...string) {
-	s.policy.Confirmed = append(s.policy.Confirmed, corev1alpha1.ClusterRemoval{ID: s.policy.Pending.ID, Clusters: clusters})
+func (f *departureFixture) confirm(clusters ...string) {
+	f.policy.Confirmed = append(f.policy.Confirmed, corev1alpha1.ClusterRemoval{ID: f.policy.Pending.ID, Clusters: clusters})
 }
 
-func TestRemovalFollowsTheStrategy(t *testing.T) {
-	s := newShrinking(t, "a b c d e f")
-	s.policy.Strategy = progressive("2", "0", 10*time.Minute)
-	s.after(time.Hour, "a b c d e f")
-	s.after(settle, "a", "-b/web", "-c/web")
-	s.after(time.Hour, "a") // they are not gone yet
-	s.by.Finish()
-	if left := s.after(9*time.Minute, "a"); !left.Next.Equal(s.now.Add(time.Minute)) {
-		t.Errorf("it continues at %s, want in a minute", left.Next)
+func TestRemovalFollowsStrategy(t *testing.T) {
+	f := newDepartureFixture(t, "a b c d e f")
+	f.policy.Strategy = progressive("2", "0", 10*time.Minute)
+	f.after(time.Hour, "a b c d e f")
+	f.after(settle, "a", "-b/web", "-c/web")
+	f.after(time.Hour, "a") // they are not gone yet
+	f.fake.Finish()
+	if left := f.after(9*time.Minute, "a"); !left.Next.Equal(f.now.Add(time.Minute)) {
+		t.Errorf("Next = %s, want in a minute", left.Next)
 	}
-	s.after(time.Minute, "a", "-d/web", "-e/web")
-	s.by.Finish()
-	s.restart()
-	s.after(9*time.Minute, "a")
-	s.after(time.Minute, "a", "-f/web")
+	f.after(time.Minute, "a", "-d/web", "-e/web")
+	f.fake.Finish()
+	f.restart()
+	f.after(9*time.Minute, "a")
+	f.after(time.Minute, "a", "-f/web")
 }
 
-func TestRemovalWaitsForTheSelectedClusters(t *testing.T) {
-	s := newShrinking(t, "a")
-	s.policy.Strategy = progressive("1", "0", 0)
-	s.join("b")
-	s.by.Sick["b"] = true
-	s.after(time.Hour, "b", "+b/web")
-	s.by.Late = true
-	s.after(time.Hour, "b")
-	s.by.Sick["b"] = false
-	s.after(0, "b", "-a/web")
+func TestRemovalWaitsForSelectedClusters(t *testing.T) {
+	f := newDepartureFixture(t, "a")
+	f.policy.Strategy = progressive("1", "0", 0)
+	f.join("b")
+	f.fake.Sick["b"] = true
+	f.after(time.Hour, "b", "+b/web")
+	f.fake.Late = true
+	f.after(time.Hour, "b")
+	f.fake.Sick["b"] = false
+	f.after(0, "b", "-a/web")
 }
 
 func TestBatchSizes(t *testing.T) {
@@ -119,70 +120,70 @@ func TestBatchSizes(t *testing.T) {
 	}
 }
 
-func TestAHeldRemovalIsReported(t *testing.T) {
+func TestHeldRemovalIsReported(t *testing.T) {
 	for _, held := range []*Problem{HeldBy(true, nil), HeldBy(false, map[string]string{corev1alpha1.HoldRemovalAnnotation: "freeze"})} {
-		s := newShrinking(t, "a b")
-		s.policy.Held = held
-		if left := s.after(time.Hour, "a"); len(left.Leaving) != 1 || left.Leaving[0].Problem != *held {
+		f := newDepartureFixture(t, "a b")
+		f.policy.Held = held
+		if left := f.after(time.Hour, "a"); len(left.Leaving) != 1 || left.Leaving[0].Problem != *held {
 			t.Errorf("got %+v, want %+v", left, held)
 		}
-		s.policy.Held = HeldBy(false, nil)
-		s.after(0, "a", "-b/web")
+		f.policy.Held = HeldBy(false, nil)
+		f.after(0, "a", "-b/web")
 	}
 }
 
 func TestExceeds(t *testing.T) {
-	for _, row := range []struct {
-		emptied, of int
-		limit       string
-		want        bool
+	for _, test := range []struct {
+		emptied, total int
+		limit          string
+		want           bool
 	}{{1, 10, "10%", false}, {1, 9, "10%", true}, {2, 10, "10%", true}, {2, 2, "2", false}, {1, 50, "0", true}, {5, 5, "100%", false}, {1, 5, "few", true}} {
-		if got := Exceeds(row.emptied, row.of, intstr.Parse(row.limit)); got != row.want {
-			t.Errorf("%+v: got %t", row, got)
+		if got := Exceeds(test.emptied, test.total, intstr.Parse(test.limit)); got != test.want {
+			t.Errorf("%+v: got %t", test, got)
 		}
 	}
 }
 
-func TestAConfirmationReleasesExactlyItsClustersOnce(t *testing.T) {
-	s := newShrinking(t, "a b c d e")
-	s.policy.Limit = ptr.To(intstr.FromInt32(1))
-	s.after(settle, "a b c d", "-e/web")
-	s.by.Finish()
-	left := s.after(time.Hour, "a b")
+func TestConfirmationIsScopedAndSingleUse(t *testing.T) {
+	f := newDepartureFixture(t, "a b c d e")
+	f.policy.Limit = ptr.To(intstr.FromInt32(1))
+	f.after(settle, "a b c d", "-e/web")
+	f.fake.Finish()
+	left := f.after(time.Hour, "a b")
 	if !slices.Equal(left.Pending.Clusters, []string{"c", "d"}) || left.Leaving[0].Reason != condition.ReasonConfirmationRequired {
 		t.Fatalf("got %+v", left)
 	}
-	s.confirm("c")
-	s.after(0, "a b", "-c/web")
-	s.by.Finish()
-	s.restart()
-	s.after(time.Hour, "a b") // d alone is within the limit, and was not confirmed
-	s.confirm("d")
-	s.after(time.Hour, "a", "-d/web") // b has left after the confirmation
-	s.by.Finish()
-	if left := s.after(0, "a b c d", "+c/web", "+d/web"); left.Pending != nil {
+	f.confirm("c")
+	f.after(0, "a b", "-c/web")
+	f.fake.Finish()
+	f.restart()
+	f.after(time.Hour, "a b") // d alone is within the limit, and was not confirmed
+	f.confirm("d")
+	f.after(time.Hour, "a", "-d/web") // b has left after the confirmation
+	f.fake.Finish()
+	if left := f.after(0, "a b c d", "+c/web", "+d/web"); left.Pending != nil {
 		t.Errorf("%+v is still pending", left.Pending)
 	}
-	s.after(time.Hour, "a b")
+	f.after(time.Hour, "a b")
 }
 
 // Unreachable clusters would be emptied one by one as they return.
 func TestUnavailableClustersCountTowardTheLimit(t *testing.T) {
-	s := newShrinking(t, "a b c")
-	s.policy.Limit = ptr.To(intstr.FromInt32(1))
-	s.join("c", "down")
-	if left := s.after(time.Hour, "a"); !slices.Equal(left.Pending.Clusters, []string{"b"}) {
+	f := newDepartureFixture(t, "a b c")
+	f.policy.Limit = ptr.To(intstr.FromInt32(1))
+	f.join("c", "down")
+	if left := f.after(time.Hour, "a"); !slices.Equal(left.Pending.Clusters, []string{"b"}) {
 		t.Errorf("got %+v", left.Pending)
 	}
 }
 
 // With a limit of 0, a cluster is emptied only after a confirmation that was given since it last left.
-func TestNoClusterIsEmptiedWithoutItsConfirmation(t *testing.T) {
+func TestRemovalRequiresConfirmation(t *testing.T) {
 	names := strings.Fields("b c d e")
 	emptied := 0
 	for seed := range uint64(20) {
-		random, s := rand.New(rand.NewPCG(seed, 0)), newShrinking(t, "a b c d e")
-		s.policy.Limit = &intstr.IntOrString{}
+		random, f := rand.New(rand.NewPCG(seed, 0)), newDepartureFixture(t, "a b c d e")
+		f.policy.Limit = &intstr.IntOrString{}
 		selected, confirmed := sets.New(names...).Insert("a"), sets.New[string]()
 		for range 100 {
 			switch name := names[random.IntN(len(names))]; random.IntN(6) {
@@ -192,18 +193,18 @@ func TestNoClusterIsEmptiedWithoutItsConfirmation(t *testing.T) {
 			case 1, 2:
 				selected.Delete(name)
 			case 3:
-				if pending := s.policy.Pending; pending != nil && slices.Contains(pending.Clusters, name) {
-					s.confirm(name)
+				if pending := f.policy.Pending; pending != nil && slices.Contains(pending.Clusters, name) {
+					f.confirm(name)
 					confirmed.Insert(name)
 				}
 			case 4:
-				s.restart()
+				f.restart()
 			case 5:
-				s.by.Finish()
+				f.fake.Finish()
 			}
-			s.now = s.now.Add(settle)
-			s.selects(strings.Join(sets.List(selected), " "))
-			for _, entry := range strings.Fields(s.by.Take()) {
+			f.now = f.now.Add(settle)
+			f.reconcile(strings.Join(sets.List(selected), " "))
+			for _, entry := range strings.Fields(f.fake.Take()) {
 				if cluster, isDeletion := strings.CutPrefix(strings.TrimSuffix(entry, "/web"), "-"); isDeletion {
 					if emptied++; !confirmed.Has(cluster) {
 						t.Fatalf("seed %d: %s is emptied without confirmation", seed, cluster)
@@ -217,23 +218,23 @@ func TestNoClusterIsEmptiedWithoutItsConfirmation(t *testing.T) {
 	}
 }
 
-func TestAFailedListingDeletesNothing(t *testing.T) {
-	s := newShrinking(t, "a b")
-	s.selects("a")
-	s.now, s.liveError = s.now.Add(settle), errors.New("the API server is unreachable")
-	if _, err := s.try("a"); !errors.Is(err, s.liveError) {
+func TestFailedListDeletesNothing(t *testing.T) {
+	f := newDepartureFixture(t, "a b")
+	f.reconcile("a")
+	f.now, f.liveError = f.now.Add(settle), errors.New("the API server is unreachable")
+	if _, err := f.tryReconcile("a"); !errors.Is(err, f.liveError) {
 		t.Errorf("got %v", err)
 	}
-	s.want("the listing has failed")
+	f.want("the listing has failed")
 }
 
-func TestADeniedDeletionIsRetried(t *testing.T) {
-	s := newShrinking(t, "a b")
-	s.selects("a")
-	s.now, s.by.WithdrawError = s.now.Add(settle), errors.New("denied")
-	if left, err := s.try("a"); err == nil || len(left.Leaving) != 1 {
+func TestDeniedDeletionIsRetried(t *testing.T) {
+	f := newDepartureFixture(t, "a b")
+	f.reconcile("a")
+	f.now, f.fake.WithdrawError = f.now.Add(settle), errors.New("denied")
+	if left, err := f.tryReconcile("a"); err == nil || len(left.Leaving) != 1 {
 		t.Errorf("got %+v, %v", left, err)
 	}
-	s.by.WithdrawError = nil
-	s.after(0, "a", "-b/web")
+	f.fake.WithdrawError = nil
+	f.after(0, "a", "-b/web")
 }

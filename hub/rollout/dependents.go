@@ -15,12 +15,12 @@ type Dependent struct {
 	Owner dispatch.Owner
 	// Name is for messages.
 	Name string
-	// Except are the clusters on which something else takes over what it depends on.
+	// Except lists the clusters on which another owner takes over the dependency.
 	Except sets.Set[string]
 }
 
-// HeldByDependents returns the clusters that an owner cannot leave yet, among those that it has works on and that leaves accepts. It must
-// follow Announce. An event of a dependent's work on such a cluster wakes the owner.
+// HeldByDependents returns the clusters that an owner cannot leave yet. It considers the clusters in works for which
+// leaves returns true, and must be called after Announce. An event on a dependent's work there enqueues the owner.
 func (e *Engine) HeldByDependents(
 	ctx context.Context, owner dispatch.Owner, works Works, leaves func(cluster string) bool, dependents []Dependent,
 ) (map[string]Problem, error) {
@@ -35,11 +35,11 @@ func (e *Engine) HeldByDependents(
 				continue
 			}
 			e.announcements.watch(owner, subject{key: keyOf(dependent.Owner), cluster: cluster})
-			there, err := e.worksOn(ctx, dependent.Owner, cluster)
+			dependentWorks, err := e.worksOn(ctx, dependent.Owner, cluster)
 			if err != nil {
 				return nil, err
 			}
-			if len(there) > 0 {
+			if len(dependentWorks) > 0 {
 				names.Insert(dependent.Name)
 			}
 		}

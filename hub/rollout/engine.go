@@ -7,26 +7,26 @@ import (
 	"wheelwright.dev/wheelwright/hub/owner"
 )
 
-// Engine rolls out what the objects of one kind own. Those are its owners.
+// Engine runs the rollouts of all owners of one kind.
 type Engine struct {
 	dispatcher dispatch.Dispatcher
 	options    Options
-	awaited    awaited
-	attention  attention
-	// announcements are what owners want, for those that hand objects over to them.
+	waiters    answerWaiters
+	changes    changeTracker
+	// announcements holds each owner's desired Components, for handover.
 	announcements announcements
-	// outside is what is known of the clusters that are out of each owner's selection. After a restart all of them are out since then.
-	outside owner.Memory[departures]
-	// memories are those of each owner's rollout.
+	// departures tracks each owner's deselected clusters. A restart resets their settling time.
+	departures owner.Memory[departures]
+	// memories holds the in-memory state of each owner's rollout.
 	memories owner.Memory[memory]
-	// histories say which works of each owner have been healthy.
+	// histories records which works of each owner have been healthy.
 	histories owner.Memory[history]
 }
 
-// Options of New.
+// Options configures an Engine.
 type Options struct {
-	// Settle is how long a cluster must have been out of a selection before it loses what was delivered to it. OCM writes the decisions of
-	// a Placement one after the other, and people replace objects that a selection rests on: for a moment, a cluster is in none.
+	// Settle is how long a cluster must stay deselected before it is emptied. A cluster can drop out briefly while OCM
+	// writes a Placement's decisions one by one, or while users replace objects that the selection depends on.
 	Settle time.Duration
 	// PaceResigning lets the dispatcher postpone re-signing during a key rotation. Owners must then be reconciled at Progress.Due, and
 	// through HandoverSource after Keep.
@@ -35,7 +35,7 @@ type Options struct {
 	Now func() time.Time
 }
 
-// New makes an Engine.
+// New returns an Engine that delivers through dispatcher.
 func New(dispatcher dispatch.Dispatcher, options Options) *Engine {
 	if options.Now == nil {
 		options.Now = time.Now
@@ -51,62 +51,63 @@ type Object struct {
 	// there, and that leave it after this one.
 	DependsOn []string
 	Content   *dispatch.Content
-	// Annotations are those of a dispatch.Delivery.
+	// Annotations are copied to the dispatch.Delivery.
 	Annotations map[string]string
 }
 
-// Target is what a cluster is to have, in the order of dependencies.
+// Target lists the desired objects of a cluster, in dependency order.
 type Target struct {
 	Cluster string
 	Objects []Object
-	// Revision that the objects are of, if they are of one.
+	// Revision is the revision of the objects, if any.
 	Revision string
-	// variant is that of the Member.
+	// variant is Member.Variant.
 	variant string
-	// held: the cluster has them already, and for which revision they were written is noted there.
+	// held is set if the cluster already has the objects, and their works record the revision that they were written
+	// for.
 	held bool
-	// failed: the cluster has the revision, and was not healthy with it in time.
+	// failed is set if the cluster has the revision and missed its progress deadline.
 	failed bool
-	// waitsFor is the revision that the cluster waits for, where it has joined.
+	// waitsFor is the revision that a newly joined cluster waits for.
 	waitsFor string
-	// history is that of the cluster, and gapDeadline is the strategy's progressDeadline.
+	// history is the cluster's health history. gapDeadline is the strategy's progressDeadline.
 	history     clusterHistory
 	gapDeadline time.Duration
 	// prerequisites must be healthy before anything new is written.
 	prerequisites []Prerequisite
 }
 
-// Standing is how one object stands on one cluster.
+// Standing is the feedback and rollout state of one object on one cluster.
 type Standing struct {
 	Object, Cluster string
 	Reading         dispatch.Reading
-	// ClaimedBy names the owner that has the object's place there, if another one has.
+	// ClaimedBy names the other owner that holds the object's work, if any.
 	ClaimedBy string
-	// Written just now.
+	// Written is set if this reconcile wrote the object.
 	Written bool
-	// Blocked: the reading has the reason and message of Member.Blocked.
+	// Blocked is set if the feedback carries the reason and message of Member.Blocked.
 	Blocked bool
-	// WasHealthy: the object is not healthy now, but has been at this revision.
+	// WasHealthy is set if the object was healthy at this revision but no longer is.
 	WasHealthy bool
-	// awaitsPrerequisite: the object is not written, since the cluster waits for another owner.
+	// awaitsPrerequisite is set if the object is withheld until another owner is healthy.
 	awaitsPrerequisite bool
 	// retryAt is set if re-signing the object was postponed.
 	retryAt time.Time
 }
 
-// nextRetry is when the first postponed object can be re-signed, or zero.
-func nextRetry(standings []Standing) (next time.Time) {
-	for i := range standings {
-		next = Earlier(next, standings[i].retryAt)
+// nextRetry returns when the first postponed object can be re-signed, or zero.
+func nextRetry(statuses []Standing) (next time.Time) {
+	for i := range statuses {
+		next = Earlier(next, statuses[i].retryAt)
 	}
 	return next
 }
 
-// nextDue is when the first standing changes without an event, or zero.
-func nextDue(standings []Standing) time.Time {
-	next := nextRetry(standings)
-	for i := range standings {
-		next = Earlier(next, standings[i].Reading.Deadline)
+// nextDue returns the earliest time at which a status changes without an event, or zero.
+func nextDue(statuses []Standing) time.Time {
+	next := nextRetry(statuses)
+	for i := range statuses {
+		next = Earlier(next, statuses[i].Reading.Deadline)
 	}
 	return next
 }

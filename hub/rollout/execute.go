@@ -18,21 +18,21 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 	for i, c := range clusters {
 		targets[i] = Target{Cluster: c.name, Objects: c.desired.objects, Revision: p.plan.Revision, variant: c.member.Variant, failed: c.record.failed}
 	}
-	standings, err := p.deliverWithHistory(ctx, targets)
+	statuses, err := p.deliverWithHistory(ctx, targets)
 	now := p.options.Now()
 	for i, c := range clusters {
-		copy(c.standings, standings[i])
+		copy(c.statuses, statuses[i])
 		c.record.pauseSoak(now)
-		phase, deadline := assess(&p.plan, p.observe(c), c.standings, now)
-		if len(c.standings) == 0 && !c.available { // no reading says so
+		phase, deadline := assess(&p.plan, p.observe(c), c.statuses, now)
+		if len(c.statuses) == 0 && !c.available { // there is no feedback to report it
 			phase = Offline
 		}
 		if phase == Progressing {
-			extend(c.standings, deadline)
+			extendDeadlines(c.statuses, deadline)
 		}
 		p.setPhase(c, phase)
-		p.noteGap(c, phase)
-		p.progress.Wanted[c.name], c.deadline, c.due = c.desired.names, deadline, Earlier(deadline, nextDue(c.standings))
+		p.recordGap(c, phase)
+		p.progress.Wanted[c.name], c.deadline, c.due = c.desired.names, deadline, Earlier(deadline, nextDue(c.statuses))
 		if c.record.started = phase != Offline; c.record.started {
 			c.record.failed, c.record.superseded = phase == Failed, false
 		}
@@ -42,7 +42,7 @@ func (p *pass) deliver(ctx context.Context, clusters []*clusterState) error {
 
 func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]Standing, error) {
 	for i := range targets {
-		targets[i].history, targets[i].gapDeadline = p.history.on(targets[i].Cluster), p.gapDeadline
+		targets[i].history, targets[i].gapDeadline = p.history.forCluster(targets[i].Cluster), p.gapDeadline
 		targets[i].prerequisites = p.plan.prerequisitesFor(targets[i], p.works[targets[i].Cluster])
 	}
 	return p.deliverAll(ctx, p.plan.Owner, targets, p.works)
@@ -52,7 +52,7 @@ func (p *pass) deliverWithHistory(ctx context.Context, targets []Target) ([][]St
 func (p *pass) resign(ctx context.Context) error {
 	var clusters []*clusterState
 	var targets []Target
-	var failure error
+	var errs error
 	protected := false
 	for _, c := range p.clusters {
 		works := c.keptWorks(p.works[c.name])
@@ -61,8 +61,8 @@ func (p *pass) resign(ctx context.Context) error {
 		}
 		former, err := p.formerOf(ctx, c)
 		if err != nil {
-			if !errors.Is(failure, err) {
-				failure = errors.Join(failure, err)
+			if !errors.Is(errs, err) {
+				errs = errors.Join(errs, err)
 			}
 			continue
 		}
@@ -71,18 +71,18 @@ func (p *pass) resign(ctx context.Context) error {
 			clusters, targets = append(clusters, c), append(targets, target)
 		}
 	}
-	standings, err := p.deliverWithHistory(ctx, targets)
+	statuses, err := p.deliverWithHistory(ctx, targets)
 	kept := make(map[*clusterState]map[[2]string]Standing, len(clusters))
 	if protected && p.progress.Unprotected == nil {
 		p.progress.Unprotected = sets.New[string]()
 	}
 	for i, c := range clusters {
-		if p.progress.Unprotected.Delete(c.name); protected && !isProtected(c.canProtect, standings[i]) {
+		if p.progress.Unprotected.Delete(c.name); protected && !isProtected(c.canProtect, statuses[i]) {
 			p.progress.Unprotected.Insert(c.name)
 		}
-		c.due, kept[c] = Earlier(c.due, nextRetry(standings[i])), make(map[[2]string]Standing, len(standings[i]))
+		c.due, kept[c] = Earlier(c.due, nextRetry(statuses[i])), make(map[[2]string]Standing, len(statuses[i]))
 		for n, object := range targets[i].Objects {
-			kept[c][keyOfContent(object.Content)] = standings[i][n]
+			kept[c][keyOfContent(object.Content)] = statuses[i][n]
 		}
 	}
 	for _, c := range p.clusters {
@@ -90,7 +90,7 @@ func (p *pass) resign(ctx context.Context) error {
 			p.wait(c, kept[c])
 		}
 	}
-	return errors.Join(failure, err)
+	return errors.Join(errs, err)
 }
 
 // keptWorks returns the works that the plan does not replace now. On a started cluster, those are the obsolete ones, and those whose next
@@ -101,9 +101,9 @@ func (c *clusterState) keptWorks(works []dispatch.Work) []dispatch.Work {
 	}
 	var kept []dispatch.Work
 	withheld := sets.New[string]()
-	for _, standing := range c.standings {
-		if reason := standing.Reading.Reason; reason == condition.ReasonWaitingForDependency || reason == dispatch.ReasonAgentOutdated || standing.awaitsPrerequisite {
-			withheld.Insert(standing.Object)
+	for _, status := range c.statuses {
+		if reason := status.Reading.Reason; reason == condition.ReasonWaitingForDependency || reason == dispatch.ReasonAgentOutdated || status.awaitsPrerequisite {
+			withheld.Insert(status.Object)
 		}
 	}
 	for _, work := range works {
@@ -114,7 +114,7 @@ func (c *clusterState) keptWorks(works []dispatch.Work) []dispatch.Work {
 	return kept
 }
 
-// formerOf returns the earlier revisions as a cluster has them.
+// formerOf returns the earlier revisions as resolved for a cluster.
 func (p *pass) formerOf(ctx context.Context, c *clusterState) (Former, error) {
 	if p.former == nil && p.formerErr == nil {
 		var former Former
@@ -131,7 +131,8 @@ func (p *pass) formerOf(ctx context.Context, c *clusterState) (Former, error) {
 	return *p.former, nil
 }
 
-// target is what a cluster keeps of its works. One that has joined gets the whole stable revision, unless it has something else.
+// target returns the objects that a cluster keeps. A newly joined cluster gets the whole stable revision, unless it has
+// other content.
 func (f Former) target(c *clusterState, works []dispatch.Work, revision string) Target {
 	if c.actions.has(actionDeliverStable) && len(f.Objects) > 0 {
 		stable := newDesired(f.Objects)
@@ -139,40 +140,40 @@ func (f Former) target(c *clusterState, works []dispatch.Work, revision string) 
 			return Target{Cluster: c.name, Objects: f.Objects, Revision: f.Stable, variant: f.Variant, waitsFor: revision}
 		}
 	}
-	has := make([]Object, 0, len(works))
+	objects := make([]Object, 0, len(works))
 	for _, work := range works {
 		if kept, known := f.Contents[keyOfWork(work)]; known && !work.Deleting {
-			kept.by.DependsOn = nil // it is there already
-			has = append(has, kept.by)
+			kept.object.DependsOn = nil // already delivered
+			objects = append(objects, kept.object)
 		}
 	}
-	return Target{Cluster: c.name, Objects: has, held: true}
+	return Target{Cluster: c.name, Objects: objects, held: true}
 }
 
-// wait executes actionWait. Kept has the standings of the cluster's works by their contents: objects that the revision does not change
-// have their real standing.
+// wait executes actionWait. kept holds the statuses of the cluster's works by content, so that objects that the
+// revision does not change report their actual status.
 func (p *pass) wait(c *clusterState, kept map[[2]string]Standing) {
-	why := Problem{condition.ReasonWaitingForRollout, "not changed until it is its turn in the rollout"}
+	problem := Problem{condition.ReasonWaitingForRollout, "not changed until its turn in the rollout"}
 	switch {
 	case c.state == stateBlocked:
-		why = *c.member.Blocked
+		problem = *c.member.Blocked
 	case p.plan.Paused:
-		why.Message = "not changed while the rollout is paused"
+		problem.Message = "not changed while the rollout is paused"
 	case !c.available:
-		why.Message = "not changed until the cluster is available"
+		problem.Message = "not changed until the cluster is available"
 	}
 	for i, object := range c.desired.objects {
-		c.standings[i] = Standing{
-			Object: object.Name, Cluster: c.name, Reading: waiting(dispatch.Reading{}, why.Reason, why.Message), Blocked: c.state == stateBlocked,
+		c.statuses[i] = Standing{
+			Object: object.Name, Cluster: c.name, Reading: waiting(dispatch.Reading{}, problem.Reason, problem.Message), Blocked: c.state == stateBlocked,
 		}
 		if c.state == stateBlocked {
 			continue
 		}
-		if standing, unchanged := kept[keyOfContent(object.Content)]; unchanged {
-			c.standings[i] = standing
+		if status, unchanged := kept[keyOfContent(object.Content)]; unchanged {
+			c.statuses[i] = status
 		}
 	}
-	c.due = Earlier(c.due, nextDue(c.standings))
+	c.due = Earlier(c.due, nextDue(c.statuses))
 	wanted := make(map[string]string, len(p.works[c.name]))
 	for _, work := range p.works[c.name] {
 		wanted[work.Name] = work.Name

@@ -9,9 +9,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Fleet is what the hub knows of its clusters, as seen from one namespace.
+// Fleet is a snapshot of the hub's clusters, as seen from one namespace.
 type Fleet struct {
-	// Clusters are all that have joined, by their names. They may be those of a cache, and are only read.
+	// Clusters holds all joined clusters by name. They may be shared with a cache, and must not be modified.
 	Clusters map[string]*clusterv1.ManagedCluster
 	Reach    Reach
 }
@@ -33,29 +33,29 @@ func ReadFleet(ctx context.Context, hubReader client.Reader, namespace string) (
 	return Fleet{Clusters: clusters, Reach: reach}, nil
 }
 
-// Joined tells whether there is a cluster of that name.
+// Joined reports whether the named cluster exists.
 func (f Fleet) Joined(name string) bool { return f.Clusters[name] != nil }
 
-// Reaches tells whether a cluster has joined, and the namespace may deliver to it.
+// Reaches reports whether a cluster has joined and the namespace may deliver to it.
 func (f Fleet) Reaches(name string) bool {
 	cluster := f.Clusters[name]
 	return cluster != nil && f.Reach.Has(cluster)
 }
 
-// reachesAll tells whether clusters are selected, all of which it reaches. One that it does not may be a typo, or out of sight by mistake: then
-// nobody knows which clusters are meant.
+// reachesAll reports whether the selection is non-empty and entirely within reach. A cluster out of reach may be a typo
+// or unbound by mistake, so the intended selection is unknown.
 func (f Fleet) reachesAll(selected iter.Seq[string]) bool {
-	some := false
+	nonEmpty := false
 	for name := range selected {
 		if !f.Reaches(name) {
 			return false
 		}
-		some = true
+		nonEmpty = true
 	}
-	return some
+	return nonEmpty
 }
 
-// mayLose tells whether something may be taken away from a cluster because it is not selected: it can be reached, and is heard of.
-func (f Fleet) mayLose(name string) bool {
+// canRemoveFrom reports whether a deselected cluster may be emptied. It must be within reach and available.
+func (f Fleet) canRemoveFrom(name string) bool {
 	return f.Reaches(name) && IsAvailable(f.Clusters[name])
 }

@@ -19,28 +19,29 @@ const (
 
 // gaps tracks how much of the time a cluster is unhealthy with a revision that has been healthy there.
 type gaps struct {
-	// healthy and open are its state since at. It can be in neither.
+	// healthy and open describe the cluster since observedAt. Both can be false.
 	healthy, open bool
-	at            time.Time
+	observedAt    time.Time
 	// last is the latest time at which a gap was open.
 	last   time.Time
 	credit time.Duration
-	// length is that of the latest gap.
+	// length is the duration of the latest gap.
 	length time.Duration
-	// inDebt counts the gaps since one began with enough credit for another like the one before it, including that one.
+	// inDebt counts consecutive gaps. It restarts at 1 when a gap begins with enough credit to cover the previous gap's
+	// length.
 	inDebt int
 }
 
 // advance accounts for the time since the last observation, and returns how much of it was a gap.
 func (g *gaps) advance(now time.Time) (lost time.Duration) {
-	switch elapsed := now.Sub(g.at); {
+	switch elapsed := now.Sub(g.observedAt); {
 	case g.open:
 		lost, g.length = elapsed, g.length+elapsed
 		g.credit, g.last = max(g.credit-elapsed, -maxCredit), now
 	case g.healthy:
 		g.credit = min(g.credit+elapsed/healthPerCredit, maxCredit)
 	}
-	g.at = now
+	g.observedAt = now
 	return lost
 }
 
@@ -64,13 +65,13 @@ func (r *record) pauseSoak(now time.Time) {
 	}
 }
 
-// noteGap sets Interrupted and Recovering of a started cluster that has this phase.
-func (p *pass) noteGap(c *clusterState, phase Phase) {
-	open := phase != Offline && slices.ContainsFunc(c.standings, func(s Standing) bool { return s.WasHealthy })
+// recordGap sets Interrupted and Recovering of a started cluster that has this phase.
+func (p *pass) recordGap(c *clusterState, phase Phase) {
+	open := phase != Offline && slices.ContainsFunc(c.statuses, func(s Standing) bool { return s.WasHealthy })
 	c.record.gaps.observe(phase == Succeeded, open)
 	interrupted := open && phase == Progressing
 	// Without crash detection, a crash loop looks like a series of short gaps.
-	recovering := interrupted && !c.record.gaps.isFlapping() && !slices.ContainsFunc(c.standings, func(s Standing) bool {
+	recovering := interrupted && !c.record.gaps.isFlapping() && !slices.ContainsFunc(c.statuses, func(s Standing) bool {
 		return s.Reading.State != dispatch.Healthy && !(s.WasHealthy && s.Reading.DetectsCrashes)
 	})
 	if open && !recovering {

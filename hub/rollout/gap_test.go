@@ -21,7 +21,7 @@ import (
 
 const hubDeadline = 10 * time.Minute
 
-// feedbackFleet is an engine whose readings come from real works, with feedback that a test sets.
+// feedbackFleet runs an engine against real ManifestWorks whose feedback the test controls.
 type feedbackFleet struct {
 	dispatch.Dispatcher
 	t        *testing.T
@@ -104,7 +104,7 @@ func (f *feedbackFleet) Owned(context.Context, dispatch.Owner) ([]dispatch.Work,
 	return works, nil
 }
 
-// after lets time pass, reconciles, and checks the first letters of the phases.
+// after advances the clock, reconciles, and checks the first letters of the phases.
 func (f *feedbackFleet) after(elapsed time.Duration, want string) {
 	f.t.Helper()
 	f.now = f.now.Add(elapsed)
@@ -130,9 +130,9 @@ func (f *feedbackFleet) check(want string) {
 }
 
 // report changes the feedback of a cluster or of one of its objects, and reconciles.
-func (f *feedbackFleet) report(where, feedback, want string) {
+func (f *feedbackFleet) report(key, feedback, want string) {
 	f.t.Helper()
-	f.feedback[where] = feedback
+	f.feedback[key] = feedback
 	f.after(0, want)
 }
 
@@ -148,7 +148,7 @@ var deadlines = map[time.Duration]clusterv1alpha1.RolloutStrategy{
 	30 * time.Minute: withDeadline(progressive("1", "0", 0), 30*time.Minute),
 }
 
-func TestTheDeadlineCountsFromTheLossOfHealth(t *testing.T) {
+func TestDeadlineStartsAtHealthLoss(t *testing.T) {
 	for deadline, strategy := range deadlines {
 		t.Run(deadline.String(), func(t *testing.T) {
 			f := newFeedbackFleet(t, strategy, "a")
@@ -176,7 +176,7 @@ func TestTheDeadlineCountsFromTheLossOfHealth(t *testing.T) {
 	}
 }
 
-func TestWithheldHealthClosesGatesAndFailsNothing(t *testing.T) {
+func TestWithheldHealthBlocksWithoutFailing(t *testing.T) {
 	f := newFeedbackFleet(t, withDeadline(progressive("1", "0", time.Hour), time.Minute), "a b")
 	f.after(0, "PW")
 	f.after(time.Second, "SW")
@@ -192,18 +192,18 @@ func TestWithheldHealthClosesGatesAndFailsNothing(t *testing.T) {
 	f.after(time.Minute, "SF")
 }
 
-// restart loses all memory, except for what an owner's status has.
+// restart discards all state except the owner's status.
 func (f *feedbackFleet) restart() {
 	f.plan.LastStatus = LastStatus{Revision: f.plan.Revision, OthersWereHealthy: true}
-	for _, standing := range f.progress.Standings {
-		if standing.Reading.State != dispatch.Healthy {
-			f.plan.LastStatus.Unhealthy = append(f.plan.LastStatus.Unhealthy, standing)
+	for _, status := range f.progress.Standings {
+		if status.Reading.State != dispatch.Healthy {
+			f.plan.LastStatus.Unhealthy = append(f.plan.LastStatus.Unhealthy, status)
 		}
 	}
 	f.engine = New(f, f.engine.options)
 }
 
-func TestARestartNeitherCausesNorForgetsAFailure(t *testing.T) {
+func TestRestartPreservesFailureState(t *testing.T) {
 	for deadline, strategy := range deadlines {
 		t.Run(deadline.String(), func(t *testing.T) {
 			f := newFeedbackFleet(t, strategy, "a")
@@ -237,7 +237,7 @@ func TestARestartNeitherCausesNorForgetsAFailure(t *testing.T) {
 	}
 }
 
-func TestAWorkThatIsNewerThanTheStatusWasNotHealthy(t *testing.T) {
+func TestWorkNewerThanStatusHasNoHistory(t *testing.T) {
 	f := newFeedbackFleet(t, clusterv1alpha1.RolloutStrategy{}, "a")
 	f.after(0, "P")
 	f.after(0, "S")
@@ -248,7 +248,7 @@ func TestAWorkThatIsNewerThanTheStatusWasNotHealthy(t *testing.T) {
 	f.after(hubDeadline, "F")
 }
 
-func TestAGapPausesMinSuccessTime(t *testing.T) {
+func TestGapPausesMinSuccessTime(t *testing.T) {
 	for claim, left := range map[string]time.Duration{capability.CrashDetection: 20 * time.Minute, capability.Helm: time.Hour} {
 		t.Run(claim, func(t *testing.T) {
 			f := newFeedbackFleet(t, progressive("1", "0", time.Hour), "a b")
@@ -270,7 +270,7 @@ func TestAGapPausesMinSuccessTime(t *testing.T) {
 	}
 }
 
-func TestAFlappingClusterCompletesNoSoak(t *testing.T) {
+func TestFlappingClusterRestartsSoak(t *testing.T) {
 	for _, cycle := range [][2]time.Duration{{time.Minute, time.Minute}, {2 * time.Second, time.Second}, {10 * time.Minute, 9 * time.Minute}} {
 		f := newFeedbackFleet(t, progressive("1", "0", 5*cycle[0]), "a b")
 		f.after(0, "PW")
@@ -285,7 +285,7 @@ func TestAFlappingClusterCompletesNoSoak(t *testing.T) {
 	}
 }
 
-func TestNoClusterStartsDuringAGapThatCouldStopTheRollout(t *testing.T) {
+func TestGapBlocksAdmission(t *testing.T) {
 	for maxFailures, want := range map[string]string{"0": "PSW", "1": "PSP"} {
 		f := newFeedbackFleet(t, progressive("2", maxFailures, time.Minute), "a b c")
 		f.after(0, "PPW")
@@ -298,7 +298,7 @@ func TestNoClusterStartsDuringAGapThatCouldStopTheRollout(t *testing.T) {
 	}
 }
 
-func TestAGapOfOneObjectChangesNoDeadlineOfAnother(t *testing.T) {
+func TestGapDeadlinesArePerObject(t *testing.T) {
 	f := newFeedbackFleet(t, withDeadline(progressive("1", "0", 0), time.Minute), "a")
 	objects := func(value string) []Object {
 		return []Object{object(t, "db", "1"), object(t, "cache", value), object(t, "web", value, "db")}
@@ -331,8 +331,8 @@ func TestUpdateProgressFollowsAGap(t *testing.T) {
 	f.after(time.Hour, "SS")
 	update := func(want string, recovering int, changes ...Change) {
 		t.Helper()
-		if enough, err := f.engine.UpdateProgress(t.Context(), f.plan, &f.progress, changes); !enough || err != nil || f.progress.Recovering != recovering {
-			t.Fatalf("it is enough: %t, with %d recovering: %v", enough, f.progress.Recovering, err)
+		if handled, err := f.engine.UpdateProgress(t.Context(), f.plan, &f.progress, changes); !handled || err != nil || f.progress.Recovering != recovering {
+			t.Fatalf("handled: %t, with %d recovering: %v", handled, f.progress.Recovering, err)
 		}
 		f.check(want)
 	}

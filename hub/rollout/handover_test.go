@@ -23,14 +23,14 @@ import (
 // and ! for a release.
 type handoverCluster struct {
 	dispatch.Dispatcher
-	t       *testing.T
-	engine  *Engine
-	now     time.Time
-	isOld   bool
-	works   map[string]dispatch.Work
-	states  map[string]dispatch.WorkState
-	log     []string
-	related []Peer
+	t         *testing.T
+	engine    *Engine
+	now       time.Time
+	oldAgent  bool
+	works     map[string]dispatch.Work
+	states    map[string]dispatch.WorkState
+	log       []string
+	neighbors []Peer
 }
 
 func newHandoverCluster(t *testing.T) *handoverCluster {
@@ -40,7 +40,7 @@ func newHandoverCluster(t *testing.T) *handoverCluster {
 }
 
 func (c *handoverCluster) EnsureNamespace(context.Context, string, string) error { return nil }
-func (c *handoverCluster) HandsOver(context.Context, string) (bool, error)       { return !c.isOld, nil }
+func (c *handoverCluster) HandsOver(context.Context, string) (bool, error)       { return !c.oldAgent, nil }
 
 func (c *handoverCluster) Transfer(_ context.Context, work dispatch.Work, to dispatch.Owner) error {
 	state := c.states[work.Name]
@@ -78,11 +78,11 @@ func (c *handoverCluster) Amend(_ context.Context, work dispatch.Work, statement
 
 func (c *handoverCluster) write(verb string, work dispatch.Work, revision string, statement *handover.Statement) {
 	work.Annotations = map[string]string{dispatch.RevisionAnnotation: revision, handover.Annotation: statement.Encode()}
-	said := *cmp.Or(statement, &handover.Statement{})
+	stored := *cmp.Or(statement, &handover.Statement{})
 	c.works[work.Name] = work
-	c.states[work.Name] = dispatch.WorkState{Owner: work.Owner.UID, Revision: revision, Handover: said, Stale: verb == "~"}
-	entry := verb + work.Object + map[bool]string{true: "!"}[said.Release] + strings.Repeat("?", len(said.Unknown))
-	for _, successor := range said.Successors {
+	c.states[work.Name] = dispatch.WorkState{Owner: work.Owner.UID, Revision: revision, Handover: stored, Stale: verb == "~"}
+	entry := verb + work.Object + map[bool]string{true: "!"}[stored.Release] + strings.Repeat("?", len(stored.Unknown))
+	for _, successor := range stored.Successors {
 		if successor.Name != work.Object {
 			entry += ":" + successor.Name
 		}
@@ -124,7 +124,7 @@ func (c *handoverCluster) reconcile(app, components string, siblings []Peer, wan
 	c.engine.Announce(Announcement{
 		Owner: owner, Objects: objects, Clusters: sets.New("dev-eu"), Siblings: siblings,
 		Neighbors: func(context.Context) ([]Peer, error) {
-			return slices.DeleteFunc(slices.Clone(c.related), func(peer Peer) bool { return peer.Key.Name == app }), nil
+			return slices.DeleteFunc(slices.Clone(c.neighbors), func(peer Peer) bool { return peer.Key.Name == app }), nil
 		},
 	})
 	works, err := c.engine.Works(ctx, owner)
@@ -143,7 +143,7 @@ func peer(name string) []Peer {
 	return []Peer{{Key: keyOf(dispatch.Owner{Namespace: "shop", Name: name})}}
 }
 
-func TestHandoverCostsOrdinaryEditsNoWrites(t *testing.T) {
+func TestHandoverAddsNoWritesToEdits(t *testing.T) {
 	c := newHandoverCluster(t)
 	for _, edit := range [][2]string{{"a1 b1", "+a +b"}, {"a2 b1", "+a"}, {"a3 b2", "+a:b +b:a"}, {"a3 b3", "+b"}, {"a3 b4", "+b"}, {"a3 b4", ""}} {
 		c.reconcile("app", edit[0], nil, edit[1])
@@ -151,7 +151,7 @@ func TestHandoverCostsOrdinaryEditsNoWrites(t *testing.T) {
 	}
 }
 
-func TestHandoverWithdrawsOnlyAfterSuccessorsHaveArrived(t *testing.T) {
+func TestHandoverWaitsForSuccessors(t *testing.T) {
 	c := newHandoverCluster(t)
 	c.reconcile("app", "a1", nil, "+a")
 	c.arrive(true)
@@ -178,7 +178,7 @@ func TestHandoverRepairsStatementsOfRevertedChanges(t *testing.T) {
 	c.reconcile("app", "a2 b1 c1", nil, "")
 }
 
-func TestHandoverTellsANewDependencyOfTheUpdateThatWaitsForIt(t *testing.T) {
+func TestHandoverToNewDependency(t *testing.T) {
 	c := newHandoverCluster(t)
 	c.reconcile("app", "a1", nil, "+a")
 	c.arrive(true)
@@ -192,39 +192,39 @@ func TestHandoverWaitsForSiblings(t *testing.T) {
 	c.reconcile("one", "a1", peer("two"), "~a:b")
 }
 
-func TestHandoverTransfersAComponentOfTheSameNameOnlyToASibling(t *testing.T) {
+func TestHandoverTransfersOnlyToSiblings(t *testing.T) {
 	for want, siblings := range map[string][]Peer{">a": peer("new"), "-a": nil} {
 		c := newHandoverCluster(t)
 		c.reconcile("old", "a1", nil, "+a")
 		c.arrive(true)
-		c.related = peer("new")
+		c.neighbors = peer("new")
 		c.reconcile("new", "a2*", nil, "")
 		c.reconcile("old", "", siblings, want)
 	}
 }
 
-func TestHandoverWaitsForNeighborsForALimitedTime(t *testing.T) {
+func TestHandoverNeighborTimeout(t *testing.T) {
 	c := newHandoverCluster(t)
 	c.reconcile("old", "a1", nil, "+a")
-	c.related = peer("new")
+	c.neighbors = peer("new")
 	c.reconcile("new", "b1*", nil, "")
 	c.reconcile("old", "", nil, "~a!")
 	c.arrive(true)
 	c.reconcile("old", "", nil, "")
-	c.now = c.now.Add(neighborPatience)
+	c.now = c.now.Add(neighborTimeout)
 	c.reconcile("old", "", nil, "-a")
 }
 
 func TestHandoverLeavesOldAgentsAlone(t *testing.T) {
 	c := newHandoverCluster(t)
-	c.isOld = true
+	c.oldAgent = true
 	c.reconcile("app", "a1 b1", nil, "+a +b")
 	c.reconcile("app", "a2 c1", nil, "+a +c -b")
 }
 
-func TestHandoverWaitNamesWhatIsAwaited(t *testing.T) {
+func TestHandoverWaitMessage(t *testing.T) {
 	successors := []handover.Successor{{Name: "shop-new"}}
-	for _, row := range []struct {
+	for _, test := range []struct {
 		statement *handover.Statement
 		deleting  bool
 		want      string
@@ -236,9 +236,9 @@ func TestHandoverWaitNamesWhatIsAwaited(t *testing.T) {
 		{&handover.Statement{Release: true, Unknown: []string{"Application refused"}}, false, "Application refused"},
 		{&handover.Statement{Release: true}, false, "other Applications of the namespace"},
 	} {
-		got := HandoverWait([]dispatch.Work{{Deleting: row.deleting, Annotations: map[string]string{handover.Annotation: row.statement.Encode()}}})
-		if !strings.Contains(got, row.want) || (got == "") != (row.want == "") {
-			t.Errorf("%+v gives %q, want %q", row.statement, got, row.want)
+		got := HandoverWait([]dispatch.Work{{Deleting: test.deleting, Annotations: map[string]string{handover.Annotation: test.statement.Encode()}}})
+		if !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%+v: got %q, want %q", test.statement, got, test.want)
 		}
 	}
 }

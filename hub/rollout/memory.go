@@ -11,27 +11,28 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// memory is what the engine knows about the rollout of a revision that works do not show. It is lost in a restart.
+// memory holds the rollout state of a revision that cannot be derived from works. It is lost on restart.
 type memory struct {
 	revision string
 	records  map[string]*record
-	// joined are the waiting clusters that had nothing when they began to wait, whatever the revision. If others lack a part of the stable
-	// revision, it was removed on purpose. After a restart it is nil, and the annotations of works are used instead.
+	// joined holds the waiting clusters that were empty when they began to wait, across revisions. If any other cluster
+	// lacks part of the stable revision, it was removed on purpose. After a restart joined is nil, and work annotations
+	// are used instead.
 	joined sets.Set[string]
-	// removal is the success of all selected clusters, which lets others be emptied.
+	// removal tracks the verification of the selected clusters, which allows emptying others.
 	removal success
-	// asking has, for each dependent, since when it lacks nothing but its cluster's answer.
-	asking sync.Map
+	// queriedAt maps each dependent to the time since which it has waited only for its cluster's answer.
+	queriedAt sync.Map
 }
 
-// record is the memory of one cluster.
+// record is the in-memory state of one cluster.
 type record struct {
 	variant string
-	// started: the cluster was given the revision, which the cache of works may not show yet.
+	// started is set once the revision was delivered, which the work cache may not show yet.
 	started bool
-	// superseded: the cluster was given another variant of the revision, and not this one yet.
+	// superseded is set if the cluster received another variant of the revision, but not this one yet.
 	superseded bool
-	// failed: the cluster had failed when it was last available.
+	// failed is set if the cluster had failed when it was last available.
 	failed bool
 	// success is nil unless the cluster was healthy or recovering when the strategy was last evaluated.
 	success *success
@@ -45,10 +46,10 @@ func (e *Engine) memoryOf(plan *Plan) *memory {
 		*m = memory{revision: plan.Revision, records: map[string]*record{}, joined: m.joined}
 	}
 	if plan.Paused { // answers expire during a pause
-		m.asking.Clear()
-		for _, one := range m.records {
-			if one.success != nil {
-				one.success.asking = time.Time{}
+		m.queriedAt.Clear()
+		for _, rec := range m.records {
+			if rec.success != nil {
+				rec.success.queriedAt = time.Time{}
 			}
 		}
 	}
@@ -57,33 +58,33 @@ func (e *Engine) memoryOf(plan *Plan) *memory {
 
 // recordOf returns the record of a member, which is reset when its variant changes.
 func (m *memory) recordOf(member *Member) *record {
-	known := m.records[member.Cluster]
-	if known == nil {
-		known = &record{variant: member.Variant}
-		m.records[member.Cluster] = known
+	rec := m.records[member.Cluster]
+	if rec == nil {
+		rec = &record{variant: member.Variant}
+		m.records[member.Cluster] = rec
 	}
-	if member.Blocked == nil && known.variant != member.Variant {
-		*known = record{variant: member.Variant, superseded: known.started || known.superseded}
+	if member.Blocked == nil && rec.variant != member.Variant {
+		*rec = record{variant: member.Variant, superseded: rec.started || rec.superseded}
 	}
-	return known
+	return rec
 }
 
-// forgetOthers makes clusters that are not selected start again if they return. Only their failures are kept.
-func (m *memory) forgetOthers(selected map[string]*clusterState) {
-	for name, one := range m.records {
+// forgetDeselected resets deselected clusters, so that they start over if they return. Only their failures are kept.
+func (m *memory) forgetDeselected(selected map[string]*clusterState) {
+	for name, rec := range m.records {
 		switch {
 		case selected[name] != nil:
-		case one.failed:
-			one.started, one.success, one.gaps = false, nil, gaps{}
+		case rec.failed:
+			rec.started, rec.success, rec.gaps = false, nil, gaps{}
 		default:
 			delete(m.records, name)
 		}
 	}
 }
 
-// recall finds out after a restart which clusters have the revision with another ServiceAccount than it has now, and which of these have
-// failed. Content that another version of the hub has built is not recalled, so it is rolled out again.
-func (p *pass) recall(ctx context.Context) error {
+// restoreRecords finds, after a restart, the clusters that have the revision with an outdated ServiceAccount, and which
+// of them have failed. Content built by another hub version is not recognized, so it is rolled out again.
+func (p *pass) restoreRecords(ctx context.Context) error {
 	if p.plan.Paused || isAllAtOnce(p.plan.Strategy) || p.plan.Former == nil {
 		return nil
 	}
@@ -94,36 +95,36 @@ func (p *pass) recall(ctx context.Context) error {
 		if c.record.started || c.record.superseded || !slices.ContainsFunc(p.works[c.name], differs) {
 			continue
 		}
-		standings, err := p.readExisting(ctx, c)
+		statuses, err := p.readExisting(ctx, c)
 		if err != nil {
 			return err
 		}
-		if len(standings) > 0 {
-			phase, _ := assess(&p.plan, p.observe(c), standings, p.options.Now())
+		if len(statuses) > 0 {
+			phase, _ := assess(&p.plan, p.observe(c), statuses, p.options.Now())
 			c.record.started, c.record.failed = true, c.record.failed || phase == Failed
 		}
 	}
 	return nil
 }
 
-// readExisting returns the standings of what a cluster has, or nothing if some of it is of no stored revision.
+// readExisting returns the statuses of a cluster's works, or nil if any of them belongs to no stored revision.
 func (p *pass) readExisting(ctx context.Context, c *clusterState) ([]Standing, error) {
 	former, err := p.formerOf(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	var standings []Standing
+	var statuses []Standing
 	for _, work := range p.works[c.name] {
-		has, known := former.Contents[keyOfWork(work)]
+		stored, known := former.Contents[keyOfWork(work)]
 		if !known {
 			return nil, nil
 		}
-		history := p.history.on(c.name)
-		reading, err := p.dispatcher.Read(ctx, dispatch.Delivery{Cluster: c.name, Owner: p.plan.Owner, Content: has.of, History: history.of(work.Name, p.gapDeadline)})
+		history := p.history.forCluster(c.name)
+		feedback, err := p.dispatcher.Read(ctx, dispatch.Delivery{Cluster: c.name, Owner: p.plan.Owner, Content: stored.original, History: history.forWork(work.Name, p.gapDeadline)})
 		if err != nil {
 			return nil, err
 		}
-		standings = append(standings, Standing{Object: has.by.Name, Cluster: c.name, Reading: reading, WasHealthy: history.note(work.Name, reading)})
+		statuses = append(statuses, Standing{Object: stored.object.Name, Cluster: c.name, Reading: feedback, WasHealthy: history.record(work.Name, feedback)})
 	}
-	return standings, nil
+	return statuses, nil
 }

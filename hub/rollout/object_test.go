@@ -14,7 +14,7 @@ var configMaps = schema.GroupVersionResource{Version: "v1", Resource: "configmap
 // shop owns everything in these tests.
 var shop = dispatch.Owner{Kind: "Application", Namespace: "shop", Name: "shop", UID: "shop"}
 
-// object has a value, which can change, and dependencies.
+// object returns a ConfigMap with the given value and dependencies.
 func object(t *testing.T, name, value string, dependsOn ...string) Object {
 	t.Helper()
 	content, err := dispatch.NewContent(&unstructured.Unstructured{Object: map[string]any{

@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// Order sorts objects so that each one comes after all that it depends on. Those that stand on chains of the same length keep their
-// order. When dependencies go round in a circle it returns that circle instead.
+// Order sorts objects topologically, dependencies first. Objects of equal depth keep their order. If the dependencies
+// form a cycle, it returns the cycle instead.
 func Order(objects []Object) (ordered []Object, cycle []string) {
 	byName := make(map[string]Object, len(objects))
 	for _, object := range objects {
@@ -13,7 +13,7 @@ func Order(objects []Object) (ordered []Object, cycle []string) {
 	}
 	depth := map[string]int{}
 	for _, object := range objects {
-		if cycle := measure(object.Name, byName, depth, nil); cycle != nil {
+		if cycle := computeDepth(object.Name, byName, depth, nil); cycle != nil {
 			return nil, cycle
 		}
 	}
@@ -22,9 +22,8 @@ func Order(objects []Object) (ordered []Object, cycle []string) {
 	return ordered, nil
 }
 
-// measure sets the depth of an object, the length of the longest chain that it stands on, and returns the circle that it ran into, if
-// any.
-func measure(name string, byName map[string]Object, depth map[string]int, path []string) []string {
+// computeDepth records the length of an object's longest dependency chain. It returns a cycle if it finds one.
+func computeDepth(name string, byName map[string]Object, depth map[string]int, path []string) []string {
 	if at := slices.Index(path, name); at >= 0 {
 		return append(slices.Clone(path[at:]), name)
 	}
@@ -33,7 +32,7 @@ func measure(name string, byName map[string]Object, depth map[string]int, path [
 	}
 	deepest := 0
 	for _, dependency := range byName[name].DependsOn {
-		if cycle := measure(dependency, byName, depth, append(path, name)); cycle != nil {
+		if cycle := computeDepth(dependency, byName, depth, append(path, name)); cycle != nil {
 			return cycle
 		}
 		deepest = max(deepest, depth[dependency]+1)

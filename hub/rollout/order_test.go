@@ -6,8 +6,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// needs makes objects from name → what it depends on, in the order given.
-func needs(edges ...[]string) []Object {
+// graph builds objects from lists of a name followed by its dependencies.
+func graph(edges ...[]string) []Object {
 	var objects []Object
 	for _, edge := range edges {
 		objects = append(objects, Object{Name: edge[0], DependsOn: edge[1:]})
@@ -21,14 +21,14 @@ func TestOrder(t *testing.T) {
 		order   []string
 		cycle   []string
 	}{
-		"One":        {needs([]string{"a"}), []string{"a"}, nil},
-		"Chain":      {needs([]string{"c", "b"}, []string{"b", "a"}, []string{"a"}), []string{"a", "b", "c"}, nil},
-		"Diamond":    {needs([]string{"d", "b", "c"}, []string{"b", "a"}, []string{"c", "a"}, []string{"a"}), []string{"a", "b", "c", "d"}, nil},
-		"LongestWay": {needs([]string{"c", "a", "b"}, []string{"a"}, []string{"b", "a"}), []string{"a", "b", "c"}, nil},
-		"Apart":      {needs([]string{"b"}, []string{"a"}), []string{"b", "a"}, nil},
-		"Self":       {needs([]string{"a", "a"}), nil, []string{"a", "a"}},
-		"Pair":       {needs([]string{"a", "b"}, []string{"b", "a"}), nil, []string{"a", "b", "a"}},
-		"TailFirst":  {needs([]string{"x", "a"}, []string{"a", "b"}, []string{"b", "c"}, []string{"c", "a"}), nil, []string{"a", "b", "c", "a"}},
+		"One":         {graph([]string{"a"}), []string{"a"}, nil},
+		"Chain":       {graph([]string{"c", "b"}, []string{"b", "a"}, []string{"a"}), []string{"a", "b", "c"}, nil},
+		"Diamond":     {graph([]string{"d", "b", "c"}, []string{"b", "a"}, []string{"c", "a"}, []string{"a"}), []string{"a", "b", "c", "d"}, nil},
+		"LongestPath": {graph([]string{"c", "a", "b"}, []string{"a"}, []string{"b", "a"}), []string{"a", "b", "c"}, nil},
+		"Independent": {graph([]string{"b"}, []string{"a"}), []string{"b", "a"}, nil},
+		"Self":        {graph([]string{"a", "a"}), nil, []string{"a", "a"}},
+		"Pair":        {graph([]string{"a", "b"}, []string{"b", "a"}), nil, []string{"a", "b", "a"}},
+		"TailFirst":   {graph([]string{"x", "a"}, []string{"a", "b"}, []string{"b", "c"}, []string{"c", "a"}), nil, []string{"a", "b", "c", "a"}},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -6,24 +6,25 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// atOnce bounds how much is done for one owner at the same moment, such as how many clusters its objects are written to. Within a cluster the
-// order of dependencies rules.
-const atOnce = 16
+// maxParallel bounds the concurrent operations for one owner, such as writes to different clusters. Within a cluster,
+// objects are written in dependency order.
+const maxParallel = 16
 
-// InParallel does something for each index below count, and returns every error. What fails does not hold up the rest.
+// InParallel calls do concurrently for each index below count, and joins the errors. A failure does not cancel the
+// other calls.
 func InParallel(count int, do func(index int) error) error {
-	if count == 1 { // as for most events
+	if count == 1 { // fast path for most events
 		return do(0)
 	}
-	failures := make([]error, count)
+	errs := make([]error, count)
 	var group errgroup.Group
-	group.SetLimit(atOnce)
+	group.SetLimit(maxParallel)
 	for i := range count {
 		group.Go(func() error {
-			failures[i] = do(i)
+			errs[i] = do(i)
 			return nil
 		})
 	}
-	_ = group.Wait() // the functions report through failures
-	return errors.Join(failures...)
+	_ = group.Wait() // errors are collected in errs
+	return errors.Join(errs...)
 }

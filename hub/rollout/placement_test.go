@@ -14,46 +14,46 @@ import (
 )
 
 const (
-	// simulated clusters may join, of which most have.
-	simulated = 300
+	// fleetSize is the number of simulated clusters. Most have joined initially.
+	fleetSize = 300
 	steps     = 1000
 )
 
-// placed is an owner that follows a Placement on a hub where everything changes all the time.
-type placed struct {
+// placementFixture is an owner that follows a Placement on a hub with constant churn.
+type placementFixture struct {
 	*hub
-	*world
+	*fakeOCM
 	objects []Object
 	names   map[string]string
 }
 
-// reconcile is what a controller does on every event.
-func (p *placed) reconcile() Left {
+// reconcile mimics a controller's response to an event.
+func (p *placementFixture) reconcile() Left {
 	p.t.Helper()
 	placement := corev1alpha1.ApplicationPlacement{PlacementRef: &corev1alpha1.PlacementReference{Name: "all"}}
 	works, err := p.Works(p.t.Context(), shop)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	fleet, chosen, err := Select(p.t.Context(), &p.cached, "shop", placement)
+	fleet, selection, err := Select(p.t.Context(), &p.cached, "shop", placement)
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	wanted := map[string]map[string]string{}
 	var targets []Target
-	for _, cluster := range chosen.Clusters {
+	for _, cluster := range selection.Clusters {
 		wanted[cluster] = p.names
 		targets = append(targets, Target{Cluster: cluster, Objects: p.objects})
 	}
-	standings, err := p.Deliver(p.t.Context(), shop, targets, works)
+	statuses, err := p.Deliver(p.t.Context(), shop, targets, works)
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	left, err := p.Remove(p.t.Context(), Removal{
-		Owner: shop.UID, Works: works, Wanted: wanted, Standings: standings, Fleet: fleet, IsCurrent: isCurrent,
+		Owner: shop.UID, Works: works, Wanted: wanted, Standings: statuses, Fleet: fleet, IsCurrent: isCurrent,
 		SelectLive: func(ctx context.Context) (Fleet, sets.Set[string], error) {
-			fleet, chosen, err := Select(ctx, &p.api, "shop", placement)
-			return fleet, sets.New(chosen.Clusters...), err
+			fleet, selection, err := Select(ctx, &p.api, "shop", placement)
+			return fleet, sets.New(selection.Clusters...), err
 		},
 	})
 	if err != nil {
@@ -62,29 +62,29 @@ func (p *placed) reconcile() Left {
 	return left
 }
 
-// settle lets OCM decide, and the hub hear of everything, with pauses in between.
-func (p *placed) settle() {
+// settle runs OCM's placement controller and syncs the cache, with random pauses.
+func (p *placementFixture) settle() {
 	pause := func() { p.now = p.now.Add(time.Duration(p.random.IntN(3000)) * time.Millisecond) }
 	for writes := p.decide(); len(writes) > 0; writes = p.decide() {
 		for _, write := range writes {
 			p.write("decision", write)
 			pause()
-			for p.random.IntN(3) > 0 && p.hear() {
-				if p.random.IntN(3) == 0 { // events that come together are one
+			for p.random.IntN(3) > 0 && p.syncNext() {
+				if p.random.IntN(3) == 0 { // events are coalesced
 					p.reconcile()
 				}
 			}
 		}
 	}
-	for p.hear() {
+	for p.syncNext() {
 	}
 	p.reconcile()
 }
 
-// change does something to the fleet that happens to fleets.
-func (p *placed) change() string {
-	name := fmt.Sprintf("cluster-%03d", p.random.IntN(simulated))
-	marks := []string{"env=prod", "group=" + []string{"", "", "first", "canary"}[p.random.IntN(4)]}
+// change applies a random change to the fleet, and describes it.
+func (p *placementFixture) change() string {
+	name := fmt.Sprintf("cluster-%03d", p.random.IntN(fleetSize))
+	labels := []string{"env=prod", "group=" + []string{"", "", "first", "canary"}[p.random.IntN(4)]}
 	switch p.random.IntN(8) {
 	case 0:
 		p.set(name)
@@ -93,12 +93,12 @@ func (p *placed) change() string {
 		p.set(name, "env=dev")
 		return name + " leaves production"
 	case 2:
-		p.set(name, append(marks, "down")...)
-		return name + " is not heard of"
-	case 3: // a relabelling in two steps, of which OCM sees each
+		p.set(name, append(labels, "down")...)
+		return name + " is unreachable"
+	case 3: // OCM observes both steps of the relabeling
 		p.set(name, "group=first")
 		p.settle()
-		p.set(name, marks...)
+		p.set(name, labels...)
 		return name + " is relabelled in two steps"
 	case 4:
 		p.bind(false)
@@ -107,14 +107,14 @@ func (p *placed) change() string {
 		return "the binding is replaced"
 	case 5:
 		p.restart()
-		return "the hub starts anew"
+		return "the hub restarts"
 	default:
-		p.set(name, marks...)
+		p.set(name, labels...)
 		return name + " joins, comes back, or changes its group"
 	}
 }
 
-func (p *placed) selected() sets.Set[string] {
+func (p *placementFixture) selected() sets.Set[string] {
 	all := sets.New[string]()
 	for _, clusters := range p.chosen() {
 		all.Insert(clusters...)
@@ -122,14 +122,14 @@ func (p *placed) selected() sets.Set[string] {
 	return all
 }
 
-// Whatever happens to a fleet: what runs on a cluster that was selected before and is selected after is never deleted, not even for the
-// moment that OCM takes to write its decisions. What runs on others is gone in the end.
-func TestNothingIsRemovedByAccident(t *testing.T) {
+// Under any churn, a cluster that is selected before and after a change is never emptied, even if it drops out while
+// OCM writes its decisions. Other clusters are eventually emptied.
+func TestPlacementChurnKeepsSelectedClusters(t *testing.T) {
 	seed := rand.Uint64()
-	p := &placed{hub: newHub(t), world: newWorld(rand.New(rand.NewPCG(seed, 0))), objects: []Object{object(t, "web", "1")}}
+	p := &placementFixture{hub: newHub(t), fakeOCM: newFakeOCM(rand.New(rand.NewPCG(seed, 0))), objects: []Object{object(t, "web", "1")}}
 	p.names = map[string]string{nameOf("web"): "web"}
 	p.bind(true)
-	for i := range simulated {
+	for i := range fleetSize {
 		if i%10 > 0 {
 			p.set(fmt.Sprintf("cluster-%03d", i), "env=prod")
 		}
@@ -137,20 +137,20 @@ func TestNothingIsRemovedByAccident(t *testing.T) {
 	p.settle()
 	removed := 0
 	for step := range steps {
-		p.by.Take()
+		p.fake.Take()
 		before := p.selected()
-		what := p.change()
+		description := p.change()
 		p.settle()
 		stays := before.Intersection(p.selected())
-		for _, entry := range strings.Fields(p.by.Take()) {
+		for _, entry := range strings.Fields(p.fake.Take()) {
 			if cluster, deleted := strings.CutPrefix(strings.TrimSuffix(entry, "/web"), "-"); deleted {
 				removed++
 				if stays.Has(cluster) {
-					t.Fatalf("seed %d, step %d: %s, and %s loses what it has", seed, step, what, cluster)
+					t.Fatalf("seed %d, step %d: %s, and %s was emptied", seed, step, description, cluster)
 				}
 			}
 		}
-		p.by.Finish()
+		p.fake.Finish()
 		p.now = p.now.Add(time.Duration(p.random.IntN(30)) * time.Second)
 		p.reconcile()
 	}

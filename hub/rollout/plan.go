@@ -15,12 +15,12 @@ type Plan struct {
 	Owner dispatch.Owner
 	// Revision names the content of the objects.
 	Revision string
-	// Objects are what clusters should have, in the order of dependencies, unless their Member has others.
+	// Objects are the desired objects in dependency order. Member.Objects overrides them.
 	Objects []Object
 	// Members are the selected clusters. Their phases are ignored.
 	Members  []Member
 	Strategy clusterv1alpha1.RolloutStrategy
-	// Paused: no cluster gets anything new.
+	// Paused withholds new content from all clusters.
 	Paused bool
 	// Prerequisites must be healthy on a cluster before the revision starts there. The owner must have announced itself.
 	Prerequisites []Prerequisite
@@ -42,30 +42,30 @@ type Former struct {
 	Objects  []Object
 	Variant  string
 	Contents Contents
-	// Protected is set while the owner has deletion protection. It has the same contents with protection, which clusters get whatever they
-	// wait for: it must be there before they lose anything.
+	// Protected is set while the owner has deletion protection. It holds the same contents with protection enabled.
+	// Even waiting clusters receive them, because protection must be in place before any removal.
 	Protected Contents
-	// For replaces the other fields for one cluster, if it is set. Works are all that the owner has there. It is called only for clusters
-	// that keep something or have joined, and never concurrently.
+	// For, if set, overrides the other fields for one cluster, given all of the owner's works there. It is called only
+	// for clusters that keep content or have just joined, and never concurrently.
 	For func(ctx context.Context, cluster string, works []dispatch.Work) (Former, error)
 }
 
-// Contents are the objects of all stored revisions, by the name of their work and the hash of its content.
+// Contents indexes the objects of all stored revisions by work name and content hash.
 type Contents map[[2]string]replacement
 
-// replacement is what a cluster gets that keeps some content. It is usually the same content.
+// replacement is the object to deliver to a cluster that keeps the original content. Usually the two are the same.
 type replacement struct {
-	of *dispatch.Content
-	by Object
+	original *dispatch.Content
+	object   Object
 }
 
 // Add adds the objects of a revision.
 func (c Contents) Add(objects []Object) { c.Replace(objects, objects) }
 
-// Replace says that clusters which keep some objects get others in their place, one for each.
-func (c Contents) Replace(objects, by []Object) {
+// Replace records that a cluster that keeps objects[i] receives replacements[i] instead.
+func (c Contents) Replace(objects, replacements []Object) {
 	for i, object := range objects {
-		c[keyOfContent(object.Content)] = replacement{object.Content, by[i]}
+		c[keyOfContent(object.Content)] = replacement{object.Content, replacements[i]}
 	}
 }
 
@@ -83,25 +83,27 @@ type Progress struct {
 	Members []Member
 	// Standings has one entry for each object of each member, in the order of Members.
 	Standings []Standing
-	// Stopped: more clusters have failed than the strategy allows.
+	// Stopped is set if more clusters have failed than the strategy allows.
 	Stopped bool
-	// Recovering counts the members that are.
+	// Recovering is the number of recovering members.
 	Recovering int
 	// Next is when the strategy's next progressDeadline after a delivery, or its next minSuccessTime, ends. It can be zero.
 	Next time.Time
 	// Due is when the progress can change without an event, or zero. It is no later than Next.
 	Due time.Time
-	// Wanted is that of a Removal.
+	// Wanted is the input for Removal.Wanted.
 	Wanted map[string]map[string]string
-	// Unprotected is that of a Removal: the clusters with works that are kept, and do not have the owner's deletion protection yet.
+	// Unprotected is the input for Removal.Unprotected: the clusters whose kept works still lack the owner's deletion
+	// protection.
 	Unprotected sets.Set[string]
-	// Everywhere: at the time of Roll, no member was waiting, no other works existed, and the strategy had no progressDeadline.
+	// Everywhere is set if, during Roll, no member was waiting, no other works existed, and the strategy had no
+	// progressDeadline.
 	Everywhere bool
-	// Updated are the indexes of the members whose phase or standings the last UpdateProgress may have changed.
+	// Updated are the indexes of the members whose phase or statuses the last UpdateProgress may have changed.
 	Updated []int
 
 	rollout *rollout
 }
 
-// StandingsOf returns the standings of the member with an index. The progress must come from Roll.
-func (p Progress) StandingsOf(member int) []Standing { return p.rollout.members[member].standings }
+// StandingsOf returns the object statuses of the member at an index. The progress must come from Roll.
+func (p Progress) StandingsOf(member int) []Standing { return p.rollout.members[member].statuses }

@@ -12,9 +12,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Prerequisite is something of other owners that must be healthy on a cluster before a revision starts there.
+// Prerequisite is a dependency on other owners, which must be healthy on a cluster before a revision starts there.
 type Prerequisite struct {
-	// Providers count on the clusters that they select. All of those must be ready.
+	// Providers apply to the clusters that they select. All that apply must be ready.
 	Providers []Provider
 	// Missing is the message for a cluster that no provider selects. If it is empty, such a cluster does not wait.
 	Missing string
@@ -25,16 +25,16 @@ type Prerequisite struct {
 // Provider is one part of a Prerequisite.
 type Provider struct {
 	Clusters sets.Set[string]
-	// Obstacle is the message while it cannot be ready anywhere.
+	// Obstacle, if set, explains why the provider cannot be ready on any cluster.
 	Obstacle string
-	// Owner must be healthy with all that it has announced. It may be nil.
+	// Owner must be healthy with all objects that it has announced. It may be nil.
 	Owner *Peer
 }
 
-// prerequisitesGate is the name under which a cluster is asked to confirm its prerequisites. No object can have it.
+// prerequisitesGate is the key of the heartbeat that confirms prerequisites. It is not a valid object name.
 var prerequisitesGate = Object{Name: "/prerequisites"}
 
-// reachabilityDispatcher is a Dispatcher that can tell why a cluster cannot be reached, without a work.
+// reachabilityDispatcher is a Dispatcher that can report why a cluster is unreachable without reading a work.
 type reachabilityDispatcher interface {
 	Unreachable(ctx context.Context, cluster string) (*dispatch.Reading, error)
 }
@@ -51,7 +51,8 @@ func (p *Plan) prerequisitesFor(target Target, works []dispatch.Work) []Prerequi
 	return p.Prerequisites
 }
 
-// awaitPrerequisites returns the reading of the objects that cannot be written yet, or nil if they can. It decides once for all objects.
+// awaitPrerequisites returns the feedback to report while prerequisites block writes, or nil. The result is cached for
+// all objects.
 func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Reading, error) {
 	if c.awaiting != nil {
 		return c.awaiting, nil
@@ -64,7 +65,7 @@ func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Reading, er
 		c.prerequisites, c.passedGate = nil, true
 		return nil, nil
 	}
-	if dispatcher, ok := c.dispatcher.(reachabilityDispatcher); ok { // a rollout continues without such a cluster
+	if dispatcher, ok := c.dispatcher.(reachabilityDispatcher); ok { // the rollout skips unreachable clusters
 		if c.awaiting, err = dispatcher.Unreachable(ctx, c.Cluster); c.awaiting != nil || err != nil {
 			return c.awaiting, err
 		}
@@ -73,13 +74,13 @@ func (c *cluster) awaitPrerequisites(ctx context.Context) (*dispatch.Reading, er
 	return c.awaiting, nil
 }
 
-// missingPrerequisite says what the cluster waits for, or returns "". The API server and the cluster are asked only when the cache shows
-// that everything is healthy.
+// missingPrerequisite describes the first unmet prerequisite, or returns "". It does live reads and a heartbeat only
+// once the cache shows everything healthy.
 func (c *cluster) missingPrerequisite(ctx context.Context) (string, error) {
 	for _, read := range []reader{c.dispatcher.Read, c.dispatcher.ReadLive} {
 		for _, prerequisite := range c.prerequisites {
-			if message, err := c.lacks(ctx, prerequisite, read); message != "" || err != nil {
-				c.stopAsking(prerequisitesGate)
+			if message, err := c.checkPrerequisite(ctx, prerequisite, read); message != "" || err != nil {
+				c.resetQuery(prerequisitesGate)
 				return message, err
 			}
 		}
@@ -98,7 +99,7 @@ func (c *cluster) missingPrerequisite(ctx context.Context) (string, error) {
 
 type reader func(context.Context, dispatch.Delivery) (dispatch.Reading, error)
 
-func (c *cluster) lacks(ctx context.Context, prerequisite Prerequisite, read reader) (string, error) {
+func (c *cluster) checkPrerequisite(ctx context.Context, prerequisite Prerequisite, read reader) (string, error) {
 	message := prerequisite.Missing
 	for _, provider := range prerequisite.Providers {
 		if !provider.Clusters.Has(c.Cluster) {
@@ -117,25 +118,26 @@ func (c *cluster) lacks(ctx context.Context, prerequisite Prerequisite, read rea
 	return message, nil
 }
 
-// isHealthy reports whether another owner is healthy on the cluster with what it wants there now. Its next announcement, or an event of one of
-// its works there, wakes the cluster's owner.
+// isHealthy reports whether another owner's desired objects are healthy on the cluster. That owner's next announcement,
+// or an event on one of its works there, enqueues c.owner.
 func (c *cluster) isHealthy(ctx context.Context, peer Peer, read reader) (bool, error) {
 	c.announcements.watch(c.owner, subject{key: peer.Key})
 	c.announcements.watch(c.owner, subject{key: peer.Key, cluster: c.Cluster})
-	announced := c.announcements.of(peer)
+	announced := c.announcements.get(peer)
 	if announced == nil || !announced.Clusters.Has(c.Cluster) {
 		return false, nil
 	}
 	for _, object := range announced.objectsOn(c.Cluster) {
-		reading, err := read(ctx, dispatch.Delivery{Cluster: c.Cluster, Owner: announced.Owner, Content: object.Content})
-		if err != nil || reading.State != dispatch.Healthy {
+		feedback, err := read(ctx, dispatch.Delivery{Cluster: c.Cluster, Owner: announced.Owner, Content: object.Content})
+		if err != nil || feedback.State != dispatch.Healthy {
 			return false, err
 		}
 	}
 	return true, nil
 }
 
-// NoticeWorkOf wakes the owners that wait for another one on the cluster of a work that has changed. They reconcile only that cluster.
+// NoticeWorkOf enqueues the owners that wait for owner on the cluster of a changed work. They reconcile only that
+// cluster.
 func (e *Engine) NoticeWorkOf(owner types.NamespacedName, change Change) {
 	a, changed := &e.announcements, subject{key: owner, cluster: change.Cluster}
 	a.mutex.Lock()

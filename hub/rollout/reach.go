@@ -15,11 +15,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Reach selects the clusters that a namespace may deliver to: those of the ManagedClusterSets that are bound to it, as for OCM's own
-// placements. It has one selector for each set, and none where no set is bound.
+// Reach selects the clusters that a namespace may deliver to. As with OCM placements, these are the members of its
+// bound ManagedClusterSets. It has one selector per set.
 type Reach []labels.Selector
 
-// ReachOf reads what is bound to a namespace. A set that is bound and does not exist holds no cluster.
+// ReachOf returns the Reach of a namespace. Bindings to missing sets are ignored.
 func ReachOf(ctx context.Context, hubClient client.Reader, namespace string) (Reach, error) {
 	bindings := &clusterv1beta2.ManagedClusterSetBindingList{}
 	if err := hubClient.List(ctx, bindings, client.InNamespace(namespace)); err != nil {
@@ -44,12 +44,12 @@ func ReachOf(ctx context.Context, hubClient client.Reader, namespace string) (Re
 	return reach, nil
 }
 
-// Has tells whether a cluster is within reach.
+// Has reports whether a cluster is within reach.
 func (r Reach) Has(cluster *clusterv1.ManagedCluster) bool {
 	return slices.ContainsFunc(r, func(set labels.Selector) bool { return set.Matches(labels.Set(cluster.Labels)) })
 }
 
-// IsAvailable tells whether OCM hears of a cluster.
+// IsAvailable reports whether the cluster's Available condition is true.
 func IsAvailable(cluster *clusterv1.ManagedCluster) bool {
 	return meta.IsStatusConditionTrue(cluster.Status.Conditions, clusterv1.ManagedClusterConditionAvailable)
 }

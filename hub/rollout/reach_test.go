@@ -39,9 +39,9 @@ func TestReach(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got []string
-		for _, in := range []string{"eu", "us", "asia"} {
-			if reach.Has(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{clusterv1beta2.ClusterSetLabel: in}}}) {
-				got = append(got, in)
+		for _, setName := range []string{"eu", "us", "asia"} {
+			if reach.Has(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{clusterv1beta2.ClusterSetLabel: setName}}}) {
+				got = append(got, setName)
 			}
 		}
 		if !slices.Equal(got, want) {

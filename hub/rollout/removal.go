@@ -18,23 +18,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Removal is what decides which works of an owner go.
+// Removal is the input for deciding which of an owner's works to withdraw.
 type Removal struct {
 	Owner types.UID
 	Works Works
-	// Wanted has for each selected cluster the names of the works that are to be there, with those of their objects.
+	// Wanted maps each selected cluster to its desired work names, and those to object names.
 	Wanted map[string]map[string]string
-	// DependsOn has the works that others depend on by the spec, all by their names.
+	// DependsOn maps each work name to its dependencies in the spec.
 	DependsOn map[string][]string
-	// Standings of what is wanted, as Deliver gave them.
+	// Standings are the statuses of the desired objects, as returned by Deliver.
 	Standings []Standing
 	Fleet     Fleet
-	// IsCurrent asks the hub's API itself whether the spec that all of this is made from is still the owner's.
+	// IsCurrent checks with a live read that the owner's spec has not changed.
 	IsCurrent func(ctx context.Context) (bool, error)
-	// SelectLive reads the fleet and the selection from the hub's API itself.
+	// SelectLive reads the fleet and the selection from the API server.
 	SelectLive func(ctx context.Context) (Fleet, sets.Set[string], error)
 	Policy     Policy
-	// Unprotected is that of the Progress.
+	// Unprotected is Progress.Unprotected.
 	Unprotected sets.Set[string]
 	// Dependents is the result of HeldByDependents.
 	Dependents map[string]Problem
@@ -44,16 +44,16 @@ type Removal struct {
 
 // Retirement describes what replaces an owner that leaves all of its clusters.
 type Retirement struct {
-	// Turns has the clusters that other owners deliver to in its place.
+	// Turns holds the successors' progress on each cluster that they deliver to.
 	Turns map[string]Turn
-	// Final: there are no such owners, so no selection can change, and no cluster has a settling time.
+	// Final is set if there are no successors. No selection can change then, so there is no settling time.
 	Final bool
 }
 
-// Turn is how far the successors of a retiring owner are on a cluster.
+// Turn is the progress of a retiring owner's successors on a cluster.
 type Turn int
 
-// Turns.
+// Values of Turn.
 const (
 	// Unreplaced means that no successor selects the cluster. It is emptied.
 	Unreplaced Turn = iota
@@ -65,19 +65,20 @@ const (
 	Shared
 )
 
-// Left is what an owner has on clusters that it does not select.
+// Left summarizes an owner's remaining works on deselected clusters.
 type Left struct {
-	// Retained is how many works are kept on clusters that cannot be reached, or are not heard of, or while a selected one cannot be reached.
+	// Retained counts the works that are kept because their cluster is unavailable or out of reach, or a selected
+	// cluster is out of reach.
 	Retained int
-	// Leaving are the clusters that lose what they have, in the order of their names.
+	// Leaving lists the clusters to be emptied, sorted by name.
 	Leaving []Leaving
-	// Next is when the first of them does; zero where none waits for a time.
+	// Next is when the earliest timed wait ends, or zero if there is none.
 	Next time.Time
 	// Pending is set while the removal exceeds the limit. The owner must keep it in its status.
 	Pending *corev1alpha1.ClusterRemoval
 }
 
-// Leaving is a cluster that is not selected any more, and loses what it has unless it is selected again before.
+// Leaving is a deselected cluster that will be emptied unless it is selected again first.
 type Leaving struct {
 	Cluster string
 	// At is when its settling time ends.
@@ -86,34 +87,36 @@ type Leaving struct {
 	Problem
 }
 
-// Remove withdraws what is wanted no longer, on each cluster the dependents first. What has left the spec goes when the rollout reaches its
-// cluster. A cluster that has left the selection keeps everything until the Policy lets it go, and then only loses it where the hub's API
-// itself says that the cluster is not selected, heard of, and within reach: losing a cluster from sight must never delete what runs there.
-// Where no cluster is selected at all, or one that cannot be reached, nothing goes. A cluster that has not joined any more counts as gone,
-// with all its works.
+// Remove withdraws works that are no longer desired, dependents first on each cluster. An object that was dropped from
+// the spec is withdrawn when the rollout reaches its cluster.
+//
+// A deselected cluster is emptied once the Policy allows it and a live read confirms that it is deselected, available
+// and within reach. Losing sight of a cluster must never delete its workloads. No cluster is emptied while the
+// selection is empty or includes a cluster out of reach. A detached cluster counts as gone, along with its works.
 func (e *Engine) Remove(ctx context.Context, r Removal) (Left, error) {
-	leavers, populated, retained := r.leavers(e.options.Settle)
-	known, now := e.outside.Of(r.Owner), e.options.Now()
+	departing, populated, retained := r.departingClusters(e.options.Settle)
+	tracked, now := e.departures.Of(r.Owner), e.options.Now()
 	depart := func(p Policy) (departures, Left) {
-		return p.depart(*known, leavers, populated, utilrand.String(10), now)
+		return p.depart(*tracked, departing, populated, utilrand.String(10), now)
 	}
-	policy, unasked := e.proveRemoval(ctx, r, depart, now)
+	policy, verifyErr := e.verifyRemoval(ctx, r, depart, now)
 	var left Left
-	*known, left = depart(policy)
+	*tracked, left = depart(policy)
 	left.Retained = retained
-	next, failure := r.confirmed(ctx, r.obsolete())
+	next, obsoleteErr := r.confirmed(ctx, r.obsolete())
 	deselected, err := r.deselected(ctx, left.Leaving)
-	for i, one := range left.Leaving {
-		if wait := HandoverWait(r.Works[one.Cluster]); wait != "" && one.Problem == deleting {
+	for i, leaving := range left.Leaving {
+		if wait := HandoverWait(r.Works[leaving.Cluster]); wait != "" && leaving.Problem == deleting {
 			left.Leaving[i].Problem = Problem{condition.ReasonWaiting, wait}
 		}
 	}
-	return left, errors.Join(unasked, failure, err, e.prepareHandover(ctx, r.Works, r.Wanted), e.withdraw(ctx, append(next, deselected...)))
+	return left, errors.Join(verifyErr, obsoleteErr, err, e.prepareHandover(ctx, r.Works, r.Wanted), e.withdraw(ctx, append(next, deselected...)))
 }
 
-// leavers also returns the number of clusters with works, and of works that cannot be removed now.
-func (r Removal) leavers(settle time.Duration) (found []leaver, populated, retained int) {
-	certain := r.Fleet.reachesAll(maps.Keys(r.Wanted))
+// departingClusters returns the deselected clusters with works, the number of all clusters with works, and the number
+// of works that cannot be removed now.
+func (r Removal) departingClusters(settle time.Duration) (departing []departingCluster, populated, retained int) {
+	selectionValid := r.Fleet.reachesAll(maps.Keys(r.Wanted))
 	for cluster, works := range r.Works {
 		if !r.Fleet.Joined(cluster) {
 			continue
@@ -122,38 +125,38 @@ func (r Removal) leavers(settle time.Duration) (found []leaver, populated, retai
 		if _, selected := r.Wanted[cluster]; selected {
 			continue
 		}
-		one := leaver{
-			cluster: cluster, settle: settle, retained: !certain || !r.Fleet.mayLose(cluster), unprotected: r.Unprotected.Has(cluster),
+		c := departingCluster{
+			cluster: cluster, settle: settle, retained: !selectionValid || !r.Fleet.canRemoveFrom(cluster), unprotected: r.Unprotected.Has(cluster),
 			withdrawn: !slices.ContainsFunc(works, func(work dispatch.Work) bool { return !work.Deleting }),
 		}
 		if r.Retirement != nil {
-			one.turn = r.Retirement.Turns[cluster]
-			if r.Retirement.Final || one.turn != Unreplaced {
-				one.settle, one.retained = 0, !IsAvailable(r.Fleet.Clusters[cluster])
+			c.turn = r.Retirement.Turns[cluster]
+			if r.Retirement.Final || c.turn != Unreplaced {
+				c.settle, c.retained = 0, !IsAvailable(r.Fleet.Clusters[cluster])
 			} else {
-				one.retained = !r.Fleet.mayLose(cluster)
+				c.retained = !r.Fleet.canRemoveFrom(cluster)
 			}
 		}
-		if problem, isHeld := r.Dependents[cluster]; isHeld && one.turn != SuccessorArrived { // a successor may be waiting for the objects
-			one.dependents = &problem
+		if problem, isHeld := r.Dependents[cluster]; isHeld && c.turn != SuccessorArrived { // a successor may be waiting for the objects
+			c.dependents = &problem
 		}
-		if one.retained {
+		if c.retained {
 			retained += len(works)
 		}
-		found = append(found, one)
+		departing = append(departing, c)
 	}
-	slices.SortFunc(found, func(a, b leaver) int { return cmp.Compare(a.cluster, b.cluster) })
-	return found, populated, retained
+	slices.SortFunc(departing, func(a, b departingCluster) int { return cmp.Compare(a.cluster, b.cluster) })
+	return departing, populated, retained
 }
 
-// obsolete are works on selected clusters that go now, because they have left the spec.
+// obsolete returns the works on selected clusters that were dropped from the spec and can be withdrawn now.
 func (r Removal) obsolete() []dispatch.Work {
 	var next []dispatch.Work
 	var healthy sets.Set[[2]string]
-	withheld := sets.New[string]() // what is withheld from these clusters may be the replacement
-	for _, standing := range r.Standings {
-		if standing.Reading.Reason == dispatch.ReasonAgentOutdated || standing.awaitsPrerequisite {
-			withheld.Insert(standing.Cluster)
+	withheld := sets.New[string]() // an object withheld from these clusters may be the replacement
+	for _, status := range r.Standings {
+		if status.Reading.Reason == dispatch.ReasonAgentOutdated || status.awaitsPrerequisite {
+			withheld.Insert(status.Cluster)
 		}
 	}
 	for cluster, wanted := range r.Wanted {
@@ -171,7 +174,8 @@ func (r Removal) obsolete() []dispatch.Work {
 	return next
 }
 
-// confirmed are works that are to go, where the hub's API itself has no other spec: a cache may begin with an old one.
+// confirmed returns the works that still need withdrawing, provided that a live read confirms the spec. A fresh cache
+// may hold a stale one.
 func (r Removal) confirmed(ctx context.Context, next []dispatch.Work) ([]dispatch.Work, error) {
 	next = slices.DeleteFunc(next, func(work dispatch.Work) bool { return work.Deleting })
 	if len(next) == 0 {
@@ -185,20 +189,20 @@ func (r Removal) confirmed(ctx context.Context, next []dispatch.Work) ([]dispatc
 
 func (r Removal) healthy() sets.Set[[2]string] {
 	healthy := sets.New[[2]string]()
-	for _, standing := range r.Standings {
-		if standing.Reading.State == dispatch.Healthy {
-			healthy.Insert([2]string{standing.Cluster, standing.Object})
+	for _, status := range r.Standings {
+		if status.Reading.State == dispatch.Healthy {
+			healthy.Insert([2]string{status.Cluster, status.Object})
 		}
 	}
 	return healthy
 }
 
-// deselected are works that go now from clusters that are being emptied.
+// deselected returns the works to withdraw now from clusters that are being emptied.
 func (r Removal) deselected(ctx context.Context, leaving []Leaving) ([]dispatch.Work, error) {
 	var next []dispatch.Work
-	for _, one := range leaving {
-		if one.Problem == deleting {
-			next = append(next, teardown.All(r.Works[one.Cluster], r.DependsOn)...)
+	for _, c := range leaving {
+		if c.Problem == deleting {
+			next = append(next, teardown.All(r.Works[c.Cluster], r.DependsOn)...)
 		}
 	}
 	next, err := r.confirmed(ctx, next)
@@ -209,5 +213,5 @@ func (r Removal) deselected(ctx context.Context, leaving []Leaving) ([]dispatch.
 	if err != nil || !fleet.reachesAll(maps.Keys(selected)) {
 		return nil, err
 	}
-	return slices.DeleteFunc(next, func(work dispatch.Work) bool { return selected.Has(work.Cluster) || !fleet.mayLose(work.Cluster) }), nil
+	return slices.DeleteFunc(next, func(work dispatch.Work) bool { return selected.Has(work.Cluster) || !fleet.canRemoveFrom(work.Cluster) }), nil
 }

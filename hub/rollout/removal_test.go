@@ -16,29 +16,29 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// hub is an Engine with its clock, and what it delivers to.
+// hub is an Engine with a fake clock and dispatcher.
 type hub struct {
 	t *testing.T
 	*Engine
-	by  *courier.Courier
-	now time.Time
-	// fleet as the hub's cache has it. Live is that of the API, where it differs.
+	fake *courier.Courier
+	now  time.Time
+	// fleet is the cached fleet. live, if set, overrides it for live reads.
 	fleet Fleet
 	live  *Fleet
-	// selected is what the API says, where it differs from what the cache does.
+	// selected, if set, overrides the selection for live reads.
 	selected []string
 }
 
 const settle = time.Minute
 
 func newHub(t *testing.T) *hub {
-	h := &hub{t: t, by: courier.New(), now: time.Unix(1000, 0), fleet: europe()}
+	h := &hub{t: t, fake: courier.New(), now: time.Unix(1000, 0), fleet: europe()}
 	h.restart()
 	return h
 }
 
 func (h *hub) restart() {
-	h.Engine = New(h.by, Options{Settle: settle, Now: func() time.Time { return h.now }})
+	h.Engine = New(h.fake, Options{Settle: settle, Now: func() time.Time { return h.now }})
 }
 
 // roll is one reconcile of an owner that wants objects on clusters.
@@ -82,52 +82,52 @@ func (h *hub) roll(objects []Object, clusters ...string) Left {
 
 func isCurrent(context.Context) (bool, error) { return true, nil }
 
-// want checks what was written and deleted since the last time, in any order.
-func (h *hub) want(what string, log ...string) {
+// want checks the writes and deletions since the last call, in any order.
+func (h *hub) want(step string, log ...string) {
 	h.t.Helper()
-	got := strings.Fields(h.by.Take())
+	got := strings.Fields(h.fake.Take())
 	slices.Sort(got)
 	slices.Sort(log)
 	if !slices.Equal(got, log) {
-		h.t.Errorf("%s: got %q, want %q", what, got, log)
+		h.t.Errorf("%s: got %q, want %q", step, got, log)
 	}
 }
 
-func TestAClusterThatLeavesASelectionForAMomentKeepsEverything(t *testing.T) {
+func TestBriefDeselectionRemovesNothing(t *testing.T) {
 	h := newHub(t)
 	web := []Object{object(t, "web", "1")}
 	h.roll(web, "dev-eu", "prod-eu")
-	h.want("both have it", "+dev-eu/web", "+prod-eu/web")
+	h.want("initial delivery", "+dev-eu/web", "+prod-eu/web")
 
 	left := h.roll(web, "dev-eu")
 	if at := h.now.Add(settle); len(left.Leaving) != 1 || left.Leaving[0].Cluster != "prod-eu" || !left.Leaving[0].At.Equal(at) || !left.Next.Equal(at) {
-		t.Errorf("it says %+v, want prod-eu at %s", left, at)
+		t.Errorf("got %+v, want prod-eu at %s", left, at)
 	}
 	h.now = h.now.Add(settle - time.Second)
 	h.roll(web, "dev-eu", "prod-eu")
 	h.now = h.now.Add(time.Second)
 	h.roll(web, "dev-eu")
-	h.want("it was back in between")
+	h.want("reselected while settling")
 
 	h.now = h.now.Add(settle - time.Second)
 	h.roll(web, "dev-eu")
 	h.restart()
 	h.now = h.now.Add(time.Second)
 	h.roll(web, "dev-eu")
-	h.want("the hub has started anew, and the time with it")
+	h.want("restart resets the settling time")
 
 	h.now = h.now.Add(settle)
 	h.roll(web, "dev-eu")
-	h.want("it was out long enough", "-prod-eu/web")
+	h.want("settling time elapsed", "-prod-eu/web")
 }
 
-// The cache says that a cluster is out, available and within reach, for long enough. The API knows better.
-func TestWhatTheCacheHasNotHeardOfKeepsEverything(t *testing.T) {
+// The cache shows a cluster as deselected, available and within reach for the settling time, but a live read disagrees.
+func TestStaleCacheRemovesNothing(t *testing.T) {
 	with := func(members ...*clusterv1.ManagedCluster) *Fleet {
 		f := fleetOf(within("eu"), members...)
 		return &f
 	}
-	for name, row := range map[string]struct {
+	for name, test := range map[string]struct {
 		live     *Fleet
 		selected []string
 		want     []string
@@ -138,23 +138,23 @@ func TestWhatTheCacheHasNotHeardOfKeepsEverything(t *testing.T) {
 		"not available":          {with(member("prod-eu", setLabel+"=eu", "down")), nil, nil},
 		"out of the set":         {with(member("prod-eu", setLabel+"=us")), nil, nil},
 		"no binding":             {&Fleet{Clusters: europe().Clusters}, nil, nil},
-		"the cache is true":      {nil, nil, []string{"-prod-eu/web"}},
+		"the cache is current":   {nil, nil, []string{"-prod-eu/web"}},
 	} {
 		h := newHub(t)
 		web := []Object{object(t, "web", "1")}
 		h.roll(web, "dev-eu", "prod-eu")
-		h.by.Take()
+		h.fake.Take()
 		h.roll(web, "dev-eu")
-		h.live, h.selected, h.now = row.live, row.selected, h.now.Add(settle)
+		h.live, h.selected, h.now = test.live, test.selected, h.now.Add(settle)
 		h.roll(web, "dev-eu")
-		h.want(name, row.want...)
+		h.want(name, test.want...)
 	}
 }
 
-// What leaves a placement is removed only where that is plainly meant.
-func TestWhatCannotBeReachedIsOwed(t *testing.T) {
+// A deselected cluster is emptied only if the intent is unambiguous.
+func TestUnreachableClustersAreRetained(t *testing.T) {
 	web := []Object{object(t, "web", "1")}
-	for name, row := range map[string]struct {
+	for name, test := range map[string]struct {
 		fleet    Fleet
 		selected []string
 		retained int
@@ -166,11 +166,11 @@ func TestWhatCannotBeReachedIsOwed(t *testing.T) {
 	} {
 		h := newHub(t)
 		h.roll(web, "dev-eu", "prod-eu")
-		h.by.Take()
-		h.fleet = row.fleet
+		h.fake.Take()
+		h.fleet = test.fleet
 		for range 2 {
-			if left := h.roll(web, row.selected...); left.Retained != row.retained || len(left.Leaving) > 0 {
-				t.Errorf("%s: %+v is left, want %d retained", name, left, row.retained)
+			if left := h.roll(web, test.selected...); left.Retained != test.retained || len(left.Leaving) > 0 {
+				t.Errorf("%s: %+v is left, want %d retained", name, left, test.retained)
 			}
 			h.now = h.now.Add(2 * settle)
 		}
@@ -178,8 +178,8 @@ func TestWhatCannotBeReachedIsOwed(t *testing.T) {
 	}
 }
 
-// A database never goes before the last that its client has to do with it.
-func TestDependentsGoFirst(t *testing.T) {
+// A database is withdrawn only after its clients are gone.
+func TestDependentsAreWithdrawnFirst(t *testing.T) {
 	all := []Object{object(t, "db", "1"), object(t, "web", "1", "db"), object(t, "proxy", "1", "web"), object(t, "other", "1")}
 	steps := [][]string{{"proxy"}, {"web"}, {"db"}, nil}
 	for name, next := range map[string]func(*hub){
@@ -201,44 +201,44 @@ func TestDependentsGoFirst(t *testing.T) {
 			next(h)
 			next(h)
 			var gone []string
-			for _, entry := range strings.Fields(h.by.Take()) {
+			for _, entry := range strings.Fields(h.fake.Take()) {
 				if object, deleted := strings.CutPrefix(entry, "-dev-eu/"); deleted && object != "other" {
 					gone = append(gone, object)
 				}
 			}
 			if !slices.Equal(gone, step) {
-				t.Errorf("%s: %q go together, want %q", name, gone, step)
+				t.Errorf("%s: withdrew %q, want %q", name, gone, step)
 			}
-			h.by.Finish()
+			h.fake.Finish()
 		}
 	}
 }
 
-// What stays may be changed so that it does without what leaves. Until that has arrived it needs both.
-func TestWhatIsStillNeededStaysUntilItsClientDoesWithout(t *testing.T) {
+// A change drops both an object and the dependency on it. The object must stay until the updated dependent is healthy.
+func TestDroppedDependencyWaitsForDependent(t *testing.T) {
 	h := newHub(t)
 	db, before, after := object(t, "db", "1"), object(t, "web", "with-db", "db"), object(t, "web", "without")
 	h.roll([]Object{db, before}, "dev-eu")
 	h.roll([]Object{db, before}, "dev-eu")
-	h.want("both are there", "+dev-eu/db", "+dev-eu/web")
-	h.by.Sick["web"] = true
+	h.want("initial delivery", "+dev-eu/db", "+dev-eu/web")
+	h.fake.Sick["web"] = true
 	h.roll([]Object{after}, "dev-eu")
 	h.roll([]Object{after}, "dev-eu")
-	h.want("the new one is on its way", "+dev-eu/web")
-	h.by.Sick["web"] = false
+	h.want("update is progressing", "+dev-eu/web")
+	h.fake.Sick["web"] = false
 	h.roll([]Object{after}, "dev-eu")
-	h.want("the new one is healthy", "-dev-eu/db")
+	h.want("update is healthy", "-dev-eu/db")
 }
 
-// An owner may be deleted before the cache shows what was delivered for it just now.
-func TestAnOwnerDoesNotGoBeforeWhatTheCacheHasNotHeardOf(t *testing.T) {
+// An owner may be deleted before the cache shows its latest delivery.
+func TestTeardownWithStaleCache(t *testing.T) {
 	h := newHub(t)
 	h.roll([]Object{object(t, "web", "1")}, "dev-eu")
-	h.by.Behind = true
+	h.fake.Behind = true
 	if left, err := h.Teardown(t.Context(), shop, h.fleet, nil); len(left) == 0 && err == nil {
 		t.Error("nothing is left, although the API has a work")
 	}
-	h.by.Behind = false
+	h.fake.Behind = false
 	for range 2 {
 		if left, err := h.Teardown(t.Context(), shop, h.fleet, nil); len(left) != 1 || err != nil {
 			t.Errorf("%v is left (%v), want one work", left, err)
@@ -247,28 +247,28 @@ func TestAnOwnerDoesNotGoBeforeWhatTheCacheHasNotHeardOf(t *testing.T) {
 	h.want("the cache is up to date", "+dev-eu/web", "-dev-eu/web")
 	gone := Fleet{Clusters: map[string]*clusterv1.ManagedCluster{}}
 	if left, err := h.Teardown(t.Context(), shop, gone, nil); len(left) > 0 || err != nil {
-		t.Errorf("%v is left (%v) on a cluster that has not joined any more", left, err)
+		t.Errorf("%v is left (%v) on a detached cluster", left, err)
 	}
-	h.by.Finish()
+	h.fake.Finish()
 	if left, err := h.Teardown(t.Context(), shop, h.fleet, nil); len(left) > 0 || err != nil {
 		t.Errorf("%v is left (%v) in the end", left, err)
 	}
 }
 
-func TestWorksWithoutNotesGoInTheOrderOfTheSpec(t *testing.T) {
+func TestUnannotatedWorksUseSpecOrder(t *testing.T) {
 	db, web := dispatch.Work{Cluster: "a", Name: "db"}, dispatch.Work{Cluster: "a", Name: "web"}
-	inSpec := map[string][]string{"web": {"db"}}
-	for name, row := range map[string]struct{ works, want []dispatch.Work }{
+	dependsOn := map[string][]string{"web": {"db"}}
+	for name, test := range map[string]struct{ works, want []dispatch.Work }{
 		"both":    {[]dispatch.Work{db, web}, []dispatch.Work{web}},
 		"one":     {[]dispatch.Work{db}, []dispatch.Work{db}},
 		"nothing": {nil, nil},
 	} {
-		if got := teardown.All(row.works, inSpec); fmt.Sprint(got) != fmt.Sprint(row.want) {
-			t.Errorf("%s: %v go first, want %v", name, got, row.want)
+		if got := teardown.All(test.works, dependsOn); fmt.Sprint(got) != fmt.Sprint(test.want) {
+			t.Errorf("%s: got %v, want %v", name, got, test.want)
 		}
 	}
-	inSpec["db"] = []string{"web"}
-	if got := teardown.All([]dispatch.Work{db, web}, inSpec); len(got) != 2 {
-		t.Errorf("of a circle only %v go", got)
+	dependsOn["db"] = []string{"web"}
+	if got := teardown.All([]dispatch.Work{db, web}, dependsOn); len(got) != 2 {
+		t.Errorf("cycle: got %v, want both works", got)
 	}
 }

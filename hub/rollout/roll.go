@@ -14,7 +14,7 @@ import (
 // rollout is the state of a plan on all of its clusters. Roll builds it, and UpdateProgress changes single clusters.
 type rollout struct {
 	*Engine
-	// plan has no Members or Fleet: clusterState keeps what is needed of them.
+	// plan has Members and Fleet cleared. clusterState keeps the parts that are needed.
 	plan     Plan
 	memory   *memory
 	history  *history
@@ -27,9 +27,9 @@ type rollout struct {
 	byName  map[string]*clusterState
 	// waiting counts the members that wait for the strategy.
 	waiting int
-	// decision is that of the last admission. It is nil if no member was waiting then.
+	// decision is the result of the last admission. It is nil if no member was waiting then.
 	decision *decision
-	// deadline and due are the earliest of those of all members, and deselectedDue is the earliest due of other clusters.
+	// deadline and due are the minimums over all members. deselectedDue is the minimum due time of the other clusters.
 	deadline, due, deselectedDue time.Time
 	// former caches the result of plan.Former.
 	former *Former
@@ -38,23 +38,25 @@ type rollout struct {
 // clusterState is one cluster of a rollout.
 type clusterState struct {
 	name string
-	// member, index, record and standings are not set for a deselected cluster. Member and standings point into the progress.
-	member    *Member
-	index     int
-	record    *record
-	standings []Standing
-	desired   desired
+	// member, index, record and statuses are unset for a deselected cluster. member and statuses point into the
+	// progress.
+	member   *Member
+	index    int
+	record   *record
+	statuses []Standing
+	desired  desired
 	// available and canProtect are from the ManagedCluster, at the time of Roll.
 	available, canProtect bool
 
 	state   state
 	actions actions
-	// observed is the phase by the standings. The member's phase stays Progressing while a success is not verified. Reported is the
-	// member's phase at the end of the last pass.
+	// observed is the phase derived from statuses. The member's phase stays Progressing until a success is verified.
+	// reported is the member's phase at the end of the last pass.
 	observed, reported Phase
-	// asked: the cluster was asked to confirm its success, and nothing has changed there since. Answered is the result.
-	asked, answered bool
-	// deadline is that of the strategy, and due is when the standings can change without an event.
+	// queried is set if a heartbeat was sent to confirm success, and the cluster has not changed since. answered is the
+	// result.
+	queried, answered bool
+	// deadline is the strategy's progress deadline. due is when the statuses can change without an event.
 	deadline, due time.Time
 }
 
@@ -63,27 +65,27 @@ func (c *clusterState) isWaiting() bool { return c.state == statePending || c.st
 // pass reconciles some clusters of a rollout.
 type pass struct {
 	*rollout
-	// clusters are those that are reconciled. Admitted ones are added.
+	// clusters lists the clusters to reconcile. Admission appends to it.
 	clusters []*clusterState
 	// works has the works of these clusters.
 	works Works
 	// incremental is false if the pass has all clusters.
 	incremental bool
-	// readmit: something has changed that the strategy depends on.
+	// readmit is set if an input of the strategy has changed.
 	readmit bool
 	// formerErr is the error of plan.Former.
 	formerErr error
-	// rescan: the cluster with the earliest deadline or due time is among those of the pass.
+	// rescan is set if the pass includes the cluster with the earliest deadline or due time.
 	rescan bool
 }
 
 // Roll delivers a plan to as many clusters as its strategy allows now. All others keep what they have.
 func (e *Engine) Roll(ctx context.Context, plan Plan, works Works) (Progress, error) {
 	p := e.newPass(plan, works, e.memoryOf(&plan))
-	p.memory.forgetOthers(p.byName)
+	p.memory.forgetDeselected(p.byName)
 	p.history.prune(works)
 	p.history.restore(&p.plan, p.members, works)
-	err := p.recall(ctx)
+	err := p.restoreRecords(ctx)
 	if err != nil {
 		p.plan.Paused = true // it is unknown which clusters have failed
 	}
@@ -91,11 +93,11 @@ func (e *Engine) Roll(ctx context.Context, plan Plan, works Works) (Progress, er
 	p.progress.Everywhere = progressDeadline(plan.Strategy) == 0 &&
 		!slices.ContainsFunc(p.clusters, func(c *clusterState) bool { return c.actions.has(actionWait | actionRemove) })
 	err = errors.Join(err, p.execute(ctx))
-	e.attention.track(keyOf(plan.Owner), p.clusters)
+	e.changes.track(keyOf(plan.Owner), p.clusters)
 	return p.progress, err
 }
 
-// Keep re-signs all that an owner has, if it is not known what it should have instead.
+// Keep re-signs an owner's existing works. Use it when the desired state is unknown.
 func (e *Engine) Keep(ctx context.Context, owner dispatch.Owner, works Works, former func(context.Context) (Former, error)) error {
 	p := e.newPass(Plan{Owner: owner, Former: former}, works, &memory{})
 	p.classify()
@@ -107,8 +109,8 @@ func (e *Engine) Keep(ctx context.Context, owner dispatch.Owner, works Works, fo
 }
 
 // newPass builds the rollout of a plan, and a pass over all of its clusters.
-func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
-	r := &rollout{Engine: e, plan: plan, memory: known, schedule: newSchedule(plan.Strategy, plan.Members), byName: make(map[string]*clusterState, len(plan.Members))}
+func (e *Engine) newPass(plan Plan, works Works, mem *memory) *pass {
+	r := &rollout{Engine: e, plan: plan, memory: mem, schedule: newSchedule(plan.Strategy, plan.Members), byName: make(map[string]*clusterState, len(plan.Members))}
 	r.plan.Members, r.plan.Fleet = nil, Fleet{}
 	r.history, r.gapDeadline = e.histories.Of(plan.Owner.UID), progressDeadline(plan.Strategy)
 	r.progress = Progress{Members: slices.Clone(plan.Members), Wanted: make(map[string]map[string]string, len(plan.Members)), rollout: r}
@@ -121,7 +123,7 @@ func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
 		member := &r.progress.Members[i]
 		member.Interrupted, member.Recovering = false, false
 		c := newCluster(member.Cluster)
-		c.member, c.index, c.record, c.desired = member, i, known.recordOf(member), shared.of(member, plan.Objects)
+		c.member, c.index, c.record, c.desired = member, i, mem.recordOf(member), shared.get(member, plan.Objects)
 		r.members, r.byName[c.name] = append(r.members, c), c
 		objects += len(c.desired.objects)
 	}
@@ -129,11 +131,11 @@ func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
 	free := r.progress.Standings
 	for _, c := range r.members {
 		count := len(c.desired.objects)
-		c.standings, free = free[:count:count], free[count:]
+		c.statuses, free = free[:count:count], free[count:]
 	}
 	p := &pass{rollout: r, clusters: slices.Clone(r.members), works: works, readmit: true}
-	for name, there := range works {
-		if r.byName[name] == nil && len(there) > 0 {
+	for name, clusterWorks := range works {
+		if r.byName[name] == nil && len(clusterWorks) > 0 {
 			p.clusters = append(p.clusters, newCluster(name))
 		}
 	}
@@ -143,7 +145,7 @@ func (e *Engine) newPass(plan Plan, works Works, known *memory) *pass {
 // desiredCache lets members with the same slice of objects share its maps.
 type desiredCache map[*Object]desired
 
-func (d desiredCache) of(member *Member, objects []Object) desired {
+func (d desiredCache) get(member *Member, objects []Object) desired {
 	if member.Objects != nil {
 		objects = member.Objects
 	}
@@ -187,8 +189,8 @@ func (p *pass) setState(c *clusterState, next state) {
 	if c.isWaiting() {
 		p.waiting--
 	}
-	p.readmit = p.readmit || c.asked // the event may be its answer
-	c.state, c.actions, c.asked = next, actionsFor(next, c.desired, p.works[c.name]), false
+	p.readmit = p.readmit || c.queried // the event may be its answer
+	c.state, c.actions, c.queried = next, actionsFor(next, c.desired, p.works[c.name]), false
 	if c.isWaiting() {
 		p.waiting++
 	}
@@ -218,14 +220,14 @@ func (p *pass) setPhase(c *clusterState, phase Phase) {
 	c.observed, c.member.Phase = phase, phase
 }
 
-// execute carries out the actions of the pass. Started clusters come first, since the strategy needs their phases to admit others.
+// execute runs the actions of the pass. Started clusters come first, since the strategy needs their phases to admit others.
 func (p *pass) execute(ctx context.Context) error {
 	err := errors.Join(p.deliver(ctx, p.clusters), p.admit(ctx), p.resign(ctx))
 	p.finish()
 	return err
 }
 
-// finish brings the parts of the progress up to date that depend on all clusters.
+// finish updates the progress fields that aggregate all clusters.
 func (p *pass) finish() {
 	changed := p.clusters
 	if p.rescan {

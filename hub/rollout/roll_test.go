@@ -16,210 +16,210 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// waves is a hub that rolls revisions out over its clusters a, b, c and so on.
-type waves struct {
+// rollFixture is a hub that rolls out revisions to clusters a, b, c and so on.
+type rollFixture struct {
 	*hub
 	strategy clusterv1alpha1.RolloutStrategy
 	paused   bool
 	clusters []string
-	// revisions are all that there were, of which stable is the last that was everywhere, and contents are theirs.
+	// revisions and contents hold every revision so far. stable is the last one that succeeded everywhere.
 	revisions map[string][]Object
 	stable    string
 	contents  Contents
-	// standings are those of the last reconcile.
-	standings []Standing
+	// statuses is the result of the last reconcile.
+	statuses []Standing
 }
 
-func newWaves(t *testing.T, strategy clusterv1alpha1.RolloutStrategy, clusters string) *waves {
-	w := &waves{hub: newHub(t), strategy: strategy, clusters: strings.Fields(clusters), revisions: map[string][]Object{}, contents: Contents{}}
-	for _, cluster := range w.clusters {
-		w.join(cluster)
+func newRollFixture(t *testing.T, strategy clusterv1alpha1.RolloutStrategy, clusters string) *rollFixture {
+	f := &rollFixture{hub: newHub(t), strategy: strategy, clusters: strings.Fields(clusters), revisions: map[string][]Object{}, contents: Contents{}}
+	for _, cluster := range f.clusters {
+		f.join(cluster)
 	}
-	return w
+	return f
 }
 
-func (w *waves) join(name string, marks ...string) {
+func (f *rollFixture) join(name string, marks ...string) {
 	clusters := map[string]*clusterv1.ManagedCluster{name: member(name, append(marks, setLabel+"=eu")...)}
-	for other, cluster := range w.fleet.Clusters {
+	for other, cluster := range f.fleet.Clusters {
 		if other != name {
 			clusters[other] = cluster
 		}
 	}
-	w.fleet.Clusters = clusters
+	f.fleet.Clusters = clusters
 }
 
-// roll is one reconcile. It gives the phases of all clusters.
-func (w *waves) roll(revision string, objects ...Object) string {
-	w.t.Helper()
-	w.revisions[revision] = objects
-	w.contents.Add(objects)
-	works, err := w.Works(w.t.Context(), shop)
+// roll reconciles once, and returns the phases of all clusters.
+func (f *rollFixture) roll(revision string, objects ...Object) string {
+	f.t.Helper()
+	f.revisions[revision] = objects
+	f.contents.Add(objects)
+	works, err := f.Works(f.t.Context(), shop)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
 	plan := Plan{
-		Owner: shop, Revision: revision, Objects: objects, Strategy: w.strategy, Paused: w.paused, Fleet: w.fleet,
+		Owner: shop, Revision: revision, Objects: objects, Strategy: f.strategy, Paused: f.paused, Fleet: f.fleet,
 		Former: func(context.Context) (Former, error) {
-			return Former{Stable: w.stable, Objects: w.revisions[w.stable], Contents: w.contents}, nil
+			return Former{Stable: f.stable, Objects: f.revisions[f.stable], Contents: f.contents}, nil
 		},
 	}
-	for _, cluster := range w.clusters {
+	for _, cluster := range f.clusters {
 		plan.Members = append(plan.Members, Member{Cluster: cluster})
 	}
-	progress, err := w.Roll(w.t.Context(), plan, works)
+	progress, err := f.Roll(f.t.Context(), plan, works)
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	w.standings = progress.Standings
-	_, err = w.Remove(w.t.Context(), Removal{
-		Owner: shop.UID, Works: works, Wanted: progress.Wanted, Standings: progress.Standings, Fleet: w.fleet, IsCurrent: isCurrent,
+	f.statuses = progress.Standings
+	_, err = f.Remove(f.t.Context(), Removal{
+		Owner: shop.UID, Works: works, Wanted: progress.Wanted, Standings: progress.Standings, Fleet: f.fleet, IsCurrent: isCurrent,
 	})
 	if err != nil {
-		w.t.Fatal(err)
+		f.t.Fatal(err)
 	}
-	if want := len(w.clusters) * len(objects); len(progress.Standings) != want {
-		w.t.Errorf("it tells of %d pairs, want %d", len(progress.Standings), want)
+	if want := len(f.clusters) * len(objects); len(progress.Standings) != want {
+		f.t.Errorf("got %d statuses, want %d", len(progress.Standings), want)
 	}
 	phases := ""
 	for _, member := range progress.Members {
 		phases += string(member.Phase[0])
 	}
 	if strings.Trim(phases, "S") == "" {
-		w.stable = revision
+		f.stable = revision
 	}
 	return phases
 }
 
 // expect rolls, and checks the phases and what was written.
-func (w *waves) expect(phases, revision string, objects []Object, log ...string) {
-	w.t.Helper()
-	if got := w.roll(revision, objects...); got != phases {
-		w.t.Errorf("revision %s stands at %s, want %s", revision, got, phases)
+func (f *rollFixture) expect(phases, revision string, objects []Object, log ...string) {
+	f.t.Helper()
+	if got := f.roll(revision, objects...); got != phases {
+		f.t.Errorf("revision %s: phases = %s, want %s", revision, got, phases)
 	}
-	w.want("revision "+revision, log...)
+	f.want("revision "+revision, log...)
 }
 
 func web(t *testing.T, value string) []Object { return []Object{object(t, "web", value)} }
 
-func TestAChangeGoesToTheNextClustersOnly(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b c")
-	w.expect("PPP", "1", web(t, "1"), "+a/web", "+b/web", "+c/web")
-	w.expect("SSS", "1", web(t, "1"))
-	w.strategy = progressive("1", "0", 0)
-	w.expect("PWW", "2", web(t, "2"), "+a/web")
-	w.by.Sick["a"] = true
-	w.expect("PWW", "2", web(t, "2"))
-	w.restart()
-	w.expect("PWW", "2", web(t, "2"))
-	w.by.Sick["a"] = false
-	w.by.Mute["a"] = true // what its work says may be old
-	w.expect("PWW", "2", web(t, "2"))
-	w.by.Mute["a"] = false
-	w.expect("SPW", "2", web(t, "2"), "+b/web")
-	w.expect("SSP", "2", web(t, "2"), "+c/web")
-	w.expect("SSS", "2", web(t, "2"))
+func TestProgressiveRollout(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b c")
+	f.expect("PPP", "1", web(t, "1"), "+a/web", "+b/web", "+c/web")
+	f.expect("SSS", "1", web(t, "1"))
+	f.strategy = progressive("1", "0", 0)
+	f.expect("PWW", "2", web(t, "2"), "+a/web")
+	f.fake.Sick["a"] = true
+	f.expect("PWW", "2", web(t, "2"))
+	f.restart()
+	f.expect("PWW", "2", web(t, "2"))
+	f.fake.Sick["a"] = false
+	f.fake.Mute["a"] = true // its feedback may be stale
+	f.expect("PWW", "2", web(t, "2"))
+	f.fake.Mute["a"] = false
+	f.expect("SPW", "2", web(t, "2"), "+b/web")
+	f.expect("SSP", "2", web(t, "2"), "+c/web")
+	f.expect("SSS", "2", web(t, "2"))
 }
 
-func TestNobodyGetsWhatIsSuperseded(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b c")
-	w.roll("1", web(t, "1")...)
-	w.expect("SSS", "1", web(t, "1"), "+a/web", "+b/web", "+c/web")
-	w.strategy = progressive("1", "0", 0)
-	w.expect("PWW", "2", web(t, "2"), "+a/web")
-	w.by.Sick["a"] = true
-	w.expect("PWW", "3", web(t, "3"), "+a/web")
-	w.by.Sick["a"] = false
-	w.expect("SPW", "3", web(t, "3"), "+b/web")
-	// Back to what b and c had: c is done as it is.
-	w.expect("PWS", "4", web(t, "1"), "+a/web")
-	w.expect("SPS", "4", web(t, "1"), "+b/web")
+func TestSupersededRevisionIsSkipped(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b c")
+	f.roll("1", web(t, "1")...)
+	f.expect("SSS", "1", web(t, "1"), "+a/web", "+b/web", "+c/web")
+	f.strategy = progressive("1", "0", 0)
+	f.expect("PWW", "2", web(t, "2"), "+a/web")
+	f.fake.Sick["a"] = true
+	f.expect("PWW", "3", web(t, "3"), "+a/web")
+	f.fake.Sick["a"] = false
+	f.expect("SPW", "3", web(t, "3"), "+b/web")
+	// Revert to the content of revision 1, which c still has.
+	f.expect("PWS", "4", web(t, "1"), "+a/web")
+	f.expect("SPS", "4", web(t, "1"), "+b/web")
 }
 
-// Clusters that wait are signed anew with what they have, and one that joins gets what has proven itself.
-func TestClustersThatWaitStayWhole(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b")
+// Waiting clusters have their current content re-signed, and a joining cluster gets the stable revision.
+func TestWaitingClustersKeepStableRevision(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b")
 	both := func(value string) []Object { return []Object{object(t, "db", value), object(t, "web", value, "db")} }
-	w.roll("1", both("1")...)
-	w.roll("1", both("1")...)
-	w.expect("SS", "1", both("1"), "+a/db", "+b/db", "+a/web", "+b/web")
-	w.strategy = progressive("1", "0", 0)
-	w.by.Sick["a"] = true
-	w.expect("PW", "2", both("2"), "+a/db")
-	w.clusters = append(w.clusters, "c")
-	w.join("c")
-	w.expect("PWW", "2", both("2"), "+c/db")
-	w.restart()
-	w.expect("PWW", "2", both("2"), "+c/web")
-	w.by.SigningEpoch = "new"
-	w.expect("PWW", "2", both("2"), "+a/db", "+a/web", "+b/db", "+b/web", "+c/db", "+c/web")
-	w.expect("PWW", "2", both("2"))
+	f.roll("1", both("1")...)
+	f.roll("1", both("1")...)
+	f.expect("SS", "1", both("1"), "+a/db", "+b/db", "+a/web", "+b/web")
+	f.strategy = progressive("1", "0", 0)
+	f.fake.Sick["a"] = true
+	f.expect("PW", "2", both("2"), "+a/db")
+	f.clusters = append(f.clusters, "c")
+	f.join("c")
+	f.expect("PWW", "2", both("2"), "+c/db")
+	f.restart()
+	f.expect("PWW", "2", both("2"), "+c/web")
+	f.fake.SigningEpoch = "new"
+	f.expect("PWW", "2", both("2"), "+a/db", "+a/web", "+b/db", "+b/web", "+c/db", "+c/web")
+	f.expect("PWW", "2", both("2"))
 	for _, cluster := range []string{"b", "c"} {
-		for name, work := range w.by.Works[cluster] {
-			if object := w.revisions["1"][0]; name == object.Content.WorkName() && !object.Content.Is(work.Annotations[dispatch.ContentHashAnnotation]) {
+		for name, work := range f.fake.Works[cluster] {
+			if object := f.revisions["1"][0]; name == object.Content.WorkName() && !object.Content.Is(work.Annotations[dispatch.ContentHashAnnotation]) {
 				t.Errorf("cluster %s has %v", cluster, work.Annotations)
 			}
 		}
 	}
 }
 
-// What a component depends on holds up its changes. It does not hold up its signature.
-func TestWhatIsThereIsSignedAnewWhateverItDependsOn(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a")
+// Dependencies block a component's changes, but not its re-signing.
+func TestResigningIgnoresDependencies(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a")
 	both := []Object{object(t, "db", "1"), object(t, "web", "1", "db")}
-	w.roll("1", both...)
-	w.expect("P", "1", both, "+a/db", "+a/web")
-	w.by.Sick["db"] = true
-	w.by.SigningEpoch = "new"
-	w.expect("P", "1", both, "+a/db", "+a/web")
-	w.expect("P", "1", both)
+	f.roll("1", both...)
+	f.expect("P", "1", both, "+a/db", "+a/web")
+	f.fake.Sick["db"] = true
+	f.fake.SigningEpoch = "new"
+	f.expect("P", "1", both, "+a/db", "+a/web")
+	f.expect("P", "1", both)
 }
 
-// What a cluster keeps that is not selected, or out of reach, must not keep an old key in use.
-func TestWhatIsKeptElsewhereIsSignedAnew(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b")
-	w.roll("1", web(t, "1")...)
-	w.expect("SS", "1", web(t, "1"), "+a/web", "+b/web")
-	w.clusters = []string{"a"}
-	w.join("b", "down")
-	w.expect("P", "2", web(t, "2"), "+a/web")
-	w.by.SigningEpoch = "new"
-	w.expect("P", "2", web(t, "2"), "+a/web", "+b/web")
-	if kept := w.by.Works["b"][nameOf("web")].Annotations; !web(t, "1")[0].Content.Is(kept[dispatch.ContentHashAnnotation]) || kept[revisionAnnotation] != "1" {
+// Works on deselected or unreachable clusters must not keep an old key in use.
+func TestRetainedWorksAreResigned(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b")
+	f.roll("1", web(t, "1")...)
+	f.expect("SS", "1", web(t, "1"), "+a/web", "+b/web")
+	f.clusters = []string{"a"}
+	f.join("b", "down")
+	f.expect("P", "2", web(t, "2"), "+a/web")
+	f.fake.SigningEpoch = "new"
+	f.expect("P", "2", web(t, "2"), "+a/web", "+b/web")
+	if kept := f.fake.Works["b"][nameOf("web")].Annotations; !web(t, "1")[0].Content.Is(kept[dispatch.ContentHashAnnotation]) || kept[revisionAnnotation] != "1" {
 		t.Errorf("b has %v", kept)
 	}
-	w.expect("S", "2", web(t, "2"))
+	f.expect("S", "2", web(t, "2"))
 }
 
-// A reconcile of many clusters takes its time. What leaves them meanwhile does not come back.
-func TestWhatIsGoneMeanwhileIsNotMadeAgain(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a")
-	w.expect("P", "1", web(t, "1"), "+a/web")
-	works, err := w.Works(t.Context(), shop)
+// A work that is deleted during a long reconcile must not be recreated.
+func TestKeepDoesNotRecreateDeletedWork(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a")
+	f.expect("P", "1", web(t, "1"), "+a/web")
+	works, err := f.Works(t.Context(), shop)
 	if err != nil {
 		t.Fatal(err)
 	}
-	delete(w.by.Works["a"], nameOf("web"))
-	err = w.Keep(t.Context(), shop, works, func(context.Context) (Former, error) {
+	delete(f.fake.Works["a"], nameOf("web"))
+	err = f.Keep(t.Context(), shop, works, func(context.Context) (Former, error) {
 		former := Former{Contents: Contents{}}
 		former.Contents.Add(web(t, "1"))
 		return former, nil
 	})
-	if err != nil || len(w.by.Works["a"]) > 0 {
-		t.Errorf("the cluster has %v (%v)", w.by.Works["a"], err)
+	if err != nil || len(f.fake.Works["a"]) > 0 {
+		t.Errorf("the cluster has %v (%v)", f.fake.Works["a"], err)
 	}
 }
 
-// A component that a revision does not change is read as it is, also on clusters that wait for the revision.
-func TestWhatDoesNotChangeDoesNotWait(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b")
-	w.roll("1", object(t, "db", "1"), object(t, "web", "1"))
-	w.roll("1", object(t, "db", "1"), object(t, "web", "1"))
-	w.strategy = progressive("1", "0", 0)
+// An unchanged component reports its actual health, even on clusters that wait for the revision.
+func TestUnchangedObjectsDoNotWait(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b")
+	f.roll("1", object(t, "db", "1"), object(t, "web", "1"))
+	f.roll("1", object(t, "db", "1"), object(t, "web", "1"))
+	f.strategy = progressive("1", "0", 0)
 	states := func() map[string]string {
-		w.roll("2", object(t, "db", "1"), object(t, "web", "2"))
+		f.roll("2", object(t, "db", "1"), object(t, "web", "2"))
 		found := map[string]string{}
-		for _, standing := range w.standings {
-			found[standing.Cluster+"/"+standing.Object] = standing.Reading.Reason
+		for _, status := range f.statuses {
+			found[status.Cluster+"/"+status.Object] = status.Reading.Reason
 		}
 		return found
 	}
@@ -229,100 +229,100 @@ func TestWhatDoesNotChangeDoesNotWait(t *testing.T) {
 	if diff := cmp.Diff(want, states()); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	w.by.Sick["b"] = true
+	f.fake.Sick["b"] = true
 	if got := states()["b/db"]; got == condition.ReasonHealthy || got == condition.ReasonWaitingForRollout {
 		t.Errorf("db on b is not healthy, and reads as %s", got)
 	}
 }
 
-func TestWhatIsPausedGoesNoFurther(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b")
-	w.paused = true
-	w.expect("WW", "1", web(t, "1"))
-	w.paused = false
-	w.expect("PP", "1", web(t, "1"), "+a/web", "+b/web")
-	w.expect("SS", "1", web(t, "1"))
-	w.paused = true
-	w.expect("WW", "2", web(t, "2"))
-	w.expect("WW", "3", []Object{object(t, "other", "1")}) // nothing leaves, either
-	w.paused = false
-	w.expect("PP", "4", web(t, "2"), "+a/web", "+b/web")
+func TestPauseStopsRollout(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b")
+	f.paused = true
+	f.expect("WW", "1", web(t, "1"))
+	f.paused = false
+	f.expect("PP", "1", web(t, "1"), "+a/web", "+b/web")
+	f.expect("SS", "1", web(t, "1"))
+	f.paused = true
+	f.expect("WW", "2", web(t, "2"))
+	f.expect("WW", "3", []Object{object(t, "other", "1")}) // nothing is removed either
+	f.paused = false
+	f.expect("PP", "4", web(t, "2"), "+a/web", "+b/web")
 }
 
-func TestAComponentLeavesClusterByCluster(t *testing.T) {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b")
+func TestComponentRemovalIsProgressive(t *testing.T) {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b")
 	two := []Object{object(t, "old", "1"), object(t, "web", "1")}
-	w.roll("1", two...)
-	w.expect("SS", "1", two, "+a/old", "+a/web", "+b/old", "+b/web")
-	w.strategy = progressive("1", "0", 0)
-	w.expect("PW", "2", web(t, "1"), "-a/old")
-	w.expect("PW", "2", web(t, "1"))
-	w.by.Finish()
-	w.expect("SP", "2", web(t, "1"), "-b/old")
-	// It does not come back on clusters that wait, also where the newest revision has it again.
-	w.by.Finish()
-	w.paused = true
-	w.expect("WW", "3", web(t, "2"))
-	w.expect("WW", "4", two)
-	w.clusters = append(w.clusters, "c")
-	w.join("c")
-	w.expect("WWW", "4", two, "+c/old", "+c/web")
+	f.roll("1", two...)
+	f.expect("SS", "1", two, "+a/old", "+a/web", "+b/old", "+b/web")
+	f.strategy = progressive("1", "0", 0)
+	f.expect("PW", "2", web(t, "1"), "-a/old")
+	f.expect("PW", "2", web(t, "1"))
+	f.fake.Finish()
+	f.expect("SP", "2", web(t, "1"), "-b/old")
+	// The component is not restored on waiting clusters, even if the newest revision has it again.
+	f.fake.Finish()
+	f.paused = true
+	f.expect("WW", "3", web(t, "2"))
+	f.expect("WW", "4", two)
+	f.clusters = append(f.clusters, "c")
+	f.join("c")
+	f.expect("WWW", "4", two, "+c/old", "+c/web")
 }
 
-// newUpgrade has four clusters with revision 1, of which so many at a time get the next one, within 10 minutes.
-func newUpgrade(t *testing.T, concurrency string) *waves {
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b c d")
-	w.roll("1", web(t, "1")...)
-	w.roll("1", web(t, "1")...)
-	w.by.Take()
-	w.strategy = progressive(concurrency, "0", 0)
-	w.strategy.Progressive.ProgressDeadline = "10m"
-	return w
+// newUpgrade returns four clusters at revision 1, with a progressive strategy and a deadline of 10 minutes.
+func newUpgrade(t *testing.T, concurrency string) *rollFixture {
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b c d")
+	f.roll("1", web(t, "1")...)
+	f.roll("1", web(t, "1")...)
+	f.fake.Take()
+	f.strategy = progressive(concurrency, "0", 0)
+	f.strategy.Progressive.ProgressDeadline = "10m"
+	return f
 }
 
-func TestFailuresAndSilenceHoldUpWhatTheyShould(t *testing.T) {
-	w := newUpgrade(t, "1")
-	w.join("a", "down")
-	w.by.Down["a"] = true
-	w.by.Sick["b"] = true
-	w.expect("OPWW", "2", web(t, "2"), "+b/web")
-	w.expect("OPWW", "2", web(t, "2"))
-	w.now = w.now.Add(10 * time.Minute)
-	w.expect("OFWW", "2", web(t, "2"))
-	w.by.Sick["b"] = false
-	w.expect("OSPW", "2", web(t, "2"), "+c/web")
-	w.join("a")
-	w.by.Down["a"] = false
-	w.expect("PSSW", "2", web(t, "2"), "+a/web")
+func TestFailedAndUnreachableClusters(t *testing.T) {
+	f := newUpgrade(t, "1")
+	f.join("a", "down")
+	f.fake.Down["a"] = true
+	f.fake.Sick["b"] = true
+	f.expect("OPWW", "2", web(t, "2"), "+b/web")
+	f.expect("OPWW", "2", web(t, "2"))
+	f.now = f.now.Add(10 * time.Minute)
+	f.expect("OFWW", "2", web(t, "2"))
+	f.fake.Sick["b"] = false
+	f.expect("OSPW", "2", web(t, "2"), "+c/web")
+	f.join("a")
+	f.fake.Down["a"] = false
+	f.expect("PSSW", "2", web(t, "2"), "+a/web")
 }
 
-// The hub's own deadline is for clusters that the strategy sets none for.
-func TestTheDeadlineOfTheStrategyComesFirst(t *testing.T) {
-	w := newUpgrade(t, "1")
-	w.strategy.Progressive.ProgressDeadline = "15m"
-	w.by.Sick["a"], w.by.Late = true, true
-	w.expect("PWWW", "2", web(t, "2"), "+a/web")
-	w.now = w.now.Add(10 * time.Minute)
-	w.expect("PWWW", "2", web(t, "2"))
-	w.expect("PWWW", "3", web(t, "2"))
-	if got := w.standings[0].Reading; got.Reason != condition.ReasonProgressing || !got.Deadline.Equal(w.now.Add(5*time.Minute)) {
+// The hub's default deadline applies only if the strategy has none.
+func TestStrategyDeadlineOverridesDefault(t *testing.T) {
+	f := newUpgrade(t, "1")
+	f.strategy.Progressive.ProgressDeadline = "15m"
+	f.fake.Sick["a"], f.fake.Late = true, true
+	f.expect("PWWW", "2", web(t, "2"), "+a/web")
+	f.now = f.now.Add(10 * time.Minute)
+	f.expect("PWWW", "2", web(t, "2"))
+	f.expect("PWWW", "3", web(t, "2"))
+	if got := f.statuses[0].Reading; got.Reason != condition.ReasonProgressing || !got.Deadline.Equal(f.now.Add(5*time.Minute)) {
 		t.Errorf("a/web has 5 more minutes, and counts as %+v", got)
 	}
-	w.now = w.now.Add(5 * time.Minute)
-	w.expect("FWWW", "2", web(t, "2"))
-	if got := w.standings[0].Reading.Reason; got != condition.ReasonProgressDeadlineExceeded {
+	f.now = f.now.Add(5 * time.Minute)
+	f.expect("FWWW", "2", web(t, "2"))
+	if got := f.statuses[0].Reading.Reason; got != condition.ReasonProgressDeadlineExceeded {
 		t.Errorf("a/web has failed, and counts as %s", got)
 	}
-	w.by.Sick["b"] = true // which has the next revision already, so that no time runs
-	w.expect("WFSS", "3", web(t, "1"))
-	w.strategy.Progressive.ProgressDeadline = "None"
-	w.by.Sick["b"] = false
-	w.expect("FWWW", "2", web(t, "2"))
+	f.fake.Sick["b"] = true // b already has the next revision's content, so no new deadline starts
+	f.expect("WFSS", "3", web(t, "1"))
+	f.strategy.Progressive.ProgressDeadline = "None"
+	f.fake.Sick["b"] = false
+	f.expect("FWWW", "2", web(t, "2"))
 }
 
-// Another signature or account says nothing new of a revision: a rollout that has stopped goes on when its clusters recover.
-func TestARolloutThatHasStoppedStaysSoWhenItIsWrittenAgain(t *testing.T) {
-	for name, row := range map[string]struct {
+// A new signature or account does not clear a failure. A stopped rollout resumes only when its clusters recover.
+func TestRewriteKeepsRolloutStopped(t *testing.T) {
+	for name, test := range map[string]struct {
 		restarts     bool
 		epoch, value string
 		log          []string
@@ -332,49 +332,49 @@ func TestARolloutThatHasStoppedStaysSoWhenItIsWrittenAgain(t *testing.T) {
 		"another account after a restart": {true, "", "2 as deployer", []string{"+a/web", "+b/web"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newUpgrade(t, "2")
-			w.by.Sick["a"], w.by.Mute["b"] = true, true
-			w.expect("PPWW", "2", web(t, "2"), "+a/web", "+b/web")
-			w.now = w.now.Add(10 * time.Minute)
-			w.by.Mute["b"] = false
-			w.expect("FSWW", "2", web(t, "2"))
-			if row.restarts {
-				w.restart()
+			f := newUpgrade(t, "2")
+			f.fake.Sick["a"], f.fake.Mute["b"] = true, true
+			f.expect("PPWW", "2", web(t, "2"), "+a/web", "+b/web")
+			f.now = f.now.Add(10 * time.Minute)
+			f.fake.Mute["b"] = false
+			f.expect("FSWW", "2", web(t, "2"))
+			if test.restarts {
+				f.restart()
 			}
-			w.by.SigningEpoch = row.epoch
-			w.expect("FPWW", "2", web(t, row.value), row.log...)
-			w.expect("FSWW", "2", web(t, row.value))
-			w.restart()
-			w.expect("FSWW", "2", web(t, row.value))
-			w.by.Sick["a"] = false
-			w.expect("SSPP", "2", web(t, row.value), "+c/web", "+d/web")
+			f.fake.SigningEpoch = test.epoch
+			f.expect("FPWW", "2", web(t, test.value), test.log...)
+			f.expect("FSWW", "2", web(t, test.value))
+			f.restart()
+			f.expect("FSWW", "2", web(t, test.value))
+			f.fake.Sick["a"] = false
+			f.expect("SSPP", "2", web(t, test.value), "+c/web", "+d/web")
 		})
 	}
 }
 
-// Over any order of answers, restarts and new revisions, no more clusters are without a proof of health than may be.
-func TestAtMostAsManyAreUnderWayAsMayBe(t *testing.T) {
+// For any order of answers, restarts and new revisions, at most maxConcurrency clusters are progressing.
+func TestMaxConcurrencyInvariant(t *testing.T) {
 	seed := rand.Uint64()
 	random := rand.New(rand.NewPCG(seed, 0))
-	w := newWaves(t, clusterv1alpha1.RolloutStrategy{}, "a b c d e f g h i j")
-	w.roll("0", web(t, "0")...)
-	w.roll("0", web(t, "0")...)
-	w.by.Take()
-	w.strategy = progressive("2", "0", 0)
+	f := newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, "a b c d e f g h i j")
+	f.roll("0", web(t, "0")...)
+	f.roll("0", web(t, "0")...)
+	f.fake.Take()
+	f.strategy = progressive("2", "0", 0)
 	revision, finished := 1, 0
 	for step := range 3000 {
 		value := fmt.Sprint(revision)
-		phases := w.roll(value, web(t, value)...)
+		phases := f.roll(value, web(t, value)...)
 		if strings.Count(phases, "P") > 2 {
 			t.Fatalf("seed %d, step %d: %s", seed, step, phases)
 		}
-		for _, entry := range strings.Fields(w.by.Take()) {
+		for _, entry := range strings.Fields(f.fake.Take()) {
 			if cluster := entry[1:2]; random.IntN(2) == 0 {
-				w.by.Sick[cluster] = true
+				f.fake.Sick[cluster] = true
 			}
 		}
-		for cluster := range w.by.Sick {
-			w.by.Sick[cluster] = w.by.Sick[cluster] && random.IntN(3) > 0
+		for cluster := range f.fake.Sick {
+			f.fake.Sick[cluster] = f.fake.Sick[cluster] && random.IntN(3) > 0
 		}
 		switch done := strings.Trim(phases, "S") == ""; {
 		case done:
@@ -383,10 +383,10 @@ func TestAtMostAsManyAreUnderWayAsMayBe(t *testing.T) {
 		case random.IntN(40) == 0:
 			revision++
 		case random.IntN(10) == 0:
-			w.restart()
+			f.restart()
 		}
 	}
 	if finished == 0 {
-		t.Error("no revision was ever everywhere")
+		t.Error("no rollout ever completed")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 )
 
-// schedule is a strategy applied to a list of members, with the meaning that OCM gives it. Each wave starts when the previous one is done.
+// schedule is a strategy applied to a list of members, with OCM's semantics. Each wave starts when the previous one is done.
 type schedule struct {
 	waves []wave
 	// soak is the strategy's minSuccessTime.
@@ -27,7 +27,7 @@ type wave struct {
 type decision struct {
 	// next are the clusters that can start.
 	next []string
-	// stopped: more clusters have failed than maxFailures allows.
+	// stopped is set if more clusters have failed than maxFailures allows.
 	stopped bool
 	// soaked is when the next minSuccessTime ends, or zero.
 	soaked time.Time
@@ -57,19 +57,19 @@ func newSchedule(strategy clusterv1alpha1.RolloutStrategy, members []Member) sch
 	return s
 }
 
-// mandatory returns a wave for each group that goes first, which tolerates no failure, and the other members.
-func mandatory(members []Member, first []clusterv1alpha1.MandatoryDecisionGroup) (waves []wave, rest []int) {
+// mandatory returns a wave for each mandatory group, and the remaining members. These waves tolerate no failures.
+func mandatory(members []Member, groups []clusterv1alpha1.MandatoryDecisionGroup) (waves []wave, rest []int) {
 	rest = indexesOf(members)
-	for _, named := range first {
-		var in, others []int
+	for _, named := range groups {
+		var matched, others []int
 		for _, i := range rest {
 			if group := members[i].Group; named.GroupName != "" && group.Name == named.GroupName || named.GroupName == "" && group.Index == named.GroupIndex {
-				in = append(in, i)
+				matched = append(matched, i)
 			} else {
 				others = append(others, i)
 			}
 		}
-		for _, group := range byGroup(members, in) { // several groups may have one name
+		for _, group := range byGroup(members, matched) { // several groups may share a name
 			waves = append(waves, wave{members: group, maxConcurrency: len(group)})
 		}
 		rest = others
@@ -98,12 +98,13 @@ func byGroup(members []Member, indexes []int) [][]int {
 	return sorted
 }
 
-// decide follows a strategy once.
+// decide evaluates a strategy without reusing a schedule.
 func decide(strategy clusterv1alpha1.RolloutStrategy, members []Member, now time.Time) decision {
 	return newSchedule(strategy, members).decide(members, now)
 }
 
-// decide returns the decision of the first wave that is not done. The members are those of newSchedule, with their current phases.
+// decide returns the decision of the first unfinished wave. members must be the list passed to newSchedule, with
+// current phases.
 func (s schedule) decide(members []Member, now time.Time) decision {
 	for _, w := range s.waves {
 		if decided, done := w.decide(members, s.soak, now); !done {

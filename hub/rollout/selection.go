@@ -17,20 +17,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Selection is the outcome of a placement.
+// Selection is the result of resolving a placement.
 type Selection struct {
 	// Clusters are sorted by name.
 	Clusters []string
 	// Groups are the decision groups of the clusters that a Placement has chosen.
 	Groups map[string]Group
-	// Problem is set when the placement cannot be followed as written.
+	// Problem is set if the placement cannot be resolved as written.
 	Problem *Problem
 }
 
-// Problem is what is wrong, as a condition says it.
+// Problem is the reason and message of a condition that reports a failure or wait.
 type Problem struct{ Reason, Message string }
 
-// Select reads a fleet as seen from a namespace, and follows a placement there.
+// Select reads the fleet of a namespace, and resolves a placement against it.
 func Select(ctx context.Context, hubReader client.Reader, namespace string, placement corev1alpha1.ApplicationPlacement) (Fleet, Selection, error) {
 	fleet, err := ReadFleet(ctx, hubReader, namespace)
 	if err != nil {
@@ -42,10 +42,10 @@ func Select(ctx context.Context, hubReader client.Reader, namespace string, plac
 			return fleet, Selection{}, err
 		}
 	}
-	return fleet, fleet.follow(placement, decided), nil
+	return fleet, fleet.resolve(placement, decided), nil
 }
 
-// Members are the selected clusters, each in its group.
+// Members returns the selected clusters with their decision groups.
 func (s Selection) Members() []Member {
 	members := make([]Member, 0, len(s.Clusters))
 	for _, cluster := range s.Clusters {
@@ -54,7 +54,7 @@ func (s Selection) Members() []Member {
 	return members
 }
 
-// readDecisions gives the clusters that a Placement has decided on, each with its group.
+// readDecisions returns the decision group of each cluster that a Placement selected.
 func readDecisions(ctx context.Context, hubReader client.Reader, namespace, placement string) (map[string]Group, error) {
 	decisions := &clusterv1beta1.PlacementDecisionList{}
 	err := hubReader.List(ctx, decisions, client.InNamespace(namespace), client.MatchingLabels{clusterv1beta1.PlacementLabel: placement})
@@ -76,11 +76,11 @@ func readDecisions(ctx context.Context, hubReader client.Reader, namespace, plac
 	return decided, nil
 }
 
-// follow chooses clusters. Whatever its form, it sees only clusters of the bound sets, as OCM's own placements do. Named clusters must
-// exist and be reachable: a typo must not look like a success. Decided are the clusters of the Placement that it names, if it does.
-func (f Fleet) follow(placement corev1alpha1.ApplicationPlacement, decided map[string]Group) Selection {
+// resolve selects clusters from the bound sets only, as OCM placements do. Named clusters must exist and be within
+// reach, so that a typo does not look like success. decided holds the decisions of the referenced Placement, if any.
+func (f Fleet) resolve(placement corev1alpha1.ApplicationPlacement, decided map[string]Group) Selection {
 	if placement.Clusters != nil {
-		return f.named(placement.Clusters)
+		return f.selectByName(placement.Clusters)
 	}
 	selector := labels.Everything()
 	if placement.ClusterSelector != nil {
@@ -89,22 +89,22 @@ func (f Fleet) follow(placement corev1alpha1.ApplicationPlacement, decided map[s
 			return Selection{Problem: &Problem{condition.ReasonInvalidSelector, fmt.Sprintf("reading placement.clusterSelector: %v", err)}}
 		}
 	}
-	var chosen []string
+	var selected []string
 	for name, cluster := range f.Clusters {
 		_, isDecided := decided[name]
 		if f.Reach.Has(cluster) && selector.Matches(labels.Set(cluster.Labels)) && (placement.PlacementRef == nil || isDecided) {
-			chosen = append(chosen, name)
+			selected = append(selected, name)
 		}
 	}
-	slices.Sort(chosen)
-	if len(chosen) == 0 {
-		return Selection{Problem: f.nothing()}
+	slices.Sort(selected)
+	if len(selected) == 0 {
+		return Selection{Problem: f.noClustersProblem()}
 	}
-	return Selection{Clusters: chosen, Groups: decided}
+	return Selection{Clusters: selected, Groups: decided}
 }
 
-func (f Fleet) named(names []string) Selection {
-	var chosen, absent, unbound []string
+func (f Fleet) selectByName(names []string) Selection {
+	var selected, absent, unbound []string
 	for _, name := range slices.Sorted(slices.Values(names)) {
 		switch {
 		case !f.Joined(name):
@@ -112,16 +112,16 @@ func (f Fleet) named(names []string) Selection {
 		case !f.Reaches(name):
 			unbound = append(unbound, name)
 		default:
-			chosen = append(chosen, name)
+			selected = append(selected, name)
 		}
 	}
-	s := Selection{Clusters: chosen}
+	s := Selection{Clusters: selected}
 	switch {
 	case len(absent) > 0:
-		// Other teams' clusters are not this one's to see.
+		// Do not reveal the clusters of other tenants.
 		bound := slices.DeleteFunc(slices.Sorted(maps.Keys(f.Clusters)), func(name string) bool { return !f.Reaches(name) })
 		s.Problem = &Problem{condition.ReasonUnknownCluster, fmt.Sprintf(
-			"there is no ManagedCluster %s; those that are bound to this namespace are %s", Quoted(absent), Quoted(bound))}
+			"there is no ManagedCluster %s; the clusters bound to this namespace are %s", Quoted(absent), Quoted(bound))}
 	case len(unbound) > 0:
 		s.Problem = &Problem{condition.ReasonClusterNotBound, fmt.Sprintf(
 			"cluster %s is not in a ManagedClusterSet that is bound to this namespace: create a ManagedClusterSetBinding for its set", Quoted(unbound))}
@@ -129,7 +129,7 @@ func (f Fleet) named(names []string) Selection {
 	return s
 }
 
-func (f Fleet) nothing() *Problem {
+func (f Fleet) noClustersProblem() *Problem {
 	if len(f.Reach) == 0 {
 		return &Problem{condition.ReasonNoClusters,
 			"no ManagedClusterSet is bound to this namespace, so no cluster can be selected: create a ManagedClusterSetBinding; existing deliveries are kept"}
@@ -139,17 +139,17 @@ func (f Fleet) nothing() *Problem {
 
 // Quoted lists names for a message, at most ten of them.
 func Quoted(names []string) string {
-	const most = 10
+	const maxNames = 10
 	if len(names) == 0 {
 		return "none"
 	}
-	quoted := make([]string, 0, most)
-	for _, name := range names[:min(len(names), most)] {
+	quoted := make([]string, 0, maxNames)
+	for _, name := range names[:min(len(names), maxNames)] {
 		quoted = append(quoted, fmt.Sprintf("%q", name))
 	}
 	list := strings.Join(quoted, ", ")
-	if len(names) > most {
-		list += fmt.Sprintf(" and %d more", len(names)-most)
+	if len(names) > maxNames {
+		list += fmt.Sprintf(" and %d more", len(names)-maxNames)
 	}
 	return list
 }

@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// cluster takes labels as key=value; "down" makes it unavailable.
+// member returns a cluster with labels given as key=value. The mark "down" makes it unavailable.
 func member(name string, marks ...string) *clusterv1.ManagedCluster {
 	c := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}}
 	status := metav1.ConditionTrue
@@ -30,7 +30,7 @@ func member(name string, marks ...string) *clusterv1.ManagedCluster {
 	return c
 }
 
-// within reaches the clusters of one set.
+// within returns the Reach of one cluster set.
 func within(set string) Reach {
 	return Reach{labels.SelectorFromSet(labels.Set{setLabel: set})}
 }
@@ -65,7 +65,7 @@ func TestSelectClusters(t *testing.T) {
 		decided   []string
 		want      []string
 		problem   string
-		says      string
+		message   string
 	}{
 		"Named":             {named("prod-eu", "dev-eu"), within("eu"), nil, []string{"dev-eu", "prod-eu"}, "", ""},
 		"NamedUnknown":      {named("dev-eu", "prod-ue"), within("eu"), nil, []string{"dev-eu"}, condition.ReasonUnknownCluster, `"prod-ue"`},
@@ -89,24 +89,24 @@ func TestSelectClusters(t *testing.T) {
 			for _, name := range c.decided {
 				decided[name] = Group{}
 			}
-			got := f.follow(c.placement, decided)
+			got := f.resolve(c.placement, decided)
 			if diff := cmp.Diff(c.want, got.Clusters); diff != "" {
 				t.Error(diff)
 			}
 			switch {
 			case c.problem == "" && got.Problem != nil:
 				t.Errorf("unexpected problem %+v", *got.Problem)
-			case c.problem != "" && (got.Problem == nil || got.Problem.Reason != c.problem || !strings.Contains(got.Problem.Message, c.says)):
-				t.Errorf("got problem %+v, want %s that says %s", got.Problem, c.problem, c.says)
+			case c.problem != "" && (got.Problem == nil || got.Problem.Reason != c.problem || !strings.Contains(got.Problem.Message, c.message)):
+				t.Errorf("got problem %+v, want %s containing %s", got.Problem, c.problem, c.message)
 			}
 		})
 	}
 }
 
-// Whoever mistypes a cluster is told of those that the namespace may deliver to, and of no others.
-func TestATypoNamesNoClusterOfOthers(t *testing.T) {
-	problem := europe().follow(corev1alpha1.ApplicationPlacement{Clusters: []string{"prod-ue"}}, nil).Problem
+// The message for an unknown cluster lists only clusters that are bound to the namespace.
+func TestUnknownClusterMessageHidesUnbound(t *testing.T) {
+	problem := europe().resolve(corev1alpha1.ApplicationPlacement{Clusters: []string{"prod-ue"}}, nil).Problem
 	if problem == nil || !strings.Contains(problem.Message, `"dev-eu", "prod-eu"`) || strings.Contains(problem.Message, "dev-us") {
-		t.Errorf("it says %+v", problem)
+		t.Errorf("got %+v", problem)
 	}
 }

@@ -16,15 +16,15 @@ import (
 type state string
 
 const (
-	// stateStarted: the rollout has reached the cluster.
+	// stateStarted means that the rollout has reached the cluster.
 	stateStarted state = "Started"
-	// statePending: the cluster runs earlier content, and waits for the strategy or the end of a pause.
+	// statePending means that the cluster runs earlier content, and waits for the strategy or the end of a pause.
 	statePending state = "Pending"
-	// stateJoined: the cluster waits too, but had nothing when it began to.
+	// stateJoined is like statePending, for a cluster that was empty when it began to wait.
 	stateJoined state = "Joined"
-	// stateBlocked: the owner cannot compute the cluster's objects.
+	// stateBlocked means that the owner cannot compute the cluster's objects.
 	stateBlocked state = "Blocked"
-	// stateDeselected: the cluster has works, but is not a member.
+	// stateDeselected means that the cluster has works, but is not a member.
 	stateDeselected state = "Deselected"
 )
 
@@ -35,7 +35,7 @@ type observation struct {
 	desired desired
 	works   []dispatch.Work
 	record  record
-	// joined is that of the owner's memory.
+	// joined is memory.joined.
 	joined sets.Set[string]
 }
 
@@ -106,13 +106,13 @@ const (
 	actionRemove
 )
 
-func (a actions) has(one actions) bool { return a&one != 0 }
+func (a actions) has(mask actions) bool { return a&mask != 0 }
 
 // actionsFor decides what to do on a cluster in a state.
-func actionsFor(s state, to desired, works []dispatch.Work) actions {
+func actionsFor(s state, want desired, works []dispatch.Work) actions {
 	switch s {
 	case stateStarted:
-		if to.hasObsolete(works) {
+		if want.hasObsolete(works) {
 			return actionDeliver | actionResign | actionRemove
 		}
 		return actionDeliver | actionResign
@@ -124,21 +124,21 @@ func actionsFor(s state, to desired, works []dispatch.Work) actions {
 	return actionResign | actionWait
 }
 
-// desired is what a cluster should have.
+// desired holds the desired objects of a cluster.
 type desired struct {
 	objects []Object
-	// contents and names are those of the objects, by the names of their works.
+	// contents and names index the objects by work name.
 	contents map[string]*dispatch.Content
 	names    map[string]string
 }
 
 func newDesired(objects []Object) desired {
-	made := desired{objects, make(map[string]*dispatch.Content, len(objects)), make(map[string]string, len(objects))}
+	d := desired{objects, make(map[string]*dispatch.Content, len(objects)), make(map[string]string, len(objects))}
 	for _, object := range objects {
 		name := object.Content.WorkName()
-		made.contents[name], made.names[name] = object.Content, object.Name
+		d.contents[name], d.names[name] = object.Content, object.Name
 	}
-	return made
+	return d
 }
 
 func (d desired) matches(work dispatch.Work) bool {
@@ -150,25 +150,26 @@ func (d desired) hasObsolete(works []dispatch.Work) bool {
 	return slices.ContainsFunc(works, func(work dispatch.Work) bool { return d.contents[work.Name] == nil })
 }
 
-// assess returns the phase of a started cluster, and when it exceeds the strategy's progressDeadline if it is still progressing. Objects that
-// have been healthy have their deadlines in their readings instead.
-func assess(plan *Plan, o observation, standings []Standing, now time.Time) (Phase, time.Time) {
+// assess returns the phase of a started cluster and, if it is progressing, the end of the strategy's progressDeadline.
+// Objects that were once healthy carry their deadlines in their feedback instead.
+func assess(plan *Plan, o observation, statuses []Standing, now time.Time) (Phase, time.Time) {
 	healthy, failed, late, written := !o.desired.hasObsolete(o.works), false, false, time.Time{}
-	// interrupted: an object has lost its health. unproven: one has never had it, and does not just wait for another.
+	// interrupted is set if an object has lost its health. unproven is set if one was never healthy and is not merely
+	// waiting for another.
 	interrupted, unproven := false, false
-	for _, standing := range standings {
-		reason, of := standing.Reading.Reason, class.Of(standing.Reading.Reason)
-		if standing.Written || reason == dispatch.ReasonStaleCache {
+	for _, status := range statuses {
+		reason, reasonClass := status.Reading.Reason, class.Of(status.Reading.Reason)
+		if status.Written || reason == dispatch.ReasonStaleCache {
 			written = now // the annotations of its works are older
 		}
-		healthy, interrupted = healthy && of == class.Healthy, interrupted || standing.WasHealthy
-		unproven = unproven || of != class.Healthy && of != class.Waiting && !standing.WasHealthy
+		healthy, interrupted = healthy && reasonClass == class.Healthy, interrupted || status.WasHealthy
+		unproven = unproven || reasonClass != class.Healthy && reasonClass != class.Waiting && !status.WasHealthy
 		switch {
-		case of.SkipsCluster():
+		case reasonClass.SkipsCluster():
 			return Offline, time.Time{}
-		case reason == condition.ReasonProgressDeadlineExceeded && !standing.WasHealthy:
-			late, failed = true, failed || standing.Written // if written again, it has failed before
-		case of.FailsCluster():
+		case reason == condition.ReasonProgressDeadlineExceeded && !status.WasHealthy:
+			late, failed = true, failed || status.Written // if written again, it has failed before
+		case reasonClass.FailsCluster():
 			failed = true
 		case reason == dispatch.ReasonStaleCache:
 			failed = failed || o.record.failed
@@ -211,16 +212,16 @@ func assessDelivery(plan *Plan, o observation, written time.Time, late bool, now
 	return Progressing, deadline
 }
 
-// extend lets objects that have exceeded the hub's own deadline progress until that of the strategy.
-func extend(standings []Standing, deadline time.Time) {
-	for i := range standings {
-		if reading := &standings[i].Reading; reading.Reason == condition.ReasonProgressDeadlineExceeded {
-			reading.Reason, reading.Deadline = condition.ReasonProgressing, deadline
+// extendDeadlines lets objects that have exceeded the hub's own deadline progress until that of the strategy.
+func extendDeadlines(statuses []Standing, deadline time.Time) {
+	for i := range statuses {
+		if feedback := &statuses[i].Reading; feedback.Reason == condition.ReasonProgressDeadlineExceeded {
+			feedback.Reason, feedback.Deadline = condition.ReasonProgressing, deadline
 		}
 	}
 }
 
-// progressDeadline of a strategy, or 0 if it has none.
+// progressDeadline returns the strategy's deadline, or 0 if it has none.
 func progressDeadline(strategy clusterv1alpha1.RolloutStrategy) time.Duration {
 	limit, err := time.ParseDuration(configOf(strategy).ProgressDeadline)
 	if err != nil {

@@ -12,71 +12,72 @@ import (
 	clusterv1alpha1 "open-cluster-management.io/api/cluster/v1alpha1"
 )
 
-// Phase is how far a cluster is with the newest revision.
+// Phase is a cluster's progress toward the newest revision.
 type Phase string
 
 // Phases of a cluster.
 const (
-	// Waiting for its turn.
+	// Waiting means that the strategy has not admitted the cluster yet.
 	Waiting Phase = "Waiting"
-	// Progressing: it has the revision, or a part of it, and is not proven to be healthy with it.
+	// Progressing means that the cluster has all or part of the revision, but is not verified as healthy.
 	Progressing Phase = "Progressing"
-	// Succeeded: it is healthy with the revision.
+	// Succeeded means that the cluster is healthy with the revision.
 	Succeeded Phase = "Succeeded"
-	// Failed to become healthy with it in time.
+	// Failed means that the cluster did not become healthy in time.
 	Failed Phase = "Failed"
-	// Offline: it is not heard of, or takes nothing new. It is neither a success nor a failure.
+	// Offline means that the cluster is unreachable or accepts no deliveries. It is neither a success nor a failure.
 	Offline Phase = "Offline"
-	// Blocked: its owner cannot compute its objects. It is neither a success nor a failure, and delays no other cluster.
+	// Blocked means that the owner cannot compute the cluster's objects. It is neither a success nor a failure, and
+	// delays no other cluster.
 	Blocked Phase = "Blocked"
 )
 
 // Member is a selected cluster.
 type Member struct {
 	Cluster string
-	// Group is the decision group of the Placement that it is in.
+	// Group is the cluster's Placement decision group.
 	Group Group
 	Phase Phase
 	// Since is when it succeeded.
 	Since time.Time
-	// Interrupted: it is Progressing, and an object has lost its health. Recovering: nothing else is wrong, and the gap pauses soaks
-	// instead of restarting them.
+	// Interrupted is set if the cluster is Progressing and an object has lost its health. Recovering is also set if
+	// nothing else is wrong, in which case the gap pauses soaks instead of restarting them.
 	Interrupted, Recovering bool
 	// Objects replace those of the plan unless they are nil. An empty list removes everything from the cluster.
 	Objects []Object
 	// Variant identifies the inputs of Objects other than the revision, such as values from the cluster's labels. A cluster gets another
 	// variant like another revision: when the strategy allows it, and not during a pause. A cluster must not get the same variant of a revision twice.
 	Variant string
-	// Urgent starts the cluster at once, whatever the strategy, unless the plan is paused.
+	// Urgent starts the cluster immediately, regardless of the strategy, unless the plan is paused.
 	Urgent bool
-	// Blocked keeps the cluster as it is, and says why. Only the names of its objects are used then.
+	// Blocked, if set, is the reason to leave the cluster unchanged. Only the names of its objects are used then.
 	Blocked *Problem
 }
 
-// Group is a decision group of a Placement. All clusters that no Placement has chosen are in the first one, which has no name.
+// Group is a decision group of a Placement. Clusters selected without a Placement are in the zero Group.
 type Group struct {
 	Name  string
 	Index int32
 }
 
-// portionPattern is that of a number or a percentage.
+// portionPattern matches a number or a percentage.
 var portionPattern = regexp.MustCompile(`^[0-9]+%?$`)
 
-// Validate refuses a strategy that cannot be followed. That of an Application was validated by the API server.
+// Validate returns an error for an invalid strategy. The API server already validates the strategy of an Application.
 func Validate(strategy clusterv1alpha1.RolloutStrategy) error {
 	config, maxConcurrency := configOf(strategy), intstr.IntOrString{}
 	if strategy.Progressive != nil {
 		maxConcurrency = strategy.Progressive.MaxConcurrency
 	}
-	chosen := cmp.Or(strategy.Type, clusterv1alpha1.All)
+	strategyType := cmp.Or(strategy.Type, clusterv1alpha1.All)
 	types := []clusterv1alpha1.RolloutType{clusterv1alpha1.All, clusterv1alpha1.Progressive, clusterv1alpha1.ProgressivePerGroup}
 	limit, err := time.ParseDuration(config.ProgressDeadline)
 	switch {
-	case !slices.Contains(types, chosen):
-		return fmt.Errorf("type %q: use All, Progressive or ProgressivePerGroup", chosen)
-	case strategy.All != nil && chosen != clusterv1alpha1.All, strategy.Progressive != nil && chosen != clusterv1alpha1.Progressive,
-		strategy.ProgressivePerGroup != nil && chosen != clusterv1alpha1.ProgressivePerGroup:
-		return fmt.Errorf("type %s, but settings of another type: set the type that they are for (by default, it is All)", chosen)
+	case !slices.Contains(types, strategyType):
+		return fmt.Errorf("type %q: use All, Progressive or ProgressivePerGroup", strategyType)
+	case strategy.All != nil && strategyType != clusterv1alpha1.All, strategy.Progressive != nil && strategyType != clusterv1alpha1.Progressive,
+		strategy.ProgressivePerGroup != nil && strategyType != clusterv1alpha1.ProgressivePerGroup:
+		return fmt.Errorf("type %s, but settings of another type: set the type that they are for (by default, it is All)", strategyType)
 	case config.MinSuccessTime.Duration < 0:
 		return fmt.Errorf("minSuccessTime %s: use a time such as 90s, 30m or 2h", config.MinSuccessTime.Duration)
 	case config.ProgressDeadline != "" && config.ProgressDeadline != "None" && (err != nil || limit < 0):
@@ -89,7 +90,7 @@ func Validate(strategy clusterv1alpha1.RolloutStrategy) error {
 	return nil
 }
 
-// configOf is the part of a strategy that all types have.
+// configOf returns the settings common to all strategy types.
 func configOf(strategy clusterv1alpha1.RolloutStrategy) clusterv1alpha1.RolloutConfig {
 	switch {
 	case strategy.Type == clusterv1alpha1.Progressive && strategy.Progressive != nil:
@@ -102,19 +103,19 @@ func configOf(strategy clusterv1alpha1.RolloutStrategy) clusterv1alpha1.RolloutC
 	return clusterv1alpha1.RolloutConfig{}
 }
 
-// Portion is a number, or a percentage of all, of which a part counts as a whole. Where nothing is said it is another one.
-func Portion(of *intstr.IntOrString, all, otherwise int) int {
-	found, err := strconv.Atoi(of.String()) // a number can be in quotes
+// Portion resolves a number, or a percentage of total rounded up. It returns fallback if the value is unset or zero.
+func Portion(value *intstr.IntOrString, total, fallback int) int {
+	n, err := strconv.Atoi(value.String()) // accept a quoted number
 	if err != nil {
-		found, err = intstr.GetScaledValueFromIntOrPercent(of, all, true)
+		n, err = intstr.GetScaledValueFromIntOrPercent(value, total, true)
 	}
-	if err != nil || found <= 0 { // what is neither a number nor a percentage was refused before
-		return otherwise
+	if err != nil || n <= 0 { // validation has already rejected malformed values
+		return fallback
 	}
-	return found
+	return n
 }
 
-// Earlier is the first of two times, of which zero is none.
+// Earlier returns the earlier of two times, ignoring zero values.
 func Earlier(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b

@@ -30,65 +30,65 @@ func perGroup(maxFailures string, first ...clusterv1alpha1.MandatoryDecisionGrou
 	}}
 }
 
-// members takes one word for each cluster: its phase's first letter, and the index of its group where that is not 0.
+// members parses one word per cluster: the first letter of its phase, and an optional group index.
 func members(words string) []Member {
 	phases := map[byte]Phase{'W': Waiting, 'P': Progressing, 'S': Succeeded, 'F': Failed, 'O': Offline}
-	var made []Member
+	var parsed []Member
 	for i, word := range strings.Fields(words) {
 		member := Member{Cluster: string(rune('a' + i)), Phase: phases[word[0]], Since: time.Unix(100, 0)}
 		if len(word) > 1 {
 			member.Group = Group{Name: "group" + word[1:], Index: int32(word[1] - '0')}
 		}
-		made = append(made, member)
+		parsed = append(parsed, member)
 	}
-	return made
+	return parsed
 }
 
-func TestWhoIsNext(t *testing.T) {
+func TestDecide(t *testing.T) {
 	all := clusterv1alpha1.RolloutStrategy{}
 	second := clusterv1alpha1.MandatoryDecisionGroup{GroupName: "group2"}
 	first := clusterv1alpha1.MandatoryDecisionGroup{GroupIndex: 1}
 	quoted := progressive("", "", 0)
 	quoted.Progressive.MaxConcurrency, quoted.Progressive.MaxFailures = intstr.FromString("1"), intstr.FromString("2")
-	for name, row := range map[string]struct {
+	for name, test := range map[string]struct {
 		strategy clusterv1alpha1.RolloutStrategy
 		members  string
 		next     string
 		stopped  bool
 	}{
-		"all at once":                                 {all, "W F W O P", "a c", false},
-		"one at a time":                               {progressive("1", "0", 0), "W W W", "a", false},
-		"one is under way, by a later name":           {progressive("1", "0", 0), "W W P", "", false},
-		"one has succeeded":                           {progressive("1", "0", 0), "W W S", "a", false},
-		"a third of them":                             {progressive("34%", "0", 0), "W W W W W W", "a b c", false},
-		"one at a time, in quotes":                    {quoted, "W W W W", "a", false},
-		"two may fail, in quotes":                     {quoted, "W W F F", "a", false},
-		"no limit is all":                             {progressive("0", "0", 0), "W W W", "a b c", false},
-		"one has failed":                              {progressive("2", "0", 0), "W W F", "", true},
-		"one has failed, and may":                     {progressive("2", "1", 0), "W W W F", "a b", false},
-		"more may fail than there are":                {progressive("2", "9", 0), "W W F F", "a b", false},
-		"an offline one counts as nothing":            {progressive("1", "0", 0), "O W W", "b", false},
-		"the last is not healthy for long enough":     {progressive("1", "0", time.Minute), "S W", "", false},
-		"the last is healthy for long enough":         {progressive("1", "0", time.Second), "S W", "b", false},
-		"mandatory groups first, each as a whole":     {progressive("1", "0", 0, second, first), "W W1 W2 W1 W2", "c e", false},
-		"then the next mandatory group":               {progressive("1", "0", 0, second, first), "W W1 S2 W1 S2", "b d", false},
-		"none may fail there":                         {progressive("1", "9", 0, second, first), "W W1 F2 W1 S2", "", true},
-		"then the others":                             {progressive("1", "0", 0, second, first), "W S1 S2 S1 S2 W", "a", false},
-		"group by group":                              {perGroup("0"), "W1 W W1 W", "b d", false},
-		"a group is done when all are":                {perGroup("0"), "W1 S W1 P", "", false},
-		"one of the group may fail, one is under way": {perGroup("50%"), "W1 F W1 P", "", false},
-		"one of the group has failed, and may":        {perGroup("50%"), "W1 F W1 S", "a c", false},
-		"groups need no numbers in a row":             {perGroup("0"), "W5 S2 W5 S2", "a c", false},
-		"the groups that are mandatory first":         {perGroup("0", second), "W1 W W2", "c", false},
+		"all at once":                             {all, "W F W O P", "a c", false},
+		"one at a time":                           {progressive("1", "0", 0), "W W W", "a", false},
+		"later cluster in progress":               {progressive("1", "0", 0), "W W P", "", false},
+		"one has succeeded":                       {progressive("1", "0", 0), "W W S", "a", false},
+		"a third of them":                         {progressive("34%", "0", 0), "W W W W W W", "a b c", false},
+		"one at a time, in quotes":                {quoted, "W W W W", "a", false},
+		"two may fail, in quotes":                 {quoted, "W W F F", "a", false},
+		"zero means unlimited":                    {progressive("0", "0", 0), "W W W", "a b c", false},
+		"one has failed":                          {progressive("2", "0", 0), "W W F", "", true},
+		"tolerated failure":                       {progressive("2", "1", 0), "W W W F", "a b", false},
+		"maxFailures exceeds fleet size":          {progressive("2", "9", 0), "W W F F", "a b", false},
+		"unreachable cluster is skipped":          {progressive("1", "0", 0), "O W W", "b", false},
+		"soak in progress":                        {progressive("1", "0", time.Minute), "S W", "", false},
+		"soak complete":                           {progressive("1", "0", time.Second), "S W", "b", false},
+		"mandatory groups first, each as a whole": {progressive("1", "0", 0, second, first), "W W1 W2 W1 W2", "c e", false},
+		"then the next mandatory group":           {progressive("1", "0", 0, second, first), "W W1 S2 W1 S2", "b d", false},
+		"failure in mandatory group":              {progressive("1", "9", 0, second, first), "W W1 F2 W1 S2", "", true},
+		"then the others":                         {progressive("1", "0", 0, second, first), "W S1 S2 S1 S2 W", "a", false},
+		"group by group":                          {perGroup("0"), "W1 W W1 W", "b d", false},
+		"group waits for all members":             {perGroup("0"), "W1 S W1 P", "", false},
+		"tolerated failure in unfinished group":   {perGroup("50%"), "W1 F W1 P", "", false},
+		"tolerated failure in finished group":     {perGroup("50%"), "W1 F W1 S", "a c", false},
+		"sparse group indexes":                    {perGroup("0"), "W5 S2 W5 S2", "a c", false},
+		"per group, mandatory first":              {perGroup("0", second), "W1 W W2", "c", false},
 	} {
-		got := decide(row.strategy, members(row.members), time.Unix(130, 0))
-		if strings.Join(got.next, " ") != row.next || got.stopped != row.stopped {
-			t.Errorf("%s: %+v, want %q, stopped %v", name, got, row.next, row.stopped)
+		got := decide(test.strategy, members(test.members), time.Unix(130, 0))
+		if strings.Join(got.next, " ") != test.next || got.stopped != test.stopped {
+			t.Errorf("%s: %+v, want %q, stopped %v", name, got, test.next, test.stopped)
 		}
 	}
 }
 
-// Whatever the order of names and answers: no more are under way than may be, and nobody begins when more have failed than may.
+// For any order of results, maxConcurrency holds, and no cluster starts once maxFailures is exceeded.
 func TestLimitsHold(t *testing.T) {
 	seed := rand.Uint64()
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -100,7 +100,7 @@ func TestLimitsHold(t *testing.T) {
 		}
 		strategy := progressive(fmt.Sprint(size), fmt.Sprint(maxFailures), 0)
 		for range 10 * count {
-			of := func(phase Phase) (n int) {
+			inPhase := func(phase Phase) (n int) {
 				for _, member := range fleet {
 					if member.Phase == phase {
 						n++
@@ -108,16 +108,16 @@ func TestLimitsHold(t *testing.T) {
 				}
 				return n
 			}
-			found := decide(strategy, fleet, time.Time{})
-			if len(found.next) > 0 && (of(Progressing)+len(found.next) > size || of(Failed) > maxFailures) {
-				t.Fatalf("seed %d: at most %d at a time and %d failures; %v are next in %+v", seed, size, maxFailures, found.next, fleet)
+			got := decide(strategy, fleet, time.Time{})
+			if len(got.next) > 0 && (inPhase(Progressing)+len(got.next) > size || inPhase(Failed) > maxFailures) {
+				t.Fatalf("seed %d: at most %d at a time and %d failures; %v are next in %+v", seed, size, maxFailures, got.next, fleet)
 			}
-			if len(found.next) == 0 && of(Waiting) > 0 && of(Progressing) == 0 && of(Failed) <= maxFailures {
-				t.Fatalf("seed %d: nothing goes on in %+v", seed, fleet)
+			if len(got.next) == 0 && inPhase(Waiting) > 0 && inPhase(Progressing) == 0 && inPhase(Failed) <= maxFailures {
+				t.Fatalf("seed %d: rollout is stuck at %+v", seed, fleet)
 			}
 			for i := range fleet {
 				switch member := &fleet[i]; {
-				case slices.Contains(found.next, member.Cluster):
+				case slices.Contains(got.next, member.Cluster):
 					member.Phase = Progressing
 				case member.Phase == Progressing && random.IntN(2) == 0:
 					member.Phase = []Phase{Succeeded, Succeeded, Succeeded, Failed, Offline}[random.IntN(5)]

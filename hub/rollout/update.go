@@ -8,7 +8,7 @@ import (
 )
 
 // UpdateProgress is Roll for the clusters that have changed or are due, and for those that the strategy admits as a result. The progress
-// must be that of the last Roll, and the plan must be the same. It returns false if the caller has to call Roll and Remove instead, as when
+// must come from the last Roll, and the plan must be the same. It returns false if the caller has to call Roll and Remove instead, as when
 // something has to be removed from one of these clusters.
 func (e *Engine) UpdateProgress(ctx context.Context, plan Plan, progress *Progress, changes []Change) (bool, error) {
 	r, now := progress.rollout, e.options.Now()
@@ -49,10 +49,10 @@ func (e *Engine) UpdateProgress(ctx context.Context, plan Plan, progress *Progre
 	return true, e.prepareHandover(ctx, p.works, r.progress.Wanted)
 }
 
-// dependsOnFleet reports whether the cluster's result depends on what Roll has read of its ManagedCluster.
+// dependsOnFleet reports whether the cluster's result depends on the ManagedCluster that Roll read.
 func (c *clusterState) dependsOnFleet() bool {
-	return c.state != stateStarted || len(c.standings) == 0 ||
-		slices.ContainsFunc(c.standings, func(s Standing) bool { return s.Reading.Reason == dispatch.ReasonAgentOutdated })
+	return c.state != stateStarted || len(c.statuses) == 0 ||
+		slices.ContainsFunc(c.statuses, func(s Standing) bool { return s.Reading.Reason == dispatch.ReasonAgentOutdated })
 }
 
 // needsRoll reports whether a cluster has obsolete works, has had some, or stops being started.

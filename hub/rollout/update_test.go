@@ -16,9 +16,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// driver reconciles like a controller: incrementally if that is allowed and enough, and otherwise in full.
+// driver reconciles like a controller: incrementally if possible, and otherwise in full.
 type driver struct {
-	*waves
+	*rollFixture
 	members  []Member
 	revision string
 	objects  []Object
@@ -29,7 +29,7 @@ type driver struct {
 }
 
 func newDriver(t *testing.T, clusters string) *driver {
-	d := &driver{waves: newWaves(t, clusterv1alpha1.RolloutStrategy{}, clusters)}
+	d := &driver{rollFixture: newRollFixture(t, clusterv1alpha1.RolloutStrategy{}, clusters)}
 	for i, name := range d.clusters {
 		d.members = append(d.members, Member{Cluster: name, Group: Group{Index: int32(i / 3)}})
 	}
@@ -43,13 +43,13 @@ func (d *driver) plan() Plan {
 	}
 }
 
-// full returns the phases.
+// full runs a full reconcile and returns the phases.
 func (d *driver) full() string {
 	d.t.Helper()
 	d.contents.Add(d.objects)
-	for _, one := range d.members {
-		if one.Blocked == nil {
-			d.contents.Add(one.Objects)
+	for _, m := range d.members {
+		if m.Blocked == nil {
+			d.contents.Add(m.Objects)
 		}
 	}
 	works, err := d.Works(d.t.Context(), shop)
@@ -73,28 +73,28 @@ func (d *driver) update(clusters ...string) string {
 	for _, name := range clusters {
 		changes = append(changes, Change{Cluster: name, Work: "some"})
 	}
-	before, standings := slices.Clone(d.progress.Members), slices.Clone(d.progress.Standings)
-	enough, err := d.UpdateProgress(d.t.Context(), d.plan(), &d.progress, changes)
+	before, statuses := slices.Clone(d.progress.Members), slices.Clone(d.progress.Standings)
+	handled, err := d.UpdateProgress(d.t.Context(), d.plan(), &d.progress, changes)
 	if err != nil {
 		d.t.Fatal(err)
 	}
-	if !enough {
+	if !handled {
 		return d.full()
 	}
 	d.updates++
-	for i, one := range d.progress.Members {
-		now := d.progress.StandingsOf(i)
-		if (one.Phase != before[i].Phase || !slices.Equal(now, standings[:len(now)])) && !slices.Contains(d.progress.Updated, i) {
-			d.t.Errorf("cluster %s has changed, but is not among the updated %v", one.Cluster, d.progress.Updated)
+	for i, m := range d.progress.Members {
+		current := d.progress.StandingsOf(i)
+		if (m.Phase != before[i].Phase || !slices.Equal(current, statuses[:len(current)])) && !slices.Contains(d.progress.Updated, i) {
+			d.t.Errorf("cluster %s has changed, but is not among the updated %v", m.Cluster, d.progress.Updated)
 		}
-		standings = standings[len(now):]
+		statuses = statuses[len(current):]
 	}
 	return d.phases()
 }
 
 func (d *driver) phases() (phases string) {
-	for _, one := range d.progress.Members {
-		phases += string(one.Phase[0])
+	for _, m := range d.progress.Members {
+		phases += string(m.Phase[0])
 	}
 	return phases
 }
@@ -112,8 +112,8 @@ func (d *driver) settle(reconcile func(...string) string, changed ...string) []s
 	var all []string
 	for idle := 0; idle < 2; idle++ {
 		reconcile(changed...)
-		log := strings.Fields(d.by.Take())
-		d.by.Finish()
+		log := strings.Fields(d.fake.Take())
+		d.fake.Finish()
 		all, changed = append(all, log...), nil
 		for _, entry := range log {
 			changed, idle = append(changed, entry[1:2]), -1
@@ -146,16 +146,16 @@ func TestIncrementalPassesEqualFullOnes(t *testing.T) {
 				case event < 8:
 					d.now = d.now.Add(35 * time.Second)
 				case event < 12:
-					d.by.Mute[name], changed = other == 0, []string{name}
+					d.fake.Mute[name], changed = other == 0, []string{name}
 				default:
-					d.by.Sick[name], changed = other == 0, []string{name}
+					d.fake.Sick[name], changed = other == 0, []string{name}
 				}
 			}
 			wantLog, gotLog := full.settle(func(...string) string { return full.full() }), incremental.settle(incremental.update, changed...)
 			summary := func(d *driver, log []string) []any {
 				var reasons []string
-				for _, standing := range d.progress.Standings {
-					reasons = append(reasons, standing.Reading.Reason)
+				for _, status := range d.progress.Standings {
+					reasons = append(reasons, status.Reading.Reason)
 				}
 				return []any{d.phases(), log, reasons, d.progress.Stopped, d.progress.Next, d.progress.Due, d.progress.Wanted}
 			}
@@ -169,20 +169,20 @@ func TestIncrementalPassesEqualFullOnes(t *testing.T) {
 	}
 }
 
-func TestAnEventInAWaveReadsOnlyItsClusterAndTheNext(t *testing.T) {
+func TestEventReadsOnlyAffectedClusters(t *testing.T) {
 	d := newDriver(t, "a b c d e f")
 	d.strategy = progressive("1", "0", 0)
 	d.strategy.Progressive.ProgressDeadline = "10m"
-	d.revision, d.objects, d.by.Sick["a"] = "1", web(t, "1"), true
+	d.revision, d.objects, d.fake.Sick["a"] = "1", web(t, "1"), true
 	d.check(d.full(), "PWWWWW", "+a/web")
-	d.by.Reads = 0
+	d.fake.Reads = 0
 	d.check(d.update("a"), "PWWWWW")
-	d.by.Sick["a"] = false
+	d.fake.Sick["a"] = false
 	d.check(d.update("a"), "SPWWWW", "+b/web")
-	if d.by.Reads != 4 || d.updates != 2 { // a twice, a from the API server, and b
-		t.Errorf("%d readings in %d incremental passes", d.by.Reads, d.updates)
+	if d.fake.Reads != 4 || d.updates != 2 { // a twice, a from the API server, and b
+		t.Errorf("%d reads in %d incremental passes", d.fake.Reads, d.updates)
 	}
-	d.by.Sick["b"], d.now = true, d.progress.Due
+	d.fake.Sick["b"], d.now = true, d.progress.Due
 	d.check(d.update(), "SFWWWW")
 	if !d.progress.Stopped {
 		t.Error("the rollout continues after a cluster has exceeded the deadline")
@@ -193,7 +193,7 @@ func (d *driver) vary(cluster int, variant string, objects []Object) {
 	d.members[cluster].Variant, d.members[cluster].Objects = variant, objects
 }
 
-func TestAVariantFollowsTheStrategyAndThePause(t *testing.T) {
+func TestVariantFollowsStrategyAndPause(t *testing.T) {
 	d := newDriver(t, "a b")
 	both := func(value string) []Object { return []Object{object(t, "db", "1"), object(t, "web", value)} }
 	d.revision, d.objects = "1", both("")
@@ -206,35 +206,35 @@ func TestAVariantFollowsTheStrategyAndThePause(t *testing.T) {
 	d.vary(0, "2", both("us"))
 	d.vary(1, "2", both("us"))
 	d.check(d.full(), "WW")
-	d.by.SigningEpoch = "new"
+	d.fake.SigningEpoch = "new"
 	d.check(d.full(), "WW", "+a/db", "+a/web", "+b/db", "+b/web")
-	if revision, variant := WrittenFor(d.by.Works["b"][nameOf("web")]); revision != "1" || variant != "1" {
+	if revision, variant := WrittenFor(d.fake.Works["b"][nameOf("web")]); revision != "1" || variant != "1" {
 		t.Errorf("a re-signed work is for revision %q and variant %q", revision, variant)
 	}
 
-	d.paused, d.strategy, d.by.Sick["a"] = false, progressive("1", "0", 0), true
+	d.paused, d.strategy, d.fake.Sick["a"] = false, progressive("1", "0", 0), true
 	d.strategy.Progressive.ProgressDeadline = "10m"
 	d.now = d.now.Add(time.Hour) // the deadline starts again
 	d.check(d.full(), "PW", "+a/web")
 	d.restart()
 	d.check(d.full(), "PW")
-	d.by.Sick["a"] = false
+	d.fake.Sick["a"] = false
 	d.check(d.update("a"), "SP", "+b/web")
 
 	d.vary(0, "", both("none"))
 	d.check(d.full(), "PS", "+a/web")
-	if _, variant := WrittenFor(d.by.Works["a"][nameOf("web")]); variant != "" {
+	if _, variant := WrittenFor(d.fake.Works["a"][nameOf("web")]); variant != "" {
 		t.Errorf("the work keeps variant %q", variant)
 	}
 }
 
-func TestABlockedClusterWaitsAloneAndIsResigned(t *testing.T) {
+func TestBlockedClusterIsSkippedAndResigned(t *testing.T) {
 	d := newDriver(t, "a b c")
 	d.revision, d.objects = "1", web(t, "1")
 	d.check(d.full(), "PPP", "+a/web", "+b/web", "+c/web")
 	d.formerFor = func(_ context.Context, _ string, works []dispatch.Work) (Former, error) {
 		if len(works) != 1 {
-			t.Errorf("it is asked about %d works", len(works))
+			t.Errorf("got %d works, want 1", len(works))
 		}
 		return Former{Contents: d.contents}, nil
 	}
@@ -242,26 +242,26 @@ func TestABlockedClusterWaitsAloneAndIsResigned(t *testing.T) {
 	d.members[0].Blocked, d.members[0].Objects = &Problem{"Missing", "no label"}, []Object{{Name: "web"}}
 	d.check(d.full(), "BPW", "+b/web")
 	if got := d.progress.Standings[0]; !got.Blocked || got.Reading.Reason != "Missing" || got.Reading.State != dispatch.Unknown {
-		t.Errorf("it is reported as %+v", got)
+		t.Errorf("status = %+v", got)
 	}
 	d.check(d.update("a", "b"), "BSP", "+c/web")
-	d.by.SigningEpoch = "new"
+	d.fake.SigningEpoch = "new"
 	d.check(d.full(), "BPP", "+a/web", "+b/web", "+c/web")
-	if revision, _ := WrittenFor(d.by.Works["a"][nameOf("web")]); revision != "1" {
+	if revision, _ := WrittenFor(d.fake.Works["a"][nameOf("web")]); revision != "1" {
 		t.Errorf("the blocked cluster has revision %s", revision)
 	}
 	d.members[0].Blocked, d.members[0].Objects = nil, nil
 	d.check(d.full(), "PSS", "+a/web")
 }
 
-func TestAMemberCanHaveNoObjects(t *testing.T) {
+func TestMemberWithoutObjects(t *testing.T) {
 	d := newDriver(t, "a b")
 	d.revision, d.objects = "1", web(t, "1")
 	d.check(d.full(), "PP", "+a/web", "+b/web")
-	d.revision, d.objects, d.strategy, d.by.Mute["a"] = "2", web(t, "2"), progressive("1", "0", 0), true
+	d.revision, d.objects, d.strategy, d.fake.Mute["a"] = "2", web(t, "2"), progressive("1", "0", 0), true
 	d.vary(0, "1", []Object{})
 	d.check(d.full(), "PW", "-a/web")
-	d.by.Finish()
+	d.fake.Finish()
 	d.check(d.update("a"), "SP", "+b/web")
 
 	d.paused = true
@@ -272,7 +272,7 @@ func TestAMemberCanHaveNoObjects(t *testing.T) {
 	d.check(d.full(), "WS") // it has not joined, so it does not get the stable revision
 }
 
-func TestUrgentMembersSkipTheStrategyButNotThePause(t *testing.T) {
+func TestUrgentSkipsStrategyButNotPause(t *testing.T) {
 	d := newDriver(t, "a b c")
 	d.revision, d.objects, d.strategy, d.paused = "1", web(t, "1"), progressive("1", "0", 0), true
 	d.members[1].Urgent, d.members[2].Urgent = true, true
@@ -283,7 +283,7 @@ func TestUrgentMembersSkipTheStrategyButNotThePause(t *testing.T) {
 
 func TestTooManyFailures(t *testing.T) {
 	tolerant := clusterv1alpha1.RolloutStrategy{All: &clusterv1alpha1.RolloutAll{RolloutConfig: config("1", 0)}}
-	for name, row := range map[string]struct {
+	for name, test := range map[string]struct {
 		strategy clusterv1alpha1.RolloutStrategy
 		members  string
 		want     bool
@@ -294,29 +294,29 @@ func TestTooManyFailures(t *testing.T) {
 		"one in each group":    {perGroup("1"), "F S F1 S1", false},
 		"in a mandatory group": {perGroup("1", clusterv1alpha1.MandatoryDecisionGroup{GroupIndex: 1}), "W F1", true},
 	} {
-		if got := TooManyFailures(row.strategy, members(row.members)); got != row.want {
+		if got := TooManyFailures(test.strategy, members(test.members)); got != test.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}
 }
 
-func TestPostponedWorksStayHealthyAndAreResignedWhenDue(t *testing.T) {
+func TestPostponedResigning(t *testing.T) {
 	for _, selected := range []int{1, 2} {
 		d := newDriver(t, "a b")
 		d.revision, d.objects = "1", web(t, "1")
 		d.check(d.full(), "PP", "+a/web", "+b/web")
 		until := d.now.Add(time.Second)
-		d.by.OnDeliver = func(delivery dispatch.Delivery) error {
+		d.fake.OnDeliver = func(delivery dispatch.Delivery) error {
 			if delivery.Paced && d.now.Before(until) {
 				return &dispatch.PostponedError{Until: until, Reading: dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}}
 			}
 			return nil
 		}
-		d.Engine = New(d.by, Options{Settle: settle, PaceResigning: true, Now: func() time.Time { return d.now }})
-		d.members, d.by.SigningEpoch = d.members[:selected], "new"
+		d.Engine = New(d.fake, Options{Settle: settle, PaceResigning: true, Now: func() time.Time { return d.now }})
+		d.members, d.fake.SigningEpoch = d.members[:selected], "new"
 		d.check(d.full(), "SS"[:selected])
 		if d.now = d.progress.Due; !d.now.Equal(until) {
-			t.Fatalf("it is due at %s", d.now)
+			t.Fatalf("Due = %s", d.now)
 		}
 		d.check(d.update(), "PP"[:selected], "+a/web", "+b/web")
 	}

@@ -18,14 +18,17 @@ import (
 
 // Annotations of works. They are written with the content.
 const (
-	// revisionAnnotation is the revision that the content was written for, and writtenAnnotation when that was, or hasFailed.
+	// revisionAnnotation is the revision that the content was written for. writtenAnnotation is the time of the write,
+	// or hasFailed.
 	revisionAnnotation = "rollout.wheelwright.dev/revision"
 	writtenAnnotation  = "rollout.wheelwright.dev/written"
 	// variantAnnotation is the Member.Variant that the content was written for.
 	variantAnnotation = "rollout.wheelwright.dev/variant"
-	// hasFailed: the cluster had failed with this revision before it was written again, and has failed until it is healthy.
+	// hasFailed marks a work that was rewritten after its cluster failed with this revision. The failure lasts until it
+	// is healthy.
 	hasFailed = "failed"
-	// joinedAnnotation is the revision that a cluster waited for when it got the content because it had joined. More may have to follow.
+	// joinedAnnotation is the revision that a newly joined cluster was waiting for when it received stable content.
+	// More stable objects may follow.
 	joinedAnnotation = "rollout.wheelwright.dev/joined"
 )
 
@@ -38,10 +41,10 @@ func isWrittenFor(work dispatch.Work, revision, variant string) bool {
 	return work.Annotations[revisionAnnotation] == revision && work.Annotations[variantAnnotation] == variant
 }
 
-// Works are those of one owner, by cluster.
+// Works holds the works of one owner, by cluster.
 type Works map[string][]dispatch.Work
 
-// Works lists what an owner has on its clusters.
+// Works lists an owner's works on all clusters.
 func (e *Engine) Works(ctx context.Context, owner dispatch.Owner) (Works, error) {
 	owned, err := e.dispatcher.Owned(ctx, owner)
 	if err != nil {
@@ -54,15 +57,15 @@ func (e *Engine) Works(ctx context.Context, owner dispatch.Owner) (Works, error)
 	return works, nil
 }
 
-// Revisions are those that works were written for.
+// Revisions returns the revisions that the works were written for.
 func (w Works) Revisions() sets.Set[string] { return w.ValuesOf(revisionAnnotation) }
 
-// Reached tells whether a cluster has a work that was written for a revision.
+// Reached reports whether a cluster has a work that was written for a revision.
 func (w Works) Reached(cluster, revision string) bool {
 	return slices.ContainsFunc(w[cluster], func(work dispatch.Work) bool { return work.Annotations[revisionAnnotation] == revision })
 }
 
-// ValuesOf an annotation, as works have it.
+// ValuesOf returns the distinct values of an annotation across the works.
 func (w Works) ValuesOf(annotation string) sets.Set[string] {
 	values := sets.New[string]()
 	for _, works := range w {
@@ -73,43 +76,43 @@ func (w Works) ValuesOf(annotation string) sets.Set[string] {
 	return values
 }
 
-// annotations of the work of an object that is written to a cluster.
+// annotations returns the annotations for an object's work.
 func (c *cluster) annotations(object Object) map[string]string {
-	made := map[string]string{}
-	maps.Copy(made, object.Annotations)
+	annotations := map[string]string{}
+	maps.Copy(annotations, object.Annotations)
 	name := object.Content.WorkName()
 	at := slices.IndexFunc(c.works, func(work dispatch.Work) bool { return work.Name == name })
 	if c.held && at >= 0 {
 		for _, key := range []string{teardown.DependsOnAnnotation, revisionAnnotation, writtenAnnotation} {
-			made[key] = c.works[at].Annotations[key]
+			annotations[key] = c.works[at].Annotations[key]
 		}
-		return made
+		return annotations
 	}
-	needs := sets.New[string]()
+	dependencies := sets.New[string]()
 	for _, dependency := range object.DependsOn {
-		needs.Insert(c.done[dependency].Content.WorkName())
+		dependencies.Insert(c.processed[dependency].Content.WorkName())
 	}
 	if at >= 0 {
-		needs = needs.Union(c.obsolete().Intersection(sets.New(teardown.Dependencies(c.works[at], nil)...)))
+		dependencies = dependencies.Union(c.obsolete().Intersection(sets.New(teardown.Dependencies(c.works[at], nil)...)))
 	}
-	made[teardown.DependsOnAnnotation] = strings.Join(sets.List(needs), ",")
+	annotations[teardown.DependsOnAnnotation] = strings.Join(sets.List(dependencies), ",")
 	if c.Revision != "" {
-		made[revisionAnnotation], made[writtenAnnotation] = c.Revision, c.options.Now().UTC().Format(time.RFC3339)
+		annotations[revisionAnnotation], annotations[writtenAnnotation] = c.Revision, c.options.Now().UTC().Format(time.RFC3339)
 		if c.hasFailedWith(object) {
-			made[writtenAnnotation] = hasFailed
+			annotations[writtenAnnotation] = hasFailed
 		}
 	}
 	if c.variant != "" || at >= 0 && c.works[at].Annotations[variantAnnotation] != "" { // a merge patch would keep the previous one
-		made[variantAnnotation] = c.variant
+		annotations[variantAnnotation] = c.variant
 	}
 	if c.waitsFor != "" {
-		made[joinedAnnotation] = c.waitsFor
+		annotations[joinedAnnotation] = c.waitsFor
 	}
-	return made
+	return annotations
 }
 
-// obsolete are the names of works there that are wanted no longer. An object that has depended on one of them does so until it is healthy
-// without it.
+// obsolete returns the names of the cluster's works that are no longer desired. An object keeps its dependency on such
+// a work until it is healthy without it.
 func (c *cluster) obsolete() sets.Set[string] {
 	names := sets.New[string]()
 	for _, work := range c.works {
@@ -121,72 +124,73 @@ func (c *cluster) obsolete() sets.Set[string] {
 	return names
 }
 
-// NextToGo picks from works that are all to leave one cluster those that go now, which are those that none of the others depends on.
+// NextToGo returns the works that can be withdrawn first when emptying a cluster, because no other work depends on
+// them.
 //
 // Deprecated: Use Engine.Remove, which withdraws works in this order.
 func NextToGo(works []dispatch.Work) []dispatch.Work { return teardown.All(works, nil) }
 
-// withdraw deletes works once their successors are ready for it; one that fails does not keep the others.
+// withdraw deletes works once their successors are ready. A failure does not block the other works.
 func (e *Engine) withdraw(ctx context.Context, works []dispatch.Work) error {
-	failures := make([]error, 0, len(works))
+	errs := make([]error, 0, len(works))
 	for _, work := range works {
-		may, err := e.mayWithdraw(ctx, work)
-		if may {
+		ready, err := e.mayWithdraw(ctx, work)
+		if ready {
 			err = e.dispatcher.Withdraw(ctx, work)
 		}
-		failures = append(failures, err)
+		errs = append(errs, err)
 	}
-	return errors.Join(failures...)
+	return errors.Join(errs...)
 }
 
-// Teardown withdraws all works of an owner that is being deleted, on each cluster the dependents first, and reports what is left. Nothing
-// left means that every object is confirmed gone, or its cluster is.
-func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet, inSpec map[string][]string) ([]dispatch.Work, error) {
+// Teardown withdraws all works of a deleted owner, dependents first on each cluster, and returns the remaining works.
+// An empty result means that every object, or its cluster, is confirmed gone.
+func (e *Engine) Teardown(ctx context.Context, owner dispatch.Owner, fleet Fleet, dependsOn map[string][]string) ([]dispatch.Work, error) {
 	works, err := e.Works(ctx, owner)
 	if err != nil {
 		return nil, err
 	}
-	return e.TeardownExcept(ctx, owner, fleet, inSpec, works, nil)
+	return e.TeardownExcept(ctx, owner, fleet, dependsOn, works, nil)
 }
 
-// TeardownExcept is Teardown of these works. Those on the clusters that HeldByDependents has returned stay as they are.
+// TeardownExcept is Teardown for the given works. It skips the clusters in held, the result of HeldByDependents.
 func (e *Engine) TeardownExcept(
-	ctx context.Context, owner dispatch.Owner, fleet Fleet, inSpec map[string][]string, all Works, held map[string]Problem,
+	ctx context.Context, owner dispatch.Owner, fleet Fleet, dependsOn map[string][]string, all Works, held map[string]Problem,
 ) ([]dispatch.Work, error) {
-	var left, next []dispatch.Work
+	var remaining, next []dispatch.Work
 	works := maps.Clone(all)
-	for cluster, there := range all {
+	for cluster, clusterWorks := range all {
 		if !fleet.Joined(cluster) {
 			continue
 		}
-		left = append(left, there...)
+		remaining = append(remaining, clusterWorks...)
 		if _, isHeld := held[cluster]; isHeld {
 			delete(works, cluster)
 		} else {
-			next = append(next, teardown.All(there, inSpec)...)
+			next = append(next, teardown.All(clusterWorks, dependsOn)...)
 		}
 	}
-	if len(left) == 0 {
+	if len(remaining) == 0 {
 		if err := e.confirmGone(ctx, owner, fleet); err != nil {
 			return nil, err
 		}
-		e.outside.Forget(owner.UID)
+		e.departures.Forget(owner.UID)
 		e.memories.Forget(owner.UID)
 		e.histories.Forget(owner.UID)
-		e.attention.forget(types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
+		e.changes.forget(types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
 	}
-	return left, errors.Join(e.prepareHandover(ctx, works, nil), e.withdraw(ctx, next))
+	return remaining, errors.Join(e.prepareHandover(ctx, works, nil), e.withdraw(ctx, next))
 }
 
-// confirmGone returns an error where the hub's API has works of an owner that the cache does not show. The owner may be deleted right after
-// they were written.
+// confirmGone returns an error if a live read finds works that the cache does not show yet. This happens when an owner
+// is deleted right after a delivery.
 func (e *Engine) confirmGone(ctx context.Context, owner dispatch.Owner, fleet Fleet) error {
 	healthy, others, err := e.dispatcher.Confirm(ctx, owner.UID)
 	if err != nil {
 		return err
 	}
-	if there := slices.DeleteFunc(append(healthy, others...), func(cluster string) bool { return !fleet.Joined(cluster) }); len(there) > 0 {
-		return fmt.Errorf("%s has ManifestWorks for %s that the cache does not show yet: trying again", owner, Quoted(there))
+	if clusters := slices.DeleteFunc(append(healthy, others...), func(cluster string) bool { return !fleet.Joined(cluster) }); len(clusters) > 0 {
+		return fmt.Errorf("%s has ManifestWorks for %s that the cache does not show yet: trying again", owner, Quoted(clusters))
 	}
 	return nil
 }

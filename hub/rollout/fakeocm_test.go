@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// view is what somebody sees of an OCM hub with one ManagedClusterSet, one Placement and its decisions. Its objects never change.
+// view is a reader's view of an OCM hub with one ManagedClusterSet, one Placement and its decisions. Its objects are
+// immutable.
 type view struct {
 	client.Reader
 	clusters  map[string]*clusterv1.ManagedCluster
@@ -45,7 +46,7 @@ func (v *view) List(_ context.Context, list client.ObjectList, _ ...client.ListO
 			list.Items[0].Spec.ClusterSet = "eu"
 		}
 	default:
-		return fmt.Errorf("nobody should ask for %T", list)
+		return fmt.Errorf("unexpected list type %T", list)
 	}
 	return nil
 }
@@ -53,43 +54,43 @@ func (v *view) List(_ context.Context, list client.ObjectList, _ ...client.ListO
 // write is one change of one object.
 type write func(*view)
 
-// world is an OCM hub, as its API has it and as a cache that lags behind does. Events of each kind come in their order, and those of
-// different kinds in any.
-type world struct {
+// fakeOCM simulates an OCM hub's API server and a lagging cache. Events are ordered within a kind, but not across
+// kinds.
+type fakeOCM struct {
 	random      *rand.Rand
 	api, cached view
 	events      map[string][]write
 }
 
-func newWorld(random *rand.Rand) *world {
+func newFakeOCM(random *rand.Rand) *fakeOCM {
 	empty := func() view {
 		return view{clusters: map[string]*clusterv1.ManagedCluster{}, decisions: map[string]*clusterv1beta1.PlacementDecision{}}
 	}
-	return &world{random: random, api: empty(), cached: empty(), events: map[string][]write{}}
+	return &fakeOCM{random: random, api: empty(), cached: empty(), events: map[string][]write{}}
 }
 
-func (w *world) write(kind string, change write) {
-	change(&w.api)
-	w.events[kind] = append(w.events[kind], change)
+func (o *fakeOCM) write(kind string, change write) {
+	change(&o.api)
+	o.events[kind] = append(o.events[kind], change)
 }
 
-// hear brings one more event to the cache, and tells whether there was one.
-func (w *world) hear() bool {
-	kinds := slices.Sorted(maps.Keys(w.events))
+// syncNext applies one pending event to the cache, and reports whether there was one.
+func (o *fakeOCM) syncNext() bool {
+	kinds := slices.Sorted(maps.Keys(o.events))
 	if len(kinds) == 0 {
 		return false
 	}
-	kind := kinds[w.random.IntN(len(kinds))]
-	w.events[kind][0](&w.cached)
-	if w.events[kind] = w.events[kind][1:]; len(w.events[kind]) == 0 {
-		delete(w.events, kind)
+	kind := kinds[o.random.IntN(len(kinds))]
+	o.events[kind][0](&o.cached)
+	if o.events[kind] = o.events[kind][1:]; len(o.events[kind]) == 0 {
+		delete(o.events, kind)
 	}
 	return true
 }
 
-// set writes a cluster, and deletes it where marks are nil.
-func (w *world) set(name string, marks ...string) {
-	w.write("cluster", func(v *view) {
+// set writes a cluster, or deletes it if marks is nil.
+func (o *fakeOCM) set(name string, marks ...string) {
+	o.write("cluster", func(v *view) {
 		if marks == nil {
 			delete(v.clusters, name)
 			return
@@ -98,48 +99,49 @@ func (w *world) set(name string, marks ...string) {
 	})
 }
 
-func (w *world) bind(bound bool) { w.write("binding", func(v *view) { v.bound = bound }) }
+func (o *fakeOCM) bind(bound bool) { o.write("binding", func(v *view) { v.bound = bound }) }
 
-// chosen are the clusters that the Placement means: those in production that OCM hears of, if their set is bound.
-func (w *world) chosen() map[string][]string {
+// chosen returns the clusters that match the Placement, by group: available production clusters in a bound set.
+func (o *fakeOCM) chosen() map[string][]string {
 	groups := map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(w.api.clusters)) {
-		if cluster := w.api.clusters[name]; w.api.bound && cluster.Labels["env"] == "prod" && IsAvailable(cluster) {
+	for _, name := range slices.Sorted(maps.Keys(o.api.clusters)) {
+		if cluster := o.api.clusters[name]; o.api.bound && cluster.Labels["env"] == "prod" && IsAvailable(cluster) {
 			groups[cluster.Labels["group"]] = append(groups[cluster.Labels["group"]], name)
 		}
 	}
 	return groups
 }
 
-// decide is one pass of OCM's placement controller: it numbers the decisions of all groups, each with at most 100 clusters in the order
-// of their names, makes a new one empty before it fills it, and deletes what is left over in the end. These are its writes, in its order.
-func (w *world) decide() []write {
-	const most = 100
+// decide returns the writes of one reconcile of OCM's placement controller, in order. OCM numbers decisions across
+// groups, each with at most 100 clusters sorted by name. It creates a decision empty before filling it, and deletes
+// surplus decisions last.
+func (o *fakeOCM) decide() []write {
+	const maxClusters = 100
 	var writes []write
-	groups := w.chosen()
+	groups := o.chosen()
 	number := 0
 	for index, group := range []string{"canary", "first", ""} {
 		clusters := groups[group]
 		for len(clusters) > 0 || number == 0 && index == 2 {
 			number++
-			name, some := fmt.Sprintf("all-decision-%d", number), clusters[:min(most, len(clusters))]
-			clusters = clusters[len(some):]
+			name, batch := fmt.Sprintf("all-decision-%d", number), clusters[:min(maxClusters, len(clusters))]
+			clusters = clusters[len(batch):]
 			decision := &clusterv1beta1.PlacementDecision{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{
 				clusterv1beta1.DecisionGroupIndexLabel: strconv.Itoa(index), clusterv1beta1.DecisionGroupNameLabel: group,
 			}}}
-			if w.api.decisions[name] == nil {
+			if o.api.decisions[name] == nil {
 				writes = append(writes, func(v *view) { v.decisions[name] = decision })
 			}
 			full := decision.DeepCopy()
-			for _, cluster := range some {
+			for _, cluster := range batch {
 				full.Status.Decisions = append(full.Status.Decisions, clusterv1beta1.ClusterDecision{ClusterName: cluster})
 			}
-			if before := w.api.decisions[name]; before == nil || !slices.Equal(before.Status.Decisions, full.Status.Decisions) {
+			if before := o.api.decisions[name]; before == nil || !slices.Equal(before.Status.Decisions, full.Status.Decisions) {
 				writes = append(writes, func(v *view) { v.decisions[name] = full })
 			}
 		}
 	}
-	for name := range w.api.decisions {
+	for name := range o.api.decisions {
 		if last, _ := strconv.Atoi(name[len("all-decision-"):]); last > number {
 			writes = append(writes, func(v *view) { delete(v.decisions, name) })
 		}
