@@ -1,5 +1,3 @@
-// Package action names the commands by which users act on workflows from the hub, so that the agent, the hub and the command line give
-// the same advice.
 package action
 
 import (
@@ -13,10 +11,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Word is an action on the command line.
+// Word returns the command-line name of an action.
 func Word(action corev1alpha1.WorkflowAction) string { return strings.ToLower(string(action)) }
 
-// Subcommand is the command for an action, without the program and the arguments.
+// Subcommand returns the command for an action, without the program and the arguments.
 func Subcommand(action corev1alpha1.WorkflowAction) string {
 	if action == corev1alpha1.ActionRetry {
 		return "rollout retry"
@@ -24,8 +22,8 @@ func Subcommand(action corev1alpha1.WorkflowAction) string {
 	return "rollout workflow " + Word(action)
 }
 
-// Command applies an action to a Component that the hub delivered. A retry names no cluster: it affects only what has failed, and
-// messages that are the same for all clusters can be merged.
+// Command returns the command that applies an action to a Component that the hub delivered. A retry omits the cluster,
+// because it affects only failures, and identical messages can be merged across clusters.
 func Command(action corev1alpha1.WorkflowAction, component types.NamespacedName, cluster string) string {
 	command := fmt.Sprintf("wheel %s component/%s -n %s", Subcommand(action), component.Name, component.Namespace)
 	if action != corev1alpha1.ActionRetry && cluster != "" {
@@ -34,12 +32,13 @@ func Command(action corev1alpha1.WorkflowAction, component types.NamespacedName,
 	return command
 }
 
-// IsFailure reports whether a retry ends a wait with this reason.
+// IsFailure reports whether the reason is a failure that a retry can resolve.
 func IsFailure(reason string) bool {
 	return slices.Contains([]string{condition.ReasonWorkflowFailed, condition.ReasonWorkflowTerminated, condition.ReasonJobFailed}, reason)
 }
 
-// Advice says how to end a wait. It is empty for an unknown reason. Without a cluster, the commands are for all clusters that wait.
+// Advice explains how to unblock a Component. It is empty for an unknown reason. Without a cluster, the commands apply
+// to all waiting clusters.
 func Advice(reason string, component types.NamespacedName, cluster string, deleting bool) string {
 	run := func(action corev1alpha1.WorkflowAction) string { return "run " + Command(action, component, cluster) }
 	terminate := "to delete without the workflow, " + run(corev1alpha1.ActionTerminate)
@@ -60,16 +59,16 @@ func Advice(reason string, component types.NamespacedName, cluster string, delet
 	return ""
 }
 
-// Describe says in one line who waits, and what to do.
+// Describe returns a one-line summary of a waiting Component and the action to take.
 func Describe(waiting corev1alpha1.AwaitingClusters) string {
-	return fmt.Sprintf("Component %s waits on %s (%s): %s", waiting.FullName, some(waiting.Clusters, waiting.Count), waiting.Reason, waiting.Message)
+	return fmt.Sprintf("Component %s waits on %s (%s): %s", waiting.FullName, abbreviate(waiting.Clusters, waiting.Count), waiting.Reason, waiting.Message)
 }
 
-// some names the first of count clusters.
-func some(clusters []string, count int32) string {
-	const named = 3
-	names := strings.Join(clusters[:min(len(clusters), named)], ", ")
-	if more := count - named; more > 0 {
+// abbreviate lists the first few of count clusters.
+func abbreviate(clusters []string, count int32) string {
+	const maxNames = 3
+	names := strings.Join(clusters[:min(len(clusters), maxNames)], ", ")
+	if more := count - maxNames; more > 0 {
 		names += fmt.Sprintf(" and %d more", more)
 	}
 	return names

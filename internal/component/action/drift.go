@@ -15,18 +15,18 @@ import (
 // maxPausedClusters is how many clusters a DriftPause names.
 const maxPausedClusters = 50
 
-// Expiry is when a request times out.
+// Expiry returns when a request times out.
 func Expiry(request *corev1alpha1.WorkflowRequest) time.Time {
 	return request.CreationTimestamp.Add(time.Duration(request.Spec.TimeoutSeconds) * time.Second)
 }
 
-// PausesDriftRepair reports whether a request is an open one with the action PauseDriftRepair for an Application.
+// PausesDriftRepair reports whether request is an active PauseDriftRepair request for the Application.
 func PausesDriftRepair(request *corev1alpha1.WorkflowRequest, app *corev1alpha1.Application) bool {
 	return request.Spec.Action == corev1alpha1.ActionPauseDriftRepair && request.Spec.ApplicationUID == app.UID &&
 		request.Status.CompletionTime == nil && request.DeletionTimestamp.IsZero()
 }
 
-// DriftPauseOf sums up the requests that pause the drift repair of an Application. It is nil if there are none.
+// DriftPauseOf summarizes the requests that pause drift repair for an Application. It returns nil if there are none.
 func DriftPauseOf(app *corev1alpha1.Application, requests []corev1alpha1.WorkflowRequest) *corev1alpha1.DriftPause {
 	pause, clusters := &corev1alpha1.DriftPause{}, sets.New[string]()
 	for i := range requests {
@@ -48,14 +48,14 @@ func DriftPauseOf(app *corev1alpha1.Application, requests []corev1alpha1.Workflo
 	return pause
 }
 
-// extend does not depend on the order of its calls, so that a status is stable.
+// extend keeps the latest expiry. It is order-independent, so that the status is stable.
 func extend(pause *corev1alpha1.DriftPause, until time.Time, by string) {
 	if until.After(pause.Until.Time) || until.Equal(pause.Until.Time) && by < pause.By {
 		pause.Until, pause.By = metav1.NewTime(until), by
 	}
 }
 
-// MergeDriftPauses sums up the pauses of two Applications. Either may be nil. Beyond the named clusters, the count is a lower bound.
+// MergeDriftPauses combines the pauses of two Applications. Either may be nil. Beyond the named clusters, the count is a lower bound.
 func MergeDriftPauses(a, b *corev1alpha1.DriftPause) *corev1alpha1.DriftPause {
 	if a == nil {
 		return b.DeepCopy()
@@ -69,8 +69,8 @@ func MergeDriftPauses(a, b *corev1alpha1.DriftPause) *corev1alpha1.DriftPause {
 	return merged
 }
 
-// DescribeDriftPause says in one line who has paused drift repair, where, and until when.
+// DescribeDriftPause returns a one-line summary of a pause: its requester, clusters and expiry.
 func DescribeDriftPause(pause *corev1alpha1.DriftPause) string {
 	return fmt.Sprintf("%s has paused drift repair on %s (%s) until %s", pause.By, condition.Count(int(pause.Count), "cluster"),
-		some(pause.Clusters, pause.Count), pause.Until.UTC().Format(time.RFC3339))
+		abbreviate(pause.Clusters, pause.Count), pause.Until.UTC().Format(time.RFC3339))
 }

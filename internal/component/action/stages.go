@@ -11,9 +11,9 @@ import (
 // RequiredStages returns the stages that a user must be allowed to approve or force for an action on an Application, or nil. A retry only
 // repeats what has passed the gate, and a pause of drift repair changes nothing. Every other action omits, repeats or holds steps that the
 // approvers expected to run once.
-func RequiredStages(app *corev1alpha1.Application, asked corev1alpha1.WorkflowAction) *corev1alpha1.AuthorizedStages {
+func RequiredStages(app *corev1alpha1.Application, requested corev1alpha1.WorkflowAction) *corev1alpha1.AuthorizedStages {
 	stages := app.Annotations[changev1alpha1.GatedStagesAnnotation]
-	if stages == "" || asked == corev1alpha1.ActionRetry || asked == corev1alpha1.ActionPauseDriftRepair {
+	if stages == "" || requested == corev1alpha1.ActionRetry || requested == corev1alpha1.ActionPauseDriftRepair {
 		return nil
 	}
 	namespace, _, _ := strings.Cut(app.Annotations[changev1alpha1.SpaceAnnotation], "/")
