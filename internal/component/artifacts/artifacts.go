@@ -1,4 +1,5 @@
-// Package artifacts finds the container images and the Helm chart that objects or the properties of a component name. It evaluates nothing.
+// Package artifacts extracts container images and Helm chart references from objects and component properties, without
+// rendering them. Start with Images and NamedChart.
 package artifacts
 
 import (
@@ -61,7 +62,8 @@ func IsChart(component corev1alpha1.ApplicationComponent) bool {
 	return path.Base(component.Type) == "helm" || component.Content != nil && component.Content.Format == corev1alpha1.ContentChart
 }
 
-// NamedChart returns the chart that the properties of a component of type helm name. Values that come from a directive are left empty.
+// NamedChart returns the chart referenced by the properties of a helm component. Values that come from a directive are
+// left empty.
 func NamedChart(properties []byte) changev1alpha1.ChartVersion {
 	var named struct{ Chart, Version string }
 	_ = json.Unmarshal(properties, &named) // it skips fields of another type
