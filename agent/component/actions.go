@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// changeActions are what the built-in steps of a create or an upgrade stand for: parts of the pipeline.
+// changeActions implements the built-in steps of a create or upgrade with parts of the pipeline.
 type changeActions struct {
 	reconciler *Reconciler
 	pass       *pass
@@ -29,7 +29,7 @@ var _ engine.Actions = (*changeActions)(nil)
 func (a *changeActions) Dispatch(ctx context.Context, state map[string]any) (workflow.Progress, error) {
 	a.pass.lifecycle.state = state
 	if a.pass.resolved.HasSecrets() {
-		a.pass.lifecycle.state, _ = a.pass.resolved.Values(runtime.DeepCopyJSON(state)).(map[string]any) // as later passes will find it
+		a.pass.lifecycle.state, _ = a.pass.resolved.Values(runtime.DeepCopyJSON(state)).(map[string]any) // redacted, as later reconciles will load it
 	}
 	halted := a.reconciler.deliver(ctx, a.pass)
 	if halted == nil {
@@ -38,26 +38,26 @@ func (a *changeActions) Dispatch(ctx context.Context, state map[string]any) (wor
 	return progressOf(halted, a.pass)
 }
 
-// progressOf is a halt of the pipeline as a step tells it. What trying again cannot mend ends the step: all that a rendering
-// follows from stays the same for the whole change.
+// progressOf converts a halt to the result of a step. A rendering error that is not retryable fails the step, because
+// the inputs are fixed for the whole change.
 func progressOf(halted *halt, pass *pass) (workflow.Progress, error) {
 	switch {
 	case halted == nil:
 		return workflow.Progress{Done: true}, nil
 	case halted.err != nil:
 		return workflow.Progress{}, errors.New(halted.message)
-	case halted.reason == condition.ReasonEvaluationExceeded, halted.at != condition.Rendered, halted.waits:
+	case halted.reason == condition.ReasonEvaluationExceeded, halted.stage != condition.Rendered, halted.waits:
 		return workflow.Progress{Message: halted.message, RecheckAfter: sooner(halted.recheck, pass.recheckAfter())}, nil
 	}
 	return workflow.Progress{}, &workflow.FailureError{Reason: workflow.ReasonRendering, Err: errors.New(halted.message)}
 }
 
-// DispatchDelete is no part of these changes.
+// DispatchDelete always fails: it is valid only in a delete workflow.
 func (a *changeActions) DispatchDelete(context.Context) (workflow.Progress, error) {
 	return workflow.Progress{}, &workflow.FailureError{Err: errors.New("nothing is deleted in a create or an upgrade")}
 }
 
-// Healthy judges all objects as the pipeline does, and some of them by what is common to Kubernetes' kinds.
+// Healthy assesses the whole Component as the pipeline does, or the named outputs with the built-in rules.
 func (a *changeActions) Healthy(ctx context.Context, names []string) (workflow.Progress, error) {
 	objects, err := a.reconciler.liveObjects(ctx, a.pass)
 	if err != nil {
@@ -68,13 +68,13 @@ func (a *changeActions) Healthy(ctx context.Context, names []string) (workflow.P
 		if verdict, err = health.Judge(ctx, a.pass.rendering, a.pass.work.Context, objects); err == nil {
 			verdict, err = a.reconciler.awaitReleases(ctx, a.pass, verdict)
 		}
-	} else if objects, err = selected(objects, names); err == nil {
+	} else if objects, err = selectOutputs(objects, names); err == nil {
 		verdict, err = health.JudgeSome(objects)
 	}
 	if halted := exceeded(condition.Healthy, err); halted != nil {
 		return workflow.Progress{Message: halted.message, RecheckAfter: halted.recheck}, nil
 	}
-	if fault := (*cue.Error)(nil); errors.As(err, &fault) {
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
 		return workflow.Progress{}, &workflow.FailureError{Err: fmt.Errorf("health cannot be evaluated: %w", a.pass.redactError(err))}
 	}
 	if err != nil {
@@ -85,8 +85,8 @@ func (a *changeActions) Healthy(ctx context.Context, names []string) (workflow.P
 	return workflow.Progress{Done: verdict.Healthy, Message: verdict.Message, RecheckAfter: a.pass.recheckAfter()}, nil
 }
 
-// selected are the objects of the outputs of those names.
-func selected(objects []health.Object, names []string) ([]health.Object, error) {
+// selectOutputs returns the objects of the named outputs.
+func selectOutputs(objects []health.Object, names []string) ([]health.Object, error) {
 	byName := map[string]health.Object{}
 	for _, object := range objects {
 		byName[object.Output.Name] = object
@@ -103,12 +103,12 @@ func selected(objects []health.Object, names []string) ([]health.Object, error) 
 	return found, nil
 }
 
-// Apply is for steps that apply objects of their own.
+// Apply applies the objects of a step.
 func (a *changeActions) Apply(ctx context.Context, step string, objects []*unstructured.Unstructured) (workflow.Progress, error) {
 	return a.pass.applyForStep(ctx, step, objects)
 }
 
-// Outputs are copies, since what the watch shows must not be changed.
+// Outputs returns deep copies of the live outputs, since cached objects must not be modified.
 func (a *changeActions) Outputs(context.Context) (map[string]any, error) {
 	outputs := map[string]any{}
 	for _, state := range a.pass.delivery.States {

@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// assessmentVersion must grow with each release whose built-in assessment can find unhealthy what the previous one found healthy.
+// assessmentVersion must be incremented whenever a release makes the built-in assessment stricter.
 const assessmentVersion = 1
 
 // compileHealthRules stops at an invalid rule before anything is applied. The hub checks rules too, but a standalone Component has no hub.
@@ -34,16 +34,16 @@ func compileHealthRules(_ context.Context, pass *pass) *halt {
 	return nil
 }
 
-// judgeCrashes keeps a Component that has lost its health from regaining it between the restarts of a crashing container. The hub
+// assessCrashes keeps a Component that has lost its health from regaining it between the restarts of a crashing container. The hub
 // tolerates short gaps in health, so a crash loop must be one long gap. Pods are read only when health is about to return.
-func (r *Reconciler) judgeCrashes(ctx context.Context, pass *pass) *halt {
+func (r *Reconciler) assessCrashes(ctx context.Context, pass *pass) *halt {
 	since := firstHealthyTime(pass.component)
 	if !pass.verdict.Healthy || since == nil || ptr.Deref(pass.component.Status.IsHealthy, false) {
 		return nil
 	}
 	workloads := slices.Clone(pass.releaseWorkloads)
-	for _, judged := range pass.judged {
-		if workload := health.WorkloadOf(judged); workload != nil {
+	for _, obj := range pass.assessed {
+		if workload := health.WorkloadOf(obj); workload != nil {
 			workloads = append(workloads, *workload)
 		}
 	}
@@ -88,11 +88,11 @@ func assessmentAfter(component *corev1alpha1.Component, objects []health.Object,
 }
 
 // awaitsReassessment reports whether an object is a nested Component whose health is still that of an earlier agent.
-func awaitsReassessment(judged health.Object) bool {
-	if !cue.IsComponent(judged.Live) {
+func awaitsReassessment(obj health.Object) bool {
+	if !cue.IsComponent(obj.Live) {
 		return false
 	}
-	version, _, _ := unstructured.NestedInt64(judged.Live.Object, "status", "assessment", "version")
+	version, _, _ := unstructured.NestedInt64(obj.Live.Object, "status", "assessment", "version")
 	return version < assessmentVersion
 }
 

@@ -99,7 +99,7 @@ func (r *Reconciler) resume(ctx context.Context, pass *pass, tracked *delivery.D
 
 // restoreForRemoval lets a Component that is deleted before its status was restored run its delete workflow, which may make a backup.
 func (r *Reconciler) restoreForRemoval(ctx context.Context, pass *pass) error {
-	if pass.component.Status.Lifecycle != nil || pass.namespaceGoes || pass.identity.Altered {
+	if pass.component.Status.Lifecycle != nil || pass.namespaceTerminating || pass.identity.Altered {
 		return nil
 	}
 	tracked, err := r.deliverer.Begin(ctx, pass.component, pass.identity)

@@ -31,9 +31,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 )
 
-// Operations are what actions of workflows do beside the passes over Components.
+// Operations manages the background operations of workflow actions.
 type Operations interface {
-	// Cancel ends those of a Component.
+	// Cancel cancels the operations of a Component.
 	Cancel(component types.UID)
 }
 
@@ -41,7 +41,7 @@ type Operations interface {
 type Reconciler struct {
 	// spokeClient reads Components and definitions from the manager's cache.
 	spokeClient client.Client
-	// spokeReader reads past every cache.
+	// spokeReader bypasses the cache.
 	spokeReader client.Reader
 	identities  *identity.Finder
 	evaluator   agentrender.Evaluator
@@ -56,19 +56,19 @@ type Reconciler struct {
 	recorder    record.EventRecorder
 	clock       clock.PassiveClock
 
-	// written are our own last writes of Components, until the cache shows them.
+	// written tracks our last write of each Component until the cache reflects it.
 	written resourceversion.Written
-	// settled is what was read for the Components that were found Ready, and for which no time runs.
+	// settled holds the input versions of Components that are Ready and have no pending timer.
 	settled versions.Memory
 	users   properties.Users
 	chunks  *chunk.Cache
-	owners  sync.Map // types.NamespacedName to object.Owner, for what to forget when a Component is gone
+	owners  sync.Map // types.NamespacedName to object.Owner, for cleanup after deletion
 }
 
-// supersededRecheck is how soon a Component is looked at again whose status was refused for a conflict.
+// supersededRecheck is the requeue delay after a status write conflict.
 const supersededRecheck = 5 * time.Second
 
-// Reconcile takes one Component as far as it can be now.
+// Reconcile implements reconcile.Reconciler.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	jobsErr := r.deliverer.Jobs.Collect(ctx, request.NamespacedName)
 	result, err := r.process(ctx, request.NamespacedName)
@@ -76,14 +76,14 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, errors.Join(jobsErr, err)
 	}
 	if errors.Is(err, errSuperseded) {
-		// The event of whoever wrote brings it back. Where nobody did, and the conflict was none of ours, this does.
+		// Requeue in case no watch event follows the conflict.
 		return reconcile.Result{RequeueAfter: supersededRecheck}, nil
 	}
 	return result, err
 }
 
-// process makes one pass over one Component. Whatever happens, it ends in one write of status, and in none when the status is what it was.
-// The error is errSuperseded when somebody else wrote meanwhile.
+// process reconciles a Component, and then writes its status if it has changed. It returns errSuperseded on a write
+// conflict.
 func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (reconcile.Result, error) {
 	if r.deliverer.Autoscalers.TakeChange(name) {
 		r.settled.Keep(name, nil)
@@ -125,7 +125,7 @@ func (r *Reconciler) process(ctx context.Context, name types.NamespacedName) (re
 	return reconcile.Result{RequeueAfter: pass.recheckAfter()}, nil
 }
 
-// advance takes the steps of KEP-2.2, whose numbers are beside them, until one of them halts.
+// advance runs the pipeline until a step halts. The comments show the step numbers of KEP-2.2.
 func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 	for _, next := range []step{
 		r.verify, // 1
@@ -140,16 +140,16 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 		r.loadSnapshot,
 		r.loadDefinitions, // 2
 		r.loadWorkflow,    // 4
-		r.resolve,         // 6: before 3, since what makes a change are values
-		r.restore,         // a lost status, before 3 takes it for a create
+		r.resolve,         // 6: precedes 3, which compares resolved values
+		r.restore,         // before 3 mistakes a lost status for a create
 		r.retryJobs,
-		r.compare,  // 3
-		r.carryOut, // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
+		r.detectChange,  // 3
+		r.executeChange, // 5 to 11: the workflow, in which pre traits (7), rendering (8) and applying (9) are one step
 		r.awaitOutputs,
-		r.judge, // 12 and 13: health and exports
-		r.judgeReleases,
-		r.judgeSecrets,
-		r.judgeCrashes,
+		r.assessHealth, // 12 and 13: health and exports
+		r.checkReleases,
+		r.checkSecretConflicts,
+		r.assessCrashes,
 		r.applyAfter, // 14: post traits
 		pruneRuns,
 	} {
@@ -161,8 +161,8 @@ func (r *Reconciler) advance(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// read gives the Component, or nil when there is nothing to do: it is gone, or the cache does not show our own last write yet. In
-// that case the event of that write comes, and brings us back.
+// read returns nil if the Component is gone, or if the cache does not reflect our last write yet. The event of that
+// write then triggers another reconcile.
 func (r *Reconciler) read(ctx context.Context, name types.NamespacedName) (*corev1alpha1.Component, error) {
 	component := &corev1alpha1.Component{}
 	err := r.spokeClient.Get(ctx, name, component)
@@ -175,7 +175,7 @@ func (r *Reconciler) read(ctx context.Context, name types.NamespacedName) (*core
 	}
 	owner := object.OwnerFor(component)
 	if last, known := r.owners.Load(name); known && last != any(owner) {
-		r.forget(ctx, name) // another Component had the name, and its end came together with this one's beginning
+		r.forget(ctx, name) // it was deleted and recreated between two reconciles
 	}
 	r.owners.Store(name, owner)
 	if r.written.AheadOf(component) {
@@ -184,20 +184,20 @@ func (r *Reconciler) read(ctx context.Context, name types.NamespacedName) (*core
 	return component, nil
 }
 
-// ensureFinalizer makes sure that nothing is applied for a Component that could vanish without a trace.
+// ensureFinalizer adds the finalizer. It must precede any apply, or a deletion could leak objects.
 func (r *Reconciler) ensureFinalizer(ctx context.Context, component *corev1alpha1.Component) error {
 	before := component.DeepCopy()
 	if !controllerutil.AddFinalizer(component, corev1alpha1.ComponentFinalizer) {
 		return nil
 	}
 	err := r.patchMetadata(ctx, before, component)
-	if apierrors.IsNotFound(err) { // it was deleted before it could be held
+	if apierrors.IsNotFound(err) { // it was deleted first
 		return errSuperseded
 	}
 	return err
 }
 
-// forget lets go of everything that is remembered of a Component that is gone.
+// forget drops all in-memory state of a deleted Component.
 func (r *Reconciler) forget(ctx context.Context, name types.NamespacedName) {
 	r.settled.Keep(name, nil)
 	r.users.Forget(name)

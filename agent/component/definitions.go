@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// loadDefinitions takes the definitions that the hub sent along, or else those that are installed here.
+// loadDefinitions loads the definitions from the hub's snapshot, or from this cluster if there is no snapshot.
 func (r *Reconciler) loadDefinitions(ctx context.Context, pass *pass) *halt {
 	def, halted := r.findDefinition(ctx, pass)
 	if halted != nil {
@@ -113,7 +113,7 @@ func replacesDeleted(component *corev1alpha1.Component, builtIn client.Object) b
 	return ok && last != nil && last.Generation == component.Generation && last.Target.DefinitionHash != definition.FromObject(object).Hash()
 }
 
-// LoadStep finds the definition of a custom step on this cluster, or among those that come with the agent.
+// LoadStep returns the definition of a custom step, either installed on this cluster or built in.
 func (r *Reconciler) LoadStep(ctx context.Context, name string) (definition.Definition, error) {
 	return steps.Installed{Reader: r.spokeClient}.LoadStep(ctx, name)
 }

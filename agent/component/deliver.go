@@ -18,65 +18,66 @@ import (
 )
 
 func (r *Reconciler) beginDelivery(ctx context.Context, pass *pass) *halt {
-	begun, err := r.deliverer.Begin(ctx, pass.component, pass.identity)
+	tracked, err := r.deliverer.Begin(ctx, pass.component, pass.identity)
 	if err != nil {
 		return stop(condition.Applied, condition.ReasonApplyFailed, "The record of applied objects cannot be read: %v", err).retrying(err)
 	}
-	begun.KeepsStep, begun.WithJobs = pass.lifecycle.keepsStep, pass.lifecycle.isRunning()
+	tracked.KeepsStep, tracked.WithJobs = pass.lifecycle.keepsStep, pass.lifecycle.isRunning()
 	last := pass.component.Status.Lifecycle
-	begun.WasDelivered = last != nil && last.Completed && last.ID == pass.lifecycle.change.ID
-	begun.KeepsDrift = pass.keepsDrift
-	pass.delivery = begun
+	tracked.WasDelivered = last != nil && last.Completed && last.ID == pass.lifecycle.change.ID
+	tracked.KeepsDrift = pass.keepsDrift
+	pass.delivery = tracked
 	return nil
 }
 
-// deliver renders over context.workflow as it is now, and applies. Where that was done in this pass, it only removes what the steps of the
-// workflow do not keep any more.
+// deliver renders with the current context.workflow, and applies. If this reconcile has already done so, it only prunes
+// the objects that workflow steps no longer keep.
 func (r *Reconciler) deliver(ctx context.Context, pass *pass) *halt {
 	rendered := pass.work.Context.Values["workflow"]
 	if pass.delivery.IsApplied(pass.rendering) && equality.Semantic.DeepEqual(rendered, any(pass.lifecycle.state)) {
-		return pass.notApplied(pass.delivery.RemoveUnwanted(ctx))
+		return pass.applyHalt(pass.delivery.RemoveUnwanted(ctx))
 	}
 	pass.work.Context = pass.work.Context.With(map[string]any{"workflow": pass.lifecycle.state})
 	rendering, err := agentrender.Render(ctx, r.evaluatorOf(pass), pass.work, pass.component, pass.delivery.Live)
 	if err != nil {
-		return pass.notRendered(err)
+		return pass.renderHalt(err)
 	}
-	rendering.Hash = r.hasher.Rehash(rendering.Hash) // it covers what came from Secrets, and the tracker shows it
+	rendering.Hash = r.hasher.Rehash(rendering.Hash) // the hash covers Secret values, and is visible in the tracker
 	pass.rendering = rendering
-	// What is applied already stays and is looked after, whatever becomes of the Components that it needs.
+	// A rendering that is already applied is maintained regardless of its dependencies.
 	if !pass.delivery.IsRecorded(rendering) {
 		if halted := r.checkDependencies(ctx, pass); halted != nil {
 			return halted
 		}
 	}
 	if !pass.lifecycle.isRunning() {
-		r.leaveWorkflow(ctx, pass) // one that the definition had before may not have finished
+		r.abandonWorkflow(ctx, pass) // a workflow of the previous definition may be unfinished
 	}
-	return pass.notApplied(pass.delivery.Apply(ctx, rendering))
+	return pass.applyHalt(pass.delivery.Apply(ctx, rendering))
 }
 
-// notRendered says whose fault it is that there is no rendering: the definition's, or that of what it was given.
-func (p *pass) notRendered(err error) *halt {
-	if broken := (*evaluate.DefinitionError)(nil); errors.As(err, &broken) {
+// renderHalt converts a rendering error to a halt, whose reason blames either the definition or its input.
+func (p *pass) renderHalt(err error) *halt {
+	if definitionErr := (*evaluate.DefinitionError)(nil); errors.As(err, &definitionErr) {
 		return stop(condition.Rendered, condition.ReasonDefinitionInvalid, "%v", err)
 	}
 	if halted := exceeded(condition.Rendered, err); halted != nil {
 		return halted
 	}
-	if given := (*evaluate.PropertiesError)(nil); errors.As(err, &given) {
-		err = p.redactError(given.Err)
-		return stop(condition.Rendered, condition.ReasonInvalidProperties, "spec.properties do not fit %s: %v", p.component.Spec.Type, err).retrying(unlessDefinition(err))
+	if propertiesErr := (*evaluate.PropertiesError)(nil); errors.As(err, &propertiesErr) {
+		err = p.redactError(propertiesErr.Err)
+		return stop(condition.Rendered, condition.ReasonInvalidProperties, "spec.properties do not fit %s: %v", p.component.Spec.Type, err).retrying(retryable(err))
 	}
-	if refused := (*agentrender.CompositionError)(nil); errors.As(err, &refused) {
-		return stop(condition.Rendered, condition.ReasonCompositionRefused, "%v", refused)
+	if compositionErr := (*agentrender.CompositionError)(nil); errors.As(err, &compositionErr) {
+		return stop(condition.Rendered, condition.ReasonCompositionRefused, "%v", compositionErr)
 	}
 	err = p.redactError(err)
-	return stop(condition.Rendered, condition.ReasonRenderFailed, "Rendering failed: %v", err).retrying(unlessDefinition(err))
+	return stop(condition.Rendered, condition.ReasonRenderFailed, "Rendering failed: %v", err).retrying(retryable(err))
 }
 
-// notApplied tells failures that an event will end from those that have to be tried again. It is nil where there are none.
-func (p *pass) notApplied(err error) *halt {
+// applyHalt converts an apply error to a halt, or returns nil. The halt is retried only if no watch event will resolve
+// the failure.
+func (p *pass) applyHalt(err error) *halt {
 	failures := (apply.Failures)(nil)
 	if err == nil {
 		return nil
@@ -99,15 +100,15 @@ func (p *pass) notApplied(err error) *halt {
 			halted.reason = reason
 		}
 	}
-	// API servers repeat the values that they refuse.
+	// API errors can echo the rejected values.
 	halted.message = p.resolved.Text(halted.message)
 	return halted
 }
 
-// reasonOf is the reason of the condition for an object that could not be applied, or "" where it only has to wait. It is final where trying
-// again does not mend it.
+// reasonOf returns the condition reason for an object's apply error, or "" if the object is only waiting. final is true
+// if a retry cannot help.
 func reasonOf(err error) (reason string, final bool) {
-	var another *apply.OwnedError
+	var ownedErr *apply.OwnedError
 	var taken *apply.TakenError
 	var terminating *apply.TerminatingError
 	var missing *apply.MissingError
@@ -115,7 +116,7 @@ func reasonOf(err error) (reason string, final bool) {
 	var policy *apply.PolicyError
 	var unwatched *owned.UnwatchedError
 	switch {
-	case errors.As(err, &another), errors.As(err, &taken):
+	case errors.As(err, &ownedErr), errors.As(err, &taken):
 		return condition.ReasonOwnedByAnother, true
 	case errors.As(err, &terminating), errors.As(err, &missing), isHeldByTool(err):
 		return "", true
@@ -127,7 +128,8 @@ func reasonOf(err error) (reason string, final bool) {
 	return condition.ReasonApplyFailed, false
 }
 
-// awaitOutputs keeps a Component from being judged while outputs wait for what is live of others. All else is applied.
+// awaitOutputs defers the health assessment while outputs wait for live values of other outputs. Everything else is
+// already applied.
 func (r *Reconciler) awaitOutputs(_ context.Context, pass *pass) *halt {
 	if pending := pass.rendering.Pending(); len(pending) > 0 {
 		return stop(condition.Applied, condition.ReasonWaitingForOutput, "%s", waitingText(pending))
@@ -135,22 +137,22 @@ func (r *Reconciler) awaitOutputs(_ context.Context, pass *pass) *halt {
 	return nil
 }
 
-// waitingText says what outputs wait for, each thing once.
+// waitingText describes the references that outputs wait for, without duplicates.
 func waitingText(pending []cue.Output) string {
 	var lines []string
-	said := map[string]bool{}
+	seen := map[string]bool{}
 	for _, output := range pending {
 		for _, reference := range output.Waits {
-			if said[reference.Path] || len(lines) == maxNamed {
+			if seen[reference.Path] || len(lines) == maxNamed {
 				continue
 			}
-			said[reference.Path] = true
-			of := "another output"
+			seen[reference.Path] = true
+			target := "another output"
 			if reference.Output != "" {
-				of = "output " + reference.Output
+				target = "output " + reference.Output
 			}
 			lines = append(lines, fmt.Sprintf("Waiting for %s: output %s reads %s, which does not exist yet",
-				of, output.Name, reference.Path))
+				target, output.Name, reference.Path))
 		}
 	}
 	return strings.Join(lines, ". ")

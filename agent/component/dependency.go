@@ -12,26 +12,26 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// checkDependencies holds back what is new in a standalone Component until the Components that it needs are healthy. For a dispatched one the
-// hub does this, across clusters.
+// checkDependencies holds back a change to a standalone Component until its dependencies are healthy. For dispatched
+// Components the hub does this, across clusters.
 func (r *Reconciler) checkDependencies(ctx context.Context, pass *pass) *halt {
 	if pass.component.Spec.Revision != "" {
 		return nil
 	}
 	for _, dependency := range pass.component.Spec.DependsOn {
-		missing, err := r.missingOf(ctx, pass, dependency.Name)
+		problem, err := r.dependencyProblem(ctx, pass, dependency.Name)
 		if err != nil {
 			return stop(condition.Applied, condition.ReasonWaitingForDependency, "Its dependencies cannot be determined: %v", err).retrying(err)
 		}
-		if missing != "" {
-			return stop(condition.Applied, condition.ReasonWaitingForDependency, "Waiting for Component %s, which %s", dependency.Name, missing).waiting()
+		if problem != "" {
+			return stop(condition.Applied, condition.ReasonWaitingForDependency, "Waiting for Component %s, which %s", dependency.Name, problem).waiting()
 		}
 	}
 	return nil
 }
 
-// missingOf says what a Component lacks to be depended on, or "".
-func (r *Reconciler) missingOf(ctx context.Context, pass *pass, name string) (string, error) {
+// dependencyProblem describes why a dependency is not ready, or returns "".
+func (r *Reconciler) dependencyProblem(ctx context.Context, pass *pass, name string) (string, error) {
 	upstream, namespace := &corev1alpha1.Component{}, pass.component.Namespace
 	key := client.ObjectKey{Namespace: namespace, Name: name}
 	err := r.spokeClient.Get(ctx, key, upstream)

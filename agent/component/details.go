@@ -5,22 +5,22 @@ import (
 	"slices"
 )
 
-// Bounds of status.details, which definitions may make of any size.
+// Limits of status.details, since definitions can produce details of any size.
 const (
-	mostDetails   = 32
-	longestDetail = 256
+	maxDetails      = 32
+	maxDetailLength = 256
 )
 
-// details are what a definition says of live objects, within bounds: the first ones by name, each cut where it is too long.
-func details(all map[string]string) map[string]string {
+// truncateDetails returns the first maxDetails entries by name, with long values truncated.
+func truncateDetails(all map[string]string) map[string]string {
 	bounded := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if len(bounded) == mostDetails {
+		if len(bounded) == maxDetails {
 			break
 		}
 		text := []rune(all[name])
-		if len(text) > longestDetail {
-			text = append(text[:longestDetail-1], '…')
+		if len(text) > maxDetailLength {
+			text = append(text[:maxDetailLength-1], '…')
 		}
 		bounded[name] = string(text)
 	}

@@ -12,7 +12,7 @@ func TestDetailsStayWithinBounds(t *testing.T) {
 	for i := range 100 {
 		all["c"+strconv.Itoa(i)] = "x"
 	}
-	got := details(all)
+	got := truncateDetails(all)
 	if len(got) != 32 {
 		t.Errorf("got %d details, want 32", len(got))
 	}

@@ -1,32 +1,28 @@
-// Package component is the spoke's component-controller: it runs the pipeline of KEP-2.2 for each Component of its cluster.
+// Package component is the spoke's Component controller. It runs the pipeline of KEP-2.2 for each Component of its cluster. Start with
+// Reconciler.advance in controller.go, which lists the steps.
 //
-// # What status.health promises
+// # The contract of status.health
 //
-// The hub reads one boolean, bound to a revision. The agent keeps at most one entry there, of spec.revision as it processed
-// it last:
+// The hub reads one boolean, bound to a revision. The agent keeps at most one entry, for the spec.revision that it processed last:
 //
-//   - absent: not processed yet, or waiting, or a workflow runs, or being deleted.
-//   - false: processed, and not healthy: rolling out, unhealthy, or failed. It is written as soon as a revision was dispatched
-//     without being healthy at once, and also when it cannot be rendered or applied, or its workflow failed; the conditions
-//     say which.
-//   - true: this very reconcile rendered the revision, the tracker holds that rendering, what is not rendered any more is gone,
-//     every object was seen on the cluster as the last apply left it, its controller has caught up, no old pods are left,
-//     outputs that read what is live of others were rendered over just that, Components that are outputs are healthy
-//     themselves, and the definition says healthy (package health has the exact rule).
+//   - absent: not processed yet, waiting, running a workflow, or being deleted.
+//   - false: processed, but rolling out, unhealthy or failed. It is written as soon as a dispatched revision is not immediately healthy,
+//     and when rendering, applying or the workflow fails. The conditions have the cause.
+//   - true: this reconcile rendered the revision, the tracker holds that rendering, and pruning is complete. Every object was observed
+//     at its last apply, its controller has caught up, and no old pods remain. Outputs that read live values were rendered with the
+//     current ones, child Components are healthy, and the definition's health check passes. Package health has the exact rule.
 //
-// Status is written once, at the end of a reconcile, and only for the generation that the reconcile read. So a revision that was
-// superseded meanwhile is never reported, neither as true nor as false; what its workflow has done by then is kept all the same, since
-// it must not be done again. Only a workflow makes more writes: one before anything is done for a change, and one after each step that
-// acts where nothing but its identity would find it again.
+// Status is written once, at the end of a reconcile, and only for the generation that the reconcile read. A superseded revision is therefore
+// never reported, although its workflow progress is kept, so that no step is repeated. Only a workflow causes more writes: one before a
+// change starts, and one after each step whose side effect can be found again only by the step's identity.
 //
 // # Lifecycle changes
 //
-// status.lifecycle is the create or upgrade that the Component is in, or was in last. What it is to become is compared with what that change
-// was about: hashes of the definition, of the traits and of the resolved properties. A difference begins a new change; a revision without any
-// is echoed and nothing more. The context of a change stays what definitions see until the next one begins, so that nothing is rendered anew
-// merely because a change is over.
+// status.lifecycle is the Component's current or last create or upgrade. Each reconcile compares the hashes of the definition, the traits
+// and the resolved properties with that change's target. A difference starts a new change; a new revision without one is only echoed.
+// Definitions see the context of a change until the next one starts, so completing a change does not alter the rendering.
 //
-// A change is completed when everything is applied and its workflow, if the definition has one, has succeeded. One that is not makes whatever
-// comes next a change too, and keeps its flags up: it may have left something half done. A definition without a workflow has changes all the
-// same, and they are over in one reconcile.
+// A change is completed when everything is applied and its workflow, if any, has succeeded. An incomplete change may have left partial
+// results, so whatever follows it is a change too, and inherits its flags. Definitions without a workflow also have changes, which
+// complete in one reconcile.
 package component

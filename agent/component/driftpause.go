@@ -22,8 +22,9 @@ func pausedComponent(observation client.Object) []string {
 	return nil
 }
 
-// ofDriftPause returns the Components that a pause may concern. It covers the nested ones, which can be in any namespace.
-func (r *Reconciler) ofDriftPause(ctx context.Context, observation client.Object) []reconcile.Request {
+// requestsForDriftPause returns the Components that a pause may affect, including nested ones, which can be in any
+// namespace.
+func (r *Reconciler) requestsForDriftPause(ctx context.Context, observation client.Object) []reconcile.Request {
 	root, _, ok := hubrequest.PausedComponent(observation.(*corev1alpha1.Observation).Spec)
 	if !ok {
 		return nil
@@ -32,7 +33,8 @@ func (r *Reconciler) ofDriftPause(ctx context.Context, observation client.Object
 	return append(nested, reconcile.Request{NamespacedName: root})
 }
 
-// readDriftPause finds out whether the hub has paused drift repair. The pause ends by this cluster's clock, so it needs no hub for that.
+// readDriftPause checks whether the hub has paused drift repair. The pause expires by this cluster's clock, even if the
+// hub is unreachable.
 func (r *Reconciler) readDriftPause(ctx context.Context, pass *pass) *halt {
 	if !pass.identity.Dispatched {
 		return nil
@@ -45,9 +47,9 @@ func (r *Reconciler) readDriftPause(ctx context.Context, pass *pass) *halt {
 		observation := &observations.Items[i]
 		signed, err := r.identities.Question(observation) // the status of the Observation reports a refusal
 		component, until, ok := hubrequest.PausedComponent(signed)
-		if err == nil && ok && component == pass.identity.Root && until.After(pass.began) && observation.DeletionTimestamp.IsZero() {
+		if err == nil && ok && component == pass.identity.Root && until.After(pass.startTime) && observation.DeletionTimestamp.IsZero() {
 			pass.keepsDrift = true
-			pass.recheckIn(until.Sub(pass.began))
+			pass.recheckIn(until.Sub(pass.startTime))
 		}
 	}
 	return nil

@@ -16,15 +16,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// distrust accepts no signature.
-type distrust struct{ identity.Trust }
+// rejectingTrust accepts no signature.
+type rejectingTrust struct{ identity.Trust }
 
-func (distrust) Check(trust.Claim) (*sign.Statement, error) {
+func (rejectingTrust) Check(trust.Claim) (*sign.Statement, error) {
 	return nil, &trust.Refusal{Message: "it is not signed"}
 }
 
 // The Observation stays while the hub is unreachable, so only the agent's own timer can end the pause.
-func TestADriftPauseEndsByTheClustersClock(t *testing.T) {
+func TestDriftPauseExpiresLocally(t *testing.T) {
 	scheme, expires := runtime.NewScheme(), time.Unix(1_000_000, 0)
 	testkit.Must(t, corev1alpha1.AddToScheme(scheme))
 	spokeClient := fake.NewClientBuilder().WithScheme(scheme).WithIndex(&corev1alpha1.Observation{}, byPausedComponent, pausedComponent).WithObjects(&corev1alpha1.Observation{
@@ -42,7 +42,7 @@ func TestADriftPauseEndsByTheClustersClock(t *testing.T) {
 		"in force":          {root: "web", left: time.Hour, want: time.Hour},
 		"expired":           {root: "web"},
 		"another Component": {root: "db", left: time.Hour},
-		"not signed":        {root: "web", left: time.Hour, trust: distrust{}},
+		"not signed":        {root: "web", left: time.Hour, trust: rejectingTrust{}},
 	} {
 		r, pass := &Reconciler{spokeClient: spokeClient, identities: &identity.Finder{Trust: tc.trust}}, newPass(&corev1alpha1.Component{}, expires.Add(-tc.left))
 		pass.identity = identity.Identity{Dispatched: true, Root: types.NamespacedName{Namespace: "shop", Name: tc.root}}

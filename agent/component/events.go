@@ -14,44 +14,43 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// maxNamed bounds the objects that one event names, and the outputs that a condition says others wait for.
+// maxNamed bounds the objects named in an event, and the pending outputs named in a condition.
 const maxNamed = 5
 
-// notice is something that a person would want to know of a Component.
+// notice is a Kubernetes event to record on a Component.
 type notice struct {
-	kind, reason, message string
+	eventType, reason, message string
 }
 
-// eventsBetween are what changed from one status to the next: each condition that failed in a new way, and health when it
-// came or went. A status that says the same again makes none.
+// eventsBetween returns the events for a status transition: new failures, and changes of health.
 func eventsBetween(before, after corev1alpha1.ComponentStatus) []notice {
 	var events []notice
 	for _, stage := range []string{condition.Verified, condition.Workflow, condition.Rendered, condition.Applied} {
-		old, now := conditionOf(before, stage), conditionOf(after, stage)
-		failed := now.Status == metav1.ConditionFalse && isFailure(now.Reason)
-		if failed && (old.Reason != now.Reason || old.Message != now.Message) {
-			return append(events, notice{corev1.EventTypeWarning, now.Reason, now.Message})
+		old, current := conditionOf(before, stage), conditionOf(after, stage)
+		failed := current.Status == metav1.ConditionFalse && isFailure(current.Reason)
+		if failed && (old.Reason != current.Reason || old.Message != current.Message) {
+			return append(events, notice{corev1.EventTypeWarning, current.Reason, current.Message})
 		}
 	}
 	events = append(events, workflowEvents(conditionOf(before, condition.Workflow), conditionOf(after, condition.Workflow))...)
-	late := conditionOf(after, condition.Stalled)
-	if late.Reason == condition.ReasonProgressDeadlineExceeded && conditionOf(before, condition.Stalled).Reason != late.Reason {
-		events = append(events, notice{corev1.EventTypeWarning, late.Reason, late.Message})
+	stalled := conditionOf(after, condition.Stalled)
+	if stalled.Reason == condition.ReasonProgressDeadlineExceeded && conditionOf(before, condition.Stalled).Reason != stalled.Reason {
+		events = append(events, notice{corev1.EventTypeWarning, stalled.Reason, stalled.Message})
 	}
-	old, now := conditionOf(before, condition.Healthy), conditionOf(after, condition.Healthy)
+	old, current := conditionOf(before, condition.Healthy), conditionOf(after, condition.Healthy)
 	switch {
-	case now.Status == metav1.ConditionTrue && old.Status != metav1.ConditionTrue:
-		events = append(events, notice{corev1.EventTypeNormal, condition.ReasonHealthy, now.Message})
-	case now.Reason == condition.ReasonHealthCheckFailed && old.Message != now.Message:
-		events = append(events, notice{corev1.EventTypeWarning, now.Reason, now.Message})
-	case now.Reason == condition.ReasonUnhealthy && old.Status == metav1.ConditionTrue:
-		events = append(events, notice{corev1.EventTypeWarning, condition.ReasonUnhealthy, now.Message})
+	case current.Status == metav1.ConditionTrue && old.Status != metav1.ConditionTrue:
+		events = append(events, notice{corev1.EventTypeNormal, condition.ReasonHealthy, current.Message})
+	case current.Reason == condition.ReasonHealthCheckFailed && old.Message != current.Message:
+		events = append(events, notice{corev1.EventTypeWarning, current.Reason, current.Message})
+	case current.Reason == condition.ReasonUnhealthy && old.Status == metav1.ConditionTrue:
+		events = append(events, notice{corev1.EventTypeWarning, condition.ReasonUnhealthy, current.Message})
 	}
 	return events
 }
 
-// workflowEvents tell that a workflow has come to its end, or waits for somebody. The first status of a Component whose definition
-// has a workflow makes none.
+// workflowEvents returns an event when a workflow succeeds or starts waiting for a user, except for a Component's first
+// status.
 func workflowEvents(before, after metav1.Condition) []notice {
 	switch {
 	case after.Reason == before.Reason, before.Reason == "":
@@ -63,7 +62,7 @@ func workflowEvents(before, after metav1.Condition) []notice {
 	return nil
 }
 
-// isFailure tells failures from what is only on its way.
+// isFailure reports whether a reason means a failure rather than progress.
 func isFailure(reason string) bool {
 	switch reason {
 	case condition.ReasonProgressing, condition.ReasonWaitingForDependency, condition.ReasonWaitingForOutput, condition.ReasonDeleting,
@@ -90,7 +89,7 @@ func appliedNotice(states []apply.State) []notice {
 	return []notice{{corev1.EventTypeNormal, condition.ReasonApplied, "Applied " + strings.Join(names, ", ") + "."}}
 }
 
-// noticesOf tells what a pass changed and found.
+// noticesOf returns the events for the changes and findings of a reconcile.
 func noticesOf(pass *pass) []notice {
 	notices := append(warnings(pass), retainedNotices(pass)...)
 	if pass.delivery != nil {
@@ -99,7 +98,7 @@ func noticesOf(pass *pass) []notice {
 	return notices
 }
 
-// warnings are what the author of a spec that is new should know though it is no error.
+// warnings returns the rendering's warnings, once per generation.
 func warnings(pass *pass) []notice {
 	if pass.rendering == nil || pass.component.Status.ObservedGeneration == pass.component.Generation {
 		return nil
@@ -111,7 +110,7 @@ func warnings(pass *pass) []notice {
 	return events
 }
 
-// damageNotice tells of a tracker that was found damaged, which now is as what is rendered needs it.
+// damageNotice reports that a damaged tracker was rebuilt.
 func damageNotice(pass *pass) []notice {
 	if pass.delivery.Repaired == nil {
 		return nil
@@ -122,8 +121,8 @@ func damageNotice(pass *pass) []notice {
 }
 
 func (r *Reconciler) publish(component *corev1alpha1.Component, events []notice) {
-	for _, one := range events {
-		r.recorder.Event(component, one.kind, one.reason, one.message)
+	for _, n := range events {
+		r.recorder.Event(component, n.eventType, n.reason, n.message)
 	}
 }
 

@@ -12,21 +12,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// halt is why the pipeline ended early.
+// halt describes why the pipeline stopped early.
 type halt struct {
-	// at is the condition that could not become True.
-	at string
-	// reason and message are the condition's.
+	// stage is the type of the condition that could not become True.
+	stage string
+	// reason and message are copied to that condition.
 	reason  string
 	message string
-	// waits is set when nothing was found wrong: the revision is not judged until what it waits for has come.
+	// waits means that nothing has failed. The revision's health stays unknown during the wait.
 	waits bool
-	// err, if any, is a failure that trying again may mend. Without it, an event brings the Component back.
+	// err, if set, is a retryable error. Without it, the next reconcile depends on a watch event.
 	err error
-	// recheck is when to look again though no event comes, or 0.
+	// recheck is the requeue delay, or 0.
 	recheck time.Duration
-	// superseded is set when somebody wrote to the Component meanwhile. Their event brings it back, and nothing is said of this
-	// pass. With err, it is that error which brings it back.
+	// superseded means that the Component was modified concurrently, so no status is written. The watch event, or err
+	// if set, triggers the next reconcile.
 	superseded bool
 }
 
@@ -39,58 +39,58 @@ func (h *halt) retry() error {
 	return h.err
 }
 
-// stop ends the pipeline at a condition, with a sentence.
-func stop(at, reason, format string, args ...any) *halt {
-	return &halt{at: at, reason: reason, message: fmt.Sprintf(format, args...) + "."}
+// stop returns a halt at the given condition. It appends a period to the message.
+func stop(stage, reason, format string, args ...any) *halt {
+	return &halt{stage: stage, reason: reason, message: fmt.Sprintf(format, args...) + "."}
 }
 
-// retrying makes h end in another try after a while, because of err.
+// retrying makes the reconcile fail with err, so that it is retried with backoff.
 func (h *halt) retrying(err error) *halt {
 	h.err = err
 	return h
 }
 
-// waiting marks h as one in which nothing is wrong.
+// waiting marks h as a wait rather than a failure.
 func (h *halt) waiting() *halt {
 	h.waits = true
 	return h
 }
 
-// How soon an evaluation that took too much is tried again. It is most likely to take as much again, but it may have been
-// the machine; one that only waits for others gets its turn sooner.
+// Requeue delays of evaluations. An evaluation that exceeded a limit will probably do so again, unless the node was
+// overloaded. One that found no free worker is retried sooner.
 const (
 	exceededRecheck = 5 * time.Minute
 	busyRecheck     = 10 * time.Second
 )
 
-// exceeded ends the pipeline at a condition where an evaluation took too much, or could not be made, which is no verdict on anything. It is
-// nil for all other errors.
-func exceeded(at string, err error) *halt {
+// exceeded returns a halt if an evaluation exceeded a limit or could not run, and nil for any other error. An
+// evaluation that could not run does not count as a failure.
+func exceeded(stage string, err error) *halt {
 	limit := (*evaluate.LimitError)(nil)
-	notMade := errors.Is(err, worker.ErrBusy) || errors.Is(err, worker.ErrClosed) || errors.Is(err, worker.ErrNoWorker)
-	if !notMade && !errors.As(err, &limit) {
+	unavailable := errors.Is(err, worker.ErrBusy) || errors.Is(err, worker.ErrClosed) || errors.Is(err, worker.ErrNoWorker)
+	if !unavailable && !errors.As(err, &limit) {
 		return nil
 	}
-	halted := stop(at, condition.ReasonEvaluationExceeded, "%s", upperFirst(err.Error()))
-	halted.waits, halted.recheck = notMade, exceededRecheck
-	if notMade {
+	halted := stop(stage, condition.ReasonEvaluationExceeded, "%s", upperFirst(err.Error()))
+	halted.waits, halted.recheck = unavailable, exceededRecheck
+	if unavailable {
 		halted.recheck = busyRecheck
 	}
 	return halted
 }
 
-// unlessDefinition is err, or nil when it is the fault of a definition or its input, which trying again does not mend.
-func unlessDefinition(err error) error {
-	if fault := (*cue.Error)(nil); errors.As(err, &fault) {
+// retryable returns err, or nil if a definition or its input caused it.
+func retryable(err error) error {
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
 		return nil
 	}
 	return err
 }
 
-// upperFirst begins a sentence with an error.
+// upperFirst capitalizes text, to start a sentence with it.
 func upperFirst(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// lowerFirst goes on in a sentence with another one.
+// lowerFirst lowercases the first letter of text, to embed it in a sentence.
 func lowerFirst(text string) string {
 	return strings.ToLower(text[:min(1, len(text))]) + text[min(1, len(text)):]
 }

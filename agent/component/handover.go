@@ -36,7 +36,7 @@ const successorRecheck = 10 * time.Second
 
 var helmStep = regexp.MustCompile(`"helm-(install|upgrade)"`)
 
-// beginIntent tells the other Components that this one is being reconciled, with what the hub stated about it.
+// beginIntent records on the board that the Component is being reconciled, along with the hub's handover statement.
 func (r *Reconciler) beginIntent(_ context.Context, pass *pass) *halt {
 	component := pass.component
 	subject := custody.Subject{
@@ -90,7 +90,7 @@ func mentions(work evaluate.Work, inWorkflow bool, match func(source string) boo
 	return false
 }
 
-// endIntent records that the Component has been looked at, however far the reconcile came.
+// endIntent records that the Component has been reconciled, even if the pipeline halted.
 func (r *Reconciler) endIntent(ctx context.Context, pass *pass) {
 	if pass.intent == nil { // if it is not verified, only what its tracker lists counts
 		pass.identity.Dispatched = pass.identity.Dispatched || identity.ClaimsHub(pass.component)
@@ -122,22 +122,22 @@ func deployedObjects(releases []corev1alpha1.HelmRelease) map[string]sets.Set[ob
 	deployed := map[string]sets.Set[object.Key]{}
 	for _, release := range releases {
 		deployed[release.Name] = sets.New[object.Key]()
-		for _, one := range release.Objects {
-			group := schema.FromAPIVersionAndKind(one.APIVersion, one.Kind).Group
-			deployed[release.Name].Insert(object.Key{Group: group, Kind: one.Kind, Namespace: one.Namespace, Name: one.Name})
+		for _, ref := range release.Objects {
+			group := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).Group
+			deployed[release.Name].Insert(object.Key{Group: group, Kind: ref.Kind, Namespace: ref.Namespace, Name: ref.Name})
 		}
 	}
 	return deployed
 }
 
-// successionOf examines what the other Components want of a deleted one.
+// successionOf determines which objects and releases of a deleted Component other Components want.
 func (r *Reconciler) successionOf(ctx context.Context, pass *pass) (custody.Succession, error) {
 	ledger, err := r.deliverer.Trackers.Load(ctx, pass.intent.Owner)
-	if err != nil || pass.namespaceGoes {
+	if err != nil || pass.namespaceTerminating {
 		return custody.Succession{}, err
 	}
 	var keys []object.Key
-	// The tracker also lists the objects that a Component was refused.
+	// The tracker also lists objects that the Component failed to acquire.
 	if last := pass.component.Status.Lifecycle; ledger != nil && (last == nil || last.Completed || last.Type != corev1alpha1.ChangeCreate) {
 		for _, resource := range ledger.Resources {
 			keys = append(keys, object.KeyOfTracked(resource))

@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-func TestOnlyAUserEndsTheWaitForConfirmation(t *testing.T) {
+func TestResumeClearsConfirmation(t *testing.T) {
 	for _, run := range []workflow.Run{{AwaitsConfirmation: true, Message: "Reworded."}, {Message: "Waiting for confirmation, says an earlier agent."}} {
 		run.Suspended, run.Phase = true, workflow.PhaseSuspended
 		resumed, err := workflow.Resume(run, metav1.Now())
@@ -23,7 +23,7 @@ func TestOnlyAUserEndsTheWaitForConfirmation(t *testing.T) {
 	}
 }
 
-func TestRetainedObjectsAddUpWithinAGeneration(t *testing.T) {
+func TestRetainedObjectsAccumulatePerGeneration(t *testing.T) {
 	pass := completePass("r1", health.Verdict{Healthy: true})
 	pass.resolved = &directive.Resolved{}
 	pass.component.Status.Conditions = []metav1.Condition{{

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestPermissionErrorsEndInTheirFix(t *testing.T) {
+func TestPermissionHints(t *testing.T) {
 	const agent = `"system:serviceaccount:addons:wheelwright-agent"`
 	const toTenant = `forbidden: User "system:serviceaccount:shop:deployer" cannot get resource "pods" in API group ""`
 	tenant := types.NamespacedName{Namespace: "shop", Name: "deployer"}

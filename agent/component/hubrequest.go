@@ -21,16 +21,16 @@ import (
 // byRequestKey indexes Components by their key, and Observations by the keys of the Components that their request is for.
 const byRequestKey = "wheelwright.request"
 
-func requestKeys(listed client.Object) []string {
-	if observation, ok := listed.(*corev1alpha1.Observation); ok {
+func requestKeys(obj client.Object) []string {
+	if observation, ok := obj.(*corev1alpha1.Observation); ok {
 		return hubrequest.KeysOf(observation.Spec.Request)
 	}
-	return []string{hubrequest.Key(listed)}
+	return []string{hubrequest.Key(obj)}
 }
 
-// requested are the Components that the request in an Observation is for. The status of an Observation changes when new keys make it
-// acceptable, so that needs no event of its own.
-func (r *Reconciler) requested(ctx context.Context, observation client.Object) []reconcile.Request {
+// requestsForObservation maps an Observation to the Components that its request targets. Key changes need no separate
+// watch, because they update the status of any Observation that they make valid.
+func (r *Reconciler) requestsForObservation(ctx context.Context, observation client.Object) []reconcile.Request {
 	var found []reconcile.Request
 	for _, key := range requestKeys(observation) {
 		found = append(found, requests.ForList[*corev1alpha1.Component](ctx, r.spokeClient, &corev1alpha1.ComponentList{}, nil, client.MatchingFields{byRequestKey: key})...)
@@ -55,7 +55,8 @@ func (r *Reconciler) dueRequest(ctx context.Context, component *corev1alpha1.Com
 	return nil, nil
 }
 
-// applyHubRequest applies the request of a Component that is not being deleted. That for a lost status is left to restore.
+// applyHubRequest applies the request for a Component that is not being deleted. restore handles a request about a lost
+// status.
 func (r *Reconciler) applyHubRequest(ctx context.Context, pass *pass) *halt {
 	if hubrequest.Reason(pass.component) == condition.ReasonStatusLost {
 		return nil
@@ -64,7 +65,7 @@ func (r *Reconciler) applyHubRequest(ctx context.Context, pass *pass) *halt {
 	if err == nil {
 		return nil
 	}
-	// Any other status would end the state that the request is signed for.
+	// Writing any other status would invalidate the state that the request is signed for.
 	return &halt{superseded: true, err: err}
 }
 
@@ -103,7 +104,7 @@ func (r *Reconciler) publishHubRequest(pass *pass) {
 	r.publish(pass.component, []notice{{corev1.EventTypeNormal, reasonRequest, hubrequest.Describe(*pass.hubRequest)}})
 }
 
-// awaitedReason is a reason to wait for an action that the run does not show, or "".
+// awaitedReason returns why the Component waits for an action, if the workflow run does not show it, or "".
 func (p *pass) awaitedReason() string {
 	switch {
 	case p.halt != nil && p.halt.reason == condition.ReasonStatusLost:
@@ -124,13 +125,13 @@ func (p *pass) awaitsHealth() bool {
 	}))
 }
 
-// howTo is the command for an action: that of the hub, if the Component comes from one.
-func (p *pass) howTo(asked corev1alpha1.WorkflowAction) string {
+// howTo tells the user which command requests an action. For a dispatched Component, it runs on the hub.
+func (p *pass) howTo(requested corev1alpha1.WorkflowAction) string {
 	if p.identity.Root != (types.NamespacedName{}) && p.cluster != "" {
-		return "run " + action.Command(asked, p.identity.Root, p.cluster) + " on the hub"
+		return "run " + action.Command(requested, p.identity.Root, p.cluster) + " on the hub"
 	}
-	if asked == corev1alpha1.ActionRetry {
-		asked = corev1alpha1.ActionRestart
+	if requested == corev1alpha1.ActionRetry {
+		requested = corev1alpha1.ActionRestart
 	}
-	return fmt.Sprintf("run wheel workflow %s component %s -n %s", action.Word(asked), p.component.Name, p.component.Namespace)
+	return fmt.Sprintf("run wheel workflow %s component %s -n %s", action.Word(requested), p.component.Name, p.component.Namespace)
 }

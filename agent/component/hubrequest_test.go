@@ -11,7 +11,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestAReleaseThatNeedsAnotherDeployNamesItsCommand(t *testing.T) {
+func TestExplainReleaseNamesCommand(t *testing.T) {
 	nested := identity.Identity{Dispatched: true, Root: types.NamespacedName{Namespace: "shop", Name: "parent"}}
 	for name, tc := range map[string]struct {
 		identity    identity.Identity

@@ -8,10 +8,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// retryJobs lets failed Jobs run again when a user requests a restart. It precedes compare, which acknowledges the request.
+// retryJobs lets failed Jobs run again when a user requests a restart. It precedes detectChange, which acknowledges the request.
 func (r *Reconciler) retryJobs(ctx context.Context, pass *pass) *halt {
-	asked := pass.component.Annotations[corev1alpha1.WorkflowRequestAnnotation]
-	if asked == pass.component.Status.WorkflowRequest || !strings.HasPrefix(asked, "restart/") {
+	request := pass.component.Annotations[corev1alpha1.WorkflowRequestAnnotation]
+	if request == pass.component.Status.WorkflowRequest || !strings.HasPrefix(request, "restart/") {
 		return nil
 	}
 	tracked, err := r.deliverer.Begin(ctx, pass.component, pass.identity)
@@ -24,10 +24,10 @@ func (r *Reconciler) retryJobs(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// pruneRuns must follow everything that has Jobs.
+// pruneRuns must follow every step that applies Jobs.
 func pruneRuns(ctx context.Context, pass *pass) *halt {
 	if pass.afterError != nil {
 		return nil
 	}
-	return pass.notApplied(pass.delivery.PruneRuns(ctx))
+	return pass.applyHalt(pass.delivery.PruneRuns(ctx))
 }

@@ -23,7 +23,7 @@ func (r *Reconciler) migrateStatus(ctx context.Context, component *corev1alpha1.
 	// loadWorkflow reports a run that cannot be decoded.
 	if json.Unmarshal(corev1alpha1.Raw(status.WorkflowRun), &run) == nil && run.EventID != "" {
 		run.ChangeID, run.Kind = run.EventID, run.Event
-		status.WorkflowRun = encodeKept(run.Run, nil)
+		status.WorkflowRun = encodeStable(run.Run, nil)
 	}
 	return r.writeStatus(ctx, component, status)
 }

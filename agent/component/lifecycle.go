@@ -19,31 +19,31 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// lifecycleState is what a Component's status keeps of its last change, and of the workflow of that.
+// lifecycleState is the last change and its workflow, as persisted in the Component's status.
 type lifecycleState struct {
-	// change is the create or upgrade that the Component is in, or was in last.
+	// change is the current or last create or upgrade.
 	change *corev1alpha1.LifecycleChange
-	// context is what definitions see of the change.
+	// context is the change as definitions see it.
 	context workflow.Context
-	// hasWorkflow tells whether the definition has a workflow.
+	// hasWorkflow is true if the definition declares a workflow.
 	hasWorkflow bool
 	// state is context.workflow.
 	state map[string]any
-	// run is how far the workflow has come, of this change or of one before.
+	// run is the workflow run of this change or an earlier one.
 	run *workflow.Run
-	// request is the last one that was acted upon, and restarted is set when it asked for the workflow to begin anew.
+	// request is the last request that was handled. restarted is set if it restarted the workflow.
 	request   string
 	restarted bool
 	// retriesJobs is set when the request lets failed Jobs run again.
 	retriesJobs bool
 }
 
-// isRunning tells whether the change is carried out by a workflow that has not succeeded.
+// isRunning reports whether the change has a workflow that has not succeeded yet.
 func (l *lifecycleState) isRunning() bool {
 	return l.hasWorkflow && (l.change == nil || !l.change.Completed)
 }
 
-// current is the run of the change, or nil when it has not begun.
+// current returns the run of the change, or nil if it has not started.
 func (l *lifecycleState) current() *workflow.Run {
 	if l.change == nil || l.run == nil || l.run.ChangeID != l.change.ID {
 		return nil
@@ -51,20 +51,20 @@ func (l *lifecycleState) current() *workflow.Run {
 	return l.run
 }
 
-// isDispatched tells whether the dispatch step of the change has succeeded, so that what it renders is to be kept as it is.
+// isDispatched reports whether the change's dispatch step has succeeded, so that its outputs must be maintained.
 func (l *lifecycleState) isDispatched() bool { return l.current() != nil && l.current().Dispatched() }
 
-// keepsStep tells whether what a workflow step applied is to stay: all of it until a change has succeeded, and then what the steps of that
-// change applied.
+// keepsStep reports whether the objects of a workflow step are kept. All are kept until a change succeeds, and
+// afterwards only those of that change's steps.
 func (l *lifecycleState) keepsStep(id string) bool {
-	made := l.current()
-	if made == nil || made.Phase != workflow.PhaseSucceeded {
+	run := l.current()
+	if run == nil || run.Phase != workflow.PhaseSucceeded {
 		return l.hasWorkflow
 	}
-	return slices.ContainsFunc(made.Steps, func(step workflow.StepStatus) bool { return step.ID == id })
+	return slices.ContainsFunc(run.Steps, func(step workflow.StepStatus) bool { return step.ID == id })
 }
 
-// loadWorkflow takes up what earlier passes left of workflows.
+// loadWorkflow loads the workflow state and run from the status.
 func (r *Reconciler) loadWorkflow(ctx context.Context, pass *pass) *halt {
 	status := pass.component.Status
 	state, err := lifecycle.Decode(corev1alpha1.Raw(status.Workflow))
@@ -84,15 +84,15 @@ func (r *Reconciler) loadWorkflow(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// compare finds the change that the Component is in, by comparing what it is to become with what was processed last.
-func (r *Reconciler) compare(ctx context.Context, pass *pass) *halt {
+// detectChange determines the current change by comparing the desired inputs with the last processed ones.
+func (r *Reconciler) detectChange(ctx context.Context, pass *pass) *halt {
 	last, current := pass.component.Status.Lifecycle, &pass.lifecycle
 	wanted := lifecycle.Wanted{
 		Component: pass.component.UID, Generation: pass.component.Generation, Dispatched: pass.identity.Dispatched,
 		Inputs: r.inputsOf(pass, pass.component.UID), Cluster: r.clusterName,
 	}
 	if last != nil {
-		r.actOnRequest(pass, last.ID)
+		r.handleRequest(pass, last.ID)
 		wanted.Ended = !last.Completed && current.run != nil && current.run.ChangeID == last.ID &&
 			current.run.Finished() && current.run.Phase != workflow.PhaseSucceeded
 	}
@@ -101,27 +101,27 @@ func (r *Reconciler) compare(ctx context.Context, pass *pass) *halt {
 		current.change.Completed = false
 	}
 	target, err := lifecycle.Decode(pass.work.Properties)
-	var former map[string]any
+	var previous map[string]any
 	if err == nil && current.change.Current != nil {
-		former, err = r.formerParams(ctx, pass, *current.change.Current)
+		previous, err = r.previousParams(ctx, pass, *current.change.Current)
 	}
 	if err != nil {
 		return stop(condition.Rendered, condition.ReasonUnresolved, "The lifecycle change cannot be determined: %v", err).retrying(err)
 	}
-	current.context = lifecycle.Context(current.change, former, target)
+	current.context = lifecycle.Context(current.change, previous, target)
 	pass.work.Context = agentrender.WithClusterName(pass.work.Context, current.change).With(lifecycle.TemplateValues(current.change.Type, current.context, current.state))
 	return nil
 }
 
-// formerParams are properties that were kept of an earlier change. What they took from elsewhere is read again, and left out where it is not
-// there any more, or not for this Component. Only a deletion, which may make a backup by it, waits for the right to read it.
-func (r *Reconciler) formerParams(ctx context.Context, pass *pass, kept corev1alpha1.ProcessedInputs) (map[string]any, error) {
-	written := lifecycle.KeptProperties(kept)
-	resolved, err := r.resolver(pass).Resolve(ctx, written)
+// previousParams resolves the stored properties of an earlier change. References are read again, and omitted if they
+// are missing or forbidden. Only a deletion, which may need them for a backup, waits for the permission.
+func (r *Reconciler) previousParams(ctx context.Context, pass *pass, kept corev1alpha1.ProcessedInputs) (map[string]any, error) {
+	raw := lifecycle.KeptProperties(kept)
+	resolved, err := r.resolver(pass).Resolve(ctx, raw)
 	missing := (*directive.UnresolvedError)(nil)
 	if errors.As(err, &missing) || apierrors.IsForbidden(err) && pass.component.DeletionTimestamp.IsZero() {
-		if written, _, err = directive.Strip(written); err == nil {
-			resolved = &directive.Resolved{Properties: written}
+		if raw, _, err = directive.Strip(raw); err == nil {
+			resolved = &directive.Resolved{Properties: raw}
 		}
 	}
 	if err != nil {
@@ -131,7 +131,7 @@ func (r *Reconciler) formerParams(ctx context.Context, pass *pass, kept corev1al
 	return lifecycle.Decode(resolved.Properties)
 }
 
-// resolver reads what properties take from elsewhere, with the rights of the Component.
+// resolver returns a resolver for from* directives that reads with the Component's permissions.
 func (r *Reconciler) resolver(pass *pass) properties.Resolver {
 	return properties.Resolver{Component: pass.component, SpokeClient: r.spokeClient, Reader: pass.identity.Actor.Client, Read: pass.read}
 }

@@ -21,79 +21,78 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// pass is one pass of the pipeline over one Component: what each step found out, in the order of the steps, for those after it and for the
-// status.
+// pass holds the working state of one reconcile. Its fields are in the order of the pipeline steps that set them.
 type pass struct {
 	component *corev1alpha1.Component
-	// metadata is the Component's as it was when the pass began. Others may write to it meanwhile.
+	// metadata is a snapshot from the start of the reconcile, to detect concurrent writes.
 	metadata metav1.ObjectMeta
-	// now is when the pass began, to the second, as conditions have it.
+	// now is the start of the reconcile, truncated to seconds like the times of conditions.
 	now time.Time
-	// began is now with its full precision.
-	began time.Time
+	// startTime is now with full precision.
+	startTime time.Time
 	// cluster is the name that the hub knows this cluster by, or "".
 	cluster string
-	// hubRequest is a request that the hub has signed for the state that the pass began in, or nil.
+	// hubRequest is a request that the hub signed for the Component's initial state, or nil.
 	hubRequest *corev1alpha1.ObservedRequest
 	// keepsDrift is set while the hub has paused drift repair.
 	keepsDrift bool
-	// read are the versions of what was read beside what the Component owns.
+	// read holds the resource versions of the inputs, other than owned objects.
 	read versions.Read
 
-	// identity is found by verify and identify.
+	// identity is set by verify and identify.
 	identity identity.Identity
 	// intent is what the Component wanted when beginIntent ran, and succession what others want of a deleted one.
 	intent     *custody.Intent
 	succession custody.Succession
 	// retained describes the objects that were kept instead of deleted.
 	retained []string
-	// isBlocked: the delete workflow cannot run, because the Component is not verified.
+	// isBlocked is set if the delete workflow cannot run because the Component is not verified.
 	isBlocked bool
-	// awaitsHandover: the deletion waits for other Components.
+	// awaitsHandover is set if the deletion waits for other Components.
 	awaitsHandover bool
 	// awaitsTool is set if another tool still reconciles an object that is to be applied.
 	awaitsTool bool
 	// content is what spec.content refers to, once loadContent has verified it.
 	content []byte
-	// work is what to evaluate: definitions by loadDefinitions, properties by resolve, and the context by compare.
+	// work is the evaluator's input. loadDefinitions sets its definitions, resolve its properties, and detectChange its
+	// context.
 	work evaluate.Work
-	// resolved are the properties without from* directives, once they are known. It is never nil.
+	// resolved holds the properties with from* directives resolved. It is never nil.
 	resolved *directive.Resolved
-	// lifecycle is loaded by loadWorkflow, and goes on in compare and carryOut.
+	// lifecycle is loaded by loadWorkflow, and updated by detectChange and executeChange.
 	lifecycle lifecycleState
-	// rendering and delivery come from carryOut.
+	// rendering and delivery are set by executeChange.
 	rendering *render.Rendering
 	delivery  *delivery.Delivery
 	// rules are spec.healthRules, or nil if there are none.
 	rules *assessment.Rules
-	// verdict of judge, and the objects that it is about.
-	verdict *health.Verdict
-	judged  []health.Object
+	// verdict is the result of assessHealth for the assessed objects.
+	verdict  *health.Verdict
+	assessed []health.Object
 	// releases are the Helm releases for the status.
 	releases []corev1alpha1.HelmRelease
 	// hasFailedTests is set if one of them has failed its tests.
 	hasFailedTests bool
 	// releaseWorkloads are the healthy workloads of those releases.
 	releaseWorkloads []health.Workload
-	// afterError is why traits could not add what they add to a healthy Component.
+	// afterError is the error of rendering or applying post traits.
 	afterError error
 
-	// namespaceGoes is set where the Component is deleted with its namespace.
-	namespaceGoes bool
+	// namespaceTerminating is set if the Component is deleted with its namespace.
+	namespaceTerminating bool
 
-	// halt is why the pipeline ended early, or nil.
+	// halt is why the pipeline stopped early, or nil.
 	halt *halt
-	// recheck is when to look again though nothing happens, or 0.
+	// recheck is the requeue delay, or 0.
 	recheck time.Duration
 }
 
-// step is one part of the pipeline. A halt ends it, with what the conditions are to say.
+// step is one stage of the pipeline. It returns a halt to stop the pipeline.
 type step func(ctx context.Context, pass *pass) *halt
 
-// newPass begins a pass over component.
 func newPass(component *corev1alpha1.Component, now time.Time) *pass {
 	return &pass{
-		component: component, metadata: component.ObjectMeta, now: now.Truncate(time.Second), began: now, read: versions.Read{},
+		component: component, metadata: component.ObjectMeta, now: now.Truncate(time.Second), startTime: now, read: versions.Read{},
 		resolved: &directive.Resolved{}, lifecycle: lifecycleState{request: component.Status.WorkflowRequest},
 		releases: component.Status.HelmReleases,
 	}
@@ -101,10 +100,10 @@ func newPass(component *corev1alpha1.Component, now time.Time) *pass {
 
 func (p *pass) name() types.NamespacedName { return client.ObjectKeyFromObject(p.component) }
 
-// recheckIn asks for another pass after a while.
+// recheckIn requests a requeue after at most the given delay.
 func (p *pass) recheckIn(after time.Duration) { p.recheck = sooner(p.recheck, after) }
 
-// recheckAfter is when another pass is to be made though nothing happens, or 0.
+// recheckAfter returns the shortest requested requeue delay, or 0.
 func (p *pass) recheckAfter() time.Duration {
 	after := p.recheck
 	if p.halt != nil {
@@ -116,7 +115,7 @@ func (p *pass) recheckAfter() time.Duration {
 	return after
 }
 
-// sooner is the smaller one of two durations, of which 0 means never.
+// sooner returns the shorter of two delays, where 0 means never.
 func sooner(a, b time.Duration) time.Duration {
 	if a == 0 || b > 0 && b < a {
 		return b
@@ -124,10 +123,10 @@ func sooner(a, b time.Duration) time.Duration {
 	return a
 }
 
-// retry is what only trying again mends, or nil.
+// retry returns the errors that require a retry with backoff, or nil.
 func (p *pass) retry() error {
 	if p.delivery == nil {
 		return p.halt.retry()
 	}
-	return errors.Join(p.halt.retry(), unlessDefinition(p.afterError), p.delivery.Left.Retry())
+	return errors.Join(p.halt.retry(), retryable(p.afterError), p.delivery.Left.Retry())
 }

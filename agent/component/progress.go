@@ -11,33 +11,33 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// defaultProgressDeadline is that of a Component that names none.
+// defaultProgressDeadline applies if spec.progressDeadlineSeconds is unset.
 const defaultProgressDeadline = 10 * time.Minute
 
-// progress is whether a Component comes any nearer to being Ready: which of Progressing and Stalled is True, and why.
+// progress determines the Progressing and Stalled conditions.
 type progress struct {
-	// status is Progressing, Stalled, or "" when it is Ready.
+	// status is the condition that is True, or "" if the Component is Ready.
 	status          string
 	reason, message string
-	// since is when the time began that the deadline bounds, or zero.
+	// since is when the progress deadline started counting, or zero.
 	since time.Time
 }
 
-// progress follows from how a pass ended.
+// progress derives the progress from the result of the pipeline.
 func (p *pass) progress(ready metav1.Condition, exportsError error) progress {
 	switch {
 	case ready.Status == metav1.ConditionTrue:
 		return progress{reason: condition.ReasonReady, message: ready.Message}
 	case p.halt != nil && p.halt.waits:
 		return progress{status: condition.Progressing, reason: condition.ReasonWaiting, message: ready.Message}
-	case exportsError != nil, p.halt != nil && p.halt.err == nil && !mendsItself(p.halt.reason):
+	case exportsError != nil, p.halt != nil && p.halt.err == nil && !isTransient(p.halt.reason):
 		return progress{status: condition.Stalled, reason: ready.Reason, message: ready.Message}
 	}
-	return onItsWay(p.component, ready.Message, p.now)
+	return progressWithDeadline(p.component, ready.Message, p.now)
 }
 
-// mendsItself tells reasons that an event on the cluster may end from those that a person has to.
-func mendsItself(reason string) bool {
+// isTransient reports whether a reason can clear without user action.
+func isTransient(reason string) bool {
 	switch reason {
 	case condition.ReasonProgressing, condition.ReasonRollingOut, condition.ReasonWaitingForOutput, condition.ReasonUnhealthy:
 		return true
@@ -45,19 +45,19 @@ func mendsItself(reason string) bool {
 	return false
 }
 
-// onItsWay is the progress of a Component that only needs time, as long as it has any left. The time begins with each generation, and
-// anew after each wait for something that is not its own.
-func onItsWay(component *corev1alpha1.Component, message string, now time.Time) progress {
+// progressWithDeadline returns Progressing until the deadline expires, and Stalled afterwards. The deadline restarts
+// with each generation, and after each wait for something external.
+func progressWithDeadline(component *corev1alpha1.Component, message string, now time.Time) progress {
 	deadline := progressDeadline(component)
-	since, late := now, false
+	since, expired := now, false
 	if last := conditionOf(component.Status, condition.Progressing); last.ObservedGeneration == component.Generation &&
 		last.Status == metav1.ConditionTrue && last.Reason == condition.ReasonProgressing && !last.LastTransitionTime.After(now) {
 		since = last.LastTransitionTime.Time
 	}
 	if last := conditionOf(component.Status, condition.Stalled); last.ObservedGeneration == component.Generation {
-		late = last.Reason == condition.ReasonProgressDeadlineExceeded
+		expired = last.Reason == condition.ReasonProgressDeadlineExceeded
 	}
-	if late || now.Sub(since) >= deadline {
+	if expired || now.Sub(since) >= deadline {
 		return progress{status: condition.Stalled, reason: condition.ReasonProgressDeadlineExceeded,
 			message: fmt.Sprintf("Not ready within %s: %s", deadline, message)}
 	}
@@ -71,22 +71,22 @@ func progressDeadline(component *corev1alpha1.Component) time.Duration {
 	return defaultProgressDeadline
 }
 
-// set makes Progressing and Stalled say p.
+// set writes the Progressing and Stalled conditions.
 func (p progress) set(status *corev1alpha1.ComponentStatus, pass *pass) {
 	for _, typ := range []string{condition.Progressing, condition.Stalled} {
-		one := metav1.Condition{Type: typ, Status: metav1.ConditionTrue, Reason: p.reason, Message: p.message}
+		cond := metav1.Condition{Type: typ, Status: metav1.ConditionTrue, Reason: p.reason, Message: p.message}
 		if p.status != typ {
-			one.Status, one.Message = metav1.ConditionFalse, p.otherwise()
+			cond.Status, cond.Message = metav1.ConditionFalse, p.falseMessage()
 		}
-		setCondition(status, pass, one)
+		setCondition(status, pass, cond)
 		if typ == condition.Progressing && !p.since.IsZero() {
 			meta.FindStatusCondition(status.Conditions, typ).LastTransitionTime = metav1.NewTime(p.since)
 		}
 	}
 }
 
-// otherwise is what the condition says that is not True.
-func (p progress) otherwise() string {
+// falseMessage returns the message of a condition that is False.
+func (p progress) falseMessage() string {
 	switch p.status {
 	case condition.Progressing:
 		return "It is progressing."
@@ -96,7 +96,7 @@ func (p progress) otherwise() string {
 	return "It is ready."
 }
 
-// untilDeadline is how long after now a Component with that status is late, or 0 when no time runs.
+// untilDeadline returns the time until the progress deadline expires, or 0 if none is running.
 func untilDeadline(component *corev1alpha1.Component, status corev1alpha1.ComponentStatus, now time.Time) time.Duration {
 	running := conditionOf(status, condition.Progressing)
 	if running.Status != metav1.ConditionTrue || running.Reason != condition.ReasonProgressing {

@@ -22,7 +22,7 @@ func TestProgress(t *testing.T) {
 			{Type: condition.Stalled, Status: metav1.ConditionFalse, Reason: reason, ObservedGeneration: generation},
 		}
 	}
-	late := []metav1.Condition{
+	expired := []metav1.Condition{
 		{Type: condition.Progressing, Status: metav1.ConditionFalse, Reason: condition.ReasonProgressDeadlineExceeded, ObservedGeneration: 2, LastTransitionTime: metav1.NewTime(now)},
 		{Type: condition.Stalled, Status: metav1.ConditionTrue, Reason: condition.ReasonProgressDeadlineExceeded, ObservedGeneration: 2, LastTransitionTime: metav1.NewTime(now)},
 	}
@@ -31,22 +31,22 @@ func TestProgress(t *testing.T) {
 		halt           *halt
 		ready          bool
 		status, reason string
-		// left is what is left of a minute.
-		left time.Duration
+		// remaining is the expected rest of the one-minute deadline.
+		remaining time.Duration
 	}{
-		"ready":                     {ready: true, reason: condition.ReasonReady},
-		"begins":                    {halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, left: time.Minute},
-		"goes on":                   {before: progressing(2, condition.ReasonProgressing, -20*time.Second), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, left: 40 * time.Second},
-		"is late":                   {before: progressing(2, condition.ReasonProgressing, -time.Minute), halt: rolling, status: condition.Stalled, reason: condition.ReasonProgressDeadlineExceeded},
-		"stays late":                {before: late, halt: rolling, status: condition.Stalled, reason: condition.ReasonProgressDeadlineExceeded},
-		"late and ready after all":  {before: late, ready: true, reason: condition.ReasonReady},
-		"a new generation has time": {before: progressing(1, condition.ReasonProgressing, -time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, left: time.Minute},
-		"after a wait":              {before: progressing(2, condition.ReasonWaiting, -time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, left: time.Minute},
-		"the clock went back":       {before: progressing(2, condition.ReasonProgressing, time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, left: time.Minute},
-		"waits for another": {before: progressing(2, condition.ReasonProgressing, -time.Hour), halt: stop(condition.Applied, condition.ReasonWaitingForDependency, "x").waiting(),
+		"ready":                    {ready: true, reason: condition.ReasonReady},
+		"begins":                   {halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, remaining: time.Minute},
+		"continues":                {before: progressing(2, condition.ReasonProgressing, -20*time.Second), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, remaining: 40 * time.Second},
+		"deadline exceeded":        {before: progressing(2, condition.ReasonProgressing, -time.Minute), halt: rolling, status: condition.Stalled, reason: condition.ReasonProgressDeadlineExceeded},
+		"stays stalled":            {before: expired, halt: rolling, status: condition.Stalled, reason: condition.ReasonProgressDeadlineExceeded},
+		"ready after the deadline": {before: expired, ready: true, reason: condition.ReasonReady},
+		"new generation resets it": {before: progressing(1, condition.ReasonProgressing, -time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, remaining: time.Minute},
+		"after a wait":             {before: progressing(2, condition.ReasonWaiting, -time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, remaining: time.Minute},
+		"the clock went back":      {before: progressing(2, condition.ReasonProgressing, time.Hour), halt: rolling, status: condition.Progressing, reason: condition.ReasonProgressing, remaining: time.Minute},
+		"waits for a dependency": {before: progressing(2, condition.ReasonProgressing, -time.Hour), halt: stop(condition.Applied, condition.ReasonWaitingForDependency, "x").waiting(),
 			status: condition.Progressing, reason: condition.ReasonWaiting},
-		"needs a person": {halt: stop(condition.Rendered, condition.ReasonInvalidProperties, "x"), status: condition.Stalled, reason: condition.ReasonInvalidProperties},
-		"is tried again": {halt: stop(condition.Applied, condition.ReasonApplyFailed, "x").retrying(errors.New("x")), status: condition.Progressing, reason: condition.ReasonProgressing, left: time.Minute},
+		"needs user action": {halt: stop(condition.Rendered, condition.ReasonInvalidProperties, "x"), status: condition.Stalled, reason: condition.ReasonInvalidProperties},
+		"retryable error":   {halt: stop(condition.Applied, condition.ReasonApplyFailed, "x").retrying(errors.New("x")), status: condition.Progressing, reason: condition.ReasonProgressing, remaining: time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Generation: 2}}
@@ -54,21 +54,21 @@ func TestProgress(t *testing.T) {
 			component.Status.Conditions = slices.Clone(tc.before)
 			pass := newPass(component, now)
 			pass.halt = tc.halt
-			sum := metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: "Any", Message: "Any."}
+			summary := metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: "Any", Message: "Any."}
 			switch {
 			case tc.ready:
-				sum.Status = metav1.ConditionTrue
+				summary.Status = metav1.ConditionTrue
 			case tc.halt != nil:
-				sum.Reason = tc.halt.reason
+				summary.Reason = tc.halt.reason
 			}
-			got := pass.progress(sum, nil)
+			got := pass.progress(summary, nil)
 			if got.status != tc.status || got.reason != tc.reason {
 				t.Errorf("got %q with reason %s, want %q with %s", got.status, got.reason, tc.status, tc.reason)
 			}
 			status := corev1alpha1.ComponentStatus{Conditions: slices.Clone(tc.before)}
 			got.set(&status, pass)
-			if left := untilDeadline(component, status, now); left != tc.left {
-				t.Errorf("%s is left, want %s", left, tc.left)
+			if remaining := untilDeadline(component, status, now); remaining != tc.remaining {
+				t.Errorf("%s is left, want %s", remaining, tc.remaining)
 			}
 		})
 	}

@@ -15,21 +15,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// keepRun makes a run of the engine the Component's, without values from Secrets.
-func (p *pass) keepRun(made workflow.Run) {
+// setRun stores a run in the pass, with Secret values redacted.
+func (p *pass) setRun(run workflow.Run) {
 	if p.resolved.HasSecrets() {
-		redactRun(&made, p.resolved)
+		redactRun(&run, p.resolved)
 	}
-	p.lifecycle.run = &made
-	p.lifecycle.state = made.Over(p.lifecycle.state)
+	p.lifecycle.run = &run
+	p.lifecycle.state = run.Over(p.lifecycle.state)
 }
 
-// redactRun takes values from Secrets out of everything that a run keeps. It shares no maps with what the engine works on.
-func redactRun(made *workflow.Run, resolved *directive.Resolved) {
-	made.Redact(resolved.Text)
-	made.Workflow, made.Variables = redactValues(made.Workflow, resolved), redactValues(made.Variables, resolved)
-	for i := range made.Steps {
-		step := &made.Steps[i]
+// redactRun removes Secret values from a run. It replaces maps instead of modifying them, since the engine shares them.
+func redactRun(run *workflow.Run, resolved *directive.Resolved) {
+	run.Redact(resolved.Text)
+	run.Workflow, run.Variables = redactValues(run.Workflow, resolved), redactValues(run.Variables, resolved)
+	for i := range run.Steps {
+		step := &run.Steps[i]
 		step.Returns = redactValues(step.Returns, resolved)
 		step.Notes = maps.Clone(step.Notes)
 		for key, note := range step.Notes {
@@ -45,14 +45,14 @@ func redactValues(values map[string]apiextensionsv1.JSON, resolved *directive.Re
 	safe := make(map[string]apiextensionsv1.JSON, len(values))
 	for key, value := range values {
 		var decoded any
-		_ = utiljson.Unmarshal(value.Raw, &decoded) // what a run keeps is JSON
+		_ = utiljson.Unmarshal(value.Raw, &decoded) // a run holds only valid JSON
 		encoded, _ := json.Marshal(resolved.Values(decoded))
 		safe[key] = apiextensionsv1.JSON{Raw: encoded}
 	}
 	return safe
 }
 
-// redactError is err without messages that might show what properties took from Secrets. It names its trait still.
+// redactError removes anything from err that could reveal Secret values. It keeps the name of a failing trait.
 func (p *pass) redactError(err error) error {
 	if !p.resolved.HasSecrets() {
 		return err
@@ -60,13 +60,13 @@ func (p *pass) redactError(err error) error {
 	if failures := (apply.Failures)(nil); errors.As(err, &failures) {
 		return errors.New(p.resolved.Text(failures.Error()))
 	}
-	if ofTrait := (*render.Error)(nil); errors.As(err, &ofTrait) {
-		return &render.Error{Trait: ofTrait.Trait, Err: p.resolved.Error(ofTrait.Err)}
+	if traitErr := (*render.Error)(nil); errors.As(err, &traitErr) {
+		return &render.Error{Trait: traitErr.Trait, Err: p.resolved.Error(traitErr.Err)}
 	}
 	return p.resolved.Error(err)
 }
 
-// redactVerdict takes values from Secrets out of a verdict.
+// redactVerdict removes Secret values from a verdict.
 func redactVerdict(verdict *health.Verdict, resolved *directive.Resolved) {
 	if !resolved.HasSecrets() {
 		return

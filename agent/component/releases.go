@@ -20,8 +20,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// judgeReleases corrects the drift of the Component's Helm releases, and makes the verdict unhealthy if one of them is.
-func (r *Reconciler) judgeReleases(ctx context.Context, pass *pass) *halt {
+// checkReleases corrects the drift of the Component's Helm releases, and makes the verdict unhealthy if one of them is.
+func (r *Reconciler) checkReleases(ctx context.Context, pass *pass) *halt {
 	if r.releases == nil || !pass.lifecycle.hasWorkflow {
 		r.releases.Forget(pass.component.UID)
 		pass.releases = nil
@@ -56,7 +56,7 @@ func (r *Reconciler) judgeReleases(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// awaitReleases is the part of wait-healthy for the releases that earlier steps deployed. A later step may fix the others.
+// awaitReleases implements wait-healthy for the releases that earlier steps deployed. A later step may fix the others.
 func (r *Reconciler) awaitReleases(ctx context.Context, pass *pass, outputs health.Verdict) (health.Verdict, error) {
 	deployed := deployedBy(pass.lifecycle.current())
 	if r.releases == nil || !outputs.Healthy || len(deployed) == 0 {
@@ -75,7 +75,7 @@ func (r *Reconciler) awaitReleases(ctx context.Context, pass *pass, outputs heal
 	return outputs, nil
 }
 
-// listReleases shows the objects that a failed step has left.
+// listReleases records the releases for the status after a step has failed, to show the objects that it left.
 func (r *Reconciler) listReleases(ctx context.Context, pass *pass) {
 	hasFailed := func(step workflow.StepStatus) bool {
 		return step.Phase == workflow.StepFailed || step.Reason == workflow.ReasonExecute
@@ -94,7 +94,7 @@ func (r *Reconciler) assessReleases(ctx context.Context, pass *pass, repair bool
 		ChangeID: run.ChangeID, Attempt: run.Attempt,
 		Component: workflowOwner(pass.component), Actor: pass.identity.Actor, Ignored: pass.delivery.Ignored(),
 		HealthRules: pass.component.Spec.HealthRules, Runs: pass.delivery.Runs, KeepDrift: pass.keepsDrift,
-		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have passed on
+		Repair: repair && !r.deliverer.Board.Leaves(ctx, pass.intent.Owner), // its objects may have been handed over
 	})
 	if assessment == nil {
 		return nil, err

@@ -18,17 +18,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// remove takes a Component that is being deleted off the cluster. It is called again at each event until nothing is left:
+// remove finalizes a deleted Component, over as many reconciles as it takes:
 //
-//	a. status.health is cleared, since nothing that it could say is true any longer
-//	b. the steps of workflow.delete run that stand before dispatch-delete
-//	c. dispatch-delete: what the tracker holds is deleted, in the reverse order of applying
-//	d. when all of that is really gone, the tracker is
-//	e. the steps behind dispatch-delete run
-//	f. and then the finalizer goes
+//  1. Clear status.health, which is no longer valid.
+//  2. Run the steps of workflow.delete that precede dispatch-delete.
+//  3. In dispatch-delete, delete the tracked objects in reverse apply order.
+//  4. Once they are gone, delete the tracker.
+//  5. Run the remaining steps.
+//  6. Remove the finalizer.
 //
-// Where there is no workflow that could be run, c and d are all of it, and the tracker is all that they need: a definition that
-// is broken or gone is in nobody's way.
+// Without a usable workflow, 2 and 5 are skipped. The rest needs only the tracker, so a broken or missing definition
+// does not block deletion.
 func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Component, request *corev1alpha1.ObservedRequest) (reconcile.Result, error) {
 	if !controllerutil.ContainsFinalizer(component, corev1alpha1.ComponentFinalizer) {
 		return reconcile.Result{}, nil
@@ -39,32 +39,32 @@ func (r *Reconciler) remove(ctx context.Context, component *corev1alpha1.Compone
 		return reconcile.Result{}, err
 	}
 	if component.Status.Health != nil || component.Status.IsHealthy != nil {
-		// The event of this write brings the Component back, for the rest.
-		return reconcile.Result{}, r.writeStatus(ctx, component, statusOfRemoval(pass, "All objects that it owns are being deleted."))
+		// The watch event of this write triggers the next stage.
+		return reconcile.Result{}, r.writeStatus(ctx, component, removalStatus(pass, "All objects that it owns are being deleted."))
 	}
-	waits, err := r.removeAll(ctx, pass)
+	waitingFor, err := r.removeAll(ctx, pass)
 	pass.retained = r.deliverer.Board.TakeReports(object.OwnerFor(component))
 	r.publish(component, noticesOf(pass))
 	if errors.Is(err, errSuperseded) {
 		return reconcile.Result{}, err
 	}
 	if err != nil {
-		status := statusOfRemoval(pass, fmt.Sprintf("The objects that it owns cannot be deleted: %v.", pass.redactError(err)))
+		status := removalStatus(pass, fmt.Sprintf("The objects that it owns cannot be deleted: %v.", pass.redactError(err)))
 		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, component, status))
 	}
-	if waits != "" {
-		return reconcile.Result{RequeueAfter: pass.recheckAfter()}, r.writeStatus(ctx, component, statusOfRemoval(pass, waits))
+	if waitingFor != "" {
+		return reconcile.Result{RequeueAfter: pass.recheckAfter()}, r.writeStatus(ctx, component, removalStatus(pass, waitingFor))
 	}
 	before := component.DeepCopy()
 	controllerutil.RemoveFinalizer(component, corev1alpha1.ComponentFinalizer)
 	if err := r.patchMetadata(ctx, before, component); client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, err
 	}
-	r.written.NoteGone(component.UID) // the event of its end has the rest forgotten
+	r.written.NoteGone(component.UID) // the deletion event triggers the remaining cleanup
 	return reconcile.Result{}, nil
 }
 
-// removeAll makes one pass over what is to be done before the finalizer goes, and says what it waits for, or "".
+// removeAll advances the deletion. It returns what it is waiting for, or "" if the finalizer can be removed.
 func (r *Reconciler) removeAll(ctx context.Context, pass *pass) (string, error) {
 	if err := r.identifyForRemoval(ctx, pass); err != nil {
 		return "", err
@@ -88,25 +88,25 @@ func (r *Reconciler) removeAll(ctx context.Context, pass *pass) (string, error) 
 	if pass.delivery, err = r.deliverer.Begin(ctx, pass.component, pass.identity); err != nil {
 		return "", err
 	}
-	pass.delivery.NamespaceGoes = pass.namespaceGoes
+	pass.delivery.NamespaceGoes = pass.namespaceTerminating
 	if hasWorkflow {
 		return r.removeByWorkflow(ctx, pass)
 	}
-	r.leaveWorkflow(ctx, pass)
+	r.abandonWorkflow(ctx, pass)
 	return pass.removeOwned(ctx)
 }
 
-// removeOwned removes what the tracker holds, and says what is left of it, or "".
+// removeOwned removes the tracked objects. It returns a message about those that remain, or "".
 func (p *pass) removeOwned(ctx context.Context) (string, error) {
-	left, err := p.delivery.Remove(ctx)
-	if err != nil || len(left) == 0 {
+	remaining, err := p.delivery.Remove(ctx)
+	if err != nil || len(remaining) == 0 {
 		return "", err
 	}
-	return fmt.Sprintf("Waiting for the objects that it owns to be deleted: %v.", left), nil
+	return fmt.Sprintf("Waiting for the objects that it owns to be deleted: %v.", remaining), nil
 }
 
-// statusOfRemoval says nothing of health, and what is waited for.
-func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
+// removalStatus returns the status of a deleted Component, which has the given message and no health.
+func removalStatus(pass *pass, message string) corev1alpha1.ComponentStatus {
 	status := corev1alpha1.ComponentStatus{
 		ObservedGeneration: pass.component.Generation,
 		Conditions:         pass.component.DeepCopy().Status.Conditions,
@@ -121,26 +121,26 @@ func statusOfRemoval(pass *pass, message string) corev1alpha1.ComponentStatus {
 	}
 	deleting := progress{status: condition.Progressing, reason: condition.ReasonDeleting, message: message}
 	if pass.lifecycle.hasWorkflow && pass.lifecycle.run != nil {
-		ofWorkflow := removalCondition(pass)
-		conditions, status.DeletionStage = append(conditions, ofWorkflow), corev1alpha1.DeletionWorkflow
-		if ofWorkflow.Status == metav1.ConditionFalse || ofWorkflow.Reason == condition.ReasonConfirmationRequired {
-			conditions[0].Reason = ofWorkflow.Reason
-			deleting.status, deleting.reason = condition.Stalled, ofWorkflow.Reason
+		workflowCond := removalCondition(pass)
+		conditions, status.DeletionStage = append(conditions, workflowCond), corev1alpha1.DeletionWorkflow
+		if workflowCond.Status == metav1.ConditionFalse || workflowCond.Reason == condition.ReasonConfirmationRequired {
+			conditions[0].Reason = workflowCond.Reason
+			deleting.status, deleting.reason = condition.Stalled, workflowCond.Reason
 		}
 	}
 	if pass.awaitsHandover {
 		status.DeletionStage = corev1alpha1.DeletionHandover
 	}
 	status.SkippedConditions = slices.Clone(pass.component.Status.SkippedConditions)
-	for _, one := range conditions {
-		setCondition(&status, pass, one)
-		status.SkippedConditions = slices.DeleteFunc(status.SkippedConditions, func(typ string) bool { return typ == one.Type })
+	for _, cond := range conditions {
+		setCondition(&status, pass, cond)
+		status.SkippedConditions = slices.DeleteFunc(status.SkippedConditions, func(typ string) bool { return typ == cond.Type })
 	}
 	deleting.set(&status, pass)
 	blocked := ""
 	if pass.isBlocked {
 		blocked = condition.ReasonDeletionBlocked
 	}
-	status.AwaitedActions = hubrequest.Awaited(pass.component, status, blocked, pass.began)
+	status.AwaitedActions = hubrequest.Awaited(pass.component, status, blocked, pass.startTime)
 	return status
 }

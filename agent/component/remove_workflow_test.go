@@ -13,19 +13,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// finding is an Evaluator that finds this of all definitions.
-type finding struct {
+// stubEvaluator returns err for all definitions.
+type stubEvaluator struct {
 	agentrender.Evaluator
 	err error
 }
 
-func (f finding) Definitions(context.Context, evaluate.Work) error { return f.err }
+func (e stubEvaluator) Definitions(context.Context, evaluate.Work) error { return e.err }
 
-// What a machine without time or memory says of a definition must not cost the backup that its workflow makes first.
-func TestOnlyABrokenDefinitionLosesTheWorkflowOfADeletion(t *testing.T) {
+// An overloaded node must not cause a delete workflow, and its backup, to be skipped.
+func TestDeleteWorkflowIsSkippedOnlyIfBroken(t *testing.T) {
 	def := definition.Definition{Name: "db", Files: map[string]string{"workflow.cue": `workflow: delete: [{type: "suspend"}]`}}
 	for name, tc := range map[string]struct {
-		found         error
+		evalErr       error
 		runs, retries bool
 	}{
 		"fine":       {nil, true, false},
@@ -36,7 +36,7 @@ func TestOnlyABrokenDefinitionLosesTheWorkflowOfADeletion(t *testing.T) {
 		deleted := completePass("r1", healthy)
 		deleted.component.Spec.DefinitionSnapshot = def.Snapshot()
 		deleted.component.Status.Lifecycle = &corev1alpha1.LifecycleChange{ID: "e1", Completed: true}
-		runs, err := (&Reconciler{evaluator: finding{err: tc.found}}).loadRemoval(t.Context(), deleted)
+		runs, err := (&Reconciler{evaluator: stubEvaluator{err: tc.evalErr}}).loadRemoval(t.Context(), deleted)
 		if runs != tc.runs || (err != nil) != tc.retries {
 			t.Errorf("%s: the workflow runs: %v, %v", name, runs, err)
 		}

@@ -9,9 +9,9 @@ import (
 func TestRequests(t *testing.T) {
 	steps := []workflow.StepStatus{{Name: "a", Phase: workflow.StepSucceeded}, {Name: "b/c", Phase: workflow.StepRunning}}
 	for name, tc := range map[string]struct {
-		asked string
-		run   workflow.Run
-		// want is the phase that it leads to, or "" where it is refused.
+		request string
+		run     workflow.Run
+		// want is the resulting phase, or "" if the request is rejected.
 		want      workflow.Phase
 		restarted bool
 	}{
@@ -20,21 +20,21 @@ func TestRequests(t *testing.T) {
 		"nothing to resume":         {"resume/1", workflow.Run{Phase: workflow.PhaseRunning}, "", false},
 		"restart":                   {"restart/1", workflow.Run{Phase: workflow.PhaseFailed}, workflow.PhaseRunning, true},
 		"restart from a step":       {"restart:b/c/1", workflow.Run{Phase: workflow.PhaseFailed, Steps: steps}, workflow.PhaseRunning, true},
-		"restart from no step":      {"restart:d/1", workflow.Run{Phase: workflow.PhaseFailed, Steps: steps}, "", false},
+		"restart from unknown step": {"restart:d/1", workflow.Run{Phase: workflow.PhaseFailed, Steps: steps}, "", false},
 		"terminate":                 {"terminate/1", workflow.Run{Phase: workflow.PhaseRunning}, workflow.PhaseTerminated, false},
-		"terminate what failed":     {"terminate/1", workflow.Run{Phase: workflow.PhaseFailed}, "", false},
+		"terminate failed run":      {"terminate/1", workflow.Run{Phase: workflow.PhaseFailed}, "", false},
 		"terminate failed deletion": {"terminate/1", workflow.Run{Phase: workflow.PhaseFailed, Kind: workflow.Delete}, workflow.PhaseTerminated, false},
-		"another word":              {"stop/1", workflow.Run{Phase: workflow.PhaseRunning}, "", false},
+		"unknown verb":              {"stop/1", workflow.Run{Phase: workflow.PhaseRunning}, "", false},
 		"no id":                     {"suspend", workflow.Run{Phase: workflow.PhaseRunning}, "", false},
 	} {
 		tc.run.ChangeID = "event"
 		state := lifecycleState{run: &tc.run}
-		err := state.act(tc.asked, "event")
+		err := state.act(tc.request, "event")
 		if (err == nil) != (tc.want != "") || err == nil && state.run.Phase != tc.want || state.restarted != tc.restarted {
 			t.Errorf("%s: got %v, phase %s, restarted %v", name, err, state.run.Phase, state.restarted)
 		}
-		if err := state.act(tc.asked, "another"); err == nil {
-			t.Errorf("%s: the workflow of another event is changed", name)
+		if err := state.act(tc.request, "another"); err == nil {
+			t.Errorf("%s: the workflow of another change was modified", name)
 		}
 	}
 }

@@ -32,7 +32,7 @@ func (r *Reconciler) restore(ctx context.Context, pass *pass) *halt {
 	recreated := checkpoint != nil && checkpoint.ComponentUID != component.UID
 	switch {
 	case err != nil:
-		return pass.notRestored(err)
+		return pass.restoreHalt(err)
 	case component.Status.Lifecycle != nil && (!recreated || checkpoint.Identity != pass.checkpointIdentity()):
 		return nil
 	case checkpoint == nil && !pass.lifecycle.hasWorkflow, checkpoint != nil && checkpoint.Lifecycle == nil && !recreated:
@@ -40,28 +40,28 @@ func (r *Reconciler) restore(ctx context.Context, pass *pass) *halt {
 	}
 	tracked, err := r.deliverer.Begin(ctx, component, pass.identity)
 	if err != nil {
-		return pass.notRestored(err)
+		return pass.restoreHalt(err)
 	}
 	status := pass.restoredStatus(checkpoint)
 	if status.Lifecycle != nil {
 		lifecycle.Rehash(status.Lifecycle, r.inputsOf(pass, checkpoint.ComponentUID), r.inputsOf(pass, component.UID))
 		if status.Lifecycle.Completed || !pass.lifecycle.hasWorkflow || component.Status.Lifecycle != nil {
-			return pass.notRestored(r.resume(ctx, pass, tracked, status))
+			return pass.restoreHalt(r.resume(ctx, pass, tracked, status))
 		}
 		return r.awaitDecision(ctx, pass, tracked, status, "its "+status.Lifecycle.Type+" workflow had started")
 	}
 	existing, err := r.existingObjects(ctx, pass, tracked)
 	if err != nil || len(existing) == 0 {
-		return pass.notRestored(err)
+		return pass.restoreHalt(err)
 	}
 	return r.awaitDecision(ctx, pass, tracked, status, slices.Min(existing)+" already exists")
 }
 
 // awaitDecision halts until a user requests restart or skip, and then continues from status.
-func (r *Reconciler) awaitDecision(ctx context.Context, pass *pass, tracked *delivery.Delivery, status corev1alpha1.ComponentStatus, why string) *halt {
+func (r *Reconciler) awaitDecision(ctx context.Context, pass *pass, tracked *delivery.Delivery, status corev1alpha1.ComponentStatus, cause string) *halt {
 	component, request := pass.component, status.WorkflowRequest
 	verb, _, _ := strings.Cut(request, "/")
-	// Only a request that was made after the question is an answer to it.
+	// Only a request made after StatusLost was reported counts as a decision.
 	answered := request != "" && request != component.Status.WorkflowRequest &&
 		conditionOf(component.Status, condition.Workflow).Reason == condition.ReasonStatusLost
 	decide := func(id string, skips bool) error {
@@ -70,16 +70,16 @@ func (r *Reconciler) awaitDecision(ctx context.Context, pass *pass, tracked *del
 		return r.resume(ctx, pass, tracked, status)
 	}
 	if answered && (verb == "restart" || verb == "skip") {
-		return pass.notRestored(decide(request, verb == "skip"))
+		return pass.restoreHalt(decide(request, verb == "skip"))
 	}
-	if asked := pass.hubRequest; asked != nil && hubrequest.Reason(component) == condition.ReasonStatusLost &&
-		(asked.Action == corev1alpha1.ActionRestart || asked.Action == corev1alpha1.ActionSkip) {
-		status = hubrequest.Recorded(component, status, *asked, pass.now)
-		err := decide(asked.ID, asked.Action == corev1alpha1.ActionSkip)
+	if signed := pass.hubRequest; signed != nil && hubrequest.Reason(component) == condition.ReasonStatusLost &&
+		(signed.Action == corev1alpha1.ActionRestart || signed.Action == corev1alpha1.ActionSkip) {
+		status = hubrequest.Recorded(component, status, *signed, pass.now)
+		err := decide(signed.ID, signed.Action == corev1alpha1.ActionSkip)
 		if err == nil {
 			r.publishHubRequest(pass)
 		}
-		return pass.notRestored(err)
+		return pass.restoreHalt(err)
 	}
 	if answered {
 		r.publish(component, []notice{{corev1.EventTypeWarning, reasonRequest, fmt.Sprintf("Request %q cannot be applied: use restart or skip.", request)}})
@@ -87,7 +87,7 @@ func (r *Reconciler) awaitDecision(ctx context.Context, pass *pass, tracked *del
 	pass.lifecycle.request = request
 	halted := stop(condition.Workflow, condition.ReasonStatusLost, "The Component has no record of a completed workflow, but %s, so nothing is "+
 		"changed. To run the workflow, %s; to continue without it, %s",
-		why, pass.howTo(corev1alpha1.ActionRestart), pass.howTo(corev1alpha1.ActionSkip))
+		cause, pass.howTo(corev1alpha1.ActionRestart), pass.howTo(corev1alpha1.ActionSkip))
 	halted.recheck = lostRecheck
 	return halted
 }
@@ -122,7 +122,7 @@ func (r *Reconciler) nextChange(pass *pass, last *corev1alpha1.LifecycleChange) 
 	})
 }
 
-// inputsOf are the Component's inputs, hashed as for a Component with that UID.
+// inputsOf returns the Component's inputs, hashed for the given UID.
 func (r *Reconciler) inputsOf(pass *pass, uid types.UID) corev1alpha1.ProcessedInputs {
 	inputs := lifecycle.InputsOf(uid, pass.work, corev1alpha1.Raw(pass.component.Spec.Properties), r.hasher)
 	if content := pass.component.Spec.Content; content != nil {
@@ -132,8 +132,8 @@ func (r *Reconciler) inputsOf(pass *pass, uid types.UID) corev1alpha1.ProcessedI
 	return inputs
 }
 
-// notRestored is the halt for err, or nil.
-func (p *pass) notRestored(err error) *halt {
+// restoreHalt converts err to a halt, or returns nil.
+func (p *pass) restoreHalt(err error) *halt {
 	if err == nil {
 		return nil
 	}

@@ -31,8 +31,8 @@ func (r *Reconciler) awaitSecrets(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// judgeSecrets keeps a Component from being healthy with a conflict that awaitSecrets let pass.
-func (r *Reconciler) judgeSecrets(ctx context.Context, pass *pass) *halt {
+// checkSecretConflicts keeps a Component from being healthy with a conflict that awaitSecrets let pass.
+func (r *Reconciler) checkSecretConflicts(ctx context.Context, pass *pass) *halt {
 	for _, name := range pass.component.Spec.Secrets {
 		if halted := r.checkSecret(ctx, pass, name, condition.Healthy); halted != nil {
 			return halted
@@ -42,19 +42,19 @@ func (r *Reconciler) judgeSecrets(ctx context.Context, pass *pass) *halt {
 }
 
 // checkSecret ignores the generation of the EncryptedSecret, so that a rotation interrupts nothing.
-func (r *Reconciler) checkSecret(ctx context.Context, pass *pass, name, at string) *halt {
+func (r *Reconciler) checkSecret(ctx context.Context, pass *pass, name, stage string) *halt {
 	encrypted, key := &corev1alpha1.EncryptedSecret{}, client.ObjectKey{Namespace: pass.component.Namespace, Name: name}
 	err := r.spokeClient.Get(ctx, key, encrypted)
 	if client.IgnoreNotFound(err) != nil {
-		return stop(at, condition.ReasonWaitingForSecret, "EncryptedSecret %s cannot be read: %v", key, err).retrying(err).waiting()
+		return stop(stage, condition.ReasonWaitingForSecret, "EncryptedSecret %s cannot be read: %v", key, err).retrying(err).waiting()
 	}
 	pass.read.Note(versions.EncryptedSecret, key, encrypted.ResourceVersion)
 	switch ready := meta.FindStatusCondition(encrypted.Status.Conditions, condition.Ready); {
 	case ready == nil || !encrypted.DeletionTimestamp.IsZero():
-		return stop(at, condition.ReasonWaitingForSecret,
+		return stop(stage, condition.ReasonWaitingForSecret,
 			"Waiting for Secret %s from the hub: if this lasts, see condition %s of the Application", name, condition.SecretsSynced).waiting()
 	case ready.Status != metav1.ConditionTrue:
-		return stop(at, ready.Reason, "Secret %s from the hub is not ready. %s", name, strings.TrimSuffix(ready.Message, "."))
+		return stop(stage, ready.Reason, "Secret %s from the hub is not ready. %s", name, strings.TrimSuffix(ready.Message, "."))
 	}
 	return nil
 }

@@ -12,11 +12,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// isSettled tells whether everything is as it was when the Component was found Ready. What cannot be read is for the pass to say.
+// isSettled reports whether no input has changed since the Component was found Ready. A read error counts as a change,
+// so that the full reconcile reports it.
 func (r *Reconciler) isSettled(ctx context.Context, component *corev1alpha1.Component) bool {
 	read := r.settled.Of(client.ObjectKeyFromObject(component))
-	for one, version := range read {
-		if now, err := r.versionOf(ctx, component, one); err != nil || now != version {
+	for input, version := range read {
+		if current, err := r.versionOf(ctx, component, input); err != nil || current != version {
 			return false
 		}
 	}
@@ -36,23 +37,23 @@ func (r *Reconciler) versionOf(ctx context.Context, component *corev1alpha1.Comp
 	return r.deliverer.Version(ctx, name, read)
 }
 
-// settle remembers what a pass read, when it found the Component Ready, that is written down, and nothing is to come of itself.
+// settle remembers the input versions if the Component is Ready, its status is written, and no requeue is pending.
 func (r *Reconciler) settle(pass *pass, status corev1alpha1.ComponentStatus, written bool) {
 	pass.read.Note(versions.Component, pass.name(), pass.component.ResourceVersion)
-	// The objects of Helm releases are not among the versions.
-	if !written || len(pass.releases) > 0 || pass.hasNews() || !isReady(status) || pass.recheckAfter() > 0 || !pass.lifecycle.change.Completed || !pass.delivery.NoteVersions(pass.read) {
+	// The versions do not cover the objects of Helm releases.
+	if !written || len(pass.releases) > 0 || pass.metadataChanged() || !isReady(status) || pass.recheckAfter() > 0 || !pass.lifecycle.change.Completed || !pass.delivery.NoteVersions(pass.read) {
 		r.settled.Keep(pass.name(), nil)
 		return
 	}
 	r.settled.Keep(pass.name(), pass.read)
 }
 
-// hasNews tells whether somebody wrote to the Component's metadata during the pass, which did not go by that: it may be a request to the
-// workflow.
-func (p *pass) hasNews() bool {
-	before, now := p.metadata, p.component.ObjectMeta
-	for _, one := range []*metav1.ObjectMeta{&before, &now} {
-		one.ResourceVersion, one.ManagedFields = "", nil
+// metadataChanged reports whether the Component's metadata was modified during the reconcile. The change may be a
+// workflow request that is not handled yet.
+func (p *pass) metadataChanged() bool {
+	before, current := p.metadata, p.component.ObjectMeta
+	for _, objectMeta := range []*metav1.ObjectMeta{&before, &current} {
+		objectMeta.ResourceVersion, objectMeta.ManagedFields = "", nil
 	}
-	return !equality.Semantic.DeepEqual(before, now)
+	return !equality.Semantic.DeepEqual(before, current)
 }

@@ -35,43 +35,43 @@ import (
 // ControllerName names the controller in logs, metrics and events.
 const ControllerName = "component"
 
-// Parts are what a Reconciler is made of.
+// Parts holds the dependencies of a Reconciler.
 type Parts struct {
 	// Evaluator evaluates definitions.
 	Evaluator agentrender.Evaluator
-	// Cluster is the version of the cluster, which definitions may ask for.
+	// Cluster is the cluster's version, which definitions can read.
 	Cluster  agentrender.Cluster
 	Trackers *tracker.Store
 	Applier  *apply.Applier
 	Watcher  delivery.Watcher
 	// ClusterName is the name that the hub knows the cluster by. It is empty without a hub.
 	ClusterName string
-	// Accounts are whose rights Components act with.
+	// Accounts provides the identities that Components act as.
 	Accounts *identity.Accounts
 	// Engine runs the workflows of definitions.
 	Engine *engine.Engine
-	// Operations are ended with the workflow that began them.
+	// Operations are canceled with the workflow that started them.
 	Operations Operations
 	// Releases assesses Helm releases. If it is nil, they do not count toward health.
 	Releases *helm.Monitor
-	// Board has what each Component wants. Default: one that Helm steps do not use.
+	// Board records the objects that each Component wants. Default: a new Board, not shared with Helm steps.
 	Board *custody.Board
-	// Jobs records the results of Jobs. Default: one that Helm steps do not use.
+	// Jobs records the results of Jobs. Default: a new Recorder, not shared with Helm steps.
 	Jobs *jobrun.Recorder
-	// HashKey keys the hashes of resolved properties. Without one, a change of a source begins no upgrade when it
-	// happens while the agent is not running.
+	// HashKey keys the hashes of resolved properties. Without it, a source that changes while the agent is down starts
+	// no upgrade.
 	HashKey []byte
 	// Secrets is set if the cluster serves EncryptedSecrets, which a standalone agent does not need.
 	Secrets bool
-	// Clock tells how long a Component is on its way.
+	// Clock drives progress deadlines.
 	Clock clock.PassiveClock
-	// Wrap goes around the reconciler, or is nil.
+	// Wrap, if set, wraps the reconciler.
 	Wrap func(reconcile.Reconciler) reconcile.Reconciler
-	// Changes wakes Components when what they own changes.
+	// Changes enqueues Components when their objects change.
 	Changes source.Source
-	// Trust decides what comes from the hub. Where it is nil, whatever has a revision is believed to.
+	// Trust verifies that Components come from the hub. If it is nil, any Component with a revision is trusted.
 	Trust identity.Trust
-	// Keys has an event for each time that other keys are trusted. It may be nil.
+	// Keys, if set, signals each change of the trusted keys.
 	Keys <-chan event.GenericEvent
 }
 
@@ -134,16 +134,16 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		Named(ControllerName).
 		For(&corev1alpha1.Component{}).
 		WatchesRawSource(parts.Changes).
-		Watches(&corev1alpha1.Component{}, reconciler.enqueueListed(byDependency)).
+		Watches(&corev1alpha1.Component{}, reconciler.enqueueIndexed(byDependency)).
 		Watches(&corev1alpha1.Component{}, reconciler.enqueueUsers(versions.Component.Kind)).
-		Watches(&corev1alpha1.ComponentDefinition{}, reconciler.enqueueListed(byDefinition)).
-		Watches(&corev1alpha1.TraitDefinition{}, reconciler.enqueueListed(byTrait)).
+		Watches(&corev1alpha1.ComponentDefinition{}, reconciler.enqueueIndexed(byDefinition)).
+		Watches(&corev1alpha1.TraitDefinition{}, reconciler.enqueueIndexed(byTrait)).
 		WatchesMetadata(&corev1.ConfigMap{}, reconciler.enqueueUsers(directive.ConfigMap)).
 		WatchesMetadata(&corev1.Secret{}, reconciler.enqueueUsers(directive.Secret)).
 		WatchesMetadata(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(reconciler.usersOfChunk)).
 		Watches(&corev1alpha1.ResourceTracker{}, reconciler.enqueueTracked()).
-		Watches(&corev1alpha1.Observation{}, handler.EnqueueRequestsFromMapFunc(reconciler.requested)).
-		Watches(&corev1alpha1.Observation{}, handler.EnqueueRequestsFromMapFunc(reconciler.ofDriftPause)).
+		Watches(&corev1alpha1.Observation{}, handler.EnqueueRequestsFromMapFunc(reconciler.requestsForObservation)).
+		Watches(&corev1alpha1.Observation{}, handler.EnqueueRequestsFromMapFunc(reconciler.requestsForDriftPause)).
 		WatchesRawSource(scalers.Source()).
 		WatchesRawSource(parts.Board).
 		WatchesRawSource(parts.Jobs.Source()).
@@ -155,7 +155,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, parts Parts, options controlle
 		controller.Watches(&corev1alpha1.EncryptedSecret{}, reconciler.enqueueUsers(versions.EncryptedSecret.Kind))
 	}
 	if parts.Keys != nil {
-		controller.WatchesRawSource(source.Channel(parts.Keys, handler.EnqueueRequestsFromMapFunc(reconciler.claimants)))
+		controller.WatchesRawSource(source.Channel(parts.Keys, handler.EnqueueRequestsFromMapFunc(reconciler.hubComponents)))
 	}
 	return controller.Complete(wrapped)
 }

@@ -18,11 +18,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// stages are the conditions that the pipeline passes, in its order. Ready sums them up. Only a definition that has a workflow
-// passes Workflow.
+// stages lists the conditions of the pipeline in order; Ready summarizes them. Workflow applies only to definitions
+// that have one.
 var stages = []string{condition.Verified, condition.Rendered, condition.Workflow, condition.Applied, condition.Healthy}
 
-// statusAfter is the whole status that a pass leads to.
+// statusAfter computes the complete status from a pass.
 func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 	component := pass.component
 	healthy := pass.halt == nil && pass.verdict.Healthy
@@ -31,7 +31,7 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 		Conditions:         component.DeepCopy().Status.Conditions,
 	}
 	keepLifecycle(pass, &status)
-	status.Assessment = assessmentAfter(component, pass.judged, healthy, pass.now)
+	status.Assessment = assessmentAfter(component, pass.assessed, healthy, pass.now)
 	if waits := pass.halt != nil && pass.halt.waits; !waits {
 		status.IsHealthy = &healthy
 		if component.Spec.Revision != "" && status.Assessment.WithheldRevision == "" {
@@ -39,13 +39,13 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 		}
 	}
 	if pass.verdict != nil {
-		status.Details = details(pass.verdict.Details)
+		status.Details = truncateDetails(pass.verdict.Details)
 	}
 	var exportsError error
 	if healthy {
 		exportsError = pass.verdict.ExportsError
 		if len(pass.verdict.Exports) > 0 {
-			status.Exports = encodeKept(pass.verdict.Exports, component.Status.Exports)
+			status.Exports = encodeStable(pass.verdict.Exports, component.Status.Exports)
 		}
 	}
 	conditions, skipped := conditionsAfter(pass)
@@ -53,18 +53,18 @@ func statusAfter(pass *pass) corev1alpha1.ComponentStatus {
 	if !pass.showsWorkflow() {
 		meta.RemoveStatusCondition(&status.Conditions, condition.Workflow)
 	}
-	sum := ready(conditions, skipped, exportsError, pass.afterError)
+	summary := readyCondition(conditions, skipped, exportsError, pass.afterError)
 	if healthy {
-		sum.Message += unassessedNote(pass)
+		summary.Message += unassessedNote(pass)
 	}
-	for _, one := range append(conditions, sum) {
-		setCondition(&status, pass, one)
+	for _, cond := range append(conditions, summary) {
+		setCondition(&status, pass, cond)
 	}
-	pass.progress(sum, exportsError).set(&status, pass)
+	pass.progress(summary, exportsError).set(&status, pass)
 	setPruning(&status, pass)
 	setRetained(&status, pass)
 	setSpecWarnings(&status, pass)
-	status.AwaitedActions = hubrequest.Awaited(component, status, pass.awaitedReason(), pass.began)
+	status.AwaitedActions = hubrequest.Awaited(component, status, pass.awaitedReason(), pass.startTime)
 	return status
 }
 
@@ -82,13 +82,13 @@ func setSpecWarnings(status *corev1alpha1.ComponentStatus, pass *pass) {
 	meta.RemoveStatusCondition(&status.Conditions, condition.SpecWarnings)
 }
 
-// setPruning says what is not rendered any more and is still there. A pass that did not come so far leaves what was said before.
+// setPruning reports the objects that await pruning. If the pipeline halted earlier, the previous condition is kept.
 func setPruning(status *corev1alpha1.ComponentStatus, pass *pass) {
 	pruning := conditionOf(*status, condition.Pruning)
 	switch {
-	case len(pass.left()) > 0:
+	case len(pass.unpruned()) > 0:
 		pruning = metav1.Condition{Type: condition.Pruning, Status: metav1.ConditionTrue, Reason: condition.ReasonDeleting,
-			Message: pass.resolved.Text(fmt.Sprintf("No longer rendered, but not deleted yet: %v.", pass.left()))}
+			Message: pass.resolved.Text(fmt.Sprintf("No longer rendered, but not deleted yet: %v.", pass.unpruned()))}
 	case pass.halt == nil || pruning.Status == "":
 		meta.RemoveStatusCondition(&status.Conditions, condition.Pruning)
 		return
@@ -96,23 +96,23 @@ func setPruning(status *corev1alpha1.ComponentStatus, pass *pass) {
 	setCondition(status, pass, pruning)
 }
 
-// left is what is not rendered any more and is still there.
-func (p *pass) left() apply.Failures {
+// unpruned returns the objects that are no longer rendered but still exist.
+func (p *pass) unpruned() apply.Failures {
 	if p.delivery == nil {
 		return nil
 	}
 	return p.delivery.Left
 }
 
-// setCondition makes one a condition of status. It keeps the time of its last transition where it made none.
-func setCondition(status *corev1alpha1.ComponentStatus, pass *pass, one metav1.Condition) {
-	one.ObservedGeneration = pass.component.Generation
-	one.Message = pass.withHint(one.Message)
-	one.LastTransitionTime = metav1.NewTime(pass.now)
-	meta.SetStatusCondition(&status.Conditions, one)
+// setCondition sets a condition. The transition time changes only if the condition's status does.
+func setCondition(status *corev1alpha1.ComponentStatus, pass *pass, cond metav1.Condition) {
+	cond.ObservedGeneration = pass.component.Generation
+	cond.Message = pass.withHint(cond.Message)
+	cond.LastTransitionTime = metav1.NewTime(pass.now)
+	meta.SetStatusCondition(&status.Conditions, cond)
 }
 
-// keepLifecycle keeps what the next passes need to know of lifecycle changes and workflows.
+// keepLifecycle copies the lifecycle and workflow state into status, for later reconciles.
 func keepLifecycle(pass *pass, status *corev1alpha1.ComponentStatus) {
 	before := pass.component.Status
 	status.Lifecycle, status.Workflow, status.WorkflowRun = before.Lifecycle, before.Workflow, before.WorkflowRun
@@ -121,59 +121,59 @@ func keepLifecycle(pass *pass, status *corev1alpha1.ComponentStatus) {
 		status.Lifecycle = pass.lifecycle.change
 	}
 	if pass.lifecycle.run != nil {
-		status.WorkflowRun = encodeKept(pass.lifecycle.run, before.WorkflowRun)
+		status.WorkflowRun = encodeStable(pass.lifecycle.run, before.WorkflowRun)
 	}
 	if len(pass.lifecycle.state) > 0 {
-		status.Workflow = encodeKept(pass.lifecycle.state, before.Workflow)
+		status.Workflow = encodeStable(pass.lifecycle.state, before.Workflow)
 	}
 }
 
-// conditionsAfter gives the stages: those that were passed are True, the one that was not has the reason, and those
-// behind it refer to it. The types of the latter are in skipped.
+// conditionsAfter returns a condition for each stage. Passed stages are True, the halted stage has the reason, and
+// later stages refer to it. skipped lists the types of those later stages.
 func conditionsAfter(pass *pass) (conditions []metav1.Condition, skipped []string) {
 	conditions = make([]metav1.Condition, 0, len(stages)+1)
-	heldUp := pass.halt != nil && pass.halt.at == condition.Workflow && pass.halt.reason == condition.ReasonEvaluationExceeded
+	blocked := pass.halt != nil && pass.halt.stage == condition.Workflow && pass.halt.reason == condition.ReasonEvaluationExceeded
 	for _, stage := range stages {
 		switch {
-		case stage == condition.Workflow && heldUp: // the run knows nothing of it
-			conditions = append(conditions, stoppedAt(pass, stage))
+		case stage == condition.Workflow && blocked: // the run does not record this error
+			conditions = append(conditions, haltedCondition(pass, stage))
 		case stage == condition.Workflow && !pass.showsWorkflow():
 		case stage == condition.Workflow && pass.lifecycle.current() != nil:
 			conditions = append(conditions, workflowCondition(pass))
-		case pass.halt != nil && pass.halt.at == stage:
-			conditions = append(conditions, stoppedAt(pass, stage))
+		case pass.halt != nil && pass.halt.stage == stage:
+			conditions = append(conditions, haltedCondition(pass, stage))
 		case pass.hasPassed(stage):
-			conditions = append(conditions, passed(pass, stage))
+			conditions = append(conditions, passedCondition(pass, stage))
 		default:
-			conditions, skipped = append(conditions, notReached(pass, stage)), append(skipped, stage)
+			conditions, skipped = append(conditions, skippedCondition(pass, stage)), append(skipped, stage)
 		}
 	}
 	return conditions, skipped
 }
 
-// hasPassed tells whether the pipeline came further than stage.
+// hasPassed reports whether the pipeline completed stage.
 func (p *pass) hasPassed(stage string) bool {
 	if p.halt == nil || stage == condition.Verified {
 		return true
 	}
-	if p.halt.at == condition.Workflow {
+	if p.halt.stage == condition.Workflow {
 		return stage != condition.Healthy && p.lifecycle.isDispatched() && p.rendering != nil
 	}
 	if stage == condition.Rendered && p.rendering == nil {
 		return false
 	}
-	return slices.Index(stages, stage) < slices.Index(stages, p.halt.at)
+	return slices.Index(stages, stage) < slices.Index(stages, p.halt.stage)
 }
 
-// showsWorkflow tells whether there is something to say of a workflow.
+// showsWorkflow reports whether the status has a Workflow condition.
 func (p *pass) showsWorkflow() bool {
 	if p.lifecycle.change == nil {
-		return conditionOf(p.component.Status, condition.Workflow).Status != "" || p.halt != nil && p.halt.at == condition.Workflow
+		return conditionOf(p.component.Status, condition.Workflow).Status != "" || p.halt != nil && p.halt.stage == condition.Workflow
 	}
 	return p.lifecycle.hasWorkflow
 }
 
-func stoppedAt(pass *pass, stage string) metav1.Condition {
+func haltedCondition(pass *pass, stage string) metav1.Condition {
 	stopped := metav1.Condition{Type: stage, Status: metav1.ConditionFalse, Reason: pass.halt.reason, Message: pass.halt.message}
 	if (stage == condition.Workflow || stage == condition.Healthy) && pass.halt.waits {
 		stopped.Status = metav1.ConditionUnknown
@@ -181,21 +181,21 @@ func stoppedAt(pass *pass, stage string) metav1.Condition {
 	return stopped
 }
 
-// workflowCondition says how far the workflow of the lifecycle change has come, wherever the pipeline ended.
+// workflowCondition reports the progress of the change's workflow, regardless of where the pipeline halted.
 func workflowCondition(pass *pass) metav1.Condition {
-	if made := pass.lifecycle.current(); made.Phase == workflow.PhaseSucceeded {
+	if run := pass.lifecycle.current(); run.Phase == workflow.PhaseSucceeded {
 		return metav1.Condition{Type: condition.Workflow, Status: metav1.ConditionTrue, Reason: condition.ReasonWorkflowSucceeded,
-			Message: fmt.Sprintf("The %s workflow has succeeded.", made.Kind)}
+			Message: fmt.Sprintf("The %s workflow has succeeded.", run.Kind)}
 	}
 	halted := pass.workflowHalt()
-	said := metav1.Condition{Type: condition.Workflow, Status: metav1.ConditionFalse, Reason: halted.reason, Message: halted.message}
+	cond := metav1.Condition{Type: condition.Workflow, Status: metav1.ConditionFalse, Reason: halted.reason, Message: halted.message}
 	if halted.waits && (pass.halt == nil || pass.halt.waits) {
-		said.Status = metav1.ConditionUnknown
+		cond.Status = metav1.ConditionUnknown
 	}
-	return said
+	return cond
 }
 
-func passed(pass *pass, stage string) metav1.Condition {
+func passedCondition(pass *pass, stage string) metav1.Condition {
 	switch stage {
 	case condition.Verified:
 		reason, message := pass.identity.Describe()
@@ -210,38 +210,38 @@ func passed(pass *pass, stage string) metav1.Condition {
 		return metav1.Condition{Type: stage, Status: metav1.ConditionTrue, Reason: condition.ReasonApplied,
 			Message: fmt.Sprintf("%s as rendered on the cluster.", objectsAre(len(pass.delivery.States)))}
 	}
-	judged := metav1.Condition{Type: stage, Status: metav1.ConditionFalse, Reason: pass.verdict.Reason, Message: pass.verdict.Message}
+	cond := metav1.Condition{Type: stage, Status: metav1.ConditionFalse, Reason: pass.verdict.Reason, Message: pass.verdict.Message}
 	if pass.verdict.Healthy {
-		judged.Status, judged.Message = metav1.ConditionTrue, judged.Message+unassessedNote(pass)
+		cond.Status, cond.Message = metav1.ConditionTrue, cond.Message+unassessedNote(pass)
 	}
-	return judged
+	return cond
 }
 
-// notReached is the condition of a stage that an earlier one kept the pipeline from. What waits is not known to be
-// anything; what failed is not applied, and not healthy.
-func notReached(pass *pass, stage string) metav1.Condition {
+// skippedCondition returns the condition of a stage that was not reached: Unknown during a wait, and False after a
+// failure.
+func skippedCondition(pass *pass, stage string) metav1.Condition {
 	status := metav1.ConditionFalse
 	if pass.halt.waits {
 		status = metav1.ConditionUnknown
 	}
-	message := condition.NotJudged(pass.halt.at)
+	message := condition.NotJudged(pass.halt.stage)
 	if stage == condition.Applied {
-		message = condition.NotApplied(pass.halt.at)
+		message = condition.NotApplied(pass.halt.stage)
 	}
 	return metav1.Condition{Type: stage, Status: status, Reason: pass.halt.reason, Message: message}
 }
 
-// ready is True when all stages are, and else says what the first one does that is not. One that refers to another leaves the
-// word to that.
-func ready(conditions []metav1.Condition, skipped []string, exportsError, afterError error) metav1.Condition {
-	var said *metav1.Condition
-	for i, one := range conditions {
-		if one.Status != metav1.ConditionTrue && (said == nil || slices.Contains(skipped, said.Type)) {
-			said = &conditions[i]
+// readyCondition is True if all stages are. Otherwise it mirrors the first stage that is not True, preferring one that
+// was not skipped.
+func readyCondition(conditions []metav1.Condition, skipped []string, exportsError, afterError error) metav1.Condition {
+	var cause *metav1.Condition
+	for i, cond := range conditions {
+		if cond.Status != metav1.ConditionTrue && (cause == nil || slices.Contains(skipped, cause.Type)) {
+			cause = &conditions[i]
 		}
 	}
-	if said != nil {
-		return metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: said.Reason, Message: said.Message}
+	if cause != nil {
+		return metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: cause.Reason, Message: cause.Message}
 	}
 	if exportsError != nil {
 		return metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: condition.ReasonExportsFailed,
@@ -255,9 +255,9 @@ func ready(conditions []metav1.Condition, skipped []string, exportsError, afterE
 		Message: "Everything is applied and healthy."}
 }
 
-// encodeKept is value as status holds it, in the bytes that it has already where they say the same. It comes from JSON, and so
-// can always be encoded.
-func encodeKept(value any, before *runtime.RawExtension) *runtime.RawExtension {
+// encodeStable encodes value, but returns before if that is equivalent JSON. The value was decoded from JSON, so
+// encoding cannot fail.
+func encodeStable(value any, before *runtime.RawExtension) *runtime.RawExtension {
 	encoded, err := json.Marshal(value)
 	if err != nil || before != nil && sameJSON(before.Raw, encoded) {
 		return before

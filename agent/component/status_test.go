@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// completePass is a pass that came through every stage.
+// completePass returns a pass that completed every stage.
 func completePass(revision string, verdict health.Verdict) *pass {
 	component := &corev1alpha1.Component{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", Generation: 7}}
 	component.Spec.Revision = revision
@@ -33,7 +33,7 @@ func completePass(revision string, verdict health.Verdict) *pass {
 	}
 }
 
-func halted(revision string, h *halt) *pass {
+func haltedPass(revision string, h *halt) *pass {
 	stopped := completePass(revision, health.Verdict{})
 	stopped.halt, stopped.verdict = h, nil
 	return stopped
@@ -56,19 +56,19 @@ func TestStatusAfter(t *testing.T) {
 			"r1=false false True/Rendered True/Applied False/RollingOut False/RollingOut"},
 		"unhealthy": {completePass("r1", health.Verdict{Reason: condition.ReasonUnhealthy, Message: "No."}),
 			"r1=false false True/Rendered True/Applied False/Unhealthy False/Unhealthy"},
-		"render failed": {halted("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "No")),
+		"render failed": {haltedPass("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "No")),
 			"r1=false false False/RenderFailed False/RenderFailed False/RenderFailed False/RenderFailed"},
-		"apply failed": {halted("r1", stop(condition.Applied, condition.ReasonApplyFailed, "No")),
+		"apply failed": {haltedPass("r1", stop(condition.Applied, condition.ReasonApplyFailed, "No")),
 			"r1=false false True/Rendered False/ApplyFailed False/ApplyFailed False/ApplyFailed"},
-		"health check failed": {halted("r1", stop(condition.Healthy, condition.ReasonHealthCheckFailed, "No")),
+		"health check failed": {haltedPass("r1", stop(condition.Healthy, condition.ReasonHealthCheckFailed, "No")),
 			"r1=false false True/Rendered True/Applied False/HealthCheckFailed False/HealthCheckFailed"},
-		"waiting": {halted("", stop(condition.Applied, condition.ReasonWaitingForDependency, "Wait").waiting()),
+		"waiting": {haltedPass("", stop(condition.Applied, condition.ReasonWaitingForDependency, "Wait").waiting()),
 			"none nil True/Rendered False/WaitingForDependency Unknown/WaitingForDependency False/WaitingForDependency"},
-		"evaluation exceeded": {halted("r1", exceeded(condition.Healthy, &evaluate.LimitError{Name: "web", Err: errors.New("took long")})),
+		"evaluation exceeded": {haltedPass("r1", exceeded(condition.Healthy, &evaluate.LimitError{Name: "web", Err: errors.New("took long")})),
 			"r1=false false True/Rendered True/Applied False/EvaluationExceeded False/EvaluationExceeded"},
-		"evaluator busy": {halted("r1", exceeded(condition.Healthy, worker.ErrBusy)),
+		"evaluator busy": {haltedPass("r1", exceeded(condition.Healthy, worker.ErrBusy)),
 			"none nil True/Rendered True/Applied Unknown/EvaluationExceeded False/EvaluationExceeded"},
-		"evaluator cannot start": {halted("r1", exceeded(condition.Rendered, fmt.Errorf("%w: no memory", worker.ErrNoWorker))),
+		"evaluator cannot start": {haltedPass("r1", exceeded(condition.Rendered, fmt.Errorf("%w: no memory", worker.ErrNoWorker))),
 			"none nil False/EvaluationExceeded Unknown/EvaluationExceeded Unknown/EvaluationExceeded False/EvaluationExceeded"},
 	}
 	for name, tc := range cases {
@@ -77,9 +77,9 @@ func TestStatusAfter(t *testing.T) {
 			if diff := cmp.Diff(tc.want, describeStatus(status)); diff != "" {
 				t.Errorf("status (-want +got):\n%s", diff)
 			}
-			for _, one := range status.Conditions {
-				if one.ObservedGeneration != 7 || !strings.HasSuffix(one.Message, ".") {
-					t.Errorf("condition %s is of generation %d and says %q", one.Type, one.ObservedGeneration, one.Message)
+			for _, cond := range status.Conditions {
+				if cond.ObservedGeneration != 7 || !strings.HasSuffix(cond.Message, ".") {
+					t.Errorf("condition %s has generation %d and message %q", cond.Type, cond.ObservedGeneration, cond.Message)
 				}
 			}
 		})
@@ -95,8 +95,8 @@ func describeStatus(status corev1alpha1.ComponentStatus) string {
 		words[1] = map[bool]string{true: "true", false: "false"}[*status.IsHealthy]
 	}
 	for _, typ := range []string{condition.Rendered, condition.Applied, condition.Healthy, condition.Ready} {
-		one := conditionOf(status, typ)
-		words = append(words, string(one.Status)+"/"+one.Reason)
+		cond := conditionOf(status, typ)
+		words = append(words, string(cond.Status)+"/"+cond.Reason)
 	}
 	return strings.Join(words, " ")
 }
@@ -106,14 +106,14 @@ func TestStatusIsStable(t *testing.T) {
 	status := statusAfter(first)
 	again := completePass("r1", healthy)
 	again.component.Status = status
-	// The API server may give exports back in other bytes.
+	// The API server may reformat the exports.
 	again.component.Status.Exports = &runtime.RawExtension{Raw: []byte(`{ "port": 80 }`)}
 	if diff := cmp.Diff(again.component.Status, statusAfter(again)); diff != "" {
 		t.Errorf("the status changed, though nothing did (-before +after):\n%s", diff)
 	}
 }
 
-func TestExportsGoWithHealth(t *testing.T) {
+func TestExportsAreClearedWhenUnhealthy(t *testing.T) {
 	before := completePass("r1", healthy)
 	after := completePass("r1", health.Verdict{Reason: condition.ReasonUnhealthy, Message: "No."})
 	after.component.Status = statusAfter(before)
@@ -122,58 +122,57 @@ func TestExportsGoWithHealth(t *testing.T) {
 	}
 }
 
-func TestLongMessagesAreCut(t *testing.T) {
-	status := statusAfter(halted("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "%s", strings.Repeat("ä", 40_000))))
+func TestLongMessagesAreTruncated(t *testing.T) {
+	status := statusAfter(haltedPass("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "%s", strings.Repeat("ä", 40_000))))
 	if got := len(conditionOf(status, condition.Rendered).Message); got > condition.MaxMessage+len("…") {
 		t.Errorf("the message has %d bytes", got)
 	}
 }
 
-// saying is a status with one condition.
-func saying(typ string, status metav1.ConditionStatus, reason string) corev1alpha1.ComponentStatus {
+func statusWith(typ string, status metav1.ConditionStatus, reason string) corev1alpha1.ComponentStatus {
 	return corev1alpha1.ComponentStatus{Conditions: []metav1.Condition{{Type: typ, Status: status, Reason: reason, Message: "Any."}}}
 }
 
 func TestEventsBetween(t *testing.T) {
-	running := saying(condition.Workflow, metav1.ConditionUnknown, condition.ReasonWorkflowRunning)
-	held := saying(condition.Workflow, metav1.ConditionUnknown, condition.ReasonWorkflowSuspended)
-	done := saying(condition.Workflow, metav1.ConditionTrue, condition.ReasonWorkflowSucceeded)
-	late := saying(condition.Stalled, metav1.ConditionTrue, condition.ReasonProgressDeadlineExceeded)
-	never := corev1alpha1.ComponentStatus{}
-	fine := statusAfter(completePass("r1", healthy))
+	running := statusWith(condition.Workflow, metav1.ConditionUnknown, condition.ReasonWorkflowRunning)
+	suspended := statusWith(condition.Workflow, metav1.ConditionUnknown, condition.ReasonWorkflowSuspended)
+	done := statusWith(condition.Workflow, metav1.ConditionTrue, condition.ReasonWorkflowSucceeded)
+	stalled := statusWith(condition.Stalled, metav1.ConditionTrue, condition.ReasonProgressDeadlineExceeded)
+	empty := corev1alpha1.ComponentStatus{}
+	ready := statusAfter(completePass("r1", healthy))
 	rolling := statusAfter(completePass("r2", health.Verdict{Reason: condition.ReasonRollingOut, Message: "Wait."}))
-	sick := statusAfter(completePass("r1", health.Verdict{Reason: condition.ReasonUnhealthy, Message: "No."}))
-	failed := statusAfter(halted("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "No")))
-	other := statusAfter(halted("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "Neither")))
-	waiting := statusAfter(halted("", stop(condition.Applied, condition.ReasonWaitingForDependency, "Wait").waiting()))
+	unhealthy := statusAfter(completePass("r1", health.Verdict{Reason: condition.ReasonUnhealthy, Message: "No."}))
+	failed := statusAfter(haltedPass("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "No")))
+	other := statusAfter(haltedPass("r1", stop(condition.Rendered, condition.ReasonRenderFailed, "Neither")))
+	waiting := statusAfter(haltedPass("", stop(condition.Applied, condition.ReasonWaitingForDependency, "Wait").waiting()))
 	cases := map[string]struct {
 		before, after corev1alpha1.ComponentStatus
 		want          []string
 	}{
-		"became healthy":          {rolling, fine, []string{condition.ReasonHealthy}},
-		"healthy at once":         {never, fine, []string{condition.ReasonHealthy}},
-		"still healthy":           {fine, fine, nil},
-		"became unhealthy":        {fine, sick, []string{condition.ReasonUnhealthy}},
-		"still unhealthy":         {sick, sick, nil},
-		"unhealthy after rollout": {rolling, sick, nil},
-		"rolling out":             {fine, rolling, nil},
-		"failed to render":        {fine, failed, []string{condition.ReasonRenderFailed}},
+		"became healthy":          {rolling, ready, []string{condition.ReasonHealthy}},
+		"immediately healthy":     {empty, ready, []string{condition.ReasonHealthy}},
+		"still healthy":           {ready, ready, nil},
+		"became unhealthy":        {ready, unhealthy, []string{condition.ReasonUnhealthy}},
+		"still unhealthy":         {unhealthy, unhealthy, nil},
+		"unhealthy after rollout": {rolling, unhealthy, nil},
+		"rolling out":             {ready, rolling, nil},
+		"failed to render":        {ready, failed, []string{condition.ReasonRenderFailed}},
 		"fails in the same way":   {failed, failed, nil},
 		"fails in another way":    {failed, other, []string{condition.ReasonRenderFailed}},
-		"waits":                   {never, waiting, nil},
-		"workflow runs":           {never, running, nil},
-		"workflow is held":        {running, held, []string{condition.ReasonWorkflowSuspended}},
-		"workflow goes on":        {held, running, nil},
+		"waits":                   {empty, waiting, nil},
+		"workflow runs":           {empty, running, nil},
+		"workflow suspended":      {running, suspended, []string{condition.ReasonWorkflowSuspended}},
+		"workflow resumed":        {suspended, running, nil},
 		"workflow has succeeded":  {running, done, []string{condition.ReasonWorkflowSucceeded}},
-		"no workflow was to run":  {never, done, nil},
-		"is late":                 {rolling, late, []string{condition.ReasonProgressDeadlineExceeded}},
-		"is late still":           {late, late, nil},
+		"no workflow to run":      {empty, done, nil},
+		"stalled":                 {rolling, stalled, []string{condition.ReasonProgressDeadlineExceeded}},
+		"still stalled":           {stalled, stalled, nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			for _, one := range eventsBetween(tc.before, tc.after) {
-				got = append(got, one.reason)
+			for _, event := range eventsBetween(tc.before, tc.after) {
+				got = append(got, event.reason)
 			}
 			if diff := cmp.Diff(tc.want, got); diff != "" {
 				t.Errorf("events (-want +got):\n%s", diff)

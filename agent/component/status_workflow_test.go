@@ -15,68 +15,68 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// inChange is a pass over a definition that has a workflow, which has come to phase, with its dispatch step behind it or not.
-func inChange(phase workflow.Phase, dispatched bool) *pass {
-	made := completePass("r1", healthy)
-	made.lifecycle.hasWorkflow = true
-	made.lifecycle.change = &corev1alpha1.LifecycleChange{ID: "e1", Type: corev1alpha1.ChangeCreate, Completed: phase == workflow.PhaseSucceeded}
-	made.lifecycle.run = &workflow.Run{ChangeID: "e1", Kind: workflow.Create, Phase: phase, Message: "Step a: waits"}
+// workflowPass returns a pass whose workflow is in phase, before or after its dispatch step.
+func workflowPass(phase workflow.Phase, dispatched bool) *pass {
+	p := completePass("r1", healthy)
+	p.lifecycle.hasWorkflow = true
+	p.lifecycle.change = &corev1alpha1.LifecycleChange{ID: "e1", Type: corev1alpha1.ChangeCreate, Completed: phase == workflow.PhaseSucceeded}
+	p.lifecycle.run = &workflow.Run{ChangeID: "e1", Kind: workflow.Create, Phase: phase, Message: "Step a: waits"}
 	if dispatched {
-		made.lifecycle.run.Steps = []workflow.StepStatus{{Type: workflow.TypeDispatch, Phase: workflow.StepSucceeded}}
+		p.lifecycle.run.Steps = []workflow.StepStatus{{Type: workflow.TypeDispatch, Phase: workflow.StepSucceeded}}
 	} else {
-		made.rendering, made.delivery = nil, nil
+		p.rendering, p.delivery = nil, nil
 	}
 	if phase != workflow.PhaseSucceeded {
-		made.halt, made.verdict = made.workflowHalt(), nil
+		p.halt, p.verdict = p.workflowHalt(), nil
 	}
-	return made
+	return p
 }
 
-func TestStatusInAChange(t *testing.T) {
-	begins := inChange(workflow.PhaseRunning, false)
+func TestStatusDuringWorkflow(t *testing.T) {
+	begins := workflowPass(workflow.PhaseRunning, false)
 	begins.lifecycle.run = nil
 	begins.halt = begins.workflowHalt()
-	repairs := inChange(workflow.PhaseFailed, true)
+	repairs := workflowPass(workflow.PhaseFailed, true)
 	repairs.halt = stop(condition.Applied, condition.ReasonApplyFailed, "No")
-	unresolved := inChange(workflow.PhaseRunning, true)
+	unresolved := workflowPass(workflow.PhaseRunning, true)
 	unresolved.lifecycle.change = nil
-	unresolved.component.Status = statusAfter(inChange(workflow.PhaseRunning, true))
+	unresolved.component.Status = statusAfter(workflowPass(workflow.PhaseRunning, true))
 	unresolved.halt = stop(condition.Rendered, condition.ReasonUnresolved, "No").waiting()
-	busy := inChange(workflow.PhaseRunning, false)
+	busy := workflowPass(workflow.PhaseRunning, false)
 	busy.halt = workflowFailed(worker.ErrBusy)
 	for name, tc := range map[string]struct {
 		pass *pass
-		// want is what describeStatus says, and behind a bar condition Workflow.
+		// want is "<describeStatus> | <Workflow condition>".
 		want string
 	}{
 		"begins": {begins, "none nil Unknown/WorkflowRunning Unknown/WorkflowRunning Unknown/WorkflowRunning False/WorkflowRunning | Unknown/WorkflowRunning"},
-		"before dispatch": {inChange(workflow.PhaseRunning, false),
+		"before dispatch": {workflowPass(workflow.PhaseRunning, false),
 			"none nil Unknown/WorkflowRunning Unknown/WorkflowRunning Unknown/WorkflowRunning False/WorkflowRunning | Unknown/WorkflowRunning"},
 		"held up by an evaluation": {busy,
 			"none nil Unknown/EvaluationExceeded Unknown/EvaluationExceeded Unknown/EvaluationExceeded False/EvaluationExceeded | Unknown/EvaluationExceeded"},
-		"behind dispatch": {inChange(workflow.PhaseRunning, true),
+		"after dispatch": {workflowPass(workflow.PhaseRunning, true),
 			"none nil True/Rendered True/Applied Unknown/WorkflowRunning False/WorkflowRunning | Unknown/WorkflowRunning"},
-		"suspended": {inChange(workflow.PhaseSuspended, true),
+		"suspended": {workflowPass(workflow.PhaseSuspended, true),
 			"none nil True/Rendered True/Applied Unknown/WorkflowSuspended False/WorkflowSuspended | Unknown/WorkflowSuspended"},
-		"failed before dispatch": {inChange(workflow.PhaseFailed, false),
+		"failed before dispatch": {workflowPass(workflow.PhaseFailed, false),
 			"r1=false false False/WorkflowFailed False/WorkflowFailed False/WorkflowFailed False/WorkflowFailed | False/WorkflowFailed"},
-		"failed behind dispatch": {inChange(workflow.PhaseFailed, true),
+		"failed after dispatch": {workflowPass(workflow.PhaseFailed, true),
 			"r1=false false True/Rendered True/Applied False/WorkflowFailed False/WorkflowFailed | False/WorkflowFailed"},
-		"terminated": {inChange(workflow.PhaseTerminated, true),
+		"terminated": {workflowPass(workflow.PhaseTerminated, true),
 			"r1=false false True/Rendered True/Applied False/WorkflowTerminated False/WorkflowTerminated | False/WorkflowTerminated"},
 		"failed, and drifts": {repairs,
 			"r1=false false True/Rendered False/ApplyFailed False/ApplyFailed False/WorkflowFailed | False/WorkflowFailed"},
 		"waits for a source": {unresolved,
 			"none nil False/Unresolved Unknown/Unresolved Unknown/Unresolved False/Unresolved | Unknown/Unresolved"},
-		"succeeded": {inChange(workflow.PhaseSucceeded, true), "r1=true true True/Rendered True/Applied True/Healthy True/Ready | True/WorkflowSucceeded"},
+		"succeeded": {workflowPass(workflow.PhaseSucceeded, true), "r1=true true True/Rendered True/Applied True/Healthy True/Ready | True/WorkflowSucceeded"},
 	} {
 		status := statusAfter(tc.pass)
-		said := conditionOf(status, condition.Workflow)
-		if diff := cmp.Diff(tc.want, describeStatus(status)+" | "+string(said.Status)+"/"+said.Reason); diff != "" {
+		cond := conditionOf(status, condition.Workflow)
+		if diff := cmp.Diff(tc.want, describeStatus(status)+" | "+string(cond.Status)+"/"+cond.Reason); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
-		if said.ObservedGeneration != 7 || !strings.HasSuffix(said.Message, ".") || strings.HasSuffix(said.Message, "..") {
-			t.Errorf("%s: the condition is of generation %d and says %q", name, said.ObservedGeneration, said.Message)
+		if cond.ObservedGeneration != 7 || !strings.HasSuffix(cond.Message, ".") || strings.HasSuffix(cond.Message, "..") {
+			t.Errorf("%s: the condition has generation %d and message %q", name, cond.ObservedGeneration, cond.Message)
 		}
 		for _, stage := range stages {
 			if skipped := slices.Contains(status.SkippedConditions, stage); skipped != legacy.IsReferral(conditionOf(status, stage).Message) {
@@ -84,7 +84,7 @@ func TestStatusInAChange(t *testing.T) {
 			}
 		}
 		if ready := conditionOf(status, condition.Ready); legacy.IsReferral(ready.Message) {
-			t.Errorf("%s: Ready says no more than %q", name, ready.Message)
+			t.Errorf("%s: Ready only refers to another condition: %q", name, ready.Message)
 		}
 		again := *tc.pass
 		component := tc.pass.component.DeepCopy()
@@ -96,11 +96,11 @@ func TestStatusInAChange(t *testing.T) {
 	}
 }
 
-func TestWithoutAWorkflowNothingIsSaidOfOne(t *testing.T) {
-	gone := completePass("r1", health.Verdict{Healthy: true, Reason: condition.ReasonHealthy, Message: "Fine."})
-	gone.component.Status = statusAfter(inChange(workflow.PhaseSucceeded, true))
-	gone.lifecycle.change = &corev1alpha1.LifecycleChange{ID: "e2", Completed: true}
-	if said := conditionOf(statusAfter(gone), condition.Workflow); said.Status != "" {
-		t.Errorf("got %s", said.Message)
+func TestWorkflowConditionIsRemoved(t *testing.T) {
+	p := completePass("r1", health.Verdict{Healthy: true, Reason: condition.ReasonHealthy, Message: "Fine."})
+	p.component.Status = statusAfter(workflowPass(workflow.PhaseSucceeded, true))
+	p.lifecycle.change = &corev1alpha1.LifecycleChange{ID: "e2", Completed: true}
+	if cond := conditionOf(statusAfter(p), condition.Workflow); cond.Status != "" {
+		t.Errorf("got %s", cond.Message)
 	}
 }

@@ -15,12 +15,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// applyForStep applies objects for a workflow step as if they were outputs. Each of them becomes what is live of it.
-func (p *pass) applyForStep(ctx context.Context, step string, given []*unstructured.Unstructured) (workflow.Progress, error) {
-	outputs, source := make([]cue.Output, len(given)), map[*unstructured.Unstructured]*unstructured.Unstructured{}
-	for i, one := range given {
-		wanted := asWritten(one, step)
-		outputs[i], source[wanted] = cue.Output{Object: wanted}, one
+// applyForStep applies the objects of a workflow step like outputs, and overwrites each with its live state.
+func (p *pass) applyForStep(ctx context.Context, step string, objects []*unstructured.Unstructured) (workflow.Progress, error) {
+	outputs, source := make([]cue.Output, len(objects)), map[*unstructured.Unstructured]*unstructured.Unstructured{}
+	for i, obj := range objects {
+		desired := stepManifest(obj, step)
+		outputs[i], source[desired] = cue.Output{Object: desired}, obj
 	}
 	outputs, err := agentrender.Own(p.component, outputs)
 	if err != nil {
@@ -35,23 +35,24 @@ func (p *pass) applyForStep(ctx context.Context, step string, given []*unstructu
 	return stepProgress(err)
 }
 
-// asWritten is an object without what only the API server sets, which a step may have read before. It is labelled as the step's.
-func asWritten(given *unstructured.Unstructured, step string) *unstructured.Unstructured {
-	wanted := given.DeepCopy()
+// stepManifest returns a copy of obj with the step's label, and without server-set fields, which the step may have read
+// earlier.
+func stepManifest(obj *unstructured.Unstructured, step string) *unstructured.Unstructured {
+	desired := obj.DeepCopy()
 	for _, field := range []string{"managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"} {
-		unstructured.RemoveNestedField(wanted.Object, "metadata", field)
+		unstructured.RemoveNestedField(desired.Object, "metadata", field)
 	}
-	unstructured.RemoveNestedField(wanted.Object, "status")
-	labels := wanted.GetLabels()
+	unstructured.RemoveNestedField(desired.Object, "status")
+	labels := desired.GetLabels()
 	if labels == nil {
 		labels = map[string]string{}
 	}
 	labels[corev1alpha1.StepLabel] = step
-	wanted.SetLabels(labels)
-	return wanted
+	desired.SetLabels(labels)
+	return desired
 }
 
-// stepProgress tells what a step waits for from what fails it, and from what is tried again.
+// stepProgress classifies an apply error as a wait, a step failure, or a retryable error.
 func stepProgress(err error) (workflow.Progress, error) {
 	failures := (apply.Failures)(nil)
 	if err == nil {

@@ -16,11 +16,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// alteredRecheck is how soon a Component is looked at again that is not what was rendered. No event tells it where not it but the
-// tracker is written again.
+// alteredRecheck is the requeue delay for a child Component whose spec differs from its parent's rendering. No event
+// arrives if only the parent's tracker is updated.
 const alteredRecheck = 10 * time.Second
 
-// verify puts what the hub signed in the place of what the spec shows, for the rest of the pass.
+// verify replaces the spec with the one that the hub signed, for the rest of the reconcile.
 func (r *Reconciler) verify(ctx context.Context, pass *pass) *halt {
 	spec, err := r.identities.Verify(ctx, pass.component)
 	if errors.Is(err, trust.ErrUnowned) {
@@ -38,7 +38,7 @@ func (r *Reconciler) verify(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// identify finds whose rights the Component is acted for with.
+// identify determines the identity that the Component acts as.
 func (r *Reconciler) identify(ctx context.Context, pass *pass) *halt {
 	found, err := r.identities.Find(ctx, pass.component, pass.read)
 	if err != nil {
@@ -51,7 +51,7 @@ func (r *Reconciler) identify(ctx context.Context, pass *pass) *halt {
 		return halted.waiting()
 	}
 	if pass.identity, err = r.identities.Act(pass.component, found); err == nil {
-		err = r.disown(ctx, pass)
+		err = r.dropUntrustedHistory(ctx, pass)
 	}
 	if errors.Is(err, errSuperseded) {
 		return &halt{superseded: true}
@@ -62,9 +62,9 @@ func (r *Reconciler) identify(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// disown forgets what a Component went through before it was of the hub's making. Definitions and workflows go by that, and whoever had
-// applied it may have made it up: they would act upon it with the agent's rights.
-func (r *Reconciler) disown(ctx context.Context, pass *pass) error {
+// dropUntrustedHistory clears the lifecycle from before the Component was dispatched by the hub. The user who applied
+// it could have forged that history, and workflows would act on it with the agent's permissions.
+func (r *Reconciler) dropUntrustedHistory(ctx context.Context, pass *pass) error {
 	last := pass.component.Status.Lifecycle
 	if last == nil || last.Dispatched || !pass.identity.Dispatched {
 		return nil
@@ -77,9 +77,10 @@ func (r *Reconciler) disown(ctx context.Context, pass *pass) error {
 	return r.writeStatus(ctx, pass.component, status)
 }
 
-// identifyForRemoval is verify and identify for a Component that is being deleted. Its account goes with its namespace, in no order, and
-// must not be waited for then: what the tracker holds was made with that account's rights, and nothing else is deleted. Of one that was
-// altered, all that is left to do follows from the tracker as well. One that had a workflow waits until what the hub signed is verified.
+// identifyForRemoval is verify and identify for a deleted Component. In a terminating namespace the ServiceAccount can
+// vanish at any time, so the agent acts as itself: it deletes only tracked objects, which that account created. An
+// altered Component is also removed from its tracker alone. A dispatched Component that had a workflow waits until its
+// signature is verified.
 func (r *Reconciler) identifyForRemoval(ctx context.Context, pass *pass) error {
 	refused := r.verify(ctx, pass)
 	if err := refused.retry(); err != nil {
@@ -91,28 +92,28 @@ func (r *Reconciler) identifyForRemoval(ctx context.Context, pass *pass) error {
 	}
 	found.Altered = found.Altered || refused != nil
 	pass.identity = found
-	if err := r.disown(ctx, pass); err != nil {
+	if err := r.dropUntrustedHistory(ctx, pass); err != nil {
 		return err
 	}
-	if pass.namespaceGoes, err = r.isTerminating(ctx, pass.component.Namespace); err != nil {
+	if pass.namespaceTerminating, err = r.isTerminating(ctx, pass.component.Namespace); err != nil {
 		return err
 	}
-	if pass.namespaceGoes {
+	if pass.namespaceTerminating {
 		pass.identity.Actor = r.identities.Accounts.Agent()
 		return nil
 	}
-	if refused != nil && found.Dispatched && pass.component.Status.WorkflowRun != nil && !asksToTerminate(pass.component) {
+	if refused != nil && found.Dispatched && pass.component.Status.WorkflowRun != nil && !isTerminateRequested(pass.component) {
 		pass.isBlocked = true
-		return fmt.Errorf("%s; %s", strings.TrimSuffix(refused.message, "."), howToTerminate(pass)) // it may begin with a backup
+		return fmt.Errorf("%s; %s", strings.TrimSuffix(refused.message, "."), howToTerminate(pass)) // the workflow may start with a backup
 	}
 	pass.identity, err = r.identities.Act(pass.component, found)
 	return err
 }
 
-// asksToTerminate tells whether a person wants the Component to be deleted without its workflow, which nothing is known of.
-func asksToTerminate(component *corev1alpha1.Component) bool {
-	asked := component.Annotations[corev1alpha1.WorkflowRequestAnnotation]
-	return strings.HasPrefix(asked, "terminate") && asked != component.Status.WorkflowRequest || hubrequest.IsDeletionTerminated(component)
+// isTerminateRequested reports whether a user asked to delete the Component without its workflow.
+func isTerminateRequested(component *corev1alpha1.Component) bool {
+	request := component.Annotations[corev1alpha1.WorkflowRequestAnnotation]
+	return strings.HasPrefix(request, "terminate") && request != component.Status.WorkflowRequest || hubrequest.IsDeletionTerminated(component)
 }
 
 func (r *Reconciler) isTerminating(ctx context.Context, name string) (bool, error) {

@@ -18,16 +18,16 @@ import (
 
 // Indexes of Components in the manager's cache.
 const (
-	// byDefinition is the name of the installed definition that a Component renders with.
+	// byDefinition indexes the name of the installed definition that a Component uses.
 	byDefinition = "wheelwright.definition"
-	// byTrait are the names of the installed trait definitions that a Component renders with.
+	// byTrait indexes the names of the installed trait definitions that a Component uses.
 	byTrait = "wheelwright.trait"
-	// byDependency is the name of a Component that a standalone one needs.
+	// byDependency indexes the names of a standalone Component's dependencies.
 	byDependency = "wheelwright.dependency"
 )
 
-// enqueueUsers wakes the Components that take values from an object of a kind. Of ConfigMaps and Secrets the agent watches the metadata
-// alone: a copy of every Secret of its cluster would be worth more to a thief than to the agent.
+// enqueueUsers enqueues the Components that read values from an object of this kind. ConfigMaps and Secrets are watched
+// by metadata only, because caching every Secret of the cluster would be a security risk.
 func (r *Reconciler) enqueueUsers(kind string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, changed client.Object) []reconcile.Request {
 		var requests []reconcile.Request
@@ -38,14 +38,14 @@ func (r *Reconciler) enqueueUsers(kind string) handler.EventHandler {
 	})
 }
 
-// claimants are the Components that claim to come from the hub.
-func (r *Reconciler) claimants(ctx context.Context, _ client.Object) []reconcile.Request {
+// hubComponents returns requests for all Components that claim to come from the hub.
+func (r *Reconciler) hubComponents(ctx context.Context, _ client.Object) []reconcile.Request {
 	return requests.ForList(ctx, r.spokeClient, &corev1alpha1.ComponentList{}, identity.ClaimsHub)
 }
 
-// installedDefinition is the object name of the definition that a Component looks up on its cluster.
-func installedDefinition(listed client.Object) []string {
-	component, ok := listed.(*corev1alpha1.Component)
+// installedDefinition is the index function of byDefinition.
+func installedDefinition(obj client.Object) []string {
+	component, ok := obj.(*corev1alpha1.Component)
 	if !ok || component.Spec.DefinitionSnapshot != nil || component.Spec.Signed != nil {
 		return nil
 	}
@@ -56,9 +56,9 @@ func installedDefinition(listed client.Object) []string {
 	return []string{reference.ObjectName()}
 }
 
-// installedTraits are the object names of the trait definitions that a Component looks up on its cluster.
-func installedTraits(listed client.Object) []string {
-	component, ok := listed.(*corev1alpha1.Component)
+// installedTraits is the index function of byTrait.
+func installedTraits(obj client.Object) []string {
+	component, ok := obj.(*corev1alpha1.Component)
 	if !ok || component.Spec.DefinitionSnapshot != nil || component.Spec.Signed != nil {
 		return nil
 	}
@@ -71,9 +71,9 @@ func installedTraits(listed client.Object) []string {
 	return names
 }
 
-// dependencies are the names of the Components that a standalone one needs.
-func dependencies(listed client.Object) []string {
-	component, ok := listed.(*corev1alpha1.Component)
+// dependencies is the index function of byDependency.
+func dependencies(obj client.Object) []string {
+	component, ok := obj.(*corev1alpha1.Component)
 	if !ok || component.Spec.Revision != "" {
 		return nil
 	}
@@ -84,17 +84,18 @@ func dependencies(listed client.Object) []string {
 	return names
 }
 
-// enqueueListed wakes the Components that have the changed object's name under an index, in its namespace if it has one.
-func (r *Reconciler) enqueueListed(index string) handler.EventHandler {
+// enqueueIndexed enqueues the Components that are indexed under the changed object's name, in its namespace if it has
+// one.
+func (r *Reconciler) enqueueIndexed(index string) handler.EventHandler {
 	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, changed client.Object) []reconcile.Request {
 		return requests.ForList[*corev1alpha1.Component](ctx, r.spokeClient, &corev1alpha1.ComponentList{}, nil,
 			client.MatchingFields{index: changed.GetName()}, client.InNamespace(changed.GetNamespace()))
 	})
 }
 
-// enqueueTracked wakes the Component whose tracker somebody else edited or deleted, so that it is recorded anew.
+// enqueueTracked enqueues a Component whose tracker another writer edited or deleted, so that the tracker is rebuilt.
 func (r *Reconciler) enqueueTracked() handler.EventHandler {
-	wake := func(queue workqueue.TypedRateLimitingInterface[reconcile.Request], changed client.Object) {
+	enqueue := func(queue workqueue.TypedRateLimitingInterface[reconcile.Request], changed client.Object) {
 		if tracked, ok := changed.(*corev1alpha1.ResourceTracker); ok {
 			owner := tracked.Spec.Component
 			queue.Add(reconcile.Request{NamespacedName: types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}})
@@ -103,18 +104,18 @@ func (r *Reconciler) enqueueTracked() handler.EventHandler {
 	return handler.Funcs{
 		CreateFunc: func(_ context.Context, creation event.CreateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			if r.deliverer.Trackers.Seen(creation.Object) {
-				wake(queue, creation.Object) // a restore can bring the checkpoint after the Component
+				enqueue(queue, creation.Object) // a restore can bring the checkpoint after the Component
 			}
 		},
 		UpdateFunc: func(_ context.Context, change event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
-			byOthers := r.deliverer.Trackers.Seen(change.ObjectNew)
-			if byOthers && change.ObjectOld.GetGeneration() != change.ObjectNew.GetGeneration() {
-				wake(queue, change.ObjectOld) // the new one may name another
+			isExternal := r.deliverer.Trackers.Seen(change.ObjectNew)
+			if isExternal && change.ObjectOld.GetGeneration() != change.ObjectNew.GetGeneration() {
+				enqueue(queue, change.ObjectOld) // the edit may have changed the owner
 			}
 		},
 		DeleteFunc: func(_ context.Context, deletion event.DeleteEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 			if r.deliverer.Trackers.SeenGone(deletion.Object) {
-				wake(queue, deletion.Object)
+				enqueue(queue, deletion.Object)
 			}
 		},
 	}

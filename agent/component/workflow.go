@@ -19,25 +19,25 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// carryOut makes the Component what it is to be: through its workflow while a change runs, and by delivery alone where there is no workflow,
-// or no change. What was dispatched is kept as it is while later steps run.
-func (r *Reconciler) carryOut(ctx context.Context, pass *pass) *halt {
+// executeChange runs the workflow of the current change, or only delivers the outputs if no workflow is running.
+// Dispatched outputs are maintained while later steps run.
+func (r *Reconciler) executeChange(ctx context.Context, pass *pass) *halt {
 	running := pass.lifecycle.isRunning()
 	if halted := r.beginDelivery(ctx, pass); halted != nil {
-		return pass.unlessWorkflowRuns(halted)
+		return pass.waitIfWorkflowRuns(halted)
 	}
 	r.previewIntent(ctx, pass)
 	if !running || pass.lifecycle.isDispatched() {
 		if halted := r.deliver(ctx, pass); halted != nil {
-			return pass.unlessWorkflowRuns(halted)
+			return pass.waitIfWorkflowRuns(halted)
 		}
 	}
-	if !running { // an output may come to wait again later, which takes nothing back
+	if !running { // a change stays completed even if an output becomes pending again
 		change := pass.lifecycle.change
 		change.Completed = change.Completed || len(pass.rendering.Pending()) == 0
 		return nil
 	}
-	for _, next := range []step{r.prepare, r.begin, r.runWorkflow} {
+	for _, next := range []step{r.prepare, r.beginChange, r.runWorkflow} {
 		if halted := next(ctx, pass); halted != nil {
 			return halted
 		}
@@ -48,17 +48,17 @@ func (r *Reconciler) carryOut(ctx context.Context, pass *pass) *halt {
 	return r.deliver(ctx, pass) // steps after dispatch may set keys that the template reads; and dispatch itself may have been skipped
 }
 
-// unlessWorkflowRuns makes a halt one that waits while a workflow runs: it is no verdict on what that is about.
-func (p *pass) unlessWorkflowRuns(halted *halt) *halt {
-	if made := p.lifecycle.current(); made != nil && !made.Finished() {
+// waitIfWorkflowRuns marks a halt as a wait while a workflow runs, so that the health stays unknown.
+func (p *pass) waitIfWorkflowRuns(halted *halt) *halt {
+	if run := p.lifecycle.current(); run != nil && !run.Finished() {
 		return halted.waiting()
 	}
 	return halted
 }
 
-// prepare finds the final parameters, so that nothing is begun with such as do not fit.
+// prepare computes the final parameters, so that no workflow starts with invalid ones.
 func (r *Reconciler) prepare(ctx context.Context, pass *pass) *halt {
-	if made := pass.lifecycle.current(); made != nil && made.Finished() {
+	if run := pass.lifecycle.current(); run != nil && run.Finished() {
 		return nil
 	}
 	properties, err := r.evaluator.Prepare(ctx, pass.work)
@@ -66,22 +66,22 @@ func (r *Reconciler) prepare(ctx context.Context, pass *pass) *halt {
 		pass.lifecycle.context.Parameters, err = lifecycle.Decode(properties)
 	}
 	if err != nil {
-		return pass.unlessWorkflowRuns(pass.notRendered(err)) // it was fine when the change began
+		return pass.waitIfWorkflowRuns(pass.renderHalt(err)) // it was fine when the change began
 	}
 	return nil
 }
 
-// begin writes a new change down before anything is done for it: what its steps make is found again by the change's id, and a revision that
-// interrupts it must know of it. It makes Jobs of steps wake the Component.
-func (r *Reconciler) begin(ctx context.Context, pass *pass) *halt {
+// beginChange persists a new change before any step runs: steps find their objects by the change's ID, and an
+// interrupting revision must know about it. It also starts the watch on Jobs.
+func (r *Reconciler) beginChange(ctx context.Context, pass *pass) *halt {
 	if pass.lifecycle.current() == nil {
 		last := pass.component.Status.Lifecycle
 		if halted := r.checkDependencies(ctx, pass); halted != nil {
-			pass.lifecycle.change = last.DeepCopy() // it waits for its beginning
+			pass.lifecycle.change = last.DeepCopy() // the new change has not started yet
 			return halted
 		}
 		if last == nil || last.ID != pass.lifecycle.change.ID {
-			if err := r.save(ctx, pass); err != nil {
+			if err := r.saveProgress(ctx, pass); err != nil {
 				return workflowFailed(err)
 			}
 		}
@@ -95,19 +95,19 @@ func (r *Reconciler) begin(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// runWorkflow runs what can run now of the change's workflow. It halts until all of that has succeeded.
+// runWorkflow advances the change's workflow, and halts until it has succeeded.
 func (r *Reconciler) runWorkflow(ctx context.Context, pass *pass) *halt {
 	err := r.runSteps(ctx, pass, engine.Change{
 		ID: pass.lifecycle.change.ID, Kind: workflow.Kind(pass.lifecycle.change.Type), Context: pass.lifecycle.context,
 		Actions: &changeActions{reconciler: r, pass: pass},
 		Save: func(ctx context.Context, saved workflow.Run) error {
-			pass.keepRun(saved)
-			return r.save(ctx, pass)
+			pass.setRun(saved)
+			return r.saveProgress(ctx, pass)
 		},
 	})
 	if err != nil {
 		halted := workflowFailed(err)
-		halted.message = pass.resolved.Text(halted.message) // it may quote the if of a step
+		halted.message = pass.resolved.Text(halted.message) // it may quote a step's if expression
 		return halted
 	}
 	if pass.lifecycle.current().Phase != workflow.PhaseSucceeded {
@@ -118,7 +118,7 @@ func (r *Reconciler) runWorkflow(ctx context.Context, pass *pass) *halt {
 	return nil
 }
 
-// runSteps lets the engine make one pass over a change, and keeps what it leads to.
+// runSteps runs the engine once for a change, and stores the resulting run.
 func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Change) error {
 	values, err := json.Marshal(pass.work.Context)
 	if err != nil {
@@ -148,23 +148,24 @@ func (r *Reconciler) runSteps(ctx context.Context, pass *pass, change engine.Cha
 	}
 	result, err := r.engine.Run(ctx, change)
 	if result.Run.ChangeID != "" {
-		pass.keepRun(result.Run)
+		pass.setRun(result.Run)
 		pass.recheckIn(result.RecheckAfter)
-		if left, _ := pass.untilFailure(&result.Run); left > 0 {
-			pass.recheckIn(left)
+		if remaining, _ := pass.untilFailure(&result.Run); remaining > 0 {
+			pass.recheckIn(remaining)
 		}
 	}
 	return err
 }
 
-// save writes down how far a running workflow has come. The error is errSuperseded when somebody else wrote meanwhile.
-func (r *Reconciler) save(ctx context.Context, pass *pass) error {
+// saveProgress writes the status of a running workflow. It returns errSuperseded on a conflict.
+func (r *Reconciler) saveProgress(ctx context.Context, pass *pass) error {
 	pending := *pass
 	pending.halt = pass.workflowHalt()
 	return r.writeStatus(ctx, pass.component, statusAfter(&pending))
 }
 
-// workflowFailed ends the pipeline where a pass over the workflow could not be made. Nothing is known to be wrong with it.
+// workflowFailed returns the halt for an error that kept the workflow from advancing. It is a wait, since no step has
+// failed.
 func workflowFailed(err error) *halt {
 	if errors.Is(err, errSuperseded) {
 		return &halt{superseded: true}
@@ -175,30 +176,30 @@ func workflowFailed(err error) *halt {
 	return stop(condition.Workflow, condition.ReasonWorkflowRunning, "The workflow cannot continue: %v", err).retrying(err).waiting()
 }
 
-// workflowHalt ends the pipeline at a workflow that has not succeeded.
+// workflowHalt returns the halt for a workflow that has not succeeded.
 func (p *pass) workflowHalt() *halt {
-	made := p.lifecycle.current()
-	if made == nil {
+	run := p.lifecycle.current()
+	if run == nil {
 		return stop(condition.Workflow, condition.ReasonWorkflowRunning, "The %s workflow is starting", p.lifecycle.change.Type).waiting()
 	}
-	what, detail := fmt.Sprintf("the %s workflow", made.Kind), stepDetail(made)
+	subject, detail := fmt.Sprintf("the %s workflow", run.Kind), stepDetail(run)
 	switch {
-	case made.Phase == workflow.PhaseFailed:
+	case run.Phase == workflow.PhaseFailed:
 		return stop(condition.Workflow, condition.ReasonWorkflowFailed, "In %s, %s; change the Component, or %s",
-			what, detail, p.howTo(corev1alpha1.ActionRetry))
-	case made.Phase == workflow.PhaseTerminated:
+			subject, detail, p.howTo(corev1alpha1.ActionRetry))
+	case run.Phase == workflow.PhaseTerminated:
 		return stop(condition.Workflow, condition.ReasonWorkflowTerminated, "In %s: %s; change the Component, or %s",
-			what, detail, p.howTo(corev1alpha1.ActionRetry))
-	case made.Suspended || made.Phase == workflow.PhaseSuspended:
-		return stop(condition.Workflow, condition.ReasonWorkflowSuspended, "In %s: %s", what, detail).waiting()
+			subject, detail, p.howTo(corev1alpha1.ActionRetry))
+	case run.Suspended || run.Phase == workflow.PhaseSuspended:
+		return stop(condition.Workflow, condition.ReasonWorkflowSuspended, "In %s: %s", subject, detail).waiting()
 	}
-	if left, isFailing := p.untilFailure(made); isFailing && left <= 0 {
-		return stop(condition.Workflow, condition.ReasonWorkflowFailed, "In %s, %s; the agent keeps retrying", what, detail)
+	if remaining, isFailing := p.untilFailure(run); isFailing && remaining <= 0 {
+		return stop(condition.Workflow, condition.ReasonWorkflowFailed, "In %s, %s; the agent keeps retrying", subject, detail)
 	}
 	if p.awaitsTool {
-		return stop(condition.Workflow, condition.ReasonWaitingForHandover, "In %s, %s", what, detail).waiting()
+		return stop(condition.Workflow, condition.ReasonWaitingForHandover, "In %s, %s", subject, detail).waiting()
 	}
-	return stop(condition.Workflow, condition.ReasonWorkflowRunning, "In %s, %s", what, detail).waiting()
+	return stop(condition.Workflow, condition.ReasonWorkflowRunning, "In %s, %s", subject, detail).waiting()
 }
 
 // failingLimit is about as long as the default retries of a step take.
@@ -206,7 +207,7 @@ const failingLimit = 5 * time.Minute
 
 // untilFailure returns how long a step that is retried without a limit may still fail before the Component is unhealthy. The hub's progress
 // deadline does not apply while the health is unknown, so a broken chart would otherwise never be rolled back.
-func (p *pass) untilFailure(run *workflow.Run) (left time.Duration, isFailing bool) {
+func (p *pass) untilFailure(run *workflow.Run) (remaining time.Duration, isFailing bool) {
 	for _, step := range run.Steps {
 		if step.FailingSince != nil && !step.Finished() {
 			return step.FailingSince.Add(min(failingLimit, progressDeadline(p.component))).Sub(p.now), true
@@ -215,7 +216,7 @@ func (p *pass) untilFailure(run *workflow.Run) (left time.Duration, isFailing bo
 	return 0, false
 }
 
-// stepDetail is what a run says of its steps, to go on in a sentence with.
+// stepDetail returns the run's message, for embedding in a sentence.
 func stepDetail(run *workflow.Run) string {
 	if run.Message == "" {
 		return "the next step is starting"

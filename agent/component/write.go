@@ -16,12 +16,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// errSuperseded ends a pass over a Component that somebody wrote to meanwhile.
+// errSuperseded aborts the reconcile of a Component that was modified concurrently.
 var errSuperseded = errors.New("the Component was changed meanwhile: the next reconcile continues with it")
 
-// writeStatus makes status the Component's, when it is not that already; component becomes what the API server answers. It does so only for
-// the generation that component is of: a status of a spec that is not there any more would be a lie. Of such a status, only what was done is
-// kept, and the error is errSuperseded.
+// writeStatus writes status if it has changed, and updates component from the response. If the generation has changed
+// meanwhile, the status would describe an obsolete spec, so only the workflow progress is written and the error is
+// errSuperseded.
 func (r *Reconciler) writeStatus(ctx context.Context, component *corev1alpha1.Component, status corev1alpha1.ComponentStatus) error {
 	if equality.Semantic.DeepEqual(component.Status, status) {
 		return nil
@@ -34,7 +34,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, component *corev1alpha1.Co
 			err = r.spokeClient.Status().Patch(ctx, next, patch)
 		}
 		if apierrors.IsConflict(err) {
-			return cmp.Or(r.catchUp(ctx, component, next), err)
+			return cmp.Or(r.rebaseStatus(ctx, component, next), err)
 		}
 		return err
 	})
@@ -49,14 +49,14 @@ func (r *Reconciler) writeStatus(ctx context.Context, component *corev1alpha1.Co
 		return errSuperseded
 	}
 	r.publish(next, eventsBetween(component.Status, next.Status))
-	next.Spec = component.Spec // which may be what was signed, in the place of what is shown
+	next.Spec = component.Spec // keep the verified spec
 	*component = *next
 	return nil
 }
 
-// catchUp makes next what is to be written after somebody wrote to component meanwhile. A workflow may have made calls that must not be made
-// again, so that what is known of them is kept whatever was written. The error is errSuperseded where somebody else wrote a status.
-func (r *Reconciler) catchUp(ctx context.Context, component, next *corev1alpha1.Component) error {
+// rebaseStatus prepares next for a retry after a conflict. Workflow progress is always preserved, because steps may
+// have made calls that must not be repeated. It returns errSuperseded if the conflicting write changed the status.
+func (r *Reconciler) rebaseStatus(ctx context.Context, component, next *corev1alpha1.Component) error {
 	live := &corev1alpha1.Component{}
 	if err := r.spokeReader.Get(ctx, client.ObjectKeyFromObject(component), live); err != nil {
 		return err
@@ -64,7 +64,7 @@ func (r *Reconciler) catchUp(ctx context.Context, component, next *corev1alpha1.
 	if live.UID != component.UID || !equality.Semantic.DeepEqual(live.Status, component.Status) {
 		return errSuperseded
 	}
-	if live.Generation != component.Generation { // as that of a Component whose deletion has begun
+	if live.Generation != component.Generation { // a deletion also increments it
 		done := next.Status
 		next.Status = live.Status
 		next.Status.Lifecycle, next.Status.Workflow = done.Lifecycle, done.Workflow
@@ -74,8 +74,8 @@ func (r *Reconciler) catchUp(ctx context.Context, component, next *corev1alpha1.
 	return nil
 }
 
-// statusPatch puts the whole status in the place of the one that the API server has at that resource version, and at no other. In a merge
-// patch, each null that a workflow or an export has would stand for a field that is to go.
+// statusPatch returns a JSON patch that replaces the whole status, with optimistic locking. A merge patch would treat
+// nulls in workflow state or exports as deletions.
 func statusPatch(component *corev1alpha1.Component) (client.Patch, error) {
 	body, err := json.Marshal([]map[string]any{
 		{"op": "replace", "path": "/metadata/resourceVersion", "value": component.ResourceVersion},
@@ -84,7 +84,7 @@ func statusPatch(component *corev1alpha1.Component) (client.Patch, error) {
 	return client.RawPatch(types.JSONPatchType, body), err
 }
 
-// patchMetadata writes the difference from before to after, which becomes what the API server answers.
+// patchMetadata patches the difference between before and after, and updates after from the response.
 func (r *Reconciler) patchMetadata(ctx context.Context, before, after *corev1alpha1.Component) error {
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := r.spokeClient.Patch(ctx, after, patch); err != nil {

@@ -14,65 +14,65 @@ import (
 )
 
 const (
-	// podsGrace is how long a Component may be on its way before its pods are looked at: most start within it.
+	// podsGrace is how long a Component may progress before its pods are inspected. Most pods start within it.
 	podsGrace = 10 * time.Second
-	// podsRecheck is how soon pods are looked at again. They are not watched, since they change often while they start, and would
-	// wake the Component each time.
+	// podsRecheck is the poll interval for pods. They are not watched, because starting pods change often and would
+	// trigger many reconciles.
 	podsRecheck = 15 * time.Second
 )
 
-// judge evaluates health and, when healthy, exports.
-func (r *Reconciler) judge(ctx context.Context, pass *pass) *halt {
+// assessHealth evaluates the Component's health and, if it is healthy, its exports.
+func (r *Reconciler) assessHealth(ctx context.Context, pass *pass) *halt {
 	var err error
-	if pass.judged, err = r.liveObjects(ctx, pass); err != nil {
+	if pass.assessed, err = r.liveObjects(ctx, pass); err != nil {
 		return stop(condition.Healthy, condition.ReasonHealthCheckFailed, "Health cannot be determined: %v", err).retrying(err)
 	}
-	for _, one := range pass.judged {
-		if pass.rendering.Outdated(one.Output.Name, one.Live) {
-			return stop(condition.Healthy, condition.ReasonRollingOut, "%s has changed since other outputs were rendered with it", object.KeyOf(one.Live))
+	for _, obj := range pass.assessed {
+		if pass.rendering.Outdated(obj.Output.Name, obj.Live) {
+			return stop(condition.Healthy, condition.ReasonRollingOut, "%s has changed since other outputs were rendered with it", object.KeyOf(obj.Live))
 		}
 	}
-	verdict, err := health.Judge(ctx, pass.rendering, pass.work.Context, pass.judged)
+	verdict, err := health.Judge(ctx, pass.rendering, pass.work.Context, pass.assessed)
 	if halted := exceeded(condition.Healthy, err); halted != nil {
 		return halted
 	}
 	if err != nil {
 		err = pass.redactError(err)
-		return stop(condition.Healthy, condition.ReasonHealthCheckFailed, "Health cannot be evaluated: %v", err).retrying(unlessDefinition(err))
+		return stop(condition.Healthy, condition.ReasonHealthCheckFailed, "Health cannot be evaluated: %v", err).retrying(retryable(err))
 	}
 	pass.recheckIn(verdict.RecheckAfter)
-	r.explainByPods(ctx, pass, pass.judged, &verdict)
+	r.explainByPods(ctx, pass, pass.assessed, &verdict)
 	redactVerdict(&verdict, pass.resolved)
 	pass.verdict = &verdict
 	return nil
 }
 
-// liveObjects are what was applied, as it is to be judged.
+// liveObjects returns the applied objects, prepared for the health assessment.
 func (r *Reconciler) liveObjects(ctx context.Context, pass *pass) ([]health.Object, error) {
 	objects := make([]health.Object, 0, len(pass.delivery.States))
 	for _, state := range pass.delivery.States {
 		if state.Absent {
 			continue
 		}
-		one := health.Object{Output: state.Output, Disputed: state.Disputed, Unrepaired: state.Unrepaired}
+		obj := health.Object{Output: state.Output, Disputed: state.Disputed, Unrepaired: state.Unrepaired}
 		if state.Settled {
-			one.Live = state.Live
+			obj.Live = state.Live
 		}
-		if err := r.inspector.Inspect(ctx, pass.rules, &one); err != nil {
+		if err := r.inspector.Inspect(ctx, pass.rules, &obj); err != nil {
 			return nil, err
 		}
-		objects = append(objects, one)
+		objects = append(objects, obj)
 	}
 	return objects, nil
 }
 
-// explainByPods adds to a verdict why a pod does not start, once the Component has had time to.
+// explainByPods adds to a verdict why a pod does not start, once podsGrace has passed.
 func (r *Reconciler) explainByPods(ctx context.Context, pass *pass, objects []health.Object, verdict *health.Verdict) {
 	if verdict.Healthy || !health.HasPodsToExplain(objects) {
 		return
 	}
-	if left := podsGrace - pass.underWay(); left > 0 {
-		pass.recheckIn(left)
+	if remaining := podsGrace - pass.progressingFor(); remaining > 0 {
+		pass.recheckIn(remaining)
 		return
 	}
 	pass.recheckIn(podsRecheck)
@@ -83,8 +83,8 @@ func (r *Reconciler) explainByPods(ctx context.Context, pass *pass, objects []he
 	verdict.Message = strings.TrimSpace(verdict.Message + " " + problem)
 }
 
-// underWay is for how long the Component has been on its way to what is wanted now.
-func (p *pass) underWay() time.Duration {
+// progressingFor returns how long the current generation has been progressing.
+func (p *pass) progressingFor() time.Duration {
 	if stalled := conditionOf(p.component.Status, condition.Stalled); stalled.Reason == condition.ReasonProgressDeadlineExceeded &&
 		stalled.ObservedGeneration == p.component.Generation {
 		return progressDeadline(p.component) + p.now.Sub(stalled.LastTransitionTime.Time)
@@ -96,13 +96,13 @@ func (p *pass) underWay() time.Duration {
 	return p.now.Sub(last.LastTransitionTime.Time)
 }
 
-// applyAfter adds what traits of the phase post add to a healthy Component. It stays when the Component is not healthy any more; it leaves
-// with its trait. A failure does not make the Component unhealthy: what it is made of runs.
+// applyAfter applies the outputs of post traits once the Component is healthy. They stay if it becomes unhealthy, and
+// are pruned with their trait. A failure does not affect health, since the Component's own objects are running.
 func (r *Reconciler) applyAfter(ctx context.Context, pass *pass) *halt {
 	if !pass.rendering.HasAfter() || !pass.verdict.Healthy {
 		return nil
 	}
-	outputs, err := pass.rendering.After(ctx, health.AllLive(pass.work.Context, pass.judged))
+	outputs, err := pass.rendering.After(ctx, health.AllLive(pass.work.Context, pass.assessed))
 	if err == nil {
 		err = pass.delivery.ApplyAfter(ctx, outputs)
 	}
