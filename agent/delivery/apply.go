@@ -15,16 +15,16 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Apply makes a rendering live: it records, applies, and then removes what is not rendered any more. Nothing is removed unless all of the
-// rendering was applied. The error is an apply.Failures where objects could not be applied.
+// Apply records the objects of a rendering, applies them, and prunes. It prunes only if the whole rendering was
+// applied. If objects fail to apply, the error is an apply.Failures.
 func (d *Delivery) Apply(ctx context.Context, rendering *render.Rendering) error {
 	d.Announce(rendering, true)
 	objects, failures := d.prepare(ctx, rendering.Outputs)
 	wanted := tracker.Wanted{Resources: d.resourcesOf(objects)}
 	if len(failures) == 0 && len(rendering.Pending()) == 0 {
-		wanted.Hash = rendering.Hash // it stands for the whole rendering, all of which can be named
+		wanted.Hash = rendering.Hash // the hash asserts that the list is complete
 	}
-	resources, err := d.recovered(ctx, wanted.Resources)
+	resources, err := d.withRecovered(ctx, wanted.Resources)
 	if err != nil {
 		return fmt.Errorf("the objects that it owned before cannot be determined: %w", err)
 	}
@@ -43,7 +43,7 @@ func (d *Delivery) Apply(ctx context.Context, rendering *render.Rendering) error
 	return d.RemoveUnwanted(ctx)
 }
 
-// ApplyAfter applies what traits add to a Component that is healthy, as Apply does.
+// ApplyAfter is like Apply, for the outputs of post traits.
 func (d *Delivery) ApplyAfter(ctx context.Context, outputs []cue.Output) error {
 	objects, failures := d.prepare(ctx, outputs)
 	if refused := d.refuseRendered(objects); len(refused) > 0 {
@@ -69,21 +69,22 @@ func (d *Delivery) ApplyAfter(ctx context.Context, outputs []cue.Output) error {
 	return d.collectGarbage(ctx, wanted.Resources)
 }
 
-// ErrRendered refuses what a workflow step or a post trait applies though the definition renders it: the two would overwrite each other.
+// ErrRendered means that a workflow step or post trait applies an object that the definition also renders. They would
+// overwrite each other.
 var ErrRendered = errors.New("is an output of this Component: change it in its definition, or by #Patch in a step")
 
 func (d *Delivery) refuseRendered(objects []apply.Object) apply.Failures {
 	var refused apply.Failures
-	for _, one := range objects {
-		if slices.ContainsFunc(d.wanted.Resources, isTracked(one.Key)) {
-			refused = append(refused, apply.Failure{Key: one.Key, Err: ErrRendered})
+	for _, obj := range objects {
+		if slices.ContainsFunc(d.wanted.Resources, isTracked(obj.Key)) {
+			refused = append(refused, apply.Failure{Key: obj.Key, Err: ErrRendered})
 		}
 	}
 	return refused
 }
 
-// ApplyForStep applies objects for a workflow step as if they were outputs: they are recorded before, belong to the Component, and their
-// annotations say how they are kept.
+// ApplyForStep applies the objects of a workflow step like outputs: they are recorded first, belong to the Component,
+// and follow their policy annotations.
 func (d *Delivery) ApplyForStep(ctx context.Context, step string, outputs []cue.Output) ([]apply.State, error) {
 	objects, failures := d.prepare(ctx, outputs)
 	if failures = append(failures, d.refuseRendered(objects)...); len(failures) > 0 {
@@ -107,27 +108,27 @@ func (d *Delivery) ApplyForStep(ctx context.Context, step string, outputs []cue.
 	return states, nil
 }
 
-// record writes down what is about to be applied, and what is only read from now on.
+// record adds the objects that are about to be applied to the tracker, and marks those that became read-only.
 func (d *Delivery) record(ctx context.Context, wanted tracker.Wanted) error {
-	wanted.Resources = append(slices.Clone(wanted.Resources), d.releasedByReading()...)
+	wanted.Resources = append(slices.Clone(wanted.Resources), d.nowReadOnly()...)
 	ledger, err := d.Trackers.Record(ctx, d.owner, d.ledger, wanted)
 	if err != nil {
 		return fmt.Errorf("the objects to apply cannot be recorded: %w", err)
 	}
-	d.noteDamage()
+	d.recordDamage()
 	d.ledger = ledger
 	return nil
 }
 
-// noteDamage must come before the ledger is replaced or goes.
-func (d *Delivery) noteDamage() {
+// recordDamage must be called before the ledger is replaced or deleted.
+func (d *Delivery) recordDamage() {
 	if d.ledger != nil && d.ledger.Damage() != nil {
 		d.Repaired = d.ledger.Damage()
 	}
 }
 
-// apply applies objects that are recorded, and notes those that are never to be applied again. What is wanted is then what the tracker
-// holds.
+// apply applies recorded objects, and then updates the tracker to wanted, with the apply-once objects marked as
+// applied.
 func (d *Delivery) apply(ctx context.Context, objects []apply.Object, wanted tracker.Wanted) ([]apply.State, apply.Failures) {
 	states, err := d.applier().Apply(ctx, d.owner, objects)
 	var failures apply.Failures
@@ -140,7 +141,7 @@ func (d *Delivery) apply(ctx context.Context, objects []apply.Object, wanted tra
 		}
 	}
 	d.awaitTools(ctx, failures)
-	noteApplied(&wanted, objects, states)
+	markApplied(&wanted, objects, states)
 	ledger, err := d.Trackers.Record(ctx, d.owner, d.ledger, wanted)
 	if err != nil {
 		return states, append(failures, apply.Failure{Err: err})
@@ -149,46 +150,46 @@ func (d *Delivery) apply(ctx context.Context, objects []apply.Object, wanted tra
 	return states, failures
 }
 
-// How soon something is tried again of which no watch tells.
+// Requeue delays for failures whose resolution triggers no watch event.
 const (
-	// refusedRecheck is for a change that the API server refuses for good: somebody may have deleted the object since.
-	refusedRecheck = time.Minute
-	// takenRecheck is for a Component whose name is taken by one that is not watched.
+	// immutableRecheck is for a change of an immutable field. A user may delete the object meanwhile.
+	immutableRecheck = time.Minute
+	// takenRecheck is for a child Component whose name is taken by an unwatched one.
 	takenRecheck = 30 * time.Second
-	// deniedRecheck is for a right that the agent lacks.
+	// deniedRecheck is for a missing permission.
 	deniedRecheck = 30 * time.Second
 )
 
-// await makes the end of what objects wait for wake the Component.
+// await arranges a reconcile for when the cause of each failure may be gone.
 func (d *Delivery) await(ctx context.Context, failures apply.Failures) {
 	for _, failure := range failures {
-		var another *apply.OwnedError
+		var ownedErr *apply.OwnedError
 		var terminating *apply.TerminatingError
 		var taken *apply.TakenError
 		var immutable *apply.ImmutableError
 		var unwatched *owned.UnwatchedError
 		switch {
-		case errors.As(failure.Err, &another):
-			d.Watcher.Await(ctx, d.name(), another.Live)
+		case errors.As(failure.Err, &ownedErr):
+			d.Watcher.Await(ctx, d.name(), ownedErr.Live)
 		case errors.As(failure.Err, &terminating) && terminating.Live != nil:
 			d.Watcher.Await(ctx, d.name(), terminating.Live) // it may not be the Component's yet
 		case errors.As(failure.Err, &taken):
 			d.recheckIn(takenRecheck)
 		case errors.As(failure.Err, &immutable):
-			d.recheckIn(refusedRecheck)
+			d.recheckIn(immutableRecheck)
 		case errors.As(failure.Err, &unwatched):
 			d.recheckIn(deniedRecheck)
 		}
 	}
 }
 
-// RemoveUnwanted removes what neither the rendering nor the steps of the workflow apply any more.
+// RemoveUnwanted prunes the objects that neither the rendering nor the workflow's steps apply any more.
 func (d *Delivery) RemoveUnwanted(ctx context.Context) error {
 	if len(d.rendering.Pending()) > 0 {
-		return nil // an output that waits stays as it was applied
+		return nil // a pending output keeps its last applied state
 	}
 	wanted := slices.Clone(d.wanted.Resources)
-	if d.rendering.HasAfter() { // what was added while it was healthy stays, though it is not known yet whether it is
+	if d.rendering.HasAfter() { // keep the objects of post traits, since health is not assessed yet
 		wanted = append(wanted, slices.DeleteFunc(slices.Clone(d.ledger.Resources), func(resource corev1alpha1.TrackedResource) bool {
 			return !resource.After
 		})...)
@@ -196,22 +197,22 @@ func (d *Delivery) RemoveUnwanted(ctx context.Context) error {
 	return d.collectGarbage(ctx, wanted)
 }
 
-// collectGarbage removes what an earlier rendering left. What cannot be removed yet does not hold up the Component: what others do with
-// objects that it does not want any more says nothing of those that it wants.
+// collectGarbage prunes the leftovers of earlier renderings. An object that cannot be deleted yet does not block the
+// Component, because it has no bearing on the desired objects.
 func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.TrackedResource) error {
 	if err := d.TrackDeferred(ctx); err != nil {
 		return err
 	}
-	ofSteps := slices.DeleteFunc(slices.Clone(d.ledger.Resources), func(resource corev1alpha1.TrackedResource) bool {
-		return !isOfStep(resource) || !d.KeepsStep(resource.Step)
+	stepResources := slices.DeleteFunc(slices.Clone(d.ledger.Resources), func(resource corev1alpha1.TrackedResource) bool {
+		return !isStepResource(resource) || !d.KeepsStep(resource.Step)
 	})
-	leftover := d.ledger.Leftover(append(ofSteps, wanted...))
+	leftover := d.ledger.Leftover(append(stepResources, wanted...))
 	if len(leftover) == 0 {
 		return nil
 	}
 	d.announceExtras(nil, leftover)
 	removal := d.applier().Prune(ctx, d.owner, leftover, d.States)
-	d.leave(removal.Left)
+	d.setRemaining(removal.Left)
 	d.awaitUsers(ctx, removal.Left)
 	ledger, err := d.Trackers.Drop(ctx, d.ledger, removal.Gone)
 	if err != nil {
@@ -221,10 +222,11 @@ func (d *Delivery) collectGarbage(ctx context.Context, wanted []corev1alpha1.Tra
 	return nil
 }
 
-// leave notes what could not be removed yet. Its event brings the Component back, unless a right is missing.
-func (d *Delivery) leave(left apply.Failures) {
-	d.Left = left
-	if len(left) > 0 {
+// setRemaining records the objects that could not be removed yet. It requests a requeue, since granting a permission
+// triggers no event.
+func (d *Delivery) setRemaining(remaining apply.Failures) {
+	d.Left = remaining
+	if len(remaining) > 0 {
 		d.recheckIn(deniedRecheck)
 	}
 }

@@ -41,8 +41,8 @@ var statefulKinds = []schema.GroupVersionKind{
 	corev1.SchemeGroupVersion.WithKind("ConfigMap"),
 }
 
-// Existing returns the live objects of any Component that had this name, among the kinds of the tracker, outputs and statefulKinds. It goes
-// by labels, since a restore of a namespace does not bring the tracker back.
+// Existing returns the live objects of any Component that had this name, among the kinds of the tracker, outputs and
+// statefulKinds. It selects by labels, since restoring a namespace does not restore the tracker.
 func (d *Delivery) Existing(ctx context.Context, outputs []cue.Output) ([]metav1.PartialObjectMetadata, error) {
 	type collection struct {
 		kind      schema.GroupVersionKind
@@ -53,8 +53,8 @@ func (d *Delivery) Existing(ctx context.Context, outputs []cue.Output) ([]metav1
 		searched.Insert(collection{kind, d.owner.Namespace})
 	}
 	rendered, _ := apply.Resolve(d.Mapper, outputs, d.owner.Namespace) // an unknown kind has no objects
-	for _, one := range rendered {
-		searched.Insert(collection{one.Output.Object.GroupVersionKind(), one.Key.Namespace})
+	for _, target := range rendered {
+		searched.Insert(collection{target.Output.Object.GroupVersionKind(), target.Key.Namespace})
 	}
 	if d.ledger != nil {
 		for _, resource := range d.ledger.Resources {
@@ -64,22 +64,22 @@ func (d *Delivery) Existing(ctx context.Context, outputs []cue.Output) ([]metav1
 		}
 	}
 	var found []metav1.PartialObjectMetadata
-	for one := range searched {
+	for target := range searched {
 		list := &metav1.PartialObjectMetadataList{}
-		list.SetGroupVersionKind(one.kind.GroupVersion().WithKind(one.kind.Kind + "List"))
-		options := []client.ListOption{client.InNamespace(one.namespace), client.MatchingLabels{corev1alpha1.ComponentNameLabel: d.owner.Name}}
+		list.SetGroupVersionKind(target.kind.GroupVersion().WithKind(target.kind.Kind + "List"))
+		options := []client.ListOption{client.InNamespace(target.namespace), client.MatchingLabels{corev1alpha1.ComponentNameLabel: d.owner.Name}}
 		err := d.SpokeReader.List(ctx, list, options...)
 		if apierrors.IsForbidden(err) {
 			err = d.identity.Actor.Client.List(ctx, list, options...)
 		}
-		if apierrors.IsForbidden(err) && !slices.Contains(statefulKinds, one.kind) {
+		if apierrors.IsForbidden(err) && !slices.Contains(statefulKinds, target.kind) {
 			continue // a step may grant the permission; otherwise applying reports it
 		}
 		if client.IgnoreNotFound(err) != nil {
-			return nil, fmt.Errorf("listing objects of kind %s: %w", one.kind.Kind, err)
+			return nil, fmt.Errorf("listing objects of kind %s: %w", target.kind.Kind, err)
 		}
 		for _, live := range list.Items {
-			if live.SetGroupVersionKind(one.kind); d.isLiveAndOurs(&live) {
+			if live.SetGroupVersionKind(target.kind); d.isLiveAndOurs(&live) {
 				found = append(found, live)
 			}
 		}

@@ -1,5 +1,3 @@
-// Package delivery keeps the objects of a Component on its cluster as they are rendered: it records, watches and applies them, and removes
-// what is not wanted any more.
 package delivery
 
 import (
@@ -28,28 +26,29 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Watcher shows the kinds that Components use, and wakes the Components.
+// Watcher caches the kinds that Components use, and enqueues Components when their objects change.
 type Watcher interface {
 	// Use watches kinds for as long as component uses them. It returns those that cannot be watched, each with the reason.
 	Use(ctx context.Context, component types.NamespacedName, kinds []schema.GroupVersionKind) map[schema.GroupVersionKind]error
-	// Get gives the live object of a kind in use, or nil. It must not be changed.
+	// Get returns the cached object of a kind in use, or nil. It must not be modified.
 	Get(ctx context.Context, kind schema.GroupVersionKind, key object.Key) (*unstructured.Unstructured, error)
-	// Await wakes component when an object of another Component, as it was seen, changes.
+	// Await enqueues component once another Component's object differs from seen.
 	Await(ctx context.Context, component types.NamespacedName, seen *unstructured.Unstructured)
-	// OwnedBy gives all objects of owner that the watches show, of these kinds among others.
+	// OwnedBy returns all cached objects of owner. It covers at least the given kinds.
 	OwnedBy(ctx context.Context, owner object.Owner, kinds []schema.GroupVersionKind) ([]*unstructured.Unstructured, error)
-	// Observe gives an object that component reads and does not own, or nil. It must not be changed, and wakes component from then on.
+	// Observe returns an object that component reads but does not own, or nil, and starts watching it. It must not be
+	// modified.
 	Observe(ctx context.Context, component types.NamespacedName, kind schema.GroupVersionKind, key object.Key) (*unstructured.Unstructured, error)
-	// ObserveOnly gives up all that component observed but these.
+	// ObserveOnly stops all observations of component except those of rendered.
 	ObserveOnly(component types.NamespacedName, rendered []*unstructured.Unstructured)
-	// Forget gives up what a Component that is gone used.
+	// Forget releases the watches of a deleted Component.
 	Forget(ctx context.Context, component types.NamespacedName)
 }
 
 // Deliverer delivers the objects of all Components of a cluster. Fields are required unless noted.
 type Deliverer struct {
 	Mapper meta.RESTMapper
-	// SpokeReader reads past every cache, with the agent's own rights.
+	// SpokeReader bypasses the cache, and uses the agent's own permissions.
 	SpokeReader client.Reader
 	Trackers    *tracker.Store
 	Applier     *apply.Applier
@@ -63,23 +62,23 @@ type Deliverer struct {
 	// Jobs may be nil. Jobs are applied like other objects then.
 	Jobs *jobrun.Recorder
 
-	readable readable
+	readable permissionCache
 }
 
-// Delivery is what one pass over a Component knows of its objects and does to them.
+// Delivery manages the objects of one Component during one reconcile.
 type Delivery struct {
-	// States are the objects that were applied, or found as they are rendered.
+	// States lists the objects that were applied or found up to date.
 	States []apply.State
-	// Left is what is not rendered any more and is still there.
+	// Left lists the objects that are no longer rendered but still exist.
 	Left apply.Failures
-	// Repaired is what was wrong with the tracker and is written anew, or nil.
+	// Repaired describes the damage of a tracker that was rebuilt, or is nil.
 	Repaired error
-	// RecheckAfter is when to look again though no watch tells, or 0.
+	// RecheckAfter is the requeue delay, or 0.
 	RecheckAfter time.Duration
 
-	// KeepsStep tells whether what the workflow step of that ID applied is to stay.
+	// KeepsStep reports whether the objects of a workflow step are kept.
 	KeepsStep func(id string) bool
-	// WithJobs makes Jobs wake the Component, as it must be while its workflow runs.
+	// WithJobs enables the watch on Jobs, which a running workflow needs.
 	WithJobs bool
 	// NamespaceGoes is set if the Component is deleted with its namespace. Nothing waits for successors then.
 	NamespaceGoes bool
@@ -87,7 +86,7 @@ type Delivery struct {
 	WasDelivered bool
 	// KeepsDrift is set while drift repair is paused.
 	KeepsDrift bool
-	// Runs are those of the Component's Jobs. It is nil if Jobs is.
+	// Runs tracks the Component's Jobs. It is nil if Jobs is.
 	Runs *jobrun.Runs
 
 	*Deliverer
@@ -95,39 +94,39 @@ type Delivery struct {
 	owner     object.Owner
 	identity  identity.Identity
 	ledger    *tracker.Ledger
-	// rendering is what was applied, and wanted are its objects as the tracker holds them.
+	// rendering is the applied rendering, and wanted its tracker entries.
 	rendering *render.Rendering
 	wanted    tracker.Wanted
-	// observed are the rendered objects that are only read.
+	// observed lists the read-only outputs.
 	observed []*unstructured.Unstructured
 	// users keep leftovers from being pruned.
 	users []*unstructured.Unstructured
-	// mayHaveLostRuns is mayLack at the start of the pass.
+	// mayHaveLostRuns is the result of mayBeIncomplete at the start of the reconcile.
 	mayHaveLostRuns bool
 	// usesLedger is set once the kinds in the ledger are watched.
 	usesLedger bool
 }
 
-// Begin makes the Delivery of one pass over component.
-func (d *Deliverer) Begin(ctx context.Context, component *corev1alpha1.Component, by identity.Identity) (*Delivery, error) {
-	begun := &Delivery{Deliverer: d, component: component, owner: object.OwnerFor(component), identity: by}
+// Begin returns the Delivery for one reconcile of component.
+func (d *Deliverer) Begin(ctx context.Context, component *corev1alpha1.Component, id identity.Identity) (*Delivery, error) {
+	delivery := &Delivery{Deliverer: d, component: component, owner: object.OwnerFor(component), identity: id}
 	var err error
-	begun.ledger, err = d.Trackers.Load(ctx, begun.owner)
-	if begun.ledger != nil && !component.DeletionTimestamp.IsZero() {
-		begun.wanted.Resources = slices.DeleteFunc(slices.Clone(begun.ledger.Resources), isOfStep) // no step may apply them
+	delivery.ledger, err = d.Trackers.Load(ctx, delivery.owner)
+	if delivery.ledger != nil && !component.DeletionTimestamp.IsZero() {
+		delivery.wanted.Resources = slices.DeleteFunc(slices.Clone(delivery.ledger.Resources), isStepResource) // no step may apply them
 	}
 	if d.Jobs != nil {
-		begun.beginRuns()
+		delivery.beginRuns()
 	}
-	return begun, err
+	return delivery, err
 }
 
-// IsRecorded tells whether the tracker holds a rendering already.
+// IsRecorded reports whether the tracker already holds a rendering.
 func (d *Delivery) IsRecorded(rendering *render.Rendering) bool {
 	return d.ledger != nil && d.ledger.RenderHash == rendering.Hash
 }
 
-// NoteVersions adds the versions of the tracker and of all objects to read. It is false while they are not as they are to be.
+// NoteVersions adds the versions of the tracker and all objects to read. It returns false if they have not settled.
 func (d *Delivery) NoteVersions(read versions.Read) bool {
 	if d.ledger == nil || len(d.Left) > 0 {
 		return false
@@ -141,24 +140,24 @@ func (d *Delivery) NoteVersions(read versions.Read) bool {
 		if state.Live != nil {
 			version = state.Live.GetResourceVersion()
 		}
-		shown := versions.Object{Kind: rendered.GroupVersionKind(), Key: client.ObjectKeyFromObject(rendered), Source: versions.Owned}
+		ref := versions.Object{Kind: rendered.GroupVersionKind(), Key: client.ObjectKeyFromObject(rendered), Source: versions.Owned}
 		if isReadOnly(rendered) {
-			shown.Source = versions.Observed
+			ref.Source = versions.Observed
 		}
-		read[shown] = version
+		read[ref] = version
 	}
 	return true
 }
 
-// Version is that of an object as the watches show it to component now, or "".
-func (d *Deliverer) Version(ctx context.Context, component types.NamespacedName, seen versions.Object) (string, error) {
-	key := object.Key{Group: seen.Kind.Group, Kind: seen.Kind.Kind, Namespace: seen.Key.Namespace, Name: seen.Key.Name}
+// Version returns the cached resource version of an object of component, or "".
+func (d *Deliverer) Version(ctx context.Context, component types.NamespacedName, ref versions.Object) (string, error) {
+	key := object.Key{Group: ref.Kind.Group, Kind: ref.Kind.Kind, Namespace: ref.Key.Namespace, Name: ref.Key.Name}
 	var live *unstructured.Unstructured
 	var err error
-	if seen.Source == versions.Observed {
-		live, err = d.Watcher.Observe(ctx, component, seen.Kind, key)
+	if ref.Source == versions.Observed {
+		live, err = d.Watcher.Observe(ctx, component, ref.Kind, key)
 	} else {
-		live, err = d.Watcher.Get(ctx, seen.Kind, key)
+		live, err = d.Watcher.Get(ctx, ref.Kind, key)
 	}
 	if live == nil || err != nil {
 		return "", err
@@ -166,7 +165,7 @@ func (d *Deliverer) Version(ctx context.Context, component types.NamespacedName,
 	return live.GetResourceVersion(), nil
 }
 
-// ObserveOnlyRendered ends the watches over what the Component does not read any more.
+// ObserveOnlyRendered stops watching the objects that the Component no longer reads.
 func (d *Delivery) ObserveOnlyRendered() {
 	d.Watcher.ObserveOnly(d.name(), slices.Concat(d.observed, d.users))
 }
@@ -182,7 +181,7 @@ func (d *Delivery) recheckIn(after time.Duration) {
 // Job is the kind that steps of workflows wait for.
 var Job = batchv1.SchemeGroupVersion.WithKind("Job")
 
-// Watch makes everything that the Component owns wake it, and gives the kinds that cannot be watched.
+// Watch watches all kinds that the Component owns, and returns the kinds that cannot be watched.
 func (d *Delivery) Watch(ctx context.Context) map[schema.GroupVersionKind]error {
 	return d.watch(ctx, nil)
 }
@@ -197,9 +196,9 @@ func (d *Delivery) watch(ctx context.Context, objects []apply.Object) map[schema
 			}
 		}
 	}
-	for _, one := range objects {
-		if !one.Policy.ReadOnly() {
-			kinds[one.Output.Object.GroupVersionKind()] = true
+	for _, obj := range objects {
+		if !obj.Policy.ReadOnly() {
+			kinds[obj.Output.Object.GroupVersionKind()] = true
 		}
 	}
 	if d.WithJobs {
@@ -208,13 +207,13 @@ func (d *Delivery) watch(ctx context.Context, objects []apply.Object) map[schema
 	return d.Watcher.Use(ctx, d.name(), slices.Collect(maps.Keys(kinds)))
 }
 
-// isServed tells whether the cluster knows a kind. Objects of one that it does not know any more are gone with it.
+// isServed reports whether the cluster serves a kind. The objects of a removed kind are gone with it.
 func (d *Deliverer) isServed(kind schema.GroupVersionKind) bool {
 	_, err := d.Mapper.RESTMapping(kind.GroupKind(), kind.Version)
 	return err == nil
 }
 
-// IsApplied tells whether a rendering was applied in this pass.
+// IsApplied reports whether a rendering was applied in this reconcile.
 func (d *Delivery) IsApplied(rendering *render.Rendering) bool {
 	return rendering != nil && d.rendering == rendering
 }

@@ -14,7 +14,7 @@ import (
 // staleRecheck is for a source that has changed since it was read. Its event may have come before the Component watched it.
 const staleRecheck = time.Second
 
-// awaitTools makes the Component wake when a tool that still reconciles one of its objects may have stopped.
+// awaitTools arranges a reconcile for when a tool that still reconciles one of the objects may have stopped.
 func (d *Delivery) awaitTools(ctx context.Context, failures apply.Failures) {
 	for _, failure := range failures {
 		var active *takeover.ActiveError
@@ -25,11 +25,11 @@ func (d *Delivery) awaitTools(ctx context.Context, failures apply.Failures) {
 		if active.Source == nil || slices.Contains(d.observed, active.Source.Object) {
 			continue
 		}
-		read := active.Source.Object
-		d.observed = append(d.observed, read)
+		source := active.Source.Object
+		d.observed = append(d.observed, source)
 		// If it cannot be watched, the recheck above ends the wait.
-		shown, err := d.Watcher.Observe(ctx, d.name(), read.GroupVersionKind(), object.KeyOf(read))
-		if err == nil && (shown == nil || shown.GetResourceVersion() != read.GetResourceVersion()) {
+		cached, err := d.Watcher.Observe(ctx, d.name(), source.GroupVersionKind(), object.KeyOf(source))
+		if err == nil && (cached == nil || cached.GetResourceVersion() != source.GetResourceVersion()) {
 			d.recheckIn(staleRecheck)
 		}
 	}

@@ -6,7 +6,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
-// Ignored finds the fields of the Component's objects that others own. The result stays valid after the pass.
+// Ignored returns the fields of the Component's objects that other writers own. The result stays valid after the
+// reconcile.
 func (d *Delivery) Ignored() ignore.Fields {
 	fields := ignore.Fields{Rules: d.component.Spec.IgnoreFields}
 	if index, component := d.Autoscalers, d.name(); index != nil {

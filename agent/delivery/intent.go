@@ -23,7 +23,7 @@ func (d *Delivery) guard() custody.Guard {
 	return custody.Guard{Board: d.Board, Owner: d.owner, Agent: d.SpokeReader, Actor: d.identity.Actor.Client, Alone: d.NamespaceGoes}
 }
 
-// Announce tells the other Components which objects a rendering has. isFinal is false if a workflow may still change it.
+// Announce publishes the objects of a rendering on the board. isFinal is false if a workflow may still change it.
 func (d *Delivery) Announce(rendering *render.Rendering, isFinal bool) {
 	outputs, children := make(map[object.Key]bool, len(rendering.Outputs)), map[types.NamespacedName]string{}
 	for _, output := range rendering.Outputs {
@@ -40,7 +40,7 @@ func (d *Delivery) Announce(rendering *render.Rendering, isFinal bool) {
 	d.Board.Update(d.owner, func(intent *custody.Intent) {
 		if !intent.Rendered {
 			intent.Extras = keysOf(slices.DeleteFunc(d.Tracked(), func(resource corev1alpha1.TrackedResource) bool {
-				return !resource.After && !isOfStep(resource)
+				return !resource.After && !isStepResource(resource)
 			}))
 		}
 		if !isComplete { // what is missing may be among the last known outputs
@@ -56,7 +56,7 @@ func (d *Delivery) announceExtras(added, dropped []corev1alpha1.TrackedResource)
 	})
 }
 
-// Tracked returns a copy of what the tracker lists.
+// Tracked returns a copy of the tracker's entries.
 func (d *Delivery) Tracked() []corev1alpha1.TrackedResource {
 	if d.ledger == nil {
 		return nil

@@ -17,7 +17,7 @@ const (
 	userChangedRecheck = time.Second
 )
 
-// awaitUsers makes the pods and workloads that keep objects from being pruned wake the Component.
+// awaitUsers watches the pods and workloads that keep objects from being pruned.
 func (d *Delivery) awaitUsers(ctx context.Context, left apply.Failures) {
 	d.users = nil
 	for _, failure := range left {

@@ -15,7 +15,7 @@ import (
 
 // beginRuns must come before the tracker is written, which hides that it was lost.
 func (d *Delivery) beginRuns() {
-	d.mayHaveLostRuns = d.mayLack()
+	d.mayHaveLostRuns = d.mayBeIncomplete()
 	d.Runs = d.Jobs.Begin(d.owner, func(ctx context.Context, jobs []corev1alpha1.JobRun) error {
 		ledger, err := d.Trackers.SaveJobs(ctx, d.owner, d.ledger, jobs)
 		if err == nil {
@@ -31,18 +31,18 @@ func (d *Delivery) beginRuns() {
 // expectJobs makes the Jobs among objects run once. It must come before they are recorded: a Job that the tracker lists without a run was
 // applied by an earlier agent.
 func (d *Delivery) expectJobs(ctx context.Context, objects []apply.Object) error {
-	for i, wanted := range objects {
-		if d.Jobs == nil || !jobrun.IsJob(wanted.Key) || wanted.Policy.ReadOnly() {
+	for i, desired := range objects {
+		if d.Jobs == nil || !jobrun.IsJob(desired.Key) || desired.Policy.ReadOnly() {
 			continue
 		}
 		objects[i].Runs = d.Runs
-		isKnown, err := d.Runs.Want(ctx, wanted.Key)
-		switch version := jobrun.Version(wanted.Output.Object); {
+		isKnown, err := d.Runs.Want(ctx, desired.Key)
+		switch version := jobrun.Version(desired.Output.Object); {
 		case err != nil || isKnown:
-		case wanted.Applied || d.WasDelivered && (d.mayHaveLostRuns || slices.ContainsFunc(d.Tracked(), isTracked(wanted.Key))):
-			_, err = d.Runs.Assume(ctx, wanted.Output.Object, version)
+		case desired.Applied || d.WasDelivered && (d.mayHaveLostRuns || slices.ContainsFunc(d.Tracked(), isTracked(desired.Key))):
+			_, err = d.Runs.Assume(ctx, desired.Output.Object, version)
 		default:
-			err = d.Runs.Expect(ctx, wanted.Key, version)
+			err = d.Runs.Expect(ctx, desired.Key, version)
 		}
 		if err != nil {
 			return err
@@ -51,8 +51,8 @@ func (d *Delivery) expectJobs(ctx context.Context, objects []apply.Object) error
 	return nil
 }
 
-// endedJob returns a rendered Job with its recorded status, or nil if it has no result.
-func (d *Delivery) endedJob(ctx context.Context, key object.Key, rendered *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+// finishedJob returns a rendered Job with its recorded status, or nil if it has no result.
+func (d *Delivery) finishedJob(ctx context.Context, key object.Key, rendered *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if d.Jobs == nil || !jobrun.IsJob(key) {
 		return nil, nil
 	}

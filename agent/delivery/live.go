@@ -12,8 +12,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Live is what the tracker holds under the identity of a rendered object, as the watch shows it, or nil. It is a render.Live: nothing is
-// watched for it before it is asked.
+// Live implements render.Live. It returns the cached state of a rendered object that is tracked or read-only, or nil.
+// Watches start lazily, on the first call.
 func (d *Delivery) Live(ctx context.Context, rendered *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if isReadOnly(rendered) {
 		return d.observe(ctx, rendered)
@@ -22,7 +22,7 @@ func (d *Delivery) Live(ctx context.Context, rendered *unstructured.Unstructured
 		return nil, nil
 	}
 	if !d.usesLedger {
-		d.Watch(ctx) // of those that cannot be watched, nothing is live
+		d.Watch(ctx) // kinds that cannot be watched have no live values
 	}
 	key := object.KeyOf(rendered)
 	// A missing namespace is the Component's own, unless the kind has none.
@@ -44,7 +44,7 @@ func (d *Delivery) Live(ctx context.Context, rendered *unstructured.Unstructured
 		return nil, err
 	}
 	if live == nil {
-		return d.endedJob(ctx, key, rendered)
+		return d.finishedJob(ctx, key, rendered)
 	}
 	if !object.IsOwnedBy(live.GetLabels(), d.owner) && !slices.Contains(object.Sharers(live.GetAnnotations()), d.owner) {
 		return nil, nil
@@ -52,7 +52,7 @@ func (d *Delivery) Live(ctx context.Context, rendered *unstructured.Unstructured
 	return live, nil
 }
 
-// observe is what is live of an object that is only read. What cannot be resolved is said when it comes to be applied.
+// observe returns the live state of a read-only object. Resolution errors are reported later, by the apply.
 func (d *Delivery) observe(ctx context.Context, rendered *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	objects, unknown := apply.Resolve(d.Mapper, []cue.Output{{Object: rendered.DeepCopy()}}, d.component.Namespace)
 	if len(unknown) > 0 {

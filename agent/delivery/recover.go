@@ -17,10 +17,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// recovered are resources with what the Component owns beside them that its tracker should name and does not: somebody deleted or edited
-// that. What is not found stays for good: the agent watches the kinds that are in use, and no others.
-func (d *Delivery) recovered(ctx context.Context, resources []corev1alpha1.TrackedResource) ([]corev1alpha1.TrackedResource, error) {
-	if !d.mayLack() {
+// withRecovered appends to resources the owned objects that are missing from a deleted or edited tracker. Only kinds in
+// use are watched, so objects of other kinds are not found and are never pruned.
+func (d *Delivery) withRecovered(ctx context.Context, resources []corev1alpha1.TrackedResource) ([]corev1alpha1.TrackedResource, error) {
+	if !d.mayBeIncomplete() {
 		return resources, nil
 	}
 	var kinds []schema.GroupVersionKind
@@ -44,27 +44,27 @@ func (d *Delivery) recovered(ctx context.Context, resources []corev1alpha1.Track
 		}
 		if applied {
 			resource := object.Tracked(live)
-			resource.SpecHash = "" // that it is there does not say that it was rendered so
+			resource.SpecHash = "" // the live spec is not necessarily the rendered one
 			resource.Step = live.GetLabels()[corev1alpha1.StepLabel]
 			resource.Retain = retain.Is(live)
-			resource.After = resource.Step == "" // else what a post trait added would go until the Component is healthy
+			resource.After = resource.Step == "" // otherwise objects of post traits would be pruned until the Component is healthy
 			resources = append(resources, resource)
 		}
 	}
 	return resources, nil
 }
 
-// mayLack reports whether the tracker of a Component that was processed before may be incomplete. A lost tracker can be written again
-// by a workflow step, or before a watch has listed its kind. So the search goes on until a whole rendering is recorded, which happens only
-// when all of its kinds are listed.
-func (d *Delivery) mayLack() bool {
+// mayBeIncomplete reports whether the tracker of a previously processed Component may lack objects. A lost tracker can
+// be recreated by a workflow step, or before a watch has synced. Recovery therefore continues until a whole rendering
+// is recorded, which requires all of its kinds to be synced.
+func (d *Delivery) mayBeIncomplete() bool {
 	if d.ledger == nil {
 		return d.component.Status.Lifecycle != nil
 	}
 	return d.recordedHash() == ""
 }
 
-// recordedHash is the hash of the whole rendering that the tracker lists, or "" if it may list only a part.
+// recordedHash returns the hash of the rendering in the tracker, or "" if its list may be partial.
 func (d *Delivery) recordedHash() string {
 	if d.ledger == nil || d.ledger.IsEdited() {
 		return ""
@@ -72,8 +72,8 @@ func (d *Delivery) recordedHash() string {
 	return d.ledger.RenderHash
 }
 
-// hasApplied tells whether the agent applied an object for the Component. Labels alone do not say so: a copy of an object that a person
-// makes has them too.
+// hasApplied reports whether the agent applied an object for the Component. Labels are not enough, since a user's copy
+// has them too.
 func (d *Delivery) hasApplied(ctx context.Context, live *unstructured.Unstructured) (bool, error) {
 	found := &metav1.PartialObjectMetadata{}
 	found.SetGroupVersionKind(live.GroupVersionKind())
@@ -82,7 +82,7 @@ func (d *Delivery) hasApplied(ctx context.Context, live *unstructured.Unstructur
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("reading who applied %s: %w", object.KeyOf(live), err)
+		return false, fmt.Errorf("reading the field managers of %s: %w", object.KeyOf(live), err)
 	}
 	return object.IsOwnedBy(found.Labels, d.owner) && slices.ContainsFunc(found.ManagedFields, func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager == apply.FieldManager && entry.Operation == metav1.ManagedFieldsOperationApply

@@ -7,8 +7,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/tracker"
 )
 
-// Remove deletes all that the Component owns, and then its tracker. It gives what is still there; the error is about what has to be tried
-// again.
+// Remove deletes all objects of the Component, and then its tracker. It returns the objects that remain, and an error
+// if a retry is needed.
 func (d *Delivery) Remove(ctx context.Context) (apply.Failures, error) {
 	if err := d.TrackDeferred(ctx); err != nil {
 		return nil, err
@@ -16,12 +16,12 @@ func (d *Delivery) Remove(ctx context.Context) (apply.Failures, error) {
 	if err := d.recoverLedger(ctx); err != nil || d.ledger == nil {
 		return nil, err
 	}
-	d.Watch(ctx) // removal reads for itself, and is tried again where nothing can be seen
+	d.Watch(ctx) // errors are harmless: removal uses live reads, and is requeued
 	removal := d.applier().Remove(ctx, d.owner, d.ledger.Resources)
-	if d.leave(removal.Left); len(removal.Left) > 0 {
+	if d.setRemaining(removal.Left); len(removal.Left) > 0 {
 		return removal.Left, removal.Left.Retry()
 	}
-	d.noteDamage()
+	d.recordDamage()
 	if err := d.Trackers.Delete(ctx, d.ledger); err != nil {
 		return nil, err
 	}
@@ -29,16 +29,16 @@ func (d *Delivery) Remove(ctx context.Context) (apply.Failures, error) {
 	return nil, nil
 }
 
-// IsEmpty tells whether the Component owns nothing.
+// IsEmpty reports whether the Component owns nothing.
 func (d *Delivery) IsEmpty() bool { return d.ledger == nil }
 
-// recoverLedger adds to the tracker what it should name and does not.
+// recoverLedger adds missing owned objects to the tracker.
 func (d *Delivery) recoverLedger(ctx context.Context) error {
-	held := tracker.Wanted{Hash: d.recordedHash(), Resources: d.Tracked()}
-	resources, err := d.recovered(ctx, held.Resources)
-	if err != nil || len(resources) == len(held.Resources) {
+	wanted := tracker.Wanted{Hash: d.recordedHash(), Resources: d.Tracked()}
+	resources, err := d.withRecovered(ctx, wanted.Resources)
+	if err != nil || len(resources) == len(wanted.Resources) {
 		return err
 	}
-	held.Resources = resources
-	return d.record(ctx, held)
+	wanted.Resources = resources
+	return d.record(ctx, wanted)
 }

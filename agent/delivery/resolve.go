@@ -19,8 +19,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// prepare completes outputs by what the cluster and the tracker know of them, and makes sure that they can be seen once they are applied.
-// Those of a kind that cannot be watched are failures: they are neither recorded nor applied, so that nothing of them is ever left.
+// prepare resolves outputs against the cluster and the tracker, and watches their kinds. An output whose kind cannot be
+// watched is a failure: it is neither recorded nor applied, so it cannot leak.
 func (d *Delivery) prepare(ctx context.Context, outputs []cue.Output) ([]apply.Object, apply.Failures) {
 	resolved, failures := apply.Resolve(d.Mapper, outputs, d.component.Namespace)
 	unwatched := d.watch(ctx, resolved)
@@ -28,25 +28,25 @@ func (d *Delivery) prepare(ctx context.Context, outputs []cue.Output) ([]apply.O
 		d.recheckIn(deniedRecheck)
 	}
 	ignored := d.Ignored()
-	for _, one := range resolved {
-		ignored = ignored.With(one.Output.Object)
+	for _, obj := range resolved {
+		ignored = ignored.With(obj.Output.Object)
 	}
 	objects := make([]apply.Object, 0, len(resolved))
-	for _, one := range resolved {
+	for _, obj := range resolved {
 		var err error
-		if one.Policy.ReadOnly() {
-			d.observed = append(d.observed, one.Output.Object)
-			err = d.checkReadable(ctx, one.Output.Object)
-		} else if err = unwatched[one.Output.Object.GroupVersionKind()]; err == nil {
-			one.Ignored, err = ignored.Of(ctx, one.Output.Object)
+		if obj.Policy.ReadOnly() {
+			d.observed = append(d.observed, obj.Output.Object)
+			err = d.checkReadable(ctx, obj.Output.Object)
+		} else if err = unwatched[obj.Output.Object.GroupVersionKind()]; err == nil {
+			obj.Ignored, err = ignored.Of(ctx, obj.Output.Object)
 		}
 		if err != nil {
-			failures = append(failures, apply.Failure{Key: one.Key, Err: err})
+			failures = append(failures, apply.Failure{Key: obj.Key, Err: err})
 			continue
 		}
-		one.Applied = one.Policy.Once && d.wasApplied(one.Key)
-		one.KeepsDrift, one.WasDelivered = d.KeepsDrift, d.KeepsDrift && d.WasDelivered && d.ledger != nil && slices.ContainsFunc(d.ledger.Resources, isTracked(one.Key))
-		objects = append(objects, one)
+		obj.Applied = obj.Policy.Once && d.wasApplied(obj.Key)
+		obj.KeepsDrift, obj.WasDelivered = d.KeepsDrift, d.KeepsDrift && d.WasDelivered && d.ledger != nil && slices.ContainsFunc(d.ledger.Resources, isTracked(obj.Key))
+		objects = append(objects, obj)
 	}
 	return objects, failures
 }
@@ -63,9 +63,9 @@ func (d *Delivery) checkReadable(ctx context.Context, rendered *unstructured.Uns
 	if account.Name == "" || d.readable.has(account, key, time.Now()) {
 		return nil
 	}
-	there := &metav1.PartialObjectMetadata{}
-	there.SetGroupVersionKind(rendered.GroupVersionKind())
-	err := d.identity.Actor.Client.Get(ctx, client.ObjectKeyFromObject(rendered), there)
+	probe := &metav1.PartialObjectMetadata{}
+	probe.SetGroupVersionKind(rendered.GroupVersionKind())
+	err := d.identity.Actor.Client.Get(ctx, client.ObjectKeyFromObject(rendered), probe)
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("reading it: %w", err)
 	}
@@ -73,14 +73,14 @@ func (d *Delivery) checkReadable(ctx context.Context, rendered *unstructured.Uns
 	return nil
 }
 
-// maxReadable bounds what is remembered of what accounts may read.
+// maxReadable bounds the size of a permissionCache.
 const maxReadable = 4096
 
 // readableTTL bounds how long a revoked permission goes unnoticed.
 const readableTTL = 5 * time.Minute
 
-// readable are objects that accounts may read. The zero value is ready for use.
-type readable struct {
+// permissionCache remembers which objects accounts may read. The zero value is ready for use.
+type permissionCache struct {
 	once  sync.Once
 	cache *lru.Cache
 }
@@ -90,16 +90,16 @@ type permission struct {
 	key     object.Key
 }
 
-func (r *readable) known() *lru.Cache {
-	r.once.Do(func() { r.cache = lru.New(maxReadable) })
-	return r.cache
+func (c *permissionCache) entries() *lru.Cache {
+	c.once.Do(func() { c.cache = lru.New(maxReadable) })
+	return c.cache
 }
 
-func (r *readable) has(account types.NamespacedName, key object.Key, now time.Time) bool {
-	checked, ok := r.known().Get(permission{account, key})
+func (c *permissionCache) has(account types.NamespacedName, key object.Key, now time.Time) bool {
+	checked, ok := c.entries().Get(permission{account, key})
 	return ok && now.Sub(checked.(time.Time)) < readableTTL
 }
 
-func (r *readable) add(account types.NamespacedName, key object.Key, now time.Time) {
-	r.known().Add(permission{account, key}, now)
+func (c *permissionCache) add(account types.NamespacedName, key object.Key, now time.Time) {
+	c.entries().Add(permission{account, key}, now)
 }

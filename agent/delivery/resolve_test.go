@@ -10,7 +10,7 @@ import (
 )
 
 func TestReadPermissionExpires(t *testing.T) {
-	var cache readable
+	var cache permissionCache
 	account, key, checked := types.NamespacedName{Namespace: "shop", Name: "deployer"}, object.Key{Name: "settings"}, time.Unix(0, 0)
 	cache.add(account, key, checked)
 	if !cache.has(account, key, checked.Add(readableTTL-time.Second)) {

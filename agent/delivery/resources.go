@@ -11,16 +11,16 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// resourcesOf is what the tracker is to hold of objects. What is only read is not among it. Specs of Components are vouched for only by one
-// that is of the hub's making: what a person had it render before must not get the agent's rights with it.
+// resourcesOf returns the tracker entries for objects, excluding read-only ones. Only a dispatched Component records
+// the spec hashes of its children: children that a user had it render earlier must not inherit the agent's permissions.
 func (d *Delivery) resourcesOf(objects []apply.Object) []corev1alpha1.TrackedResource {
 	resources := make([]corev1alpha1.TrackedResource, 0, len(objects))
-	for _, one := range objects {
-		if one.Policy.ReadOnly() {
+	for _, obj := range objects {
+		if obj.Policy.ReadOnly() {
 			continue
 		}
-		resource := object.Tracked(one.Output.Object)
-		resource.Retain, resource.Applied = one.Policy.Retain, one.Applied
+		resource := object.Tracked(obj.Output.Object)
+		resource.Retain, resource.Applied = obj.Policy.Retain, obj.Applied
 		if resource.SpecHash = d.Hasher.Rehash(resource.SpecHash); !d.identity.Dispatched {
 			resource.SpecHash = ""
 		}
@@ -29,9 +29,9 @@ func (d *Delivery) resourcesOf(objects []apply.Object) []corev1alpha1.TrackedRes
 	return resources
 }
 
-// releasedByReading are the objects that the Component owns and only reads from now on. They are let go of, and not deleted, whenever that
-// comes to pass.
-func (d *Delivery) releasedByReading() []corev1alpha1.TrackedResource {
+// nowReadOnly returns the tracked objects whose outputs have become read-only. They are marked as retained, so that
+// pruning orphans them instead of deleting them.
+func (d *Delivery) nowReadOnly() []corev1alpha1.TrackedResource {
 	if d.ledger == nil {
 		return nil
 	}
@@ -45,31 +45,31 @@ func (d *Delivery) releasedByReading() []corev1alpha1.TrackedResource {
 	return released
 }
 
-// noteApplied marks the resources that are applied once and have been, and tells which of the others are as they are wanted now. One that
-// is applied once may keep a spec that was rendered before, unless it was applied just now.
-func noteApplied(wanted *tracker.Wanted, objects []apply.Object, states []apply.State) {
+// markApplied flags the apply-once resources that have been applied, and sets wanted.Applied to the objects that match
+// their rendering. An apply-once object may still have an earlier spec, unless it was just written.
+func markApplied(wanted *tracker.Wanted, objects []apply.Object, states []apply.State) {
 	wanted.Applied = map[object.Key]bool{}
 	written := map[object.Key]bool{}
 	for _, state := range states {
 		key := object.KeyOf(state.Output.Object)
 		wanted.Applied[key], written[key] = true, state.Written
 	}
-	for _, one := range objects {
-		if !one.Policy.Once || !wanted.Applied[one.Key] {
+	for _, obj := range objects {
+		if !obj.Policy.Once || !wanted.Applied[obj.Key] {
 			continue
 		}
-		if !written[one.Key] {
-			delete(wanted.Applied, one.Key)
+		if !written[obj.Key] {
+			delete(wanted.Applied, obj.Key)
 		}
 		for i := range wanted.Resources {
-			if object.KeyOfTracked(wanted.Resources[i]) == one.Key {
+			if object.KeyOfTracked(wanted.Resources[i]) == obj.Key {
 				wanted.Resources[i].Applied = true
 			}
 		}
 	}
 }
 
-func isOfStep(resource corev1alpha1.TrackedResource) bool { return resource.Step != "" }
+func isStepResource(resource corev1alpha1.TrackedResource) bool { return resource.Step != "" }
 
 func isReadOnly(rendered *unstructured.Unstructured) bool {
 	return rendered.GetAnnotations()[corev1alpha1.OwnershipAnnotation] == corev1alpha1.OwnershipReadOnly
@@ -80,5 +80,5 @@ func isTracked(key object.Key) func(corev1alpha1.TrackedResource) bool {
 }
 
 func isObject(key object.Key) func(*unstructured.Unstructured) bool {
-	return func(one *unstructured.Unstructured) bool { return object.KeyOf(one) == key }
+	return func(obj *unstructured.Unstructured) bool { return object.KeyOf(obj) == key }
 }

@@ -14,22 +14,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// configObject is a resolved ConfigMap with a policy.
+// configObject returns a resolved ConfigMap with a policy.
 func configObject(name string, policy apply.Policy) apply.Object {
-	made := &unstructured.Unstructured{Object: map[string]any{}}
-	made.SetAPIVersion("v1")
-	made.SetKind("ConfigMap")
-	made.SetNamespace("shop")
-	made.SetName(name)
-	return apply.Object{Output: cue.Output{Name: name, Object: made}, Key: object.KeyOf(made), Policy: policy}
+	obj := &unstructured.Unstructured{Object: map[string]any{}}
+	obj.SetAPIVersion("v1")
+	obj.SetKind("ConfigMap")
+	obj.SetNamespace("shop")
+	obj.SetName(name)
+	return apply.Object{Output: cue.Output{Name: name, Object: obj}, Key: object.KeyOf(obj), Policy: policy}
 }
 
 func configResource(name string) corev1alpha1.TrackedResource {
 	return corev1alpha1.TrackedResource{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}
 }
 
-// undelivered is a Delivery that knows nothing yet.
-func undelivered() *Delivery { return &Delivery{Deliverer: &Deliverer{Hasher: keyedhash.New(nil)}} }
+func emptyDelivery() *Delivery { return &Delivery{Deliverer: &Deliverer{Hasher: keyedhash.New(nil)}} }
 
 func TestResourcesOf(t *testing.T) {
 	past := configObject("past", apply.Policy{Once: true})
@@ -40,17 +39,17 @@ func TestResourcesOf(t *testing.T) {
 	}
 	want := []corev1alpha1.TrackedResource{configResource("plain"), configResource("past"), configResource("retained")}
 	want[1].Applied, want[2].Retain = true, true
-	if diff := cmp.Diff(want, undelivered().resourcesOf(objects)); diff != "" {
+	if diff := cmp.Diff(want, emptyDelivery().resourcesOf(objects)); diff != "" {
 		t.Errorf("resources (-want +got):\n%s", diff)
 	}
 }
 
-func TestNoteApplied(t *testing.T) {
+func TestMarkApplied(t *testing.T) {
 	once, failed, always := configObject("once", apply.Policy{Once: true}), configObject("failed", apply.Policy{Once: true}), configObject("always", apply.Policy{})
 	written := configObject("written", apply.Policy{Once: true})
 	objects := []apply.Object{once, written, failed, always}
-	wanted := tracker.Wanted{Resources: undelivered().resourcesOf(objects)}
-	noteApplied(&wanted, objects, []apply.State{{Output: once.Output}, {Output: written.Output, Written: true}, {Output: always.Output}})
+	wanted := tracker.Wanted{Resources: emptyDelivery().resourcesOf(objects)}
+	markApplied(&wanted, objects, []apply.State{{Output: once.Output}, {Output: written.Output, Written: true}, {Output: always.Output}})
 	want := tracker.Wanted{
 		Resources: []corev1alpha1.TrackedResource{
 			configResource("once"), configResource("written"), configResource("failed"), configResource("always"),
@@ -59,7 +58,7 @@ func TestNoteApplied(t *testing.T) {
 	}
 	want.Resources[0].Applied, want.Resources[1].Applied = true, true
 	if diff := cmp.Diff(want, wanted); diff != "" {
-		t.Errorf("what is recorded (-want +got):\n%s", diff)
+		t.Errorf("tracker entries (-want +got):\n%s", diff)
 	}
 	ledger := &tracker.Ledger{Resources: wanted.Resources}
 	for _, tc := range []struct {
