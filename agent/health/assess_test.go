@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-func TestLimitsOfADefinitionsIsHealthy(t *testing.T) {
+func TestAssessMandatory(t *testing.T) {
 	for fields, want := range map[string]string{
 		`metadata: {generation: 2}, status: {conditions: [{type: Ready, status: "False", observedGeneration: 2}]}`: "",
 		`metadata: {generation: 2}, status: {conditions: [{type: Ready, status: "True", observedGeneration: 1}]}`:  "refers to generation 1 of 2",
@@ -19,7 +19,7 @@ func TestLimitsOfADefinitionsIsHealthy(t *testing.T) {
 		if err := yaml.Unmarshal([]byte("{apiVersion: example.com/v1, kind: Door, "+fields+"}"), live); err != nil {
 			t.Fatal(err)
 		}
-		if got := besideDefinition([]Object{{Live: live}}); got.Healthy != (want == "") || !strings.Contains(got.Message, want) {
+		if got := assessMandatory([]Object{{Live: live}}); got.Healthy != (want == "") || !strings.Contains(got.Message, want) {
 			t.Errorf("%s: got %+v, want %q", fields, got, want)
 		}
 	}

@@ -28,20 +28,20 @@ type Workload struct {
 }
 
 // WorkloadOf returns nil unless the object is a Pod, or has a pod template and a selector, as Deployments and Argo Rollouts do. Jobs
-// retry by design, and a user's rule or an exemption has the last word.
-func WorkloadOf(judged Object) *Workload {
-	if judged.Live == nil {
+// retry by design, and a user's rule or an exemption takes precedence.
+func WorkloadOf(obj Object) *Workload {
+	if obj.Live == nil {
 		return nil
 	}
-	kind := judged.Live.GroupVersionKind().GroupKind().String()
-	if _, hasTemplate, _ := unstructured.NestedFieldNoCopy(judged.Live.Object, "spec", "template"); kind == "Job.batch" || kind != "Pod" && !hasTemplate {
+	kind := obj.Live.GroupVersionKind().GroupKind().String()
+	if _, hasTemplate, _ := unstructured.NestedFieldNoCopy(obj.Live.Object, "spec", "template"); kind == "Job.batch" || kind != "Pod" && !hasTemplate {
 		return nil
 	}
-	pods := podSelector(judged.Live)
-	if result := judged.Rules.Assess(judged.Live); pods == nil || result.Exempt || result.ByUserRule {
+	pods := podSelector(obj.Live)
+	if result := obj.Rules.Assess(obj.Live); pods == nil || result.Exempt || result.ByUserRule {
 		return nil
 	}
-	return &Workload{key: object.KeyOf(judged.Live), pods: pods}
+	return &Workload{key: object.KeyOf(obj.Live), pods: pods}
 }
 
 // Crash is a container that runs again after a crash, but not for long enough to count as healthy.

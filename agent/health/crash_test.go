@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-func TestOnlyRepeatedCrashesOutlastTheDeadline(t *testing.T) {
+func TestUnstableUntil(t *testing.T) {
 	const deadline = 10 * time.Minute
 	healthy := time.Unix(1_000_000, 0)
 	for name, test := range map[string]struct {

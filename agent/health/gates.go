@@ -13,22 +13,23 @@ import (
 // appsGroup is the group of Kubernetes' workloads.
 const appsGroup = "apps"
 
-// observed says what is missing until the controller of live has seen its newest generation, or "".
-func observed(live *unstructured.Unstructured) string {
+// checkObserved returns a message if the controller of live has not observed its latest generation, or "".
+func checkObserved(live *unstructured.Unstructured) string {
 	generation := live.GetGeneration()
 	field, _, _ := unstructured.NestedFieldNoCopy(live.Object, "status", "observedGeneration")
 	seen, found := generationOf(field)
 	switch {
 	case found && seen < generation:
 		return fmt.Sprintf("its controller has observed generation %d of %d", seen, generation)
-	case !found && alwaysObserved(live.GroupVersionKind()):
+	case !found && requiresObservedGeneration(live.GroupVersionKind()):
 		return "its controller has not observed it yet"
 	}
 	return ""
 }
 
-// readyObserved is observed for the condition Ready, which many controllers mark with a generation instead of the whole status.
-func readyObserved(live *unstructured.Unstructured) string {
+// checkReadyObserved is like checkObserved for the Ready condition, where many controllers report the generation
+// instead.
+func checkReadyObserved(live *unstructured.Unstructured) string {
 	field, _, _ := unstructured.NestedFieldNoCopy(live.Object, "status", "conditions")
 	conditions, _ := field.([]any)
 	for _, entry := range conditions {
@@ -50,7 +51,7 @@ func generationOf(field any) (int64, bool) {
 	return number, ok
 }
 
-func alwaysObserved(kind schema.GroupVersionKind) bool {
+func requiresObservedGeneration(kind schema.GroupVersionKind) bool {
 	if kind.Group == corev1alpha1.GroupVersion.Group {
 		return kind.Kind == "Component"
 	}
@@ -64,57 +65,57 @@ func alwaysObserved(kind schema.GroupVersionKind) bool {
 	return false
 }
 
-// rolledOut says what is missing until every pod of live is made from its newest template, or "".
-func rolledOut(live *unstructured.Unstructured) string {
+// checkRollout returns a message if any pod of live does not use its latest template, or "".
+func checkRollout(live *unstructured.Unstructured) string {
 	kind := live.GroupVersionKind()
 	if kind.Group != appsGroup {
 		return ""
 	}
 	switch kind.Kind {
 	case "Deployment":
-		return deploymentRolledOut(live)
+		return checkDeploymentRollout(live)
 	case "StatefulSet":
-		return statefulSetRolledOut(live)
+		return checkStatefulSetRollout(live)
 	case "DaemonSet":
-		return daemonSetRolledOut(live)
+		return checkDaemonSetRollout(live)
 	}
 	return ""
 }
 
-func deploymentRolledOut(live *unstructured.Unstructured) string {
-	wanted := count(live, 1, "spec", "replicas")
-	updated := count(live, 0, "status", "updatedReplicas")
-	total := count(live, 0, "status", "replicas")
+func checkDeploymentRollout(live *unstructured.Unstructured) string {
+	desired := intField(live, 1, "spec", "replicas")
+	updated := intField(live, 0, "status", "updatedReplicas")
+	total := intField(live, 0, "status", "replicas")
 	switch {
-	case updated < wanted:
-		return fmt.Sprintf("%d of %d pods are up to date", updated, wanted)
+	case updated < desired:
+		return fmt.Sprintf("%d of %d pods are up to date", updated, desired)
 	case total > updated:
 		return fmt.Sprintf("%d old pods are still there", total-updated)
 	}
 	return ""
 }
 
-// statefulSetRolledOut leaves out the pods below a partition, which are meant to stay old.
-func statefulSetRolledOut(live *unstructured.Unstructured) string {
+// checkStatefulSetRollout excludes the pods below a partition, which are meant to stay old.
+func checkStatefulSetRollout(live *unstructured.Unstructured) string {
 	if strategyOf(live) == "OnDelete" {
 		return ""
 	}
-	wanted := count(live, 1, "spec", "replicas")
-	partition := count(live, 0, "spec", "updateStrategy", "rollingUpdate", "partition")
-	updated := count(live, 0, "status", "updatedReplicas")
-	if updated < wanted-partition {
-		return fmt.Sprintf("%d of %d pods are up to date", updated, wanted-partition)
+	desired := intField(live, 1, "spec", "replicas")
+	partition := intField(live, 0, "spec", "updateStrategy", "rollingUpdate", "partition")
+	updated := intField(live, 0, "status", "updatedReplicas")
+	if updated < desired-partition {
+		return fmt.Sprintf("%d of %d pods are up to date", updated, desired-partition)
 	}
 	return ""
 }
 
-func daemonSetRolledOut(live *unstructured.Unstructured) string {
+func checkDaemonSetRollout(live *unstructured.Unstructured) string {
 	if strategyOf(live) == "OnDelete" {
 		return ""
 	}
-	wanted := count(live, 0, "status", "desiredNumberScheduled")
-	if updated := count(live, 0, "status", "updatedNumberScheduled"); updated < wanted {
-		return fmt.Sprintf("%d of %d pods are up to date", updated, wanted)
+	desired := intField(live, 0, "status", "desiredNumberScheduled")
+	if updated := intField(live, 0, "status", "updatedNumberScheduled"); updated < desired {
+		return fmt.Sprintf("%d of %d pods are up to date", updated, desired)
 	}
 	return ""
 }
@@ -124,11 +125,11 @@ func strategyOf(live *unstructured.Unstructured) string {
 	return strategy
 }
 
-// count reads a number, which is absent where it is the default.
-func count(live *unstructured.Unstructured, absent int64, path ...string) int64 {
+// intField returns an integer field, or fallback if it is absent.
+func intField(live *unstructured.Unstructured, fallback int64, path ...string) int64 {
 	number, found, err := unstructured.NestedInt64(live.Object, path...)
 	if err != nil || !found {
-		return absent
+		return fallback
 	}
 	return number
 }

@@ -89,9 +89,9 @@ func TestGates(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			live := parse(t, tc.live)
-			got := observed(live)
+			got := checkObserved(live)
 			if got == "" {
-				got = rolledOut(live)
+				got = checkRollout(live)
 			}
 			if got != tc.want {
 				t.Errorf("got %q, want %q", got, tc.want)

@@ -18,14 +18,14 @@ import (
 const (
 	// statusGrace is how long after its creation an object of an unknown kind may lack the status that its CRD declares.
 	statusGrace = 30 * time.Second
-	// CRDs can have a megabyte, so what they declare is cached.
+	// A CRD can be a megabyte in size, so the result of reading it is cached.
 	maxCachedKinds = 256
 	kindCacheTime  = 10 * time.Minute
 )
 
 var crdKind = schema.GroupVersionKind{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinition"}
 
-// Inspector reads from the cluster what the assessment of an object needs besides the object. It is safe for concurrent use.
+// Inspector reads the related objects that an assessment needs. It is safe for concurrent use.
 type Inspector struct {
 	reader client.Reader
 	mapper meta.RESTMapper
@@ -40,17 +40,17 @@ func NewInspector(reader client.Reader, mapper meta.RESTMapper) *Inspector {
 }
 
 // Inspect sets Rules, AwaitsConsumer, LacksStatus and StatusGrace of an object.
-func (i *Inspector) Inspect(ctx context.Context, rules *assessment.Rules, judged *Object) (err error) {
-	judged.Rules = rules
-	live := judged.Live
-	if judged.AwaitsConsumer, err = AwaitsConsumer(ctx, i.reader, live); err != nil || live == nil {
+func (i *Inspector) Inspect(ctx context.Context, rules *assessment.Rules, obj *Object) (err error) {
+	obj.Rules = rules
+	live := obj.Live
+	if obj.AwaitsConsumer, err = AwaitsConsumer(ctx, i.reader, live); err != nil || live == nil {
 		return err
 	}
 	if status, _ := live.Object["status"].(map[string]any); len(status) > 0 || !rules.Assess(live).Unassessed {
 		return nil
 	}
-	if judged.LacksStatus, err = i.declaresStatus(ctx, live.GroupVersionKind()); judged.LacksStatus {
-		judged.StatusGrace = min(max(live.GetCreationTimestamp().Add(statusGrace).Sub(i.now()), 0), statusGrace)
+	if obj.LacksStatus, err = i.declaresStatus(ctx, live.GroupVersionKind()); obj.LacksStatus {
+		obj.StatusGrace = min(max(live.GetCreationTimestamp().Add(statusGrace).Sub(i.now()), 0), statusGrace)
 	}
 	return err
 }

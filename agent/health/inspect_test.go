@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-func TestGracePeriodForAStatus(t *testing.T) {
+func TestStatusGracePeriod(t *testing.T) {
 	created := time.Unix(1_000_000, 0)
 	for name, test := range map[string]struct {
 		version    string
@@ -40,11 +40,11 @@ func TestGracePeriodForAStatus(t *testing.T) {
 		live.SetCreationTimestamp(metav1.NewTime(created))
 		inspector := NewInspector(fake.NewClientBuilder().WithObjects(crd).Build(), mapper)
 		inspector.now = func() time.Time { return created.Add(test.age) }
-		judged := Object{Output: cue.Output{Object: live}, Live: live}
-		if err := inspector.Inspect(t.Context(), nil, &judged); err != nil {
+		obj := Object{Output: cue.Output{Object: live}, Live: live}
+		if err := inspector.Inspect(t.Context(), nil, &obj); err != nil {
 			t.Fatal(err)
 		}
-		verdict, err := JudgeSome([]Object{judged})
+		verdict, err := JudgeSome([]Object{obj})
 		if err != nil || verdict.Healthy != (test.recheck == 0) || verdict.RecheckAfter != test.recheck || len(verdict.Unassessed) != test.unassessed {
 			t.Errorf("%s: got %+v, %v", name, verdict, err)
 		}

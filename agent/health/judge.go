@@ -16,13 +16,13 @@ import (
 // Object is a live object and the output that rendered it.
 type Object struct {
 	Output cue.Output
-	// Live is nil until the object was seen as the last apply left it.
+	// Live is nil until the result of the last apply has been observed.
 	Live *unstructured.Unstructured
-	// Disputed says who keeps changing the object back, or is "".
+	// Disputed names the writer that keeps reverting the object, if any.
 	Disputed string
 	// Unrepaired is set if the object is missing while drift repair is paused.
 	Unrepaired bool
-	// AwaitsConsumer is what the function of that name says of Live.
+	// AwaitsConsumer is set for a claim that binds only once a pod uses it.
 	AwaitsConsumer bool
 	// Rules are the user's health rules, or nil.
 	Rules *assessment.Rules
@@ -38,7 +38,7 @@ type Verdict struct {
 	// Reason is one of the reasons of package condition.
 	Reason  string
 	Message string
-	// Details, Exports and ExportsError are those of cue.Judgement.
+	// Details, Exports and ExportsError are copied from cue.Judgement.
 	Details      map[string]string
 	Exports      map[string]any
 	ExportsError error
@@ -48,94 +48,95 @@ type Verdict struct {
 	RecheckAfter time.Duration
 }
 
-// Evaluator is a definition with what it was given.
+// Evaluator is a definition bound to its inputs.
 type Evaluator interface {
 	HasHealth() bool
 	ReadsOutputs() bool
-	Judge(ctx context.Context, seen cue.Context) (cue.Judgement, error)
+	Judge(ctx context.Context, evalContext cue.Context) (cue.Judgement, error)
 }
 
-// Judge judges objects by their definition, and Components among them by themselves. What the definition has seen needs the Component's fields only: status and outputs are
-// filled in here. The error is a *cue.Error when the definition's expression is broken.
-func Judge(ctx context.Context, definition Evaluator, seen cue.Context, objects []Object) (Verdict, error) {
-	if waits := rollingOut(objects); waits != nil {
-		return *waits, nil
+// Judge assesses objects with their definition; child Components report their own health. evalContext needs only the
+// Component's fields, since status and outputs are filled in here. The error is a *cue.Error if the definition's
+// expression is broken.
+func Judge(ctx context.Context, definition Evaluator, evalContext cue.Context, objects []Object) (Verdict, error) {
+	if gated := checkGates(objects); gated != nil {
+		return *gated, nil
 	}
-	for _, judged := range objects {
-		if verdict := ofComponent(judged.Live); verdict != nil && !judged.Rules.Assess(judged.Live).Exempt {
+	for _, obj := range objects {
+		if verdict := childVerdict(obj.Live); verdict != nil && !obj.Rules.Assess(obj.Live).Exempt {
 			return *verdict, nil
 		}
 	}
-	var common Verdict
+	var builtin Verdict
 	if definition.HasHealth() {
-		common = besideDefinition(objects)
+		builtin = assessMandatory(objects)
 	} else {
-		common = assessAll(objects)
+		builtin = assessAll(objects)
 	}
-	if !common.Healthy && !definition.ReadsOutputs() {
-		return common, nil
+	if !builtin.Healthy && !definition.ReadsOutputs() {
+		return builtin, nil
 	}
-	seen.Status = statusOf(objects)
+	evalContext.Status = statusOf(objects)
 	if definition.ReadsOutputs() {
-		seen.Outputs = outputsOf(objects)
+		evalContext.Outputs = outputsOf(objects)
 	}
-	judgement, err := definition.Judge(ctx, seen)
-	if !common.Healthy { // the definition only adds details
-		common.Details = judgement.Details
-		return common, nil
+	judgement, err := definition.Judge(ctx, evalContext)
+	if !builtin.Healthy { // the definition only adds details
+		builtin.Details = judgement.Details
+		return builtin, nil
 	}
 	if err != nil {
 		return Verdict{}, err
 	}
 	verdict := verdictOf(judgement)
-	verdict.Unassessed = common.Unassessed
+	verdict.Unassessed = builtin.Unassessed
 	return verdict, nil
 }
 
-// JudgeSome judges some of a Component's objects by what is common to Kubernetes' kinds: a definition speaks for all of them
-// only.
+// JudgeSome assesses a subset of a Component's objects with the built-in rules, since a definition covers only the full
+// set.
 func JudgeSome(objects []Object) (Verdict, error) {
-	if waits := rollingOut(objects); waits != nil {
-		return *waits, nil
+	if gated := checkGates(objects); gated != nil {
+		return *gated, nil
 	}
 	return assessAll(objects), nil
 }
 
-// rollingOut is the verdict as long as an object cannot be judged, and nil from then on.
-func rollingOut(objects []Object) *Verdict {
-	for _, judged := range objects {
-		if judged.Unrepaired {
-			return &Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf("%s is missing, and drift repair is paused.", object.KeyOf(judged.Output.Object))}
+// checkGates returns a verdict if any object cannot be assessed yet, and nil otherwise.
+func checkGates(objects []Object) *Verdict {
+	for _, obj := range objects {
+		if obj.Unrepaired {
+			return &Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf("%s is missing, and drift repair is paused.", object.KeyOf(obj.Output.Object))}
 		}
-		if judged.Disputed != "" {
+		if obj.Disputed != "" {
 			return &Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf(
 				"%s does not stay as it is rendered: %s. Add such fields to ignoreFields, or keep others from changing them.",
-				object.KeyOf(judged.Output.Object), judged.Disputed)}
+				object.KeyOf(obj.Output.Object), obj.Disputed)}
 		}
-		if reason := pending(judged); reason != "" {
+		if reason := pending(obj); reason != "" {
 			return &Verdict{Reason: condition.ReasonRollingOut, Message: reason}
 		}
 	}
 	return nil
 }
 
-// AllLive is a context with all that is live of objects, which must all be there.
-func AllLive(seen cue.Context, objects []Object) cue.Context {
-	seen.Status, seen.Outputs = statusOf(objects), outputsOf(objects)
-	return seen
+// AllLive returns evalContext with the live status and outputs of objects, which must all have Live set.
+func AllLive(evalContext cue.Context, objects []Object) cue.Context {
+	evalContext.Status, evalContext.Outputs = statusOf(objects), outputsOf(objects)
+	return evalContext
 }
 
-// pending says what an object that was applied still waits for before it can be judged, or "".
-func pending(judged Object) string {
-	key := object.KeyOf(judged.Output.Object)
-	if judged.Live == nil {
+// pending describes what an applied object waits for before it can be assessed, or returns "".
+func pending(obj Object) string {
+	key := object.KeyOf(obj.Output.Object)
+	if obj.Live == nil {
 		return fmt.Sprintf("%s was applied, but does not show in the cache yet.", key)
 	}
-	stale, rolling := observed(judged.Live), rolledOut(judged.Live)
+	stale, rolling := checkObserved(obj.Live), checkRollout(obj.Live)
 	if stale == "" && rolling == "" {
 		return ""
 	}
-	switch result := judged.Rules.Assess(judged.Live); {
+	switch result := obj.Rules.Assess(obj.Live); {
 	case result.Exempt:
 	case stale != "":
 		return fmt.Sprintf("%s is not up to date: %s.", key, stale)
@@ -145,49 +146,49 @@ func pending(judged Object) string {
 	return ""
 }
 
-// ofComponent is the verdict about a Component that is an output and not healthy, or nil: whatever a definition says, nothing is
-// healthy whose parts are not.
-func ofComponent(live *unstructured.Unstructured) *Verdict {
+// childVerdict returns a verdict if live is an unhealthy child Component, and nil otherwise. A definition cannot
+// override it.
+func childVerdict(live *unstructured.Unstructured) *Verdict {
 	if healthy, _, _ := unstructured.NestedBool(live.Object, "status", "isHealthy"); healthy || !cue.IsComponent(live) {
 		return nil
 	}
 	message := object.KeyOf(live).String() + " is not healthy"
 	conditions, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
-	for _, one := range conditions {
-		if fields, _ := one.(map[string]any); fields["type"] == condition.Ready {
+	for _, entry := range conditions {
+		if fields, _ := entry.(map[string]any); fields["type"] == condition.Ready {
 			message = fmt.Sprintf("%s (%v)", message, fields["reason"])
 		}
 	}
 	return &Verdict{Reason: condition.ReasonUnhealthy, Message: message + "; see its conditions."}
 }
 
-// statusOf finds the values that each output's statusPaths name. An output without any offers its whole status.
+// statusOf extracts the statusPaths of each output, or its whole status if it has none.
 func statusOf(objects []Object) map[string]map[string]any {
 	found := make(map[string]map[string]any, len(objects))
-	for _, judged := range objects {
-		if len(judged.Output.StatusPaths) == 0 {
-			whole, ok := judged.Live.Object["status"].(map[string]any)
+	for _, obj := range objects {
+		if len(obj.Output.StatusPaths) == 0 {
+			whole, ok := obj.Live.Object["status"].(map[string]any)
 			if !ok {
-				whole = map[string]any{} // null would be a conflict where absence is none
+				whole = map[string]any{} // in CUE, null would conflict, whereas an absent field does not
 			}
-			found[judged.Output.Name] = whole
+			found[obj.Output.Name] = whole
 			continue
 		}
 		values := map[string]any{}
-		for _, path := range judged.Output.StatusPaths {
-			if value, ok := path.Find(judged.Live.Object); ok {
+		for _, path := range obj.Output.StatusPaths {
+			if value, ok := path.Find(obj.Live.Object); ok {
 				values[path.Name] = value
 			}
 		}
-		found[judged.Output.Name] = values
+		found[obj.Output.Name] = values
 	}
 	return found
 }
 
 func outputsOf(objects []Object) map[string]map[string]any {
 	outputs := make(map[string]map[string]any, len(objects))
-	for _, judged := range objects {
-		outputs[judged.Output.Name] = judged.Live.Object
+	for _, obj := range objects {
+		outputs[obj.Output.Name] = obj.Live.Object
 	}
 	return outputs
 }

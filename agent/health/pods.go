@@ -20,41 +20,43 @@ import (
 	"wheelwright.dev/wheelwright/shared/podstatus"
 )
 
-// maxPods bounds how many pods of one workload are looked at.
+// maxPods bounds how many pods of one workload are inspected.
 const maxPods = 50
 
-// HasPodsToExplain tells whether the pods of any object may say why it is not healthy: the status of a workload only counts them.
+// HasPodsToExplain reports whether any object is an unhealthy workload. Its status only counts pods, so the pods may
+// have the cause.
 func HasPodsToExplain(objects []Object) bool {
-	for _, one := range objects {
-		if podsOf(one.Live, one.Rules) != nil {
+	for _, obj := range objects {
+		if podsOf(obj.Live, obj.Rules) != nil {
 			return true
 		}
 	}
 	return false
 }
 
-// ExplainPods says why a pod of one of the objects does not start, or "". Pods that cannot be read are an error, and explain nothing.
+// ExplainPods describes why a pod of one of the objects does not start, or returns "". A read error is returned only if
+// no cause was found.
 func ExplainPods(ctx context.Context, reader client.Reader, objects []Object) (string, error) {
-	var unread error
-	for _, one := range objects {
-		selector := podsOf(one.Live, one.Rules)
+	var readErr error
+	for _, obj := range objects {
+		selector := podsOf(obj.Live, obj.Rules)
 		if selector == nil {
 			continue
 		}
 		pods := &unstructured.UnstructuredList{}
 		pods.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("PodList"))
-		if err := reader.List(ctx, pods, client.InNamespace(one.Live.GetNamespace()), client.Limit(maxPods), selector); err != nil {
-			unread = fmt.Errorf("reading the pods of %s: %w", object.KeyOf(one.Live), err)
+		if err := reader.List(ctx, pods, client.InNamespace(obj.Live.GetNamespace()), client.Limit(maxPods), selector); err != nil {
+			readErr = fmt.Errorf("reading the pods of %s: %w", object.KeyOf(obj.Live), err)
 			continue
 		}
-		if problem := cmp.Or(creationFailure(one.Live), worstOf(ofNewestTemplate(pods.Items))); problem != "" {
+		if problem := cmp.Or(creationFailure(obj.Live), worstProblem(newestPods(pods.Items))); problem != "" {
 			return problem, nil
 		}
 	}
-	return "", unread
+	return "", readErr
 }
 
-// podsOf selects the pods of a workload that is not as it should be. It is nil for all else.
+// podsOf returns the pod selector of an unhealthy workload, and nil for any other object.
 func podsOf(live *unstructured.Unstructured, rules *assessment.Rules) client.ListOption {
 	if live == nil {
 		return nil
@@ -76,31 +78,32 @@ func podSelector(live *unstructured.Unstructured) client.ListOption {
 		return client.MatchingFields{metav1.ObjectNameField: live.GetName()}
 	}
 	content, _, _ := unstructured.NestedMap(live.Object, "spec", "selector")
-	written := &metav1.LabelSelector{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, written); err != nil {
+	labelSelector := &metav1.LabelSelector{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, labelSelector); err != nil {
 		return nil
 	}
-	selector, err := metav1.LabelSelectorAsSelector(written)
+	selector, err := metav1.LabelSelectorAsSelector(labelSelector)
 	if err != nil || selector.Empty() {
 		return nil
 	}
 	return client.MatchingLabelsSelector{Selector: selector}
 }
 
-// creationFailure says why a workload's pods are rejected, such as by a quota or by pod security admission, or is empty.
+// creationFailure describes why a workload's pods are rejected, such as by a quota or pod security admission, or
+// returns "".
 func creationFailure(live *unstructured.Unstructured) string {
 	conditions, _, _ := unstructured.NestedSlice(live.Object, "status", "conditions")
-	for _, one := range conditions {
-		if fields, _ := one.(map[string]any); fields["type"] == string(appsv1.DeploymentReplicaFailure) && fields["status"] == "True" {
+	for _, entry := range conditions {
+		if fields, _ := entry.(map[string]any); fields["type"] == string(appsv1.DeploymentReplicaFailure) && fields["status"] == "True" {
 			return fmt.Sprintf("%v: %v.", fields["reason"], fields["message"])
 		}
 	}
 	return ""
 }
 
-// ofNewestTemplate drops the pods of a Deployment's earlier ReplicaSets, whose problems are those of an earlier revision. It keeps all
+// newestPods drops the pods of a Deployment's earlier ReplicaSets, whose problems are those of an earlier revision. It keeps all
 // pods of other workloads, where an old pod can block the rollout.
-func ofNewestTemplate(pods []unstructured.Unstructured) []unstructured.Unstructured {
+func newestPods(pods []unstructured.Unstructured) []unstructured.Unstructured {
 	template := func(pod unstructured.Unstructured) string {
 		return pod.GetLabels()[appsv1.DefaultDeploymentUniqueLabelKey]
 	}
@@ -113,8 +116,8 @@ func ofNewestTemplate(pods []unstructured.Unstructured) []unstructured.Unstructu
 	return slices.DeleteFunc(pods, func(pod unstructured.Unstructured) bool { return latest[template(pod)] < newest })
 }
 
-// worstOf says what is wrong with the pod in the worst state, or "".
-func worstOf(pods []unstructured.Unstructured) string {
+// worstProblem describes the pod in the worst state, or returns "".
+func worstProblem(pods []unstructured.Unstructured) string {
 	text := ""
 	for i := range pods {
 		pod := &corev1.Pod{}

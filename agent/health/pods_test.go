@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
-func TestPodsExplainTheCurrentRevision(t *testing.T) {
+func TestExplainPodsUsesCurrentRevision(t *testing.T) {
 	waiting := func(template string, created int64, reason string) *corev1.Pod {
 		return &corev1.Pod{
 			ObjectMeta: metav1.ObjectMeta{

@@ -11,8 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// AwaitsConsumer tells whether live is a PersistentVolumeClaim that is bound only once a pod uses it. Such a claim is as it should
-// be: the pod may be of a Component that waits for this one. Whether the volume comes shows in the health of that pod.
+// AwaitsConsumer reports whether live is a PersistentVolumeClaim that binds only once a pod uses it. Such a claim
+// counts as healthy, because the pod may belong to a Component that depends on this one. A provisioning failure then
+// shows in that pod's health.
 func AwaitsConsumer(ctx context.Context, reader client.Reader, live *unstructured.Unstructured) (bool, error) {
 	if live == nil || live.GroupVersionKind() != corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim") {
 		return false, nil
@@ -26,7 +27,7 @@ func AwaitsConsumer(ctx context.Context, reader client.Reader, live *unstructure
 	class.SetGroupVersionKind(storagev1.SchemeGroupVersion.WithKind("StorageClass"))
 	err := reader.Get(ctx, client.ObjectKey{Name: name}, class)
 	if apierrors.IsNotFound(err) || apierrors.IsForbidden(err) {
-		return false, nil // the claim's own status says the rest
+		return false, nil // fall back to the claim's own status
 	}
 	if err != nil {
 		return false, fmt.Errorf("reading StorageClass %s: %w", name, err)
