@@ -18,41 +18,41 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// passingError says that the hub could not be read, which says nothing about the order.
-type passingError struct{ error }
+// transientError is a failed read from the hub. It is retried, and does not refuse the order.
+type transientError struct{ error }
 
-// Pin reads the ChangeWorkflow that an order names, as it is published now.
+// Pin reads the currently published version of the ChangeWorkflow that an order references.
 func Pin(ctx context.Context, hubReader client.Reader, facts gate.Facts) (changev1alpha1.PinnedWorkflow, error) {
-	named := facts.Order.Spec.Workflow
-	if facts.Order.Spec.Automatic && facts.Order.Spec.Reverts != "" { // gate.Accept takes the workflow of the order that failed
+	ref := facts.Order.Spec.Workflow
+	if facts.Order.Spec.Automatic && facts.Order.Spec.Reverts != "" { // gate.Accept reuses the workflow of the failed order
 		return changev1alpha1.PinnedWorkflow{}, nil
 	}
-	space := facts.Spaces[named.Space]
+	space := facts.Spaces[ref.Space]
 	if space == nil {
-		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s, which does not exist", named.Space)
+		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s, which does not exist", ref.Space)
 	}
 	if space.Spec.Workflow != nil {
-		return pinDeclared(space, named.Name)
+		return pinDeclared(space, ref.Name)
 	}
 	latest := facts.Latest(space)
 	if latest == nil {
-		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s, whose package has no published revision", named.Space)
+		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s, whose package has no published revision", ref.Space)
 	}
 	stored, err := contentstore.Read(ctx, hubReader, client.ObjectKey{Namespace: space.Namespace, Name: latest.Status.Resources})
 	if err != nil {
 		if !apierrors.IsNotFound(err) && !errors.As(err, new(contentstore.CorruptError)) {
-			err = passingError{err}
+			err = transientError{err}
 		}
 		return changev1alpha1.PinnedWorkflow{}, err
 	}
-	name, spec, err := workflow.Find(stored.Files, named.Name)
+	name, spec, err := workflow.Find(stored.Files, ref.Name)
 	if err != nil {
-		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s: %w", named.Space, err)
+		return changev1alpha1.PinnedWorkflow{}, fmt.Errorf("spec.workflow names Space %s: %w", ref.Space, err)
 	}
 	return changev1alpha1.PinnedWorkflow{Name: name, Contents: latest.Status.Resources, WorkflowSpec: *spec}, nil
 }
 
-// pinDeclared reads the workflow in the spec of a Space. It has the name of the Space.
+// pinDeclared reads the workflow in a Space's spec. The workflow is named after the Space.
 func pinDeclared(space *changev1alpha1.Space, name string) (changev1alpha1.PinnedWorkflow, error) {
 	spec := workflow.Declared(space)
 	if name != "" && name != space.Name {
@@ -64,7 +64,8 @@ func pinDeclared(space *changev1alpha1.Space, name string) (changev1alpha1.Pinne
 	return changev1alpha1.PinnedWorkflow{Name: space.Name, WorkflowSpec: spec}, nil
 }
 
-// accept plans an order. One that cannot be carried out says why, and is looked at again when something changes that it is about.
+// accept plans an order. A refused order reports the reason in its status, and is retried when a related object
+// changes.
 func (r *Reconciler) accept(ctx context.Context, facts gate.Facts) (ctrl.Result, error) {
 	order := facts.Order
 	pinned, err := Pin(ctx, r.hubReader, facts)
@@ -77,7 +78,7 @@ func (r *Reconciler) accept(ctx context.Context, facts gate.Facts) (ctrl.Result,
 	}
 	next := order.DeepCopy()
 	switch {
-	case errors.As(err, new(passingError)):
+	case errors.As(err, new(transientError)):
 		return ctrl.Result{}, err
 	case err != nil:
 		next = refuse(order, err)

@@ -21,8 +21,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// A connection that breaks says nothing about the order that is planned at that moment.
-func TestAnOrderIsPlannedAgainAfterABrokenConnection(t *testing.T) {
+// A connection error during planning must not refuse the order.
+func TestAcceptRetriesTransientErrors(t *testing.T) {
 	world := simulation.New(rand.New(rand.NewPCG(1, 2)))
 	world.Add("shop", "", 0, nil)
 	world.Add("workflow", "", 0, nil)
@@ -53,10 +53,10 @@ func TestAnOrderIsPlannedAgainAfterABrokenConnection(t *testing.T) {
 	for _, want := range []changev1alpha1.ChangeOrderPhase{"", changev1alpha1.PhaseWaiting} {
 		_, err := r.accept(t.Context(), world.Facts(order))
 		if (err == nil) != (want != "") {
-			t.Errorf("planning it: %v", err)
+			t.Errorf("accept: %v", err)
 		}
 		if err := hub.Get(t.Context(), client.ObjectKeyFromObject(order), order); err != nil || order.Status.Phase != want {
-			t.Errorf("it is %q, want %q: %+v, %v", order.Status.Phase, want, order.Status.Conditions, err)
+			t.Errorf("phase = %q, want %q: %+v, %v", order.Status.Phase, want, order.Status.Conditions, err)
 		}
 	}
 }

@@ -29,13 +29,13 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// cachedHashes is for how many revisions the hash of their files is kept in memory.
+// cachedHashes is the number of revisions whose content hash is cached.
 const cachedHashes = 4096
 
-// cachedBytes bounds the files that are kept, since each new revision is compared with mostly the same earlier ones.
+// cachedBytes bounds the file cache. Each new revision is compared with mostly the same earlier revisions.
 const cachedBytes = 64 << 20
 
-// automation creates the automatic orders of Spaces. Of a Space it writes only status.automaticOrders.
+// automation creates the automatic orders of Spaces. The only Space field that it writes is status.automaticOrders.
 type automation struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
@@ -60,9 +60,9 @@ func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) err
 	}}
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("automaticorders").
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(a.ofSpace), builder.WithPredicates(specOrOwnStatus)).
-		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(ofBase), builder.WithPredicates(phase)).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(a.ofRevision), builder.WithPredicates(statusChanged())).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(a.requestsForSpace), builder.WithPredicates(specOrOwnStatus)).
+		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(requestsForBase), builder.WithPredicates(phase)).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(a.requestsForRevision), builder.WithPredicates(statusChanged())).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(a)
 	if err != nil {
@@ -71,26 +71,26 @@ func setupAutomation(mgr ctrl.Manager, spaces spaceindex.Index, workers int) err
 	return nil
 }
 
-// ofSpace gives a Space and all that it takes changes from.
-func (a *automation) ofSpace(ctx context.Context, object client.Object) (requests []reconcile.Request) {
-	for _, name := range lineOf(ctx, a.hubClient, object.(*changev1alpha1.Space)) {
+// requestsForSpace maps a Space to itself and its transitive upstreams.
+func (a *automation) requestsForSpace(ctx context.Context, object client.Object) (requests []reconcile.Request) {
+	for _, name := range lineageOf(ctx, a.hubClient, object.(*changev1alpha1.Space)) {
 		requests = append(requests, reconcile.Request{NamespacedName: types.NamespacedName{Namespace: object.GetNamespace(), Name: name}})
 	}
 	return requests
 }
 
-func (a *automation) ofRevision(ctx context.Context, object client.Object) []reconcile.Request {
+func (a *automation) requestsForRevision(ctx context.Context, object client.Object) []reconcile.Request {
 	if revision := object.(*packagev1alpha1.PackageRevision); revision.Status.PublishTimestamp != nil {
-		return ofSpacesWith(ctx, a.spaces, revision, a.ofSpace)
+		return mapSpacesOf(ctx, a.spaces, revision, a.requestsForSpace)
 	}
 	return nil
 }
 
-func ofBase(_ context.Context, object client.Object) []reconcile.Request {
+func requestsForBase(_ context.Context, object client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: object.GetNamespace(), Name: object.(*changev1alpha1.ChangeOrder).Spec.Space}}}
 }
 
-// Reconcile creates the order for a Space's newest revision when its turn has come.
+// Reconcile creates the order for a Space's newest revision when it is due.
 func (a *automation) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	base := &changev1alpha1.Space{}
 	if err := a.hubClient.Get(ctx, request.NamespacedName, base); err != nil || !base.DeletionTimestamp.IsZero() {
@@ -100,34 +100,35 @@ func (a *automation) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return owner.RequeueOnConflict(a.writeStatus(ctx, base, nil))
 	}
 	// 1. Decide.
-	made, err := a.decide(ctx, base)
+	decision, err := a.decide(ctx, base)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	// 2. The status comes first: it must remember an order before that is deleted, and its write fails if the Space has changed.
-	if err := a.writeStatus(ctx, base, &made.Status); err != nil {
+	// 2. Write the status first: it must record an order before the order is deleted, and the write fails if the Space
+	// has changed.
+	if err := a.writeStatus(ctx, base, &decision.Status); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
 	// 3. Act.
-	for _, order := range made.Delete {
+	for _, order := range decision.Delete {
 		err := a.hubClient.Delete(ctx, order.DeepCopy(), client.Preconditions{UID: &order.UID, ResourceVersion: &order.ResourceVersion})
 		if client.IgnoreNotFound(err) != nil {
 			return owner.RequeueOnConflict(fmt.Errorf("deleting ChangeOrder %s: %w", order.Name, err))
 		}
 	}
-	if made.Create != nil {
-		if err := a.hubClient.Create(ctx, made.Create); err != nil {
-			return ctrl.Result{}, fmt.Errorf("creating ChangeOrder %s: %w", made.Create.Name, err)
+	if decision.Create != nil {
+		if err := a.hubClient.Create(ctx, decision.Create); err != nil {
+			return ctrl.Result{}, fmt.Errorf("creating ChangeOrder %s: %w", decision.Create.Name, err)
 		}
 	}
 	return ctrl.Result{}, nil
 }
 
-// decide reads the orders live before it creates one, since the cache may not have the one that it has just created.
+// decide lists the orders live before it decides to create one, since the cache may lack a recently created order.
 func (a *automation) decide(ctx context.Context, base *changev1alpha1.Space) (gate.Automation, error) {
-	none := &changev1alpha1.ChangeOrder{}
-	none.Namespace, none.Spec.Space = base.Namespace, base.Name
-	facts, err := Gather(ctx, a.hubClient, none, time.Now())
+	stub := &changev1alpha1.ChangeOrder{}
+	stub.Namespace, stub.Spec.Space = base.Namespace, base.Name
+	facts, err := Gather(ctx, a.hubClient, stub, time.Now())
 	if err != nil {
 		return gate.Automation{}, err
 	}
@@ -135,8 +136,8 @@ func (a *automation) decide(ctx context.Context, base *changev1alpha1.Space) (ga
 	if err != nil {
 		return gate.Automation{}, err
 	}
-	if made, err := a.automate(ctx, facts, base, contents); err != nil || made.Create == nil {
-		return made, err
+	if decision, err := a.automate(ctx, facts, base, contents); err != nil || decision.Create == nil {
+		return decision, err
 	}
 	live := &changev1alpha1.ChangeOrderList{}
 	if err := a.hubReader.List(ctx, live, client.InNamespace(base.Namespace)); err != nil {
@@ -180,8 +181,8 @@ func (a *automation) hashOf(ctx context.Context, revision *packagev1alpha1.Packa
 	if revision == nil {
 		return "", nil
 	}
-	if known, found := a.hashes.Get(revision.UID); found {
-		return known.(string), nil
+	if cached, found := a.hashes.Get(revision.UID); found {
+		return cached.(string), nil
 	}
 	files, err := a.filesOf(ctx, revision)
 	if err != nil {

@@ -18,8 +18,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// buildVariants builds the carried revision for the variants of a planned order, so that no stage gets a change that a later one cannot
-// deliver. Errors that say nothing about the order are a passingError.
+// buildVariants builds the order's revision for each planned variant, so that no stage gets a change that a later stage
+// cannot deliver. Errors that are not the order's fault are wrapped in transientError.
 func (r *Reconciler) buildVariants(ctx context.Context, facts gate.Facts, planned *changev1alpha1.ChangeOrderStatus) error {
 	variants := variantsToBuild(facts, planned)
 	if len(variants) == 0 {
@@ -29,16 +29,16 @@ func (r *Reconciler) buildVariants(ctx context.Context, facts gate.Facts, planne
 	if apierrors.IsNotFound(err) || errors.As(err, new(contentstore.CorruptError)) {
 		return err
 	} else if err != nil {
-		return passingError{err}
+		return transientError{err}
 	}
 	for _, variant := range variants {
 		_, selected, err := rollout.Select(ctx, r.hubClient, release.Namespace(variant), *variant.Spec.Target)
 		if err != nil {
-			return passingError{err}
+			return transientError{err}
 		}
 		switch _, err := release.Of(ctx, variant, stored, selected.Clusters); {
 		case err != nil && (function.IsTemporary(err) || ctx.Err() != nil):
-			return passingError{err}
+			return transientError{err}
 		case err != nil:
 			return fmt.Errorf("revision %d cannot be built for Space %s: %w", planned.RevisionNumber, variant.Name, err)
 		}
@@ -46,8 +46,8 @@ func (r *Reconciler) buildVariants(ctx context.Context, facts gate.Facts, planne
 	return nil
 }
 
-// variantsToBuild returns the planned variants that will have exactly the files of the base, if any selects a part or comes from a stage.
-// What a variant with edits of its own will have is known only after its merge.
+// variantsToBuild returns the planned variants that will have exactly the files of the base, if any of them selects a
+// part or comes from a stage. The files of a variant with local edits are known only after the merge.
 func variantsToBuild(facts gate.Facts, planned *changev1alpha1.ChangeOrderStatus) []*changev1alpha1.Space {
 	isEdit := func(revision *packagev1alpha1.PackageRevision) bool {
 		return revision.Labels[changev1alpha1.OrderLabel] == "" && !gate.IsPlainClone(revision)

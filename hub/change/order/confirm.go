@@ -16,14 +16,14 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// openGate is the gate of an order that needs nothing more than the confirmation of clusters. It is kept in memory: after a restart, the clusters are
-// asked again.
+// openGate is a gate that only awaits confirmation from clusters. It is kept in memory, so clusters are queried again
+// after a restart.
 type openGate struct {
 	opening
 	dispatch.Gate
 }
 
-// opening tells one opening of a gate from the next, also where no reconcile saw it closed in between.
+// opening identifies one opening of a gate, even if no reconcile saw the gate closed since the previous one.
 type opening struct {
 	stage      string
 	generation int64
@@ -31,46 +31,47 @@ type opening struct {
 	healthy int64
 }
 
-// noteGate keeps track of since when the gate of an order is open. A wait counts as ended when the hub first sees that, so that no other clock
-// matters.
-func (r *Reconciler) noteGate(facts gate.Facts, made *gate.Decision) {
+// trackGate records when the gate of an order opened. A wait ends when the hub first observes its end, so only the
+// hub's clock matters.
+func (r *Reconciler) trackGate(facts gate.Facts, decision *gate.Decision) {
 	order := facts.Order
-	if len(made.Promote) == 0 && made.Phase != changev1alpha1.PhaseComplete {
+	if len(decision.Promote) == 0 && decision.Phase != changev1alpha1.PhaseComplete {
 		r.gates.Forget(order.UID)
 		return
 	}
-	current := opening{stage: made.Next, generation: order.Generation}
-	for _, one := range made.Evidence {
-		if one.Since != nil && facts.Spaces[one.Name].Spec.Target != nil {
-			current.healthy = max(current.healthy, one.Since.Unix())
+	current := opening{stage: decision.Next, generation: order.Generation}
+	for _, recorded := range decision.Evidence {
+		if recorded.Since != nil && facts.Spaces[recorded.Name].Spec.Target != nil {
+			current.healthy = max(current.healthy, recorded.Since.Unix())
 		}
 	}
-	if known := r.gates.Of(order.UID); known.opening != current {
-		*known = openGate{opening: current}
-		if followsWait(order, made.Next) {
-			known.WaitEnded = facts.Now
+	if state := r.gates.Of(order.UID); state.opening != current {
+		*state = openGate{opening: current}
+		if followsWait(order, decision.Next) {
+			state.WaitEnded = facts.Now
 		}
 	}
 }
 
-// followsWait tells whether a stage has waited for a time or for a person. Approving, promoting and resuming all change the order's spec.
+// followsWait reports whether a stage has waited for a soak or a user. Approving, promoting and resuming all change the
+// order's spec.
 func followsWait(order *changev1alpha1.ChangeOrder, next string) bool {
 	return next == "" && order.Status.Workflow.Final.Soak != nil || slices.ContainsFunc(order.Status.Workflow.Stages, func(stage changev1alpha1.WorkflowStage) bool {
 		return stage.Name == next && (stage.Soak != nil || stage.Approvals > 0 || order.Generation > 1)
 	})
 }
 
-// unconfirmed names a Space that the decision rests on, and whose clusters do not say at this moment that they are healthy. It returns "" where all
-// do. As many clusters may be silent as were known to be offline where the gate opened: those are owed.
-func (r *Reconciler) unconfirmed(ctx context.Context, facts gate.Facts, made *gate.Decision) (string, error) {
-	if !made.Confirm {
+// unconfirmed returns a message naming an evidence Space whose clusters have not confirmed their health, or "" if all
+// have. It tolerates as many silent clusters as were unreachable when the gate opened: their deliveries are pending.
+func (r *Reconciler) unconfirmed(ctx context.Context, facts gate.Facts, decision *gate.Decision) (string, error) {
+	if !decision.Confirm {
 		return "", nil
 	}
 	var evidence []rollout.Evidence
 	var spaces []string
-	for _, one := range made.Evidence {
-		space := facts.Spaces[one.Name]
-		if one.Health != string(dispatch.Healthy) || space.Spec.Target == nil { // it may fail, or there is nobody to ask
+	for _, recorded := range decision.Evidence {
+		space := facts.Spaces[recorded.Name]
+		if recorded.Health != string(dispatch.Healthy) || space.Spec.Target == nil { // a tolerated failure, or no clusters to query
 			continue
 		}
 		namespace := release.Namespace(space)
@@ -84,12 +85,12 @@ func (r *Reconciler) unconfirmed(ctx context.Context, facts gate.Facts, made *ga
 			spaces = append(spaces, space.Name)
 		}
 	}
-	known := r.gates.Of(facts.Order.UID)
-	known.Asking = cmp.Or(known.Asking, facts.Now)
-	at, err := r.engine.Unconfirmed(ctx, client.ObjectKeyFromObject(facts.Order), known.Gate, evidence)
+	state := r.gates.Of(facts.Order.UID)
+	state.Asking = cmp.Or(state.Asking, facts.Now)
+	at, err := r.engine.Unconfirmed(ctx, client.ObjectKeyFromObject(facts.Order), state.Gate, evidence)
 	if at >= 0 {
 		return fmt.Sprintf("waiting for the clusters of Space %s to confirm that they are healthy", spaces[at]), err
 	}
-	known.Asking = time.Time{} // the Spaces that follow need recent answers again
+	state.Asking = time.Time{} // the next Spaces need fresh answers
 	return "", err
 }

@@ -21,14 +21,14 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// prodGate is the way into stage prod, which rests on the Spaces a and b with a cluster each.
+// prodGate is a fixture for the gate of stage prod. Its evidence is the Spaces a and b, with one cluster each.
 type prodGate struct {
 	t          *testing.T
 	reconciler *Reconciler
 	liveReads  int
-	questions  *questiontest.Dispatcher
+	queries    *questiontest.Dispatcher
 	facts      gate.Facts
-	made       gate.Decision
+	decision   gate.Decision
 }
 
 func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
@@ -47,7 +47,7 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 	order.Status.Workflow.Stages = []changev1alpha1.WorkflowStage{stage}
 	g := &prodGate{
 		t: t, facts: gate.Facts{Order: order, Spaces: map[string]*changev1alpha1.Space{}, Now: time.Unix(1000, 0)},
-		made: gate.Decision{Next: "prod", Promote: []string{"prod"}, Confirm: true},
+		decision: gate.Decision{Next: "prod", Promote: []string{"prod"}, Confirm: true},
 	}
 	for _, name := range []string{"a", "b"} {
 		builder.WithObjects(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name}})
@@ -55,7 +55,7 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: []string{name}}
 		space.Status.Objects = []changev1alpha1.ReleasedObject{{Kind: "Application", Name: name, UID: types.UID(name)}}
 		g.facts.Spaces[name] = space
-		g.made.Evidence = append(g.made.Evidence, changev1alpha1.RecordedSpace{Name: name, Health: string(dispatch.Healthy), Since: &metav1.Time{Time: g.facts.Now}})
+		g.decision.Evidence = append(g.decision.Evidence, changev1alpha1.RecordedSpace{Name: name, Health: string(dispatch.Healthy), Since: &metav1.Time{Time: g.facts.Now}})
 	}
 	// Each owner is healthy on one cluster, which has the owner's UID as its name.
 	owners := courier.New()
@@ -64,32 +64,32 @@ func newProdGate(t *testing.T, stage changev1alpha1.WorkflowStage) *prodGate {
 		g.liveReads++
 		return []string{string(owner)}, nil
 	}
-	g.questions = questiontest.New(t, owners, func() time.Time { return g.facts.Now }, "a", "b")
-	g.reconciler = &Reconciler{hubClient: builder.Build(), engine: rollout.New(g.questions, rollout.Options{})}
+	g.queries = questiontest.New(t, owners, func() time.Time { return g.facts.Now }, "a", "b")
+	g.reconciler = &Reconciler{hubClient: builder.Build(), engine: rollout.New(g.queries, rollout.Options{})}
 	return g
 }
 
-// after lets time pass, and checks whether the clusters confirm.
+// after advances the clock and checks whether the clusters confirm.
 func (g *prodGate) after(wait time.Duration, confirmed bool) {
 	g.t.Helper()
 	g.facts.Now = g.facts.Now.Add(wait)
-	g.reconciler.noteGate(g.facts, &g.made)
-	if missing, err := g.reconciler.unconfirmed(g.t.Context(), g.facts, &g.made); err != nil || (missing == "") != confirmed {
+	g.reconciler.trackGate(g.facts, &g.decision)
+	if missing, err := g.reconciler.unconfirmed(g.t.Context(), g.facts, &g.decision); err != nil || (missing == "") != confirmed {
 		g.t.Fatalf("after %s more: %q, %v, want confirmed %t", wait, missing, err, confirmed)
 	}
 }
 
-// answer lets time pass, and has clusters answer. It counts how often that wakes the order.
+// answer advances the clock, makes the clusters answer, and returns how often the order is enqueued.
 func (g *prodGate) answer(wait time.Duration, clusters ...string) (woken int) {
 	g.facts.Now = g.facts.Now.Add(wait)
-	for _, work := range g.questions.Answer(clusters...) {
+	for _, work := range g.queries.Answer(clusters...) {
 		woken += len(g.reconciler.engine.Awaiting(work))
 	}
 	return woken
 }
 
-func TestAStageThatHasWaitedAsksAgain(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestWaitRequiresFreshAnswers(t *testing.T) {
+	for name, tc := range map[string]struct {
 		stage      changev1alpha1.WorkflowStage
 		generation int64
 		age        time.Duration
@@ -99,30 +99,30 @@ func TestAStageThatHasWaitedAsksAgain(t *testing.T) {
 		"no wait, an old answer": {generation: 1, age: 10 * time.Second},
 		"a soak":                 {stage: changev1alpha1.WorkflowStage{Soak: &metav1.Duration{Duration: time.Hour}}, generation: 1, age: time.Second},
 		"an approval":            {stage: changev1alpha1.WorkflowStage{Approvals: 1}, generation: 1, age: time.Second},
-		"a promotion by hand":    {generation: 2, age: time.Second},
+		"a manual promotion":     {generation: 2, age: time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
-			g := newProdGate(t, row.stage)
-			g.facts.Order.Generation = row.generation
+			g := newProdGate(t, tc.stage)
+			g.facts.Order.Generation = tc.generation
 			for _, cluster := range []string{"a", "b"} { // for another gate
-				if _, err := g.questions.Answers(t.Context(), cluster); err != nil {
+				if _, err := g.queries.Answers(t.Context(), cluster); err != nil {
 					t.Fatal(err)
 				}
 			}
 			g.answer(0, "a", "b")
-			g.after(row.age, row.confirmed)
+			g.after(tc.age, tc.confirmed)
 			g.answer(time.Second/2, "a", "b")
 			g.after(0, true)
 		})
 	}
 }
 
-func TestAnswersLastWhileAStageCollectsThem(t *testing.T) {
+func TestAnswerExpiry(t *testing.T) {
 	begin := func(t *testing.T) *prodGate {
 		g := newProdGate(t, changev1alpha1.WorkflowStage{Approvals: 1})
 		g.after(0, false)
-		if woken := g.answer(20*time.Second, "a"); woken > 0 || g.questions.Asked.Load() != 2 {
-			t.Fatalf("%d clusters are asked at once, and the first answer wakes the order %d times", g.questions.Asked.Load(), woken)
+		if woken := g.answer(20*time.Second, "a"); woken > 0 || g.queries.Asked.Load() != 2 {
+			t.Fatalf("%d clusters are queried concurrently, and the first answer wakes the order %d times", g.queries.Asked.Load(), woken)
 		}
 		return g
 	}
@@ -133,16 +133,16 @@ func TestAnswersLastWhileAStageCollectsThem(t *testing.T) {
 			t.Errorf("woken %d times, after %d live reads", woken, g.liveReads)
 		}
 		g.after(30*time.Second, true)
-		if g.questions.Asked.Load() != 2 || g.liveReads != 2 {
-			t.Errorf("%d questions and %d live reads for two clusters", g.questions.Asked.Load(), g.liveReads)
+		if g.queries.Asked.Load() != 2 || g.liveReads != 2 {
+			t.Errorf("%d queries and %d live reads for two clusters", g.queries.Asked.Load(), g.liveReads)
 		}
 		g.after(0, false) // the next Spaces of the stage
 	})
 	for name, expire := range map[string]func(*prodGate){
 		"five minutes pass":     func(g *prodGate) { g.facts.Now = g.facts.Now.Add(5 * time.Minute) },
-		"the gate closes":       func(g *prodGate) { g.reconciler.noteGate(g.facts, &gate.Decision{Next: "prod"}) },
+		"the gate closes":       func(g *prodGate) { g.reconciler.trackGate(g.facts, &gate.Decision{Next: "prod"}) },
 		"it is approved again":  func(g *prodGate) { g.facts.Order.Generation++ },
-		"the soak begins again": func(g *prodGate) { g.made.Evidence[1].Since = &metav1.Time{Time: g.facts.Now} },
+		"the soak begins again": func(g *prodGate) { g.decision.Evidence[1].Since = &metav1.Time{Time: g.facts.Now} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			g := begin(t)

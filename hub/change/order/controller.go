@@ -24,7 +24,7 @@ type Reconciler struct {
 	hubClient client.Client
 	hubReader client.Reader // reads live
 	spaces    spaceindex.Index
-	// engine asks clusters whether they are healthy.
+	// engine queries clusters for their health.
 	engine *rollout.Engine
 	writer *owner.Writer[*changev1alpha1.ChangeOrder]
 	gates  owner.Memory[openGate]
@@ -32,7 +32,7 @@ type Reconciler struct {
 	now    func() time.Time
 }
 
-// Reconcile brings one change one step further, and writes the status of its order.
+// Reconcile advances an order by one step and writes its status.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	order := &changev1alpha1.ChangeOrder{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, order); err != nil {
@@ -41,45 +41,45 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	order = r.writer.Latest(order)
 	if !order.DeletionTimestamp.IsZero() || order.Status.Phase.HasEnded() {
 		r.gates.Forget(order.UID)
-		r.prober.ask(order, nil)
-		return owner.RequeueOnConflict(r.leave(ctx, order))
+		r.prober.poll(order, nil)
+		return owner.RequeueOnConflict(r.finalize(ctx, order))
 	}
 	if err := r.writer.Keep(ctx, order); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	// 1. What there is.
+	// 1. Gather the facts.
 	facts, err := Gather(ctx, r.hubClient, order, r.now())
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	// 2. What the order carries, and the workflow that it follows, are pinned once.
+	// 2. Pin the revision and the workflow, once.
 	if order.Status.Workflow == nil {
 		return r.accept(ctx, facts)
 	}
-	// 3. What may happen now, and what of it happens.
-	made := gate.Decide(facts)
-	if err := r.withhold(ctx, order, made.Withheld); err != nil {
+	// 3. Decide and execute.
+	decision := gate.Decide(facts)
+	if err := r.withhold(ctx, order, decision.Withheld); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	isMeasured := made.Measure(r.prober.ask(order, made.Probes), facts.Now)
-	again, failure := r.carryOut(ctx, facts, &made)
-	// 4. The log, and then the status that relies on it.
+	isMeasured := decision.Measure(r.prober.poll(order, decision.Probes), facts.Now)
+	requeueAfter, failure := r.execute(ctx, facts, &decision)
+	// 4. Write the ChangeRecords before the status, which relies on them.
 	next := order.DeepCopy()
-	next.Status = made.Status(facts)
-	if err := r.record(ctx, order, next, &made); err != nil {
+	next.Status = decision.Status(facts)
+	if err := r.record(ctx, order, next, &decision); err != nil {
 		return ctrl.Result{}, errors.Join(failure, err)
 	}
 	wait, err := r.writeStatus(ctx, order, next)
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	if next.Status.Phase.HasEnded() || isMeasured && wait == 0 { // what it has not published is to go, or what was measured is to count
-		again = time.Millisecond
+	if next.Status.Phase.HasEnded() || isMeasured && wait == 0 { // requeue to delete drafts, or to act on new measurements
+		requeueAfter = time.Millisecond
 	}
-	return owner.Requeue(sooner(wait, again), rollout.Earlier(made.At, made.MeasureAt), r.now()), nil
+	return owner.Requeue(sooner(wait, requeueAfter), rollout.Earlier(decision.At, decision.MeasureAt), r.now()), nil
 }
 
-// sooner is the shorter of two times to wait, of which 0 is none.
+// sooner returns the shorter of two delays. Zero means unset.
 func sooner(a, b time.Duration) time.Duration {
 	if a == 0 || b == 0 {
 		return max(a, b)
@@ -87,9 +87,9 @@ func sooner(a, b time.Duration) time.Duration {
 	return min(a, b)
 }
 
-// leave deletes the revisions that the order has made and that are not published, and lets the order go. Where it was stopped for good, its
-// published revisions are marked, so that they stay stopped without it.
-func (r *Reconciler) leave(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
+// finalize deletes the order's unpublished revisions, and removes the finalizer of a deleted order. If the order was
+// stopped permanently, its published revisions are labeled, so that they stay stopped after it is gone.
+func (r *Reconciler) finalize(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
 	if !r.writer.IsKept(order) {
 		return nil
 	}
@@ -97,12 +97,12 @@ func (r *Reconciler) leave(ctx context.Context, order *changev1alpha1.ChangeOrde
 		return err
 	}
 	staysStopped := order.Status.Phase == changev1alpha1.PhaseAborted || !order.DeletionTimestamp.IsZero() && gate.Stopped(order) != ""
-	made := &packagev1alpha1.PackageRevisionList{}
-	if err := r.hubClient.List(ctx, made, client.InNamespace(order.Namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}); err != nil {
+	revisions := &packagev1alpha1.PackageRevisionList{}
+	if err := r.hubClient.List(ctx, revisions, client.InNamespace(order.Namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}); err != nil {
 		return fmt.Errorf("listing the revisions of ChangeOrder %s: %w", order.Name, err)
 	}
-	for i := range made.Items {
-		revision := &made.Items[i]
+	for i := range revisions.Items {
+		revision := &revisions.Items[i]
 		switch {
 		case !gate.HasMade(order, revision):
 		case revision.Status.PublishTimestamp == nil:
@@ -117,13 +117,13 @@ func (r *Reconciler) leave(ctx context.Context, order *changev1alpha1.ChangeOrde
 			}
 		}
 	}
-	if order.DeletionTimestamp.IsZero() { // it has ended, and its deletion may have to note that it was stopped
+	if order.DeletionTimestamp.IsZero() { // keep the finalizer: a later deletion may have to label the revisions
 		return nil
 	}
 	return r.writer.Release(ctx, order)
 }
 
-// delete deletes a revision that is not published. One that was published a moment ago is another object to the API server, and stays.
+// delete deletes an unpublished revision. The preconditions protect a revision that was published concurrently.
 func (r *Reconciler) delete(ctx context.Context, draft *packagev1alpha1.PackageRevision) error {
 	err := r.hubClient.Delete(ctx, draft.DeepCopy(), client.Preconditions{UID: &draft.UID, ResourceVersion: &draft.ResourceVersion})
 	if client.IgnoreNotFound(err) != nil {
@@ -132,7 +132,7 @@ func (r *Reconciler) delete(ctx context.Context, draft *packagev1alpha1.PackageR
 	return nil
 }
 
-// writeStatus returns how long to wait for a write that was put off.
+// writeStatus returns the requeue delay if the write was deferred.
 func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alpha1.ChangeOrder) (time.Duration, error) {
 	if equality.Semantic.DeepEqual(before.Status, next.Status) {
 		return 0, nil
@@ -142,25 +142,26 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 	return r.writer.WriteStatus(ctx, before, next, significant)
 }
 
-// progress is what other orders go by: how many stages have begun, how many Spaces have the change, and how many are to have it.
+// progress is the state that other orders depend on: the number of started stages, of Spaces that have the change, and
+// of planned Spaces.
 type progress struct{ begun, taken, members int32 }
 
 func progressOf(order *changev1alpha1.ChangeOrder) progress {
-	var all progress
+	var total progress
 	for _, stage := range order.Status.Stages {
 		if stage.Begun != nil {
-			all.begun++
+			total.begun++
 		}
-		all.taken += stage.Taken
-		all.members += stage.Members
+		total.taken += stage.Taken
+		total.members += stage.Members
 	}
-	return all
+	return total
 }
 
-// refuse says why an order cannot begin.
-func refuse(order *changev1alpha1.ChangeOrder, why error) *changev1alpha1.ChangeOrder {
+// refuse returns a copy of the order in phase Refused.
+func refuse(order *changev1alpha1.ChangeOrder, cause error) *changev1alpha1.ChangeOrder {
 	refused := order.DeepCopy()
 	refused.Status.ObservedGeneration, refused.Status.Phase = order.Generation, changev1alpha1.PhaseRefused
-	gate.SetReady(&refused.Status, order.Generation, condition.ReasonPlanRefused, why.Error())
+	gate.SetReady(&refused.Status, order.Generation, condition.ReasonPlanRefused, cause.Error())
 	return refused
 }

@@ -1,5 +1,6 @@
-// Package order carries out ChangeOrders: package gate decides, and this one does what it says.
+// Package order reconciles ChangeOrders by executing the decisions of package gate.
 //
-// controller.go reconciles orders. accept.go pins what an order carries, hop.go lets Spaces take the change, record.go keeps the log, and
-// setup.go knows which orders an event concerns.
+// Start at Reconciler.Reconcile in controller.go. accept.go pins an order's revision and workflow, promote.go promotes
+// the change to Spaces, record.go writes ChangeRecords, automatic.go creates automatic orders, and setup.go maps events
+// to orders.
 package order

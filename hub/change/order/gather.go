@@ -17,8 +17,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Gather reads all that decisions about an order rest on. The reader can be a cache, or the API of the hub itself. A reader from Indexed
-// returns only the objects that are related to the order, and any other one those of its whole namespace.
+// Gather reads the facts about an order from a cache or the API server. With a reader from Indexed it reads only the
+// objects related to the order, and otherwise the whole namespace.
 func Gather(ctx context.Context, hubReader client.Reader, order *changev1alpha1.ChangeOrder, now time.Time) (gate.Facts, error) {
 	return GatherWith(ctx, hubReader, order, now)
 }
@@ -45,10 +45,10 @@ func Indexed(cached client.Client) client.Client { return indexed{cached} }
 
 type indexed struct{ client.Client }
 
-// relationIndex has the keys that an object shares with those that it is related to.
+// relationIndex indexes objects by the keys that they share with related objects.
 const relationIndex = "changeorder/relations"
 
-// rollbackKey is for orders that are named like a rollback. The hub must know them to choose a name that is free.
+// rollbackKey indexes orders that are named like a rollback, so that the hub can choose an unused name.
 const rollbackKey = "rollback"
 
 var rollbackName = regexp.MustCompile(`-back-[0-9a-f]{6}`)
@@ -113,13 +113,14 @@ func (o *objects) readNamespace(ctx context.Context, reader client.Reader, names
 	return nil
 }
 
-// readRelated reads the Spaces that upstreams, packages and component labels connect to those of an order, with their revisions and orders.
-func (o *objects) readRelated(ctx context.Context, cache client.Reader, order *changev1alpha1.ChangeOrder, more []string) error {
+// readRelated reads the Spaces connected to the order's Spaces by upstream, package or component label, and their
+// revisions and orders.
+func (o *objects) readRelated(ctx context.Context, cache client.Reader, order *changev1alpha1.ChangeOrder, extraSpaces []string) error {
 	list := func(into client.ObjectList, key string) error {
 		return cache.List(ctx, into, client.InNamespace(order.Namespace), client.MatchingFields{relationIndex: key}, client.UnsafeDisableDeepCopy)
 	}
 	var pending []string
-	for _, name := range append(spacesOf(order), more...) {
+	for _, name := range append(spacesOf(order), extraSpaces...) {
 		pending = append(pending, spaceKey(name))
 	}
 	keys, spaces := sets.New[string](), map[string]changev1alpha1.Space{}

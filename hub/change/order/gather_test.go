@@ -18,11 +18,11 @@ import (
 
 func TestGatherReadsOnlyRelatedObjects(t *testing.T) {
 	var all []client.Object
-	space := func(name, upstream, of, component string) {
+	space := func(name, upstream, pkg, component string) {
 		meta := metav1.ObjectMeta{Namespace: "team", Name: name, Labels: map[string]string{changev1alpha1.ComponentLabel: component}}
 		revision := &packagev1alpha1.PackageRevision{ObjectMeta: meta}
-		revision.Spec.PackageName, revision.Status.PublishTimestamp = of, &metav1.Time{Time: time.Now()}
-		all = append(all, revision, &changev1alpha1.Space{ObjectMeta: meta, Spec: changev1alpha1.SpaceSpec{Upstream: upstream, Package: changev1alpha1.SpacePackage{Name: of}}})
+		revision.Spec.PackageName, revision.Status.PublishTimestamp = pkg, &metav1.Time{Time: time.Now()}
+		all = append(all, revision, &changev1alpha1.Space{ObjectMeta: meta, Spec: changev1alpha1.SpaceSpec{Upstream: upstream, Package: changev1alpha1.SpacePackage{Name: pkg}}})
 	}
 	order := func(name, base string, members ...string) *changev1alpha1.ChangeOrder {
 		order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: name}}

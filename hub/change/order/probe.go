@@ -17,10 +17,10 @@ import (
 // queriesPerOrder is how many queries one order has in flight. The limit is not shared, so that a slow query delays no other order.
 const queriesPerOrder = 4
 
-// prober runs the queries of checks outside of reconciles, and wakes an order when an answer is there.
+// prober runs the queries of checks asynchronously, and enqueues the order when a result arrives.
 type prober struct {
 	servers *promquery.Servers
-	// ctx ends with the controller. It and wake are set before the first reconcile.
+	// ctx is cancelled when the controller stops. ctx and wake are set before the first reconcile.
 	ctx  context.Context
 	wake func(reconcile.Request)
 
@@ -28,11 +28,11 @@ type prober struct {
 	orders map[types.UID]*queries
 }
 
-// queries are those of one order.
+// queries holds the running and finished queries of one order.
 type queries struct {
-	turns   chan struct{}
-	cancels map[gate.Probe]context.CancelFunc
-	answers map[gate.Probe]gate.Sample
+	semaphore chan struct{}
+	cancels   map[gate.Probe]context.CancelFunc
+	answers   map[gate.Probe]gate.Sample
 }
 
 // Start implements source.Source.
@@ -44,44 +44,44 @@ func (p *prober) Start(ctx context.Context, queue workqueue.TypedRateLimitingInt
 // String names the source in the controller's log.
 func (p *prober) String() string { return "Prometheus queries" }
 
-// ask starts the probes that are new, drops those that are not due any more, and returns the answers so far. An answer stays until its
-// probe is no longer due, which is when the status has it.
-func (p *prober) ask(order client.Object, due []gate.Probe) map[gate.Probe]gate.Sample {
+// poll starts new probes, cancels those that are no longer due, and returns the results so far. A result is kept until
+// its probe is no longer due, that is, until the status has recorded it.
+func (p *prober) poll(order client.Object, due []gate.Probe) map[gate.Probe]gate.Sample {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	own := p.orders[order.GetUID()]
-	if own == nil {
-		own = &queries{turns: make(chan struct{}, queriesPerOrder), cancels: map[gate.Probe]context.CancelFunc{}, answers: map[gate.Probe]gate.Sample{}}
+	state := p.orders[order.GetUID()]
+	if state == nil {
+		state = &queries{semaphore: make(chan struct{}, queriesPerOrder), cancels: map[gate.Probe]context.CancelFunc{}, answers: map[gate.Probe]gate.Sample{}}
 	}
-	for probe, cancel := range own.cancels {
+	for probe, cancel := range state.cancels {
 		if !slices.Contains(due, probe) {
 			cancel()
-			delete(own.cancels, probe)
-			delete(own.answers, probe)
+			delete(state.cancels, probe)
+			delete(state.answers, probe)
 		}
 	}
 	if len(due) == 0 {
 		delete(p.orders, order.GetUID())
 		return nil
 	}
-	p.orders[order.GetUID()] = own
+	p.orders[order.GetUID()] = state
 	answers := map[gate.Probe]gate.Sample{}
 	for _, probe := range due {
-		if sample, isAnswered := own.answers[probe]; isAnswered {
+		if sample, isAnswered := state.answers[probe]; isAnswered {
 			answers[probe] = sample
-		} else if own.cancels[probe] == nil {
+		} else if state.cancels[probe] == nil {
 			ctx, cancel := context.WithCancel(p.ctx)
-			own.cancels[probe] = cancel
-			go p.run(ctx, client.ObjectKeyFromObject(order), own, probe)
+			state.cancels[probe] = cancel
+			go p.run(ctx, client.ObjectKeyFromObject(order), state, probe)
 		}
 	}
 	return answers
 }
 
-func (p *prober) run(ctx context.Context, order client.ObjectKey, own *queries, probe gate.Probe) {
+func (p *prober) run(ctx context.Context, order client.ObjectKey, state *queries, probe gate.Probe) {
 	select {
-	case own.turns <- struct{}{}:
-		defer func() { <-own.turns }()
+	case state.semaphore <- struct{}{}:
+		defer func() { <-state.semaphore }()
 	case <-ctx.Done():
 		return
 	}
@@ -89,7 +89,7 @@ func (p *prober) run(ctx context.Context, order client.ObjectKey, own *queries, 
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	if ctx.Err() == nil {
-		own.answers[probe] = gate.Sample{Values: values, Err: err}
+		state.answers[probe] = gate.Sample{Values: values, Err: err}
 		p.wake(reconcile.Request{NamespacedName: order})
 	}
 }

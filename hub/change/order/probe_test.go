@@ -14,7 +14,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestSlowQueriesDelayNoOtherOrderAndEndWithTheirOwn(t *testing.T) {
+func TestSlowQueriesAreIsolatedAndCancelled(t *testing.T) {
 	hanging := make(chan struct{}, 3*queriesPerOrder)
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, request *http.Request) {
 		if request.FormValue("query") == "slow" {
@@ -35,22 +35,22 @@ func TestSlowQueriesDelayNoOtherOrderAndEndWithTheirOwn(t *testing.T) {
 	for i := range cap(hanging) {
 		many = append(many, gate.Probe{Space: fmt.Sprint(i), Query: "slow"})
 	}
-	p.ask(slow, many)
+	p.poll(slow, many)
 	for range queriesPerOrder {
 		<-hanging
 	}
 	due := []gate.Probe{{Query: "up"}}
-	p.ask(quick, due)
+	p.poll(quick, due)
 	for <-woken != quick.Name {
 	}
 	for range 2 { // the answer stays until the status has it
-		if got := p.ask(quick, due)[due[0]]; got.Err != nil || got.Values[""] != 7 {
+		if got := p.poll(quick, due)[due[0]]; got.Err != nil || got.Values[""] != 7 {
 			t.Errorf("the answer is %+v", got)
 		}
 	}
-	p.ask(slow, nil)
-	p.ask(quick, nil)
+	p.poll(slow, nil)
+	p.poll(quick, nil)
 	if len(p.orders) > 0 {
-		t.Errorf("it still remembers %v", p.orders)
+		t.Errorf("leaked orders: %v", p.orders)
 	}
 }

@@ -52,11 +52,11 @@ func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers i
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("changeorder").
 		For(&changev1alpha1.ChangeOrder{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.ofOrder), builder.WithPredicates(concernsOthers())).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofSpace)).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision), builder.WithPredicates(statusChanged())).
-		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.everyOrder)).
-		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ofAnswer)).
+		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.requestsForOrder), builder.WithPredicates(affectsOtherOrders())).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForSpace)).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRevision), builder.WithPredicates(statusChanged())).
+		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.requestsForAllOrders)).
+		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.requestsForAnswer)).
 		WatchesRawSource(r.prober).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
@@ -66,8 +66,8 @@ func SetupWithChecks(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers i
 	return setupAutomation(mgr, spaces, workers)
 }
 
-// concernsOthers passes what other orders of the same Spaces wait for.
-func concernsOthers() predicate.Predicate {
+// affectsOtherOrders passes the events that other orders of the same Spaces wait for.
+func affectsOtherOrders() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },
 		UpdateFunc: func(e event.UpdateEvent) bool {
@@ -77,7 +77,7 @@ func concernsOthers() predicate.Predicate {
 	}
 }
 
-// statusChanged leaves out changes of metadata.
+// statusChanged filters out metadata-only updates.
 func statusChanged() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*packagev1alpha1.PackageRevision), e.ObjectNew.(*packagev1alpha1.PackageRevision)
@@ -86,39 +86,40 @@ func statusChanged() predicate.Predicate {
 	}}
 }
 
-// open gives the orders of a namespace that have not ended and that keep chooses.
-func (r *Reconciler) open(ctx context.Context, namespace string, keep func(*changev1alpha1.ChangeOrder) bool) []reconcile.Request {
+// activeOrders returns requests for the unfinished orders in a namespace that match keep.
+func (r *Reconciler) activeOrders(ctx context.Context, namespace string, keep func(*changev1alpha1.ChangeOrder) bool) []reconcile.Request {
 	return requests.ForList(ctx, r.hubClient, &changev1alpha1.ChangeOrderList{}, func(order *changev1alpha1.ChangeOrder) bool {
 		return !order.Status.Phase.HasEnded() && keep(order)
 	}, client.InNamespace(namespace))
 }
 
-// ofSpace gives the orders that a change of a Space concerns: those of a Space that it takes changes from, directly or not.
-func (r *Reconciler) ofSpace(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForSpace maps a Space to its own orders, those of its transitive upstreams, and those that use its workflow.
+func (r *Reconciler) requestsForSpace(ctx context.Context, object client.Object) []reconcile.Request {
 	space := object.(*changev1alpha1.Space)
-	line := lineOf(ctx, r.hubClient, space)
-	return r.open(ctx, space.Namespace, func(order *changev1alpha1.ChangeOrder) bool {
-		return slices.Contains(line, order.Spec.Space) || order.Spec.Workflow.Space == space.Name
+	lineage := lineageOf(ctx, r.hubClient, space)
+	return r.activeOrders(ctx, space.Namespace, func(order *changev1alpha1.ChangeOrder) bool {
+		return slices.Contains(lineage, order.Spec.Space) || order.Spec.Workflow.Space == space.Name
 	})
 }
 
-// lineOf names a Space, its upstream, and so on.
-func lineOf(ctx context.Context, cached client.Reader, space *changev1alpha1.Space) []string {
-	const deepest = 100 // upstreams can go in a circle
-	line := []string{space.Name}
-	for upstream := space.Spec.Upstream; upstream != "" && len(line) < deepest; {
-		line = append(line, upstream)
+// lineageOf returns the names of a Space and its transitive upstreams.
+func lineageOf(ctx context.Context, cached client.Reader, space *changev1alpha1.Space) []string {
+	const maxDepth = 100 // guards against upstream cycles
+	lineage := []string{space.Name}
+	for upstream := space.Spec.Upstream; upstream != "" && len(lineage) < maxDepth; {
+		lineage = append(lineage, upstream)
 		next := &changev1alpha1.Space{}
 		if cached.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: upstream}, next) != nil {
 			break
 		}
 		upstream = next.Spec.Upstream
 	}
-	return line
+	return lineage
 }
 
-// ofRevision gives the orders that a revision concerns: the one that made it, and those of the Spaces whose package it is of.
-func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForRevision maps a revision to the order that created it, or to the orders of the Spaces that use its
+// package.
+func (r *Reconciler) requestsForRevision(ctx context.Context, object client.Object) []reconcile.Request {
 	revision := object.(*packagev1alpha1.PackageRevision)
 	if name := revision.Labels[changev1alpha1.OrderLabel]; name != "" && revision.Status.PublishTimestamp == nil {
 		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: revision.Namespace, Name: name}}}
@@ -126,31 +127,31 @@ func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []rec
 	if revision.Status.PublishTimestamp == nil && approval.Reason(revision) == "" {
 		return nil
 	}
-	return ofSpacesWith(ctx, r.spaces, revision, r.ofSpace)
+	return mapSpacesOf(ctx, r.spaces, revision, r.requestsForSpace)
 }
 
-// ofSpacesWith gives the requests of the Spaces whose package a revision is of.
-func ofSpacesWith(ctx context.Context, spaces spaceindex.Index, revision *packagev1alpha1.PackageRevision, ofSpace handler.MapFunc) []reconcile.Request {
+// mapSpacesOf applies mapSpace to each Space that uses the revision's package.
+func mapSpacesOf(ctx context.Context, spaces spaceindex.Index, revision *packagev1alpha1.PackageRevision, mapSpace handler.MapFunc) []reconcile.Request {
 	var requests []reconcile.Request
 	for _, space := range spaces.Of(ctx, revision) {
-		requests = append(requests, ofSpace(ctx, &space)...)
+		requests = append(requests, mapSpace(ctx, &space)...)
 	}
 	return requests
 }
 
-func (r *Reconciler) ofOrder(ctx context.Context, object client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForOrder(ctx context.Context, object client.Object) []reconcile.Request {
 	other := object.(*changev1alpha1.ChangeOrder)
-	return r.open(ctx, other.Namespace, func(order *changev1alpha1.ChangeOrder) bool {
+	return r.activeOrders(ctx, other.Namespace, func(order *changev1alpha1.ChangeOrder) bool {
 		return order.Name != other.Name && gate.Meet(order, other)
 	})
 }
 
-func (r *Reconciler) everyOrder(ctx context.Context, _ client.Object) []reconcile.Request {
-	return r.open(ctx, "", func(*changev1alpha1.ChangeOrder) bool { return true })
+func (r *Reconciler) requestsForAllOrders(ctx context.Context, _ client.Object) []reconcile.Request {
+	return r.activeOrders(ctx, "", func(*changev1alpha1.ChangeOrder) bool { return true })
 }
 
-// ofAnswer gives the orders that have asked a cluster.
-func (r *Reconciler) ofAnswer(_ context.Context, work client.Object) []reconcile.Request {
+// requestsForAnswer maps a heartbeat work to the orders that await its answer.
+func (r *Reconciler) requestsForAnswer(_ context.Context, work client.Object) []reconcile.Request {
 	if len(owner.OfWork(dispatch.AddonOwner, work)) == 0 {
 		return nil
 	}

@@ -10,29 +10,29 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// withhold withdraws the approvals of the revisions that the order holds, and records them. The controller of packages withdraws them too,
-// but it may not get to them before the order has ended, and nothing holds them after that.
+// withhold withdraws the approvals of the revisions that the order holds, and records them. The package controller
+// withdraws them too, but it may not run before the order ends, and nothing holds them afterwards.
 func (r *Reconciler) withhold(ctx context.Context, order *changev1alpha1.ChangeOrder, held []gate.Withheld) error {
-	for _, one := range held {
-		if approval.IsPending(one.Revision) {
-			if err := approval.Withdraw(ctx, r.hubClient, one.Revision, one.Reason); err != nil {
+	for _, withheld := range held {
+		if approval.IsPending(withheld.Revision) {
+			if err := approval.Withdraw(ctx, r.hubClient, withheld.Revision, withheld.Reason); err != nil {
 				return err
 			}
 		}
-		if slices.Contains(order.Status.Warnings, one.String()) { // recorded before that status was written
+		if slices.Contains(order.Status.Warnings, withheld.String()) { // recorded before that status was written
 			continue
 		}
 		entry := changev1alpha1.ChangeRecordSpec{
-			Type: changev1alpha1.RecordHeld, Message: one.String(), Spaces: []changev1alpha1.RecordedSpace{{Name: one.Space, Contents: one.Revision.Status.Resources}},
+			Type: changev1alpha1.RecordHeld, Message: withheld.String(), Spaces: []changev1alpha1.RecordedSpace{{Name: withheld.Space, Contents: withheld.Revision.Status.Resources}},
 		}
-		if err := r.write(ctx, order, one.Revision.Status.Resources, entry); err != nil {
+		if err := r.write(ctx, order, withheld.Revision.Status.Resources, entry); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// endDeleted does what the end of an order does for one that is deleted on its way.
+// endDeleted withdraws held approvals and writes the final records for an order that is deleted while in progress.
 func (r *Reconciler) endDeleted(ctx context.Context, order *changev1alpha1.ChangeOrder) error {
 	if order.Status.Phase.HasEnded() || order.Status.Workflow == nil {
 		return nil
@@ -51,8 +51,8 @@ func (r *Reconciler) endDeleted(ctx context.Context, order *changev1alpha1.Chang
 	if gate.Stopped(order) != "" {
 		message += "; it was stopped, so the revisions that it has published reach no further cluster"
 	}
-	for _, one := range held {
-		message += fmt.Sprintf("; %s", one)
+	for _, withheld := range held {
+		message += fmt.Sprintf("; %s", withheld)
 	}
 	return r.write(ctx, order, "", changev1alpha1.ChangeRecordSpec{Type: changev1alpha1.RecordEnded, Message: message})
 }
