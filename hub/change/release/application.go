@@ -29,7 +29,7 @@ func (b *builder) newApplication(name, component, typ string, properties []byte)
 	return app
 }
 
-// protect gives an Application the deletion protection of the Space, unless it has its own, and the confirmations.
+// protect defaults an Application's deletion protection to the Space's, and copies the Space's confirmed removals.
 func (b *builder) protect(app *corev1alpha1.Application) {
 	spec := b.space.Spec.DeepCopy()
 	app.Spec.DeletionProtection = cmp.Or(app.Spec.DeletionProtection, spec.DeletionProtection)
@@ -37,8 +37,8 @@ func (b *builder) protect(app *corev1alpha1.Application) {
 	app.Spec.ConfirmedRemovals = ptr.Deref(spec.ConfirmedRemovals, nil)
 }
 
-// addApplication completes an Application with what the Space says. Its placement can name some of the clusters of the target, and have a strategy
-// of its own. A selector could select others later.
+// addApplication applies the Space's settings to an Application. Its placement may list a subset of the target's
+// clusters and set its own strategy. Selectors are rejected because they could later match other clusters.
 func (b *builder) addApplication(resource *content.Resource) error {
 	app := &corev1alpha1.Application{}
 	if err := decode(resource, app); err != nil {
@@ -74,6 +74,6 @@ func (b *builder) addApplication(resource *content.Resource) error {
 	} else if placement.RolloutStrategy == nil {
 		placement.RolloutStrategy = target.RolloutStrategy.DeepCopy()
 	}
-	b.made.Applications = append(b.made.Applications, app)
-	return b.refuse(outside)
+	b.result.Applications = append(b.result.Applications, app)
+	return b.rejectUnselected(outside)
 }

@@ -18,14 +18,14 @@ const helmType = "helm"
 // addCharts attaches the package's charts to the components that name them. If the entry point is a chart and the package has no
 // Application, it gets one.
 func (b *builder) addCharts(files content.Files, entry string) error {
-	if entry != "" && len(b.made.Applications) == 0 {
+	if entry != "" && len(b.result.Applications) == 0 {
 		properties, err := json.Marshal(map[string]string{"chart": strings.TrimSuffix("./"+entry, "/."), "releaseName": b.space.Name})
 		if err != nil {
 			return err
 		}
-		b.made.Applications = append(b.made.Applications, b.newApplication(b.space.Name, "chart", helmType, properties))
+		b.result.Applications = append(b.result.Applications, b.newApplication(b.space.Name, "chart", helmType, properties))
 	}
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		for i := range app.Spec.Components {
 			component := &app.Spec.Components[i]
 			if err := b.attachChart(files, app, component); err != nil {

@@ -16,10 +16,10 @@ func (b *builder) attach(app *corev1alpha1.Application, format corev1alpha1.Cont
 	if err != nil {
 		return nil, err
 	}
-	if b.made.Chunks == nil {
-		b.made.Chunks = map[string][]chunk.Chunk{}
+	if b.result.Chunks == nil {
+		b.result.Chunks = map[string][]chunk.Chunk{}
 	}
-	b.made.Chunks[app.Name] = append(b.made.Chunks[app.Name], chunks...)
+	b.result.Chunks[app.Name] = append(b.result.Chunks[app.Name], chunks...)
 	return reference, nil
 }
 
@@ -49,7 +49,8 @@ func (b *builder) storeObjects(app *corev1alpha1.Application, component *corev1a
 	return err
 }
 
-// hasDirective is false for what only resembles one, such as a field of that name in the schema of a CRD.
+// hasDirective reports whether an entry has a directive. It ignores lookalikes, such as a field of that name in a CRD
+// schema.
 func hasDirective(entry []byte) bool {
 	if !directive.Has(entry) {
 		return false

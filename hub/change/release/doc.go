@@ -1,5 +1,7 @@
-// Package release makes of a published package what the hub delivers: Applications and ValdOperatorReleases.
+// Package release turns a published package into the objects that the hub delivers: Applications and
+// ValdOperatorReleases.
 //
-// release.go sorts the objects of the package, application.go completes Applications, and manifests.go makes one for all objects that are none
-// of ours.
+// Start at Of in release.go, which classifies the objects of the package. application.go applies the Space's settings
+// to Applications, manifests.go wraps plain objects in an Application, and order.go handles sync waves, hooks and
+// dependencies.
 package release

@@ -15,7 +15,7 @@ func (b *builder) addHealthRules() error {
 	if _, err := assessment.Compile(*rules); err != nil {
 		return fmt.Errorf("in Space %s, spec.%w", b.space.Name, err)
 	}
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		for i := range app.Spec.Components {
 			app.Spec.Components[i].HealthRules = append(app.Spec.Components[i].HealthRules, *rules...)
 		}

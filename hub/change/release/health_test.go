@@ -10,7 +10,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestHealthRulesOfASpaceReachEveryComponent(t *testing.T) {
+func TestSpaceHealthRules(t *testing.T) {
 	space, rules := prod(), []corev1alpha1.HealthRule{{Group: "example.com", Kind: "Database", Current: "status.ready"}}
 	space.Spec.HealthRules = &rules
 	files := content.Files{"app.yaml": app, "config.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n"}

@@ -15,7 +15,7 @@ func (b *builder) addIgnoreFields() error {
 	if err := ignore.Validate(*rules); err != nil {
 		return fmt.Errorf("in Space %s, spec.%w", b.space.Name, err)
 	}
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		for i := range app.Spec.Components {
 			for _, rule := range *rules {
 				app.Spec.Components[i].IgnoreFields = append(app.Spec.Components[i].IgnoreFields, *rule.DeepCopy())

@@ -11,7 +11,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestRevisionOfAnOlderHubReleasesOnlyItsYAML(t *testing.T) {
+func TestLegacyRevisionReleasesOnlyYAML(t *testing.T) {
 	target := &changev1alpha1.Space{Spec: changev1alpha1.SpaceSpec{Target: &corev1alpha1.ApplicationPlacement{Clusters: []string{"a"}}}}
 	files := content.Files{"a.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}}"}
 	want, err := release.Of(t.Context(), target, contentstore.Contents{Files: files}, nil)

@@ -20,8 +20,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// manifestsType is the definition of a component that consists of objects as they are. Without a health expression, each object is judged by
-// its kind.
+// manifestsType is the component type for plain objects. It has no health expression, so each object is assessed by its
+// kind.
 const manifestsType = rawmanifests.Type
 
 // revisionAnnotation on a hook Job identifies what the package delivers. It is part of the properties, so each revision runs the workflow once.
@@ -29,8 +29,8 @@ const revisionAnnotation = "change.wheelwright.dev/hook-revision"
 
 func manifestsName(space *changev1alpha1.Space) string { return space.Name + "-manifests" }
 
-// wrap makes an Application of objects that are not of ours, so that they are delivered, judged and removed as everything else is. Each step
-// is a component.
+// wrap builds an Application from plain objects, so that they are delivered, assessed and removed like everything else.
+// Each step becomes a component.
 func (b *builder) wrap(name string, steps []syncorder.Step) (*corev1alpha1.Application, error) {
 	app := b.newApplication(name, "", "", nil)
 	app.Spec.Components, app.Spec.Definitions = nil, &corev1alpha1.OwnDefinitions{}
@@ -84,7 +84,7 @@ func (b *builder) entriesOf(step syncorder.Step) ([]json.RawMessage, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", resource.Place(), err)
 		}
-		trim(fields)
+		trimMetadata(fields)
 		name, object := outputName(resource), &unstructured.Unstructured{Object: fields}
 		switch {
 		case step.Jobs:
@@ -103,12 +103,12 @@ func (b *builder) entriesOf(step syncorder.Step) ([]json.RawMessage, error) {
 	return entries, nil
 }
 
-// annotate keeps other annotations that are directives instead of strings.
+// annotate sets an annotation. It preserves annotations whose values are directives rather than strings.
 func annotate(object *unstructured.Unstructured, name, value string) error {
 	return unstructured.SetNestedField(object.Object, value, "metadata", "annotations", name)
 }
 
-// stepName names the workflow step of a Job after it. Jobs of different namespaces can have the same name.
+// stepName derives a unique workflow step name from a Job's name. Jobs in different namespaces can share a name.
 func stepName(job *content.Resource, taken map[string]int) string {
 	name := strings.Trim(cmp.Or(job.GetName(), job.GeneratedName()), "-.")
 	if taken[name]++; taken[name] > 1 {
@@ -117,7 +117,7 @@ func stepName(job *content.Resource, taken map[string]int) string {
 	return name
 }
 
-// outputName stays the same as long as the object does. It can be the value of a label.
+// outputName returns a name that is stable for the object's identity, and valid as a label value.
 func outputName(resource *content.Resource) string {
 	sum := sha256.Sum256([]byte(resource.Identity()))
 	kind := strings.ToLower(resource.GetKind())

@@ -20,7 +20,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// DependenciesOf returns spec.dependsOn of a Space with its defaults, so that an Application of another namespace can have it.
+// DependenciesOf returns spec.dependsOn of a Space with defaults filled in, so that it is valid for an Application in
+// another namespace.
 func DependenciesOf(space *changev1alpha1.Space) []corev1alpha1.ApplicationDependency {
 	var entries []corev1alpha1.ApplicationDependency
 	for _, entry := range ptr.Deref(space.Spec.DependsOn, nil) {
@@ -58,7 +59,7 @@ func (b *builder) addSteps() (err error) {
 			return err
 		}
 	}
-	own := slices.Clone(b.made.Applications)
+	own := slices.Clone(b.result.Applications)
 	b.renameSiblings()
 	var early, middle, late []syncorder.Step
 	for _, step := range b.steps {
@@ -87,10 +88,10 @@ func (b *builder) addSteps() (err error) {
 	return err
 }
 
-// renameSiblings lets the Applications of the package find each other under the names that addSuffix has given them.
+// renameSiblings updates dependencies between the package's Applications to the names that addSuffix assigned.
 func (b *builder) renameSiblings() {
 	suffix := b.space.Annotations[SuffixAnnotation]
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		for i, entry := range app.Spec.DependsOn {
 			if entry.Kind != corev1alpha1.DependencySpace && entry.Namespace == "" && b.hasApplication(entry.Name+suffix) {
 				app.Spec.DependsOn[i].Name += suffix
@@ -99,7 +100,7 @@ func (b *builder) renameSiblings() {
 	}
 }
 
-// addWrapper adds an Application for steps, if there are any, and returns what it has added.
+// addWrapper adds and returns an Application for the steps, if there are any.
 func (b *builder) addWrapper(name string, steps []syncorder.Step, after []*corev1alpha1.Application) ([]*corev1alpha1.Application, error) {
 	if len(steps) == 0 {
 		return nil, nil
@@ -112,15 +113,16 @@ func (b *builder) addWrapper(name string, steps []syncorder.Step, after []*corev
 		return nil, err
 	}
 	dependOn(app, after)
-	b.made.Applications = append(b.made.Applications, app)
+	b.result.Applications = append(b.result.Applications, app)
 	return []*corev1alpha1.Application{app}, nil
 }
 
 func (b *builder) hasApplication(name string) bool {
-	return slices.ContainsFunc(b.made.Applications, func(app *corev1alpha1.Application) bool { return app.Name == name })
+	return slices.ContainsFunc(b.result.Applications, func(app *corev1alpha1.Application) bool { return app.Name == name })
 }
 
-// dependOn makes the entries optional, since an Application of the package can be for some of the clusters only.
+// dependOn adds dependencies to app. They are optional, since an Application of the package may target only some
+// clusters.
 func dependOn(app *corev1alpha1.Application, others []*corev1alpha1.Application) {
 	for _, other := range others {
 		app.Spec.DependsOn = append(app.Spec.DependsOn, corev1alpha1.ApplicationDependency{Name: other.Name, Optional: true})
@@ -133,8 +135,8 @@ func hasChart(app *corev1alpha1.Application) bool {
 	})
 }
 
-// digestOfPackage identifies what the package delivers. It ignores the Space's own settings and files that are not delivered, so that these
-// run no hook.
+// digestOfPackage hashes what the package delivers. It ignores the Space's settings and undelivered files, so that
+// changing them runs no hook.
 func (b *builder) digestOfPackage() (string, error) {
 	sum := sha256.New()
 	encoder := json.NewEncoder(sum)
@@ -142,25 +144,25 @@ func (b *builder) digestOfPackage() (string, error) {
 	for _, object := range b.manifests {
 		failures = append(failures, encoder.Encode(object.RNode))
 	}
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		failures = append(failures, encoder.Encode(corev1alpha1.ApplicationSpec{
 			Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, Definitions: app.Spec.Definitions,
 		}))
 	}
-	for _, vald := range b.made.Valds {
+	for _, vald := range b.result.Valds {
 		failures = append(failures, encoder.Encode(vald.Spec))
 	}
 	return fmt.Sprintf("%.8x", sum.Sum(nil)), errors.Join(failures...)
 }
 
-// addDependencies gives every Application those of the Space. The hub writes Applications as itself, so only the author of the Space has been
-// checked for the permission to block a removal in another namespace.
+// addDependencies adds the Space's dependencies to every Application. The hub writes Applications as itself, so only
+// the Space's author has been authorized to block a removal in another namespace.
 func (b *builder) addDependencies() error {
 	entries := DependenciesOf(b.space)
-	if len(entries) > 0 && len(b.made.Valds) > 0 {
+	if len(entries) > 0 && len(b.result.Valds) > 0 {
 		return fmt.Errorf("a ValdOperatorRelease cannot wait for spec.dependsOn of Space %s: release it from a Space without dependencies", b.space.Name)
 	}
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		for _, entry := range app.Spec.DependsOn {
 			if namespace := cmp.Or(entry.Namespace, Namespace(b.space)); namespace != Namespace(b.space) && namespace != b.space.Namespace && ptr.Deref(entry.BlocksRemoval, true) {
 				return fmt.Errorf("the Application %s depends on %s in namespace %s: move the entry to spec.dependsOn of the Space, or set blocksRemoval: false",
@@ -174,8 +176,8 @@ func (b *builder) addDependencies() error {
 
 // checkCycle refuses a cycle among the Applications of the release, before it is published.
 func (b *builder) checkCycle() error {
-	nodes := make([]rollout.Object, len(b.made.Applications))
-	for i, app := range b.made.Applications {
+	nodes := make([]rollout.Object, len(b.result.Applications))
+	for i, app := range b.result.Applications {
 		nodes[i].Name = app.Name
 		for _, entry := range app.Spec.DependsOn {
 			if entry.Kind != corev1alpha1.DependencySpace && cmp.Or(entry.Namespace, Namespace(b.space)) == Namespace(b.space) {

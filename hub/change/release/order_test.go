@@ -47,9 +47,9 @@ func packagedChart() content.Files {
 }
 
 // layout describes Applications as NAME<DEPENDENCY,...>[COMPONENT<DEPENDENCY,...> ...].
-func layout(made *release.Objects) string {
+func layout(built *release.Objects) string {
 	var apps []string
-	for _, app := range made.Applications {
+	for _, app := range built.Applications {
 		var dependencies, components []string
 		for _, entry := range app.Spec.DependsOn {
 			dependencies = append(dependencies, entry.Name)
@@ -80,24 +80,24 @@ func TestWavesAndHooksBecomeComponentsInOrder(t *testing.T) {
 			"shop<before>[web<0>] before<>[presync<0> wave-1<1>] manifests<before>[objects<0>] after<before,shop,manifests>[wave1<0> postsync<1>]",
 		},
 	} {
-		made, err := release.Build(prod(), test.files, nil)
+		built, err := release.Build(prod(), test.files, nil)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
-		} else if got := layout(made); got != test.want {
+		} else if got := layout(built); got != test.want {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, test.want)
 		}
 	}
 }
 
-func TestTheHubAcceptsHooksWithOverridesAndTheLongestName(t *testing.T) {
+func TestHooksWithOverridesAndLongName(t *testing.T) {
 	space, files := prod(), withHooks(nil)
 	files["hooks.yaml"] = strings.Replace(files["hooks.yaml"], "generateName: job-", "name: migrate", 1)
 	space.Name, space.Spec.Overrides = strings.Repeat("a", 45), &[]corev1alpha1.Override{{Objects: []corev1alpha1.ObjectOverride{{Kind: "Job", Name: "migrate", Disabled: new(true)}}}}
-	made, err := release.Build(space, files, nil)
+	built, err := release.Build(space, files, nil)
 	testkit.Must(t, err)
 	evaluator := evaluate.New(evaluate.Options{Size: 1})
 	t.Cleanup(evaluator.Close)
-	wrapper := made.Applications[0]
+	wrapper := built.Applications[0]
 	if problems, err := application.Vet(t.Context(), wrapper, fake.NewFakeClient(), evaluator); err != nil || len(problems) > 0 {
 		t.Errorf("the hub refuses it: %v %v", problems, err)
 	}
@@ -108,14 +108,14 @@ func TestTheHubAcceptsHooksWithOverridesAndTheLongestName(t *testing.T) {
 	}
 }
 
-func TestHooksRunAgainOnlyIfThePackageDeliversSomethingElse(t *testing.T) {
+func TestHooksRerunOnlyOnContentChange(t *testing.T) {
 	hooks := func(files content.Files, account string) string {
 		space := prod()
 		space.Spec.ServiceAccountName = account
-		made, err := release.Build(space, withHooks(files), nil)
+		built, err := release.Build(space, withHooks(files), nil)
 		testkit.Must(t, err)
-		at := slices.IndexFunc(made.Applications, func(app *corev1alpha1.Application) bool { return app.Name == "shop-prod-before" })
-		return string(made.Applications[at].Spec.Components[0].Properties.Raw)
+		at := slices.IndexFunc(built.Applications, func(app *corev1alpha1.Application) bool { return app.Name == "shop-prod-before" })
+		return string(built.Applications[at].Spec.Components[0].Properties.Raw)
 	}
 	with := func(name, text string) content.Files {
 		files := packagedChart()
@@ -131,36 +131,36 @@ func TestHooksRunAgainOnlyIfThePackageDeliversSomethingElse(t *testing.T) {
 	}
 }
 
-func TestARevisionThatAnOlderHubReleasedKeepsItsApplications(t *testing.T) {
+func TestUnorderedRevisionKeepsLayout(t *testing.T) {
 	files := waves()
 	maps.Copy(files, packagedChart())
 	files["hook.yaml"] = strings.Replace(hookJob("PostDelete"), "generateName: job-", "name: drop", 1)
-	made, err := release.Of(t.Context(), prod(), contentstore.Contents{Files: files, Unordered: true}, nil)
+	built, err := release.Of(t.Context(), prod(), contentstore.Contents{Files: files, Unordered: true}, nil)
 	testkit.Must(t, err)
-	properties := string(made.Applications[1].Spec.Components[0].Properties.Raw)
-	if got := layout(made); got != "chart<>[c<0>] manifests<>[objects<0>]" || strings.Contains(properties, corev1alpha1.GCStrategyAnnotation) {
-		t.Errorf("it has become %s, with %s", got, properties)
+	properties := string(built.Applications[1].Spec.Components[0].Properties.Raw)
+	if got := layout(built); got != "chart<>[c<0>] manifests<>[objects<0>]" || strings.Contains(properties, corev1alpha1.GCStrategyAnnotation) {
+		t.Errorf("got %s, with %s", got, properties)
 	}
 	if _, err := release.Build(prod(), files, nil); err == nil || !strings.Contains(err.Error(), "Job.batch drop: the annotation argocd.argoproj.io/hook: PostDelete") {
-		t.Errorf("as a new revision, it gives %v", err)
+		t.Errorf("as a new revision: got %v", err)
 	}
-	made, err = release.Build(prod(), waves(), nil)
+	built, err = release.Build(prod(), waves(), nil)
 	testkit.Must(t, err)
-	if properties := string(made.Applications[0].Spec.Components[1].Properties.Raw); !strings.Contains(properties, corev1alpha1.GCStrategyAnnotation+`":"retain`) {
+	if properties := string(built.Applications[0].Spec.Components[1].Properties.Raw); !strings.Contains(properties, corev1alpha1.GCStrategyAnnotation+`":"retain`) {
 		t.Errorf("an older agent would delete the kept object: %s", properties)
 	}
 }
 
-func TestApplicationsGetTheDependenciesAndCopiesOfTheirSpaceOnly(t *testing.T) {
+func TestSpaceDependenciesAndSecretCopies(t *testing.T) {
 	space := prod()
 	space.Spec.TargetNamespace, space.Spec.DependsOn = "shop", &[]corev1alpha1.ApplicationDependency{{Name: "operator"}}
 	space.Spec.Secrets = &[]corev1alpha1.SecretReference{{Name: "pull", Namespaces: &[]string{"jobs"}}}
 	build := func(field string) (*release.Objects, error) {
 		return release.Build(space, content.Files{"app.yaml": app + "  " + field + "\n", "definition.yaml": definition}, nil)
 	}
-	made, err := build("dependsOn: [{name: db, namespace: data, blocksRemoval: false}]\n  secrets: [{name: pull}]")
+	built, err := build("dependsOn: [{name: db, namespace: data, blocksRemoval: false}]\n  secrets: [{name: pull}]")
 	testkit.Must(t, err)
-	spec := made.Applications[0].Spec
+	spec := built.Applications[0].Spec
 	if len(spec.DependsOn) != 2 || spec.DependsOn[1] != (corev1alpha1.ApplicationDependency{Kind: "Space", Namespace: "team", Name: "operator"}) || spec.Secrets[0].Namespaces == nil {
 		t.Errorf("the Application has %+v and %+v", spec.DependsOn, spec.Secrets)
 	}
@@ -170,22 +170,22 @@ func TestApplicationsGetTheDependenciesAndCopiesOfTheirSpaceOnly(t *testing.T) {
 		"secrets: [{name: pull, namespaces: [other]}]": "copies Secret pull to namespace other",
 	} {
 		if _, err := build(field); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s gives %v", field, err)
+			t.Errorf("%s: got %v", field, err)
 		}
 	}
 	if _, err := release.Build(space, content.Files{"vald.yaml": vald}, []string{"prod-eu"}); err == nil || !strings.Contains(err.Error(), "cannot wait") {
-		t.Errorf("Vald with dependencies gives %v", err)
+		t.Errorf("Vald with dependencies: got %v", err)
 	}
 }
 
-func TestSiblingsKeepTheirDependenciesWithASuffix(t *testing.T) {
+func TestSuffixRenamesSiblingDependencies(t *testing.T) {
 	space := prod()
 	space.Annotations = map[string]string{release.SuffixAnnotation: "-prod"}
 	files := packagedChart()
 	files["shop.yaml"], files["definition.yaml"] = app+"  dependsOn: [{name: chart}, {name: other}]\n", definition
-	made, err := release.Build(space, files, nil)
+	built, err := release.Build(space, files, nil)
 	testkit.Must(t, err)
-	if got := layout(made); got != "chart-prod<>[c<0>] shop-prod<chart-prod,other>[web<0>]" {
+	if got := layout(built); got != "chart-prod<>[c<0>] shop-prod<chart-prod,other>[web<0>]" {
 		t.Errorf("got %s", got)
 	}
 }

@@ -10,21 +10,21 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// isOverridden reports whether an override of the Space changes the object of an encoded plain.Entry.
+// isOverridden reports whether an override of the Space changes the object of an encoded rawmanifests.Entry.
 func (b *builder) isOverridden(entry []byte) bool {
-	return slices.ContainsFunc(ptr.Deref(b.space.Spec.Overrides, nil), func(one corev1alpha1.Override) bool {
-		return slices.ContainsFunc(one.Objects, func(change corev1alpha1.ObjectOverride) bool { return override.Selects(change, entry) })
+	return slices.ContainsFunc(ptr.Deref(b.space.Spec.Overrides, nil), func(spec corev1alpha1.Override) bool {
+		return slices.ContainsFunc(spec.Objects, func(change corev1alpha1.ObjectOverride) bool { return override.Selects(change, entry) })
 	})
 }
 
-// addOverrides gives each Application the part of the Space's overrides that is about it.
+// addOverrides adds to each Application the part of the Space's overrides that applies to it.
 func (b *builder) addOverrides() error {
-	for i, whole := range ptr.Deref(b.space.Spec.Overrides, nil) {
-		if err := b.checkOverride(whole); err != nil {
+	for i, spec := range ptr.Deref(b.space.Spec.Overrides, nil) {
+		if err := b.checkOverride(spec); err != nil {
 			return fmt.Errorf("in Space %s, spec.overrides[%d]: %w", b.space.Name, i, err)
 		}
-		for _, app := range b.made.Applications {
-			part := whole.DeepCopy()
+		for _, app := range b.result.Applications {
+			part := spec.DeepCopy()
 			part.Components = slices.DeleteFunc(part.Components, func(change corev1alpha1.ComponentOverride) bool { return !hasComponent(app, change.Name) })
 			part.Objects = slices.DeleteFunc(part.Objects, func(change corev1alpha1.ObjectOverride) bool { return !hasObject(app, change) })
 			if len(part.Components)+len(part.Objects) > 0 {
@@ -35,14 +35,14 @@ func (b *builder) addOverrides() error {
 	return nil
 }
 
-func (b *builder) checkOverride(whole corev1alpha1.Override) error {
-	for _, change := range whole.Components {
-		if !slices.ContainsFunc(b.made.Applications, func(app *corev1alpha1.Application) bool { return hasComponent(app, change.Name) }) {
+func (b *builder) checkOverride(spec corev1alpha1.Override) error {
+	for _, change := range spec.Components {
+		if !slices.ContainsFunc(b.result.Applications, func(app *corev1alpha1.Application) bool { return hasComponent(app, change.Name) }) {
 			return fmt.Errorf("the package has no component %q: correct the name, or remove the entry", change.Name)
 		}
 	}
-	for _, change := range whole.Objects {
-		if !slices.ContainsFunc(b.made.Applications, func(app *corev1alpha1.Application) bool { return hasObject(app, change) }) {
+	for _, change := range spec.Objects {
+		if !slices.ContainsFunc(b.result.Applications, func(app *corev1alpha1.Application) bool { return hasObject(app, change) }) {
 			return fmt.Errorf("the package has no plain object %s: correct the name, or remove the entry; the objects of a chart are changed through its values or its property patches",
 				override.Describe(change))
 		}
@@ -51,9 +51,9 @@ func (b *builder) checkOverride(whole corev1alpha1.Override) error {
 }
 
 func hasComponent(app *corev1alpha1.Application, name string) bool {
-	return slices.ContainsFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return one.Name == name })
+	return slices.ContainsFunc(app.Spec.Components, func(component corev1alpha1.ApplicationComponent) bool { return component.Name == name })
 }
 
 func hasObject(app *corev1alpha1.Application, change corev1alpha1.ObjectOverride) bool {
-	return slices.ContainsFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return override.HasObject(one, change) })
+	return slices.ContainsFunc(app.Spec.Components, func(component corev1alpha1.ApplicationComponent) bool { return override.HasObject(component, change) })
 }

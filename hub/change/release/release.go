@@ -28,7 +28,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// Objects are what a release consists of on the hub.
+// Objects are the hub objects of a release.
 type Objects struct {
 	Applications []*corev1alpha1.Application
 	Valds        []*valdv1.ValdOperatorRelease
@@ -36,17 +36,17 @@ type Objects struct {
 	Chunks map[string][]chunk.Chunk
 }
 
-// Namespace that a Space releases to.
+// Namespace returns the namespace that a Space releases to.
 func Namespace(space *changev1alpha1.Space) string {
 	return cmp.Or(space.Spec.TargetNamespace, space.Namespace)
 }
 
-// builder sorts the objects of one package.
+// builder builds the release of one package.
 type builder struct {
 	space *changev1alpha1.Space
 	// clusters that the target selects.
 	clusters    sets.Set[string]
-	made        Objects
+	result      Objects
 	definitions corev1alpha1.OwnDefinitions
 	manifests   []*content.Resource
 	// ordered is false for a revision that an older hub released.
@@ -54,16 +54,16 @@ type builder struct {
 	// steps has the manifests in their order, and digest identifies the package for its hooks.
 	steps  []syncorder.Step
 	digest string
-	// names that are taken, and by what. All kinds that the hub knows itself are released to one namespace.
+	// names maps each name in use to a description of its object. All hub kinds are released to the same namespace.
 	names map[string]string
 }
 
-// Build makes the objects of a release. All that cannot be delivered is in the error.
+// Build returns the objects of a release. The error lists everything that cannot be delivered.
 func Build(space *changev1alpha1.Space, files content.Files, clusters []string) (*Objects, error) {
 	return Of(context.Background(), space, contentstore.Contents{Files: files}, clusters)
 }
 
-// Of is Build for stored contents. An error is the package's fault unless function.IsTemporary reports it or ctx has ended.
+// Of is Build for stored contents. An error is the package's fault unless function.IsTemporary reports it or ctx is done.
 func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Contents, clusters []string) (*Objects, error) {
 	if space.Spec.Target == nil {
 		return nil, fmt.Errorf("space %s has no target", space.Name)
@@ -90,7 +90,7 @@ func Of(ctx context.Context, space *changev1alpha1.Space, stored contentstore.Co
 			return nil, err
 		}
 	}
-	if err := set.AddValues(b.made.Applications); err != nil {
+	if err := set.AddValues(b.result.Applications); err != nil {
 		return nil, err
 	}
 	return b.finish()
@@ -104,7 +104,7 @@ func deliverablesOf(ctx context.Context, space *changev1alpha1.Space, stored con
 	return manifestset.Select(ctx, stored.Files, manifestset.PartOf(space))
 }
 
-// add takes one object to where it belongs.
+// add classifies one object and adds it to the release.
 func (b *builder) add(resource *content.Resource) error {
 	kind := resource.GetKind()
 	switch group := resource.Group(); {
@@ -116,9 +116,9 @@ func (b *builder) add(resource *content.Resource) error {
 		return errors.New("it is a kind of the hub, and cannot be delivered: apply it to the hub itself, for example with wheel deploy --hub")
 	case group != corev1alpha1.GroupVersion.Group, kind == "Component", kind == "WorkflowRun":
 		b.manifests = append(b.manifests, resource)
-		return b.takeName(resource, resource.Identity())
+		return b.reserveName(resource, resource.Identity())
 	}
-	if err := b.takeName(resource, kind+" "+resource.GetName()); err != nil {
+	if err := b.reserveName(resource, kind+" "+resource.GetName()); err != nil {
 		return err
 	}
 	switch kind {
@@ -140,8 +140,8 @@ func (b *builder) add(resource *content.Resource) error {
 	return fmt.Errorf("a %s cannot be delivered by a package: install it on the clusters themselves", kind)
 }
 
-// takeName refuses a second object that would be released as the same one, such as that of another subpackage.
-func (b *builder) takeName(resource *content.Resource, name string) error {
+// reserveName rejects an object whose released name is already in use, for example by another subpackage.
+func (b *builder) reserveName(resource *content.Resource, name string) error {
 	if other := b.names[name]; other != "" {
 		return fmt.Errorf("%s has the same name, and both are released to namespace %s: rename one of them", other, Namespace(b.space))
 	}
@@ -150,7 +150,7 @@ func (b *builder) takeName(resource *content.Resource, name string) error {
 }
 
 func (b *builder) addVald(resource *content.Resource) error {
-	if err := b.takeName(resource, "ValdOperatorRelease "+resource.GetName()); err != nil {
+	if err := b.reserveName(resource, "ValdOperatorRelease "+resource.GetName()); err != nil {
 		return err
 	}
 	vald := &valdv1.ValdOperatorRelease{}
@@ -165,12 +165,12 @@ func (b *builder) addVald(resource *content.Resource) error {
 			}
 		}
 	}
-	b.made.Valds = append(b.made.Valds, vald)
-	return b.refuse(outside)
+	b.result.Valds = append(b.result.Valds, vald)
+	return b.rejectUnselected(outside)
 }
 
-// refuse names clusters that the target of the Space does not select.
-func (b *builder) refuse(outside []string) error {
+// rejectUnselected returns an error for the given clusters outside the Space's target, if there are any.
+func (b *builder) rejectUnselected(outside []string) error {
 	if len(outside) == 0 {
 		return nil
 	}
@@ -178,10 +178,10 @@ func (b *builder) refuse(outside []string) error {
 	return fmt.Errorf("the target of Space %s does not select %s: change spec.target of the Space, or name other clusters", b.space.Name, strings.Join(slices.Compact(outside), ", "))
 }
 
-// finish puts the objects together.
+// finish wraps the plain objects and applies the Space's settings to all Applications.
 func (b *builder) finish() (*Objects, error) {
 	if len(b.definitions.Components)+len(b.definitions.Traits) > 0 {
-		for _, app := range b.made.Applications {
+		for _, app := range b.result.Applications {
 			app.Spec.Definitions = b.definitions.DeepCopy()
 		}
 	}
@@ -203,26 +203,26 @@ func (b *builder) finish() (*Objects, error) {
 	if err := b.addHealthRules(); err != nil {
 		return nil, err
 	}
-	for _, object := range b.made.all() {
+	for _, object := range b.result.all() {
 		object.SetNamespace(Namespace(b.space))
 		object.SetLabels(labels.Merge(object.GetLabels(), labels.Set{changev1alpha1.SpaceUIDLabel: string(b.space.UID)}))
 		object.SetAnnotations(labels.Merge(object.GetAnnotations(), labels.Set{changev1alpha1.SpaceAnnotation: b.space.Namespace + "/" + b.space.Name}))
 	}
-	return &b.made, nil
+	return &b.result, nil
 }
 
 func (o *Objects) all() []client.Object {
 	var all []client.Object
-	for _, one := range o.Applications {
-		all = append(all, one)
+	for _, object := range o.Applications {
+		all = append(all, object)
 	}
-	for _, one := range o.Valds {
-		all = append(all, one)
+	for _, object := range o.Valds {
+		all = append(all, object)
 	}
 	return all
 }
 
-// Encode gives the objects as they are applied, without fields that are not set.
+// Encode returns the objects as they are applied, without unset fields.
 func (o *Objects) Encode() ([]*unstructured.Unstructured, error) {
 	var encoded []*unstructured.Unstructured
 	for _, object := range o.all() {
@@ -231,22 +231,22 @@ func (o *Objects) Encode() ([]*unstructured.Unstructured, error) {
 			return nil, fmt.Errorf("encoding %s: %w", object.GetName(), err)
 		}
 		delete(fields, "status")
-		trim(fields)
+		trimMetadata(fields)
 		encoded = append(encoded, &unstructured.Unstructured{Object: fields})
 	}
 	return encoded, nil
 }
 
-// trim leaves what a package can say in the metadata of an object. One that was exported from a cluster has more, such as a version and owners, which
-// are wrong anywhere else.
-func trim(fields map[string]any) {
+// trimMetadata removes the metadata that a package cannot set. An object exported from a cluster has fields, such as a
+// resource version and owners, that are invalid elsewhere.
+func trimMetadata(fields map[string]any) {
 	metadata, _ := fields["metadata"].(map[string]any)
 	maps.DeleteFunc(metadata, func(name string, _ any) bool {
 		return !slices.Contains([]string{"name", "namespace", "labels", "annotations"}, name)
 	})
 }
 
-// decode reads an object of ours. Fields that there are not are an error: nobody would see later that they have no effect.
+// decode decodes a hub object strictly, since unknown fields would otherwise be ignored silently.
 func decode(resource *content.Resource, object any) error {
 	text, err := resource.MarshalJSON()
 	if err == nil {
@@ -255,5 +255,5 @@ func decode(resource *content.Resource, object any) error {
 	return err
 }
 
-// oneLine is for conditions.
+// oneLine flattens an error for use in a condition message.
 func oneLine(err error) error { return errors.New(strings.ReplaceAll(err.Error(), "\n", "; ")) }

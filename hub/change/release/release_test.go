@@ -58,10 +58,10 @@ spec:
   - {role: hot, type: a, active: true, clusters: [{id: prod-eu, name: eu}], nodePools: {}}
 `
 
-func TestAPackageBecomesARelease(t *testing.T) {
+func TestBuild(t *testing.T) {
 	space := prod()
 	space.Spec.TargetNamespace, space.Spec.ServiceAccountName = "shop", "deployer"
-	made, err := release.Build(space, content.Files{
+	built, err := release.Build(space, content.Files{
 		"Kptfile": "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: shop}\n", "app.yaml": app, "definition.yaml": definition, "vald.yaml": vald,
 		"config.yaml": "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {a: b}\n---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings, namespace: other, uid: u3}\n",
 		"limit.yaml":  "apiVersion: example.com/v1\nkind: Limit\nmetadata: {name: bytes}\nspec: {most: 9007199254740993}\n",
@@ -70,39 +70,39 @@ func TestAPackageBecomesARelease(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(made.Applications) != 2 || len(made.Valds) != 1 || made.Valds[0].Namespace != "shop" {
-		t.Fatalf("got %+v", made)
+	if len(built.Applications) != 2 || len(built.Valds) != 1 || built.Valds[0].Namespace != "shop" {
+		t.Fatalf("got %+v", built)
 	}
-	for _, one := range made.Applications {
-		if one.Namespace != "shop" || one.Spec.ServiceAccountName != "deployer" || one.Spec.Placement.ClusterSelector == nil ||
-			one.Spec.Placement.RolloutStrategy == nil || one.Labels[changev1alpha1.SpaceUIDLabel] != "u1" || len(one.Spec.Definitions.Components) != 1 {
-			t.Errorf("got %+v", one)
+	for _, released := range built.Applications {
+		if released.Namespace != "shop" || released.Spec.ServiceAccountName != "deployer" || released.Spec.Placement.ClusterSelector == nil ||
+			released.Spec.Placement.RolloutStrategy == nil || released.Labels[changev1alpha1.SpaceUIDLabel] != "u1" || len(released.Spec.Definitions.Components) != 1 {
+			t.Errorf("got %+v", released)
 		}
 		evaluator := evaluate.New(evaluate.Options{Size: 1})
-		problems, err := application.Vet(t.Context(), one, fake.NewFakeClient(), evaluator)
+		problems, err := application.Vet(t.Context(), released, fake.NewFakeClient(), evaluator)
 		evaluator.Close()
 		if err != nil || len(problems) > 0 {
-			t.Errorf("the hub refuses Application %s: %v, %v", one.Name, problems, err)
+			t.Errorf("the hub refuses Application %s: %v, %v", released.Name, problems, err)
 		}
 	}
-	if manifests := made.Applications[1]; manifests.Name != "shop-prod-manifests" || strings.Count(string(manifests.Spec.Components[0].Properties.Raw), `"ConfigMap"`) != 2 {
+	if manifests := built.Applications[1]; manifests.Name != "shop-prod-manifests" || strings.Count(string(manifests.Spec.Components[0].Properties.Raw), `"ConfigMap"`) != 2 {
 		t.Errorf("got %s with %s", manifests.Name, manifests.Spec.Components[0].Properties.Raw)
 	}
-	if raw := string(made.Applications[1].Spec.Components[0].Properties.Raw); !strings.Contains(raw, `{"most":9007199254740993}`) {
-		t.Errorf("a large number is not what it was: %s", raw)
+	if raw := string(built.Applications[1].Spec.Components[0].Properties.Raw); !strings.Contains(raw, `{"most":9007199254740993}`) {
+		t.Errorf("large number lost precision: %s", raw)
 	}
-	encoded, err := made.Encode()
+	encoded, err := built.Encode()
 	if err != nil || len(encoded) != 3 || encoded[0].Object["status"] != nil {
 		t.Fatalf("got %v, %v", encoded, err)
 	}
-	if metadata := encoded[0].Object["metadata"].(map[string]any); len(metadata) != 4 || strings.Contains(string(made.Applications[1].Spec.Components[0].Properties.Raw), "uid") {
-		t.Errorf("what a cluster had noted is still there: %v, %s", metadata, made.Applications[1].Spec.Components[0].Properties.Raw)
+	if metadata := encoded[0].Object["metadata"].(map[string]any); len(metadata) != 4 || strings.Contains(string(built.Applications[1].Spec.Components[0].Properties.Raw), "uid") {
+		t.Errorf("server-set metadata was not removed: %v, %s", metadata, built.Applications[1].Spec.Components[0].Properties.Raw)
 	}
 }
 
-func TestWhatCannotBeDeliveredIsRefused(t *testing.T) {
+func TestBuildRejectsUndeliverableObjects(t *testing.T) {
 	valid := content.Files{"app.yaml": app, "definition.yaml": definition, "vald.yaml": vald}
-	for name, row := range map[string]struct{ file, from, to, want string }{
+	for name, tc := range map[string]struct{ file, from, to, want string }{
 		"an unknown field":        {"app.yaml", "components:", "component:", "unknown field"},
 		"another cluster":         {"app.yaml", "spec:", "spec:\n  placement: {clusters: [prod-us]}", "the target of Space shop-prod does not select prod-us"},
 		"one of the clusters":     {"app.yaml", "spec:", "spec:\n  placement: {clusters: [prod-eu]}", ""},
@@ -113,27 +113,27 @@ func TestWhatCannotBeDeliveredIsRefused(t *testing.T) {
 		"a kind of the hub":       {"more.yaml", "", "apiVersion: change.wheelwright.dev/v1alpha1\nkind: Space\nmetadata: {name: a}\n", "more.yaml:1: Space.change.wheelwright.dev a: it is a kind of the hub"},
 		"the same name":           {"more.yaml", "", strings.Replace(app, "elsewhere", "other", 1), "that at app.yaml:1 has the same name, and both are released to namespace team"},
 		"the same definition":     {"more.yaml", "", strings.Replace(definition, "name: web", "name: web, namespace: other", 1), "that at definition.yaml:1 has the same name"},
-		"the name of the rest":    {"app.yaml", "name: shop,", "name: shop-prod-manifests,", "the Application that the hub makes of all other objects has the same name"},
+		"a reserved name":         {"app.yaml", "name: shop,", "name: shop-prod-manifests,", "the Application that the hub makes of all other objects has the same name"},
 		"a step":                  {"more.yaml", "", "apiVersion: core.wheelwright.dev/v1alpha1\nkind: WorkflowStepDefinition\nmetadata: {name: a}\n", "apply it to the hub"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files := maps.Clone(valid)
-			files[row.file] = strings.Replace(files[row.file], row.from, row.to, 1)
+			files[tc.file] = strings.Replace(files[tc.file], tc.from, tc.to, 1)
 			_, err := release.Build(prod(), files, []string{"prod-eu"})
-			if row.want == "" && err != nil || row.want != "" && (err == nil || !strings.Contains(err.Error(), row.want)) {
-				t.Errorf("got %v, want %q", err, row.want)
+			if tc.want == "" && err != nil || tc.want != "" && (err == nil || !strings.Contains(err.Error(), tc.want)) {
+				t.Errorf("got %v, want %q", err, tc.want)
 			}
 		})
 	}
 }
 
-func TestAWorkflowRunIsDeliveredAsAPlainObject(t *testing.T) {
+func TestWorkflowRunIsPlainObject(t *testing.T) {
 	run := "apiVersion: core.wheelwright.dev/v1alpha1\nkind: WorkflowRun\nmetadata: {name: once}\nspec: {steps: [{type: suspend}]}\n"
-	made, err := release.Build(prod(), content.Files{"run.yaml": run}, []string{"prod-eu"})
+	built, err := release.Build(prod(), content.Files{"run.yaml": run}, []string{"prod-eu"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(made.Applications) != 1 || made.Applications[0].Name != "shop-prod-manifests" {
-		t.Errorf("got %+v, want the Application of the plain objects", made.Applications)
+	if len(built.Applications) != 1 || built.Applications[0].Name != "shop-prod-manifests" {
+		t.Errorf("got %+v, want the Application of the plain objects", built.Applications)
 	}
 }

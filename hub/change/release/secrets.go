@@ -9,11 +9,11 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// addSecrets gives the Secrets of the Space to the Applications that list none, and limits the others to them. The hub writes these
-// Applications as itself, so only the author of the Space has been checked for access.
+// addSecrets defaults each Application's Secrets to the Space's, and rejects any others. The hub writes these
+// Applications as itself, so only the Space's author has been checked for access.
 func (b *builder) addSecrets() error {
 	allowed := ptr.Deref(b.space.Spec.Secrets, nil)
-	for _, app := range b.made.Applications {
+	for _, app := range b.result.Applications {
 		if app.Spec.Secrets == nil {
 			app.Spec.Secrets = slices.Clone(allowed)
 		}

@@ -10,7 +10,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestAPackageUsesOnlyTheSecretsOfItsSpace(t *testing.T) {
+func TestSecretsAreLimitedToSpace(t *testing.T) {
 	space, listed := prod(), []corev1alpha1.SecretReference{{Name: "db", RestartWorkloads: true}, {Name: "registry"}}
 	files := content.Files{
 		"app.yaml":    "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: own}\nspec: {secrets: [{name: db}], components: [{name: a, type: worker}]}\n",
@@ -23,12 +23,12 @@ func TestAPackageUsesOnlyTheSecretsOfItsSpace(t *testing.T) {
 		}
 	}
 	space.Spec.Secrets = &listed
-	made, err := release.Build(space, files, nil)
-	if err != nil || len(made.Applications) != 2 {
-		t.Fatalf("got %+v, %v", made, err)
+	built, err := release.Build(space, files, nil)
+	if err != nil || len(built.Applications) != 2 {
+		t.Fatalf("got %+v, %v", built, err)
 	}
 	for i, want := range [][]corev1alpha1.SecretReference{listed[:1], listed} {
-		if got := made.Applications[i]; !slices.Equal(got.Spec.Secrets, want) {
+		if got := built.Applications[i]; !slices.Equal(got.Spec.Secrets, want) {
 			t.Errorf("%s lists %v, want %v", got.Name, got.Spec.Secrets, want)
 		}
 	}

@@ -26,7 +26,7 @@ spec:
   - {name: web, type: helm, properties: {chart: web, repository: "https://charts.example.com", version: 1.0.0, values: {a: package, b: package}}}
 `
 
-func TestEachClusterGetsOnlyItsValuesFiles(t *testing.T) {
+func TestPerClusterValuesFiles(t *testing.T) {
 	files := content.Files{
 		"web.yaml": remoteChart, "prod.yaml": "{b: prod, c: prod, gone: null}", "dev.yaml": "{b: dev}", "last.yaml": "{e: last, f: last}",
 		"regions/eu.yaml": "{c: eu, d: eu}", "clusters/eu-1.yaml": "{d: eu-1, e: eu-1}", "clusters/us-1.yaml": "{d: us-1}",
@@ -36,14 +36,14 @@ func TestEachClusterGetsOnlyItsValuesFiles(t *testing.T) {
 	space.Spec.Overrides = &[]corev1alpha1.Override{{Components: []corev1alpha1.ComponentOverride{
 		{Name: "web", Properties: &runtime.RawExtension{Raw: []byte(`{"values": {"f": "override"}}`)}},
 	}}}
-	made, err := release.Build(space, files, nil)
+	built, err := release.Build(space, files, nil)
 	testkit.Must(t, err)
 	for name, want := range map[string]string{
 		"eu-1": `{"a":"package","b":"prod","c":"eu","d":"eu-1","e":"last","f":"override","gone":null}`,
 		"us-1": `{"a":"package","b":"prod","c":"prod","d":"us-1","e":"last","f":"override","gone":null}`,
 		"eu-2": "no values file clusters/${name}.yaml for this cluster",
 	} {
-		app, err := application.ForCluster(made.Applications[0], &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"region": name[:2]}}})
+		app, err := application.ForCluster(built.Applications[0], &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{"region": name[:2]}}})
 		if errors.As(err, new(*application.BlockedError)) && strings.Contains(err.Error(), want) {
 			continue
 		}
@@ -68,13 +68,13 @@ func TestValuesFilesNeedExactlyOneChart(t *testing.T) {
 	}
 }
 
-func TestASuffixKeepsTheOrderOfApplications(t *testing.T) {
+func TestSuffixKeepsApplicationOrder(t *testing.T) {
 	space := prod()
 	space.Annotations = map[string]string{release.SuffixAnnotation: "-prod"}
 	later := strings.Replace(remoteChart, "{name: web}", "{name: later}", 1) + "  dependsOn: [{name: web}, {name: other}]\n"
-	made, err := release.Build(space, content.Files{"a.yaml": remoteChart, "b.yaml": later}, nil)
+	built, err := release.Build(space, content.Files{"a.yaml": remoteChart, "b.yaml": later}, nil)
 	testkit.Must(t, err)
-	web, entries := made.Applications[0], made.Applications[1].Spec.DependsOn
+	web, entries := built.Applications[0], built.Applications[1].Spec.DependsOn
 	if web.Name != "web-prod" || entries[0].Name != "web-prod" || entries[1].Name != "other" {
 		t.Errorf("the Application is named %s, and the other depends on %+v", web.Name, entries)
 	}
