@@ -1,5 +1,5 @@
-// Package simulation carries out ChangeOrders in memory, by the decisions that the hub makes: to see before what would become of one, and to
-// test these decisions.
+// Package simulation runs ChangeOrders in memory with the hub's decision logic, to preview an order and to test that
+// logic. Start at World.Reconcile.
 package simulation
 
 import (
@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// ClusterState is how a cluster stands with the release of its Space.
+// ClusterState is the state of a Space's release on one cluster.
 type ClusterState int
 
 // States of a cluster.
@@ -32,7 +32,7 @@ const (
 	Offline
 )
 
-// World is a namespace of the hub, with clusters that are nothing but their answers.
+// World simulates a hub namespace. Each cluster is reduced to the state that it reports.
 type World struct {
 	Now       time.Time
 	Random    *rand.Rand
@@ -42,18 +42,18 @@ type World struct {
 	Windows   []changev1alpha1.ChangeWindow
 	// Clusters of each Space.
 	Clusters map[string][]ClusterState
-	// Fails and IsOffline are the chances that a cluster fails with a new release, and that it is not heard of.
+	// Fails and IsOffline are the probabilities that a cluster fails or becomes unreachable with a new release.
 	Fails, IsOffline float64
 	// Settle is how long a cluster takes to become healthy or to fail.
 	Settle time.Duration
 	// Metric answers the queries of checks. If it is nil, they all pass.
 	Metric func(gate.Probe) gate.Sample
 	due    map[string]time.Time
-	// published is how many revisions there ever were.
+	// published counts all revisions ever published.
 	published int
 }
 
-// New makes a world without anything in it.
+// New returns an empty World.
 func New(random *rand.Rand) *World {
 	return &World{
 		Now: time.Date(2026, 1, 5, 8, 0, 0, 0, time.UTC), Random: random, Spaces: map[string]*changev1alpha1.Space{},
@@ -61,7 +61,7 @@ func New(random *rand.Rand) *World {
 	}
 }
 
-// Facts for an order.
+// Facts returns the decision input for an order.
 func (w *World) Facts(order *changev1alpha1.ChangeOrder) gate.Facts {
 	var spaces []changev1alpha1.Space
 	for _, name := range slices.Sorted(maps.Keys(w.Spaces)) {
@@ -72,36 +72,36 @@ func (w *World) Facts(order *changev1alpha1.ChangeOrder) gate.Facts {
 	return facts
 }
 
-// Latest is the newest published revision of a Space, or nil.
+// Latest returns the newest published revision of a Space, or nil.
 func (w *World) Latest(space *changev1alpha1.Space) *packagev1alpha1.PackageRevision {
 	facts := w.Facts(&changev1alpha1.ChangeOrder{})
 	return facts.Latest(space)
 }
 
-// Publish publishes a new revision of a Space's package, which was made from an upstream one, and releases it.
+// Publish publishes and releases a new revision of a Space's package, derived from the given upstream revision.
 func (w *World) Publish(space *changev1alpha1.Space, upstream, order string) *packagev1alpha1.PackageRevision {
 	number := int64(1)
 	if last := w.Latest(space); last != nil {
 		number = last.Status.Revision + 1
 	}
-	made := packagev1alpha1.PackageRevision{Spec: packagev1alpha1.PackageRevisionSpec{
+	revision := packagev1alpha1.PackageRevision{Spec: packagev1alpha1.PackageRevisionSpec{
 		Repository: space.Spec.Package.Repository, PackageName: space.Spec.Package.Name, WorkspaceName: fmt.Sprintf("r%d", number), Lifecycle: packagev1alpha1.Published,
 	}}
 	w.published++
-	made.Name, made.UID = fmt.Sprintf("%s.%s.r%d", made.Spec.Repository, made.Spec.PackageName, number), types.UID(fmt.Sprint("simulated-", w.published))
+	revision.Name, revision.UID = fmt.Sprintf("%s.%s.r%d", revision.Spec.Repository, revision.Spec.PackageName, number), types.UID(fmt.Sprint("simulated-", w.published))
 	if order != "" {
-		made.Labels = map[string]string{changev1alpha1.OrderLabel: order, changev1alpha1.OrderUIDLabel: order}
+		revision.Labels = map[string]string{changev1alpha1.OrderLabel: order, changev1alpha1.OrderUIDLabel: order}
 	}
-	made.Status = packagev1alpha1.PackageRevisionStatus{
-		Lifecycle: packagev1alpha1.Published, Revision: number, Upstream: upstream, Resources: fmt.Sprintf("%s.%s.v%d", made.Spec.Repository, made.Spec.PackageName, number),
+	revision.Status = packagev1alpha1.PackageRevisionStatus{
+		Lifecycle: packagev1alpha1.Published, Revision: number, Upstream: upstream, Resources: fmt.Sprintf("%s.%s.v%d", revision.Spec.Repository, revision.Spec.PackageName, number),
 		PublishTimestamp: &metav1.Time{Time: w.Now},
 	}
-	w.Revisions = append(w.Revisions, made)
-	w.release(space, &made)
+	w.Revisions = append(w.Revisions, revision)
+	w.release(space, &revision)
 	return &w.Revisions[len(w.Revisions)-1]
 }
 
-// release brings a revision to the clusters of a Space: all have to prove themselves anew.
+// release delivers a revision to the clusters of a Space, and resets the reachable ones to Progressing.
 func (w *World) release(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) {
 	if space.Spec.Target == nil {
 		return
@@ -118,7 +118,7 @@ func (w *World) release(space *changev1alpha1.Space, revision *packagev1alpha1.P
 	w.Report(space)
 }
 
-// Report sums up the clusters of a Space in its status, as the hub does.
+// Report summarizes the clusters of a Space in its status, as the hub does.
 func (w *World) Report(space *changev1alpha1.Space) {
 	counts := changev1alpha1.ClusterCounts{}
 	for _, state := range w.Clusters[space.Name] {
@@ -135,21 +135,21 @@ func (w *World) Report(space *changev1alpha1.Space) {
 		}
 	}
 	space.Status.Clusters = counts
-	said := metav1.Condition{Type: condition.Healthy, Status: metav1.ConditionTrue, Reason: condition.ReasonHealthy, LastTransitionTime: metav1.Time{Time: w.Now}}
+	healthy := metav1.Condition{Type: condition.Healthy, Status: metav1.ConditionTrue, Reason: condition.ReasonHealthy, LastTransitionTime: metav1.Time{Time: w.Now}}
 	switch {
 	case counts.Failed > 0:
-		said.Status, said.Reason, said.Message = metav1.ConditionFalse, condition.ReasonUnhealthy, fmt.Sprintf("%s failed", condition.Count(int(counts.Failed), "cluster"))
+		healthy.Status, healthy.Reason, healthy.Message = metav1.ConditionFalse, condition.ReasonUnhealthy, fmt.Sprintf("%s failed", condition.Count(int(counts.Failed), "cluster"))
 	case counts.Progressing > 0:
-		said.Status, said.Reason, said.Message = metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf("%d of %s are healthy", counts.Healthy, condition.Count(int(counts.Desired), "cluster"))
+		healthy.Status, healthy.Reason, healthy.Message = metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf("%d of %s are healthy", counts.Healthy, condition.Count(int(counts.Desired), "cluster"))
 	case counts.Offline > 0:
-		said.Status, said.Reason, said.Message = metav1.ConditionUnknown, condition.ReasonClustersOffline, fmt.Sprintf("%s offline", condition.Count(int(counts.Offline), "cluster"))
+		healthy.Status, healthy.Reason, healthy.Message = metav1.ConditionUnknown, condition.ReasonClustersOffline, fmt.Sprintf("%s offline", condition.Count(int(counts.Offline), "cluster"))
 	}
-	meta.SetStatusCondition(&space.Status.Conditions, said)
+	meta.SetStatusCondition(&space.Status.Conditions, healthy)
 }
 
-// Pass lets time pass: releases that are due are healthy then, or have failed.
-func (w *World) Pass(while time.Duration) {
-	w.Now = w.Now.Add(while)
+// Pass advances the clock. Releases that have settled by then become healthy or fail.
+func (w *World) Pass(elapsed time.Duration) {
+	w.Now = w.Now.Add(elapsed)
 	for _, name := range slices.Sorted(maps.Keys(w.due)) {
 		if w.Now.Before(w.due[name]) {
 			continue
@@ -187,52 +187,52 @@ func (w *World) Create(name string, spec changev1alpha1.ChangeOrderSpec, workflo
 	return &w.Orders[len(w.Orders)-1], nil
 }
 
-// Reconcile does for an order what the hub does: it decides, and lets Spaces take the change.
+// Reconcile decides on an order and promotes its change, as the hub does.
 func (w *World) Reconcile(order *changev1alpha1.ChangeOrder) (gate.Decision, error) {
 	if order.Status.Phase.HasEnded() {
 		return gate.Decision{}, nil
 	}
 	facts := w.Facts(order)
-	made := gate.Decide(facts)
-	for _, name := range made.Promote {
+	decision := gate.Decide(facts)
+	for _, name := range decision.Promote {
 		draft, err := gate.Upgrade(facts, w.Spaces[name])
 		if err != nil {
-			return made, err
+			return decision, err
 		}
 		published := w.Publish(w.Spaces[name], w.upstreamAfter(order, draft.Spec.Tasks[0].Upgrade), order.Name)
-		published.Spec.Tasks, published.Spec.Approval = draft.Spec.Tasks, &packagev1alpha1.Approval{Spaces: made.ClearanceOf(facts, published)}
+		published.Spec.Tasks, published.Spec.Approval = draft.Spec.Tasks, &packagev1alpha1.Approval{Spaces: decision.ClearanceOf(facts, published)}
 	}
 	samples := map[gate.Probe]gate.Sample{}
-	for _, probe := range made.Probes {
+	for _, probe := range decision.Probes {
 		samples[probe] = gate.Sample{Values: map[string]float64{"": min(max(0, probe.Min), probe.Max)}}
 		if w.Metric != nil {
 			samples[probe] = w.Metric(probe)
 		}
 	}
-	if made.Measure(samples, w.Now) {
-		made.MeasureAt = w.Now
+	if decision.Measure(samples, w.Now) {
+		decision.MeasureAt = w.Now
 	}
-	order.Status = made.Status(facts)
-	return made, nil
+	order.Status = decision.Status(facts)
+	return decision, nil
 }
 
-// upstreamAfter is the upstream of a package after it has taken a change, or given one back, as the hub has it.
+// upstreamAfter returns the upstream that the hub records for a package after a promotion or a revert.
 func (w *World) upstreamAfter(order *changev1alpha1.ChangeOrder, upgrade *packagev1alpha1.PackageUpgradeTaskSpec) string {
 	if order.Spec.Reverts == "" {
 		return upgrade.NewUpstream.Name
 	}
-	base, ours, theirs := w.named(upgrade.OldUpstream.Name), w.named(upgrade.LocalPackageRevisionRef.Name), w.named(upgrade.NewUpstream.Name)
+	base, ours, theirs := w.revisionByName(upgrade.OldUpstream.Name), w.revisionByName(upgrade.LocalPackageRevisionRef.Name), w.revisionByName(upgrade.NewUpstream.Name)
 	before, after := base.Name, theirs.Name
-	if theirs.Spec.PackageName == ours.Spec.PackageName { // it goes back to what that revision was made from
+	if theirs.Spec.PackageName == ours.Spec.PackageName { // a revert within the package restores that revision's upstream
 		before, after = base.Status.Upstream, theirs.Status.Upstream
 	}
-	if ours.Status.Upstream != before { // what came later stays
+	if ours.Status.Upstream != before { // later upgrades are kept
 		return ours.Status.Upstream
 	}
 	return after
 }
 
-func (w *World) named(name string) *packagev1alpha1.PackageRevision {
+func (w *World) revisionByName(name string) *packagev1alpha1.PackageRevision {
 	for i := range w.Revisions {
 		if w.Revisions[i].Name == name {
 			return &w.Revisions[i]
@@ -241,7 +241,7 @@ func (w *World) named(name string) *packagev1alpha1.PackageRevision {
 	return nil
 }
 
-// Add makes a Space with clusters, whose package is a clone of its upstream's newest revision.
+// Add creates a Space with clusters, whose package is a clone of its upstream's newest revision.
 func (w *World) Add(name, upstream string, clusters int, labels map[string]string) *changev1alpha1.Space {
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "simulation", Name: name, UID: types.UID(name), Labels: labels, CreationTimestamp: metav1.Time{Time: w.Now},
@@ -261,5 +261,5 @@ func (w *World) Add(name, upstream string, clusters int, labels map[string]strin
 	return space
 }
 
-// IsQuiet tells whether no cluster is to change by itself.
+// IsQuiet reports whether all releases have settled.
 func (w *World) IsQuiet() bool { return len(w.due) == 0 }
