@@ -32,24 +32,25 @@ import (
 // fieldManager is the name under which the hub writes releases.
 const fieldManager = "wheelwright-space"
 
-// refusal is an error that a change of the package, of the Space, or of the hub has to mend.
+// refusal is an error that only a change to the package, the Space or the hub can fix.
 type refusal struct{ error }
 
-// Unwrap returns the error itself.
+// Unwrap returns the underlying error.
 func (r *refusal) Unwrap() error { return r.error }
 
-// release writes and returns the objects of a revision, all or none: the API server is asked first whether it takes each of them.
+// release writes and returns the objects of a revision. It writes none if the API server rejects any of them in a dry
+// run.
 func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) ([]*unstructured.Unstructured, error) {
-	made, hash, err := r.build(ctx, space, revision)
+	built, hash, err := r.build(ctx, space, revision)
 	if err != nil {
 		return nil, err
 	}
-	if len(made.Valds) > 0 {
+	if len(built.Valds) > 0 {
 		if err := r.admitVald(ctx, space); err != nil {
 			return nil, err
 		}
 	}
-	objects, err := made.Encode()
+	objects, err := built.Encode()
 	if err != nil {
 		return nil, err
 	}
@@ -61,20 +62,20 @@ func (r *Reconciler) release(ctx context.Context, space *changev1alpha1.Space, r
 			return nil, err
 		}
 		annotations := withGatedStages(space, object.GetAnnotations())
-		delete(annotations, changev1alpha1.ChangedByAnnotation) // the edit is recorded, and ends here
+		delete(annotations, changev1alpha1.ChangedByAnnotation) // the edit is already recorded
 		delete(annotations, changev1alpha1.ChangedAtAnnotation)
 		object.SetAnnotations(annotations)
 	}
-	if err := r.writeAll(ctx, space, objects, made.Chunks); err != nil {
+	if err := r.writeAll(ctx, space, objects, built.Chunks); err != nil {
 		return nil, err
 	}
 	before := space.Status.Release
-	note(space, revision, objects, metav1.NewTime(r.now()))
-	noteHash(space.Status.Release, before, hash)
+	recordRelease(space, revision, objects, metav1.NewTime(r.now()))
+	recordHash(space.Status.Release, before, hash)
 	return objects, nil
 }
 
-// build returns the objects of a revision, and their hashOf.
+// build returns the objects of a revision and their hash.
 func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (*release.Objects, string, error) {
 	stored, err := contentstore.Read(ctx, r.hubReader, client.ObjectKey{Namespace: space.Namespace, Name: revision.Status.Resources})
 	if errors.As(err, new(contentstore.CorruptError)) {
@@ -88,51 +89,52 @@ func (r *Reconciler) build(ctx context.Context, space *changev1alpha1.Space, rev
 		return nil, "", err
 	}
 	stored.Unordered = isUnordered(space, revision)
-	made, err := release.Of(ctx, space, stored, selected.Clusters)
+	built, err := release.Of(ctx, space, stored, selected.Clusters)
 	if err != nil && !function.IsTemporary(err) && ctx.Err() == nil {
 		return nil, "", &refusal{err}
 	}
 	if err != nil {
 		return nil, "", err
 	}
-	hash, err := hashOf(made, fleet, selected.Clusters)
+	hash, err := hashOf(built, fleet, selected.Clusters)
 	if revision.Labels[changev1alpha1.RollbackLabel] != "" {
-		for _, app := range made.Applications {
+		for _, app := range built.Applications {
 			app.Spec.OnFailure = "" // its stable revision can be the one that is being rolled back
 		}
 	}
-	return made, hash, err
+	return built, hash, err
 }
 
-// claim refuses an object that is there already and that this Space has not released. To one that it has, it adds the labels and annotations of
-// others, and the version that is replaced.
+// claim rejects an object that exists but was not released by this Space. Otherwise it copies the live labels,
+// annotations and resource version into object.
 func (r *Reconciler) claim(ctx context.Context, space *changev1alpha1.Space, object *unstructured.Unstructured) error {
-	there := &metav1.PartialObjectMetadata{}
-	there.SetGroupVersionKind(object.GroupVersionKind())
-	err := r.hubReader.Get(ctx, client.ObjectKeyFromObject(object), there)
+	existing := &metav1.PartialObjectMetadata{}
+	existing.SetGroupVersionKind(object.GroupVersionKind())
+	err := r.hubReader.Get(ctx, client.ObjectKeyFromObject(object), existing)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("reading %s %s: %w", object.GetKind(), client.ObjectKeyFromObject(object), err)
 	}
-	by := there.Annotations[changev1alpha1.SpaceAnnotation]
-	isOurs := by == space.Namespace+"/"+space.Name || there.Labels[changev1alpha1.SpaceUIDLabel] == string(space.UID) || isReleased(space, there.UID)
+	releasedBy := existing.Annotations[changev1alpha1.SpaceAnnotation]
+	isOurs := releasedBy == space.Namespace+"/"+space.Name || existing.Labels[changev1alpha1.SpaceUIDLabel] == string(space.UID) || isReleased(space, existing.UID)
 	name := object.GetKind() + " " + object.GetNamespace() + "/" + object.GetName()
 	switch {
-	case !isOurs && by != "":
-		return &refusal{fmt.Errorf("%s is released by Space %s: rename it, or set spec.targetNamespace of one of the Spaces", name, by)}
+	case !isOurs && releasedBy != "":
+		return &refusal{fmt.Errorf("%s is released by Space %s: rename it, or set spec.targetNamespace of one of the Spaces", name, releasedBy)}
 	case !isOurs:
 		return &refusal{fmt.Errorf("%s exists, and no Space has released it: rename it, or delete the other one", name)}
 	}
-	object.SetResourceVersion(there.ResourceVersion)
-	object.SetLabels(labels.Merge(there.Labels, object.GetLabels()))
-	delete(there.Annotations, valdv1.PausedAnnotation) // see pause. That of the package stays
-	object.SetAnnotations(labels.Merge(there.Annotations, object.GetAnnotations()))
+	object.SetResourceVersion(existing.ResourceVersion)
+	object.SetLabels(labels.Merge(existing.Labels, object.GetLabels()))
+	delete(existing.Annotations, valdv1.PausedAnnotation) // undo pause, unless the package sets the annotation
+	object.SetAnnotations(labels.Merge(existing.Annotations, object.GetAnnotations()))
 	return nil
 }
 
-// writeAll asks the API server first. It can still refuse one later, such as when a quota has room for another one only.
+// writeAll dry-runs the objects and then writes them. A write can still fail, for example if a quota has room for only
+// some of them.
 func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, objects []*unstructured.Unstructured, chunks map[string][]chunk.Chunk) error {
 	var dryRuns []*unstructured.Unstructured
 	if len(objects) > 1 || len(chunks) > 0 { // a single write is atomic without a dry run
@@ -144,7 +146,7 @@ func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, 
 			dryRuns = append(dryRuns, dryRun)
 		}
 	}
-	introduce(objects, dryRuns)
+	annotateSiblings(objects, dryRuns)
 	if len(chunks) > 0 {
 		defer chunk.Lock(release.Namespace(space))()
 	}
@@ -161,20 +163,21 @@ func (r *Reconciler) writeAll(ctx context.Context, space *changev1alpha1.Space, 
 	return nil
 }
 
-// write creates an object, or replaces its spec as a whole: of what others have added to it, applying it would leave everything.
+// write creates an object or replaces its whole spec. Server-side apply would keep the fields that other managers
+// added.
 func (r *Reconciler) write(ctx context.Context, object *unstructured.Unstructured, dryRun []string) error {
 	var err error
 	if version := object.GetResourceVersion(); version == "" {
 		err = r.hubClient.Create(ctx, object, &client.CreateOptions{DryRun: dryRun, FieldManager: fieldManager})
 	} else {
-		patch, failed := json.Marshal([]map[string]any{
+		patch, encodeErr := json.Marshal([]map[string]any{
 			{"op": "add", "path": "/metadata/resourceVersion", "value": version},
 			{"op": "add", "path": "/metadata/labels", "value": object.GetLabels()},
 			{"op": "add", "path": "/metadata/annotations", "value": object.GetAnnotations()},
 			{"op": "add", "path": "/spec", "value": object.Object["spec"]},
 		})
-		if failed != nil {
-			return failed
+		if encodeErr != nil {
+			return encodeErr
 		}
 		err = r.hubClient.Patch(ctx, object, client.RawPatch(types.JSONPatchType, patch), &client.PatchOptions{DryRun: dryRun, FieldManager: fieldManager})
 	}
@@ -196,8 +199,8 @@ func asRefusal(err error) error {
 	return err
 }
 
-// note records what is released now.
-func note(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, objects []*unstructured.Unstructured, now metav1.Time) {
+// recordRelease records a new release in the Space's status.
+func recordRelease(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, objects []*unstructured.Unstructured, now metav1.Time) {
 	before := space.Status.Release
 	space.Status.Release = &changev1alpha1.Release{
 		Revision: revision.Status.Revision, PackageRevision: revision.Name, UID: revision.UID, Contents: revision.Status.Resources, Time: now,
@@ -216,27 +219,27 @@ func note(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision
 	}
 }
 
-// isPaused tells whether an object has the annotation that pauses a ValdOperatorRelease.
+// isPaused reports whether an object has the annotation that pauses a ValdOperatorRelease.
 func isPaused(object client.Object) bool {
 	return object.GetAnnotations()[valdv1.PausedAnnotation] == "true"
 }
 
-// pause keeps the present release from clusters that do not have it yet, also from those that join, and changes nothing else. One that was healthy on all
-// clusters is what a paused Application gives to others as well.
+// pause withholds the current release from clusters that do not have it yet, including clusters that join later. A
+// release that was healthy on all clusters is left alone, since a paused Application would deliver it anyway.
 func (r *Reconciler) pause(ctx context.Context, space *changev1alpha1.Space, objects []released) error {
-	present := space.Status.Release
-	_, synced, _ := sum(objects)
+	current := space.Status.Release
+	_, synced, _ := aggregate(objects)
 	isDone := synced && meta.IsStatusConditionTrue(space.Status.Conditions, condition.Succeeded)
-	if present == nil || isDone && !present.Paused {
+	if current == nil || isDone && !current.Paused {
 		return nil
 	}
 	for _, object := range objects {
 		paused := object.DeepCopyObject().(client.Object)
-		switch of := paused.(type) {
+		switch typed := paused.(type) {
 		case *corev1alpha1.Application:
-			of.Spec.Paused = true
+			typed.Spec.Paused = true
 		case *valdv1.ValdOperatorRelease:
-			metav1.SetMetaDataAnnotation(&of.ObjectMeta, valdv1.PausedAnnotation, "true")
+			metav1.SetMetaDataAnnotation(&typed.ObjectMeta, valdv1.PausedAnnotation, "true")
 		}
 		if equality.Semantic.DeepEqual(paused, object.Object) {
 			continue
@@ -245,30 +248,30 @@ func (r *Reconciler) pause(ctx context.Context, space *changev1alpha1.Space, obj
 			return fmt.Errorf("pausing %s %s: %w", object.kind, client.ObjectKeyFromObject(object), err)
 		}
 	}
-	present.Paused = true
+	current.Paused = true
 	return nil
 }
 
-// removeAll deletes everything that a Space has released, and returns how much of it the cache still has.
-func (r *Reconciler) removeAll(ctx context.Context, space *changev1alpha1.Space) (left int, err error) {
-	there, err := owned(ctx, r.hubClient, space)
+// removeAll deletes all objects that a Space has released, and returns how many are still in the cache.
+func (r *Reconciler) removeAll(ctx context.Context, space *changev1alpha1.Space) (remaining int, err error) {
+	existing, err := listOwned(ctx, r.hubClient, space)
 	if err != nil {
 		return 0, err
 	}
-	return len(there), r.remove(ctx, append(present(space, there), outdated(space, there)...))
+	return len(existing), r.remove(ctx, append(currentObjects(space, existing), outdated(space, existing)...))
 }
 
-// remove deletes objects, but none that others have made in their place.
+// remove deletes objects, unless they have been recreated with another UID.
 func (r *Reconciler) remove(ctx context.Context, objects []released) error {
-	var failed error
+	var errs error
 	for _, object := range objects {
 		if !object.GetDeletionTimestamp().IsZero() {
 			continue
 		}
 		uid := object.GetUID()
 		if err := r.hubClient.Delete(ctx, object.Object, client.Preconditions{UID: &uid}); client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
-			failed = errors.Join(failed, fmt.Errorf("deleting %s %s/%s: %w", object.kind, object.GetNamespace(), object.GetName(), err))
+			errs = errors.Join(errs, fmt.Errorf("deleting %s %s/%s: %w", object.kind, object.GetNamespace(), object.GetName(), err))
 		}
 	}
-	return failed
+	return errs
 }

@@ -17,8 +17,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestOnlyAReleaseOfSeveralWritesHasADryRun(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestDryRunOnlyForMultipleWrites(t *testing.T) {
+	for name, tc := range map[string]struct {
 		objects []string
 		chunks  map[string][]chunk.Chunk
 		want    []string
@@ -41,16 +41,16 @@ func TestOnlyAReleaseOfSeveralWritesHasADryRun(t *testing.T) {
 					return hub.Create(ctx, object, options...)
 				},
 			})
-			objects := make([]*unstructured.Unstructured, len(row.objects))
-			for i, name := range row.objects {
+			objects := make([]*unstructured.Unstructured, len(tc.objects))
+			for i, name := range tc.objects {
 				objects[i] = &unstructured.Unstructured{}
 				objects[i].SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("Application"))
 				objects[i].SetNamespace("team")
 				objects[i].SetName(name)
 			}
-			err := (&Reconciler{hubClient: hub}).writeAll(t.Context(), &changev1alpha1.Space{}, objects, row.chunks)
-			if !errors.As(err, new(*refusal)) || !slices.Equal(requests, row.want) {
-				t.Errorf("got %q and %v, want %q and a refusal", requests, err, row.want)
+			err := (&Reconciler{hubClient: hub}).writeAll(t.Context(), &changev1alpha1.Space{}, objects, tc.chunks)
+			if !errors.As(err, new(*refusal)) || !slices.Equal(requests, tc.want) {
+				t.Errorf("got %q and %v, want %q and a refusal", requests, err, tc.want)
 			}
 		})
 	}

@@ -21,7 +21,8 @@ func chunkLabels(space *changev1alpha1.Space) labels.Set {
 	return labels.Set{changev1alpha1.SpaceUIDLabel: string(space.UID)}
 }
 
-// storeChunks stores the content that the Applications of a release refer to. They collect it themselves.
+// storeChunks stores the content that the Applications of a release refer to. The Application controller
+// garbage-collects it.
 func (r *Reconciler) storeChunks(ctx context.Context, space *changev1alpha1.Space, byApplication map[string][]chunk.Chunk) error {
 	for name, chunks := range byApplication {
 		if err := r.chunks().Put(ctx, client.ObjectKey{Namespace: release.Namespace(space), Name: name}, chunks, chunkLabels(space)); err != nil {
@@ -31,7 +32,7 @@ func (r *Reconciler) storeChunks(ctx context.Context, space *changev1alpha1.Spac
 	return nil
 }
 
-// dropChunks deletes what a failed release has stored for Applications that were never created.
+// dropChunks deletes the chunks that a failed release stored for Applications that were never created.
 func (r *Reconciler) dropChunks(ctx context.Context, space *changev1alpha1.Space) error {
 	names, err := r.chunks().Applications(ctx, release.Namespace(space), chunkLabels(space))
 	if err != nil {

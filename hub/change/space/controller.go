@@ -35,10 +35,11 @@ type Reconciler struct {
 	now                   func() time.Time
 }
 
-// retryRefused is how long until a release that was refused is tried again. What is missing on the hub, such as a namespace, may be there by then.
+// retryRefused is the requeue delay after a refused release. A missing prerequisite, such as a namespace, may exist by
+// then.
 const retryRefused = 30 * time.Second
 
-// Reconcile brings the newest published revision of a Space's package to its clusters, and writes the status.
+// Reconcile releases the newest published revision of a Space's package, and writes the status.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	space := &changev1alpha1.Space{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, space); err != nil {
@@ -78,11 +79,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, wait *time.Duration) error {
 	space.Status.ObservedGeneration = space.Generation
-	there, err := owned(ctx, r.hubClient, space)
+	existing, err := listOwned(ctx, r.hubClient, space)
 	if err != nil {
 		return err
 	}
-	if err := r.record(ctx, space, directEditsOf(space, there)); err != nil {
+	if err := r.record(ctx, space, directEditsOf(space, existing)); err != nil {
 		return err
 	}
 	// 1. Deliver.
@@ -93,27 +94,28 @@ func (r *Reconciler) reconcile(ctx context.Context, space *changev1alpha1.Space,
 	var failure error
 	switch {
 	case space.Spec.Target == nil && plan.frozen != "" && space.Status.Release != nil:
-		failure = r.pause(ctx, space, present(space, there))
-		describe(space, present(space, there), nil, nil, condition.ReasonPaused, plan.frozen)
-		setter(space)(condition.Ready, metav1.ConditionFalse, condition.ReasonPaused, "spec.target was removed, and the release stays: "+plan.frozen)
+		failure = r.pause(ctx, space, currentObjects(space, existing))
+		setReleaseStatus(space, currentObjects(space, existing), nil, nil, condition.ReasonPaused, plan.frozen)
+		conditionSetter(space)(condition.Ready, metav1.ConditionFalse, condition.ReasonPaused, "spec.target was removed, and the release stays: "+plan.frozen)
 	case space.Spec.Target == nil || len(published) == 0 && space.Status.Release == nil:
 		plan.retire = space.Spec.Target == nil && plan.frozen == ""
-		describeUnreleased(space, len(published) > 0)
+		setUnreleasedStatus(space, len(published) > 0)
 	default:
-		failure = r.deliver(ctx, space, published, there, &plan, wait)
+		failure = r.deliver(ctx, space, published, existing, &plan, wait)
 	}
-	r.describeVersions(ctx, space, there, wait)
-	// 2. Remove what the release does not have, or hold that.
-	describeRemoval(space, there, r.protection)
-	describeDriftPause(space, there)
-	return errors.Join(failure, r.carryOut(ctx, space, there, plan))
+	r.updateVersions(ctx, space, existing, wait)
+	// 2. Remove the objects that are no longer released, or hold their removal.
+	setRemovalStatus(space, existing, r.protection)
+	setDriftPause(space, existing)
+	return errors.Join(failure, r.executeRemoval(ctx, space, existing, plan))
 }
 
-// deliver releases the revision that a Space should have or pauses the present one, describes the release, and completes the plan.
+// deliver releases the wanted revision or pauses the current one. It then sets the release status and completes the
+// removal plan.
 func (r *Reconciler) deliver(
-	ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, there []released, plan *removal, wait *time.Duration,
+	ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, existing []released, plan *removal, wait *time.Duration,
 ) error {
-	wanted, kept, err := r.choose(ctx, space, published, wait)
+	wanted, blocker, err := r.choose(ctx, space, published, wait)
 	if err != nil {
 		plan.stopped = "retrying after an error"
 		return err
@@ -124,33 +126,33 @@ func (r *Reconciler) deliver(
 		return err
 	}
 	var failure error
-	switch objects := present(space, there); {
+	switch objects := currentObjects(space, existing); {
 	case wanted == nil:
-		plan.stopped, failure = kept, r.pause(ctx, space, objects)
+		plan.stopped, failure = blocker, r.pause(ctx, space, objects)
 	case isDue(space, wanted, objects), !equality.Semantic.DeepEqual(dependencies, space.Status.DependsOn):
 		var written []*unstructured.Unstructured
 		written, failure = r.releaseWith(ctx, space, wanted, dependencies)
-		plan.successors = withNewContent(written, there)
+		plan.successors = withNewContent(written, existing)
 	}
 	reason := condition.ReasonPaused
 	switch {
 	case errors.As(failure, new(*refusal)):
-		reason, kept = condition.ReasonReleaseRefused, failure.Error()
+		reason, blocker = condition.ReasonReleaseRefused, failure.Error()
 	case apierrors.IsConflict(failure):
 		return failure
 	case failure != nil:
-		reason, kept = condition.ReasonProgressing, "retrying after an error: "+failure.Error()
+		reason, blocker = condition.ReasonProgressing, "retrying after an error: "+failure.Error()
 	}
 	var newest *packagev1alpha1.PackageRevision
 	if len(published) > 0 {
 		newest = &published[len(published)-1]
 	}
 	plan.retire = wanted != nil && failure == nil
-	describe(space, present(space, there), plan.remaining(space, there), newest, reason, kept)
+	setReleaseStatus(space, currentObjects(space, existing), plan.remaining(space, existing), newest, reason, blocker)
 	return failure
 }
 
-// writeStatus returns how long to wait for a write that was put off.
+// writeStatus returns the requeue delay if the write was deferred.
 func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alpha1.Space) (time.Duration, error) {
 	if equality.Semantic.DeepEqual(before.Status, next.Status) {
 		return 0, nil
@@ -171,7 +173,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, before, next *changev1alph
 	return wait, err
 }
 
-// reconcileDelete deletes what was released, and lets the Space go when all of it is gone from the clusters.
+// reconcileDelete deletes the released objects, and removes the finalizer once they are gone from the clusters.
 func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.Space) (ctrl.Result, error) {
 	if !r.writer.IsKept(space) {
 		return ctrl.Result{}, nil
@@ -179,15 +181,15 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, space *changev1alpha1.
 	if err := r.record(ctx, space, slices.Concat(editsOf(space), deletionOf(space))); err != nil {
 		return ctrl.Result{}, err
 	}
-	left, err := r.removeAll(ctx, space)
+	remaining, err := r.removeAll(ctx, space)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if left > 0 {
-		return r.reportDeletion(ctx, space) // their end is an event
+	if remaining > 0 {
+		return r.reportDeletion(ctx, space) // their deletion triggers a reconcile
 	}
-	unheard, err := owned(ctx, r.hubReader, space) // the cache may not have heard of the last release yet
-	if err != nil || len(unheard) > 0 {
+	live, err := listOwned(ctx, r.hubReader, space) // the cache may lack the last release
+	if err != nil || len(live) > 0 {
 		return ctrl.Result{}, err
 	}
 	if err := r.dropChunks(ctx, space); err != nil {

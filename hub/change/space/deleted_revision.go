@@ -16,7 +16,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// deletedRevisions records who deletes a published revision of a gated Space. It is a controller of its own, since the finalizer must also
+// deletedRevisions records who deletes a published revision of a gated Space. It is a separate controller, since the finalizer must also
 // be removed if the Space is gone.
 type deletedRevisions struct {
 	*Reconciler
@@ -38,7 +38,7 @@ func awaitsRecord(revision client.Object) bool {
 	return !revision.GetDeletionTimestamp().IsZero() && controllerutil.ContainsFinalizer(revision, changev1alpha1.RecordFinalizer)
 }
 
-// Reconcile writes the records, and lets the revision go.
+// Reconcile writes the records and removes the finalizer.
 func (d deletedRevisions) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	revision := &packagev1alpha1.PackageRevision{}
 	if err := d.hubClient.Get(ctx, request.NamespacedName, revision); err != nil || !awaitsRecord(revision) {
@@ -49,7 +49,7 @@ func (d deletedRevisions) Reconcile(ctx context.Context, request ctrl.Request) (
 			continue
 		}
 		err := d.record(ctx, &space, []entry{{
-			typ: changev1alpha1.RecordBypassed, by: revision.Annotations[changev1alpha1.ChangedByAnnotation], about: "deleted " + string(revision.UID), revision: revision,
+			typ: changev1alpha1.RecordBypassed, user: revision.Annotations[changev1alpha1.ChangedByAnnotation], key: "deleted " + string(revision.UID), revision: revision,
 			message: fmt.Sprintf("deleted revision %d of Space %s", revision.Status.Revision, space.Name),
 		}})
 		if err != nil {

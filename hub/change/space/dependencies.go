@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// dependenciesOf returns the entries of a Space and of its upstreams. While an upstream is missing, those of the release stay: a base that is
-// deleted before its variants must not end their order.
+// dependenciesOf returns the dependencies of a Space and its upstreams. While an upstream is missing, the current
+// release's dependencies are kept, so that deleting a base before its variants does not drop their ordering.
 func (r *Reconciler) dependenciesOf(ctx context.Context, space *changev1alpha1.Space) ([]corev1alpha1.ApplicationDependency, error) {
 	related := map[string]*changev1alpha1.Space{space.Name: space}
 	if err := r.addUpstreams(ctx, space, related); err != nil {
@@ -56,15 +56,15 @@ func (r *Reconciler) releaseWith(
 // isUnordered reports whether an older hub has released a revision, without waves and hooks. It stays that way, since an upgrade of the hub
 // must change no workload.
 func isUnordered(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) bool {
-	present := space.Status.Release
-	return present != nil && !present.Ordered && (present.UID == revision.UID || present.PackageRevision == revision.Name && present.Revision == revision.Status.Revision)
+	current := space.Status.Release
+	return current != nil && !current.Ordered && (current.UID == revision.UID || current.PackageRevision == revision.Name && current.Revision == revision.Status.Revision)
 }
 
-// describeDeletion reports what the objects of a deleted Space wait for.
-func describeDeletion(space *changev1alpha1.Space, there []released) {
+// setDeletionStatus reports what the objects of a deleted Space wait for.
+func setDeletionStatus(space *changev1alpha1.Space, existing []released) {
 	var held, waiting []string
 	space.Status.ObservedGeneration, space.Status.UnhealthyApplication = space.Generation, ""
-	for _, object := range sortedByName(there) {
+	for _, object := range sortedByName(existing) {
 		app, isApplication := object.Object.(*corev1alpha1.Application)
 		switch message := object.kind + " " + object.GetName() + ": " + object.ready.Message; {
 		case isApplication && isHeldByDependents(app.Status.Conditions):
@@ -79,7 +79,7 @@ func describeDeletion(space *changev1alpha1.Space, there []released) {
 	if len(held) > 0 {
 		reason = condition.ReasonWaitingForDependents
 	}
-	set := setter(space)
+	set := conditionSetter(space)
 	set(condition.Removing, metav1.ConditionTrue, reason, message)
 	set(condition.Ready, metav1.ConditionFalse, condition.ReasonDeleting, "it is being deleted; "+message)
 }
@@ -91,12 +91,12 @@ func isHeldByDependents(conditions []metav1.Condition) bool {
 
 // reportDeletion writes the status of a deleted Space whose objects are not gone yet.
 func (r *Reconciler) reportDeletion(ctx context.Context, space *changev1alpha1.Space) (ctrl.Result, error) {
-	there, err := owned(ctx, r.hubClient, space)
+	existing, err := listOwned(ctx, r.hubClient, space)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
 	next := space.DeepCopy()
-	describeDeletion(next, there)
+	setDeletionStatus(next, existing)
 	after, err := r.writeStatus(ctx, space, next)
 	if err != nil {
 		return owner.RequeueOnConflict(err)

@@ -11,7 +11,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-func TestOnlyTheRevisionThatAnOlderHubReleasedIsUnordered(t *testing.T) {
+func TestIsUnordered(t *testing.T) {
 	revision := &packagev1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Name: "shop.v2", UID: "2"}}
 	revision.Status.Revision = 2
 	for name, test := range map[string]struct {
@@ -30,11 +30,11 @@ func TestOnlyTheRevisionThatAnOlderHubReleasedIsUnordered(t *testing.T) {
 	}
 }
 
-func TestAVariantKeepsItsDependenciesWhileItsBaseIsMissing(t *testing.T) {
+func TestDependenciesSurviveMissingBase(t *testing.T) {
 	variant := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "prod"}, Spec: changev1alpha1.SpaceSpec{Upstream: "base"}}
 	variant.Status.DependsOn = []corev1alpha1.ApplicationDependency{{Name: "former"}}
 	base := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "base"}}
-	base.Spec.Upstream, base.Spec.DependsOn = "prod", &[]corev1alpha1.ApplicationDependency{{Name: "operator"}} // a cycle must end
+	base.Spec.Upstream, base.Spec.DependsOn = "prod", &[]corev1alpha1.ApplicationDependency{{Name: "operator"}} // the upstream cycle must terminate
 	for want, r := range map[string]*Reconciler{"former": {hubClient: hubWith(t)}, "operator": {hubClient: hubWith(t, base)}} {
 		got, err := r.dependenciesOf(t.Context(), variant)
 		if testkit.Must(t, err); len(got) != 1 || got[0].Name != want {

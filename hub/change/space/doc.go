@@ -1,5 +1,7 @@
-// Package space releases the packages of Spaces: it applies what a package becomes on the hub, and sums up how that stands on the clusters.
+// Package space reconciles Spaces: it releases their packages as hub objects, and aggregates the health of those
+// objects.
 //
-// controller.go reconciles Spaces, due.go says whether there is something to release and what keeps it, apply.go writes the objects,
-// reading.go reads them back, and removal.go takes away what is no longer released.
+// Start at Reconciler.Reconcile in controller.go. due.go picks the revision to release and finds what blocks it,
+// apply.go writes the objects, status.go summarizes their status, and removal.go retires those that are no longer
+// released.
 package space

@@ -14,37 +14,38 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// choose returns the revision that a Space should have now, and what keeps the newest one from it. While that waits, the present release goes on.
-// There is none where the present one is held back as well, or was deleted.
+// choose returns the revision that a Space should have now, and a message if the newest one is blocked. In that case
+// the current release continues. The revision is nil if the current one is also blocked, or was deleted.
 func (r *Reconciler) choose(
 	ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, wait *time.Duration,
 ) (*packagev1alpha1.PackageRevision, string, error) {
 	if len(published) == 0 {
 		return nil, fmt.Sprintf("package %s has no published revision: publish one, or remove spec.target to remove everything from the clusters", space.Spec.Package.Name), nil
 	}
-	newest, present := &published[len(published)-1], space.Status.Release
-	kept, err := r.keptBy(ctx, space, newest, wait)
-	if err != nil || kept == "" {
+	newest, current := &published[len(published)-1], space.Status.Release
+	blocker, err := r.blockedBy(ctx, space, newest, wait)
+	if err != nil || blocker == "" {
 		return newest, "", err
 	}
 	for i := range published {
-		if one := &published[i]; one != newest && present != nil && one.UID == present.UID {
-			if also, err := r.keptBy(ctx, space, one, wait); err != nil || also == "" {
-				return one, kept, err
+		if revision := &published[i]; revision != newest && current != nil && revision.UID == current.UID {
+			if currentBlocker, err := r.blockedBy(ctx, space, revision, wait); err != nil || currentBlocker == "" {
+				return revision, blocker, err
 			}
 		}
 	}
-	return nil, kept, nil
+	return nil, blocker, nil
 }
 
-// isDue compares the release with what it should be. Only what the hub has in its cache is looked at: the contents are read when there is
-// something to do.
+// isDue reports whether the release must be written again. It uses only the cache, so package contents are read only
+// when needed.
 func isDue(space *changev1alpha1.Space, wanted *packagev1alpha1.PackageRevision, objects []released) bool {
-	present := space.Status.Release
-	return present == nil || present.UID != wanted.UID || present.Generation != space.Generation || present.Paused || hasDrifted(space, objects)
+	current := space.Status.Release
+	return current == nil || current.UID != wanted.UID || current.Generation != space.Generation || current.Paused || hasDrifted(space, objects)
 }
 
-// hasDrifted: somebody has changed, paused or deleted an object of the release, or taken its mark or its chunks away.
+// hasDrifted reports whether a released object was edited, paused or deleted, or has lost its Space annotation or its
+// chunks.
 func hasDrifted(space *changev1alpha1.Space, objects []released) bool {
 	for i, wanted := range space.Status.Objects {
 		object := objects[i]
@@ -57,9 +58,9 @@ func hasDrifted(space *changev1alpha1.Space, objects []released) bool {
 	return false
 }
 
-// keptBy says what keeps a revision from the clusters: that its files are not there yet, a gate, a pause, a ChangeWindow, or the order that made it, if that is paused or was
-// aborted.
-func (r *Reconciler) keptBy(ctx context.Context, space *changev1alpha1.Space, newest *packagev1alpha1.PackageRevision, wait *time.Duration) (string, error) {
+// blockedBy describes what blocks the release of a revision, or returns "": unread files, a gate, a pause, a
+// ChangeWindow, or a paused or aborted order that created it.
+func (r *Reconciler) blockedBy(ctx context.Context, space *changev1alpha1.Space, newest *packagev1alpha1.PackageRevision, wait *time.Duration) (string, error) {
 	if packages.IsUnread(newest) {
 		return fmt.Sprintf("the hub has not read it from git yet, see PackageRevision %s", newest.Name), nil
 	}
@@ -77,7 +78,7 @@ func (r *Reconciler) keptBy(ctx context.Context, space *changev1alpha1.Space, ne
 	return r.closedFor(ctx, space, space.Namespace+"/"+name, wait)
 }
 
-// stopped says what became of the order that made a revision, if that stops it.
+// stopped describes how the order that created a revision was stopped, or returns "".
 func (r *Reconciler) stopped(ctx context.Context, space *changev1alpha1.Space, newest *packagev1alpha1.PackageRevision) (string, error) {
 	order := &changev1alpha1.ChangeOrder{}
 	err := r.hubClient.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: newest.Labels[changev1alpha1.OrderLabel]}, order)
@@ -87,7 +88,8 @@ func (r *Reconciler) stopped(ctx context.Context, space *changev1alpha1.Space, n
 	if err == nil && gate.HasMade(order, newest) {
 		return gate.Stopped(order), nil
 	}
-	// The order is gone. What it has left on the revision may not be in the cache yet, which matters where something would be delivered.
+	// The order is gone, and the cache may lack its stopped label on the revision. Read live before delivering
+	// anything.
 	if release := space.Status.Release; newest.Labels[changev1alpha1.StoppedLabel] == "" && (release == nil || release.Paused || release.UID != newest.UID) {
 		live := &packagev1alpha1.PackageRevision{}
 		if err := r.hubReader.Get(ctx, client.ObjectKeyFromObject(newest), live); err != nil {
@@ -100,14 +102,14 @@ func (r *Reconciler) stopped(ctx context.Context, space *changev1alpha1.Space, n
 		return "", nil
 	case newest.Labels[changev1alpha1.OrderUIDLabel] == "":
 		return "may have been aborted since: the hub had lost this revision, and has found it in git again. To deliver it, publish a copy: " +
-			toCopy(space, newest), nil
+			copyCommand(space, newest), nil
 	}
 	return "was deleted when it was aborted or paused: publish another revision", nil
 }
 
-// toCopy is the command that copies a revision which was found in git. Git does not tell which upstream revision it was made from, and later
-// orders need to know.
-func toCopy(space *changev1alpha1.Space, found *packagev1alpha1.PackageRevision) string {
+// copyCommand returns the command that copies a revision recovered from git. Git does not record its upstream revision,
+// which later orders need.
+func copyCommand(space *changev1alpha1.Space, found *packagev1alpha1.PackageRevision) string {
 	if space.Spec.Upstream == "" {
 		return fmt.Sprintf("wheel pkg edit %s -n %s", found.Name, found.Namespace)
 	}
@@ -115,7 +117,7 @@ func toCopy(space *changev1alpha1.Space, found *packagev1alpha1.PackageRevision)
 		found.Name, found.Namespace, space.Spec.Upstream)
 }
 
-// closedFor describes the pause or the ChangeWindow that keeps a Space as it is. A window can make an exception for an order.
+// closedFor describes the pause or ChangeWindow that freezes a Space, or returns "". A window can exempt an order.
 func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space, order string, wait *time.Duration) (string, error) {
 	if pause := space.Status.Pause; pause != nil {
 		return gate.DescribePause(space.Namespace, pause.Space), nil
@@ -132,7 +134,7 @@ func (r *Reconciler) closedFor(ctx context.Context, space *changev1alpha1.Space,
 	}
 	attributes := gate.Attributes(space, map[string]*changev1alpha1.Space{upstream.Name: upstream})
 	closed, next := gate.CheckWindows(gate.WindowsFor(space, all), attributes, order, r.now())
-	// A reconcile asks with and without the exceptions of an order, and the earlier change counts.
+	// A reconcile calls this with and without an order's exceptions, so keep the earlier transition.
 	if until := max(next.Sub(r.now()), time.Millisecond); !next.IsZero() && (*wait == 0 || until < *wait) {
 		*wait = until
 	}

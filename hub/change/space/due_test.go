@@ -23,7 +23,7 @@ func (c windowClient) List(_ context.Context, list client.ObjectList, _ ...clien
 }
 
 // A window holds removals even if it makes an exception for the order of the release, so the Space must notice when it closes.
-func TestASpaceWakesForAWindowThatExemptsItsOrder(t *testing.T) {
+func TestRequeueForExemptingWindow(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	r := &Reconciler{now: func() time.Time { return now }, hubClient: windowClient{windows: []changev1alpha1.ChangeWindow{
 		{Spec: changev1alpha1.ChangeWindowSpec{From: &metav1.Time{Time: now.Add(time.Hour)}, Exceptions: []string{"team/fix"}}},

@@ -6,17 +6,17 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// isRecovering reports whether objects lack only the health of clusters that are in a gap which pauses soaks.
+// isRecovering reports whether the only unhealthy reachable clusters are in a health gap, which pauses soaks.
 func isRecovering(objects []released) bool {
-	some := false
+	anyRecovering := false
 	for _, object := range objects {
 		counts := object.clusters
 		if !object.current || counts.Healthy+counts.Offline+object.recovering != counts.Desired {
 			return false
 		}
-		some = some || object.recovering > 0
+		anyRecovering = anyRecovering || object.recovering > 0
 	}
-	return some
+	return anyRecovering
 }
 
 // nextGaps returns status.healthGaps after the condition Healthy has gone from before to after. Nil restarts soaks at its last transition.

@@ -54,7 +54,7 @@ func TestHealthGaps(t *testing.T) {
 	}
 }
 
-func TestOnlyRecoveringClustersKeepTheSoak(t *testing.T) {
+func TestOnlyRecoveringClustersKeepSoak(t *testing.T) {
 	app := func(name string, healthy, recovering int32) released {
 		ready := metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing}
 		if healthy == 2 {
@@ -67,16 +67,16 @@ func TestOnlyRecoveringClustersKeepTheSoak(t *testing.T) {
 	}
 	for recovering, keeps := range map[int32]bool{0: false, 1: false, 2: true} {
 		space, revision := &changev1alpha1.Space{}, &packagev1alpha1.PackageRevision{}
-		note(space, revision, nil, metav1.Now())
-		describe(space, []released{app("db", 2, 0), app("web", 2, 0)}, nil, revision, "", "")
-		describe(space, []released{app("db", 2, 0), app("web", 0, recovering)}, nil, revision, "", "")
+		recordRelease(space, revision, nil, metav1.Now())
+		setReleaseStatus(space, []released{app("db", 2, 0), app("web", 2, 0)}, nil, revision, "", "")
+		setReleaseStatus(space, []released{app("db", 2, 0), app("web", 0, recovering)}, nil, revision, "", "")
 		if status := space.Status; (status.HealthGaps != nil) != keeps || status.UnhealthyApplication != "web" || status.PendingRevision != 0 {
 			t.Errorf("with %d of 2 clusters recovering, the status is %+v", recovering, status)
 		}
 	}
 }
 
-func TestAValdThatWasCompletedCanFail(t *testing.T) {
+func TestCompletedValdCanFail(t *testing.T) {
 	for reason, want := range map[string]string{
 		condition.ReasonProgressDeadlineExceeded: condition.ReasonUnhealthy, condition.ReasonDispatchFailed: condition.ReasonProgressing,
 	} {
@@ -87,7 +87,7 @@ func TestAValdThatWasCompletedCanFail(t *testing.T) {
 				{Type: condition.Completed, Status: metav1.ConditionUnknown, Reason: condition.ReasonProgressing},
 			},
 		}}
-		if got := judge(readVald(vald)).Reason; got != want {
+		if got := healthOf(readVald(vald)).Reason; got != want {
 			t.Errorf("with %s, the Space is %s, want %s", reason, got, want)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // Otherwise the Application could return to the revision that the stage is rolling back.
-func TestTheRollbackOfAStageClearsOnFailure(t *testing.T) {
+func TestStageRollbackClearsOnFailure(t *testing.T) {
 	stored := &packagev1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "shop.v1"}}
 	stored.Spec.Resources = map[string]string{"app.yaml": `apiVersion: core.wheelwright.dev/v1alpha1
 kind: Application
@@ -30,11 +30,11 @@ spec: {onFailure: Rollback, components: [{name: web, type: worker}]}
 	for _, order := range []string{"", "broken"} {
 		revision := &packagev1alpha1.PackageRevision{}
 		revision.Labels, revision.Status.Resources = map[string]string{changev1alpha1.RollbackLabel: order}, stored.Name
-		made, _, err := (&Reconciler{hubClient: hub, hubReader: hub}).build(t.Context(), space, revision)
-		if err != nil || len(made.Applications) != 1 {
-			t.Fatalf("got %+v, %v", made, err)
+		built, _, err := (&Reconciler{hubClient: hub, hubReader: hub}).build(t.Context(), space, revision)
+		if err != nil || len(built.Applications) != 1 {
+			t.Fatalf("got %+v, %v", built, err)
 		}
-		if got := made.Applications[0].Spec.OnFailure; (got == corev1alpha1.FailureRollback) != (order == "") {
+		if got := built.Applications[0].Spec.OnFailure; (got == corev1alpha1.FailureRollback) != (order == "") {
 			t.Errorf("with the rollback label %q, onFailure is %q", order, got)
 		}
 	}

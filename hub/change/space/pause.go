@@ -13,21 +13,21 @@ import (
 
 // nextPause returns the next status.pause. related must have the upstreams of the Space.
 func nextPause(space *changev1alpha1.Space, related map[string]*changev1alpha1.Space, now time.Time) *changev1alpha1.SpacePause {
-	by := gate.PausedBy(space, related)
-	if by == "" {
+	pausedBy := gate.PausedBy(space, related)
+	if pausedBy == "" {
 		return nil
 	}
-	pause := &changev1alpha1.SpacePause{Space: by, Since: metav1.NewTime(now).Rfc3339Copy()}
+	pause := &changev1alpha1.SpacePause{Space: pausedBy, Since: metav1.NewTime(now).Rfc3339Copy()}
 	if before := space.Status.Pause; before != nil {
 		pause.Since = before.Since
 	}
 	return pause
 }
 
-// describeDriftPause sums up those of the Applications.
-func describeDriftPause(space *changev1alpha1.Space, there []released) {
+// setDriftPause merges the drift pauses of the Applications into the Space's status.
+func setDriftPause(space *changev1alpha1.Space, existing []released) {
 	space.Status.DriftPause = nil
-	for _, object := range sortedByName(there) {
+	for _, object := range sortedByName(existing) {
 		if app, isApplication := object.Object.(*corev1alpha1.Application); isApplication {
 			space.Status.DriftPause = action.MergeDriftPauses(space.Status.DriftPause, app.Status.DriftPause)
 		}

@@ -18,14 +18,14 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// upstreamIndex finds the Spaces that take their changes directly from one.
+// upstreamIndex indexes Spaces by their direct upstream.
 const upstreamIndex = "space/spec.upstream"
 
 func upstreamOf(object client.Object) []string {
 	return []string{object.(*changev1alpha1.Space).Spec.Upstream}
 }
 
-// protect records what has changed past the gates of a Space, and then updates its protection, its closed windows and its pause.
+// protect records changes that bypassed a Space's gates, and then updates its protection, closed windows and pause.
 func (r *Reconciler) protect(ctx context.Context, space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision) error {
 	related := map[string]*changev1alpha1.Space{space.Name: space}
 	if err := r.addUpstreams(ctx, space, related); err != nil {
@@ -54,13 +54,14 @@ func (r *Reconciler) protect(ctx context.Context, space *changev1alpha1.Space, p
 	return nil
 }
 
-// trustedRevision is what a Space had when it became protected. A new Space trusts nothing: anyone may have published its package before.
+// trustedRevision returns the revision that a Space had when it became protected. A new Space trusts none, since anyone
+// may have published its package before.
 func trustedRevision(space *changev1alpha1.Space, next *changev1alpha1.SpaceProtection, published []packagev1alpha1.PackageRevision) int64 {
 	switch newest := newestNumber(published); {
 	case !next.Enforced || !next.Gated:
 		return 0
 	case space.IsProtected():
-		return min(space.Status.Protection.TrustedRevision, newest) // the number of a deleted revision is used again
+		return min(space.Status.Protection.TrustedRevision, newest) // revision numbers are reused after a deletion
 	case space.Status.Release != nil:
 		return min(space.Status.Release.Revision, newest)
 	case space.Spec.Target == nil && space.Status.ObservedGeneration > 0:
@@ -89,7 +90,7 @@ func (r *Reconciler) addUpstreams(ctx context.Context, space *changev1alpha1.Spa
 	return nil
 }
 
-// addDownstreams adds the Spaces that take changes from one, directly or not. They belong to the cache.
+// addDownstreams adds the transitive downstreams of a Space to found. They belong to the cache.
 func (r *Reconciler) addDownstreams(ctx context.Context, space *changev1alpha1.Space, found map[string]*changev1alpha1.Space) error {
 	direct := &changev1alpha1.SpaceList{}
 	if err := r.hubClient.List(ctx, direct, client.InNamespace(space.Namespace), client.MatchingFields{upstreamIndex: space.Name}, client.UnsafeDisableDeepCopy); err != nil {
@@ -106,8 +107,8 @@ func (r *Reconciler) addDownstreams(ctx context.Context, space *changev1alpha1.S
 	return nil
 }
 
-// ofRelated returns the other Spaces whose protection depends on one.
-func (r *Reconciler) ofRelated(ctx context.Context, object client.Object) (requests []reconcile.Request) {
+// requestsForRelated maps a Space to the other Spaces whose protection depends on it.
+func (r *Reconciler) requestsForRelated(ctx context.Context, object client.Object) (requests []reconcile.Request) {
 	space := object.(*changev1alpha1.Space)
 	related := map[string]*changev1alpha1.Space{space.Name: space}
 	if err := errors.Join(r.addUpstreams(ctx, space, related), r.addDownstreams(ctx, space, related)); err != nil {
@@ -129,7 +130,7 @@ func withGatedStages(space *changev1alpha1.Space, annotations map[string]string)
 	return labels.Merge(annotations, labels.Set{changev1alpha1.GatedStagesAnnotation: strings.Join(space.Status.Protection.Stages, ",")})
 }
 
-// describeGate says why a protected Space does not release a revision, and what brings it there.
+// describeGate explains why a protected Space does not release a revision, and how to promote it.
 func (r *Reconciler) describeGate(ctx context.Context, space *changev1alpha1.Space) (string, error) {
 	protection, base := space.Status.Protection, &changev1alpha1.Space{}
 	if err := r.hubClient.Get(ctx, client.ObjectKey{Namespace: space.Namespace, Name: protection.Base}, base); client.IgnoreNotFound(err) != nil {

@@ -11,6 +11,6 @@ import (
 
 func TestHealthOfEachReason(t *testing.T) {
 	classtest.Check(t, "space", func(reason string) string {
-		return judge(released{Object: &corev1alpha1.Application{}, current: true, ready: metav1.Condition{Status: metav1.ConditionFalse, Reason: reason}}).Reason
+		return healthOf(released{Object: &corev1alpha1.Application{}, current: true, ready: metav1.Condition{Status: metav1.ConditionFalse, Reason: reason}}).Reason
 	})
 }

@@ -18,27 +18,27 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// entry is a change of a Space that no order has made.
+// entry is a change to a Space that was made outside an order.
 type entry struct {
-	typ         changev1alpha1.RecordType
-	by, message string
-	// about distinguishes it from the other entries of its type and Space.
-	about    string
+	typ           changev1alpha1.RecordType
+	user, message string
+	// key distinguishes the entry from others of the same type and Space.
+	key      string
 	revision *packagev1alpha1.PackageRevision
 }
 
 // record logs entries under the protection that the Space had when they happened.
 func (r *Reconciler) record(ctx context.Context, space *changev1alpha1.Space, entries []entry) error {
-	for _, one := range entries {
+	for _, e := range entries {
 		recorded := changev1alpha1.RecordedSpace{Name: space.Name}
-		if one.revision != nil {
-			recorded.Revision, recorded.Contents = one.revision.Status.Revision, one.revision.Status.Resources
+		if e.revision != nil {
+			recorded.Revision, recorded.Contents = e.revision.Status.Revision, e.revision.Status.Resources
 		}
 		if !space.IsEnforced() {
-			one.message += "; the workflow is not enforced"
+			e.message += "; the workflow is not enforced"
 		}
-		err := record.Write(ctx, r.hubClient, space, one.about, changev1alpha1.ChangeRecordSpec{
-			Time: metav1.NewMicroTime(r.now()), Type: one.typ, Stage: space.Status.Protection.Stage, By: one.by, Message: one.message,
+		err := record.Write(ctx, r.hubClient, space, e.key, changev1alpha1.ChangeRecordSpec{
+			Time: metav1.NewMicroTime(r.now()), Type: e.typ, Stage: space.Status.Protection.Stage, By: e.user, Message: e.message,
 			Spaces: []changev1alpha1.RecordedSpace{recorded},
 		})
 		if err != nil {
@@ -54,14 +54,14 @@ func protectedFields(space *changev1alpha1.Space, isGated bool) map[string]strin
 	spec := space.Spec
 	switch {
 	case isGated:
-	case len(space.TargetedStages()) > 0: // its variants have all other fields from it
+	case len(space.TargetedStages()) > 0: // its variants inherit all other fields
 		spec.Git, spec.AutomaticOrders, spec.ProposedBy, spec.ConfirmedRemovals = nil, nil, "", nil
 	default:
 		spec = changev1alpha1.SpaceSpec{Upstream: spec.Upstream, Workflow: spec.Workflow, EnforceWorkflow: spec.EnforceWorkflow, DependsOn: spec.DependsOn, Paused: spec.Paused}
 	}
 	var fields map[string]json.RawMessage
-	_ = json.Unmarshal(toJSON(spec), &fields) // it is an object
-	delete(fields, "package")                 // which never changes
+	_ = json.Unmarshal(toJSON(spec), &fields) // always a JSON object
+	delete(fields, "package")                 // immutable
 	hashes := map[string]string{}
 	add := func(name string, value []byte) {
 		sum := sha256.Sum256(value)
@@ -87,7 +87,8 @@ func toJSON[T changev1alpha1.SpaceSpec | map[string]string](value T) []byte {
 	return text
 }
 
-// recordedState describes a Space whose changes are all recorded, after a number of further edits.
+// recordedState returns the state of a Space once all its changes, including the given number of new edits, are
+// recorded.
 func recordedState(space *changev1alpha1.Space, next *changev1alpha1.SpaceProtection, published []packagev1alpha1.PackageRevision, edits int) changev1alpha1.RecordedState {
 	state := changev1alpha1.RecordedState{
 		Revision: newestNumber(published), Fields: protectedFields(space, next.Gated), ChangedAt: space.Annotations[changev1alpha1.ChangedAtAnnotation], Edits: int64(edits),
@@ -98,7 +99,7 @@ func recordedState(space *changev1alpha1.Space, next *changev1alpha1.SpaceProtec
 	return state
 }
 
-// editor is the user who made the last protected edit of a Space, or "" if that is unknown.
+// editor returns the user who made the last protected edit of a Space, or "" if unknown.
 func editor(space *changev1alpha1.Space) string {
 	if space.IsEnforced() || space.Annotations[changev1alpha1.ChangedAtAnnotation] != space.Status.Protection.Recorded.ChangedAt {
 		return space.Annotations[changev1alpha1.ChangedByAnnotation]
@@ -112,10 +113,10 @@ func editsOf(space *changev1alpha1.Space) []entry {
 	if before == nil {
 		return nil
 	}
-	now, all := protectedFields(space, before.Gated), map[string]string{}
+	current, all := protectedFields(space, before.Gated), map[string]string{}
 	maps.Copy(all, before.Recorded.Fields)
-	maps.Copy(all, now)
-	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool { return now[name] == before.Recorded.Fields[name] })
+	maps.Copy(all, current)
+	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool { return current[name] == before.Recorded.Fields[name] })
 	if len(changed) == 0 {
 		return nil
 	}
@@ -126,7 +127,7 @@ func editsOf(space *changev1alpha1.Space) []entry {
 	case isPause:
 		message = "resumed Space " + space.Name
 	}
-	return []entry{{typ: changev1alpha1.RecordEdited, by: editor(space), about: fmt.Sprint(before.Recorded.Edits, space.Generation, now), message: message}}
+	return []entry{{typ: changev1alpha1.RecordEdited, user: editor(space), key: fmt.Sprint(before.Recorded.Edits, space.Generation, current), message: message}}
 }
 
 // deletionOf returns the entry for a deleted Space, if it was gated or a base with gates.
@@ -134,7 +135,7 @@ func deletionOf(space *changev1alpha1.Space) []entry {
 	if protection := space.Status.Protection; protection == nil || !protection.Gated && protection.Base != space.Name {
 		return nil
 	}
-	return []entry{{typ: changev1alpha1.RecordEdited, by: editor(space), about: "deleted", message: "deleted Space " + space.Name}}
+	return []entry{{typ: changev1alpha1.RecordEdited, user: editor(space), key: "deleted", message: "deleted Space " + space.Name}}
 }
 
 // publicationsOf returns the revisions that were published for a gated Space by hand since the last record.
@@ -146,10 +147,10 @@ func publicationsOf(space *changev1alpha1.Space, published []packagev1alpha1.Pac
 		revision := &published[i]
 		isNew := revision.Status.PublishTimestamp != nil && revision.Status.Revision > space.Status.Protection.Recorded.Revision
 		isForced := revision.Spec.Approval != nil && revision.Spec.Approval.ForcedStages != nil
-		isByHand := revision.Labels[changev1alpha1.OrderLabel] == "" && gate.IsCleared(space, revision)
-		if isNew && (isForced || isByHand) {
+		isManual := revision.Labels[changev1alpha1.OrderLabel] == "" && gate.IsCleared(space, revision)
+		if isNew && (isForced || isManual) {
 			entries = append(entries, entry{
-				typ: changev1alpha1.RecordBypassed, by: revision.Status.PublishedBy, about: string(revision.UID), revision: revision,
+				typ: changev1alpha1.RecordBypassed, user: revision.Status.PublishedBy, key: string(revision.UID), revision: revision,
 				message: fmt.Sprintf("published revision %d for Space %s past the gate of %s", revision.Status.Revision, space.Name, gate.NameStages(space.Status.Protection.Stages)),
 			})
 		}
@@ -157,18 +158,19 @@ func publicationsOf(space *changev1alpha1.Space, published []packagev1alpha1.Pac
 	return entries
 }
 
-// directEditsOf returns the edits that users have made to the released objects of a gated Space. A release removes their names again.
-func directEditsOf(space *changev1alpha1.Space, there []released) (entries []entry) {
-	for _, object := range there {
-		by, verb := object.GetAnnotations()[changev1alpha1.ChangedByAnnotation], "edited"
-		if by == "" || !space.IsGated() {
+// directEditsOf returns the edits that users made to the released objects of a gated Space. The next release removes
+// the annotation that names the user.
+func directEditsOf(space *changev1alpha1.Space, existing []released) (entries []entry) {
+	for _, object := range existing {
+		user, verb := object.GetAnnotations()[changev1alpha1.ChangedByAnnotation], "edited"
+		if user == "" || !space.IsGated() {
 			continue
 		}
 		if !object.GetDeletionTimestamp().IsZero() {
 			verb = "deleted"
 		}
 		entries = append(entries, entry{
-			typ: changev1alpha1.RecordEdited, by: by, about: fmt.Sprintln(object.GetUID(), object.GetGeneration(), by, verb),
+			typ: changev1alpha1.RecordEdited, user: user, key: fmt.Sprintln(object.GetUID(), object.GetGeneration(), user, verb),
 			message: fmt.Sprintf("%s %s %s/%s, which Space %s released", verb, object.kind, object.GetNamespace(), object.GetName(), space.Name),
 		})
 	}

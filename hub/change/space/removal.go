@@ -27,19 +27,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// removal is what a Space may take off its clusters now.
+// removal is the plan for what a Space may remove from its clusters now.
 type removal struct {
 	// frozen describes the ChangeWindow that is closed for the Space. An exception for an order does not cover a relabeling.
 	frozen string
-	// stopped is why the present release may not go on.
+	// stopped is the reason why the current release may not continue.
 	stopped string
-	// retire: the release is written completely, so all other objects are outdated.
+	// retire is true if the release is completely written, so that all other objects are outdated.
 	retire bool
-	// successors are the Applications that have just got new content.
+	// successors are the Applications whose content has just changed.
 	successors []string
 }
 
-// next returns what an object of the Space should be, or nil if it is to be deleted.
+// next returns the desired state of an object of the Space, or nil if it should be deleted.
 func (p removal) next(space *changev1alpha1.Space, object released, protection application.Protection) client.Object {
 	next, hold := object.DeepCopyObject().(client.Object), p.frozen
 	app, isApplication := next.(*corev1alpha1.Application)
@@ -65,9 +65,9 @@ func (p removal) next(space *changev1alpha1.Space, object released, protection a
 	return next
 }
 
-// remaining are the objects that the release dropped and that available clusters still have, by name.
-func (p removal) remaining(space *changev1alpha1.Space, there []released) []released {
-	return slices.DeleteFunc(sortedByName(outdated(space, there)), func(object released) bool {
+// remaining returns the objects that the release dropped and that reachable clusters still have, sorted by name.
+func (p removal) remaining(space *changev1alpha1.Space, existing []released) []released {
+	return slices.DeleteFunc(sortedByName(outdated(space, existing)), func(object released) bool {
 		app, isApplication := object.Object.(*corev1alpha1.Application)
 		isRetiring := isApplication && app.Spec.Retirement != nil
 		hasLeft := isRetiring && object.current && (object.ready.Reason == condition.ReasonRetired || object.ready.Reason == condition.ReasonClustersOffline)
@@ -76,7 +76,8 @@ func (p removal) remaining(space *changev1alpha1.Space, there []released) []rele
 	})
 }
 
-// retire has an Application leave its clusters behind the present release. It keeps its own strategy and protection, if it has them.
+// retire makes an Application leave each cluster once the current release has reached it. The Application keeps its own
+// strategy and protection, if it has them.
 func retire(app *corev1alpha1.Application, space *changev1alpha1.Space, successors []string) {
 	if app.Spec.Retirement != nil {
 		successors = slices.Concat(successors, app.Spec.Retirement.Successors)
@@ -102,8 +103,8 @@ func retire(app *corev1alpha1.Application, space *changev1alpha1.Space, successo
 	}
 }
 
-// unconfirmed returns the clusters that must be confirmed before an outdated ValdOperatorRelease is deleted, or nil. It leaves all of them at
-// once.
+// unconfirmed returns the clusters that must be confirmed before an outdated ValdOperatorRelease is deleted, or nil. It
+// is removed from all clusters simultaneously.
 func unconfirmed(space *changev1alpha1.Space, object released, protection application.Protection) *corev1alpha1.ClusterRemoval {
 	vald, isVald := object.Object.(*valdv1.ValdOperatorRelease)
 	limit := protection.Limit(space.Spec.DeletionProtection, space.Spec.RemovalLimit)
@@ -130,18 +131,18 @@ func unconfirmed(space *changev1alpha1.Space, object released, protection applic
 	return &corev1alpha1.ClusterRemoval{ID: id, Clusters: sets.List(clusters)}
 }
 
-// withNewContent names the written Applications that are new, or deliver something else than before.
+// withNewContent returns the names of the written Applications that are new or whose content has changed.
 func withNewContent(written []*unstructured.Unstructured, before []released) []string {
 	var names []string
 	for _, object := range written {
 		var former map[string]any
-		if at := slices.IndexFunc(before, func(one released) bool { return one.GetUID() == object.GetUID() }); at >= 0 {
+		if at := slices.IndexFunc(before, func(old released) bool { return old.GetUID() == object.GetUID() }); at >= 0 {
 			former, _ = runtime.DefaultUnstructuredConverter.ToUnstructured(before[at].Object) // it was decoded from JSON
 		}
 		differs := func(field string) bool {
-			was, _, _ := unstructured.NestedFieldNoCopy(former, "spec", field)
-			is, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", field)
-			return !equality.Semantic.DeepEqual(was, is)
+			oldValue, _, _ := unstructured.NestedFieldNoCopy(former, "spec", field)
+			newValue, _, _ := unstructured.NestedFieldNoCopy(object.Object, "spec", field)
+			return !equality.Semantic.DeepEqual(oldValue, newValue)
 		}
 		if slices.ContainsFunc([]string{"components", "parameters", "overrides", "definitions", "retirement"}, differs) {
 			names = append(names, object.GetName())
@@ -150,17 +151,18 @@ func withNewContent(written []*unstructured.Unstructured, before []released) []s
 	return names
 }
 
-// carryOut brings all objects of a Space to what the plan makes of them. One that fails does not keep the others.
-func (r *Reconciler) carryOut(ctx context.Context, space *changev1alpha1.Space, there []released, plan removal) error {
+// executeRemoval applies the plan to all objects of a Space. It continues after errors.
+func (r *Reconciler) executeRemoval(ctx context.Context, space *changev1alpha1.Space, existing []released, plan removal) error {
 	var failures []error
-	for _, object := range there {
+	for _, object := range existing {
 		next := plan.next(space, object, r.protection)
 		switch {
 		case !object.GetDeletionTimestamp().IsZero(), equality.Semantic.DeepEqual(next, object.Object):
 		case next == nil:
 			failures = append(failures, r.remove(ctx, []released{object}))
 		default:
-			// With an outdated CRD, the API server would drop spec.retirement, and the Application would stay without a word.
+			// Validate strictly: with an outdated CRD, the API server would silently drop spec.retirement and the
+			// Application would stay.
 			err := r.hubClient.Patch(ctx, next, client.MergeFrom(object.Object), client.FieldOwner(fieldManager), client.FieldValidation(metav1.FieldValidationStrict))
 			if client.IgnoreNotFound(err) != nil {
 				failures = append(failures, fmt.Errorf("changing %s %s: %w", object.kind, client.ObjectKeyFromObject(object), err))
@@ -170,12 +172,12 @@ func (r *Reconciler) carryOut(ctx context.Context, space *changev1alpha1.Space, 
 	return errors.Join(failures...)
 }
 
-// describeRemoval sums up what the objects of a Space report of clusters that are about to lose them.
-func describeRemoval(space *changev1alpha1.Space, there []released, protection application.Protection) {
+// setRemovalStatus summarizes the pending cluster removals of the Space's objects.
+func setRemovalStatus(space *changev1alpha1.Space, existing []released, protection application.Protection) {
 	var reason string
 	var messages []string
 	space.Status.PendingRemovals = nil
-	for _, object := range sortedByName(there) {
+	for _, object := range sortedByName(existing) {
 		removing, pending := removalOf(space, object, protection)
 		if pending != nil {
 			space.Status.PendingRemovals = append(space.Status.PendingRemovals, *pending)
@@ -191,14 +193,14 @@ func describeRemoval(space *changev1alpha1.Space, there []released, protection a
 		meta.RemoveStatusCondition(&space.Status.Conditions, condition.Removing)
 		return
 	}
-	set, message := setter(space), strings.Join(messages, ". ")
+	set, message := conditionSetter(space), strings.Join(messages, ". ")
 	set(condition.Removing, metav1.ConditionTrue, reason, message)
 	if ready := meta.FindStatusCondition(space.Status.Conditions, condition.Ready); ready != nil && ready.Status == metav1.ConditionTrue {
-		own := noTargetMessage // after an error, the message of Ready is that of the last reconcile, which has the removal already
+		prefix := noTargetMessage // do not reuse Ready's message: after an error it is stale and already includes the removal
 		if healthy := meta.FindStatusCondition(space.Status.Conditions, condition.Healthy); healthy != nil {
-			own = healthy.Message
+			prefix = healthy.Message
 		}
-		set(condition.Ready, ready.Status, ready.Reason, own+"; "+message)
+		set(condition.Ready, ready.Status, ready.Reason, prefix+"; "+message)
 	}
 }
 
@@ -208,7 +210,7 @@ func sortedByName(objects []released) []released {
 	})
 }
 
-// removalOf returns the condition Removing of an object, if it has one, and what waits for confirmation.
+// removalOf returns an object's Removing condition and the removal that awaits confirmation, if any.
 func removalOf(space *changev1alpha1.Space, object released, protection application.Protection) (*metav1.Condition, *corev1alpha1.ClusterRemoval) {
 	if !object.GetDeletionTimestamp().IsZero() {
 		return nil, nil

@@ -27,7 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/requests"
 )
 
-// Setup adds the controller to the hub's manager, which must have that of packages too.
+// Setup adds the controller to the hub's manager, which must also run the package controller.
 func Setup(mgr ctrl.Manager, workers int) error {
 	return SetupWithProtection(mgr, workers, application.Protection{})
 }
@@ -37,7 +37,7 @@ func SetupWithProtection(mgr ctrl.Manager, workers int, protection application.P
 	return SetupWithOptions(mgr, Options{Workers: workers, Protection: protection})
 }
 
-// Options of SetupWithOptions.
+// Options configures SetupWithOptions.
 type Options struct {
 	// Workers is how many Spaces are reconciled at a time.
 	Workers int
@@ -67,12 +67,12 @@ func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("space").
 		For(&changev1alpha1.Space{}, edited).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofRelated), edited).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(ofPackage(spaces)), builder.WithPredicates(Published())).
-		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
-		Watches(&valdv1.ValdOperatorRelease{}, handler.EnqueueRequestsFromMapFunc(ofReleased)).
-		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.everySpace)).
-		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.ofOrder), builder.WithPredicates(keeps())).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRelated), edited).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(requestsForRevision(spaces)), builder.WithPredicates(Published())).
+		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(requestsForReleased)).
+		Watches(&valdv1.ValdOperatorRelease{}, handler.EnqueueRequestsFromMapFunc(requestsForReleased)).
+		Watches(&changev1alpha1.ChangeWindow{}, handler.EnqueueRequestsFromMapFunc(r.requestsForAllSpaces)).
+		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.requestsForOrder), builder.WithPredicates(stoppedChanged())).
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers}).
 		Complete(r)
 	if err != nil {
@@ -81,31 +81,32 @@ func SetupWithOptions(mgr ctrl.Manager, options Options) error {
 	return deletedRevisions{Reconciler: r, spaces: spaces}.setup(mgr)
 }
 
-// Published passes that a revision is published, or was found in git and is read or cannot be, and that one of these is gone.
+// Published returns a predicate that passes when a revision is published, when a revision found in git is read or
+// proves unreadable, and when either is deleted.
 func Published() predicate.Predicate {
-	type stage struct{ published, unread bool }
-	read := func(object client.Object) stage {
+	type state struct{ published, unread bool }
+	stateOf := func(object client.Object) state {
 		revision := object.(*packagev1alpha1.PackageRevision)
-		return stage{revision.Status.PublishTimestamp != nil, packages.IsUnread(revision)}
+		return state{revision.Status.PublishTimestamp != nil, packages.IsUnread(revision)}
 	}
 	return predicate.Funcs{
-		CreateFunc: func(e event.CreateEvent) bool { return read(e.Object) != stage{} },
-		UpdateFunc: func(e event.UpdateEvent) bool { return read(e.ObjectNew) != read(e.ObjectOld) },
-		DeleteFunc: func(e event.DeleteEvent) bool { return read(e.Object) != stage{} },
+		CreateFunc: func(e event.CreateEvent) bool { return stateOf(e.Object) != state{} },
+		UpdateFunc: func(e event.UpdateEvent) bool { return stateOf(e.ObjectNew) != stateOf(e.ObjectOld) },
+		DeleteFunc: func(e event.DeleteEvent) bool { return stateOf(e.Object) != state{} },
 	}
 }
 
-// keeps passes that an order begins or ends to keep its revisions from clusters.
-func keeps() predicate.Predicate {
-	read := func(object client.Object) string { return gate.Stopped(object.(*changev1alpha1.ChangeOrder)) }
+// stoppedChanged passes when an order starts or stops withholding its revisions from clusters.
+func stoppedChanged() predicate.Predicate {
+	stateOf := func(object client.Object) string { return gate.Stopped(object.(*changev1alpha1.ChangeOrder)) }
 	return predicate.Funcs{
-		CreateFunc: func(event.CreateEvent) bool { return false }, // after a restart, each Space is looked at anyway
-		UpdateFunc: func(e event.UpdateEvent) bool { return read(e.ObjectOld) != read(e.ObjectNew) },
+		CreateFunc: func(event.CreateEvent) bool { return false }, // every Space is reconciled after a restart anyway
+		UpdateFunc: func(e event.UpdateEvent) bool { return stateOf(e.ObjectOld) != stateOf(e.ObjectNew) },
 	}
 }
 
-// ofPackage gives the Spaces whose package a revision is of.
-func ofPackage(spaces spaceindex.Index) handler.MapFunc {
+// requestsForRevision maps a revision to the Spaces that use its package.
+func requestsForRevision(spaces spaceindex.Index) handler.MapFunc {
 	return func(ctx context.Context, object client.Object) (found []reconcile.Request) {
 		for _, space := range spaces.Of(ctx, object.(*packagev1alpha1.PackageRevision)) {
 			found = append(found, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&space)})
@@ -114,8 +115,8 @@ func ofPackage(spaces spaceindex.Index) handler.MapFunc {
 	}
 }
 
-// ofReleased gives the Space that has released an object.
-func ofReleased(_ context.Context, object client.Object) []reconcile.Request {
+// requestsForReleased maps an object to the Space that released it.
+func requestsForReleased(_ context.Context, object client.Object) []reconcile.Request {
 	namespace, name, found := strings.Cut(object.GetAnnotations()[changev1alpha1.SpaceAnnotation], "/")
 	if !found {
 		return nil
@@ -123,10 +124,10 @@ func ofReleased(_ context.Context, object client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: namespace, Name: name}}}
 }
 
-func (r *Reconciler) everySpace(ctx context.Context, _ client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForAllSpaces(ctx context.Context, _ client.Object) []reconcile.Request {
 	return requests.ForList[*changev1alpha1.Space](ctx, r.hubClient, &changev1alpha1.SpaceList{}, nil)
 }
 
-func (r *Reconciler) ofOrder(ctx context.Context, order client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForOrder(ctx context.Context, order client.Object) []reconcile.Request {
 	return requests.ForList[*changev1alpha1.Space](ctx, r.hubClient, &changev1alpha1.SpaceList{}, nil, client.InNamespace(order.GetNamespace()))
 }

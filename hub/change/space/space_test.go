@@ -29,7 +29,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// hubWith is a client of a hub with only these objects.
+// hubWith returns a fake hub client with the given objects.
 func hubWith(t *testing.T, objects ...client.Object) client.Client {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -41,47 +41,47 @@ func hubWith(t *testing.T, objects ...client.Object) client.Client {
 	return fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build()
 }
 
-// The cache of the hub can be behind: an object that it has not heard of yet must not be left behind.
-func TestASpaceStaysUntilItsLastObjectIsGone(t *testing.T) {
+// An object that is missing from a stale cache must not be orphaned.
+func TestFinalizerWaitsForLiveObjects(t *testing.T) {
 	now := metav1.Now()
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "shop", UID: "u1", DeletionTimestamp: &now, Finalizers: []string{changev1alpha1.SpaceFinalizer}}}
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "shop", Labels: map[string]string{changev1alpha1.SpaceUIDLabel: "u1"}}}
 	cached := hubWith(t, space)
-	for _, row := range []struct {
-		live client.Reader
-		stay bool
+	for _, tc := range []struct {
+		live       client.Reader
+		wantExists bool
 	}{{hubWith(t, app), true}, {hubWith(t), false}} {
-		r := &Reconciler{hubClient: cached, hubReader: row.live, now: time.Now, writer: owner.NewWriter[*changev1alpha1.Space](cached, "Space", changev1alpha1.SpaceFinalizer, time.Now)}
+		r := &Reconciler{hubClient: cached, hubReader: tc.live, now: time.Now, writer: owner.NewWriter[*changev1alpha1.Space](cached, "Space", changev1alpha1.SpaceFinalizer, time.Now)}
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(space)}); err != nil {
 			t.Fatal(err)
 		}
-		if err := cached.Get(t.Context(), client.ObjectKeyFromObject(space), &changev1alpha1.Space{}); client.IgnoreNotFound(err) != nil || (err == nil) != row.stay {
-			t.Errorf("got %v, want that it stays: %t", err, row.stay)
+		if err := cached.Get(t.Context(), client.ObjectKeyFromObject(space), &changev1alpha1.Space{}); client.IgnoreNotFound(err) != nil || (err == nil) != tc.wantExists {
+			t.Errorf("got %v, want exists: %t", err, tc.wantExists)
 		}
 	}
 }
 
-// While the newest revision is held back, the present one goes on, unless it is held back itself.
-func TestThePresentReleaseGoesOn(t *testing.T) {
+// While the newest revision is blocked, the current release continues unless it is blocked too.
+func TestChooseFallsBackToCurrentRelease(t *testing.T) {
 	aborted := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "broken"}}
 	aborted.Status.Phase = changev1alpha1.PhaseAborted
 	r := &Reconciler{hubClient: hubWith(t, aborted), now: time.Now}
-	for _, row := range []struct{ first, second, want string }{{"", "", "second"}, {"", "broken", "first"}, {"broken", "", "second"}, {"broken", "broken", ""}} {
+	for _, tc := range []struct{ first, second, want string }{{"", "", "second"}, {"", "broken", "first"}, {"broken", "", "second"}, {"broken", "broken", ""}} {
 		published := make([]packagev1alpha1.PackageRevision, 2)
 		published[0].UID, published[1].UID = "1", "2"
-		published[0].Name, published[0].Labels = "first", map[string]string{changev1alpha1.OrderLabel: row.first}
-		published[1].Name, published[1].Labels = "second", map[string]string{changev1alpha1.OrderLabel: row.second}
+		published[0].Name, published[0].Labels = "first", map[string]string{changev1alpha1.OrderLabel: tc.first}
+		published[1].Name, published[1].Labels = "second", map[string]string{changev1alpha1.OrderLabel: tc.second}
 		space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "shop"}}
 		space.Status.Release = &changev1alpha1.Release{PackageRevision: "first", UID: "1"}
-		got, kept, err := r.choose(t.Context(), space, published, new(time.Duration))
-		if err != nil || (got == nil) != (row.want == "") || got != nil && got.Name != row.want || (kept != "") != (row.second != "") {
-			t.Errorf("%+v: got %v, %q, %v", row, got, kept, err)
+		got, blocker, err := r.choose(t.Context(), space, published, new(time.Duration))
+		if err != nil || (got == nil) != (tc.want == "") || got != nil && got.Name != tc.want || (blocker != "") != (tc.second != "") {
+			t.Errorf("%+v: got %v, %q, %v", tc, got, blocker, err)
 		}
 	}
 }
 
-// What the hub has found in git is not there until it has read it. Nothing older is released meanwhile, and what can never be read is not waited for.
-func TestARevisionInGitIsWaitedFor(t *testing.T) {
+// A revision found in git blocks older revisions until the hub has read it, unless it can never be read.
+func TestChooseWaitsForUnreadRevision(t *testing.T) {
 	for reason, want := range map[string]string{"": "", condition.ReasonWaiting: "", condition.ReasonTaskFailed: "blueprints.web.v2"} {
 		var revisions []client.Object
 		for _, name := range []string{"v3", "v2", "v1"} {
@@ -104,37 +104,37 @@ func TestARevisionInGitIsWaitedFor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, kept, err := (&Reconciler{hubClient: hub, now: time.Now}).choose(t.Context(), &changev1alpha1.Space{}, published, new(time.Duration))
-		if err != nil || (got == nil) != (want == "") || got != nil && got.Name != want || (kept == "") != (want != "") {
-			t.Errorf("v3 is %q: got %v, %q, %v", reason, got, kept, err)
+		got, blocker, err := (&Reconciler{hubClient: hub, now: time.Now}).choose(t.Context(), &changev1alpha1.Space{}, published, new(time.Duration))
+		if err != nil || (got == nil) != (want == "") || got != nil && got.Name != want || (blocker == "") != (want != "") {
+			t.Errorf("v3 is %q: got %v, %q, %v", reason, got, blocker, err)
 		}
 	}
 }
 
-// The number and the names of a deleted revision can be those of the next one.
-func TestAnotherRevisionOfTheSameNameIsReleased(t *testing.T) {
+// A new revision can reuse the number and name of a deleted one.
+func TestRecreatedRevisionIsReleased(t *testing.T) {
 	revision := &packagev1alpha1.PackageRevision{ObjectMeta: metav1.ObjectMeta{Name: "shop.shop.main", UID: "first"}}
 	revision.Status.Revision, revision.Status.Resources = 1, "shop.shop.v1"
 	space := &changev1alpha1.Space{}
-	note(space, revision, nil, metav1.Now())
-	describe(space, []released{readApplication(&corev1alpha1.Application{})}, nil, revision, "", "")
+	recordRelease(space, revision, nil, metav1.Now())
+	setReleaseStatus(space, []released{readApplication(&corev1alpha1.Application{})}, nil, revision, "", "")
 	if isDue(space, revision, nil) {
-		t.Error("what is released is due")
+		t.Error("the released revision is due again")
 	}
 	other := revision.DeepCopy()
 	other.UID = "second"
 	if !isDue(space, other, nil) {
 		t.Error("another revision is not due")
 	}
-	describe(space, nil, nil, other, condition.ReasonPaused, "the window is closed")
+	setReleaseStatus(space, nil, nil, other, condition.ReasonPaused, "the window is closed")
 	if ready := meta.FindStatusCondition(space.Status.Conditions, condition.Ready); ready.Message != "revision 1 is not released, and the former revision 1 stays: the window is closed" {
-		t.Errorf("it says %s", ready.Message)
+		t.Errorf("message = %s", ready.Message)
 	}
 }
 
-// A cluster that joins gets nothing that was held back before it was healthy everywhere, although all others have it: a paused Application gives it what
-// was healthy before.
-func TestWhatIsHeldBackReachesNoClusterThatJoins(t *testing.T) {
+// A release that was blocked before it became healthy must not reach a joining cluster, even if all other clusters have
+// it. A paused Application delivers its last healthy revision instead.
+func TestPauseProtectsJoiningClusters(t *testing.T) {
 	for succeeded, want := range map[metav1.ConditionStatus]bool{metav1.ConditionFalse: true, metav1.ConditionTrue: false} {
 		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "shop"}}
 		app.Status.Rollout = &corev1alpha1.ApplicationRollout{Updated: 2, Failed: 2}
@@ -147,13 +147,13 @@ func TestWhatIsHeldBackReachesNoClusterThatJoins(t *testing.T) {
 			t.Fatal(err)
 		}
 		if err := r.hubClient.Get(t.Context(), client.ObjectKeyFromObject(app), app); err != nil || app.Spec.Paused != want || space.Status.Release.Paused != want {
-			t.Errorf("it has succeeded: %s, and is paused: %t, %v", succeeded, app.Spec.Paused, err)
+			t.Errorf("Succeeded=%s: paused = %t, %v", succeeded, app.Spec.Paused, err)
 		}
 	}
 }
 
-// A ValdOperatorRelease has no field that pauses it, and its annotations stay when it is released again.
-func TestAValdOperatorReleaseIsPausedUntilItIsReleasedAgain(t *testing.T) {
+// A ValdOperatorRelease is paused by an annotation, and annotations normally survive a release.
+func TestValdPausedUntilNextRelease(t *testing.T) {
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "search"}}
 	space.Status.Release = &changev1alpha1.Release{}
 	vald := &valdv1.ValdOperatorRelease{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "search", Annotations: map[string]string{"of": "others", changev1alpha1.SpaceAnnotation: "team/search"}}}
@@ -167,7 +167,7 @@ func TestAValdOperatorReleaseIsPausedUntilItIsReleasedAgain(t *testing.T) {
 	}
 	space.Status.Objects = make([]changev1alpha1.ReleasedObject, 1)
 	if !hasDrifted(space, []released{readVald(vald)}) {
-		t.Error("a hub that was killed at that moment leaves it paused")
+		t.Error("an unrecorded pause is not detected as drift")
 	}
 	next := &unstructured.Unstructured{}
 	next.SetGroupVersionKind(valdv1.GroupVersion.WithKind("ValdOperatorRelease"))
@@ -180,17 +180,17 @@ func TestAValdOperatorReleaseIsPausedUntilItIsReleasedAgain(t *testing.T) {
 	if err := r.claim(t.Context(), space, next); err != nil || next.GetAnnotations()[valdv1.PausedAnnotation] != "true" {
 		t.Errorf("paused by its package, it is released with %v, %v", next.GetAnnotations(), err)
 	}
-	note(space, &packagev1alpha1.PackageRevision{}, []*unstructured.Unstructured{next}, metav1.Now())
+	recordRelease(space, &packagev1alpha1.PackageRevision{}, []*unstructured.Unstructured{next}, metav1.Now())
 	if hasDrifted(space, []released{readVald(vald)}) {
-		t.Error("paused by its package, it is released again and again")
+		t.Error("a pause set by the package counts as drift")
 	}
 }
 
-// A quota lets each object pass on its own.
-func TestAReleaseThatStopsHalfwaySaysSo(t *testing.T) {
+// A quota can admit each dry run and still reject a later write.
+func TestPartialReleaseError(t *testing.T) {
 	full := interceptor.NewClient(hubWith(t).(client.WithWatch), interceptor.Funcs{
 		Create: func(ctx context.Context, hub client.WithWatch, object client.Object, options ...client.CreateOption) error {
-			if asked := (&client.CreateOptions{}).ApplyOptions(options); asked.DryRun == nil && object.GetName() == "second" {
+			if opts := (&client.CreateOptions{}).ApplyOptions(options); opts.DryRun == nil && object.GetName() == "second" {
 				return apierrors.NewForbidden(schema.GroupResource{Resource: "applications"}, "second", errors.New("exceeded quota"))
 			}
 			return hub.Create(ctx, object, options...)
@@ -209,29 +209,29 @@ func TestAReleaseThatStopsHalfwaySaysSo(t *testing.T) {
 	}
 }
 
-func TestClustersAreCountedOverAllObjects(t *testing.T) {
+func TestAggregateClusterCounts(t *testing.T) {
 	app := func(name string, clusters, healthy int32, accepted int64) released {
-		made := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: name, Generation: 2}}
-		made.Status = corev1alpha1.ApplicationStatus{
+		object := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: name, Generation: 2}}
+		object.Status = corev1alpha1.ApplicationStatus{
 			ObservedGeneration: 2, AcceptedGeneration: accepted, Rollout: &corev1alpha1.ApplicationRollout{Updated: healthy, Healthy: healthy},
 			Counts:     corev1alpha1.ApplicationCounts{Clusters: clusters, Desired: clusters, Healthy: healthy},
 			Conditions: []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionTrue}},
 		}
-		return readApplication(made)
+		return readApplication(object)
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		objects []released
 		healthy int32
 		synced  bool
 	}{
-		"all":                        {[]released{app("a", 3, 3, 2), app("b", 3, 3, 2)}, 3, true},
-		"one is for fewer clusters":  {[]released{app("a", 1, 1, 2), app("b", 3, 3, 2)}, 3, true},
-		"and is not healthy on one":  {[]released{app("b", 3, 3, 2), app("a", 2, 1, 2)}, 2, false},
-		"one was refused":            {[]released{app("a", 3, 3, 1), app("b", 3, 3, 2)}, 0, false},
-		"one was not looked at ever": {[]released{app("a", 0, 0, 0), app("b", 3, 3, 2)}, 0, false},
+		"all":              {[]released{app("a", 3, 3, 2), app("b", 3, 3, 2)}, 3, true},
+		"cluster subset":   {[]released{app("a", 1, 1, 2), app("b", 3, 3, 2)}, 3, true},
+		"unhealthy subset": {[]released{app("b", 3, 3, 2), app("a", 2, 1, 2)}, 2, false},
+		"refused":          {[]released{app("a", 3, 3, 1), app("b", 3, 3, 2)}, 0, false},
+		"never reconciled": {[]released{app("a", 0, 0, 0), app("b", 3, 3, 2)}, 0, false},
 	} {
-		clusters, synced, _ := sum(row.objects)
-		if clusters.Desired != 3 || clusters.Healthy != row.healthy || synced != row.synced {
+		clusters, synced, _ := aggregate(tc.objects)
+		if clusters.Desired != 3 || clusters.Healthy != tc.healthy || synced != tc.synced {
 			t.Errorf("%s: got %+v, synced: %t", name, clusters, synced)
 		}
 	}

@@ -14,8 +14,8 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// hashOf identifies what the selected clusters get of a release. Overrides for other clusters do not count, since a Space with values files
-// per cluster has those of all stages.
+// hashOf hashes the part of a release that the selected clusters get. Overrides for other clusters are ignored, since a
+// Space with per-cluster values files has the files of all stages.
 func hashOf(objects *release.Objects, fleet rollout.Fleet, selected []string) (string, error) {
 	hash := sha256.New()
 	encoder := json.NewEncoder(hash)
@@ -40,14 +40,14 @@ func hashOf(objects *release.Objects, fleet rollout.Fleet, selected []string) (s
 	return fmt.Sprintf("%.16x", hash.Sum(nil)), err
 }
 
-// noteHash records the hash of a release, and since when it has been the same. before may be nil.
-func noteHash(now, before *changev1alpha1.Release, hash string) {
-	now.Hash = hash
+// recordHash records the hash of a release, and the revision since which it is unchanged. before may be nil.
+func recordHash(current, before *changev1alpha1.Release, hash string) {
+	current.Hash = hash
 	switch {
 	case before == nil || hash == "" || before.Hash != hash:
-	case before.Revision < now.Revision:
-		now.UnchangedSince = cmp.Or(before.UnchangedSince, before.Revision)
-	case before.UID == now.UID:
-		now.UnchangedSince = before.UnchangedSince
+	case before.Revision < current.Revision:
+		current.UnchangedSince = cmp.Or(before.UnchangedSince, before.Revision)
+	case before.UID == current.UID:
+		current.UnchangedSince = before.UnchangedSince
 	}
 }

@@ -13,7 +13,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// admitVald refuses a ValdOperatorRelease where it would exceed the permissions of the Space's author. The author can create Applications in
+// admitVald refuses a ValdOperatorRelease if it would exceed the permissions of the Space's author. The author can create Applications in
 // the target namespace, and these can deliver anything unless the hub restricts them to a ServiceAccount.
 func (r *Reconciler) admitVald(ctx context.Context, space *changev1alpha1.Space) error {
 	if !r.restrictsApplications || space.AllowsVald() {

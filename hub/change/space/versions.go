@@ -17,9 +17,9 @@ import (
 // retryVersions is the delay after content could not be read, or no worker was free.
 const retryVersions = 5 * time.Second
 
-// describeVersions keeps status.versions up to date. It is informational, so an error holds nothing else up.
-func (r *Reconciler) describeVersions(ctx context.Context, space *changev1alpha1.Space, there []released, wait *time.Duration) {
-	if err := r.noteVersion(ctx, space, there); err != nil && ctx.Err() == nil {
+// updateVersions keeps status.versions up to date. The field is informational, so an error only causes a requeue.
+func (r *Reconciler) updateVersions(ctx context.Context, space *changev1alpha1.Space, existing []released, wait *time.Duration) {
+	if err := r.recordVersion(ctx, space, existing); err != nil && ctx.Err() == nil {
 		ctrl.LoggerFrom(ctx).Info("Retrying to record the versions of the release", "error", err.Error())
 		if *wait == 0 || *wait > retryVersions {
 			*wait = retryVersions
@@ -27,15 +27,15 @@ func (r *Reconciler) describeVersions(ctx context.Context, space *changev1alpha1
 	}
 }
 
-// noteVersion reads the Applications instead of the package, and only once they are processed. That event changes the rest of the status
-// too, no cluster waits for a rendering, and a release of an older hub needs no path of its own.
-func (r *Reconciler) noteVersion(ctx context.Context, space *changev1alpha1.Space, there []released) error {
+// recordVersion reads the Applications rather than the package, and only once they are processed. This way it shares a
+// status write with the other fields, no cluster waits for rendering, and releases of older hubs need no special case.
+func (r *Reconciler) recordVersion(ctx context.Context, space *changev1alpha1.Space, existing []released) error {
 	status := &space.Status
 	if status.Release == nil {
 		status.Versions = nil
 		return nil
 	}
-	apps, isSettled := settledApplications(space, there)
+	apps, isSettled := settledApplications(space, existing)
 	if !isSettled {
 		return nil
 	}
@@ -73,10 +73,10 @@ func (r *Reconciler) noteVersion(ctx context.Context, space *changev1alpha1.Spac
 	return nil
 }
 
-// settledApplications returns the Applications of the release, if all have the released spec and a status about it. Otherwise, their
-// events are on the way.
-func settledApplications(space *changev1alpha1.Space, there []released) (apps []*corev1alpha1.Application, isSettled bool) {
-	for i, object := range present(space, there) {
+// settledApplications returns the Applications of the release, if all have observed the released spec. Otherwise a
+// watch event will follow.
+func settledApplications(space *changev1alpha1.Space, existing []released) (apps []*corev1alpha1.Application, isSettled bool) {
+	for i, object := range currentObjects(space, existing) {
 		app, isApplication := object.Object.(*corev1alpha1.Application)
 		if !isApplication {
 			continue

@@ -21,24 +21,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// released is an object of a release, and how it stands.
+// released is a released object with a summary of its status.
 type released struct {
 	client.Object
 	kind string
-	// current: its controller has looked at its newest spec.
+	// current is true if the object's controller has observed its latest spec.
 	current bool
 	ready   metav1.Condition
-	// synced: it is on all clusters.
+	// synced is true if the object is on all of its clusters.
 	synced   bool
 	clusters changev1alpha1.ClusterCounts
 	// recovering counts the progressing clusters whose loss of health pauses soaks.
 	recovering int32
-	// cannotApply: a cluster reports that it cannot apply its newest spec.
+	// cannotApply is true if a cluster reports that it cannot apply the latest spec.
 	cannotApply bool
 }
 
-// owned are all objects that carry the mark of a Space, also those from before its target namespace changed.
-func owned(ctx context.Context, reader client.Reader, space *changev1alpha1.Space) ([]released, error) {
+// listOwned returns all objects labeled with the Space's UID, including those in a former target namespace.
+func listOwned(ctx context.Context, reader client.Reader, space *changev1alpha1.Space) ([]released, error) {
 	mark := client.MatchingLabels{changev1alpha1.SpaceUIDLabel: string(space.UID)}
 	apps, valds := &corev1alpha1.ApplicationList{}, &valdv1.ValdOperatorReleaseList{}
 	if err := reader.List(ctx, apps, mark); err != nil {
@@ -57,12 +57,13 @@ func owned(ctx context.Context, reader client.Reader, space *changev1alpha1.Spac
 	return found, nil
 }
 
-// present are the objects of the present release, in its order. One that is not there, or that the cache has not heard of yet, has only its name.
-func present(space *changev1alpha1.Space, there []released) []released {
+// currentObjects returns the objects of the current release, in release order. An object that is missing from the cache
+// is returned as a stub with only its identity.
+func currentObjects(space *changev1alpha1.Space, existing []released) []released {
 	found := make([]released, len(space.Status.Objects))
 	for i, wanted := range space.Status.Objects {
-		if at := slices.IndexFunc(there, func(object released) bool { return object.GetUID() == wanted.UID }); at >= 0 {
-			found[i] = there[at]
+		if at := slices.IndexFunc(existing, func(object released) bool { return object.GetUID() == wanted.UID }); at >= 0 {
+			found[i] = existing[at]
 			found[i].current = found[i].current && found[i].GetGeneration() >= wanted.Generation
 			continue
 		}
@@ -77,80 +78,81 @@ func present(space *changev1alpha1.Space, there []released) []released {
 	return found
 }
 
-// outdated are the objects that are not of the present release.
-func outdated(space *changev1alpha1.Space, there []released) []released {
-	return slices.DeleteFunc(slices.Clone(there), func(object released) bool { return isReleased(space, object.GetUID()) })
+// outdated returns the objects that are not part of the current release.
+func outdated(space *changev1alpha1.Space, existing []released) []released {
+	return slices.DeleteFunc(slices.Clone(existing), func(object released) bool { return isReleased(space, object.GetUID()) })
 }
 
 func isReleased(space *changev1alpha1.Space, uid types.UID) bool {
-	return slices.ContainsFunc(space.Status.Objects, func(one changev1alpha1.ReleasedObject) bool { return one.UID == uid })
+	return slices.ContainsFunc(space.Status.Objects, func(object changev1alpha1.ReleasedObject) bool { return object.UID == uid })
 }
 
 func readApplication(app *corev1alpha1.Application) released {
-	read := released{Object: app, kind: "Application", current: app.Status.ObservedGeneration == app.Generation}
+	summary := released{Object: app, kind: "Application", current: app.Status.ObservedGeneration == app.Generation}
 	isAccepted := app.Status.AcceptedGeneration == app.Generation
 	if ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready); ready != nil {
-		read.ready = *ready
+		summary.ready = *ready
 	}
 	counts := app.Status.Counts
-	read.clusters.Desired = counts.Clusters
-	if rollout := app.Status.Rollout; rollout != nil && isAccepted { // otherwise, these tell of what was there before
-		read.clusters.Healthy, read.clusters.Failed, read.clusters.Waiting, read.clusters.Offline = rollout.Healthy, rollout.Failed, rollout.Waiting, rollout.Offline
-		read.clusters.Progressing, read.recovering = max(rollout.Updated-rollout.Healthy-rollout.Failed, 0), rollout.Recovering
-		read.synced = rollout.Waiting == 0 && rollout.Offline == 0 && counts.Healthy+counts.Unhealthy == counts.Desired && counts.Desired > 0
-		read.cannotApply = slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool { return reading.CannotApply })
+	summary.clusters.Desired = counts.Clusters
+	if rollout := app.Status.Rollout; rollout != nil && isAccepted { // otherwise the counts describe an earlier spec
+		summary.clusters.Healthy, summary.clusters.Failed, summary.clusters.Waiting, summary.clusters.Offline = rollout.Healthy, rollout.Failed, rollout.Waiting, rollout.Offline
+		summary.clusters.Progressing, summary.recovering = max(rollout.Updated-rollout.Healthy-rollout.Failed, 0), rollout.Recovering
+		summary.synced = rollout.Waiting == 0 && rollout.Offline == 0 && counts.Healthy+counts.Unhealthy == counts.Desired && counts.Desired > 0
+		summary.cannotApply = slices.ContainsFunc(app.Status.UnhealthyComponents, func(feedback corev1alpha1.ComponentReading) bool { return feedback.CannotApply })
 	}
-	return read
+	return summary
 }
 
 func readVald(vald *valdv1.ValdOperatorRelease) released {
-	read := released{Object: vald, kind: "ValdOperatorRelease", current: vald.Status.ObservedGeneration == vald.Generation}
+	summary := released{Object: vald, kind: "ValdOperatorRelease", current: vald.Status.ObservedGeneration == vald.Generation}
 	// Once it exists, Completed only refers to the phase that is in progress or has failed.
 	if phase := meta.FindStatusCondition(vald.Status.Conditions, cmp.Or(vald.Status.Phase, condition.Completed)); phase != nil {
-		if read.ready = *phase; phase.Type != condition.Completed {
-			read.ready.Status = metav1.ConditionFalse
+		if summary.ready = *phase; phase.Type != condition.Completed {
+			summary.ready.Status = metav1.ConditionFalse
 		}
 	}
-	if unhealthy := vald.Status.UnhealthyClusters; read.ready.Reason == condition.ReasonFailed && hasOnlyBlocked(unhealthy) {
-		read.ready.Reason = condition.ReasonDispatchFailed // Vald's phases have one reason for all failures
+	if unhealthy := vald.Status.UnhealthyClusters; summary.ready.Reason == condition.ReasonFailed && hasOnlyBlocked(unhealthy) {
+		summary.ready.Reason = condition.ReasonDispatchFailed // Vald's phases have one reason for all failures
 	}
 	counts := vald.Status.Clusters
-	read.clusters.Desired, read.clusters.Healthy, read.clusters.Progressing = int32(counts.Desired), int32(counts.Ready), int32(counts.Desired-counts.Ready)
-	read.synced, read.recovering = read.ready.Status == metav1.ConditionTrue, int32(counts.Recovering)
-	return read
+	summary.clusters.Desired, summary.clusters.Healthy, summary.clusters.Progressing = int32(counts.Desired), int32(counts.Ready), int32(counts.Desired-counts.Ready)
+	summary.synced, summary.recovering = summary.ready.Status == metav1.ConditionTrue, int32(counts.Recovering)
+	return summary
 }
 
 // hasOnlyBlocked reports whether a cluster cannot be written to, and none has failed.
 func hasOnlyBlocked(clusters []valdv1.UnhealthyCluster) bool {
 	blocked := false
 	for _, cluster := range clusters {
-		of := class.Of(cluster.Reason)
-		if of.FailsCluster() {
+		reasonClass := class.Of(cluster.Reason)
+		if reasonClass.FailsCluster() {
 			return false
 		}
-		blocked = blocked || of == class.Blocked
+		blocked = blocked || reasonClass == class.Blocked
 	}
 	return blocked
 }
 
-// sum makes one reading of all objects: the worst counts, and of clusters the least that all objects have.
-func sum(objects []released) (clusters changev1alpha1.ClusterCounts, synced bool, healthy metav1.Condition) {
+// aggregate combines the status of all objects. The worst condition wins, and the healthy cluster count is the minimum
+// over the objects.
+func aggregate(objects []released) (clusters changev1alpha1.ClusterCounts, synced bool, healthy metav1.Condition) {
 	synced, healthy = len(objects) > 0, metav1.Condition{Status: metav1.ConditionTrue, Reason: condition.ReasonHealthy}
 	for _, object := range objects {
 		clusters.Desired = max(clusters.Desired, object.clusters.Desired)
 	}
 	clusters.Healthy = clusters.Desired
 	for _, object := range objects {
-		// A cluster that an object is not for misses nothing of it.
+		// Clusters that an object does not target count as healthy for it.
 		found, others := object.clusters, clusters.Desired-object.clusters.Desired
-		if !object.current || found.Desired == 0 { // what is known is about what was there before
+		if !object.current || found.Desired == 0 { // the counts are stale
 			found, others = changev1alpha1.ClusterCounts{}, 0
 		}
 		clusters.Healthy = min(clusters.Healthy, found.Healthy+others)
 		clusters.Failed, clusters.Waiting, clusters.Offline = max(clusters.Failed, found.Failed), max(clusters.Waiting, found.Waiting), max(clusters.Offline, found.Offline)
 		synced = synced && object.current && object.synced
-		if one := judge(object); severity(one) > severity(healthy) {
-			healthy = one
+		if health := healthOf(object); severity(health) > severity(healthy) {
+			healthy = health
 		}
 	}
 	clusters.Progressing = max(clusters.Desired-clusters.Healthy-clusters.Failed-clusters.Waiting-clusters.Offline, 0)
@@ -160,8 +162,8 @@ func sum(objects []released) (clusters changev1alpha1.ClusterCounts, synced bool
 	return clusters, synced, healthy
 }
 
-// judge is the health of one object. That of an earlier spec does not count.
-func judge(object released) metav1.Condition {
+// healthOf returns the health of one object. The health of an earlier spec does not count.
+func healthOf(object released) metav1.Condition {
 	name := object.kind + " " + object.GetName()
 	counts := object.clusters
 	switch {
@@ -177,19 +179,20 @@ func judge(object released) metav1.Condition {
 	return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: name + ": " + object.ready.Message}
 }
 
-// unhealthyApplication names the object that sum quotes, if that is an Application with a status of its own.
+// unhealthyApplication returns the name of the object whose message aggregate reports, if it is an Application with a
+// current status.
 func unhealthyApplication(objects []released) string {
 	if len(objects) == 0 {
 		return ""
 	}
-	worst := slices.MaxFunc(objects, func(a, b released) int { return severity(judge(a)) - severity(judge(b)) })
+	worst := slices.MaxFunc(objects, func(a, b released) int { return severity(healthOf(a)) - severity(healthOf(b)) })
 	if worst.kind != "Application" || !worst.current || worst.ready.Status == "" || worst.ready.Status == metav1.ConditionTrue {
 		return ""
 	}
 	return worst.GetName()
 }
 
-func judgeRemaining(object released) metav1.Condition {
+func healthOfRemaining(object released) metav1.Condition {
 	message := fmt.Sprintf("%s %s is no longer released, and has not left its clusters yet", object.kind, object.GetName())
 	if object.current && object.ready.Reason == condition.ReasonRetiring {
 		message = object.ready.Message
@@ -197,19 +200,19 @@ func judgeRemaining(object released) metav1.Condition {
 	return metav1.Condition{Status: metav1.ConditionFalse, Reason: condition.ReasonProgressing, Message: message}
 }
 
-func severity(one metav1.Condition) int {
+func severity(health metav1.Condition) int {
 	switch {
-	case one.Status == metav1.ConditionTrue:
+	case health.Status == metav1.ConditionTrue:
 		return 0
-	case one.Status == metav1.ConditionUnknown:
+	case health.Status == metav1.ConditionUnknown:
 		return 1
-	case one.Reason == condition.ReasonProgressing:
+	case health.Reason == condition.ReasonProgressing:
 		return 2
 	}
 	return 3
 }
 
-func setter(space *changev1alpha1.Space) func(typ string, status metav1.ConditionStatus, reason, message string) {
+func conditionSetter(space *changev1alpha1.Space) func(typ string, status metav1.ConditionStatus, reason, message string) {
 	return func(typ string, status metav1.ConditionStatus, reason, message string) {
 		meta.SetStatusCondition(&space.Status.Conditions, metav1.Condition{
 			Type: typ, Status: status, Reason: reason, Message: condition.Message(message), ObservedGeneration: space.Generation,
@@ -217,14 +220,15 @@ func setter(space *changev1alpha1.Space) func(typ string, status metav1.Conditio
 	}
 }
 
-// describe writes the conditions of a release. Where the newest revision is not released, or not on, reason and kept say why. It is nil where all were
-// deleted. A release is not complete, and opens no gate, while objects that it dropped are remaining.
-func describe(space *changev1alpha1.Space, objects, remaining []released, newest *packagev1alpha1.PackageRevision, reason, kept string) {
-	set := setter(space)
-	clusters, synced, healthy := sum(objects)
+// setReleaseStatus sets the conditions of a release. reason and blocker explain why the newest revision is not released
+// or is paused. newest is nil if all revisions were deleted. A release is incomplete, and opens no gate, while objects
+// that it dropped remain.
+func setReleaseStatus(space *changev1alpha1.Space, objects, remaining []released, newest *packagev1alpha1.PackageRevision, reason, blocker string) {
+	set := conditionSetter(space)
+	clusters, synced, healthy := aggregate(objects)
 	unhealthy := unhealthyApplication(objects)
 	if len(remaining) > 0 && healthy.Status != metav1.ConditionFalse {
-		healthy, unhealthy = judgeRemaining(remaining[0]), ""
+		healthy, unhealthy = healthOfRemaining(remaining[0]), ""
 	}
 	space.Status.Clusters, space.Status.PendingRevision, space.Status.UnhealthyApplication = clusters, 0, ""
 	space.Status.CannotApply = slices.ContainsFunc(objects, func(object released) bool { return object.current && object.cannotApply })
@@ -233,31 +237,31 @@ func describe(space *changev1alpha1.Space, objects, remaining []released, newest
 		space.Status.PendingRevision = newest.Status.Revision
 	}
 	if release == nil {
-		set(condition.Ready, metav1.ConditionFalse, reason, fmt.Sprintf("revision %d is not released: %s", newest.Status.Revision, kept))
+		set(condition.Ready, metav1.ConditionFalse, reason, fmt.Sprintf("revision %d is not released: %s", newest.Status.Revision, blocker))
 		return
 	}
-	how := fmt.Sprintf("revision %d", release.Revision)
+	subject := fmt.Sprintf("revision %d", release.Revision)
 	if synced {
-		set(condition.Synced, metav1.ConditionTrue, condition.ReasonApplied, how+" is on all clusters")
+		set(condition.Synced, metav1.ConditionTrue, condition.ReasonApplied, subject+" is on all clusters")
 	} else {
-		set(condition.Synced, metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf("%s is on %d of %s", how, clusters.Healthy+clusters.Failed, condition.Count(int(clusters.Desired), "cluster")))
+		set(condition.Synced, metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf("%s is on %d of %s", subject, clusters.Healthy+clusters.Failed, condition.Count(int(clusters.Desired), "cluster")))
 	}
 	setHealthy(space, healthy, healthy.Reason == condition.ReasonProgressing && len(remaining) == 0 && isRecovering(objects))
 	if healthy.Status == metav1.ConditionTrue {
-		set(condition.Succeeded, metav1.ConditionTrue, condition.ReasonSucceeded, how+" was healthy on all clusters")
-	} else if !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Succeeded) { // note removes it for each new revision
-		set(condition.Succeeded, metav1.ConditionFalse, condition.ReasonProgressing, how+" has not been healthy on all clusters yet")
+		set(condition.Succeeded, metav1.ConditionTrue, condition.ReasonSucceeded, subject+" was healthy on all clusters")
+	} else if !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Succeeded) { // recordRelease removes it for each new revision
+		set(condition.Succeeded, metav1.ConditionFalse, condition.ReasonProgressing, subject+" has not been healthy on all clusters yet")
 	}
 	switch {
 	case newest == nil:
-		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, how+" stays: "+kept)
+		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, subject+" stays: "+blocker)
 	case release.UID != newest.UID || reason == condition.ReasonReleaseRefused:
-		if release.UID != newest.UID && release.Revision == newest.Status.Revision { // that one was deleted, and its number given again
-			how = "the former " + how
+		if release.UID != newest.UID && release.Revision == newest.Status.Revision { // the released revision was deleted and its number reused
+			subject = "the former " + subject
 		}
-		set(condition.Ready, metav1.ConditionFalse, reason, fmt.Sprintf("revision %d is not released, and %s stays: %s", newest.Status.Revision, how, kept))
-	case kept != "" && (healthy.Status != metav1.ConditionTrue || release.Generation != space.Generation || space.Status.Pause != nil):
-		set(condition.Ready, metav1.ConditionFalse, reason, kept)
+		set(condition.Ready, metav1.ConditionFalse, reason, fmt.Sprintf("revision %d is not released, and %s stays: %s", newest.Status.Revision, subject, blocker))
+	case blocker != "" && (healthy.Status != metav1.ConditionTrue || release.Generation != space.Generation || space.Status.Pause != nil):
+		set(condition.Ready, metav1.ConditionFalse, reason, blocker)
 	default:
 		set(condition.Ready, healthy.Status, healthy.Reason, healthy.Message)
 		space.Status.UnhealthyApplication = unhealthy
@@ -268,28 +272,28 @@ func describe(space *changev1alpha1.Space, objects, remaining []released, newest
 func setHealthy(space *changev1alpha1.Space, healthy metav1.Condition, recovering bool) {
 	status := &space.Status
 	before := ptr.Deref(meta.FindStatusCondition(status.Conditions, condition.Healthy), metav1.Condition{})
-	setter(space)(condition.Healthy, healthy.Status, healthy.Reason, healthy.Message)
+	conditionSetter(space)(condition.Healthy, healthy.Status, healthy.Reason, healthy.Message)
 	status.HealthGaps = nextGaps(status.HealthGaps, before, *meta.FindStatusCondition(status.Conditions, condition.Healthy), recovering, status.Release.Time)
 }
 
 const noTargetMessage = "the Space has no target, so its package is not delivered"
 
-// describeUnreleased is for a Space that delivers nothing.
-func describeUnreleased(space *changev1alpha1.Space, isPublished bool) {
+// setUnreleasedStatus sets the status of a Space that delivers nothing.
+func setUnreleasedStatus(space *changev1alpha1.Space, isPublished bool) {
 	space.Status.Release, space.Status.Objects, space.Status.Clusters = nil, nil, changev1alpha1.ClusterCounts{}
 	space.Status.DependsOn = nil
 	space.Status.HealthGaps, space.Status.PendingRevision, space.Status.UnhealthyApplication, space.Status.CannotApply = nil, 0, "", false
 	for _, typ := range []string{condition.Synced, condition.Succeeded, condition.Healthy} {
 		meta.RemoveStatusCondition(&space.Status.Conditions, typ)
 	}
-	set := setter(space)
+	set := conditionSetter(space)
 	if !isPublished {
-		of := space.Spec.Package
-		hint := fmt.Sprintf("publish one, push the tag %s/v1 if the Repository is in git, or follow a branch with spec.git", of.Name)
+		pkg := space.Spec.Package
+		hint := fmt.Sprintf("publish one, push the tag %s/v1 if the Repository is in git, or follow a branch with spec.git", pkg.Name)
 		if space.Spec.Git != nil || space.Spec.CloneUpstream {
 			hint = "see the condition " + condition.SourceReady
 		}
-		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, fmt.Sprintf("package %s of repository %s has no published revision: %s", of.Name, of.Repository, hint))
+		set(condition.Ready, metav1.ConditionFalse, condition.ReasonNotPublished, fmt.Sprintf("package %s of repository %s has no published revision: %s", pkg.Name, pkg.Repository, hint))
 		return
 	}
 	message := noTargetMessage
