@@ -9,28 +9,28 @@ import (
 	"time"
 )
 
-// times are the forms that times are written in.
-var times = []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02"}
+// timeLayouts are the accepted time formats.
+var timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05", "2006-01-02"}
 
 func parseTime(text string) (time.Time, bool) {
-	for _, form := range times {
-		if parsed, err := time.Parse(form, text); err == nil {
+	for _, layout := range timeLayouts {
+		if parsed, err := time.Parse(layout, text); err == nil {
 			return parsed, true
 		}
 	}
 	return time.Time{}, false
 }
 
-// like makes a regular expression of a pattern in which % stands for any text, and _ for any character.
-func like(pattern string, anyCase bool) *regexp.Regexp {
+// like compiles a LIKE pattern, in which % matches any text and _ any character.
+func like(pattern string, ignoreCase bool) *regexp.Regexp {
 	expression := strings.NewReplacer("%", ".*", "_", ".").Replace(regexp.QuoteMeta(pattern))
-	if anyCase {
+	if ignoreCase {
 		return regexp.MustCompile("(?is)^" + expression + "$")
 	}
 	return regexp.MustCompile("(?s)^" + expression + "$")
 }
 
-// read gives the value of an attribute, and false where the Space has none.
+// read returns the value of an attribute, and false if the Space lacks it.
 func (o operand) read(space Space) (string, bool) {
 	root, key, isKey := strings.Cut(o.name, ".")
 	entries := space.Labels
@@ -59,8 +59,8 @@ func (o operand) read(space Space) (string, bool) {
 	return value, found
 }
 
-// holds tells whether the comparison is true of a Space. An attribute that it does not have is equal to nothing, and unlike everything, as
-// NULL is in SQL: every operator but IS fails.
+// holds reports whether the comparison is true for a Space. A missing attribute behaves like NULL in SQL: every
+// operator except IS fails.
 func (c comparison) holds(space Space) bool {
 	value, found := c.left.read(space)
 	switch c.operator {
@@ -77,8 +77,8 @@ func (c comparison) holds(space Space) bool {
 	}
 	values := c.values
 	if c.right.name != "" {
-		other, there := c.right.read(space)
-		found, values = found && there, []string{other}
+		other, otherFound := c.right.read(space)
+		found, values = found && otherFound, []string{other}
 	}
 	if !found && !c.left.isLength {
 		return false
@@ -110,7 +110,7 @@ func (c comparison) holds(space Space) bool {
 	}
 }
 
-// contains: one of the maps has a key, or a text a part.
+// contains implements the ? operator: a key lookup for maps, and a substring match for strings.
 func (c comparison) contains(space Space) bool {
 	switch {
 	case len(c.values) == 0:
@@ -126,7 +126,8 @@ func (c comparison) contains(space Space) bool {
 	return found && strings.Contains(value, c.values[0])
 }
 
-// compare orders two values: as times where the attribute is one, as numbers where both are and the expression has one without quotes, else as text.
+// compare orders two values: as times for CreatedAt, as numbers if both parse and the comparison has LEN or an unquoted
+// number, and otherwise as strings.
 func (c comparison) compare(a, b string) int {
 	if c.left.name == "CreatedAt" {
 		first, _ := parseTime(a)

@@ -1,5 +1,6 @@
-// Package where reads the expressions by which the stages of a ChangeWorkflow select Spaces, such as Labels.Stage = 'Production'. An expression
-// is a flat list of comparisons that must all hold.
+// Package where parses and evaluates the expressions with which ChangeWorkflow stages select Spaces, such as
+// Labels.Stage = 'Production'. An expression is a flat conjunction of comparisons.
 //
-// token.go splits the text, parse.go reads it, pattern.go compiles regular expressions, compare.go has the operators.
+// Start at Parse in parse.go. token.go is the lexer, pattern.go compiles regular expressions, and compare.go implements
+// the operators.
 package where

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Space is what expressions read of a Space.
+// Space holds the attributes that an expression can read.
 type Space struct {
 	// Slug is the name.
 	Slug            string
@@ -27,69 +27,69 @@ type Expression struct {
 	comparisons []comparison
 }
 
-// Matches tells whether all comparisons hold.
+// Matches reports whether all comparisons hold.
 func (e *Expression) Matches(space Space) bool {
-	return !slices.ContainsFunc(e.comparisons, func(one comparison) bool { return !one.holds(space) })
+	return !slices.ContainsFunc(e.comparisons, func(c comparison) bool { return !c.holds(space) })
 }
 
-// Attributes are those that the expression reads, such as Labels.Stage.
+// Attributes returns the attributes that the expression reads, such as Labels.Stage.
 func (e *Expression) Attributes() []string {
 	var names []string
-	for _, one := range e.comparisons {
-		names = append(names, one.left.name)
-		if one.right.name != "" {
-			names = append(names, one.right.name)
+	for _, c := range e.comparisons {
+		names = append(names, c.left.name)
+		if c.right.name != "" {
+			names = append(names, c.right.name)
 		}
 	}
 	return names
 }
 
-// Wanted are the values that an attribute must be equal to, one of them, as far as the expression says so.
+// Wanted returns the values to which the expression restricts an attribute with = or IN, or nil.
 func (e *Expression) Wanted(attribute string) []string {
-	for _, one := range e.comparisons {
-		if one.left.name == attribute && (one.operator == "=" || one.operator == "IN") && one.right.name == "" {
-			return one.values
+	for _, c := range e.comparisons {
+		if c.left.name == attribute && (c.operator == "=" || c.operator == "IN") && c.right.name == "" {
+			return c.values
 		}
 	}
 	return nil
 }
 
-// attributes are all that can be named, but for the keys of the two maps.
+// attributes lists the valid attribute names, without map keys.
 var attributes = []string{"Annotations", "CreatedAt", "Labels", "Slug", "SpaceID", "UpstreamSpaceID"}
 
-// operand is an attribute, or a literal where it has no name.
+// operand is an attribute, or a literal if name is empty.
 type operand struct {
 	name     string
 	isLength bool
 }
 
-// comparison is one operator with what it compares.
+// comparison is an operator and its operands.
 type comparison struct {
 	left     operand
 	operator string
 	right    operand
 	values   []string
-	isNumber bool // and has no quotes
+	isNumber bool // an unquoted number
 	pattern  *regexp.Regexp
 }
 
-// Parse reads an expression. An error is an *Error.
+// Parse parses an expression. Errors are of type *Error.
 func Parse(expression string) (*Expression, error) {
-	tokens, err := split(expression)
+	tokens, err := tokenize(expression)
 	if err != nil {
 		return nil, err
 	}
 	p := &parser{expression: expression, tokens: tokens}
-	found := &Expression{}
+	parsed := &Expression{}
 	for {
-		one, err := p.comparison()
+		c, err := p.comparison()
 		if err != nil {
 			return nil, err
 		}
-		found.comparisons = append(found.comparisons, one)
+		parsed.comparisons = append(parsed.comparisons, c)
 		switch next := p.take(); {
 		case next.kind == end:
-			return found, nil
+			return parsed, nil
 		case next.is("AND"):
 		case next.is("OR"):
 			return nil, p.fail(next, "OR is not supported: use IN for several values of one attribute, as in Labels.Stage IN ('Staging', 'Production'), or add another stage")
@@ -112,32 +112,34 @@ func (p *parser) take() token {
 	return next
 }
 
-func (p *parser) fail(at token, message string) error { return fail(p.expression, at.at, message) }
+func (p *parser) fail(at token, message string) error {
+	return errorAt(p.expression, at.offset, message)
+}
 
 func (p *parser) comparison() (comparison, error) {
 	left, err := p.attribute(p.take())
 	if err != nil {
 		return comparison{}, err
 	}
-	made := comparison{left: left}
+	c := comparison{left: left}
 	at := p.tokens[0]
-	if made.operator, err = p.operator(); err != nil {
-		return made, err
+	if c.operator, err = p.operator(); err != nil {
+		return c, err
 	}
-	if slices.Contains([]string{"<", ">", "<=", ">="}, made.operator) && (left.name == "Labels" || left.name == "Annotations") && !left.isLength {
-		return made, p.fail(at, fmt.Sprintf("%s has many values: name one of them, as in %s.Stage", left.name, left.name))
+	if slices.Contains([]string{"<", ">", "<=", ">="}, c.operator) && (left.name == "Labels" || left.name == "Annotations") && !left.isLength {
+		return c, p.fail(at, fmt.Sprintf("%s has many values: name one of them, as in %s.Stage", left.name, left.name))
 	}
-	switch made.operator {
+	switch c.operator {
 	case "IS NULL", "IS NOT NULL", "IS TRUE", "IS NOT TRUE", "IS FALSE", "IS NOT FALSE":
-		return made, nil
+		return c, nil
 	case "IN", "NOT IN":
-		made.values, err = p.list()
-		return made, err
+		c.values, err = p.list()
+		return c, err
 	}
-	return made, p.value(&made)
+	return c, p.value(&c)
 }
 
-// attribute reads the name of an attribute, or LEN with one.
+// attribute parses an attribute name, optionally wrapped in LEN.
 func (p *parser) attribute(first token) (operand, error) {
 	if first.is("LEN") && p.tokens[0].text == "(" {
 		p.take()
@@ -177,7 +179,7 @@ func (p *parser) attribute(first token) (operand, error) {
 	return operand{name: first.text}, nil
 }
 
-// operator reads an operator, in one spelling where it has several.
+// operator parses an operator and returns its canonical spelling.
 func (p *parser) operator() (string, error) {
 	first := p.take()
 	switch {
@@ -216,18 +218,18 @@ func (p *parser) operator() (string, error) {
 	return "", p.fail(first, "an operator is expected, such as =, !=, LIKE, IN or IS NULL")
 }
 
-// value reads the right side of an operator: a literal, or another attribute.
-func (p *parser) value(into *comparison) error {
+// value parses the right operand: a literal or another attribute.
+func (p *parser) value(c *comparison) error {
 	next := p.take()
 	switch {
 	case next.kind == end:
 		return p.fail(next, "a value is expected, such as 'Production'")
 	case next.kind == text:
-		into.values = []string{next.text}
+		c.values = []string{next.text}
 	case next.kind != word:
 		return p.fail(next, fmt.Sprintf("a value is expected, such as 'Production', and not %q", next.text))
 	case isNumber(next.text), next.is("TRUE"), next.is("FALSE"):
-		into.values, into.isNumber = []string{strings.ToLower(next.text)}, isNumber(next.text)
+		c.values, c.isNumber = []string{strings.ToLower(next.text)}, isNumber(next.text)
 	case !strings.Contains(next.text, ".") && !slices.Contains(attributes, next.text):
 		return p.fail(next, fmt.Sprintf("put the value in single quotes: '%s'", next.text))
 	default:
@@ -235,42 +237,42 @@ func (p *parser) value(into *comparison) error {
 		if err != nil {
 			return err
 		}
-		into.right = right
+		c.right = right
 	}
-	return p.check(next, into)
+	return p.check(next, c)
 }
 
-// check refuses values that an operator cannot be used with.
-func (p *parser) check(at token, made *comparison) (err error) {
-	isLiteral := made.right.name == ""
+// check validates the right operand for the operator, and compiles patterns.
+func (p *parser) check(at token, c *comparison) (err error) {
+	isLiteral := c.right.name == ""
 	switch {
-	case strings.Contains(made.operator, "~"):
+	case strings.Contains(c.operator, "~"):
 		if !isLiteral {
 			return p.fail(at, "a regular expression in quotes is expected")
 		}
-		expression := made.values[0]
-		if strings.HasSuffix(made.operator, "*") {
+		expression := c.values[0]
+		if strings.HasSuffix(c.operator, "*") {
 			expression = "(?i)" + expression
 		}
-		if made.pattern, err = compile(expression); err != nil {
+		if c.pattern, err = compile(expression); err != nil {
 			return p.fail(at, fmt.Sprintf("the regular expression cannot be read: %v", err))
 		}
-	case strings.HasSuffix(made.operator, "LIKE"):
+	case strings.HasSuffix(c.operator, "LIKE"):
 		if !isLiteral {
 			return p.fail(at, "a pattern in quotes is expected, in which % stands for any text")
 		}
-		made.pattern = like(made.values[0], strings.HasSuffix(made.operator, "ILIKE"))
-	case made.left.isLength && isLiteral && !isNumber(made.values[0]):
+		c.pattern = like(c.values[0], strings.HasSuffix(c.operator, "ILIKE"))
+	case c.left.isLength && isLiteral && !isNumber(c.values[0]):
 		return p.fail(at, "a number is expected, since LEN is one")
-	case made.left.name == "CreatedAt" && isLiteral:
-		if _, ok := parseTime(made.values[0]); !ok {
+	case c.left.name == "CreatedAt" && isLiteral:
+		if _, ok := parseTime(c.values[0]); !ok {
 			return p.fail(at, "a time is expected, such as '2026-02-18T23:16:34'")
 		}
 	}
 	return nil
 }
 
-// list reads the values of IN.
+// list parses the values of IN.
 func (p *parser) list() ([]string, error) {
 	if opening := p.take(); opening.text != "(" || opening.kind != symbol {
 		return nil, p.fail(opening, "a list is expected after IN, as in ('Staging', 'Production')")

@@ -6,10 +6,11 @@ import (
 	"regexp/syntax"
 )
 
-// maxPattern bounds an expression, with its repetitions written out: (a{30}){30} has some 900 characters, and takes as much memory.
+// maxPattern bounds the size of a regular expression with its repetitions expanded: (a{30}){30} counts as about 900
+// characters, and needs as much memory.
 const maxPattern = 2000
 
-// compile is regexp.Compile for expressions that anybody can write.
+// compile is regexp.Compile with a size limit, for untrusted input.
 func compile(expression string) (*regexp.Regexp, error) {
 	if len(expression) <= maxPattern {
 		parsed, err := syntax.Parse(expression, syntax.Perl)

@@ -6,9 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// Error says what is wrong with an expression, and where.
+// Error is a syntax error in an expression.
 type Error struct {
-	// Position is the column of the first wrong character, from 1.
+	// Position is the 1-based column of the first invalid character.
 	Position int
 	Message  string
 }
@@ -21,7 +21,7 @@ const (
 	end tokenKind = iota
 	// word is a keyword, an attribute, or a bare number.
 	word
-	// text is in quotes.
+	// text is a quoted string.
 	text
 	// symbol is an operator, a comma or a parenthesis.
 	symbol
@@ -30,94 +30,93 @@ const (
 type token struct {
 	kind tokenKind
 	text string
-	// at is the offset in bytes.
-	at int
+	// offset is the offset in bytes.
+	offset int
 }
 
-// is tells whether the token is a keyword, in capitals or not.
+// is reports whether the token is the given keyword, ignoring case.
 func (t token) is(keyword string) bool { return t.kind == word && strings.EqualFold(t.text, keyword) }
 
-// symbols in the order in which they are tried: the longest first.
+// symbols are matched in this order, longest first.
 var symbols = []string{"!~~", "!~*", "~~", "!~", "~*", "<=", ">=", "!=", "<>", "~", "<", ">", "=", "?", "(", ")", ","}
 
-// maxLength bounds expressions in workflows, as the schema does those in ChangeWindows.
+// maxLength bounds expressions in workflows. The ChangeWindow schema has the same limit.
 const maxLength = 2000
 
-// split makes tokens of an expression.
-func split(expression string) ([]token, error) {
+func tokenize(expression string) ([]token, error) {
 	if utf8.RuneCountInString(expression) > maxLength {
 		return nil, &Error{Position: maxLength + 1, Message: fmt.Sprintf("an expression has at most %d characters: make it shorter, or add another stage", maxLength)}
 	}
 	var tokens []token
-	for at := 0; at < len(expression); {
-		rest := expression[at:]
+	for offset := 0; offset < len(expression); {
+		rest := expression[offset:]
 		switch {
 		case strings.ContainsRune(" \t\r\n", rune(rest[0])):
-			at++
+			offset++
 			continue
 		case rest[0] == '\'':
 			value, length := quoted(rest)
 			if length == 0 {
-				return nil, fail(expression, at, "the quote is not closed")
+				return nil, errorAt(expression, offset, "the quote is not closed")
 			}
-			tokens = append(tokens, token{text, value, at})
-			at += length
+			tokens = append(tokens, token{text, value, offset})
+			offset += length
 			continue
 		case rest[0] == '"':
-			return nil, fail(expression, at, "use single quotes, as in 'Production'")
+			return nil, errorAt(expression, offset, "use single quotes, as in 'Production'")
 		}
-		if length := lengthOfWord(rest); length > 0 {
-			tokens = append(tokens, token{word, rest[:length], at})
-			at += length
+		if length := wordLength(rest); length > 0 {
+			tokens = append(tokens, token{word, rest[:length], offset})
+			offset += length
 			continue
 		}
 		found := symbolAt(rest)
 		if found == "" {
 			unknown, _ := utf8.DecodeRuneInString(rest)
-			return nil, fail(expression, at, fmt.Sprintf("%q is not expected here", unknown))
+			return nil, errorAt(expression, offset, fmt.Sprintf("%q is not expected here", unknown))
 		}
-		tokens = append(tokens, token{symbol, found, at})
-		at += len(found)
+		tokens = append(tokens, token{symbol, found, offset})
+		offset += len(found)
 	}
-	return append(tokens, token{kind: end, at: len(expression)}), nil
+	return append(tokens, token{kind: end, offset: len(expression)}), nil
 }
 
-// quoted reads a text in quotes, in which a quote is doubled. The length is 0 where it does not end.
+// quoted scans a quoted string, in which a quote is escaped by doubling it. length is 0 if the string is unterminated.
 func quoted(rest string) (value string, length int) {
-	for at := 1; at < len(rest); at++ {
-		if rest[at] != '\'' {
+	for offset := 1; offset < len(rest); offset++ {
+		if rest[offset] != '\'' {
 			continue
 		}
-		if at+1 < len(rest) && rest[at+1] == '\'' {
-			at++
+		if offset+1 < len(rest) && rest[offset+1] == '\'' {
+			offset++
 			continue
 		}
-		return strings.ReplaceAll(rest[1:at], "''", "'"), at + 1
+		return strings.ReplaceAll(rest[1:offset], "''", "'"), offset + 1
 	}
 	return "", 0
 }
 
-// lengthOfWord counts the characters that names of attributes, keys of labels among them, and numbers consist of.
-func lengthOfWord(rest string) int {
-	for at, character := range rest {
+// wordLength returns the length of the attribute name or number at the start of rest.
+func wordLength(rest string) int {
+	for offset, character := range rest {
 		isLetter := character >= 'a' && character <= 'z' || character >= 'A' && character <= 'Z' || character >= '0' && character <= '9'
 		if !isLetter && !strings.ContainsRune("_./-", character) {
-			return at
+			return offset
 		}
 	}
 	return len(rest)
 }
 
 func symbolAt(rest string) string {
-	for _, one := range symbols {
-		if strings.HasPrefix(rest, one) {
-			return one
+	for _, candidate := range symbols {
+		if strings.HasPrefix(rest, candidate) {
+			return candidate
 		}
 	}
 	return ""
 }
 
-// fail is an Error at an offset.
-func fail(expression string, at int, message string) *Error {
-	return &Error{Position: utf8.RuneCountInString(expression[:at]) + 1, Message: message}
+// errorAt returns an Error for a byte offset.
+func errorAt(expression string, offset int, message string) *Error {
+	return &Error{Position: utf8.RuneCountInString(expression[:offset]) + 1, Message: message}
 }

@@ -20,7 +20,7 @@ func TestExpressionsSelectSpaces(t *testing.T) {
 		"Labels.Stage = 'Production'":                                    true,
 		"Labels.Stage = 'production'":                                    false,
 		"Labels.Stage != 'Staging'":                                      true,
-		"Labels.Absent != 'Staging'":                                     false, // as NULL is
+		"Labels.Absent != 'Staging'":                                     false, // like NULL in SQL
 		"Labels.Stage = 'Production' AND Slug = 'shop-prod'":             true,
 		"Labels.Stage = 'Production' and Slug = 'other'":                 false,
 		"Labels.Region = Labels.Tier":                                    true,
@@ -68,7 +68,7 @@ func TestExpressionsSelectSpaces(t *testing.T) {
 }
 
 // Each error names the column, and what to write instead.
-func TestErrorsSayWhereAndWhatInstead(t *testing.T) {
+func TestParseErrors(t *testing.T) {
 	for expression, want := range map[string]string{
 		"":                          "column 1: a comparison is expected",
 		"Labels.Stage":              "column 13: an operator is expected",
@@ -100,8 +100,8 @@ func TestErrorsSayWhereAndWhatInstead(t *testing.T) {
 		"Ünicode = 'a'":                            "column 1:",
 	} {
 		_, err := where.Parse(expression)
-		position := (*where.Error)(nil)
-		if !errors.As(err, &position) || !strings.Contains(err.Error(), want) {
+		syntaxErr := (*where.Error)(nil)
+		if !errors.As(err, &syntaxErr) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %s", expression, err, want)
 		}
 	}
@@ -113,7 +113,7 @@ func FuzzParse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, expression string) {
 		parsed, err := where.Parse(expression)
 		if err != nil {
-			if position := (*where.Error)(nil); !errors.As(err, &position) || position.Position < 1 {
+			if syntaxErr := (*where.Error)(nil); !errors.As(err, &syntaxErr) || syntaxErr.Position < 1 {
 				t.Errorf("%q: %v", expression, err)
 			}
 			return
