@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// These limits are also those of the CRDs, since an order keeps its workflow in its status.
+// These limits match the CRD schemas, since an order stores its workflow in its status.
 const (
 	maxChecks       = 10
 	maxQuery        = 2000
@@ -20,8 +20,8 @@ const (
 	maxSoak         = 10000 * time.Hour
 )
 
-// checkChecks returns all that is wrong with the checks of one soak.
-func checkChecks(checks []v1alpha1.Check, soak *metav1.Duration) []string {
+// validateChecks returns all problems with the checks of one soak.
+func validateChecks(checks []v1alpha1.Check, soak *metav1.Duration) []string {
 	var problems []string
 	if len(checks) > 0 && (soak == nil || !isWithin(soak, maxSoak)) {
 		problems = append(problems, "checks need a soak between 1s and 10000h, during which they are measured")
@@ -30,34 +30,34 @@ func checkChecks(checks []v1alpha1.Check, soak *metav1.Duration) []string {
 		problems = append(problems, fmt.Sprintf("there can be at most %d checks", maxChecks))
 	}
 	for i, check := range checks {
-		say := func(problem string) { problems = append(problems, fmt.Sprintf("check %q: %s", check.Name, problem)) }
+		report := func(problem string) { problems = append(problems, fmt.Sprintf("check %q: %s", check.Name, problem)) }
 		if !stageName.MatchString(check.Name) || check.Server != "" && !stageName.MatchString(check.Server) {
-			say("name and server consist of at most 63 letters, digits, '-', '_' and '.'; a server is a name from the hub's list, not a URL")
+			report("name and server consist of at most 63 letters, digits, '-', '_' and '.'; a server is a name from the hub's list, not a URL")
 		}
 		if slices.ContainsFunc(checks[:i], func(other v1alpha1.Check) bool { return other.Name == check.Name }) {
-			say("another check has the same name")
+			report("another check has the same name")
 		}
 		if strings.TrimSpace(check.Query) == "" || len(check.Query) > maxQuery {
-			say(fmt.Sprintf("query must have 1 to %d characters", maxQuery))
+			report(fmt.Sprintf("query must have 1 to %d characters", maxQuery))
 		} else if err := placeholder.Check(check.Query); err != nil {
-			say("query: " + err.Error())
+			report("query: " + err.Error())
 		}
 		switch {
 		case check.Min == nil && check.Max == nil:
-			say("set min, max or both")
+			report("set min, max or both")
 		case check.Min != nil && check.Max != nil && *check.Min > *check.Max:
-			say("min must not be above max")
+			report("min must not be above max")
 		}
 		if check.Interval != nil && soak != nil && !isWithin(check.Interval, soak.Duration) {
-			say("interval must be between 1s and the soak")
+			report("interval must be between 1s and the soak")
 		}
 		if check.FailureLimit < 0 || check.FailureLimit > maxFailureLimit {
-			say(fmt.Sprintf("failureLimit must be between 0 and %d", maxFailureLimit))
+			report(fmt.Sprintf("failureLimit must be between 0 and %d", maxFailureLimit))
 		}
 	}
 	return problems
 }
 
-func isWithin(value *metav1.Duration, most time.Duration) bool {
-	return value.Duration >= time.Second && value.Duration <= most
+func isWithin(value *metav1.Duration, limit time.Duration) bool {
+	return value.Duration >= time.Second && value.Duration <= limit
 }

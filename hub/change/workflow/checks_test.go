@@ -24,7 +24,7 @@ spec:
     checks: [{name: up, query: up, min: 1}]
 `
 
-func TestWhatIsWrongWithChecksIsSaid(t *testing.T) {
+func TestInvalidChecks(t *testing.T) {
 	for change, want := range map[[2]string]string{
 		{"      soak: 5m\n", ""}:                  "stage prod: checks need a soak",
 		{"    soak: 1h\n", ""}:                    "final: checks need a soak",
@@ -49,7 +49,7 @@ func TestWhatIsWrongWithChecksIsSaid(t *testing.T) {
 	}
 }
 
-func TestARollbackHasNoChecksAndIsNotRolledBack(t *testing.T) {
+func TestReverseDropsChecksAndOnFailure(t *testing.T) {
 	_, spec, err := workflow.Find(content.Files{"workflow.yaml": withChecks}, "")
 	if err != nil {
 		t.Fatal(err)

@@ -31,8 +31,8 @@ func describesVariant(stage v1alpha1.WorkflowStage) bool {
 	return stage.Target != nil || stage.Path != "" || stage.ValuesFiles != nil || stage.Overrides != nil
 }
 
-// Variant returns the Space that a stage with a target describes. It has the settings of its base, and its labels without a prefix. Those
-// with a prefix can mark the base as an object of another tool, which would then prune the variant.
+// Variant returns the Space for a stage with a target. It inherits the base's settings and unprefixed labels. A
+// prefixed label can mark the base as managed by another tool, which would then prune the variant.
 func Variant(base *v1alpha1.Space, stage v1alpha1.WorkflowStage) (*v1alpha1.Space, error) {
 	from, stage := base.Spec.DeepCopy(), *stage.DeepCopy()
 	target := &corev1alpha1.ApplicationPlacement{Clusters: stage.Target.Clusters, ClusterSelector: stage.Target.ClusterSelector, PlacementRef: stage.Target.PlacementRef}

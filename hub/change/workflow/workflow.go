@@ -1,4 +1,3 @@
-// Package workflow reads ChangeWorkflows: documents in packages that say through which stages a change moves.
 package workflow
 
 import (
@@ -26,12 +25,12 @@ const (
 	Group = "confighub.com"
 )
 
-// Is tells whether an object of a package is a ChangeWorkflow.
+// Is reports whether an object of a package is a ChangeWorkflow.
 func Is(resource *content.Resource) bool {
 	return resource.GetKind() == Kind && resource.Group() == Group
 }
 
-// Find reads the ChangeWorkflow of a name from a package, or the only one where the name is empty.
+// Find reads the named ChangeWorkflow from a package, or the only one if name is empty.
 func Find(files content.Files, name string) (foundName string, found *v1alpha1.WorkflowSpec, err error) {
 	resources, err := files.Resources()
 	if err != nil {
@@ -59,7 +58,7 @@ func Find(files content.Files, name string) (foundName string, found *v1alpha1.W
 	return foundName, found, err
 }
 
-// Read reads one document. The error says where it is, and all that is wrong with it.
+// Read decodes and validates one document. The error includes its location and all problems.
 func Read(resource *content.Resource) (*v1alpha1.WorkflowSpec, error) {
 	text, err := resource.MarshalJSON()
 	if err != nil {
@@ -80,57 +79,57 @@ func Read(resource *content.Resource) (*v1alpha1.WorkflowSpec, error) {
 	return &document.Spec, nil
 }
 
-// Hash tells workflows apart.
+// Hash returns a short hash that identifies a workflow.
 func Hash(spec v1alpha1.WorkflowSpec) string {
 	text, err := json.Marshal(spec)
-	if err != nil { // the types have nothing that JSON has not
+	if err != nil { // unreachable: all field types are serializable
 		panic(err)
 	}
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:8])
 }
 
-// stageName is what can be the name of an object in a Role, which permits people to approve a stage.
+// stageName matches the names that are valid as a resource name in the Role that permits approving a stage.
 var stageName = regexp.MustCompile(`^[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`)
 
-// Check returns all that is wrong with a workflow.
+// Check returns all problems with a workflow.
 func Check(spec v1alpha1.WorkflowSpec) []string {
 	var problems []string
-	say := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
+	report := func(format string, args ...any) { problems = append(problems, fmt.Sprintf(format, args...)) }
 	if len(spec.Stages) == 0 {
-		say("spec.stages is empty")
+		report("spec.stages is empty")
 	}
 	seen := map[string]bool{}
 	for i, stage := range spec.Stages {
-		at := fmt.Sprintf("stage %s", stage.Name)
+		location := fmt.Sprintf("stage %s", stage.Name)
 		switch {
 		case stage.Name == "":
-			at = fmt.Sprintf("spec.stages[%d]", i)
-			say("%s has no name", at)
+			location = fmt.Sprintf("spec.stages[%d]", i)
+			report("%s has no name", location)
 		case !stageName.MatchString(stage.Name):
-			say("%s: a name consists of letters, digits, '-', '_' and '.', and has at most 63", at)
+			report("%s: a name consists of letters, digits, '-', '_' and '.', and has at most 63", location)
 		case seen[stage.Name]:
-			say("there are two stages %s", stage.Name)
+			report("there are two stages %s", stage.Name)
 		}
 		seen[stage.Name] = true
 		if i == 0 && len(stage.Checks) > 0 {
-			say("%s: checks measure the stage before, and the first has none: move them to the next stage, or to final", at)
+			report("%s: checks measure the stage before, and the first has none: move them to the next stage, or to final", location)
 		}
 		for _, problem := range checkStage(stage) {
-			say("%s: %s", at, problem)
+			report("%s: %s", location, problem)
 		}
 	}
-	for _, problem := range append(checkPrerequisites(spec.Final.Prerequisites), checkChecks(spec.Final.Checks, spec.Final.Soak)...) {
-		say("final: %s", problem)
+	for _, problem := range append(checkPrerequisites(spec.Final.Prerequisites), validateChecks(spec.Final.Checks, spec.Final.Soak)...) {
+		report("final: %s", problem)
 	}
 	if spec.Final.Soak != nil && !isWithin(spec.Final.Soak, maxSoak) {
-		say("final: soak must be between 1s and 10000h")
+		report("final: soak must be between 1s and 10000h")
 	}
 	return problems
 }
 
 func checkStage(stage v1alpha1.WorkflowStage) []string {
-	problems := append(checkPrerequisites(stage.Prerequisites), checkChecks(stage.Checks, stage.Soak)...)
+	problems := append(checkPrerequisites(stage.Prerequisites), validateChecks(stage.Checks, stage.Soak)...)
 	if describesVariant(stage) {
 		problems = append(problems, "path, valuesFiles and overrides need a target, which only the spec.workflow of a base Space can have")
 	} else if selector, err := where.Parse(stage.WhereSpace); err != nil {
@@ -165,12 +164,12 @@ func checkStage(stage v1alpha1.WorkflowStage) []string {
 func checkPrerequisites(prerequisites []v1alpha1.Prerequisite) []string {
 	var problems []string
 	known := []string{string(v1alpha1.PrerequisiteHealthy), string(v1alpha1.PrerequisiteReleased)}
-	for _, one := range prerequisites {
-		if slices.Contains(known, string(one)) {
+	for _, prerequisite := range prerequisites {
+		if slices.Contains(known, string(prerequisite)) {
 			continue
 		}
-		problem := fmt.Sprintf("there is no prerequisite %q", one)
-		if near := cue.Nearest(strings.ToLower(string(one)), known); near != "" {
+		problem := fmt.Sprintf("there is no prerequisite %q", prerequisite)
+		if near := cue.Nearest(strings.ToLower(string(prerequisite)), known); near != "" {
 			problem += ": did you mean " + near + "?"
 		} else {
 			problem += ": there are " + strings.Join(known, " and ")
@@ -180,13 +179,13 @@ func checkPrerequisites(prerequisites []v1alpha1.Prerequisite) []string {
 	return problems
 }
 
-// Reverse is the workflow by which a change is taken back: the last stage first, through the same gates. Prerequisites and soaks lie
-// between two stages. Approvals stay with the stage that declares them, since the permission to approve names that stage.
-// A rollback has no checks, and is never rolled back itself.
+// Reverse returns the workflow that rolls a change back: the last stage first, through the same gates. Prerequisites
+// and soaks stay between the same two stages. Approvals stay with the stage that declares them, since the permission to
+// approve names that stage. A rollback has no checks, and is never rolled back itself.
 func Reverse(spec v1alpha1.WorkflowSpec, fast bool) v1alpha1.WorkflowSpec {
 	reversed := v1alpha1.WorkflowSpec{Final: v1alpha1.WorkflowFinal{Prerequisites: spec.Final.Prerequisites}}
 	for i, stage := range slices.Backward(spec.Stages) {
-		gate := v1alpha1.WorkflowStage{} // the one between this stage and the one after it
+		gate := v1alpha1.WorkflowStage{} // the gate between this stage and the next
 		if i+1 < len(spec.Stages) {
 			gate = spec.Stages[i+1]
 		}

@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/hub/packages/content"
 )
 
-// mainLine is the workflow that the concept of ChangeWorkflows is explained with.
+// mainLine is a typical four-stage workflow.
 const mainLine = `apiVersion: confighub.com/v1
 kind: ChangeWorkflow
 metadata:
@@ -36,7 +36,7 @@ spec:
       - healthy
 `
 
-func TestAWorkflowIsFoundInAPackage(t *testing.T) {
+func TestFind(t *testing.T) {
 	files := content.Files{"workflow.yaml": mainLine}
 	for _, name := range []string{"", "acme-main-line"} {
 		found, spec, err := workflow.Find(files, name)
@@ -44,7 +44,7 @@ func TestAWorkflowIsFoundInAPackage(t *testing.T) {
 			t.Errorf("%q: got %s %+v, %v", name, found, spec, err)
 		}
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		files content.Files
 		want  string
 	}{
@@ -52,13 +52,13 @@ func TestAWorkflowIsFoundInAPackage(t *testing.T) {
 		"others": {files, "has no ChangeWorkflow others, but acme-main-line"},
 		"":       {content.Files{"a.yaml": mainLine, "b.yaml": strings.Replace(mainLine, "acme", "other", 1)}, "one must be named: acme-main-line, other-main-line"},
 	} {
-		if _, _, err := workflow.Find(row.files, name); err == nil || !strings.Contains(err.Error(), row.want) {
-			t.Errorf("%q: got %v, want %s", name, err, row.want)
+		if _, _, err := workflow.Find(tc.files, name); err == nil || !strings.Contains(err.Error(), tc.want) {
+			t.Errorf("%q: got %v, want %s", name, err, tc.want)
 		}
 	}
 }
 
-func TestWhatIsWrongWithAWorkflowIsSaid(t *testing.T) {
+func TestInvalidWorkflows(t *testing.T) {
 	for change, want := range map[[2]string]string{
 		{"- healthy", "- helthy"}:                                   `stage prod: there is no prerequisite "helthy": did you mean healthy?`,
 		{"- released", "- Released"}:                                `stage staging: there is no prerequisite "Released": did you mean released?`,
@@ -82,8 +82,8 @@ func TestWhatIsWrongWithAWorkflowIsSaid(t *testing.T) {
 	}
 }
 
-// What guards the way into a stage guards the way back out of it.
-func TestAChangeIsTakenBackThroughTheSameGates(t *testing.T) {
+// A rollback passes the same gates in reverse order.
+func TestReverseKeepsGates(t *testing.T) {
 	resources, err := content.Parse("workflow.yaml", strings.Replace(mainLine, "name: prod", "name: prod\n      soak: 1h\n      approvals: 2", 1))
 	if err != nil {
 		t.Fatal(err)
@@ -92,16 +92,16 @@ func TestAChangeIsTakenBackThroughTheSameGates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	back := workflow.Reverse(*spec, false)
+	reversed := workflow.Reverse(*spec, false)
 	var names []string
-	for _, stage := range back.Stages {
+	for _, stage := range reversed.Stages {
 		names = append(names, stage.Name)
 	}
-	if !reflect.DeepEqual(names, []string{"prod", "staging", "dev", "base"}) || len(back.Stages[0].Prerequisites) != 0 || len(back.Stages[1].Prerequisites) != 2 ||
-		back.Stages[1].Soak.Duration != time.Hour || back.Stages[0].Approvals != 2 || back.Stages[1].Approvals != 0 || len(back.Stages[2].Prerequisites) != 1 || len(back.Stages[3].Prerequisites) != 0 {
-		t.Errorf("got %+v", back)
+	if !reflect.DeepEqual(names, []string{"prod", "staging", "dev", "base"}) || len(reversed.Stages[0].Prerequisites) != 0 || len(reversed.Stages[1].Prerequisites) != 2 ||
+		reversed.Stages[1].Soak.Duration != time.Hour || reversed.Stages[0].Approvals != 2 || reversed.Stages[1].Approvals != 0 || len(reversed.Stages[2].Prerequisites) != 1 || len(reversed.Stages[3].Prerequisites) != 0 {
+		t.Errorf("got %+v", reversed)
 	}
 	if fast := workflow.Reverse(*spec, true); fast.Stages[1].Soak != nil || len(fast.Stages[1].Prerequisites) != 2 {
-		t.Errorf("in haste: %+v", fast)
+		t.Errorf("fast rollback: %+v", fast)
 	}
 }
