@@ -1,4 +1,4 @@
-// Package apierror classifies errors of the API server.
+// Package apierror classifies API server errors. IsRefusal separates permanent write errors from those worth retrying.
 package apierror
 
 import (
