@@ -13,11 +13,12 @@ const (
 	// recentCommits are kept even if their statuses are final and sent. maxCommits bounds the others too, while a git host is down.
 	recentCommits = 5
 	maxCommits    = 50
-	// progressInterval is the least time between two descriptions of one state. GitHub keeps each, and allows 1,000 for a commit and name.
+	// progressInterval is the minimum time between description updates for one state. GitHub stores every update, and
+	// allows 1,000 per commit and name.
 	progressInterval = 30 * time.Second
 )
 
-// decide returns the commits to report with their statuses, and how long until a description that it has held back is due, or 0.
+// decide returns the commits to report with their statuses, and the delay until a postponed description is due, or 0.
 func decide(f *facts, before []changev1alpha1.ReportedCommit, now time.Time) (commits []changev1alpha1.ReportedCommit, postponed time.Duration) {
 	commits = f.track(slices.Clone(before))
 	for i := range commits {
@@ -47,11 +48,11 @@ func find(statuses []changev1alpha1.CommitStatus, stage string) *changev1alpha1.
 	return nil
 }
 
-// statuses returns what is true of a commit now, also for the stages that it has had and that are gone.
+// statuses returns the current statuses of a commit, including those of stages that have since been removed.
 func (f *facts) statuses(commit changev1alpha1.ReportedCommit, isNewest bool) (statuses []changev1alpha1.CommitStatus) {
 	for _, s := range f.stages {
 		previous := find(commit.Statuses, s.name)
-		verdict := f.judge(commit, s, previous)
+		verdict := f.evaluate(commit, s, previous)
 		if verdict.state == changev1alpha1.CommitPending && !githost.UpdatesPending(f.base.Spec.Git.CommitStatus.Provider) {
 			verdict = pending("in progress") // details would soon be wrong
 		}
@@ -60,7 +61,7 @@ func (f *facts) statuses(commit changev1alpha1.ReportedCommit, isNewest bool) (s
 		case verdict == unchanged:
 			statuses = append(statuses, *previous)
 		case previous != nil || isNewest || isOpen || len(commit.Statuses) == 0: // a new stage leaves old commits alone
-			statuses = append(statuses, verdict.in(s.name))
+			statuses = append(statuses, verdict.forStage(s.name))
 		}
 	}
 	for _, previous := range commit.Statuses {
@@ -68,15 +69,15 @@ func (f *facts) statuses(commit changev1alpha1.ReportedCommit, isNewest bool) (s
 			continue
 		}
 		if previous.State == changev1alpha1.CommitPending {
-			previous = canceled(noLongerReported).in(previous.Stage)
+			previous = canceled(noLongerReported).forStage(previous.Stage)
 		}
 		statuses = append(statuses, previous)
 	}
 	return statuses
 }
 
-// track adds the commits that bring new content, or that cannot be delivered. All others get no status, so that a commit to a repository
-// with many Spaces costs only for those that it changes.
+// track adds the commits that have new content or cannot be delivered. Other commits get no status, so in a repository
+// with many Spaces a commit costs requests only for the Spaces that it changes.
 func (f *facts) track(commits []changev1alpha1.ReportedCommit) []changev1alpha1.ReportedCommit {
 	var newest int64
 	for _, commit := range commits {
@@ -84,7 +85,7 @@ func (f *facts) track(commits []changev1alpha1.ReportedCommit) []changev1alpha1.
 			newest = max(newest, revision.Status.Revision)
 		}
 	}
-	for _, revision := range f.published[f.base.Spec.Package] { // those that came and went between two reconciles
+	for _, revision := range f.published[f.base.Spec.Package] { // catch revisions published and superseded between two reconciles
 		if from := revision.Spec.Commit; newest > 0 && revision.Status.Revision > newest && from != nil && from.Repo == f.base.Spec.Git.Repo {
 			commits = put(commits, changev1alpha1.ReportedCommit{ID: from.ID, Ref: from.Ref, PackageRevision: revision.Name})
 		}
@@ -114,7 +115,8 @@ func (f *facts) head() changev1alpha1.ReportedCommit {
 	}
 }
 
-// put makes a commit the newest one. One that is known keeps its statuses, and the ref under which they were sent.
+// put appends a commit or moves it to the end. A known commit keeps its statuses, and the ref under which they were
+// sent.
 func put(commits []changev1alpha1.ReportedCommit, commit changev1alpha1.ReportedCommit) []changev1alpha1.ReportedCommit {
 	if i := slices.IndexFunc(commits, func(known changev1alpha1.ReportedCommit) bool { return known.ID == commit.ID }); i >= 0 {
 		commit.Ref, commit.Statuses = commits[i].Ref, commits[i].Statuses
@@ -147,7 +149,8 @@ func (f *facts) prune(commits []changev1alpha1.ReportedCommit) (kept []changev1a
 			kept = append(kept, commit)
 		}
 	}
-	// The oldest ones may be pending on the host, and the newest ones matter most. Those in between came during the outage, so it has never seen them.
+	// Drop from the middle: the oldest commits may be pending on the host, and the newest matter most. The rest arrived
+	// during the outage, so the host has no status for them.
 	if excess := len(kept) - maxCommits; excess > 0 {
 		kept = slices.Delete(kept, maxCommits/2, maxCommits/2+excess)
 	}

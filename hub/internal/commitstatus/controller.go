@@ -21,7 +21,7 @@ import (
 type reconciler struct {
 	hubClient client.Client
 	spaces    spaceindex.Index
-	memories  memories
+	states    stateStore
 	sender
 }
 
@@ -30,23 +30,23 @@ type reconciler struct {
 func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	space := &changev1alpha1.Space{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, space); apierrors.IsNotFound(err) {
-		r.abandon(ctx, r.memories.forget(request.NamespacedName))
+		r.abandon(ctx, r.states.forget(request.NamespacedName))
 		return ctrl.Result{}, nil
 	} else if err != nil {
 		return ctrl.Result{}, err
 	}
-	// 1. End the statuses that are no longer reported.
-	m, wanted := r.memories.of(space), destinationOf(space)
-	if !m.continuesAt(wanted) {
-		r.abandon(ctx, m)
+	// 1. Cancel the statuses that are no longer reported.
+	state, wanted := r.states.get(space), destinationOf(space)
+	if !state.continuesAt(wanted) {
+		r.abandon(ctx, state)
 	}
 	if wanted == nil {
 		if space.Status.CommitStatus == nil {
-			r.memories.forget(request.NamespacedName)
+			r.states.forget(request.NamespacedName)
 		}
 		return owner.RequeueOnConflict(r.writeStatus(ctx, space, nil, nil))
 	}
-	m.follow(wanted, space.Generation)
+	state.setDestination(wanted, space.Generation)
 	// 2. Observe.
 	f, err := gather(ctx, r.hubClient, space)
 	if err != nil {
@@ -54,14 +54,14 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	// 3. Decide.
 	var postponed time.Duration
-	m.report.Commits, postponed = decide(f, m.report.Commits, r.now())
+	state.report.Commits, postponed = decide(f, state.report.Commits, r.now())
 	// 4. Send what an earlier reconcile has stored.
-	r.send(ctx, m, space.Status.CommitStatus)
+	r.send(ctx, state, space.Status.CommitStatus)
 	// 5. Write the status.
-	if err := r.writeStatus(ctx, space, m.report, m.condition()); err != nil {
+	if err := r.writeStatus(ctx, space, state.report, state.condition()); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	return owner.Requeue(postponed, m.retryTime(), r.now()), nil
+	return owner.Requeue(postponed, state.retryTime(), r.now()), nil
 }
 
 // writeStatus removes the report and the condition if they are nil.

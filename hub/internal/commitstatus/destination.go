@@ -19,7 +19,7 @@ import (
 type destination struct {
 	namespace, repo, name string
 	spec                  changev1alpha1.CommitStatusSpec
-	// repoSecret is the Secret that fetches, or nil.
+	// repoSecret is the Secret used for fetching, or nil.
 	repoSecret *packagev1alpha1.SecretRef
 }
 
@@ -39,8 +39,8 @@ func newDestination(space *changev1alpha1.Space) *destination {
 	}
 }
 
-// has reports whether a report, which may be nil, is about this destination.
-func (d *destination) has(report *changev1alpha1.CommitStatusReport) bool {
+// matches reports whether a report, which may be nil, belongs to this destination.
+func (d *destination) matches(report *changev1alpha1.CommitStatusReport) bool {
 	return report != nil && report.Repo == d.repo && report.Name == d.name
 }
 
@@ -55,7 +55,7 @@ func (d *destination) statusOf(commit *changev1alpha1.ReportedCommit, status *ch
 	return githost.Status{Commit: commit.ID, Ref: commit.Ref, Name: d.nameOf(status), State: status.State, Description: status.Description}
 }
 
-// open reads the Secret each time, so that a rotated token is used at once.
+// open reads the Secret each time, so that a rotated token is used immediately.
 func (d *destination) open(ctx context.Context, hubReader client.Reader, clients *githost.Clients) (*githost.Client, error) {
 	repository, err := githost.Locate(d.spec.Provider, d.repo, d.spec.APIURL)
 	if err != nil {
@@ -68,10 +68,10 @@ func (d *destination) open(ctx context.Context, hubReader client.Reader, clients
 	case d.spec.SecretRef == nil && !repository.HasOwnAPI():
 		return nil, errors.New("apiURL is not on the repository's host, so the repository's Secret is not sent there: correct it, or set spec.git.commitStatus.secretRef")
 	}
-	read, err := gitsecret.Read(ctx, hubReader, d.namespace, secret.Name)
+	creds, err := gitsecret.Read(ctx, hubReader, d.namespace, secret.Name)
 	if err != nil {
 		return nil, err
 	}
-	app := githost.App{ID: read.GitHubAppID, InstallationID: read.GitHubAppInstallationID, PrivateKey: read.GitHubAppPrivateKey, BaseURL: read.GitHubAppBaseURL}
-	return clients.For(repository, githost.Credentials{Username: read.Username, Password: read.Password, Token: read.BearerToken, App: app, CA: read.CA})
+	app := githost.App{ID: creds.GitHubAppID, InstallationID: creds.GitHubAppInstallationID, PrivateKey: creds.GitHubAppPrivateKey, BaseURL: creds.GitHubAppBaseURL}
+	return clients.For(repository, githost.Credentials{Username: creds.Username, Password: creds.Password, Token: creds.BearerToken, App: app, CA: creds.CA})
 }

@@ -20,15 +20,15 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// facts are a Space that follows git, and what surrounds it. They belong to the cache.
+// facts holds a Space that follows git and its related objects. They belong to the cache.
 type facts struct {
 	base *changev1alpha1.Space
-	// spaces are those of the namespace, by name.
+	// spaces holds all Spaces in the namespace, by name.
 	spaces map[string]*changev1alpha1.Space
-	// orders are those of the base, oldest first.
+	// orders are the base's orders, oldest first.
 	orders []*changev1alpha1.ChangeOrder
 	stages []stage
-	// revisions are those of the base, of the stages' members and of their upstreams, by name.
+	// revisions holds the revisions of the base, the stage members and their upstreams, by name.
 	revisions map[string]*packagev1alpha1.PackageRevision
 	// published are the published revisions of each of these packages, oldest first.
 	published map[changev1alpha1.SpacePackage][]*packagev1alpha1.PackageRevision
@@ -41,7 +41,8 @@ type stage struct {
 	members []*changev1alpha1.Space
 }
 
-// gather reads orders, Spaces and revisions in this order, because each refers to the next: the cache then has all that they name.
+// gather reads orders, Spaces and revisions in that order. Each kind refers to the next, so every referenced object is
+// already cached.
 func gather(ctx context.Context, cache client.Reader, base *changev1alpha1.Space) (*facts, error) {
 	orders, spaces := &changev1alpha1.ChangeOrderList{}, &changev1alpha1.SpaceList{}
 	for _, list := range []client.ObjectList{orders, spaces} {
@@ -50,12 +51,12 @@ func gather(ctx context.Context, cache client.Reader, base *changev1alpha1.Space
 		}
 	}
 	f := newFacts(base, spaces.Items, orders.Items)
-	for of := range f.packages() {
-		revisions, err := packages.Revisions(ctx, cache, base.Namespace, of.Repository, of.Name)
+	for pkg := range f.packages() {
+		revisions, err := packages.Revisions(ctx, cache, base.Namespace, pkg.Repository, pkg.Name)
 		if err != nil {
 			return nil, err
 		}
-		f.addRevisions(of, revisions)
+		f.addRevisions(pkg, revisions)
 	}
 	return f, nil
 }
@@ -96,7 +97,8 @@ func newFacts(base *changev1alpha1.Space, spaces []changev1alpha1.Space, orders 
 	return f
 }
 
-// workflow returns the one in the spec of a Space, or else that of the last order, which has read it from a package.
+// workflow returns the workflow declared in a Space's spec, or else the workflow that the last order pinned from a
+// package.
 func (f *facts) workflow() changev1alpha1.WorkflowSpec {
 	owner := f.base
 	if automatic := f.base.Spec.AutomaticOrders; automatic != nil && automatic.Workflow != nil {
@@ -121,7 +123,7 @@ func (f *facts) packages() sets.Set[changev1alpha1.SpacePackage] {
 	found := sets.New(f.base.Spec.Package)
 	for _, s := range f.stages {
 		for _, space := range s.members {
-			for ; space != f.base; space = f.spaces[space.Spec.Upstream] { // the plan has only Spaces that lead there
+			for ; space != f.base; space = f.spaces[space.Spec.Upstream] { // every planned Space descends from the base
 				found.Insert(space.Spec.Package)
 			}
 		}
@@ -129,13 +131,13 @@ func (f *facts) packages() sets.Set[changev1alpha1.SpacePackage] {
 	return found
 }
 
-func (f *facts) addRevisions(of changev1alpha1.SpacePackage, revisions []packagev1alpha1.PackageRevision) {
+func (f *facts) addRevisions(pkg changev1alpha1.SpacePackage, revisions []packagev1alpha1.PackageRevision) {
 	for i := range revisions {
 		if f.revisions[revisions[i].Name] = &revisions[i]; isPublished(&revisions[i]) {
-			f.published[of] = append(f.published[of], &revisions[i])
+			f.published[pkg] = append(f.published[pkg], &revisions[i])
 		}
 	}
-	slices.SortFunc(f.published[of], func(a, b *packagev1alpha1.PackageRevision) int {
+	slices.SortFunc(f.published[pkg], func(a, b *packagev1alpha1.PackageRevision) int {
 		return cmp.Compare(a.Status.Revision, b.Status.Revision)
 	})
 }
@@ -161,7 +163,7 @@ func (f *facts) released(space *changev1alpha1.Space) *packagev1alpha1.PackageRe
 	return nil
 }
 
-// origin returns the revision of the base that a member's revision was made from. Both can be nil.
+// origin returns the revision of the base that a member's revision derives from. Both can be nil.
 func (f *facts) origin(member *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) *packagev1alpha1.PackageRevision {
 	for ; member != f.base && revision != nil; member = f.spaces[member.Spec.Upstream] {
 		revision = f.revisions[revision.Status.Upstream]

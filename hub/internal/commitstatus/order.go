@@ -52,10 +52,10 @@ func stageOf(order *changev1alpha1.ChangeOrder, name string) changev1alpha1.Stag
 	return changev1alpha1.StageStatus{}
 }
 
-// rollsBack reports whether the rollback of an order has reached a stage, unless it has ended without taking the change away.
-func (f *facts) rollsBack(order *changev1alpha1.ChangeOrder, s stage, now reading) bool {
+// rollsBack reports whether the rollback of an order has reached a stage, unless it ended without reverting the change.
+func (f *facts) rollsBack(order *changev1alpha1.ChangeOrder, s stage, current stageRollout) bool {
 	rollback := f.rollbackOf(order)
-	return rollback != nil && stageOf(rollback, s.name).Begun != nil && !(rollback.Status.Phase.HasEnded() && now.isComplete())
+	return rollback != nil && stageOf(rollback, s.name).Begun != nil && !(rollback.Status.Phase.HasEnded() && current.isComplete())
 }
 
 // wasProven reports whether an order has ended with all clusters of a stage healthy. The next change can follow before a reconcile sees that.
@@ -76,21 +76,21 @@ func hasFailedCheck(order *changev1alpha1.ChangeOrder, running []*changev1alpha1
 	})
 }
 
-// judgeWay is for a stage that lacks a revision, on some or all of its clusters. order can be nil.
-func (f *facts) judgeWay(revision *packagev1alpha1.PackageRevision, order *changev1alpha1.ChangeOrder, s stage, now reading) verdict {
+// evaluateUndelivered handles a stage that lacks a revision on some or all of its clusters. order can be nil.
+func (f *facts) evaluateUndelivered(revision *packagev1alpha1.PackageRevision, order *changev1alpha1.ChangeOrder, s stage, current stageRollout) verdict {
 	isNewest := revision == f.latest(f.base)
 	variants := conditionOf(f.base.Status.Conditions, condition.VariantsReady).Reason
 	switch {
 	case isNewest && len(s.members) == 0 && (variants == condition.ReasonInvalidStage || variants == condition.ReasonOwnedByAnother):
-		return failed(why("not delivered: the stage has no Space", f.base))
+		return failed(withHint("not delivered: the stage has no Space", f.base))
 	case (order == nil || s.name == "") && !isNewest:
 		return canceled(superseded)
 	case s.name == "":
 		return pending(waiting)
 	case order == nil:
-		return f.judgeUnordered(revision)
+		return f.evaluateUnordered(revision)
 	case !order.Status.Phase.HasEnded():
-		return judgeOpen(order, s)
+		return evaluateOpen(order, s)
 	}
 	switch reason := conditionOf(order.Status.Conditions, condition.Ready).Reason; {
 	case reason == condition.ReasonRolledBack || f.rollbackOf(order) != nil:
@@ -99,14 +99,14 @@ func (f *facts) judgeWay(revision *packagev1alpha1.PackageRevision, order *chang
 		return failed(fmt.Sprintf("not delivered: ChangeOrder %s was aborted", order.Name))
 	case reason == condition.ReasonWithdrawn:
 		return canceled("reverted by a later commit")
-	case reason == condition.ReasonSuperseded, !isNewest && now.arriving == 0:
+	case reason == condition.ReasonSuperseded, !isNewest && current.arriving == 0:
 		return canceled(superseded)
 	}
 	return pending(waiting) // for its release, or for an order that includes the stage
 }
 
-// judgeUnordered is for the newest revision while it has no order.
-func (f *facts) judgeUnordered(revision *packagev1alpha1.PackageRevision) verdict {
+// evaluateUnordered handles the newest revision while it has no order.
+func (f *facts) evaluateUnordered(revision *packagev1alpha1.PackageRevision) verdict {
 	automatic := f.base.Status.AutomaticOrders
 	if f.base.Spec.AutomaticOrders == nil {
 		return pending("waiting for a ChangeOrder")
@@ -120,13 +120,14 @@ func (f *facts) judgeUnordered(revision *packagev1alpha1.PackageRevision) verdic
 	case !isSeen || automatic.Order == "" || automatic.Pending != "" || isBusy || isCloning && len(automatic.FailedContents) == 0:
 		return pending(waiting)
 	case len(automatic.FailedContents) > 0:
-		return failed(why("not delivered: the same content has failed before", f.base))
+		return failed(withHint("not delivered: the same content has failed before", f.base))
 	}
-	return canceled(why("it gets no ChangeOrder", f.base))
+	return canceled(withHint("it gets no ChangeOrder", f.base))
 }
 
-// judgeOpen is for an order that has not ended. One that cannot go on without a person is a failure, until it does.
-func judgeOpen(order *changev1alpha1.ChangeOrder, s stage) verdict {
+// evaluateOpen handles an unfinished order. An order that needs manual intervention counts as failed until it
+// continues.
+func evaluateOpen(order *changev1alpha1.ChangeOrder, s stage) verdict {
 	status := order.Status
 	blocked := slices.IndexFunc(status.Held, func(held changev1alpha1.HeldSpace) bool {
 		return gate.IsFailure(held.Reason) && stageOf(order, held.Stage).Failed > 0
@@ -148,7 +149,7 @@ func judgeOpen(order *changev1alpha1.ChangeOrder, s stage) verdict {
 	return pending(waiting)
 }
 
-// isRejected reports whether the last decision of any user about the next stage is a rejection, and nobody has forced that stage.
+// isRejected reports whether the last decision of any user about the next stage is a rejection, and the stage is not forced.
 func isRejected(order *changev1alpha1.ChangeOrder) bool {
 	last := map[string]changev1alpha1.Decision{}
 	for _, decision := range order.Spec.Decisions {

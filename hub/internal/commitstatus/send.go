@@ -40,47 +40,47 @@ func isUnsent(status *changev1alpha1.CommitStatus) bool {
 	return status.SentTime == nil && status.Refusal == ""
 }
 
-// send sends the statuses that are unsent both in memory and in the stored report, and notes the results in memory.
-func (s sender) send(ctx context.Context, m *memory, stored *changev1alpha1.CommitStatusReport) {
-	if s.now().Before(m.retryTime()) {
+// send sends the statuses that are unsent both in memory and in the stored report, and records the results in memory.
+func (s sender) send(ctx context.Context, state *spaceState, stored *changev1alpha1.CommitStatusReport) {
+	if s.now().Before(state.retryTime()) {
 		return
 	}
 	type key struct{ commit, stage string }
 	isStored := map[key]bool{}
 	for commit, status := range statusesOf(stored) {
-		isStored[key{commit.ID, status.Stage}] = m.to.has(stored) && isUnsent(status)
+		isStored[key{commit.ID, status.Stage}] = state.dest.matches(stored) && isUnsent(status)
 	}
 	var due []update
-	for commit, status := range statusesOf(m.report) {
+	for commit, status := range statusesOf(state.report) {
 		if isUnsent(status) && isStored[key{commit.ID, status.Stage}] {
 			due = append(due, update{commit, status})
 		}
 	}
 	slices.Reverse(due) // an old status that keeps failing must not hold up the new ones
-	err := s.sendAll(ctx, m.to, due[:min(len(due), maxBatch)])
+	err := s.sendAll(ctx, state.dest, due[:min(len(due), maxBatch)])
 	if err == nil {
-		m.clearFailure()
+		state.clearFailure()
 		return
 	}
-	retry := s.now().Add(min(minRetry<<min(m.failures, 16), maxRetry))
-	m.failure, m.failures = outcome{condition.ReasonSendFailed, err.Error()}, m.failures+1
+	retry := s.now().Add(min(minRetry<<min(state.failures, 16), maxRetry))
+	state.failure, state.failures = sendResult{condition.ReasonSendFailed, err.Error()}, state.failures+1
 	if limited := (*githost.RateLimitError)(nil); errors.As(err, &limited) {
-		m.failure.reason, retry = condition.ReasonRateLimited, limited.Until
+		state.failure.reason, retry = condition.ReasonRateLimited, limited.Until
 	}
-	m.report.RetryTime = ptr.To(metav1.NewTime(retry.Add(time.Second)).Rfc3339Copy()) // rounded up to what the status can store
+	state.report.RetryTime = ptr.To(metav1.NewTime(retry.Add(time.Second)).Rfc3339Copy()) // rounded up to what the status can store
 }
 
 // sendAll stops at the first failure that is not about a single status.
-func (s sender) sendAll(ctx context.Context, to *destination, updates []update) error {
+func (s sender) sendAll(ctx context.Context, dest *destination, updates []update) error {
 	if len(updates) == 0 {
 		return nil
 	}
-	host, err := to.open(ctx, s.hubReader, s.clients)
+	host, err := dest.open(ctx, s.hubReader, s.clients)
 	if err != nil {
 		return err
 	}
 	for _, u := range updates {
-		switch err := host.SetStatus(ctx, to.statusOf(u.commit, u.status)); {
+		switch err := host.SetStatus(ctx, dest.statusOf(u.commit, u.status)); {
 		case errors.As(err, new(githost.RefusedError)):
 			u.status.Refusal = err.Error()
 		case err != nil:
@@ -92,23 +92,23 @@ func (s sender) sendAll(ctx context.Context, to *destination, updates []update) 
 	return nil
 }
 
-// abandon cancels the pending statuses of a Space that is deleted, or reports elsewhere or not at all from now on. It tries once, because a
-// git host must not keep a Space from being deleted. m may be nil.
-func (s sender) abandon(ctx context.Context, m *memory) {
-	if m == nil || m.report == nil {
+// abandon cancels the pending statuses of a Space that is deleted, changes its destination or stops reporting. It tries
+// only once, because a git host must not block the deletion of a Space. state may be nil.
+func (s sender) abandon(ctx context.Context, state *spaceState) {
+	if state == nil || state.report == nil {
 		return
 	}
 	var last []update
-	for commit, status := range statusesOf(m.report) {
+	for commit, status := range statusesOf(state.report) {
 		if status.State == changev1alpha1.CommitPending {
-			*status = canceled(noLongerReported).in(status.Stage)
+			*status = canceled(noLongerReported).forStage(status.Stage)
 		}
 		if isUnsent(status) {
 			last = append(last, update{commit, status})
 		}
 	}
-	if err := s.sendAll(ctx, m.to, last); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot send the last commit statuses of a Space", "name", m.to.name)
+	if err := s.sendAll(ctx, state.dest, last); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot send the last commit statuses of a Space", "name", state.dest.name)
 	}
-	*m = memory{uid: m.uid}
+	*state = spaceState{uid: state.uid}
 }

@@ -21,10 +21,10 @@ import (
 type process struct {
 	*testing.T
 	sender
-	host   *githosttest.Host
-	space  *changev1alpha1.Space
-	memory *memory
-	time   time.Time
+	host  *githosttest.Host
+	space *changev1alpha1.Space
+	state *spaceState
+	time  time.Time
 }
 
 func newProcess(t *testing.T, commits ...string) *process {
@@ -33,7 +33,7 @@ func newProcess(t *testing.T, commits ...string) *process {
 		`{metadata: {name: shop, namespace: team, generation: 1}, spec: {git: {repo: %q, secretRef: {name: git}, commitStatus: {provider: GitLab}}}}`, p.host.Repo))
 	p.restart()
 	for _, id := range commits {
-		p.memory.report.Commits = append(p.memory.report.Commits, changev1alpha1.ReportedCommit{ID: id, Statuses: []changev1alpha1.CommitStatus{pending(waiting).in("prod")}})
+		p.state.report.Commits = append(p.state.report.Commits, changev1alpha1.ReportedCommit{ID: id, Statuses: []changev1alpha1.CommitStatus{pending(waiting).forStage("prod")}})
 	}
 	return p
 }
@@ -42,31 +42,31 @@ func newProcess(t *testing.T, commits ...string) *process {
 func (p *process) restart() {
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "team", Name: "git"}, Data: map[string][]byte{"bearerToken": []byte(githosttest.Token)}}
 	p.sender = sender{hubReader: fake.NewClientBuilder().WithObjects(secret).Build(), clients: githost.NewClients(true), now: func() time.Time { return p.time }}
-	p.memory = restore(p.space)
-	p.memory.follow(destinationOf(p.space), p.space.Generation)
+	p.state = restore(p.space)
+	p.state.setDestination(destinationOf(p.space), p.space.Generation)
 }
 
 func (p *process) store() {
-	p.space.Status.CommitStatus, p.space.Status.Conditions = p.memory.report.DeepCopy(), []metav1.Condition{*p.memory.condition()}
+	p.space.Status.CommitStatus, p.space.Status.Conditions = p.state.report.DeepCopy(), []metav1.Condition{*p.state.condition()}
 }
 
 // want sends, and checks the requests so far and the condition.
 func (p *process) want(requests int, reason, message string) {
 	p.Helper()
-	p.memory.follow(destinationOf(p.space), p.space.Generation)
-	p.send(p.Context(), p.memory, p.space.Status.CommitStatus)
-	if got := p.memory.condition(); p.host.Requests() != requests || got.Reason != reason || !strings.Contains(got.Message, message) {
+	p.state.setDestination(destinationOf(p.space), p.space.Generation)
+	p.send(p.Context(), p.state, p.space.Status.CommitStatus)
+	if got := p.state.condition(); p.host.Requests() != requests || got.Reason != reason || !strings.Contains(got.Message, message) {
 		p.Fatalf("got %d requests and %s: %s; want %d and %s: %s", p.host.Requests(), got.Reason, got.Message, requests, reason, message)
 	}
 }
 
-func TestAStatusIsStoredFirstAndSentOnce(t *testing.T) {
+func TestStatusIsStoredFirstAndSentOnce(t *testing.T) {
 	p := newProcess(t, "c1")
 	p.want(0, "Waiting", "")
 	p.store()
 	p.restart()
 	p.want(1, "Sent", "")
-	p.want(1, "Sent", "") // the write has conflicted, or the cache is behind
+	p.want(1, "Sent", "") // the write has conflicted, or the cache is stale
 	p.store()
 	p.restart()
 	p.want(1, "Sent", "")
@@ -75,7 +75,7 @@ func TestAStatusIsStoredFirstAndSentOnce(t *testing.T) {
 	}
 }
 
-func TestARateLimitOutlastsARestart(t *testing.T) {
+func TestRateLimitSurvivesRestart(t *testing.T) {
 	p := newProcess(t, "c1", "c2")
 	p.store()
 	p.host.SetFault(func(w http.ResponseWriter, _ *http.Request) {
@@ -88,11 +88,11 @@ func TestARateLimitOutlastsARestart(t *testing.T) {
 	p.restart()
 	p.time = p.time.Add(29 * time.Minute)
 	p.want(1, "RateLimited", "is exhausted until")
-	p.time = p.memory.retryTime()
+	p.time = p.state.retryTime()
 	p.want(3, "Sent", "")
 }
 
-func TestFailuresAreRetriedLessAndLess(t *testing.T) {
+func TestSendBackoff(t *testing.T) {
 	p := newProcess(t, "c1")
 	p.store()
 	p.host.SetFault(func(w http.ResponseWriter, _ *http.Request) { githosttest.Fail(w, http.StatusBadGateway, "upgrading") })
@@ -101,7 +101,7 @@ func TestFailuresAreRetriedLessAndLess(t *testing.T) {
 	for i := 1; i <= 11; i++ {
 		p.want(i, "SendFailed", "502 Bad Gateway: upgrading")
 		p.want(i, "SendFailed", "")
-		waits, p.time = append(waits, p.memory.retryTime().Sub(p.time)), p.memory.retryTime()
+		waits, p.time = append(waits, p.state.retryTime().Sub(p.time)), p.state.retryTime()
 	}
 	if got := fmt.Sprint(waits); got != "[2s 3s 5s 9s 17s 33s 1m5s 2m9s 4m17s 5m1s 5m1s]" {
 		t.Errorf("got %s", got)
@@ -112,7 +112,7 @@ func TestFailuresAreRetriedLessAndLess(t *testing.T) {
 	p.want(13, "Sent", "")
 }
 
-func TestARefusedStatusHoldsUpNoOther(t *testing.T) {
+func TestRefusedStatusDoesNotBlockOthers(t *testing.T) {
 	p := newProcess(t, githosttest.UnknownCommit)
 	p.store()
 	p.want(1, "SendFailed", "has refused the status wheelwright/team/shop/prod of commit 0000000: 404 Not Found: 404 Commit Not Found")
@@ -122,13 +122,13 @@ func TestARefusedStatusHoldsUpNoOther(t *testing.T) {
 	p.want(2, "Sent", "")
 }
 
-func TestTheRepositorysSecretStaysOnItsHost(t *testing.T) {
+func TestRepoSecretIsNotSentToOtherHosts(t *testing.T) {
 	p, other := newProcess(t, "c1"), githosttest.Start(t, "")
 	p.store()
 	git := p.space.Spec.Git
 	git.CommitStatus.APIURL = other.URL + "/api/v4"
 	if p.want(0, "SendFailed", "is not on the repository's host"); other.Requests() != 0 {
-		t.Fatal("another host has got the repository's token")
+		t.Fatal("another host received the repository's token")
 	}
 	p.space.Generation, git.SecretRef = 2, nil
 	p.want(0, "SendFailed", "statuses need credentials")
@@ -136,20 +136,20 @@ func TestTheRepositorysSecretStaysOnItsHost(t *testing.T) {
 	p.want(0, "SendFailed", "reading the Secret missing")
 	p.space.Generation, git.CommitStatus.SecretRef.Name = 4, "git"
 	if p.want(0, "Sent", ""); other.Requests() != 1 {
-		t.Errorf("the host of commitStatus.secretRef has got %d requests", other.Requests())
+		t.Errorf("the host of commitStatus.secretRef received %d requests", other.Requests())
 	}
 }
 
 func TestAbandonedStatusesDoNotStayPending(t *testing.T) {
 	p := newProcess(t, "c1", "c2")
-	p.memory.report.Commits[0].Statuses[0] = failed("rolled back").in("prod")
+	p.state.report.Commits[0].Statuses[0] = failed("rolled back").forStage("prod")
 	p.store()
 	p.want(2, "Sent", "")
-	if p.space.Spec.Git.CommitStatus.Name = "other"; p.memory.continuesAt(destinationOf(p.space)) || p.memory.continuesAt(nil) {
+	if p.space.Spec.Git.CommitStatus.Name = "other"; p.state.continuesAt(destinationOf(p.space)) || p.state.continuesAt(nil) {
 		t.Error("the statuses continue under another name, or without one")
 	}
-	p.abandon(t.Context(), p.memory)
-	p.abandon(t.Context(), p.memory)
+	p.abandon(t.Context(), p.state)
+	p.abandon(t.Context(), p.state)
 	want := githosttest.Status{Commit: "c2", Name: "wheelwright/team/shop/prod", State: "canceled", Description: "prod: no longer reported"}
 	if got := p.host.Statuses()[2:]; len(got) != 1 || got[0] != want {
 		t.Errorf("got %+v", got)

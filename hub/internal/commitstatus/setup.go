@@ -1,7 +1,3 @@
-// Package commitstatus reports the result of each commit in each stage to the git host.
-//
-// It is a controller of its own that only reads deliveries, so a git host that fails delays none. Of a Space's status it writes only
-// commitStatus and the condition CommitStatusSent.
 package commitstatus
 
 import (
@@ -22,7 +18,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Setup adds the controller to the hub's manager, which must have that of packages too. insecure allows APIs without TLS.
+// Setup adds the controller to the hub's manager, which must also run the package controller. insecure allows APIs without TLS.
 func Setup(mgr ctrl.Manager, insecure bool, workers int) error {
 	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "commitstatus")
 	if err != nil {
@@ -31,9 +27,9 @@ func Setup(mgr ctrl.Manager, insecure bool, workers int) error {
 	r := &reconciler{hubClient: mgr.GetClient(), spaces: spaces, sender: sender{hubReader: mgr.GetAPIReader(), clients: githost.NewClients(insecure), now: time.Now}}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("commitstatus").
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofSpace)).
-		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.ofOrder)).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision)).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForSpace)).
+		Watches(&changev1alpha1.ChangeOrder{}, handler.EnqueueRequestsFromMapFunc(r.requestsForOrder)).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRevision)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
@@ -42,8 +38,8 @@ func Setup(mgr ctrl.Manager, insecure bool, workers int) error {
 	return nil
 }
 
-// ofSpace returns those of a Space and its upstreams that report statuses, or have done so until now.
-func (r *reconciler) ofSpace(ctx context.Context, object client.Object) (found []reconcile.Request) {
+// requestsForSpace maps a Space to itself and its upstreams, if they report statuses or still have a report.
+func (r *reconciler) requestsForSpace(ctx context.Context, object client.Object) (found []reconcile.Request) {
 	seen := sets.New[string]()
 	for space := object.(*changev1alpha1.Space); space != nil && !seen.Has(space.Name); space = r.cached(ctx, space.Namespace, space.Spec.Upstream) {
 		if seen.Insert(space.Name); isEnabled(space) || space.Status.CommitStatus != nil {
@@ -53,17 +49,17 @@ func (r *reconciler) ofSpace(ctx context.Context, object client.Object) (found [
 	return found
 }
 
-func (r *reconciler) ofOrder(ctx context.Context, order client.Object) []reconcile.Request {
+func (r *reconciler) requestsForOrder(ctx context.Context, order client.Object) []reconcile.Request {
 	if base := r.cached(ctx, order.GetNamespace(), order.(*changev1alpha1.ChangeOrder).Spec.Space); base != nil {
-		return r.ofSpace(ctx, base)
+		return r.requestsForSpace(ctx, base)
 	}
 	return nil
 }
 
-func (r *reconciler) ofRevision(ctx context.Context, revision client.Object) (found []reconcile.Request) {
+func (r *reconciler) requestsForRevision(ctx context.Context, revision client.Object) (found []reconcile.Request) {
 	spaces := r.spaces.Of(ctx, revision.(*packagev1alpha1.PackageRevision))
 	for i := range spaces {
-		found = append(found, r.ofSpace(ctx, &spaces[i])...)
+		found = append(found, r.requestsForSpace(ctx, &spaces[i])...)
 	}
 	return found
 }

@@ -12,27 +12,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// reading is how the members of a stage stand with one revision of the base.
-type reading struct {
+// stageRollout is the rollout state of one base revision across the members of a stage.
+type stageRollout struct {
 	members int
-	// running are the members that deliver it. arriving counts those that have taken it, and have not released it.
+	// running are the members that deliver the revision. arriving counts members that have published but not yet
+	// released it.
 	running  []*changev1alpha1.Space
 	arriving int
-	// isReplaced is set if a member delivers a later revision, and isPaused if one brings this revision to no further cluster.
+	// isReplaced is set if a member delivers a later revision, and isPaused if a member has paused this one.
 	isReplaced, isPaused bool
 	// isUndone is set if a member has returned from this revision to an earlier one.
 	isUndone bool
-	// healthy counts the running members that are. undecided counts those that were just edited, have a gap in health such as a scale-up, or
-	// may run manual changes.
+	// healthy counts the healthy running members. undecided counts members that were just edited, are in a health gap
+	// such as a scale-up, or may run manual changes.
 	healthy, undecided int
-	// unhealthy is a running member that has failed, and refusing one that cannot release it. Both can be nil.
+	// unhealthy is a running member that has failed, and refusing is a member that cannot release the revision. Both
+	// can be nil.
 	unhealthy, refusing *changev1alpha1.Space
 	clusters            changev1alpha1.ClusterCounts
 	isHub               bool
 }
 
-func (f *facts) read(s stage, revision *packagev1alpha1.PackageRevision) reading {
-	r := reading{members: len(s.members)}
+func (f *facts) rolloutOf(s stage, revision *packagev1alpha1.PackageRevision) stageRollout {
+	r := stageRollout{members: len(s.members)}
 	for _, member := range s.members {
 		r.clusters.Desired, r.isHub = r.clusters.Desired+member.Status.Clusters.Desired, member.TargetsHub()
 		released, latest := f.released(member), f.latest(member)
@@ -64,7 +66,7 @@ func hasContent(origin, wanted *packagev1alpha1.PackageRevision) bool {
 	return origin.Spec.Commit.ContentHash == wanted.Spec.Commit.ContentHash
 }
 
-func (r *reading) addRunning(member *changev1alpha1.Space) {
+func (r *stageRollout) addRunning(member *changev1alpha1.Space) {
 	status, healthy := member.Status, conditionOf(member.Status.Conditions, condition.Healthy)
 	r.running, r.isPaused = append(r.running, member), r.isPaused || status.Release.Paused
 	r.clusters.Healthy, r.clusters.Failed, r.clusters.Offline = r.clusters.Healthy+status.Clusters.Healthy, r.clusters.Failed+status.Clusters.Failed, r.clusters.Offline+status.Clusters.Offline
@@ -81,9 +83,9 @@ func (r *reading) addRunning(member *changev1alpha1.Space) {
 }
 
 // isComplete reports whether the whole stage delivers the revision.
-func (r reading) isComplete() bool { return r.members > 0 && len(r.running) == r.members }
+func (r stageRollout) isComplete() bool { return r.members > 0 && len(r.running) == r.members }
 
-func (r reading) counts() string {
+func (r stageRollout) counts() string {
 	switch {
 	case r.isHub && r.healthy == r.members:
 		return "applied to the hub"
