@@ -12,14 +12,15 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Two Spaces that follow one repository promote a commit independently. Where it changes both, the dependent could overtake its dependency,
-// and find that healthy at a revision which is about to be replaced.
+// Two Spaces that follow one repository promote a commit independently. If the commit changes both, the dependent could
+// overtake its dependency, and see it healthy at a revision that is about to be replaced.
 
-// history is how far a Space is in the commits that its base has made revisions of. The zero value has none.
+// history is a Space's position among the commits that its base has published. The zero value has no commits.
 type history struct {
 	// base has all revisions of the base's package.
 	base []packagev1alpha1.PackageRevision
-	// reached is the number of the one that the Space's newest published revision comes from, or 0 if that is unknown.
+	// reached is the number of the base revision from which the Space's newest published revision derives, or 0 if
+	// unknown.
 	reached int64
 }
 
@@ -45,12 +46,12 @@ func (g *Graph) historyOf(ctx context.Context, space *changev1alpha1.Space) (his
 	return history{}, nil
 }
 
-// originIn returns the revision that another one was made from, or the newest published one for nil.
-func originIn(revisions []packagev1alpha1.PackageRevision, of *packagev1alpha1.PackageRevision) (found *packagev1alpha1.PackageRevision) {
+// originIn returns the upstream revision of derived, or the newest published revision if derived is nil.
+func originIn(revisions []packagev1alpha1.PackageRevision, derived *packagev1alpha1.PackageRevision) (found *packagev1alpha1.PackageRevision) {
 	for i := range revisions {
 		switch revision := &revisions[i]; {
 		case revision.Status.PublishTimestamp == nil:
-		case of != nil && revision.Name == of.Status.Upstream, of == nil && (found == nil || revision.Status.Revision > found.Status.Revision):
+		case derived != nil && revision.Name == derived.Status.Upstream, derived == nil && (found == nil || revision.Status.Revision > found.Status.Revision):
 			found = revision
 		}
 	}
@@ -81,7 +82,8 @@ func (h history) lacks(dependent history) string {
 	return slices.Min(lacking)
 }
 
-// hasCommit is needed since one commit can lead to several revisions, such as when the range of a chart has a new match.
+// hasCommit reports whether the Space has any revision of a commit. There can be several, for example when a chart's
+// version range has a new match.
 func (h history) hasCommit(id string) bool {
 	return slices.ContainsFunc(h.base, func(revision packagev1alpha1.PackageRevision) bool {
 		return revision.Spec.Commit != nil && revision.Spec.Commit.ID == id && h.has(revision)

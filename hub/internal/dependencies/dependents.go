@@ -23,8 +23,8 @@ func (g *Graph) Dependents(ctx context.Context, app *corev1alpha1.Application) (
 	if err != nil {
 		return nil, err
 	}
-	// A Space creates an Application again that a user has deleted. Its other Applications would block that forever.
-	returns := space != nil && space.DeletionTimestamp == nil && app.DeletionTimestamp != nil
+	// A Space recreates an Application that a user has deleted. Its other Applications would block that forever.
+	isRecreated := space != nil && space.DeletionTimestamp == nil && app.DeletionTimestamp != nil
 	var dependents []rollout.Dependent
 	for _, to := range references {
 		blockers, err := g.blockers(ctx, app, to)
@@ -39,7 +39,7 @@ func (g *Graph) Dependents(ctx context.Context, app *corev1alpha1.Application) (
 			return nil, err
 		}
 		for _, blocker := range blockers {
-			if returns && blocker.Labels[changev1alpha1.SpaceUIDLabel] == string(space.UID) {
+			if isRecreated && blocker.Labels[changev1alpha1.SpaceUIDLabel] == string(space.UID) {
 				continue
 			}
 			name := referenceTo(blocker).String()
@@ -53,7 +53,8 @@ func (g *Graph) Dependents(ctx context.Context, app *corev1alpha1.Application) (
 	return dependents, nil
 }
 
-// blockers returns the Applications whose reference blocks the removal of one. A cycle gives no order, so its members do not.
+// blockers returns the Applications whose reference blocks the removal of app. Members of a cycle have no order, so
+// they do not block each other.
 func (g *Graph) blockers(ctx context.Context, app *corev1alpha1.Application, to reference) ([]*corev1alpha1.Application, error) {
 	dependents, err := g.dependentsOf(ctx, to)
 	if err != nil {

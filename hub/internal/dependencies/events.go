@@ -48,8 +48,8 @@ func EntriesChanged() predicate.Predicate {
 	}}
 }
 
-// ReleaseChanged passes that a dependent is released with other generations of its siblings, which does not change its own. They go back to 1
-// for a sibling that is created again.
+// ReleaseChanged passes when a dependent is released with different sibling generations, which does not change its own
+// generation. A recreated sibling starts at generation 1 again.
 func ReleaseChanged() predicate.Predicate {
 	changed := predicate.NewPredicateFuncs(func(client.Object) bool { return false })
 	changed.UpdateFunc = func(e event.UpdateEvent) bool {
@@ -59,8 +59,8 @@ func ReleaseChanged() predicate.Predicate {
 	return changed
 }
 
-// Affected returns the Applications whose order can depend on an Application, a Space or a PackageRevision. For an object of another kind,
-// such as a PlacementDecision, it returns those of the Applications of its namespace.
+// Affected returns the Applications whose order can depend on an Application, a Space or a PackageRevision. For any
+// other object, such as a PlacementDecision, it returns the dependents of the Applications in its namespace.
 func (g *Graph) Affected(ctx context.Context, object client.Object) []reconcile.Request {
 	found := &affected{Graph: g, keys: sets.New[types.NamespacedName](), followed: sets.New[reference]()}
 	var err error
@@ -101,12 +101,12 @@ type affected struct {
 	followed sets.Set[reference]
 }
 
-// addDependents includes the indirect ones, since they may have been in a cycle.
+// addDependents adds dependents transitively, since they may have been in a cycle.
 func (a *affected) addDependents(ctx context.Context, app *corev1alpha1.Application) error {
 	references, err := a.referencesTo(ctx, app)
 	for _, to := range references {
-		_, failed := a.follow(ctx, to)
-		err = errors.Join(err, failed)
+		_, lookupErr := a.follow(ctx, to)
+		err = errors.Join(err, lookupErr)
 	}
 	return err
 }
@@ -125,23 +125,23 @@ func (a *affected) follow(ctx context.Context, to reference) (bool, error) {
 	return len(dependents) > 0, err
 }
 
-// addSpace also adds the Applications of its family, whose removal can depend on its target, and its own, whose prerequisites depend on its
-// revision.
+// addSpace adds the dependents of a Space. It also adds the Applications of its family, whose removal can depend on its
+// target, and its own Applications, whose prerequisites depend on its revision.
 func (a *affected) addSpace(ctx context.Context, space *changev1alpha1.Space) error {
 	references, err := a.lineage(ctx, space)
 	for _, to := range references {
-		isNeeded, failed := a.follow(ctx, to)
-		if err = errors.Join(err, failed); isNeeded {
+		isNeeded, lookupErr := a.follow(ctx, to)
+		if err = errors.Join(err, lookupErr); isNeeded {
 			err = errors.Join(err, a.addResolved(ctx, to))
 		}
 	}
-	own, failed := a.releasedBy(ctx, space)
+	own, lookupErr := a.releasedBy(ctx, space)
 	for _, app := range own {
 		if len(app.Spec.DependsOn) > 0 {
 			a.keys.Insert(client.ObjectKeyFromObject(app))
 		}
 	}
-	return errors.Join(err, failed)
+	return errors.Join(err, lookupErr)
 }
 
 func (a *affected) addResolved(ctx context.Context, to reference) error {

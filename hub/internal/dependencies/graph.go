@@ -1,5 +1,3 @@
-// Package dependencies resolves spec.dependsOn of Applications: what each one waits for, what waits for it, and whether they form a cycle.
-// It reads only the manager's cache, and never changes an object.
 package dependencies
 
 import (
@@ -29,13 +27,13 @@ const (
 	byUpstream = "dependencies/spec.upstream"
 )
 
-// Graph is the dependencies between Applications.
+// Graph is the dependency graph of Applications.
 type Graph struct {
 	cache  client.Reader
 	spaces spaceindex.Index
 }
 
-// New adds the indexes that a Graph needs. Dependencies on Spaces also need those of the controller of packages.
+// New adds the indexes that a Graph needs. Dependencies on Spaces also need the package controller's indexes.
 func New(ctx context.Context, indexer client.FieldIndexer, cache client.Reader) (*Graph, error) {
 	indexes := []struct {
 		kind   client.Object
@@ -130,7 +128,7 @@ func (g *Graph) applications(ctx context.Context, options ...client.ListOption) 
 	return apps, nil
 }
 
-// family returns a Space, if it exists, and all that take changes from it.
+// family returns a Space, if it exists, and its transitive variants.
 func (g *Graph) family(ctx context.Context, key types.NamespacedName) ([]*changev1alpha1.Space, error) {
 	base, err := get[changev1alpha1.Space](ctx, g.cache, key)
 	if err != nil {

@@ -52,13 +52,13 @@ func (g *Graph) Prerequisites(ctx context.Context, app *corev1alpha1.Application
 	return prerequisites, nil
 }
 
-// resolution is what a reference stands for. The obstacles of its providers are clauses that follow the name of the reference.
+// resolution is a resolved reference. Each provider's obstacle is a clause to append to the name of the reference.
 type resolution struct {
 	exists    bool
 	providers []rollout.Provider
 }
 
-// prerequisite words the messages. Of another namespace, they reveal only that it is not ready.
+// prerequisite builds the messages. For a dependency in another namespace, they reveal only that it is not ready.
 func (r resolution) prerequisite(to reference, optional, isHome bool) rollout.Prerequisite {
 	message := func(clause string) string {
 		if !isHome {
@@ -112,7 +112,8 @@ func (g *Graph) providerOf(ctx context.Context, app *corev1alpha1.Application) (
 	return provider, err
 }
 
-// selected follows a placement itself. What its Application has announced may lack a cluster that has just joined.
+// selected evaluates a placement directly, because the selection that its Application announced may lack a newly joined
+// cluster.
 func (g *Graph) selected(ctx context.Context, namespace string, placement corev1alpha1.ApplicationPlacement) (sets.Set[string], error) {
 	_, selection, err := rollout.Select(ctx, g.cache, namespace, placement)
 	return sets.New(selection.Clusters...), err
@@ -185,7 +186,8 @@ func (g *Graph) providersOf(ctx context.Context, space *changev1alpha1.Space, de
 	return providers, nil
 }
 
-// obstacleOf says why the Applications of a Space are not those that are due, or returns "". The Space may lack a commit of the dependent.
+// obstacleOf describes why a Space's Applications are out of date, or returns "". commit is a commit of the dependent
+// that the Space lacks, or "".
 func obstacleOf(space *changev1alpha1.Space, published []packagev1alpha1.PackageRevision, commit string) string {
 	release := space.Status.Release
 	hasVald := slices.ContainsFunc(space.Status.Objects, func(object changev1alpha1.ReleasedObject) bool { return object.Kind != "Application" })
@@ -198,7 +200,7 @@ func obstacleOf(space *changev1alpha1.Space, published []packagev1alpha1.Package
 		return fmt.Sprintf(": Space %s has not released revision %d yet", space.Name, published[len(published)-1].Status.Revision)
 	case release.Generation != space.Generation && !(space.Spec.Paused && release.Generation+1 == space.Generation): // a pause alone changes nothing
 		return fmt.Sprintf(": Space %s has not released its last edit yet", space.Name)
-	case hasVald && !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Healthy): // its health is not known by cluster
+	case hasVald && !meta.IsStatusConditionTrue(space.Status.Conditions, condition.Healthy): // no per-cluster health is available
 		return fmt.Sprintf(": Space %s is not healthy", space.Name)
 	}
 	return ""

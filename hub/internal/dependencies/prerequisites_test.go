@@ -25,18 +25,18 @@ func revisions(commits string) (all []packagev1alpha1.PackageRevision) {
 	return all
 }
 
-func TestADependentWaitsOnlyForCommitsThatChangeBoth(t *testing.T) {
+func TestDependentWaitsOnlyForSharedCommits(t *testing.T) {
 	for name, test := range map[string]struct {
 		dependency, dependent history
 		want                  string
 	}{
-		"it has overtaken":                  {history{revisions("ab"), 1}, history{revisions("ab"), 2}, "b"},
-		"it has skipped the commit":         {history{revisions("ab"), 1}, history{revisions("abc"), 3}, "b"},
+		"dependent is ahead":                {history{revisions("ab"), 1}, history{revisions("ab"), 2}, "b"},
+		"dependent skipped the commit":      {history{revisions("ab"), 1}, history{revisions("abc"), 3}, "b"},
 		"the commit is being published":     {history{revisions("aB"), 1}, history{revisions("ab"), 2}, "b"},
 		"both have it":                      {history{revisions("abc"), 3}, history{revisions("ab"), 2}, ""},
 		"neither has it":                    {history{revisions("ab"), 1}, history{revisions("ab"), 1}, ""},
 		"a hotfix passes another's soak":    {history{revisions("ab"), 1}, history{revisions("ac"), 2}, ""},
-		"a chart's new match is no commit":  {history{revisions("aa"), 1}, history{revisions("a"), 1}, ""},
+		"new chart match, same commit":      {history{revisions("aa"), 1}, history{revisions("a"), 1}, ""},
 		"the dependent does not follow git": {history{revisions("ab"), 1}, history{}, ""},
 	} {
 		if got := test.dependency.lacks(test.dependent); got != test.want {
@@ -45,7 +45,7 @@ func TestADependentWaitsOnlyForCommitsThatChangeBoth(t *testing.T) {
 	}
 }
 
-func TestASpaceIsNotReadyBeforeItReleasesWhatIsDue(t *testing.T) {
+func TestSpaceNotReadyUntilReleased(t *testing.T) {
 	for want, test := range map[string]struct {
 		release   *changev1alpha1.Release
 		published string
@@ -63,7 +63,7 @@ func TestASpaceIsNotReadyBeforeItReleasesWhatIsDue(t *testing.T) {
 	}
 }
 
-func TestOfAnotherNamespaceOnlyReadinessIsRevealed(t *testing.T) {
+func TestCrossNamespaceMessagesAreRedacted(t *testing.T) {
 	to := reference{"Space", types.NamespacedName{Namespace: "platform", Name: "operator"}}
 	absent := resolution{}.prerequisite(to, false, false)
 	present := resolution{exists: true, providers: []rollout.Provider{{Obstacle: ": private"}}}.prerequisite(to, false, false)
