@@ -1,4 +1,3 @@
-// Package githost calls the REST APIs of GitHub, GitLab and Gitea: it sets commit statuses, and gets the tokens of GitHub Apps.
 package githost
 
 import (
@@ -17,10 +16,10 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// webHosts are the hosts behind the names under which the public services offer ssh on port 443.
+// webHosts maps the public services' hosts for ssh on port 443 to their web hosts.
 var webHosts = map[string]string{"ssh.github.com": "github.com", "altssh.gitlab.com": "gitlab.com"}
 
-// Repository is a git repository as the API of its host knows it.
+// Repository identifies a git repository in its host's API.
 type Repository struct {
 	provider changev1alpha1.GitProvider
 	// web is the scheme and host of the repository. For an ssh address, it is https on the default port.
@@ -31,8 +30,8 @@ type Repository struct {
 	path string
 }
 
-// Locate finds a repository's API. If apiURL is empty, that is on the repository's own host, so a token of a self-hosted server never goes
-// to the public service.
+// Locate finds a repository's API. apiURL defaults to the repository's own host, so that the token of a self-hosted
+// server never goes to the public service.
 func Locate(provider changev1alpha1.GitProvider, repo, apiURL string) (Repository, error) {
 	endpoint, err := transport.NewEndpoint(repo)
 	if err != nil || endpoint.Host == "" || !slices.Contains([]string{"https", "http", "ssh"}, endpoint.Protocol) {
@@ -43,7 +42,7 @@ func Locate(provider changev1alpha1.GitProvider, repo, apiURL string) (Repositor
 	if len(segments) < 2 {
 		return Repository{}, fmt.Errorf("the address %s does not end in OWNER/NAME", repo)
 	}
-	prefix := "" // of a server that is installed below a path
+	prefix := "" // set if the server is installed under a subpath
 	if r.path = Path(repo); provider != changev1alpha1.ProviderGitLab {
 		prefix, r.path = path.Join(segments[:len(segments)-2]...), path.Join(segments[len(segments)-2:]...)
 	}
@@ -107,7 +106,7 @@ func parseAPI(text string) (*url.URL, error) {
 // HasOwnAPI reports whether the API is on the repository's host, or on its subdomain "api". Only then may the repository's credentials go there.
 func (r Repository) HasOwnAPI() bool {
 	web := *r.web
-	if r.isSSH { // its port says nothing about that of the API
+	if r.isSSH { // the ssh port is unrelated to the API port
 		web.Scheme, web.Host = r.api.Scheme, net.JoinHostPort(web.Hostname(), portOf(r.api))
 	}
 	subdomain := web

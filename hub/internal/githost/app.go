@@ -21,7 +21,7 @@ import (
 // renewBefore is how long before its expiry a token is replaced. It outlasts a slow fetch.
 const renewBefore = 10 * time.Minute
 
-// App are the credentials of a GitHub App, as in a Secret. The zero value is no App.
+// App holds the credentials of a GitHub App, as in a Secret. The zero value is no App.
 type App struct {
 	// ID is the App's ID or its client ID.
 	ID string
@@ -47,8 +47,8 @@ type installation struct {
 }
 
 // newInstallation checks the credentials. Its tokens have the permissions that are listed, or all of the App's if that is nil.
-func newInstallation(app App, of Repository, server *api, permissions map[string]string) (*installation, error) {
-	i := &installation{api: server, repository: of.path, issuer: strings.TrimSpace(app.ID), id: strings.TrimSpace(app.InstallationID), permissions: permissions}
+func newInstallation(app App, repo Repository, server *api, permissions map[string]string) (*installation, error) {
+	i := &installation{api: server, repository: repo.path, issuer: strings.TrimSpace(app.ID), id: strings.TrimSpace(app.InstallationID), permissions: permissions}
 	if i.issuer == "" || app.PrivateKey == "" {
 		return nil, errors.New("a GitHub App needs both githubAppID and githubAppPrivateKey in the Secret")
 	}
@@ -62,7 +62,7 @@ func newInstallation(app App, of Repository, server *api, permissions map[string
 	return i, nil
 }
 
-// current returns a token that is valid for a while.
+// current returns the cached token, or a new one if it is about to expire.
 func (i *installation) current(ctx context.Context) (string, error) {
 	i.mutex.Lock()
 	defer i.mutex.Unlock()
@@ -106,7 +106,7 @@ type tokenResponse struct {
 }
 
 func (i *installation) create(ctx context.Context) (*tokenResponse, error) {
-	// GitHub accepts ten minutes, and advises a margin for clocks that differ.
+	// GitHub accepts a lifetime of ten minutes, and recommends a margin for clock skew.
 	now := time.Now()
 	claims := jwt.RegisteredClaims{Issuer: i.issuer, IssuedAt: jwt.NewNumericDate(now.Add(-time.Minute)), ExpiresAt: jwt.NewNumericDate(now.Add(8 * time.Minute))}
 	signed, err := jwt.NewWithClaims(jwt.SigningMethodRS256, claims).SignedString(i.key)
@@ -178,7 +178,7 @@ func (t *appTransport) RoundTrip(request *http.Request) (*http.Response, error) 
 	return response, err
 }
 
-// isDenied reports whether a token may be revoked, or may lack a permission that the App has got since.
+// isDenied reports whether a token may be revoked, or may lack a permission that the App was granted since.
 func isDenied(code int) bool {
 	return code == http.StatusUnauthorized || code == http.StatusForbidden || code == http.StatusNotFound
 }

@@ -42,7 +42,7 @@ func wantError(t *testing.T, err error, part string) {
 }
 
 // No request is made here.
-func TestTheAPIFollowsFromTheAddress(t *testing.T) {
+func TestLocate(t *testing.T) {
 	for _, c := range []struct {
 		provider           changev1alpha1.GitProvider
 		repo, apiURL, want string
@@ -81,7 +81,7 @@ func TestEachStateIsSent(t *testing.T) {
 	states := []changev1alpha1.CommitState{changev1alpha1.CommitPending, changev1alpha1.CommitPending, changev1alpha1.CommitSuccess, changev1alpha1.CommitFailure, changev1alpha1.CommitCanceled}
 	for provider, want := range map[changev1alpha1.GitProvider][]string{
 		gitHub: {"pending ", "pending ", "success ", "failure ", "error "},
-		gitLab: {"running release/1", "success release/1", "failed release/1", "canceled release/1"}, // it refuses the repetition, which is no error
+		gitLab: {"running release/1", "success release/1", "failed release/1", "canceled release/1"}, // GitLab rejects the repeated state, which is not an error
 	} {
 		host := githosttest.Start(t, "")
 		client, next := open(t, NewClients(true), provider, host.Repo, Credentials{Username: "me", Password: githosttest.Token + "\n"}), status
@@ -92,7 +92,7 @@ func TestEachStateIsSent(t *testing.T) {
 		var got []string
 		for _, sent := range host.Statuses() {
 			if got = append(got, sent.State+" "+sent.Ref); sent.Commit != "abc" || sent.Name != "shop/prod" || sent.Description != strings.Repeat("ü", 140) {
-				t.Errorf("%s has got %+v", provider, sent)
+				t.Errorf("%s received %+v", provider, sent)
 			}
 		}
 		if difference := cmp.Diff(want, got); difference != "" {
@@ -100,14 +100,14 @@ func TestEachStateIsSent(t *testing.T) {
 		}
 		next.Commit = githosttest.UnknownCommit
 		if err := client.SetStatus(t.Context(), next); !errors.As(err, new(RefusedError)) {
-			t.Errorf("%s: an unknown commit gives %v", provider, err)
+			t.Errorf("%s: an unknown commit returns %v", provider, err)
 		}
 		wantError(t, open(t, NewClients(true), provider, host.Repo, Credentials{Token: "wrong"}).SetStatus(t.Context(), status), "refuses the credentials")
 		wantError(t, open(t, NewClients(true), provider, host.URL+"/acme/other", token).SetStatus(t.Context(), status), "does not show the repository acme/other")
 	}
 }
 
-func TestRateLimitsHoldAllRequestsOfAnAccount(t *testing.T) {
+func TestRateLimitIsSharedPerAccount(t *testing.T) {
 	serverTime := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	reset := fmt.Sprint(serverTime.Add(7 * time.Minute).Unix())
 	for name, c := range map[string]struct {
@@ -116,14 +116,14 @@ func TestRateLimitsHoldAllRequestsOfAnAccount(t *testing.T) {
 		message string
 		want    time.Duration
 	}{
-		"Retry-After":             {http.StatusForbidden, map[string]string{"Retry-After": "90"}, "", 90 * time.Second},
-		"Retry-After as a date":   {http.StatusServiceUnavailable, map[string]string{"Retry-After": serverTime.Add(time.Minute * 2).Format(http.TimeFormat)}, "", 2 * time.Minute},
-		"an absurd Retry-After":   {http.StatusTooManyRequests, map[string]string{"Retry-After": "999999999"}, "", time.Hour},
-		"GitHub's primary limit":  {http.StatusForbidden, map[string]string{"X-RateLimit-Remaining": "0", "X-RateLimit-Reset": reset}, "", 7 * time.Minute},
-		"the last allowed one":    {http.StatusCreated, map[string]string{"X-RateLimit-Remaining": "0", "X-RateLimit-Reset": reset}, "", 7 * time.Minute},
-		"GitHub's secondary one":  {http.StatusForbidden, nil, "You have exceeded a secondary rate limit.", time.Minute},
-		"GitLab's limit":          {http.StatusTooManyRequests, map[string]string{"RateLimit-Remaining": "0", "RateLimit-Reset": reset}, "", 7 * time.Minute},
-		"a limit without headers": {http.StatusTooManyRequests, nil, "", time.Minute},
+		"Retry-After":              {http.StatusForbidden, map[string]string{"Retry-After": "90"}, "", 90 * time.Second},
+		"Retry-After as a date":    {http.StatusServiceUnavailable, map[string]string{"Retry-After": serverTime.Add(time.Minute * 2).Format(http.TimeFormat)}, "", 2 * time.Minute},
+		"an absurd Retry-After":    {http.StatusTooManyRequests, map[string]string{"Retry-After": "999999999"}, "", time.Hour},
+		"GitHub's primary limit":   {http.StatusForbidden, map[string]string{"X-RateLimit-Remaining": "0", "X-RateLimit-Reset": reset}, "", 7 * time.Minute},
+		"the last allowed request": {http.StatusCreated, map[string]string{"X-RateLimit-Remaining": "0", "X-RateLimit-Reset": reset}, "", 7 * time.Minute},
+		"GitHub's secondary limit": {http.StatusForbidden, nil, "You have exceeded a secondary rate limit.", time.Minute},
+		"GitLab's limit":           {http.StatusTooManyRequests, map[string]string{"RateLimit-Remaining": "0", "RateLimit-Reset": reset}, "", 7 * time.Minute},
+		"a limit without headers":  {http.StatusTooManyRequests, nil, "", time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			host, clients, now := githosttest.Start(t, ""), NewClients(true), time.Now()
@@ -195,7 +195,7 @@ func TestTLSIsRequiredAndVerified(t *testing.T) {
 	credentials.CA = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 	testkit.Must(t, open(t, NewClients(false), gitea, server.URL+"/acme/shop", credentials).SetStatus(t.Context(), status))
 	if got := user.Load(); got != "me:secret /api/v1/repos/acme/shop/statuses/abc" {
-		t.Errorf("the server has got %v", got)
+		t.Errorf("the server received %v", got)
 	}
 	plain, err := Locate(gitea, githosttest.Start(t, "").Repo, "")
 	testkit.Must(t, err)
@@ -203,7 +203,7 @@ func TestTLSIsRequiredAndVerified(t *testing.T) {
 	wantError(t, err, "has no TLS")
 }
 
-func TestGiteasErrorForALostCommitIsNoOutage(t *testing.T) {
+func TestGiteaLostCommitIsRefusal(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		switch {
 		case request.Method == http.MethodPost:
@@ -218,12 +218,12 @@ func TestGiteasErrorForALostCommitIsNoOutage(t *testing.T) {
 	for commit, isLost := range map[string]bool{"abc": false, "def": true} {
 		err := open(t, NewClients(true), gitea, server.URL+"/acme/shop", token).SetStatus(t.Context(), Status{Commit: commit})
 		if err == nil || errors.As(err, new(RefusedError)) != isLost {
-			t.Errorf("commit %s gives %v", commit, err)
+			t.Errorf("commit %s returns %v", commit, err)
 		}
 	}
 }
 
-func TestAnAppSetsStatusesAndRenewsItsToken(t *testing.T) {
+func TestAppTokenRenewal(t *testing.T) {
 	host := githosttest.Start(t, "")
 	client := open(t, NewClients(true), gitHub, host.Repo, Credentials{App: App{ID: githosttest.AppID + "\n", PrivateKey: githosttest.AppKey()}})
 	send := func(requests int) {
@@ -264,7 +264,7 @@ func TestWrongCredentialsAreExplained(t *testing.T) {
 	}
 }
 
-func TestAnAppFetchesOnlyFromItsOwnServer(t *testing.T) {
+func TestAppTransportIsScopedToServer(t *testing.T) {
 	var leaked atomic.Bool
 	other := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
 		leaked.Store(leaked.Load() || request.Header.Get("Authorization") != "")
@@ -287,7 +287,7 @@ func TestAnAppFetchesOnlyFromItsOwnServer(t *testing.T) {
 	get(host.Repo, http.StatusUnauthorized)
 	get(host.Repo, http.StatusOK)
 	if get(other.URL, http.StatusOK); leaked.Load() {
-		t.Error("another server has got the token")
+		t.Error("another server received the token")
 	}
 	_, err = app.Transport(other.URL+"/acme/shop.git", "", true, http.DefaultTransport)
 	wantError(t, err, "correct githubAppBaseURL")

@@ -20,7 +20,7 @@ const (
 	// defaultWait is what GitHub asks for if a response names no time, and maxWait bounds the time that a response can name.
 	defaultWait = time.Minute
 	maxWait     = time.Hour
-	// unreachableFor is how long requests fail at once after one got no response, so that a silent server does not occupy all workers.
+	// unreachableFor is how long requests fail fast after one got no response, so that a silent server does not occupy all workers.
 	unreachableFor = 15 * time.Second
 )
 
@@ -40,7 +40,7 @@ type limit struct {
 	now  func() time.Time
 
 	mutex sync.Mutex
-	// cause is the result of all requests before until.
+	// cause is the error returned while requests are blocked.
 	cause error
 	until time.Time
 }
@@ -49,7 +49,7 @@ func newLimit() *limit {
 	return &limit{pace: rate.NewLimiter(requestsPerSecond, requestBurst), now: time.Now}
 }
 
-// wait blocks until it is a request's turn, or returns why none may be sent.
+// wait blocks until a request may be sent, or returns an error if requests are blocked.
 func (l *limit) wait(ctx context.Context) error {
 	if err := l.blocked(); err != nil {
 		return err
@@ -77,10 +77,10 @@ func (l *limit) block(until time.Time, cause error) {
 	}
 }
 
-func (l *limit) noteUnreachable(cause error) { l.block(l.now().Add(unreachableFor), cause) }
+func (l *limit) markUnreachable(cause error) { l.block(l.now().Add(unreachableFor), cause) }
 
-// noteResponse returns an error if a response, even a successful one, says that the limit is exhausted. failure is nil for a success.
-func (l *limit) noteResponse(host string, header http.Header, failure *responseError) *RateLimitError {
+// observeResponse returns an error if a response, even a successful one, says that the limit is exhausted. failure is nil for a success.
+func (l *limit) observeResponse(host string, header http.Header, failure *responseError) *RateLimitError {
 	wait, isLimited := waitOf(header, failure, l.now())
 	if !isLimited {
 		return nil
@@ -92,7 +92,7 @@ func (l *limit) noteResponse(host string, header http.Header, failure *responseE
 
 // waitOf reads Retry-After, GitHub's X-RateLimit headers and GitLab's RateLimit headers.
 func waitOf(header http.Header, failure *responseError, now time.Time) (wait time.Duration, isLimited bool) {
-	if date, err := http.ParseTime(header.Get("Date")); err == nil { // the times are by the server's clock
+	if date, err := http.ParseTime(header.Get("Date")); err == nil { // use the server's clock
 		now = date
 	}
 	if after := header.Get("Retry-After"); after != "" && failure != nil {
@@ -113,7 +113,7 @@ func waitOf(header http.Header, failure *responseError, now time.Time) (wait tim
 	if failure == nil {
 		return 0, false
 	}
-	// Only the message tells GitHub's secondary limits from a missing permission.
+	// Only the message distinguishes GitHub's secondary limits from a missing permission.
 	isSecondary := failure.code == http.StatusForbidden && strings.Contains(strings.ToLower(failure.message), "rate limit")
 	return defaultWait, isSecondary || failure.code == http.StatusTooManyRequests
 }

@@ -52,7 +52,7 @@ func checkRedirect(request *http.Request, via []*http.Request) error {
 	return nil
 }
 
-// authorization is the header of that name, with the secret in it.
+// authorization is an Authorization header value and the secret that it contains.
 type authorization struct{ header, secret string }
 
 func bearer(token string) authorization {
@@ -71,8 +71,8 @@ func (e *responseError) Error() string {
 
 // codeOf returns the HTTP status of an error, or 0.
 func codeOf(err error) int {
-	if failed := (*responseError)(nil); errors.As(err, &failed) {
-		return failed.code
+	if target := (*responseError)(nil); errors.As(err, &target) {
+		return target.code
 	}
 	return 0
 }
@@ -114,7 +114,7 @@ func (a *api) send(request *http.Request, secret string) ([]byte, error) {
 	if err != nil {
 		err = fmt.Errorf("calling %s: %w", a.root, withoutURL(err))
 		if request.Context().Err() == nil {
-			a.limit.noteUnreachable(err)
+			a.limit.markUnreachable(err)
 		}
 		return nil, err
 	}
@@ -127,7 +127,7 @@ func (a *api) send(request *http.Request, secret string) ([]byte, error) {
 	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated {
 		failure = &responseError{code: response.StatusCode, message: messageOf(text, secret)}
 	}
-	if limited := a.limit.noteResponse(a.root.Host, response.Header, failure); failure != nil && limited != nil {
+	if limited := a.limit.observeResponse(a.root.Host, response.Header, failure); failure != nil && limited != nil {
 		return nil, limited
 	} else if failure != nil {
 		return nil, failure
@@ -137,8 +137,8 @@ func (a *api) send(request *http.Request, secret string) ([]byte, error) {
 
 // withoutURL removes the URL from the error of an http.Client, which differs for each commit.
 func withoutURL(err error) error {
-	if failed := (*url.Error)(nil); errors.As(err, &failed) {
-		return failed.Err
+	if target := (*url.Error)(nil); errors.As(err, &target) {
+		return target.Err
 	}
 	return err
 }

@@ -182,17 +182,17 @@ func (c *Client) requestFor(status Status) (string, *statusRequest) {
 	return "/projects/" + url.PathEscape(c.repository.path) + "/statuses/" + commit, request
 }
 
-// explain sorts the errors of a status by what to do about them.
+// explain classifies the error of a status request, and adds advice.
 func (c *Client) explain(err error, status Status) error {
-	var failed *responseError
-	if !errors.As(err, &failed) {
+	var respErr *responseError
+	if !errors.As(err, &respErr) {
 		return err
 	}
 	host, isGitLab := c.api.root.Host, c.repository.provider == changev1alpha1.ProviderGitLab
-	switch code := failed.code; {
-	case isGitLab && status.State == changev1alpha1.CommitPending && strings.Contains(failed.message, "Cannot transition status via :run from :running"):
+	switch code := respErr.code; {
+	case isGitLab && status.State == changev1alpha1.CommitPending && strings.Contains(respErr.message, "Cannot transition status via :run from :running"):
 		return nil // an earlier request has arrived, although its response was lost
-	case code == http.StatusBadRequest, code == http.StatusUnprocessableEntity, isGitLab && strings.Contains(failed.message, "Commit Not Found"):
+	case code == http.StatusBadRequest, code == http.StatusUnprocessableEntity, isGitLab && strings.Contains(respErr.message, "Commit Not Found"):
 		return RefusedError{err}
 	case code == http.StatusUnauthorized || code == http.StatusForbidden:
 		return fmt.Errorf("%s refuses the credentials (%w): allow them to set the commit statuses of %s", host, err, c.repository.path)
