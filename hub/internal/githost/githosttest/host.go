@@ -1,5 +1,5 @@
-// Package githosttest is a fake of the parts of GitHub's and GitLab's APIs that the hub uses, written from their documentation. It serves
-// one repository on loopback.
+// Package githosttest fakes the parts of the GitHub and GitLab APIs that the hub uses, based on their documentation.
+// Start serves one repository on loopback.
 package githosttest
 
 import (
@@ -24,7 +24,8 @@ import (
 )
 
 const (
-	// Repository is the only one. Token is a personal access token for it, and AppID a GitHub App that is installed in it.
+	// Repository is the only repository. Token is a personal access token for it, and AppID is a GitHub App installed
+	// in it.
 	Repository = "acme/shop"
 	Token      = "personal-token"
 	AppID      = "1234"
@@ -46,18 +47,18 @@ func AppKey() string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "RSA PRIVATE KEY", Bytes: x509.MarshalPKCS1PrivateKey(appKey())}))
 }
 
-// Status is one that the host has accepted, with the state in the provider's own words.
+// Status is an accepted commit status. State uses the provider's vocabulary.
 type Status struct{ Commit, Ref, Name, State, Description string }
 
 // Host is GitHub Enterprise Server below /api/v3, and GitLab below /api/v4.
 type Host struct {
-	// URL is that of the server, and Repo that of the repository.
+	// URL is the server's address, and Repo is the repository's.
 	URL, Repo string
 
 	mutex    sync.Mutex
 	statuses []Status
 	requests int
-	// tokens have the permissions of each installation token, which are nil for all of the App's.
+	// tokens maps each installation token to its permissions. Nil means all permissions of the App.
 	tokens   map[string]map[string]string
 	lifetime time.Duration
 	fault    http.HandlerFunc
@@ -85,7 +86,7 @@ func Start(t testing.TB, git string) *Host {
 		if err != nil {
 			t.Fatal(err)
 		}
-		mux.Handle("/"+Repository+".git/", http.StripPrefix("/"+Repository+".git", h.forFetchers(httputil.NewSingleHostReverseProxy(target))))
+		mux.Handle("/"+Repository+".git/", http.StripPrefix("/"+Repository+".git", h.requireFetchAuth(httputil.NewSingleHostReverseProxy(target))))
 	}
 	server := httptest.NewServer(mux)
 	t.Cleanup(server.Close)
@@ -93,7 +94,7 @@ func Start(t testing.TB, git string) *Host {
 	return h
 }
 
-// SetFault makes a handler answer all requests that set a status. Nil ends that.
+// SetFault routes all status requests to fault. Nil restores normal handling.
 func (h *Host) SetFault(fault http.HandlerFunc) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
@@ -107,7 +108,7 @@ func (h *Host) RevokeTokens(lifetime time.Duration) {
 	h.tokens, h.lifetime = map[string]map[string]string{}, lifetime
 }
 
-// Statuses returns all that were accepted, oldest first.
+// Statuses returns the accepted statuses, oldest first.
 func (h *Host) Statuses() []Status {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
@@ -178,7 +179,7 @@ func (h *Host) allows(token, permission string) bool {
 	return token == Token || isIssued && (permissions == nil || permissions[permission] != "")
 }
 
-func (h *Host) forFetchers(next http.Handler) http.Handler {
+func (h *Host) requireFetchAuth(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		user, token, _ := request.BasicAuth()
 		h.mutex.Lock()
