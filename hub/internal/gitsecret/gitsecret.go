@@ -1,4 +1,4 @@
-// Package gitsecret reads the Secrets that Repositories and Spaces name for their git servers.
+// Package gitsecret reads the git credentials that Repositories and Spaces reference. Read is its only function.
 package gitsecret
 
 import (
