@@ -26,7 +26,7 @@ type announcer[T client.Object] struct {
 	outputs
 	kind      string
 	summarize func(T) state.Summary
-	// changed and gated are when the deliveries and the waits that are under way began.
+	// changed and gated hold the start times of the deliveries and gate waits in progress.
 	changed, gated map[types.UID]time.Time
 }
 

@@ -24,10 +24,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// endedOrderLifetime is how long every ended order is reported, so that a scrape sees a rollback even if the next order follows at once.
+// endedOrderLifetime is how long every ended order is reported, so that a scrape sees a rollback even if the next order follows immediately.
 const endedOrderLifetime = 3 * time.Minute
 
-// Sources has what is known of Spaces that follow git and is in no status, because an unchanged repository causes no write.
+// Sources provides the fetch state of Spaces that follow git. It is not in their status, because an unchanged
+// repository causes no write.
 type Sources struct {
 	LastFetch func(space types.NamespacedName) (time.Time, bool)
 	Interval  func(*changev1alpha1.GitSource) time.Duration
@@ -118,7 +119,7 @@ func reportOrders(report metrics.Report, orders []changev1alpha1.ChangeOrder, no
 	newest := map[types.NamespacedName]*changev1alpha1.ChangeOrder{}
 	for i := range orders {
 		order := &orders[i]
-		if order.Spec.Automatic && order.Spec.Reverts != "" { // a rollback is no successor of what it rolls back
+		if order.Spec.Automatic && order.Spec.Reverts != "" { // a rollback does not supersede the order that it reverts
 			continue
 		}
 		if other := newest[baseOf(order)]; other == nil || cmp.Or(order.CreationTimestamp.Compare(other.CreationTimestamp.Time),

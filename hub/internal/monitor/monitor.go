@@ -1,5 +1,3 @@
-// Package monitor records the Events, log lines and metrics of the hub's objects. It watches stored statuses instead of being called by their
-// controllers, so that a failed write announces nothing, and a new leader repeats nothing.
 package monitor
 
 import (

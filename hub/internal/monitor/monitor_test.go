@@ -29,7 +29,7 @@ import (
 
 var start = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// decode makes the object team/shop from the fields of a YAML map.
+// decode builds the object team/shop from the fields of a YAML map.
 func decode[T any, P interface {
 	*T
 	client.Object
@@ -45,7 +45,8 @@ func decode[T any, P interface {
 	return object
 }
 
-// replay shows a new leader the first version of an object, and the others a minute apart. It returns the Events, and checks that each has its log line.
+// replay feeds versions of an object to a new leader: the first in the initial list, and the rest a minute apart. It
+// returns the Events, and checks that each has a log line.
 func replay[T any, P interface {
 	*T
 	client.Object
@@ -107,7 +108,7 @@ var (
 	progressing = cond("Ready", "False", "Progressing")
 )
 
-func TestAHealthyRolloutIsAnnouncedOnceAndOnItsOwnHealth(t *testing.T) {
+func TestHealthyRolloutEvents(t *testing.T) {
 	metrics.DeliveryDuration.Reset()
 	expect(t, replay(t, state.OfApplication, app(1, 1, 1, ready), app(2, 1, 1, ready), app(2, 2, 1, progressing),
 		strings.Replace(app(2, 2, 1, progressing), "message: Ready", "message: other", 1), app(2, 2, 2, ready), app(2, 2, 2, progressing), app(2, 2, 2, ready)),
@@ -116,7 +117,7 @@ func TestAHealthyRolloutIsAnnouncedOnceAndOnItsOwnHealth(t *testing.T) {
 		`wheelwright_delivery_duration_seconds_count{kind="Test"} 1`, `wheelwright_delivery_duration_seconds_sum{kind="Test"} 120`)
 }
 
-func TestAFailedRolloutIsAWarning(t *testing.T) {
+func TestFailedRolloutWarning(t *testing.T) {
 	failed := app(2, 2, 1, progressing, cond("RolledOut", "False", "TooManyFailures"))
 	rolledBack := strings.Replace(app(2, 2, 1, cond("Ready", "False", "RolledBack"), cond("RolledOut", "False", "RolledBack")), "counts:", "rollback: {}, counts:", 1)
 	expect(t, replay(t, state.OfApplication, app(2, 2, 1, progressing), failed, failed, rolledBack), "Warning TooManyFailures RolledOut", "Warning RolledBack RolledOut")
@@ -124,7 +125,7 @@ func TestAFailedRolloutIsAWarning(t *testing.T) {
 	expect(t, replay(t, state.OfApplication, failed, failed, edited)) // neither a new leader nor a pause repeats it
 }
 
-func TestFurtherLeavingClustersAreAnnounced(t *testing.T) {
+func TestLeavingClusterEvents(t *testing.T) {
 	leaving := func(count string) string {
 		return strings.Replace(app(1, 1, 1, ready, cond("Removing", "True", "Settling")), "clusters: 2", "leaving: "+count, 1)
 	}
@@ -135,7 +136,7 @@ func order(phase, next, gate, reason string) string {
 	return fmt.Sprintf("status: {phase: %s, next: '%s', waitingFor: '%s', conditions: [%s]}", phase, next, gate, cond("Ready", "False", reason))
 }
 
-func TestEachStageAndGateOfAnOrderIsAnnounced(t *testing.T) {
+func TestOrderStageAndGateEvents(t *testing.T) {
 	metrics.GateWait.Reset()
 	conflict := strings.Replace(order("Promoting", "prod", "", "Progressing"), "phase:",
 		"stages: [{name: prod, failed: 1}], held: [{space: eu, stage: prod, reason: Conflicts, message: replicas}], phase:", 1)
@@ -148,7 +149,7 @@ func TestEachStageAndGateOfAnOrderIsAnnounced(t *testing.T) {
 		`wheelwright_gate_wait_seconds_sum{gate="Approval"} 60`, `wheelwright_gate_wait_seconds_sum{gate="Checks"} 120`)
 }
 
-func TestASpaceAnnouncesItsSourceAndEachRelease(t *testing.T) {
+func TestSpaceSourceAndReleaseEvents(t *testing.T) {
 	space := func(commit string, revision int, source, status, reason string) string {
 		return fmt.Sprintf("status: {git: {commit: %s, packageRevision: r%d}, release: {uid: r%[2]d, revision: %[2]d}, conditions: [%s, %s, %s]}",
 			commit, revision, cond("SourceReady", "True", source), cond("Ready", status, reason), cond("Healthy", status, reason))
@@ -158,7 +159,7 @@ func TestASpaceAnnouncesItsSourceAndEachRelease(t *testing.T) {
 		"Warning GitFailed SourceReady", "Normal Published SourceReady", "Normal Progressing releasing revision 2", "Warning Unhealthy revision 2: Ready")
 }
 
-func TestAPackageRevisionAnnouncesItsLifecycle(t *testing.T) {
+func TestPackageRevisionLifecycleEvents(t *testing.T) {
 	revision := func(lifecycle, status, reason string) string {
 		return fmt.Sprintf("spec: {packageName: shop, workspaceName: w}, status: {lifecycle: %s, revision: 3, conditions: [%s]}", lifecycle, cond("Ready", status, reason))
 	}
@@ -193,7 +194,7 @@ func scrape(t *testing.T, in *inventory, prefixes ...string) []string {
 	})
 }
 
-func TestTheStateOfAnApplication(t *testing.T) {
+func TestApplicationStateGauge(t *testing.T) {
 	late := cond("Ready", "False", "ProgressDeadlineExceeded")
 	for want, fields := range map[string]string{
 		"Ready":       app(1, 1, 1, ready),
@@ -209,7 +210,7 @@ func TestTheStateOfAnApplication(t *testing.T) {
 		in.apps.Items = append(in.apps.Items, *decode[corev1alpha1.Application](t, fields))
 		expect(t, scrape(t, in, "wheelwright_application_state"), fmt.Sprintf(`wheelwright_application_state{name="shop",namespace="team",state=%q} 1`, want))
 	}
-	expect(t, append([]string(nil), scrape(t, &inventory{}, "wheelwright_application")...)) // the series end with their objects
+	expect(t, append([]string(nil), scrape(t, &inventory{}, "wheelwright_application")...)) // deleted objects leave no series
 }
 
 func TestSeriesDoNotGrowWithClustersOrComponents(t *testing.T) {
@@ -242,15 +243,15 @@ func TestSeriesDoNotGrowWithClustersOrComponents(t *testing.T) {
 		`wheelwright_clusters{state="Ready"} 4`, `wheelwright_clusters{state="Unavailable"} 1`)
 }
 
-func TestARollbackIsReportedUntilTheNextOrder(t *testing.T) {
+func TestRollbackReportedUntilNextOrder(t *testing.T) {
 	in := &inventory{}
 	add := func(name string, minute time.Duration, fields string) {
-		made := decode[changev1alpha1.ChangeOrder](t, fields)
-		made.Name, made.Spec.Space, made.CreationTimestamp = name, "shop", metav1.NewTime(start.Add(minute*time.Minute))
-		if made.Status.Phase.HasEnded() {
-			made.Status.EndTime = &made.CreationTimestamp
+		object := decode[changev1alpha1.ChangeOrder](t, fields)
+		object.Name, object.Spec.Space, object.CreationTimestamp = name, "shop", metav1.NewTime(start.Add(minute*time.Minute))
+		if object.Status.Phase.HasEnded() {
+			object.Status.EndTime = &object.CreationTimestamp
 		}
-		in.orders.Items = append(in.orders.Items, *made)
+		in.orders.Items = append(in.orders.Items, *object)
 	}
 	series := func(name, state string) string {
 		return fmt.Sprintf(`wheelwright_changeorder_state{name=%q,namespace="team",space="shop",state=%q} 1`, name, state)
@@ -265,7 +266,7 @@ func TestARollbackIsReportedUntilTheNextOrder(t *testing.T) {
 		`wheelwright_changeorder_waiting{gate="Approval",name="d",namespace="team",stage="prod"} 1`)
 }
 
-func TestWhatWaitsForAUserIsReported(t *testing.T) {
+func TestPendingUserActionGauges(t *testing.T) {
 	in := &inventory{}
 	in.spaces.Items = append(in.spaces.Items, *decode[changev1alpha1.Space](t, fmt.Sprintf("spec: {git: {repo: r}}, status: {conditions: [%s, %s]}",
 		cond("Removing", "True", "ConfirmationRequired"), cond("SourceReady", "False", "InvalidSource"))))
