@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// nullRule says what a null does in a merge.
+// nullRule determines how a merge treats null.
 type nullRule int
 
 const (
@@ -36,14 +36,14 @@ func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation,
 	if over == nil && len(patch) == 0 {
 		return base, nil
 	}
-	var below, above any
-	if err := errors.Join(exact.Decode(cue.OrEmpty(corev1alpha1.Raw(base)), &below), exact.Decode(cue.OrEmpty(corev1alpha1.Raw(over)), &above)); err != nil {
+	var target, overlay any
+	if err := errors.Join(exact.Decode(cue.OrEmpty(corev1alpha1.Raw(base)), &target), exact.Decode(cue.OrEmpty(corev1alpha1.Raw(over)), &overlay)); err != nil {
 		return nil, err
 	}
 	if over != nil {
-		below = merge(below, above, nulls)
+		target = merge(target, overlay, nulls)
 	}
-	encoded, err := json.Marshal(below)
+	encoded, err := json.Marshal(target)
 	if err != nil {
 		return nil, err
 	}
@@ -56,13 +56,13 @@ func edit(base, over *runtime.RawExtension, patch []corev1alpha1.PatchOperation,
 }
 
 // merge follows RFC 7396, except that a directive is one value. Merged key by key, two directives would become a plain map.
-func merge(below, above any, nulls nullRule) any {
-	changes, isMap := above.(map[string]any)
-	if !isMap || directive.Is(above) {
-		return above
+func merge(target, overlay any, nulls nullRule) any {
+	changes, isMap := overlay.(map[string]any)
+	if !isMap || directive.Is(overlay) {
+		return overlay
 	}
-	merged, isMap := below.(map[string]any)
-	if !isMap || directive.Is(below) && len(changes) > 0 {
+	merged, isMap := target.(map[string]any)
+	if !isMap || directive.Is(target) && len(changes) > 0 {
 		merged = map[string]any{}
 	}
 	for key, value := range changes {

@@ -25,14 +25,14 @@ func Describe(change corev1alpha1.ObjectOverride) string {
 
 // Selects reports whether an override names the object of an encoded rawmanifests.Entry.
 func Selects(change corev1alpha1.ObjectOverride, encoded []byte) bool {
-	var read struct {
+	var decoded struct {
 		Value struct {
 			Kind     string
 			Metadata struct{ Name, Namespace string }
 		}
 	}
-	_ = json.Unmarshal(encoded, &read) // a field that is a directive stays empty, and the others are still read
-	object := read.Value
+	_ = json.Unmarshal(encoded, &decoded) // a field that is a directive stays empty, and the others are still read
+	object := decoded.Value
 	return object.Kind == change.Kind && object.Metadata.Name == change.Name && (change.Namespace == "" || object.Metadata.Namespace == change.Namespace)
 }
 
@@ -47,26 +47,26 @@ func selected(component corev1alpha1.ApplicationComponent, change corev1alpha1.O
 		return nil
 	}
 	var names []string
-	_, entries, _ := rawmanifests.Split(corev1alpha1.Raw(component.Properties)) // what cannot be read has no objects
+	_, entries, _ := rawmanifests.Split(corev1alpha1.Raw(component.Properties)) // invalid properties have no objects
 	for _, encoded := range entries {
-		var one entry
-		if Selects(change, encoded) && json.Unmarshal(encoded, &one) == nil {
-			names = append(names, one.Name)
+		var item entry
+		if Selects(change, encoded) && json.Unmarshal(encoded, &item) == nil {
+			names = append(names, item.Name)
 		}
 	}
 	return names
 }
 
-// changeObjects finds the objects by what they were called before any override.
+// changeObjects applies an override to the objects that it selects by their original names.
 func (d *draft) changeObjects(original corev1alpha1.ApplicationComponent, change corev1alpha1.ObjectOverride) error {
 	names := selected(original, change)
 	if len(names) == 0 {
 		return nil
 	}
-	return d.eachObject(func(one *entry) (keep bool, err error) {
-		if slices.Contains(names, one.Name) {
-			d.disabledObjects[one.Name] = ptr.Deref(change.Disabled, d.disabledObjects[one.Name])
-			one.Value, err = edit(one.Value, change.Merge, change.Patch, nullRemoves)
+	return d.eachObject(func(item *entry) (keep bool, err error) {
+		if slices.Contains(names, item.Name) {
+			d.disabledObjects[item.Name] = ptr.Deref(change.Disabled, d.disabledObjects[item.Name])
+			item.Value, err = edit(item.Value, change.Merge, change.Patch, nullRemoves)
 		}
 		return true, err
 	})
@@ -76,7 +76,7 @@ func (d *draft) dropObjects() error {
 	if len(d.disabledObjects) == 0 {
 		return nil
 	}
-	return d.eachObject(func(one *entry) (bool, error) { return !d.disabledObjects[one.Name], nil })
+	return d.eachObject(func(item *entry) (bool, error) { return !d.disabledObjects[item.Name], nil })
 }
 
 func (d *draft) eachObject(visit func(*entry) (keep bool, err error)) error {
@@ -86,15 +86,15 @@ func (d *draft) eachObject(visit func(*entry) (keep bool, err error)) error {
 	}
 	var kept []json.RawMessage
 	for _, encoded := range entries {
-		var one entry
-		if err := json.Unmarshal(encoded, &one); err != nil {
+		var item entry
+		if err := json.Unmarshal(encoded, &item); err != nil {
 			return err
 		}
-		keep, err := visit(&one)
+		keep, err := visit(&item)
 		if err != nil {
 			return err
 		}
-		if encoded, err = json.Marshal(one); err != nil {
+		if encoded, err = json.Marshal(item); err != nil {
 			return err
 		}
 		if keep {

@@ -1,4 +1,3 @@
-// Package override applies the spec.overrides of an Application to its components. It is pure.
 package override
 
 import (
@@ -24,7 +23,8 @@ type Set struct {
 	KeepsNullValues func(corev1alpha1.ApplicationComponent) bool
 }
 
-// New checks what does not depend on the cluster: selectors, and that everything the overrides name exists.
+// New returns a Set after the cluster-independent checks: selectors must be valid, and everything that the overrides
+// name must exist.
 func New(components []corev1alpha1.ApplicationComponent, overrides []corev1alpha1.Override) (*Set, error) {
 	s := &Set{components: components, overrides: overrides}
 	var errs []error
@@ -50,14 +50,14 @@ func (s *Set) checkNames(override corev1alpha1.Override) error {
 			return fmt.Errorf("there is no component %q", change.Name)
 		}
 		for _, trait := range change.Traits {
-			isType := func(one corev1alpha1.ComponentTrait) bool { return one.Type == trait.Type }
+			isType := func(candidate corev1alpha1.ComponentTrait) bool { return candidate.Type == trait.Type }
 			if !slices.ContainsFunc(allTraits(s.components[at], s.overrides), isType) {
 				return fmt.Errorf("component %q has no trait %s to disable", change.Name, trait.Type)
 			}
 		}
 	}
 	for _, change := range override.Objects {
-		if !slices.ContainsFunc(s.components, func(one corev1alpha1.ApplicationComponent) bool { return HasObject(one, change) }) {
+		if !slices.ContainsFunc(s.components, func(candidate corev1alpha1.ApplicationComponent) bool { return HasObject(candidate, change) }) {
 			return fmt.Errorf("there is no plain object %s: objects applies only to the manifests of a package", Describe(change))
 		}
 	}
@@ -78,7 +78,7 @@ func allTraits(component corev1alpha1.ApplicationComponent, overrides []corev1al
 	for _, override := range overrides {
 		for _, change := range override.Components {
 			for _, trait := range change.Traits {
-				isType := func(one corev1alpha1.ComponentTrait) bool { return one.Type == trait.Type }
+				isType := func(candidate corev1alpha1.ComponentTrait) bool { return candidate.Type == trait.Type }
 				onlyDisables := ptr.Deref(trait.Disabled, false) && trait.Properties == nil
 				if change.Name == component.Name && !onlyDisables && !slices.ContainsFunc(traits, isType) {
 					traits = append(traits, corev1alpha1.ComponentTrait{Type: trait.Type})
@@ -100,7 +100,7 @@ func (s *Set) Matching(name string, clusterLabels map[string]string) []int {
 	return matching
 }
 
-// MissingValuesFile returns a required values file of which none of these overrides has the values, or "".
+// MissingValuesFile returns a required values file that none of the given overrides provides, or "".
 func (s *Set) MissingValuesFile(indexes []int) string {
 	found := sets.New("")
 	for _, i := range indexes {
@@ -125,7 +125,7 @@ func (s *Set) Unconditional() []int {
 	return indexes
 }
 
-// Apply returns the components with some of the overrides. What they do not name stays as it is, byte by byte.
+// Apply returns the components with the given overrides applied. Everything else stays byte-identical.
 func (s *Set) Apply(indexes []int) ([]corev1alpha1.ApplicationComponent, error) {
 	drafts := make([]draft, len(s.components))
 	for i, component := range s.components {
@@ -155,7 +155,7 @@ func (s *Set) Apply(indexes []int) ([]corev1alpha1.ApplicationComponent, error) 
 	return finish(drafts)
 }
 
-// draft is a component during Apply. What is disabled stays until the end, because a later override can enable it again.
+// draft is a component during Apply. Disabled items are dropped last, because a later override can re-enable them.
 type draft struct {
 	corev1alpha1.ApplicationComponent
 	nulls           nullRule
@@ -214,5 +214,5 @@ func finish(drafts []draft) ([]corev1alpha1.ApplicationComponent, error) {
 }
 
 func index(components []corev1alpha1.ApplicationComponent, name string) int {
-	return slices.IndexFunc(components, func(one corev1alpha1.ApplicationComponent) bool { return one.Name == name })
+	return slices.IndexFunc(components, func(candidate corev1alpha1.ApplicationComponent) bool { return candidate.Name == name })
 }

@@ -78,7 +78,7 @@ func TestApply(t *testing.T) {
 	}
 }
 
-func TestMistakesAreNamed(t *testing.T) {
+func TestApplyErrors(t *testing.T) {
 	doubling := strings.Repeat("{op: copy, from: /l, path: /l/-}, ", 20)
 	for overrides, want := range map[string]string{
 		"{components: [{name: web, patch: [{op: replace, path: /l/5, value: 1}]}]}":                  "patch[0] (replace /l/5)",
