@@ -1,4 +1,5 @@
-// Package questiontest lets tests of gates decide when each cluster answers. The questions are those of the real dispatcher, on a fake API.
+// Package questiontest lets gate tests control when each cluster answers a heartbeat query. It runs the real dispatcher
+// against a fake API. Start at New and Dispatcher.Answer.
 package questiontest
 
 import (
@@ -23,20 +24,20 @@ import (
 	"wheelwright.dev/wheelwright/dispatch/ocm"
 )
 
-// Dispatcher asks real questions, and leaves everything else to another dispatcher.
+// Dispatcher sends real queries, and delegates everything else to another dispatcher.
 type Dispatcher struct {
 	dispatch.Dispatcher
-	// Asked counts the questions that were written.
+	// Asked counts the queries written.
 	Asked atomic.Int64
 
 	t         *testing.T
 	hubClient client.Client
 	now       func() time.Time
-	asker     *ocm.Dispatcher
+	querier   *ocm.Dispatcher
 }
 
-// New makes one for clusters that have not answered yet.
-func New(t *testing.T, rest dispatch.Dispatcher, now func() time.Time, clusters ...string) *Dispatcher {
+// New returns a Dispatcher for clusters that have not answered yet.
+func New(t *testing.T, delegate dispatch.Dispatcher, now func() time.Time, clusters ...string) *Dispatcher {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := errors.Join(workv1.Install(scheme), clusterv1.Install(scheme), addonv1alpha1.Install(scheme)); err != nil {
@@ -46,7 +47,7 @@ func New(t *testing.T, rest dispatch.Dispatcher, now func() time.Time, clusters 
 	for _, cluster := range clusters {
 		builder.WithObjects(&addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: cluster, Name: dispatch.AddonName, UID: "addon"}})
 	}
-	d := &Dispatcher{Dispatcher: rest, t: t, now: now}
+	d := &Dispatcher{Dispatcher: delegate, t: t, now: now}
 	d.hubClient = builder.WithInterceptorFuncs(interceptor.Funcs{
 		Create: func(ctx context.Context, c client.WithWatch, object client.Object, options ...client.CreateOption) error {
 			d.Asked.Add(1)
@@ -61,25 +62,25 @@ func New(t *testing.T, rest dispatch.Dispatcher, now func() time.Time, clusters 
 	return d
 }
 
-// Restart forgets all answers, as a hub does that is restarted.
+// Restart simulates a hub restart, which forgets all answers.
 func (d *Dispatcher) Restart() {
-	d.asker = ocm.New(ocm.Options{HubClient: d.hubClient, HubReader: d.hubClient, Now: d.now})
+	d.querier = ocm.New(ocm.Options{HubClient: d.hubClient, HubReader: d.hubClient, Now: d.now})
 }
 
 // Answers implements dispatch.Dispatcher.
 func (d *Dispatcher) Answers(ctx context.Context, cluster string) (bool, error) {
-	return d.asker.Answers(ctx, cluster)
+	return d.querier.Answers(ctx, cluster)
 }
 
 // AnswersFor implements dispatch.GateDispatcher.
 func (d *Dispatcher) AnswersFor(ctx context.Context, cluster string, gate dispatch.Gate) (bool, error) {
-	return d.asker.AnswersFor(ctx, cluster, gate)
+	return d.querier.AnswersFor(ctx, cluster, gate)
 }
 
 // IsAnswer implements dispatch.Dispatcher.
-func (d *Dispatcher) IsAnswer(work *workv1.ManifestWork) bool { return d.asker.IsAnswer(work) }
+func (d *Dispatcher) IsAnswer(work *workv1.ManifestWork) bool { return d.querier.IsAnswer(work) }
 
-// Answer has those of the clusters answer that have an open question, and gives their works as the events have them.
+// Answer answers the open queries of the given clusters, and returns their works as watch events would carry them.
 func (d *Dispatcher) Answer(clusters ...string) []*workv1.ManifestWork {
 	d.t.Helper()
 	list := &workv1.ManifestWorkList{}
