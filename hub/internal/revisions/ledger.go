@@ -30,8 +30,9 @@ const (
 	recordGrace = 10 * time.Minute
 )
 
-// valuesRecord has the inputs that some clusters had for a revision. The hub needs them to sign again what a relabeled cluster still
-// runs. They are not taken from the works, because whoever can write a work must not choose what the hub signs.
+// valuesRecord holds the inputs that some clusters had for a revision. The hub needs them to re-sign what a relabeled
+// cluster still runs. They are not read from the works, because write access to a work must not control what the hub
+// signs.
 type valuesRecord struct {
 	Revision int64         `json:"revision"`
 	Groups   []valuesGroup `json:"groups"`
@@ -44,7 +45,7 @@ type valuesGroup struct {
 	Changed bool `json:"changed,omitempty"`
 }
 
-// Entry is what a record says of one cluster.
+// Entry is one cluster's entry in a record.
 type Entry struct {
 	variants.Inputs
 	Key     string
@@ -52,7 +53,7 @@ type Entry struct {
 	Changed bool
 }
 
-// Variant is that of a rollout.Member. A cluster that returns to earlier values gets a new one.
+// Variant returns the variant for a rollout.Member. A cluster that returns to earlier values gets a new variant.
 func (e Entry) Variant() string { return strconv.FormatInt(e.record, 10) }
 
 type storedRecord struct {
@@ -76,12 +77,12 @@ type Ledger struct {
 func (l *Ledger) add(number int64, record valuesRecord, now time.Time) {
 	stored := &storedRecord{revision: record.Revision, entries: map[string]Entry{}, used: now}
 	for _, group := range record.Groups {
-		made := Entry{group.Inputs, group.Key(), number, group.Changed}
+		entry := Entry{group.Inputs, group.Key(), number, group.Changed}
 		for _, cluster := range group.Clusters {
 			if before, had := l.latest[clusterAt{record.Revision, cluster}]; had && before.record != number {
 				l.records[before.record].used = now
 			}
-			stored.entries[cluster], l.latest[clusterAt{record.Revision, cluster}] = made, made
+			stored.entries[cluster], l.latest[clusterAt{record.Revision, cluster}] = entry, entry
 		}
 	}
 	l.records[number], l.last = stored, number
@@ -108,13 +109,13 @@ func (l *Ledger) At(revision, record int64, cluster string) (found Entry, known 
 	return found, known
 }
 
-// RecordOf is the number of the record that a work was written from, or 0.
+// RecordOf returns the number of the record that a work was written from, or 0.
 func RecordOf(work dispatch.Work) int64 {
 	_, variant := rollout.WrittenFor(work)
 	return numberOf(variant)
 }
 
-// RevisionOf is the revision that a work was written for, or 0.
+// RevisionOf returns the revision that a work was written for, or 0.
 func RevisionOf(work dispatch.Work) int64 {
 	revision, _ := rollout.WrittenFor(work)
 	return numberOf(revision)
@@ -128,7 +129,7 @@ func numberOf(annotation string) int64 {
 	return number
 }
 
-// missing returns the records that are needed for inputs that are not the latest ones of their clusters.
+// missing returns the records needed for inputs that differ from their cluster's latest entry.
 func (l *Ledger) missing(revision int64, wanted map[string]variants.Inputs) []valuesRecord {
 	var records []valuesRecord
 	size, groups := maxRecordBytes, map[string]int{}
@@ -178,19 +179,19 @@ func (s Store) ReadLedger(ctx context.Context, app *corev1alpha1.Application, no
 		return nil, fmt.Errorf("listing the cluster values of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	slices.SortFunc(list.Items, func(a, b appsv1.ControllerRevision) int { return cmp.Compare(a.Revision, b.Revision) })
-	read := &Ledger{records: map[int64]*storedRecord{}, latest: map[clusterAt]Entry{}}
+	ledger := &Ledger{records: map[int64]*storedRecord{}, latest: map[clusterAt]Entry{}}
 	for _, item := range list.Items {
 		var record valuesRecord
 		if err := json.Unmarshal(item.Data.Raw, &record); err != nil {
 			return nil, fmt.Errorf("decoding ControllerRevision %s/%s: %w", item.Namespace, item.Name, err)
 		}
-		read.add(item.Revision, record, now)
+		ledger.add(item.Revision, record, now)
 	}
-	return read, nil
+	return ledger, nil
 }
 
 // Record stores the inputs of clusters that are new for a revision, and returns the entries of all of them. After an error, read the
-// ledger again: a record may have been created all the same.
+// ledger again: a record may have been created anyway.
 func (s Store) Record(
 	ctx context.Context, app *corev1alpha1.Application, stored *Ledger, revision int64, wanted map[string]variants.Inputs, now time.Time,
 ) (map[string]Entry, error) {
@@ -213,8 +214,8 @@ func (s Store) Record(
 func (s Store) PruneRecords(
 	ctx context.Context, app *corev1alpha1.Application, stored *Ledger, works rollout.Works, now time.Time,
 ) (deleted bool, err error) {
-	for _, there := range works {
-		for _, work := range there {
+	for _, clusterWorks := range works {
+		for _, work := range clusterWorks {
 			if found, _, isKnown := stored.Of(work); isKnown {
 				stored.records[found.record].used = now
 			}

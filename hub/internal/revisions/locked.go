@@ -19,8 +19,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// KeepSnapshot stores the content that lock is about, unless an existing lock has it, and names it in lock. It is named by owner and
-// content, so that making it twice makes it once.
+// KeepSnapshot stores the locked content, unless an existing lock already has it, and sets its name in lock. The name
+// is derived from the owner and the content, so the call is idempotent.
 func (s Store) KeepSnapshot(
 	ctx context.Context, app *corev1alpha1.Application, existing []corev1alpha1.DefinitionLock, lock *corev1alpha1.DefinitionLock, snapshot any,
 ) error {

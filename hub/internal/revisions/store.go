@@ -1,5 +1,3 @@
-// Package revisions stores the history of an Application in ControllerRevisions: its revisions (store.go), the definitions that these have
-// locked (locked.go), and the values that clusters had for each revision (ledger.go).
 package revisions
 
 import (
@@ -39,7 +37,7 @@ type Store struct {
 // Getter reads one object from the hub.
 type Getter func(ctx context.Context, key client.ObjectKey, object client.Object) error
 
-// List lists the revisions of an Application that are kept, the oldest first.
+// List returns the stored revisions of an Application, oldest first.
 func List(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Application) ([]appsv1.ControllerRevision, error) {
 	list := &appsv1.ControllerRevisionList{}
 	err := hubReader.List(ctx, list, client.InNamespace(app.Namespace),
@@ -51,16 +49,16 @@ func List(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Applic
 	return list.Items, nil
 }
 
-// Decode decodes what a revision holds.
-func Decode(of *appsv1.ControllerRevision) (*corev1alpha1.ApplicationRevision, error) {
+// Decode returns the ApplicationRevision in a ControllerRevision.
+func Decode(revision *appsv1.ControllerRevision) (*corev1alpha1.ApplicationRevision, error) {
 	content := &corev1alpha1.ApplicationRevision{}
-	if err := json.Unmarshal(of.Data.Raw, content); err != nil {
-		return nil, fmt.Errorf("decoding ControllerRevision %s/%s: %w", of.Namespace, of.Name, err)
+	if err := json.Unmarshal(revision.Data.Raw, content); err != nil {
+		return nil, fmt.Errorf("decoding ControllerRevision %s/%s: %w", revision.Namespace, revision.Name, err)
 	}
 	return content, nil
 }
 
-// Get reads what an Application was at one of its revisions, or returns nil if that is not kept.
+// Get returns one revision of an Application, or nil if it is not stored.
 func Get(ctx context.Context, get Getter, app *corev1alpha1.Application, number int64) (*corev1alpha1.ApplicationRevision, error) {
 	revision := &appsv1.ControllerRevision{}
 	key := types.NamespacedName{Namespace: app.Namespace, Name: revisionName(app, number)}
@@ -88,11 +86,11 @@ func (s Store) Keep(ctx context.Context, app *corev1alpha1.Application, content 
 		return 0, fmt.Errorf("encoding the components of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	hash := fmt.Sprintf("%x", sha256.Sum256(raw))
-	kept, err := List(ctx, s.HubClient, app)
+	stored, err := List(ctx, s.HubClient, app)
 	if err != nil {
 		return 0, err
 	}
-	for _, revision := range kept {
+	for _, revision := range stored {
 		if revision.Revision >= last && revision.Annotations[contentAnnotation] == hash {
 			return revision.Revision, nil
 		}
@@ -101,10 +99,11 @@ func (s Store) Keep(ctx context.Context, app *corev1alpha1.Application, content 
 	return last + 1, s.createRevision(ctx, app, last+1, raw, hash)
 }
 
-// revisionName is another one for an Application that is made anew under the same name, since it may meet the revisions of the former one.
+// revisionName includes a hash of the UID, so that a recreated Application does not collide with leftover revisions of
+// its predecessor.
 func revisionName(app *corev1alpha1.Application, number int64) string {
-	life := sha256.Sum256([]byte(app.UID))
-	return fmt.Sprintf("%s-%x-%d", app.Name, life[:5], number)
+	uidHash := sha256.Sum256([]byte(app.UID))
+	return fmt.Sprintf("%s-%x-%d", app.Name, uidHash[:5], number)
 }
 
 func (s Store) createRevision(ctx context.Context, app *corev1alpha1.Application, number int64, raw []byte, hash string) error {
@@ -119,7 +118,7 @@ func (s Store) createRevision(ctx context.Context, app *corev1alpha1.Application
 	}
 	err := s.HubClient.Create(ctx, revision)
 	if apierrors.IsAlreadyExists(err) {
-		// The cache may not have heard of our own creation yet.
+		// The cache may lack a revision that an earlier reconcile created.
 		err = s.HubReader.Get(ctx, client.ObjectKeyFromObject(revision), revision)
 		if err == nil && revision.Annotations[contentAnnotation] != hash {
 			err = apierrors.NewConflict(appsv1.Resource("controllerrevisions"), revision.Name, fmt.Errorf("it holds another revision"))
@@ -136,10 +135,10 @@ func Names(revision *appsv1.ControllerRevision) []string {
 	return []string{revision.Name, valuesOf(revision.Labels[NumberLabel])}
 }
 
-// valuesOf stands for all records of a revision's cluster values, among the names of ControllerRevisions.
+// valuesOf returns the key that represents all cluster value records of a revision in Prune's used set.
 func valuesOf(revision string) string { return "values of " + revision }
 
-// Prune deletes the ControllerRevisions of an Application that are not used. One that the cache has not heard of is dropped next time.
+// Prune deletes the unused ControllerRevisions of an Application. Any that are not cached yet are deleted next time.
 func (s Store) Prune(ctx context.Context, app *corev1alpha1.Application, used sets.Set[string]) error {
 	list := &appsv1.ControllerRevisionList{}
 	err := s.HubClient.List(ctx, list, client.InNamespace(app.Namespace), client.MatchingLabels{UIDLabel: string(app.UID)})
