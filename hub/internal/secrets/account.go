@@ -37,11 +37,11 @@ func (r *reconciler) verifyAccounts(ctx context.Context, secret types.Namespaced
 
 // verifyAccount requires a Component that the hub has signed for the work's cluster, with this account and this Secret.
 func verifyAccount(work *workv1.ManifestWork, secret types.NamespacedName, account string, ring *sign.Ring) error {
-	shown := &corev1alpha1.Component{}
-	if manifests := work.Spec.Workload.Manifests; len(manifests) == 0 || json.Unmarshal(manifests[0].Raw, shown) != nil || shown.Spec.Signed == nil {
+	component := &corev1alpha1.Component{}
+	if manifests := work.Spec.Workload.Manifests; len(manifests) == 0 || json.Unmarshal(manifests[0].Raw, component) != nil || component.Spec.Signed == nil {
 		return errors.New("it does not carry a signed Component")
 	}
-	statement, err := trustedKeys(ring).Verify(shown.Spec.Signed, sign.Subject{Cluster: work.Namespace, Kind: "Component", Namespace: secret.Namespace, Name: shown.Name})
+	statement, err := trustedKeys(ring).Verify(component.Spec.Signed, sign.Subject{Cluster: work.Namespace, Kind: "Component", Namespace: secret.Namespace, Name: component.Name})
 	if err != nil {
 		return err
 	}

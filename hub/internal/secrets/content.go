@@ -81,7 +81,7 @@ func newContent(key types.NamespacedName, applications string, spec corev1alpha1
 	return content.Requiring(capability.Secrets), nil
 }
 
-// isCurrent tells, without encrypting anything, whether the carrier has what newDelivery would write.
+// isCurrent reports, without encrypting anything, whether the carrier has what newDelivery would write.
 func isCurrent(source *corev1.Secret, p plan, epoch string) bool {
 	if p.carrier == nil || dispatch.SigningEpochOf(p.carrier) != epoch {
 		return false
@@ -90,8 +90,8 @@ func isCurrent(source *corev1.Secret, p plan, epoch string) bool {
 	if err != nil {
 		return false // newDelivery reports it
 	}
-	shown, err := dispatch.NewContent(object, resource)
-	return err == nil && shown.Is(p.carrier.Annotations[dispatch.ContentHashAnnotation])
+	desired, err := dispatch.NewContent(object, resource)
+	return err == nil && desired.Is(p.carrier.Annotations[dispatch.ContentHashAnnotation])
 }
 
 func newDelivery(source *corev1.Secret, p plan) (dispatch.Delivery, error) {
@@ -107,15 +107,15 @@ func newDelivery(source *corev1.Secret, p plan) (dispatch.Delivery, error) {
 // verifiedContent recovers content from the manifest of a carrier, to sign it again without the plain text. It accepts only what a
 // trusted key has signed for this Secret. The ciphertext is bound to its cluster, so the statement's cluster needs no check.
 func verifiedContent(manifest *unstructured.Unstructured, key types.NamespacedName, ring *sign.Ring) (*dispatch.Content, error) {
-	shown := &corev1alpha1.EncryptedSecret{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(manifest.Object, shown); err != nil || shown.Spec.Signed == nil {
+	unverified := &corev1alpha1.EncryptedSecret{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(manifest.Object, unverified); err != nil || unverified.Spec.Signed == nil {
 		return nil, errors.New("it does not carry a signed " + kind + ": delete it")
 	}
-	claimed, err := sign.Unverified(shown.Spec.Signed)
+	claimed, err := sign.Unverified(unverified.Spec.Signed)
 	if err != nil {
 		return nil, err
 	}
-	statement, err := trustedKeys(ring).Verify(shown.Spec.Signed, sign.Subject{Cluster: claimed.Cluster, Kind: kind, Namespace: key.Namespace, Name: key.Name})
+	statement, err := trustedKeys(ring).Verify(unverified.Spec.Signed, sign.Subject{Cluster: claimed.Cluster, Kind: kind, Namespace: key.Namespace, Name: key.Name})
 	if err != nil {
 		return nil, fmt.Errorf("%w: create Secret %s on the hub again, or remove it from spec.secrets", err, key)
 	}
@@ -123,7 +123,7 @@ func verifiedContent(manifest *unstructured.Unstructured, key types.NamespacedNa
 	if err := statement.DecodeSpec(&spec); err != nil {
 		return nil, err
 	}
-	return newContent(key, shown.Annotations[applicationsAnnotation], spec)
+	return newContent(key, unverified.Annotations[applicationsAnnotation], spec)
 }
 
 func trustedKeys(ring *sign.Ring) *sign.KeySet {

@@ -1,5 +1,3 @@
-// Package secrets delivers the Secrets that Applications list. Each Secret has one ManifestWork for each cluster that needs it,
-// whichever Applications do. Its value is outside of revisions and rollouts, so a rotation reaches all clusters at once.
 package secrets
 
 import (
@@ -28,7 +26,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// forbiddenRecheck is how often a Secret is tried that the hub must not read. The hub cannot watch RoleBindings.
+// forbiddenRecheck is the retry interval for a Secret that the hub may not read. The hub cannot watch RoleBindings.
 const forbiddenRecheck = 5 * time.Second
 
 // reconciler reconciles one Secret of the hub, which need not exist.
@@ -43,15 +41,15 @@ type reconciler struct {
 	reports    *Reports
 }
 
-// Reconcile brings a Secret to the clusters that need it, and removes it from the others.
+// Reconcile delivers a Secret to the clusters that need it, and removes it from the others.
 func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	key := request.NamespacedName
-	// 1. Who needs it, and who has it.
+	// 1. Find the clusters that need or have the Secret.
 	state, err := r.observe(ctx, key)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	// 2. The Secret itself. Clusters keep what they have while it cannot be read.
+	// 2. Read the Secret. Clusters keep their copy while it is unreadable.
 	source, unusable, readErr := r.read(ctx, key, len(state.listers) > 0)
 	// 3. Deliver and withdraw.
 	plans := decide(state)
@@ -65,7 +63,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		}
 		return err
 	})
-	// 4. Works that were only kept must still follow the signing key.
+	// 4. Re-sign retained works after a change of the signing key.
 	failure = errors.Join(readErr, failure, r.dispatcher.Resign(ctx, ownerOf(key), func(object *unstructured.Unstructured) (*dispatch.Content, error) {
 		return verifiedContent(object, key, r.ring())
 	}))
@@ -119,7 +117,7 @@ func (r *reconciler) observe(ctx context.Context, key types.NamespacedName) (sta
 	return found, nil
 }
 
-// isUnsettled tells whether an Application may still need a Secret that its Components on a cluster no longer list.
+// isUnsettled reports whether an Application may still need a Secret that its Components on a cluster no longer list.
 func (r *reconciler) isUnsettled(ctx context.Context, key types.NamespacedName, cluster string) (bool, error) {
 	works, err := r.works(ctx, client.InNamespace(cluster), client.MatchingFields{applicationIndex: key.String()})
 	if err != nil {

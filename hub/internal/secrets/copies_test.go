@@ -9,7 +9,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestACopyIsWrittenOnlyAsTheAccountsThatAskForIt(t *testing.T) {
+func TestCopiesUseRequestingAccounts(t *testing.T) {
 	dev := sets.New("dev")
 	plans := decide(state{
 		listers: map[string]lister{

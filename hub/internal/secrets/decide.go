@@ -18,7 +18,7 @@ import (
 // applicationsAnnotation, on a carrier and its EncryptedSecret, has the Applications that use the Secret there, separated by commas.
 const applicationsAnnotation = "core.wheelwright.dev/applications"
 
-// state is what is known of one Secret, other than its content.
+// state is the observed state of one Secret, without its content.
 type state struct {
 	// listers are the Applications that list it in their spec, by name.
 	listers map[string]lister
@@ -56,7 +56,7 @@ type plan struct {
 	withdraw bool
 	// receivers are the Applications for which the current value is sent. Without any, the cluster only keeps what it has.
 	receivers []string
-	// applications also has those for which it is only kept.
+	// applications also includes the Applications for which the Secret is only retained.
 	applications []string
 	accounts     []string
 	restart      bool
@@ -85,14 +85,14 @@ func (s *state) add(work *workv1.ManifestWork) {
 	s.users[work.Namespace] = append(s.users[work.Namespace], user{owner.Name, use.ServiceAccountName, !work.DeletionTimestamp.IsZero(), work})
 }
 
-// formerUsers are the Applications that a cluster's carrier was written for, and that no longer list the Secret there.
+// formerUsers returns the Applications that a cluster's carrier was written for, and that no longer list the Secret there.
 func (s *state) formerUsers(cluster string) []string {
 	return slices.DeleteFunc(applicationsOf(s.carriers[cluster]), func(app string) bool {
 		return slices.ContainsFunc(s.users[cluster], func(u user) bool { return u.application == app })
 	})
 }
 
-// mayRollBack tells whether the hub may yet return an Application to an earlier revision. The Secrets of that revision must stay until
+// mayRollBack reports whether the hub may yet return an Application to an earlier revision. The Secrets of that revision must stay until
 // then, since only those of the spec can be sent again.
 func mayRollBack(app *corev1alpha1.Application) bool {
 	rolled := app.Status.Rollout
@@ -128,7 +128,7 @@ func decide(s state) []plan {
 	return plans
 }
 
-// isExpected tells whether an Application that lists the Secret is yet to arrive on a cluster, such as the successor of a renamed one.
+// isExpected reports whether an Application that lists the Secret is yet to arrive on a cluster, such as the successor of a renamed one.
 func (s *state) isExpected(cluster string) bool {
 	for _, app := range s.listers {
 		if app.selects.Has(cluster) && !app.leaving {

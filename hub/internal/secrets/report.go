@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// messageDelay batches status updates that only count clusters differently.
+// messageDelay batches status updates that only change a cluster count.
 const messageDelay = time.Second
 
 // finding is why a Secret is not current. The zero value means that it is.
@@ -114,7 +114,7 @@ func (r *Reports) worst(app *corev1alpha1.Application) (finding, bool) {
 	return worst, true
 }
 
-// Report sets the condition SecretsSynced in the next status of an Application. A problem that does not pass by itself also becomes
+// Report sets the condition SecretsSynced in the next status of an Application. A problem that does not resolve itself also becomes
 // the reason of Ready, unless the spec was rejected.
 func (r *Reports) Report(app *corev1alpha1.Application, next *corev1alpha1.ApplicationStatus) {
 	if len(app.Spec.Secrets) == 0 || app.Spec.Retirement != nil {
@@ -135,7 +135,7 @@ func (r *Reports) Report(app *corev1alpha1.Application, next *corev1alpha1.Appli
 	}
 	ready := metav1.Condition{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: synced.Reason, Message: synced.Message, ObservedGeneration: app.Generation}
 	meta.SetStatusCondition(&next.Conditions, ready)
-	// The components may have made Ready true in between, which is no transition.
+	// The components may have made Ready true in between, which is not a transition.
 	if before := meta.FindStatusCondition(app.Status.Conditions, condition.Ready); before != nil && before.Status == metav1.ConditionFalse {
 		meta.FindStatusCondition(next.Conditions, condition.Ready).LastTransitionTime = before.LastTransitionTime
 	}

@@ -58,7 +58,7 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-func TestADroppedSecretStaysWhileItsRevisionMayReturn(t *testing.T) {
+func TestMayRollBack(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*corev1alpha1.Application)
 		want   bool
@@ -94,7 +94,7 @@ func packed(t *testing.T, ring *sign.Ring, value []byte) (*corev1.Secret, plan) 
 	return secret, p
 }
 
-func TestAWorkIsWrittenOnlyWhenItsInputsChange(t *testing.T) {
+func TestIsCurrent(t *testing.T) {
 	ring := sign.NewRing()
 	secret, p := packed(t, ring, []byte("hunter2"))
 	if !isCurrent(secret, p, ring.SigningEpoch()) || isCurrent(secret, p, ring.NextEpoch().SigningEpoch()) {
@@ -119,7 +119,7 @@ func TestAWorkIsWrittenOnlyWhenItsInputsChange(t *testing.T) {
 	}
 }
 
-func TestTheLargestSecretFitsIntoAWork(t *testing.T) {
+func TestLargestSecretFitsInWork(t *testing.T) {
 	value := make([]byte, encryption.MaxBytes-100)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(value)
 	secret, p := packed(t, sign.NewRing(), value)
@@ -132,7 +132,7 @@ func TestTheLargestSecretFitsIntoAWork(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatTheHubSignedIsSignedAgain(t *testing.T) {
+func TestResignRequiresTrustedSignature(t *testing.T) {
 	ring := sign.NewRing()
 	_, p := packed(t, ring, []byte("hunter2"))
 	manifest := &unstructured.Unstructured{}
@@ -149,7 +149,7 @@ func TestOnlyWhatTheHubSignedIsSignedAgain(t *testing.T) {
 	}
 }
 
-func TestAWorkListsTheSecretsOfItsCurrentRevision(t *testing.T) {
+func TestSecretUseFollowsCurrentRevision(t *testing.T) {
 	component := &unstructured.Unstructured{Object: map[string]any{
 		"kind": "Component", "metadata": map[string]any{"name": "a"}, "spec": map[string]any{"secrets": []any{"db", "registry"}, "serviceAccountName": "deployer"},
 	}}
@@ -162,11 +162,11 @@ func TestAWorkListsTheSecretsOfItsCurrentRevision(t *testing.T) {
 	}
 	testkit.Must(t, unstructured.SetNestedField(work.Object, "next", "metadata", "annotations", dispatch.RevisionAnnotation))
 	if use, ever := dispatch.SecretUseOf(work); !ever || use.Names != nil {
-		t.Errorf("a later revision without Secrets gives %+v, %t", use, ever)
+		t.Errorf("a later revision without Secrets: got %+v, %t", use, ever)
 	}
 }
 
-func TestAMissingKeyClaimIsReportedToTheApplicationsOfThatCluster(t *testing.T) {
+func TestMissingKeyClaimIsReported(t *testing.T) {
 	plans := []plan{{cluster: "dev", receivers: []string{"a", "b"}}, {cluster: "prod", receivers: []string{"a"}}}
 	noKey, err := (&reconciler{}).deliver(t.Context(), &corev1.Secret{}, plans[1])
 	testkit.Must(t, err)
@@ -195,7 +195,7 @@ func TestAMissingKeyClaimIsReportedToTheApplicationsOfThatCluster(t *testing.T) 
 	}
 }
 
-func TestAnAccountIsTakenOnlyFromTheApplicationOrASignedComponent(t *testing.T) {
+func TestAccountVerification(t *testing.T) {
 	ring, scheme := sign.NewRing(), runtime.NewScheme()
 	testkit.Must(t, workv1.Install(scheme))
 	secret, _ := packed(t, ring, nil)

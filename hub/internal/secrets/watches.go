@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/objectwatch"
 )
 
-// rewatchDelay keeps a watch that ends at once from looping.
+// rewatchDelay prevents a hot loop if a watch closes immediately.
 const rewatchDelay = time.Second
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
