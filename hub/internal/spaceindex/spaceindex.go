@@ -1,5 +1,5 @@
-// Package spaceindex finds the Spaces of a package in the manager's cache. Every revision causes an event at startup, so listing the
-// namespace for each would take quadratic time.
+// Package spaceindex finds the Spaces of a package in the manager's cache: New adds the index, and Index.Of queries it.
+// Every revision causes an event at startup, so listing the namespace for each would take quadratic time.
 package spaceindex
 
 import (
@@ -23,8 +23,8 @@ type Index struct {
 func New(indexer client.FieldIndexer, cache client.Reader, controller string) (Index, error) {
 	index := Index{cache: cache, field: controller + "/spec.package"}
 	err := indexer.IndexField(context.Background(), &changev1alpha1.Space{}, index.field, func(object client.Object) []string {
-		of := object.(*changev1alpha1.Space).Spec.Package
-		return []string{key(of.Repository, of.Name)}
+		pkg := object.(*changev1alpha1.Space).Spec.Package
+		return []string{key(pkg.Repository, pkg.Name)}
 	})
 	if err != nil {
 		return Index{}, fmt.Errorf("indexing Spaces by package for the %s controller: %w", controller, err)

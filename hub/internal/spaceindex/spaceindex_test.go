@@ -23,7 +23,7 @@ func (i indexer) IndexField(_ context.Context, object client.Object, field strin
 	return nil
 }
 
-func TestEachControllerFindsOnlyTheSpacesOfAPackage(t *testing.T) {
+func TestIndexFindsSpacesOfPackage(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := changev1alpha1.AddToScheme(scheme); err != nil {
 		t.Fatal(err)
