@@ -1,6 +1,3 @@
-// Package definition is what the hub and the spokes agree a definition to be: a named set of CUE files on an API line,
-// told apart by a hash of its content. It is pure; where a definition comes from (an object, a snapshot in a Component,
-// a directory on disk) makes no difference to what it is.
 package definition
 
 import (
@@ -11,19 +8,19 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// DefaultAPIVersion is the API line of a definition that names none.
+// DefaultAPIVersion is the default API line of a definition.
 const DefaultAPIVersion = "v1"
 
-// testSuffix marks files that test a definition. They are no part of what is rendered.
+// testSuffix marks a definition's test files, which are not rendered.
 const testSuffix = "_test.cue"
 
 // Definition is a component definition, wherever it was read from.
 type Definition struct {
-	// Name of the definition, as places in error messages show it.
+	// Name of the definition, as shown in error positions.
 	Name string
 	// APIVersion is the definition's own API line, such as v1.
 	APIVersion string
-	// Version names the content for people. It decides nothing.
+	// Version is informational only.
 	Version string
 	// Files holds the CUE files by name.
 	Files map[string]string
@@ -34,7 +31,7 @@ func FromObject(object *corev1alpha1.ComponentDefinition) Definition {
 	return fromContent(object.Name, object.Spec.DefinitionContent)
 }
 
-// FromOwn reads the definition that an Application has of its own.
+// FromOwn reads a definition that is inlined in an Application.
 func FromOwn(own corev1alpha1.OwnDefinition) Definition {
 	return fromContent(own.Name, own.DefinitionContent)
 }
@@ -49,17 +46,17 @@ func FromSnapshot(snapshot *corev1alpha1.DefinitionSnapshot) Definition {
 	return fromContent(snapshot.Name, snapshot.DefinitionContent)
 }
 
-// Snapshot is the definition as the hub sends it along with a Component. It shares no memory with d.
+// Snapshot returns a deep copy of d for the hub to send with a Component.
 func (d Definition) Snapshot() *corev1alpha1.DefinitionSnapshot {
 	return &corev1alpha1.DefinitionSnapshot{Name: d.Name, DefinitionContent: d.Content()}
 }
 
-// ComponentSnapshot is the definition as the hub sends it along for components of a type that another definition makes.
+// ComponentSnapshot is like Snapshot, for the definition of a nested component type.
 func (d Definition) ComponentSnapshot(typ string) corev1alpha1.ComponentSnapshot {
 	return corev1alpha1.ComponentSnapshot{Type: typ, Name: d.Name, DefinitionContent: d.Content()}
 }
 
-// Content is the definition without its name, as API objects hold it. It shares no memory with d.
+// Content returns a deep copy of d without its name, as stored in API objects.
 func (d Definition) Content() corev1alpha1.DefinitionContent {
 	return corev1alpha1.DefinitionContent{Files: maps.Clone(d.Files), APIVersion: d.APIVersion, Version: d.Version}
 }

@@ -23,7 +23,7 @@ func TestHash(t *testing.T) {
 		"version": with(func(d *Definition) { d.Version = "2.0.0" }),
 	} {
 		if same.Hash() != base.Hash() {
-			t.Errorf("the %s is no content, but changes the hash", name)
+			t.Errorf("the %s is not content, but changes the hash", name)
 		}
 	}
 	for name, other := range map[string]Definition{
@@ -37,7 +37,7 @@ func TestHash(t *testing.T) {
 			t.Errorf("the %s does not change the hash", name)
 		}
 	}
-	// The hub locks definitions by this value: it must stay what it is for as long as its prefix does.
+	// The hub locks definitions by this hash, so it must not change without a new prefix.
 	if got, want := base.Hash(), "d1-a1e4e50afa2b24d2b2b662ec7eab5ce2"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -88,17 +88,17 @@ func TestFromDirectory(t *testing.T) {
 	}
 }
 
-func TestDefinitionsSayTheirAPILine(t *testing.T) {
+func TestAPILineFromDirectory(t *testing.T) {
 	cue := &fstest.MapFile{Data: []byte("outputs: []")}
 	files := fstest.MapFS{
 		"component/plain/a.cue": cue, "component/web-v2/a.cue": cue, "component/web-v2beta1/a.cue": cue, "component/web-v0/a.cue": cue,
-		"component/said/a.cue": cue, "component/said/definition.yaml": {Data: []byte("apiVersion: v3\nversion: 1.4.2\n")},
+		"component/explicit/a.cue": cue, "component/explicit/definition.yaml": {Data: []byte("apiVersion: v3\nversion: 1.4.2\n")},
 		"component/other-v2/a.cue": cue, "component/other-v2/definition.yaml": {Data: []byte("apiVersion: v3\n")},
 		"component/version-v2/a.cue": cue, "component/version-v2/definition.yaml": {Data: []byte("version: x\n")},
 		"component/empty/a.cue": cue, "component/empty/definition.yaml": {Data: []byte("# nothing\n")},
 	}
 	for name, want := range map[string]string{
-		"plain": "v1", "web-v2": "v2", "web-v2beta1": "v2beta1", "web-v0": "v1", "said": "v3 1.4.2", "other-v2": "v3", "version-v2": "v2 x", "empty": "v1",
+		"plain": "v1", "web-v2": "v2", "web-v2beta1": "v2beta1", "web-v0": "v1", "explicit": "v3 1.4.2", "other-v2": "v3", "version-v2": "v2 x", "empty": "v1",
 	} {
 		got, err := FromDirectory(files, "component/"+name)
 		if err != nil || strings.TrimSpace(got.APIVersion+" "+got.Version) != want {
@@ -107,7 +107,7 @@ func TestDefinitionsSayTheirAPILine(t *testing.T) {
 	}
 }
 
-func TestMetadataIsRefusedWhereItIsWrong(t *testing.T) {
+func TestInvalidMetadata(t *testing.T) {
 	for content, want := range map[string]string{
 		"apiVersion: 2":      `d/definition.yaml: apiVersion "2" is not an API line: use one such as v1 or v2beta1`,
 		"apiVersion: ''":     `apiVersion "" is not an API line`,

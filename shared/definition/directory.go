@@ -7,23 +7,21 @@ import (
 	"strings"
 )
 
-// FromDirectory reads the definition whose CUE files lie in dir, as in component/webservice/*.cue; the directory's name is
-// the definition's. Its API line and version are those of MetadataFile, if there is one. Test files (*_test.cue),
-// sub-directories and other files are left out. It fails when a file cannot be read, when there is no CUE file at all, and
-// when MetadataFile says what is a trait's alone.
+// FromDirectory reads the definition in dir, such as component/webservice/*.cue, and names it after the directory. The
+// API line and version come from the optional MetadataFile. Test files (*_test.cue), subdirectories and other files are
+// ignored. It fails if a file is unreadable, there is no CUE file, or MetadataFile has trait-only fields.
 func FromDirectory(files fs.FS, dir string) (Definition, error) {
-	found, err := TraitFromDirectory(files, dir)
+	trait, err := TraitFromDirectory(files, dir)
 	if err != nil {
 		return Definition{}, err
 	}
-	if found.Phase != "" || len(found.AppliesTo) > 0 {
+	if trait.Phase != "" || len(trait.AppliesTo) > 0 {
 		return Definition{}, fmt.Errorf("%s has phase or appliesTo, which only traits can have", path.Join(dir, MetadataFile))
 	}
-	return found.Definition, nil
+	return trait.Definition, nil
 }
 
-// TraitFromDirectory reads the definition of a trait as FromDirectory does, with the phase and the component types that
-// MetadataFile says.
+// TraitFromDirectory is like FromDirectory, but also reads the phase and component types from MetadataFile.
 func TraitFromDirectory(files fs.FS, dir string) (Trait, error) {
 	entries, err := fs.ReadDir(files, dir)
 	if err != nil {
@@ -44,12 +42,12 @@ func TraitFromDirectory(files fs.FS, dir string) (Trait, error) {
 	if len(sources) == 0 {
 		return Trait{}, fmt.Errorf("directory %s contains no definition: it has no .cue file except tests", dir)
 	}
-	said, err := readMetadata(files, dir)
+	meta, err := readMetadata(files, dir)
 	if err != nil {
 		return Trait{}, err
 	}
 	return Trait{
-		Definition: Definition{Name: path.Base(dir), APIVersion: said.APIVersion, Version: said.Version, Files: sources},
-		Phase:      said.Phase, AppliesTo: said.AppliesTo,
+		Definition: Definition{Name: path.Base(dir), APIVersion: meta.APIVersion, Version: meta.Version, Files: sources},
+		Phase:      meta.Phase, AppliesTo: meta.AppliesTo,
 	}, nil
 }

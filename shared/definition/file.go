@@ -6,8 +6,8 @@ import (
 	"path"
 )
 
-// FromFile reads the definition of a name that is one CUE file, as in component/webservice.cue. Its API line is the one
-// behind the name, as in webservice-v2, and otherwise DefaultAPIVersion.
+// FromFile reads a single-file definition, such as component/webservice.cue. Its API line is the suffix of the name, as
+// in webservice-v2, or DefaultAPIVersion.
 func FromFile(files fs.FS, file, name string) (Definition, error) {
 	source, err := ReadFile(files, file)
 	if err != nil {

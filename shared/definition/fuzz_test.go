@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-// Any text as the type of a component: what is read is written the same again, and names an object that there can be.
+// FuzzReference checks that every accepted type round-trips and yields a valid object name.
 func FuzzReference(f *testing.F) {
 	for _, typ := range []string{"webservice", "v1/webservice", "v2beta1/a.b", "", "/", "v1/", "v0/a", "a/b", "-", "A", "v1/v1/a"} {
 		f.Add(typ)
@@ -21,39 +21,39 @@ func FuzzReference(f *testing.F) {
 			return
 		}
 		if reference.String() != typ {
-			t.Errorf("%q is written %q", typ, reference.String())
+			t.Errorf("%q is formatted as %q", typ, reference.String())
 		}
-		if wrong := validation.IsDNS1123Subdomain(reference.ObjectName()); len(wrong) > 0 {
-			t.Errorf("%q is the object %q, of which there can be none: %v", typ, reference.ObjectName(), wrong)
+		if errs := validation.IsDNS1123Subdomain(reference.ObjectName()); len(errs) > 0 {
+			t.Errorf("%q has the invalid object name %q: %v", typ, reference.ObjectName(), errs)
 		}
 	})
 }
 
-// Any content: the hash is stable, sees every change, and is that of what travels.
+// FuzzHash checks that the hash survives a snapshot round trip and detects changes.
 func FuzzHash(f *testing.F) {
 	f.Add("a.cue", "x: 1", "b.cue", "y: 2")
 	f.Add("a.cue", "", "a_test.cue", "")
 	f.Add("", "", "", "")
 	f.Fuzz(func(t *testing.T, nameA, textA, nameB, textB string) {
-		one := Definition{Name: "a", APIVersion: DefaultAPIVersion, Files: map[string]string{nameA: textA, nameB: textB}}
-		travelled := FromSnapshot(one.Snapshot())
-		delete(one.Files, testOnly(nameA))
-		delete(one.Files, testOnly(nameB))
-		if travelled.Hash() != one.Hash() {
-			t.Error("the hash changes on the way")
+		original := Definition{Name: "a", APIVersion: DefaultAPIVersion, Files: map[string]string{nameA: textA, nameB: textB}}
+		restored := FromSnapshot(original.Snapshot())
+		delete(original.Files, testOnly(nameA))
+		delete(original.Files, testOnly(nameB))
+		if restored.Hash() != original.Hash() {
+			t.Error("the hash changed in the round trip")
 		}
-		changed := travelled.Snapshot()
+		changed := restored.Snapshot()
 		changed.Files["another.cue"] = changed.Files["another.cue"] + " "
-		if FromSnapshot(changed).Hash() == one.Hash() {
-			t.Error("a change is not seen")
+		if FromSnapshot(changed).Hash() == original.Hash() {
+			t.Error("a change did not affect the hash")
 		}
-		if _, ok := one.Files["another.cue"]; ok != (nameA == "another.cue" || nameB == "another.cue") {
+		if _, ok := original.Files["another.cue"]; ok != (nameA == "another.cue" || nameB == "another.cue") {
 			t.Error("a snapshot shares memory with its definition")
 		}
 	})
 }
 
-// testOnly is name where it names a test of a definition, which does not travel, and otherwise no file's.
+// testOnly returns name if it is a test file, which snapshots drop, and a placeholder otherwise.
 func testOnly(name string) string {
 	if strings.HasSuffix(name, testSuffix) {
 		return name

@@ -7,12 +7,11 @@ import (
 	"hash"
 )
 
-// hashVersion starts every hash, so that a later way of hashing can never be mistaken for a change of content.
+// hashVersion prefixes every hash, so that a change of algorithm is not mistaken for a change of content.
 const hashVersion = "d1-"
 
-// Hash tells contents apart: files and API line. The name is not part of it, so that two names for one content are seen
-// to be the same, nor is the version, which is for people. The result is stable across releases for as long as its
-// prefix is.
+// Hash returns a digest of the files and the API line. It excludes the name and the informational version. Hashes with
+// the same prefix are stable across releases.
 func (d Definition) Hash() string {
 	sum := sha256.New()
 	writeString(sum, d.APIVersion)
@@ -23,7 +22,7 @@ func (d Definition) Hash() string {
 	return hashVersion + hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// writeString adds the length first, so that no two lists of strings feed the same bytes.
+// writeString writes s with a length prefix, which makes the encoding unambiguous.
 func writeString(sum hash.Hash, s string) {
 	var length [8]byte
 	binary.BigEndian.PutUint64(length[:], uint64(len(s)))

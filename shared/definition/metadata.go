@@ -9,8 +9,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// MetadataFile may lie beside the CUE files of a definition that is a folder. It says what the definition's object holds
-// beside them: apiVersion and version, and of a trait phase and appliesTo.
+// MetadataFile is an optional file in a definition's directory. It sets apiVersion and version, and for traits phase
+// and appliesTo.
 const MetadataFile = "definition.yaml"
 
 type metadata struct {
@@ -20,27 +20,27 @@ type metadata struct {
 	AppliesTo  []string `json:"appliesTo"`
 }
 
-// readMetadata reads the metadata of the definition in dir. Where nothing says its API line, the line is the one behind the
-// directory's name, as in webservice-v2, and otherwise DefaultAPIVersion.
+// readMetadata reads the metadata of the definition in dir. The API line defaults to the suffix of the directory name,
+// as in webservice-v2, and then to DefaultAPIVersion.
 func readMetadata(files fs.FS, dir string) (metadata, error) {
-	said := metadata{APIVersion: lineInName(path.Base(dir))}
-	place := path.Join(dir, MetadataFile)
-	content, err := ReadFile(files, place)
+	meta := metadata{APIVersion: lineInName(path.Base(dir))}
+	file := path.Join(dir, MetadataFile)
+	content, err := ReadFile(files, file)
 	if errors.Is(err, fs.ErrNotExist) {
-		return said, nil
+		return meta, nil
 	}
 	if err != nil {
-		return said, fmt.Errorf("reading %s: %w", place, err)
+		return meta, fmt.Errorf("reading %s: %w", file, err)
 	}
-	if err := yaml.UnmarshalStrict(content, &said); err != nil {
-		return said, fmt.Errorf("%s can have apiVersion, version, phase and appliesTo: %w", place, err)
+	if err := yaml.UnmarshalStrict(content, &meta); err != nil {
+		return meta, fmt.Errorf("%s can have apiVersion, version, phase and appliesTo: %w", file, err)
 	}
-	if !linePattern.MatchString(said.APIVersion) {
-		return said, fmt.Errorf("%s: apiVersion %q is not an API line: use one such as v1 or v2beta1", place, said.APIVersion)
+	if !linePattern.MatchString(meta.APIVersion) {
+		return meta, fmt.Errorf("%s: apiVersion %q is not an API line: use one such as v1 or v2beta1", file, meta.APIVersion)
 	}
-	switch said.Phase {
+	switch meta.Phase {
 	case "", PhasePre, PhaseDefault, PhasePost:
-		return said, nil
+		return meta, nil
 	}
-	return said, fmt.Errorf("%s: phase is %q: use %s, %s or %s", place, said.Phase, PhasePre, PhaseDefault, PhasePost)
+	return meta, fmt.Errorf("%s: phase is %q: use %s, %s or %s", file, meta.Phase, PhasePre, PhaseDefault, PhasePost)
 }

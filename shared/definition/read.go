@@ -6,11 +6,10 @@ import (
 	"io/fs"
 )
 
-// maxFileBytes bounds what is read of one file of a definition, which no cluster would take.
+// maxFileBytes limits the size of a definition file. No cluster would accept a larger file.
 const maxFileBytes = 4 << 20
 
-// ReadFile reads a file that belongs to definitions. What is no regular file, such as a pipe, is refused, since reading it might
-// never end.
+// ReadFile reads a definition file. It rejects irregular files, such as pipes, because reading them can block forever.
 func ReadFile(files fs.FS, name string) ([]byte, error) {
 	info, err := fs.Stat(files, name)
 	switch {

@@ -10,11 +10,11 @@ import (
 
 var (
 	linePattern = regexp.MustCompile(`^v[1-9][0-9]*((alpha|beta)[1-9][0-9]*)?$`)
-	// lineSuffix is how ObjectName puts an API line behind a name.
+	// lineSuffix matches the API line that ObjectName appends.
 	lineSuffix = regexp.MustCompile(`-(v[1-9][0-9]*(?:(?:alpha|beta)[1-9][0-9]*)?)$`)
 )
 
-// Reference is how a component names its definition: by name, or by API line and name (KEP-2.20).
+// Reference identifies a component's definition by name and optional API line (KEP-2.20).
 type Reference struct {
 	// Line is the API line, or empty.
 	Line string
@@ -22,7 +22,7 @@ type Reference struct {
 	Name string
 }
 
-// ParseReference reads a component's type, "webservice" or "v1/webservice". An error says what a type looks like.
+// ParseReference parses a component type such as "webservice" or "v1/webservice".
 func ParseReference(typ string) (Reference, error) {
 	line, name, found := strings.Cut(typ, "/")
 	if !found {
@@ -38,8 +38,8 @@ func ParseReference(typ string) (Reference, error) {
 
 func isObjectName(name string) bool { return len(validation.IsDNS1123Subdomain(name)) == 0 }
 
-// ObjectName is the name of the ComponentDefinition object: a definition that is installed once per API line has the line
-// behind its name, so that v1/webservice is the object webservice-v1.
+// ObjectName returns the name of the ComponentDefinition. The API line becomes a suffix: v1/webservice is the object
+// webservice-v1.
 func (r Reference) ObjectName() string {
 	if r.Line == "" {
 		return r.Name
@@ -47,7 +47,7 @@ func (r Reference) ObjectName() string {
 	return r.Name + "-" + r.Line
 }
 
-// String is the reference as a component's type spells it.
+// String formats the reference as a component type.
 func (r Reference) String() string {
 	if r.Line == "" {
 		return r.Name
@@ -55,10 +55,10 @@ func (r Reference) String() string {
 	return r.Line + "/" + r.Name
 }
 
-// lineInName is the API line that ObjectName put behind a name, or DefaultAPIVersion where there is none.
+// lineInName returns the API line suffix of an object name, or DefaultAPIVersion.
 func lineInName(object string) string {
-	if found := lineSuffix.FindStringSubmatch(object); found != nil {
-		return found[1]
+	if match := lineSuffix.FindStringSubmatch(object); match != nil {
+		return match[1]
 	}
 	return DefaultAPIVersion
 }

@@ -8,13 +8,13 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Phase is when a trait has its effect (KEP-2.2).
+// Phase determines when a trait is applied (KEP-2.2).
 type Phase string
 
 const (
 	// PhasePre traits change the component's parameters, or its dispatcher, before it is rendered.
 	PhasePre Phase = "pre"
-	// PhaseDefault traits patch what the component rendered and add to it.
+	// PhaseDefault traits patch the component's outputs and add new ones.
 	PhaseDefault Phase = "default"
 	// PhasePost traits add objects once the component is healthy.
 	PhasePost Phase = "post"
@@ -24,10 +24,9 @@ const (
 type Trait struct {
 	Definition
 
-	// Phase may be empty: the definition's own CUE then says it, and otherwise it is PhaseDefault.
+	// Phase defaults to the phase declared in CUE, and then to PhaseDefault.
 	Phase Phase
-	// AppliesTo names the component types that the trait is for. Empty means that the definition's own CUE says it, and
-	// otherwise all of them.
+	// AppliesTo lists the supported component types. It defaults to the list declared in CUE, and then to all types.
 	AppliesTo []string
 }
 
@@ -36,7 +35,7 @@ func FromTraitObject(object *corev1alpha1.TraitDefinition) Trait {
 	return fromTraitContent(object.Name, object.Spec.TraitContent)
 }
 
-// FromOwnTrait reads the definition that an Application has of its own.
+// FromOwnTrait reads a trait definition that is inlined in an Application.
 func FromOwnTrait(own corev1alpha1.OwnTraitDefinition) Trait {
 	return fromTraitContent(own.Name, own.TraitContent)
 }
@@ -46,7 +45,7 @@ func FromTraitSnapshot(snapshot corev1alpha1.TraitSnapshot) Trait {
 	return fromTraitContent(snapshot.Name, snapshot.TraitContent)
 }
 
-// Snapshot is the trait as the hub sends it along with a Component that names it by typ. It shares no memory with t.
+// Snapshot returns a deep copy of t for the hub to send with a Component that refers to it as typ.
 func (t Trait) Snapshot(typ string) corev1alpha1.TraitSnapshot {
 	return corev1alpha1.TraitSnapshot{Type: typ, Name: t.Name, TraitContent: corev1alpha1.TraitContent{
 		DefinitionContent: t.Content(), Phase: string(t.Phase), AppliesTo: slices.Clone(t.AppliesTo),
@@ -59,7 +58,7 @@ func fromTraitContent(name string, content corev1alpha1.TraitContent) Trait {
 	}
 }
 
-// Hash tells contents apart, as Definition.Hash does, with what a trait has beside it.
+// Hash is like Definition.Hash, but includes Phase and AppliesTo.
 func (t Trait) Hash() string {
 	if t.Phase == "" && len(t.AppliesTo) == 0 {
 		return t.Definition.Hash()

@@ -19,12 +19,12 @@ func TestTraitHash(t *testing.T) {
 	} {
 		hash := trait.Hash()
 		if other, taken := seen[hash]; taken {
-			t.Errorf("%s and %s have one hash", name, other)
+			t.Errorf("%s and %s have the same hash", name, other)
 		}
 		seen[hash] = name
 	}
 	if base.Hash() != base.Definition.Hash() {
-		t.Error("a trait that says nothing of its own has another hash than its definition")
+		t.Error("a trait without phase and appliesTo hashes differently from its definition")
 	}
 }
 
@@ -51,7 +51,7 @@ func TestFromFile(t *testing.T) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 	if _, err := FromFile(files, "component/none.cue", "none"); err == nil {
-		t.Error("a file that is not there was read")
+		t.Error("got no error for a missing file")
 	}
 }
 
