@@ -21,7 +21,7 @@ const (
 	ClaimPrefix      = "claims."
 )
 
-// prefixes are those of the fields of fromCluster that name one value.
+// prefixes maps the single-value fields of fromCluster to key prefixes.
 var prefixes = map[string]string{"label": LabelPrefix, "annotation": AnnotationPrefix, "claim": ClaimPrefix}
 
 // part is literal text, or the key of a value.
@@ -32,34 +32,34 @@ func readCluster(content any) (directive, error) {
 	if !isMap {
 		return directive{}, fmt.Errorf("%s is %s, want %s", fromCluster, kindOf(content), forms[fromCluster])
 	}
-	found := directive{from: fromCluster}
+	d := directive{from: fromCluster}
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		var err error
 		switch text, _ := fields[key].(string); {
 		case key == "default":
-			found.fallback, found.hasFallback = fields[key], true
+			d.fallback, d.hasFallback = fields[key], true
 		case key == "type":
-			found.typ, err = readType(fromCluster, fields[key])
+			d.typ, err = readType(fromCluster, fields[key])
 		case key != "template" && prefixes[key] == "":
 			err = fmt.Errorf("%s has no field %q, want %s", fromCluster, key, forms[fromCluster])
-		case found.parts != nil:
+		case d.parts != nil:
 			err = fmt.Errorf("%s has more than one source, want %s", fromCluster, forms[fromCluster])
 		case text == "":
 			err = fmt.Errorf("%s.%s must be a string that is not empty", fromCluster, key)
 		case key == "template":
-			found.name = fmt.Sprintf("template %.80q", text)
-			found.parts, err = readTemplate(text)
+			d.name = fmt.Sprintf("template %.80q", text)
+			d.parts, err = readTemplate(text)
 		default:
-			found.name, found.parts = key+" "+text, []part{{key: prefixes[key] + text}}
+			d.name, d.parts = key+" "+text, []part{{key: prefixes[key] + text}}
 		}
 		if err != nil {
 			return directive{}, err
 		}
 	}
-	if found.parts == nil {
+	if d.parts == nil {
 		return directive{}, fmt.Errorf("%s has no source, want %s", fromCluster, forms[fromCluster])
 	}
-	return found, nil
+	return d, nil
 }
 
 // readTemplate splits a template at its ${key} references. $${ stands for a literal ${.
@@ -83,7 +83,7 @@ func readTemplate(template string) ([]part, error) {
 	}
 }
 
-// describeKey is a key as a message names it, or "" if it is not valid.
+// describeKey formats a key for messages. It returns "" for an invalid key.
 func describeKey(key string) string {
 	if key == ClusterName {
 		return key
@@ -96,8 +96,8 @@ func describeKey(key string) string {
 	return ""
 }
 
-// ofCluster evaluates a fromCluster directive.
-func (d directive) ofCluster(values map[string]string) (any, *Unresolved, error) {
+// clusterLookup evaluates a fromCluster directive.
+func (d directive) clusterValue(values map[string]string) (any, *Unresolved, error) {
 	var text strings.Builder
 	for _, part := range d.parts {
 		value, found := values[part.key]
@@ -115,39 +115,39 @@ func (d directive) ofCluster(values map[string]string) (any, *Unresolved, error)
 	return value, nil, nil
 }
 
-// MentionsCluster is a quick test for fromCluster directives in JSON. It can be true without any.
+// MentionsCluster is a fast check for fromCluster directives in JSON. It can return false positives.
 func MentionsCluster(properties []byte) bool { return bytes.Contains(properties, []byte(fromCluster)) }
 
 // HasCluster reports whether properties have a well-formed fromCluster directive.
 func HasCluster(properties []byte) bool {
 	found := false
-	each(properties, fromCluster, func(directive) { found = true })
+	forEach(properties, fromCluster, func(directive) { found = true })
 	return found
 }
 
 // ClusterKeys returns the keys that the fromCluster directives in properties read, sorted. The error is an *UnresolvedError about
-// malformed directives, or a *cue.Error about properties that are no map.
+// malformed directives, or a *cue.Error about properties that are not a map.
 func ClusterKeys(properties []byte) ([]string, error) {
 	if !MentionsCluster(properties) {
 		return nil, nil
 	}
 	keys := sets.New[string]()
-	each(properties, fromCluster, func(found directive) {
-		for _, part := range found.parts {
+	forEach(properties, fromCluster, func(d directive) {
+		for _, part := range d.parts {
 			keys.Insert(part.key)
 		}
 	})
-	_, err := (&resolver{lookup: leavingAll{}, strict: true}).run(properties)
+	_, err := (&resolver{lookup: noopLookup{}, strict: true}).run(properties)
 	return sets.List(keys.Delete("")), err
 }
 
-// ResolveCluster replaces the fromCluster directives in properties, and leaves the others. values are those of the cluster, by key. The
-// error is an *UnresolvedError, which Waits if only keys are missing, or a *cue.Error.
+// ResolveCluster replaces the fromCluster directives in properties with the cluster's values, and leaves other
+// directives unchanged. The error is a *cue.Error, or an *UnresolvedError whose Waits is true if only keys are missing.
 func ResolveCluster(properties []byte, values map[string]string) ([]byte, error) {
 	if !MentionsCluster(properties) {
 		return properties, nil
 	}
-	resolved, err := (&resolver{lookup: ofCluster{values: values}}).run(properties)
+	resolved, err := (&resolver{lookup: clusterLookup{values: values}}).run(properties)
 	if err != nil {
 		return nil, err
 	}
@@ -157,8 +157,8 @@ func ResolveCluster(properties []byte, values map[string]string) ([]byte, error)
 // Is reports whether a decoded JSON value is a directive, even a malformed one.
 func Is(value any) bool {
 	fields, _ := value.(map[string]any)
-	_, is, _ := read(fields, true)
-	return is
+	_, ok, _ := parse(fields, true)
+	return ok
 }
 
 // containsCluster reports whether a decoded JSON value has a fromCluster directive at any depth, even a malformed one.
@@ -173,8 +173,8 @@ func containsCluster(value any) bool {
 	return false
 }
 
-// each visits the well-formed directives of one kind.
-func each(properties []byte, from string, visit func(directive)) {
+// forEach visits the well-formed directives of one kind.
+func forEach(properties []byte, from string, visit func(directive)) {
 	var walk func(any)
 	walk = func(value any) {
 		switch value := value.(type) {
@@ -183,9 +183,9 @@ func each(properties []byte, from string, visit func(directive)) {
 				walk(item)
 			}
 		case map[string]any:
-			if found, is, _ := read(value, false); is {
-				if found.from == from {
-					visit(found)
+			if d, ok, _ := parse(value, false); ok {
+				if d.from == from {
+					visit(d)
 				}
 				return
 			}
@@ -200,13 +200,13 @@ func each(properties []byte, from string, visit func(directive)) {
 	}
 }
 
-// leavingAll is a Lookup that resolves nothing.
-type leavingAll struct{ leaving }
+// noopLookup is a Lookup that resolves nothing.
+type noopLookup struct{ parameterLookup }
 
-func (leavingAll) Parameter(string) (any, bool, error) { return nil, false, errLeave }
+func (noopLookup) Parameter(string) (any, bool, error) { return nil, false, errSkip }
 
-// ofCluster is a Lookup of a cluster's values alone.
-type ofCluster struct {
-	leavingAll
+// clusterLookup is a Lookup that resolves only cluster values.
+type clusterLookup struct {
+	noopLookup
 	values map[string]string
 }

@@ -50,28 +50,28 @@ func TestMalformedClusterDirectives(t *testing.T) {
 		if _, err := ClusterKeys(properties); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", directive, err, want)
 		}
-		if got, err := Resolve(properties, oneSource{}); err != nil || !Has(got.Properties) {
+		if got, err := Resolve(properties, secretLookup{}); err != nil || !Has(got.Properties) {
 			t.Errorf("%s is not left as it is: %v", directive, err)
 		}
 	}
-	if _, err := Resolve([]byte(`{"a":{"fromCluster":{"label":"a"}}}`), oneSource{}); err == nil || !strings.Contains(err.Error(), "only the hub") {
+	if _, err := Resolve([]byte(`{"a":{"fromCluster":{"label":"a"}}}`), secretLookup{}); err == nil || !strings.Contains(err.Error(), "only the hub") {
 		t.Errorf("on a spoke: %v", err)
 	}
 }
 
-type oneSource struct{ leaving }
+type secretLookup struct{ parameterLookup }
 
-func (oneSource) Source(string, string) (map[string]any, bool, error) {
+func (secretLookup) Source(string, string) (map[string]any, bool, error) {
 	return map[string]any{"pin": "4711\n", "password": "hunter2"}, true, nil
 }
 
 func TestTypedSourcesStaySecret(t *testing.T) {
 	properties := `{"a":{"fromSource":{"kind":"Secret","name":"s","path":"pin","type":"integer"}}}`
-	got, err := Resolve([]byte(properties), oneSource{})
+	got, err := Resolve([]byte(properties), secretLookup{})
 	if err != nil || string(got.Properties) != `{"a":4711}` || got.Values(int64(4711)) != redacted || got.Values(int64(1)) != int64(1) {
 		t.Errorf("got %+v, %v", got, err)
 	}
-	_, err = Resolve([]byte(strings.Replace(properties, "pin", "password", 1)), oneSource{})
+	_, err = Resolve([]byte(strings.Replace(properties, "pin", "password", 1)), secretLookup{})
 	if err == nil || !strings.Contains(err.Error(), "not an integer") || strings.Contains(err.Error(), "hunter2") {
 		t.Errorf("a value of another type: %v", err)
 	}
@@ -80,7 +80,7 @@ func TestTypedSourcesStaySecret(t *testing.T) {
 	}
 }
 
-func TestADefaultCannotReadTheCluster(t *testing.T) {
+func TestDefaultRejectsFromCluster(t *testing.T) {
 	for _, outer := range []string{`"fromSource":{"name":"a","path":"b"`, `"fromDependency":{"component":"a","path":"b"`, `"fromCluster":{"label":"a"`} {
 		for fallback, refused := range map[string]bool{`{"fromCluster":{"label":"b"}}`: true, `[{"x":{"fromCluster":{"label":"b"}}}]`: true, `"fromCluster"`: false} {
 			_, err := ClusterKeys([]byte(`{"a":{` + outer + `,"default":` + fallback + `}}}`))

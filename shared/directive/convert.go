@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// types are what the text of a label, a ConfigMap or a Secret can be converted to.
+// types lists the types that a label, ConfigMap or Secret value can be converted to.
 var types = []string{"string", "integer", "number", "boolean"}
 
 var jsonNumber = regexp.MustCompile(`^-?(0|[1-9][0-9]{0,63})(\.[0-9]{1,64})?([eE][-+]?[0-9]{1,2})?$`)
@@ -22,9 +22,10 @@ func readType(from string, value any) (string, error) {
 	return typ, nil
 }
 
-// convert returns text as a value of a type, or says what the text should be. It does not quote the text, which may be secret.
+// convert converts text to typ. On failure, want describes the expected format without quoting text, which may be
+// secret.
 func convert(text, typ string) (value any, want string) {
-	trimmed := strings.TrimSpace(text) // a key that was made from a file ends with a newline
+	trimmed := strings.TrimSpace(text) // a value created from a file ends with a newline
 	switch typ {
 	case "integer":
 		number, err := strconv.ParseInt(trimmed, 10, 64)
@@ -49,6 +50,6 @@ func convert(text, typ string) (value any, want string) {
 // HasTypedSource reports whether a fromSource directive in properties has a type.
 func HasTypedSource(properties []byte) bool {
 	typed := false
-	each(properties, fromSource, func(found directive) { typed = typed || found.typ != "" })
+	forEach(properties, fromSource, func(d directive) { typed = typed || d.typ != "" })
 	return typed
 }

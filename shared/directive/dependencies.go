@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// Dependencies are the components that directives in properties name, each once. What cannot be read names none.
+// Dependencies returns the distinct components that directives in properties refer to. Invalid input is ignored.
 func Dependencies(properties []byte) []string {
-	return ask(properties).components()
+	return recordLookups(properties).components()
 }
 
 // Source is a ConfigMap or Secret that a directive names.
@@ -19,46 +19,46 @@ type Source struct {
 	Kind, Name string
 }
 
-// Sources are the ConfigMaps and Secrets that directives in properties name, each once. What cannot be read names none.
+// Sources returns the distinct ConfigMaps and Secrets that directives in properties refer to. Invalid input is ignored.
 func Sources(properties []byte) []Source {
-	return slices.SortedFunc(maps.Keys(ask(properties).sources), func(a, b Source) int {
+	return slices.SortedFunc(maps.Keys(recordLookups(properties).sources), func(a, b Source) int {
 		return cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name))
 	})
 }
 
-func ask(properties []byte) *asking {
-	asked := &asking{names: map[string]bool{}, sources: map[Source]bool{}}
-	if _, err := Resolve(properties, asked); err != nil {
+func recordLookups(properties []byte) *recordingLookup {
+	recorder := &recordingLookup{names: map[string]bool{}, sources: map[Source]bool{}}
+	if _, err := Resolve(properties, recorder); err != nil {
 		if unresolved := (*UnresolvedError)(nil); !errors.As(err, &unresolved) {
-			return &asking{}
+			return &recordingLookup{}
 		}
 	}
-	return asked
+	return recorder
 }
 
-// asking is a Lookup that finds nothing and remembers what was asked for.
-type asking struct {
+// recordingLookup is a Lookup that finds nothing and records each request.
+type recordingLookup struct {
 	names   map[string]bool
 	sources map[Source]bool
 }
 
-func (a *asking) components() []string { return slices.Sorted(maps.Keys(a.names)) }
+func (l *recordingLookup) components() []string { return slices.Sorted(maps.Keys(l.names)) }
 
-func (a *asking) Parameter(string) (any, bool, error) { return nil, false, nil }
+func (l *recordingLookup) Parameter(string) (any, bool, error) { return nil, false, nil }
 
-func (a *asking) Source(kind, name string) (map[string]any, bool, error) {
-	a.sources[Source{Kind: kind, Name: name}] = true
+func (l *recordingLookup) Source(kind, name string) (map[string]any, bool, error) {
+	l.sources[Source{Kind: kind, Name: name}] = true
 	return nil, false, nil
 }
 
-func (a *asking) Dependency(component string) (map[string]any, bool, error) {
-	a.names[component] = true
+func (l *recordingLookup) Dependency(component string) (map[string]any, bool, error) {
+	l.names[component] = true
 	return nil, false, nil
 }
 
-// Strip takes every directive out of properties, with the list around it if it stands in one, and names the paths that are
-// open then: what is to be known of them is not known yet. The path "" means all of them. The error is an *UnresolvedError
-// about directives that no lookup could resolve, or a *cue.Error about properties that are no map.
+// Strip removes all directives from properties, including any list that contains one. open lists the removed paths,
+// whose values are not known yet; "" is the root. The error is an *UnresolvedError for malformed directives, or a
+// *cue.Error if properties is not a map.
 func Strip(properties []byte) (stripped []byte, open []string, err error) {
 	s := &stripper{}
 	stripped, err = s.strip(properties)

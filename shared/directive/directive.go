@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// The keys by which a directive is known.
+// The keys that identify a directive.
 const (
 	fromParameter  = "fromParameter"
 	fromSource     = "fromSource"
@@ -21,7 +21,7 @@ const (
 	Secret    = "Secret"
 )
 
-// directive is one that was read.
+// directive is a parsed directive.
 type directive struct {
 	// from is one of the keys.
 	from string
@@ -33,14 +33,14 @@ type directive struct {
 	path string
 	// parts make up the text of fromCluster.
 	parts []part
-	// typ is what text is converted to, for fromSource and fromCluster.
+	// typ is the target type of the conversion, for fromSource and fromCluster.
 	typ string
 	// fallback is the default, if hasFallback.
 	fallback    any
 	hasFallback bool
 }
 
-// String is the directive as a person would write it in short.
+// String returns the short form of the directive.
 func (d directive) String() string {
 	text := d.from + ": "
 	if d.kind == Secret {
@@ -52,37 +52,37 @@ func (d directive) String() string {
 	return text + d.name + "." + d.path
 }
 
-// read tells whether value is a directive, and reads it. The error says what such a directive looks like. A malformed
-// fromCluster counts only if strict is set: earlier releases accepted and delivered it as data.
-func read(value map[string]any, strict bool) (found directive, is bool, err error) {
+// parse parses value, and reports whether it is a directive. The error shows the expected syntax. A malformed
+// fromCluster counts as a directive only if strict is set, because earlier releases delivered it as data.
+func parse(value map[string]any, strict bool) (d directive, ok bool, err error) {
 	if len(value) != 1 {
 		return directive{}, false, nil
 	}
 	for from, content := range value {
 		switch from {
 		case fromParameter, fromSource, fromDependency:
-			found, err = readContent(from, content)
-			return found, true, err
+			d, err = parseContent(from, content)
+			return d, true, err
 		case fromCluster:
-			if found, err = readCluster(content); err == nil || strict {
-				return found, true, err
+			if d, err = readCluster(content); err == nil || strict {
+				return d, true, err
 			}
 		}
 	}
 	return directive{}, false, nil
 }
 
-func readContent(from string, content any) (directive, error) {
+func parseContent(from string, content any) (directive, error) {
 	switch content := content.(type) {
 	case string:
-		return readShort(from, content)
+		return parseShort(from, content)
 	case map[string]any:
-		return readLong(from, content)
+		return parseLong(from, content)
 	}
 	return directive{}, fmt.Errorf("%s is %s, want %s", from, kindOf(content), forms[from])
 }
 
-// kindOf is what JSON calls a value.
+// kindOf describes the JSON type of value.
 func kindOf(value any) string {
 	switch value.(type) {
 	case nil:
@@ -99,7 +99,7 @@ func kindOf(value any) string {
 	return "a number"
 }
 
-// forms show what each directive looks like.
+// forms describes the syntax of each directive.
 var forms = map[string]string{
 	fromParameter:  "the name of a parameter, or {name, default}",
 	fromSource:     "name.key of a ConfigMap, secret/name.key, or {kind, name, path, type, default}",
@@ -107,20 +107,20 @@ var forms = map[string]string{
 	fromCluster:    "one of label, annotation, claim and template, and optionally type and default",
 }
 
-func readShort(from, text string) (directive, error) {
-	found := directive{from: from, name: text}
+func parseShort(from, text string) (directive, error) {
+	d := directive{from: from, name: text}
 	if from == fromParameter {
 		if text == "" {
 			return directive{}, fmt.Errorf("%s is empty, want %s", from, forms[from])
 		}
-		return found, nil
+		return d, nil
 	}
 	if from == fromSource {
-		found.kind = ConfigMap
+		d.kind = ConfigMap
 		if kind, rest, ok := strings.Cut(text, "/"); ok {
 			switch strings.ToLower(kind) {
 			case "secret":
-				found.kind = Secret
+				d.kind = Secret
 			case "configmap":
 			default:
 				return directive{}, fmt.Errorf("%s %q names a %s, want a configmap or a secret", from, text, kind)
@@ -129,34 +129,34 @@ func readShort(from, text string) (directive, error) {
 		}
 	}
 	var ok bool
-	if found.name, found.path, ok = strings.Cut(text, "."); !ok || found.name == "" || found.path == "" {
+	if d.name, d.path, ok = strings.Cut(text, "."); !ok || d.name == "" || d.path == "" {
 		return directive{}, fmt.Errorf("%s %q has no path, want %s", from, text, forms[from])
 	}
-	return found, nil
+	return d, nil
 }
 
-func readLong(from string, fields map[string]any) (directive, error) {
-	found := directive{from: from}
+func parseLong(from string, fields map[string]any) (directive, error) {
+	d := directive{from: from}
 	subject := "name"
 	if from == fromDependency {
 		subject = "component"
 	}
-	texts := map[string]*string{subject: &found.name}
+	texts := map[string]*string{subject: &d.name}
 	if from != fromParameter {
-		texts["path"] = &found.path
+		texts["path"] = &d.path
 	}
 	if from == fromSource {
-		found.kind = ConfigMap
-		texts["kind"] = &found.kind
+		d.kind = ConfigMap
+		texts["kind"] = &d.kind
 	}
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
 		if key == "default" {
-			found.fallback, found.hasFallback = fields[key], true
+			d.fallback, d.hasFallback = fields[key], true
 			continue
 		}
 		if key == "type" && from == fromSource {
 			var err error
-			if found.typ, err = readType(from, fields[key]); err != nil {
+			if d.typ, err = readType(from, fields[key]); err != nil {
 				return directive{}, err
 			}
 			continue
@@ -165,19 +165,19 @@ func readLong(from string, fields map[string]any) (directive, error) {
 		if !known {
 			return directive{}, fmt.Errorf("%s has no field %q, want %s", from, key, forms[from])
 		}
-		given, ok := fields[key].(string)
-		if !ok || given == "" {
+		value, ok := fields[key].(string)
+		if !ok || value == "" {
 			return directive{}, fmt.Errorf("%s.%s must be a string that is not empty", from, key)
 		}
-		*text = given
+		*text = value
 	}
 	for _, key := range slices.Sorted(maps.Keys(texts)) {
 		if *texts[key] == "" {
 			return directive{}, fmt.Errorf("%s has no %s, want %s", from, key, forms[from])
 		}
 	}
-	if from == fromSource && found.kind != ConfigMap && found.kind != Secret {
-		return directive{}, fmt.Errorf("%s.kind is %q, want %s or %s", from, found.kind, ConfigMap, Secret)
+	if from == fromSource && d.kind != ConfigMap && d.kind != Secret {
+		return directive{}, fmt.Errorf("%s.kind is %q, want %s or %s", from, d.kind, ConfigMap, Secret)
 	}
-	return found, nil
+	return d, nil
 }

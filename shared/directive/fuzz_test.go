@@ -12,10 +12,10 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// secretValue is what no message may show. No input has it unless its author wrote it.
+// secretValue must not appear in any message, unless the input contains it.
 const secretValue = "s3cret"
 
-// Any properties, at any depth and in any form, over lookups that have much and that have nothing.
+// FuzzResolve resolves arbitrary properties with a populated and an empty lookup.
 func FuzzResolve(f *testing.F) {
 	for _, seed := range []string{
 		`{"a":{"fromParameter":"size"}}`,
@@ -30,32 +30,32 @@ func FuzzResolve(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, properties []byte) {
 		fuzzing.Within(t, func() {
-			given := bytes.Clone(properties)
-			for _, lookup := range []shelf{full, {}} {
+			original := bytes.Clone(properties)
+			for _, lookup := range []fakeLookup{fullLookup, {}} {
 				checkResolved(t, properties, lookup)
 			}
 			checkStripped(t, properties)
 			checkParameters(t, properties)
 			Dependencies(properties)
-			if !bytes.Equal(given, properties) {
+			if !bytes.Equal(original, properties) {
 				t.Error("properties changed in place")
 			}
 		})
 	})
 }
 
-func checkResolved(t *testing.T, properties []byte, lookup shelf) {
+func checkResolved(t *testing.T, properties []byte, lookup fakeLookup) {
 	t.Helper()
 	resolved, err := Resolve(properties, lookup)
 	_, again := Resolve(properties, lookup)
 	if err != nil {
-		checkRefusal(t, err, properties)
+		checkError(t, err, properties)
 		if again == nil || again.Error() != err.Error() {
 			t.Errorf("resolved twice: %v, %v", err, again)
 		}
 		return
 	}
-	if left := directivesIn(t, resolved.Properties); len(left) > 0 && !wroteOne(properties) {
+	if left := directivesIn(t, resolved.Properties); len(left) > 0 && !hasDefault(properties) {
 		t.Errorf("directives are left: %v in %s", left, resolved.Properties)
 	}
 	if resolved.HasSecrets() {
@@ -63,8 +63,8 @@ func checkResolved(t *testing.T, properties []byte, lookup shelf) {
 	}
 }
 
-// checkRefusal holds an error against what any error has, and shows no Secret.
-func checkRefusal(t *testing.T, err error, properties []byte) {
+// checkError checks that err is well-formed and leaks no Secret.
+func checkError(t *testing.T, err error, properties []byte) {
 	t.Helper()
 	if strings.Contains(err.Error(), secretValue) && !bytes.Contains(properties, []byte(secretValue)) {
 		t.Errorf("the message shows a Secret: %v", err)
@@ -74,19 +74,19 @@ func checkRefusal(t *testing.T, err error, properties []byte) {
 		fuzzing.Refused(t, err, string(properties))
 		return
 	}
-	for _, one := range unresolved.Unresolved {
-		if one.Directive == "" || one.Reason == "" {
-			t.Errorf("a directive without a reason: %#v", one)
+	for _, item := range unresolved.Unresolved {
+		if item.Directive == "" || item.Reason == "" {
+			t.Errorf("a directive without a reason: %#v", item)
 		}
 	}
 	fuzzing.Readable(t, err.Error(), string(properties))
 }
 
-// checkSecret makes the properties the reason of errors, and looks for the Secret in what is left of these.
+// checkSecret builds errors that contain the properties, and checks that redaction removes the Secret.
 func checkSecret(t *testing.T, resolved *Resolved, properties []byte) {
 	t.Helper()
 	if bytes.Contains(properties, []byte(secretValue)) {
-		return // its author shows it
+		return // the input itself contains it
 	}
 	values := map[string]any{}
 	if err := json.Unmarshal(resolved.Properties, &values); err != nil {
@@ -107,17 +107,17 @@ func checkSecret(t *testing.T, resolved *Resolved, properties []byte) {
 	}
 	for _, text := range append(texts, string(shown)) {
 		if strings.Contains(text, secretValue) {
-			t.Errorf("a Secret shows: %s", text)
+			t.Errorf("a Secret leaked: %s", text)
 		}
 	}
 }
 
-// checkStripped makes sure that what is stripped has no directive, and that what cannot be read is not passed over.
+// checkStripped checks that Strip removes all directives and is idempotent.
 func checkStripped(t *testing.T, properties []byte) {
 	t.Helper()
 	stripped, open, err := Strip(properties)
 	if err != nil {
-		checkRefusal(t, err, properties)
+		checkError(t, err, properties)
 		return
 	}
 	if left := directivesIn(t, stripped); len(left) > 0 {
@@ -128,35 +128,35 @@ func checkStripped(t *testing.T, properties []byte) {
 	}
 }
 
-// checkParameters makes sure that the hub's half of the work and then the spoke's come to what both at once come to.
+// checkParameters checks that resolving on the hub and then on the spoke equals resolving in one step.
 func checkParameters(t *testing.T, properties []byte) {
 	t.Helper()
-	whole, errWhole := Resolve(properties, full)
-	first, err := ResolveParameters(properties, full.parameters)
+	direct, directErr := Resolve(properties, fullLookup)
+	first, err := ResolveParameters(properties, fullLookup.parameters)
 	if err != nil {
-		if errWhole == nil {
+		if directErr == nil {
 			t.Errorf("the hub refuses what a spoke resolves: %v", err)
 		}
-		checkRefusal(t, err, properties)
+		checkError(t, err, properties)
 		return
 	}
-	// A default that is a directive itself is a value to the one, and to be resolved by the other.
-	if wroteOne(properties) {
+	// A directive in a default stays data in one step, but is resolved by a second step.
+	if hasDefault(properties) {
 		return
 	}
-	second, err := Resolve(first, full)
-	if (err == nil) != (errWhole == nil) {
-		t.Errorf("in two steps: %v; in one: %v", err, errWhole)
+	second, err := Resolve(first, fullLookup)
+	if (err == nil) != (directErr == nil) {
+		t.Errorf("in two steps: %v; in one: %v", err, directErr)
 	}
-	if err == nil && errWhole == nil && !bytes.Equal(second.Properties, whole.Properties) {
-		t.Errorf("in two steps: %s; in one: %s", second.Properties, whole.Properties)
+	if err == nil && directErr == nil && !bytes.Equal(second.Properties, direct.Properties) {
+		t.Errorf("in two steps: %s; in one: %s", second.Properties, direct.Properties)
 	}
 }
 
-// wroteOne tells whether a default has a directive in it, which is a value and stays.
-func wroteOne(properties []byte) bool { return bytes.Contains(properties, []byte("default")) }
+// hasDefault reports whether properties may have a default, which can contain a directive as data.
+func hasDefault(properties []byte) bool { return bytes.Contains(properties, []byte("default")) }
 
-// directivesIn are the directives in JSON, read or not.
+// directivesIn returns the directives in JSON, including malformed ones.
 func directivesIn(t *testing.T, properties []byte) []string {
 	t.Helper()
 	if !Has(properties) {

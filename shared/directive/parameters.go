@@ -2,32 +2,34 @@ package directive
 
 import "errors"
 
-// ResolveParameters puts values in the place of the fromParameter directives in properties, and leaves the others for
-// whoever can resolve them. Properties without any stay as they are, byte by byte. The error is an *UnresolvedError.
+// ResolveParameters replaces the fromParameter directives in properties, and leaves other directives unchanged.
+// Properties without any are returned byte for byte. The error is an *UnresolvedError.
 func ResolveParameters(properties []byte, parameters map[string]any) ([]byte, error) {
 	if !hasParameter(properties) {
 		return properties, nil
 	}
-	resolved, err := Resolve(properties, leaving{parameters: parameters})
+	resolved, err := Resolve(properties, parameterLookup{parameters: parameters})
 	if err != nil {
 		return nil, err
 	}
 	return resolved.Properties, nil
 }
 
-// errLeave tells the resolver to leave a directive where it is.
-var errLeave = errors.New("not to be resolved here")
+// errSkip makes the resolver leave a directive unchanged.
+var errSkip = errors.New("not to be resolved here")
 
-// leaving is a Lookup of parameters alone.
-type leaving struct {
+// parameterLookup is a Lookup that resolves only parameters.
+type parameterLookup struct {
 	parameters map[string]any
 }
 
-func (l leaving) Parameter(name string) (any, bool, error) {
+func (l parameterLookup) Parameter(name string) (any, bool, error) {
 	value, found := l.parameters[name]
 	return value, found, nil
 }
 
-func (l leaving) Source(string, string) (map[string]any, bool, error) { return nil, false, errLeave }
+func (l parameterLookup) Source(string, string) (map[string]any, bool, error) {
+	return nil, false, errSkip
+}
 
-func (l leaving) Dependency(string) (map[string]any, bool, error) { return nil, false, errLeave }
+func (l parameterLookup) Dependency(string) (map[string]any, bool, error) { return nil, false, errSkip }

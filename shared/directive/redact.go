@@ -11,38 +11,37 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// redacted stands where a value from a Secret would.
+// redacted replaces a Secret value.
 const redacted = "[redacted]"
 
-// withheld is a message that might show such a value in some form: as a part, in quotes, in capitals.
+// withheld replaces a message that might reveal a Secret value, even truncated, quoted or transformed.
 const withheld = "the value does not fit; the message is withheld, since the properties hold values from Secrets"
 
-// With is r with what other has from Secrets, and r's own properties. Paths of the two may meet, which withholds more.
+// With returns a copy of r that also redacts the secrets of other. Overlapping paths can only cause more redaction.
 func (r *Resolved) With(other *Resolved) *Resolved {
 	joined := &Resolved{Properties: r.Properties, secrets: map[string]string{}}
 	maps.Copy(joined.secrets, r.secrets)
 	for path, value := range other.secrets {
 		for joined.secrets[path] != "" && joined.secrets[path] != value {
-			path += " " // another value at the same path of another map
+			path += " " // keep both values for the same path
 		}
 		joined.secrets[path] = value
 	}
 	return joined
 }
 
-// HasSecrets tells whether any value came from a Secret.
+// HasSecrets reports whether any value came from a Secret.
 func (r *Resolved) HasSecrets() bool { return len(r.secrets) > 0 }
 
-// Error is err without any message that might show a value from a Secret. Places and paths stay, and so do messages about
-// a property's own name or about properties that came from elsewhere. An error that is no *cue.Error is passed over: it is
-// not about values.
+// Error returns err without messages that might reveal a Secret value. It keeps positions, paths, and messages about
+// property names or non-secret properties. Errors other than *cue.Error contain no values and are returned unchanged.
 func (r *Resolved) Error(err error) error {
-	fault := (*cue.Error)(nil)
-	if !r.HasSecrets() || !errors.As(err, &fault) {
+	cueErr := (*cue.Error)(nil)
+	if !r.HasSecrets() || !errors.As(err, &cueErr) {
 		return err
 	}
 	safe := &cue.Error{}
-	for _, problem := range fault.Problems {
+	for _, problem := range cueErr.Problems {
 		if !r.isSafe(problem) {
 			problem.Message = withheld
 		}
@@ -51,7 +50,7 @@ func (r *Resolved) Error(err error) error {
 	return safe
 }
 
-// isSafe tells whether a problem is about a parameter's name, or about one value that came from no Secret.
+// isSafe reports whether a problem concerns only a parameter name or a single non-secret value.
 func (r *Resolved) isSafe(problem cue.Problem) bool {
 	if problem.Position != "" || strings.Contains(problem.Message, "conflicts with the other") {
 		return false
@@ -72,12 +71,12 @@ func (r *Resolved) isSafe(problem cue.Problem) bool {
 	return true
 }
 
-// within tells whether path lies below above.
-func within(path, above string) bool {
-	return strings.HasPrefix(path, above) && len(path) > len(above) && (path[len(above)] == '.' || path[len(above)] == '[')
+// within reports whether path is a descendant of parent.
+func within(path, parent string) bool {
+	return strings.HasPrefix(path, parent) && len(path) > len(parent) && (path[len(parent)] == '.' || path[len(parent)] == '[')
 }
 
-// Text is text without the values that came from Secrets. One that was changed on its way, as by an encoding, is not found.
+// Text redacts Secret values in text. It does not detect transformed values, such as encoded ones.
 func (r *Resolved) Text(text string) string {
 	for _, value := range r.values() {
 		text = strings.ReplaceAll(text, value, redacted)
@@ -85,7 +84,7 @@ func (r *Resolved) Text(text string) string {
 	return text
 }
 
-// Values is value without the values that came from Secrets, at any depth. It changes maps and lists in place.
+// Values recursively redacts Secret values in value. It modifies maps and lists in place.
 func (r *Resolved) Values(value any) any {
 	switch value := value.(type) {
 	case string:
@@ -106,7 +105,8 @@ func (r *Resolved) Values(value any) any {
 	return value
 }
 
-// values are the longest first, so that one that is a part of another does not take it apart.
+// values returns the Secret values, longest first, so that redacting a substring cannot expose the rest of a longer
+// value.
 func (r *Resolved) values() []string {
 	var values []string
 	for _, value := range r.secrets {

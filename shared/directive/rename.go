@@ -9,8 +9,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// ComponentOf returns the Component that a fromDependency directive of another one names. In an Application, that has the Application's
-// name as a prefix, unless dependsOn has the name as it is, which fullName allows.
+// ComponentOf returns the name of the Component that a fromDependency directive of component refers to. In an
+// Application, the name is prefixed with the Application's name, unless dependsOn lists it verbatim, which fullName
+// allows.
 func ComponentOf(component *corev1alpha1.Component, name string) string {
 	app := component.Labels[corev1alpha1.ApplicationLabel]
 	if app == "" || !strings.HasPrefix(name, app+"-") && slices.Contains(component.Spec.DependsOn, corev1alpha1.Dependency{Name: name}) {
@@ -19,8 +20,8 @@ func ComponentOf(component *corev1alpha1.Component, name string) string {
 	return app + "-" + name
 }
 
-// RenameDependencies replaces the components that fromDependency directives name. Properties that name none of them, or cannot be read,
-// stay as they are, byte by byte.
+// RenameDependencies renames the components in fromDependency directives. Invalid or unaffected properties are returned
+// byte for byte.
 func RenameDependencies(properties []byte, names map[string]string) []byte {
 	var value any
 	if !Has(properties) || exact.Decode(properties, &value) != nil || !rename(value, names) {
@@ -40,17 +41,17 @@ func rename(value any, names map[string]string) (changed bool) {
 		for _, field := range value {
 			changed = rename(field, names) || changed
 		}
-		found, _, err := read(value, false)
-		name := names[found.name]
-		if err != nil || found.from != fromDependency || name == "" {
+		d, _, err := parse(value, false)
+		name := names[d.name]
+		if err != nil || d.from != fromDependency || name == "" {
 			return changed
 		}
 		if long, isLong := value[fromDependency].(map[string]any); isLong {
 			long["component"] = name
 		} else if strings.Contains(name, ".") { // the short form ends the name at the first dot
-			value[fromDependency] = map[string]any{"component": name, "path": found.path}
+			value[fromDependency] = map[string]any{"component": name, "path": d.path}
 		} else {
-			value[fromDependency] = name + "." + found.path
+			value[fromDependency] = name + "." + d.path
 		}
 		return true
 	}

@@ -14,21 +14,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// Lookup brings what directives name. An error is for what failed and may not fail again; what is not there is not found.
+// Lookup supplies the values of directives. A missing value is reported as not found; errors are for failures that may
+// be transient.
 type Lookup interface {
-	// Parameter is a parameter of the Application.
+	// Parameter returns a parameter of the Application.
 	Parameter(name string) (value any, found bool, err error)
-	// Source is the data of a ConfigMap or Secret in the component's own namespace.
+	// Source returns the data of a ConfigMap or Secret in the component's namespace.
 	Source(kind, name string) (data map[string]any, found bool, err error)
-	// Dependency is what another component exports. It is not found until that component is healthy.
+	// Dependency returns the exports of another component. They are not found until it is healthy.
 	Dependency(component string) (exports map[string]any, found bool, err error)
 }
 
-// Resolved are properties without directives.
+// Resolved holds properties whose directives have been replaced.
 type Resolved struct {
-	// Properties are JSON, or nil where there were none.
+	// Properties is JSON, or nil if there are none.
 	Properties []byte
-	// secrets are the paths of values that came from Secrets, and the values as texts.
+	// secrets holds the values that came from Secrets, by path.
 	secrets map[string]string
 }
 
@@ -41,29 +42,29 @@ type UnresolvedError struct {
 type Unresolved struct {
 	// Path of the directive in the properties.
 	Path string
-	// Directive in short, as fromDependency: database.host.
+	// Directive is the short form, such as fromDependency: database.host.
 	Directive string
-	// Reason says what is missing, or how the directive should look.
+	// Reason describes the missing value or the expected syntax.
 	Reason string
-	// Waits is set where the value may yet come; otherwise the properties have to be changed.
+	// Waits is set if the value may appear later. Otherwise the properties must be changed.
 	Waits bool
 }
 
 // Error names the directives in the order of their paths.
 func (e *UnresolvedError) Error() string {
 	messages := make([]string, 0, len(e.Unresolved))
-	for _, one := range e.Unresolved {
-		messages = append(messages, fmt.Sprintf("property %q takes its value %s: %s", one.Path, one.Directive, one.Reason))
+	for _, item := range e.Unresolved {
+		messages = append(messages, fmt.Sprintf("property %q takes its value %s: %s", item.Path, item.Directive, item.Reason))
 	}
 	return strings.Join(messages, "; ")
 }
 
-// Waits tells whether all that is missing may yet come.
+// Waits reports whether all missing values may appear later.
 func (e *UnresolvedError) Waits() bool {
-	return !slices.ContainsFunc(e.Unresolved, func(one Unresolved) bool { return !one.Waits })
+	return !slices.ContainsFunc(e.Unresolved, func(item Unresolved) bool { return !item.Waits })
 }
 
-// Has tells whether properties hold any directive.
+// Has reports whether properties may contain a directive.
 func Has(properties []byte) bool {
 	return bytes.Contains(properties, []byte(fromParameter)) || bytes.Contains(properties, []byte(fromSource)) ||
 		bytes.Contains(properties, []byte(fromDependency)) || MentionsCluster(properties)
@@ -71,8 +72,8 @@ func Has(properties []byte) bool {
 
 func hasParameter(properties []byte) bool { return bytes.Contains(properties, []byte(fromParameter)) }
 
-// Resolve puts values in the place of all directives in properties, JSON. The error is an *UnresolvedError, a *cue.Error about
-// properties that are no map, or one that a lookup failed with.
+// Resolve replaces all directives in the JSON properties with their values. The error is an *UnresolvedError, a
+// *cue.Error if properties is not a map, or the error of a lookup.
 func Resolve(properties []byte, lookup Lookup) (*Resolved, error) {
 	if !Has(properties) {
 		return &Resolved{Properties: properties}, nil
@@ -105,12 +106,12 @@ func (r *resolver) run(properties []byte) (*Resolved, error) {
 
 type resolver struct {
 	lookup     Lookup
-	strict     bool // see read
+	strict     bool // see parse
 	unresolved []Unresolved
 	secrets    map[string]string
-	// failure is the first one that a lookup ended with, or that what they brought is too large.
+	// failure is the first lookup or size limit error.
 	failure error
-	// size is that of the values so far, as JSON.
+	// size is the total JSON size of the resolved values.
 	size int
 }
 
@@ -123,10 +124,10 @@ func (r *resolver) walk(path []string, value any) any {
 		}
 		return value
 	case map[string]any:
-		found, is, err := read(value, r.strict)
-		if is {
-			resolved, left := r.resolve(path, found, err)
-			if left {
+		d, ok, err := parse(value, r.strict)
+		if ok {
+			resolved, skipped := r.resolve(path, d, err)
+			if skipped {
 				return value
 			}
 			return resolved
@@ -138,47 +139,47 @@ func (r *resolver) walk(path []string, value any) any {
 	return value
 }
 
-// resolve gives the value of a directive, or tells that it is to be left where it is.
-func (r *resolver) resolve(path []string, found directive, malformed error) (value any, left bool) {
-	at := cue.ParameterPath(path)
+// resolve returns the value of a directive, or skipped if the directive must stay unchanged.
+func (r *resolver) resolve(path []string, d directive, malformed error) (value any, skipped bool) {
+	fieldPath := cue.ParameterPath(path)
 	if r.failure != nil {
 		return nil, false
 	}
 	if malformed != nil {
-		r.unresolved = append(r.unresolved, Unresolved{Path: at, Directive: "from elsewhere", Reason: malformed.Error()})
+		r.unresolved = append(r.unresolved, Unresolved{Path: fieldPath, Directive: "from elsewhere", Reason: malformed.Error()})
 		return nil, false
 	}
-	if r.strict && found.from != fromParameter && containsCluster(found.fallback) { // the default of a parameter is in place by then
-		r.unresolved = append(r.unresolved, Unresolved{Path: at, Directive: found.String(),
+	if r.strict && d.from != fromParameter && containsCluster(d.fallback) { // parameter defaults are substituted before fromCluster is resolved
+		r.unresolved = append(r.unresolved, Unresolved{Path: fieldPath, Directive: d.String(),
 			Reason: "its default cannot contain fromCluster: use a literal default, and spec.overrides for clusters that need another"})
 		return nil, false
 	}
-	value, missing, err := r.value(found)
+	value, missing, err := r.value(d)
 	switch {
-	case errors.Is(err, errLeave):
+	case errors.Is(err, errSkip):
 		return nil, true
 	case err != nil:
-		r.failure = fmt.Errorf("resolving %s for property %q: %w", found, at, err)
+		r.failure = fmt.Errorf("resolving %s for property %q: %w", d, fieldPath, err)
 	case missing != nil:
-		missing.Path, missing.Directive = at, found.String()
+		missing.Path, missing.Directive = fieldPath, d.String()
 		r.unresolved = append(r.unresolved, *missing)
-	case found.kind == Secret:
-		r.secrets[at] = fmt.Sprint(value)
+	case d.kind == Secret:
+		r.secrets[fieldPath] = fmt.Sprint(value)
 	}
 	r.checkSize(value)
 	return value, false
 }
 
-// checkSize ends the resolving once the properties are too large to be evaluated: a few bytes may name a large value, many times.
+// checkSize aborts once the properties are too large to evaluate. Short directives can repeat a large value many times.
 func (r *resolver) checkSize(value any) {
-	encoded, _ := json.Marshal(value) // what cannot be encoded is refused with the whole
+	encoded, _ := json.Marshal(value) // run reports encoding errors
 	if r.size += len(encoded); r.size > cue.MaxPropertiesBytes {
 		r.failure = cue.NewError([]cue.Problem{{Message: fmt.Sprintf(
 			"properties exceed the limit of %d bytes, including the values that they refer to", cue.MaxPropertiesBytes)}})
 	}
 }
 
-// value looks a directive up. What is missing has no place yet.
+// value looks up a directive. The caller sets Path and Directive of missing.
 func (r *resolver) value(d directive) (value any, missing *Unresolved, err error) {
 	var container map[string]any
 	var found bool
@@ -192,10 +193,10 @@ func (r *resolver) value(d directive) (value any, missing *Unresolved, err error
 		return fallback(d, &Unresolved{Reason: fmt.Sprintf("there is no parameter %q", d.name)})
 	case fromCluster:
 		switch lookup := r.lookup.(type) {
-		case ofCluster:
-			return d.ofCluster(lookup.values)
-		case leaving, leavingAll:
-			return nil, nil, errLeave
+		case clusterLookup:
+			return d.clusterValue(lookup.values)
+		case parameterLookup, noopLookup:
+			return nil, nil, errSkip
 		}
 		return nil, &Unresolved{Reason: "only the hub resolves fromCluster, in the properties of an Application"}, nil
 	case fromSource:
@@ -231,7 +232,7 @@ func fallback(d directive, missing *Unresolved) (any, *Unresolved, error) {
 	return nil, missing, nil
 }
 
-// lookUp takes path as one key before it goes down at its dots: keys of ConfigMaps have dots of their own.
+// lookUp tries path as a single key before splitting it at dots, because ConfigMap keys can contain dots.
 func lookUp(container map[string]any, path string) (any, bool) {
 	if value, ok := container[path]; ok {
 		return value, true
@@ -240,14 +241,14 @@ func lookUp(container map[string]any, path string) (any, bool) {
 	if !ok {
 		return nil, false
 	}
-	below, ok := container[key].(map[string]any)
+	nested, ok := container[key].(map[string]any)
 	if !ok {
 		return nil, false
 	}
-	return lookUp(below, rest)
+	return lookUp(nested, rest)
 }
 
-// names are the keys only: the values may be secret.
+// names lists only the keys, because the values may be secret.
 func names(container map[string]any) string {
 	if len(container) == 0 {
 		return "none"

@@ -11,30 +11,30 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// shelf is a Lookup with fixed content.
-type shelf struct {
+// fakeLookup is a Lookup with fixed content.
+type fakeLookup struct {
 	parameters   map[string]any
 	sources      map[string]map[string]any
 	dependencies map[string]map[string]any
 	failure      error
 }
 
-func (s shelf) Parameter(name string) (any, bool, error) {
-	value, ok := s.parameters[name]
-	return value, ok, s.failure
+func (l fakeLookup) Parameter(name string) (any, bool, error) {
+	value, ok := l.parameters[name]
+	return value, ok, l.failure
 }
 
-func (s shelf) Source(kind, name string) (map[string]any, bool, error) {
-	data, ok := s.sources[kind+" "+name]
-	return data, ok, s.failure
+func (l fakeLookup) Source(kind, name string) (map[string]any, bool, error) {
+	data, ok := l.sources[kind+" "+name]
+	return data, ok, l.failure
 }
 
-func (s shelf) Dependency(component string) (map[string]any, bool, error) {
-	exports, ok := s.dependencies[component]
-	return exports, ok, s.failure
+func (l fakeLookup) Dependency(component string) (map[string]any, bool, error) {
+	exports, ok := l.dependencies[component]
+	return exports, ok, l.failure
 }
 
-var full = shelf{
+var fullLookup = fakeLookup{
 	parameters:   map[string]any{"size": 3, "none": nil},
 	sources:      map[string]map[string]any{"ConfigMap settings": {"host": "h", "app.conf": "c"}, "Secret database": {"password": "s3cret"}},
 	dependencies: map[string]map[string]any{"database": {"host": "db", "deep": map[string]any{"port": 5432}}},
@@ -46,7 +46,7 @@ func TestResolve(t *testing.T) {
 		"parameter":           {`{"a":{"fromParameter":"size"}}`, `{"a":3}`},
 		"parameter, null":     {`{"a":{"fromParameter":"none"}}`, `{"a":null}`},
 		"parameter, default":  {`{"a":{"fromParameter":{"name":"x","default":{"b":1}}}}`, `{"a":{"b":1}}`},
-		"no default wanted":   {`{"a":{"fromParameter":{"name":"size","default":1}}}`, `{"a":3}`},
+		"unused default":      {`{"a":{"fromParameter":{"name":"size","default":1}}}`, `{"a":3}`},
 		"configmap":           {`{"a":{"fromSource":"settings.host"}}`, `{"a":"h"}`},
 		"a key with a dot":    {`{"a":{"fromSource":"configmap/settings.app.conf"}}`, `{"a":"c"}`},
 		"secret":              {`{"a":{"fromSource":"secret/database.password"}}`, `{"a":"s3cret"}`},
@@ -56,11 +56,11 @@ func TestResolve(t *testing.T) {
 		"dependency, deep":    {`{"a":{"fromDependency":{"component":"database","path":"deep.port"}}}`, `{"a":5432}`},
 		"any depth":           {`{"a":[{"b":[{"fromParameter":"size"},2]}]}`, `{"a":[{"b":[3,2]}]}`},
 		"more keys are plain": {`{"a":{"fromParameter":"size","other":1}}`, `{"a":{"fromParameter":"size","other":1}}`},
-		"keys are no values":  {`{"fromParameterX":"size"}`, `{"fromParameterX":"size"}`},
+		"similar key":         {`{"fromParameterX":"size"}`, `{"fromParameterX":"size"}`},
 		"numbers stay exact":  {`{"n":9007199254740993,"a":{"fromParameter":"size"}}`, `{"a":3,"n":9007199254740993}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, err := Resolve([]byte(tc.properties), full)
+			got, err := Resolve([]byte(tc.properties), fullLookup)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -78,7 +78,7 @@ func TestResolveParameters(t *testing.T) {
 		`{ "a": {"fromSource":"x.y"} }`: `{ "a": {"fromSource":"x.y"} }`,
 		`{"b":{"fromSource":"x.y"},"a":{"fromParameter":"size"},"c":[{"fromDependency":{"component":"d","path":"e"}}]}`: `{"a":3,"b":{"fromSource":"x.y"},"c":[{"fromDependency":{"component":"d","path":"e"}}]}`,
 	} {
-		if got, err := ResolveParameters([]byte(properties), full.parameters); err != nil || string(got) != want {
+		if got, err := ResolveParameters([]byte(properties), fullLookup.parameters); err != nil || string(got) != want {
 			t.Errorf("%s: got %s, %v", properties, got, err)
 		}
 	}
@@ -99,7 +99,7 @@ func TestStrip(t *testing.T) {
 		t.Errorf("properties that are a directive as a whole: got %s, %q, %v", got, open, err)
 	}
 	if _, _, err := Strip([]byte(`{"a":{"fromSource":"y"}}`)); err == nil {
-		t.Error("a directive that nobody can read was taken out")
+		t.Error("got no error for a malformed directive")
 	}
 }
 
@@ -110,9 +110,9 @@ func TestDependencies(t *testing.T) {
 	}
 }
 
-// A value that a directive brings is a value, whatever it looks like.
+// A resolved value is data, even if it looks like a directive.
 func TestResolveOnce(t *testing.T) {
-	lookup := shelf{parameters: map[string]any{"a": map[string]any{"fromSource": "secret/database.password"}}, sources: full.sources}
+	lookup := fakeLookup{parameters: map[string]any{"a": map[string]any{"fromSource": "secret/database.password"}}, sources: fullLookup.sources}
 	got, err := Resolve([]byte(`{"x":{"fromParameter":"a"}}`), lookup)
 	if err != nil || string(got.Properties) != `{"x":{"fromSource":"secret/database.password"}}` {
 		t.Errorf("got %s, %v", got.Properties, err)
@@ -125,20 +125,20 @@ func TestUnresolved(t *testing.T) {
 		waits      bool
 		want       []string
 	}{
-		"no parameter":           {`{"a":{"fromParameter":"x"}}`, false, []string{`property "a" takes its value fromParameter: x: there is no parameter "x"`}},
-		"no source":              {`{"a":[{"fromSource":"x.y"}]}`, true, []string{`property "a[0]"`, `fromSource: x.y`, `no ConfigMap "x" in the component's namespace`}},
-		"a default is no source": {`{"a":{"fromSource":{"name":"x","path":"y","default":1}}}`, true, []string{`no ConfigMap "x"`}},
-		"no key":                 {`{"a":{"fromSource":"secret/database.pass"}}`, true, []string{`fromSource: secret/database.pass`, `there is no "pass"; there are password`}},
-		"no dependency":          {`{"a":{"fromDependency":"cache.host"}}`, true, []string{`component "cache" has no exports yet`}},
-		"all at once, in order":  {`{"b":{"fromParameter":"y"},"a":{"fromDependency":"cache.host"}}`, false, []string{`property "a"`, `; property "b"`}},
-		"no path":                {`{"a":{"fromSource":"x"}}`, false, []string{`fromSource "x" has no path, want name.key of a ConfigMap`}},
-		"another kind":           {`{"a":{"fromSource":"pod/x.y"}}`, false, []string{`names a pod, want a configmap or a secret`}},
-		"no text":                {`{"a":{"fromParameter":3}}`, false, []string{`want the name of a parameter, or {name, default}`}},
-		"an unknown field":       {`{"a":{"fromDependency":{"name":"x","path":"y"}}}`, false, []string{`fromDependency has no field "name", want component.export, or {component, path, default}`}},
-		"a field missing":        {`{"a":{"fromDependency":{"component":"x"}}}`, false, []string{`fromDependency has no path`}},
+		"no parameter":                {`{"a":{"fromParameter":"x"}}`, false, []string{`property "a" takes its value fromParameter: x: there is no parameter "x"`}},
+		"no source":                   {`{"a":[{"fromSource":"x.y"}]}`, true, []string{`property "a[0]"`, `fromSource: x.y`, `no ConfigMap "x" in the component's namespace`}},
+		"missing source with default": {`{"a":{"fromSource":{"name":"x","path":"y","default":1}}}`, true, []string{`no ConfigMap "x"`}},
+		"no key":                      {`{"a":{"fromSource":"secret/database.pass"}}`, true, []string{`fromSource: secret/database.pass`, `there is no "pass"; there are password`}},
+		"no dependency":               {`{"a":{"fromDependency":"cache.host"}}`, true, []string{`component "cache" has no exports yet`}},
+		"all at once, in order":       {`{"b":{"fromParameter":"y"},"a":{"fromDependency":"cache.host"}}`, false, []string{`property "a"`, `; property "b"`}},
+		"no path":                     {`{"a":{"fromSource":"x"}}`, false, []string{`fromSource "x" has no path, want name.key of a ConfigMap`}},
+		"another kind":                {`{"a":{"fromSource":"pod/x.y"}}`, false, []string{`names a pod, want a configmap or a secret`}},
+		"not a string":                {`{"a":{"fromParameter":3}}`, false, []string{`want the name of a parameter, or {name, default}`}},
+		"an unknown field":            {`{"a":{"fromDependency":{"name":"x","path":"y"}}}`, false, []string{`fromDependency has no field "name", want component.export, or {component, path, default}`}},
+		"a field missing":             {`{"a":{"fromDependency":{"component":"x"}}}`, false, []string{`fromDependency has no path`}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := Resolve([]byte(tc.properties), full)
+			_, err := Resolve([]byte(tc.properties), fullLookup)
 			unresolved := (*UnresolvedError)(nil)
 			if !errors.As(err, &unresolved) {
 				t.Fatalf("got %v, want an UnresolvedError", err)
@@ -148,7 +148,7 @@ func TestUnresolved(t *testing.T) {
 			}
 			for _, part := range tc.want {
 				if !strings.Contains(err.Error(), part) {
-					t.Errorf("the message does not say %q: %v", part, err)
+					t.Errorf("the message does not contain %q: %v", part, err)
 				}
 			}
 			if strings.Contains(err.Error(), "s3cret") {
@@ -156,27 +156,27 @@ func TestUnresolved(t *testing.T) {
 			}
 		})
 	}
-	failure := errors.New("the API is away")
-	if _, err := Resolve([]byte(`{"a":{"fromSource":"x.y"}}`), shelf{failure: failure}); !errors.Is(err, failure) {
+	failure := errors.New("the API is unavailable")
+	if _, err := Resolve([]byte(`{"a":{"fromSource":"x.y"}}`), fakeLookup{failure: failure}); !errors.Is(err, failure) {
 		t.Errorf("got %v, want the lookup's failure", err)
 	}
 }
 
-// A few bytes may name a large value, many times.
-func TestLargeValuesAreNotRepeatedWithoutEnd(t *testing.T) {
-	large := shelf{parameters: map[string]any{"a": strings.Repeat("a", 600_000)}}
+// Short directives can repeat a large value many times.
+func TestResolveSizeLimit(t *testing.T) {
+	large := fakeLookup{parameters: map[string]any{"a": strings.Repeat("a", 600_000)}}
 	if _, err := Resolve([]byte(`{"a":{"fromParameter":"a"}}`), large); err != nil {
 		t.Errorf("once: %v", err)
 	}
-	fault := (*cue.Error)(nil)
+	cueErr := (*cue.Error)(nil)
 	properties := `{"a":[{"fromParameter":"a"}` + strings.Repeat(`,{"fromParameter":"a"}`, 40_000) + `]}`
-	if _, err := Resolve([]byte(properties), large); !errors.As(err, &fault) || !strings.Contains(err.Error(), "exceed the limit of 1048576 bytes") {
+	if _, err := Resolve([]byte(properties), large); !errors.As(err, &cueErr) || !strings.Contains(err.Error(), "exceed the limit of 1048576 bytes") {
 		t.Errorf("many times: %.300v", err)
 	}
 }
 
-func TestSecretsDoNotShow(t *testing.T) {
-	resolved, err := Resolve([]byte(`{"db":{"password":{"fromSource":"secret/database.password"}},"port":{"fromParameter":"size"}}`), full)
+func TestSecretsAreRedacted(t *testing.T) {
+	resolved, err := Resolve([]byte(`{"db":{"password":{"fromSource":"secret/database.password"}},"port":{"fromParameter":"size"}}`), fullLookup)
 	if err != nil {
 		t.Fatal(err)
 	}

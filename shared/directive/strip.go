@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// stripper takes directives out of properties.
+// stripper removes directives from properties.
 type stripper struct {
 	open      []string
 	malformed []Unresolved
@@ -28,7 +28,7 @@ func (s *stripper) strip(properties []byte) ([]byte, error) {
 		return nil, fmt.Errorf("decoding properties: %w", err)
 	}
 	if s.isOpen(nil, fields) {
-		// The properties as a whole come from elsewhere: all of them are open.
+		// The root is a directive, so all properties are unknown.
 		s.open, fields = append(s.open, ""), map[string]any{}
 	}
 	s.fields(nil, fields)
@@ -40,27 +40,27 @@ func (s *stripper) strip(properties []byte) ([]byte, error) {
 
 func (s *stripper) fields(path []string, fields map[string]any) {
 	for _, key := range slices.Sorted(maps.Keys(fields)) {
-		here := append(slices.Clip(path), key)
-		if s.isOpen(here, fields[key]) {
-			s.open = append(s.open, cue.ParameterPath(here))
+		fieldPath := append(slices.Clip(path), key)
+		if s.isOpen(fieldPath, fields[key]) {
+			s.open = append(s.open, cue.ParameterPath(fieldPath))
 			delete(fields, key)
 			continue
 		}
-		if below, ok := fields[key].(map[string]any); ok {
-			s.fields(here, below)
+		if nested, ok := fields[key].(map[string]any); ok {
+			s.fields(fieldPath, nested)
 		}
 	}
 }
 
-// isOpen tells whether value is a directive, or a list that has one somewhere in it.
+// isOpen reports whether value is a directive, or a list that contains one at any depth.
 func (s *stripper) isOpen(path []string, value any) bool {
 	switch value := value.(type) {
 	case map[string]any:
-		_, is, err := read(value, false)
+		_, ok, err := parse(value, false)
 		if err != nil {
 			s.malformed = append(s.malformed, Unresolved{Path: cue.ParameterPath(path), Directive: "from elsewhere", Reason: err.Error()})
 		}
-		return is
+		return ok
 	case []any:
 		return slices.ContainsFunc(value, func(item any) bool { return s.hasOpen(path, item) })
 	}
