@@ -1,4 +1,4 @@
-// Package evaluate evaluates definitions and what is asked of them: rendering, health, exports, parameters. What CUE is given
-// can take any time and any memory, and once it runs nothing can stop it. So evaluation happens in worker processes, and this
-// package is the way to them: values in, values out.
+// Package evaluate renders definitions and evaluates their parameters, health and exports in worker processes. A CUE
+// evaluation can use unbounded time and memory and cannot be canceled, so it must run in a process that can be killed.
+// Start with Evaluator; handler.go is the worker side.
 package evaluate

@@ -28,12 +28,12 @@ func newEvaluator(t *testing.T, options Options) *Evaluator {
 	return evaluator
 }
 
-func defined(name, source string) definition.Definition {
+func newDefinition(name, source string) definition.Definition {
 	return definition.Definition{Name: name, APIVersion: "v1", Files: map[string]string{"template.cue": source}}
 }
 
 func trait(name, source, properties string) Trait {
-	return Trait{Type: name, Definition: definition.Trait{Definition: defined(name, source)}, Properties: []byte(properties)}
+	return Trait{Type: name, Definition: definition.Trait{Definition: newDefinition(name, source)}, Properties: []byte(properties)}
 }
 
 const (
@@ -44,14 +44,14 @@ outputs: [
 ]
 isHealthy: context.status.a.ready > 1
 exports: ready: context.status.a.ready`
-	quiet = "parameters: {}\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"A\"}}]"
+	minimal = "parameters: {}\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"A\"}}]"
 )
 
-// What travels to a worker and back is what an evaluation in this process gives.
-func TestAWorkerGivesWhatEvaluationGives(t *testing.T) {
+// Results must survive the round trip to a worker unchanged.
+func TestWorkerRoundTrip(t *testing.T) {
 	evaluator := newEvaluator(t, Options{Size: 1})
 	work := Work{
-		Type: "sample", Definition: defined("sample", sample), Properties: []byte(`{"text":"x","n":9007199254740993}`),
+		Type: "sample", Definition: newDefinition("sample", sample), Properties: []byte(`{"text":"x","n":9007199254740993}`),
 		Context: cue.Context{Name: "web", Namespace: "shop", AppName: "app", ComponentName: "web"}.With(map[string]any{"revision": "r1"}),
 		Traits: []Trait{
 			trait("more", `outputs: [{name: "b", value: {apiVersion: "v1", kind: "B", of: context.appName, revision: context.revision}}]`, ""),
@@ -64,8 +64,8 @@ func TestAWorkerGivesWhatEvaluationGives(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []any
-	for _, one := range rendering.Objects {
-		got = append(got, one.From, one.Name, one.Object.Object)
+	for _, output := range rendering.Objects {
+		got = append(got, output.From, output.Name, output.Object.Object)
 	}
 	want := []any{
 		"", "a", map[string]any{"apiVersion": "v1", "kind": "A", "metadata": map[string]any{"name": "web"}, "text": "y", "n": int64(9007199254740993)},
@@ -97,65 +97,65 @@ func TestAWorkerGivesWhatEvaluationGives(t *testing.T) {
 	}
 }
 
-// Errors keep their layers on the way, since callers tell whose fault it is by them.
-func TestErrorsKeepTheirLayers(t *testing.T) {
+// Error types must survive the round trip, because callers classify errors by them.
+func TestErrorTypesArePreserved(t *testing.T) {
 	evaluator := newEvaluator(t, Options{Size: 1})
 	for name, tc := range map[string]struct {
-		work  Work
-		layer any
-		text  string
+		work   Work
+		target any
+		text   string
 	}{
-		"definition": {Work{Definition: defined("a", "outputs: [")}, new(*DefinitionError), "ComponentDefinition a is broken: a/template.cue:1:11: "},
+		"definition": {Work{Definition: newDefinition("a", "outputs: [")}, new(*DefinitionError), "ComponentDefinition a is broken: a/template.cue:1:11: "},
 		"both kinds": {
-			Work{Definition: defined("a", "outputs: ["), Traits: []Trait{trait("t", "patch: {", "")}}, new(*DefinitionError),
+			Work{Definition: newDefinition("a", "outputs: ["), Traits: []Trait{trait("t", "patch: {", "")}}, new(*DefinitionError),
 			"is broken: a/template.cue:1:11: expected ']', found 'EOF'\nTraitDefinition t is broken: t/template.cue:1:9: ",
 		},
-		"properties":     {Work{Definition: defined("a", sample), Properties: []byte(`{"txt":"x"}`)}, new(*PropertiesError), `unknown parameter "txt": did you mean "text"?`},
-		"of a pre trait": {Work{Definition: defined("a", quiet), Traits: []Trait{trait("t", "phase: \"pre\"\npatch: properties: a: 1 & 2", "")}}, new(*render.Error), "traits[0] t: "},
-		"rendering":      {Work{Definition: defined("a", `outputs: [{name: "a", value: apiVersion: "v1"}]`)}, new(*cue.Error), "the object has no kind"},
+		"properties":     {Work{Definition: newDefinition("a", sample), Properties: []byte(`{"txt":"x"}`)}, new(*PropertiesError), `unknown parameter "txt": did you mean "text"?`},
+		"of a pre trait": {Work{Definition: newDefinition("a", minimal), Traits: []Trait{trait("t", "phase: \"pre\"\npatch: properties: a: 1 & 2", "")}}, new(*render.Error), "traits[0] t: "},
+		"rendering":      {Work{Definition: newDefinition("a", `outputs: [{name: "a", value: apiVersion: "v1"}]`)}, new(*cue.Error), "the object has no kind"},
 	} {
 		_, err := evaluator.Render(t.Context(), tc.work)
-		if err == nil || !strings.Contains(err.Error(), tc.text) || !errors.As(err, tc.layer) {
-			t.Errorf("%s: got %T %v, want %T %s", name, err, err, tc.layer, tc.text)
+		if err == nil || !strings.Contains(err.Error(), tc.text) || !errors.As(err, tc.target) {
+			t.Errorf("%s: got %T %v, want %T %s", name, err, err, tc.target, tc.text)
 		}
 		if problems := new(cue.Error); !errors.As(err, &problems) || len(problems.Problems) == 0 {
 			t.Errorf("%s: the problems are lost", name)
 		}
 	}
-	if got := len(DefinitionErrors(evaluator.Definitions(t.Context(), Work{Definition: defined("a", "b"), Traits: []Trait{trait("t", "c", "")}}))); got != 2 {
+	if got := len(DefinitionErrors(evaluator.Definitions(t.Context(), Work{Definition: newDefinition("a", "b"), Traits: []Trait{trait("t", "c", "")}}))); got != 2 {
 		t.Errorf("got %d broken definitions, want 2", got)
 	}
 	if err := evaluator.Definitions(t.Context(), Work{Traits: []Trait{trait("t", "patch: a: 1", "")}}); err != nil {
 		t.Errorf("a trait by itself: %v", err)
 	}
-	if err := evaluator.Check(t.Context(), Work{Definition: defined("a", sample), Properties: []byte(`{"text":1}`)}); err == nil {
+	if err := evaluator.Check(t.Context(), Work{Definition: newDefinition("a", sample), Properties: []byte(`{"text":1}`)}); err == nil {
 		t.Error("a wrong parameter is not refused")
 	}
 }
 
-// Whatever a definition does, it does not last, it is named, and others are evaluated meanwhile.
+// Each runaway definition is stopped and named in the error, while other evaluations continue.
 func TestBombs(t *testing.T) {
 	bombs, err := filepath.Glob("../render/testdata/hostile/bombs/*.cue")
 	if err != nil || len(bombs) < 20 {
 		t.Fatalf("%d bombs, %v", len(bombs), err)
 	}
 	evaluator := newEvaluator(t, Options{Size: 2, Slow: 2, SlowAfter: 300 * time.Millisecond, Deadline: time.Second, Memory: 256 << 20})
-	others := make(chan struct{})
+	done := make(chan struct{})
 	var group sync.WaitGroup
 	group.Go(func() {
 		for n := 0; ; n++ {
 			select {
-			case <-others:
+			case <-done:
 				if n == 0 {
 					t.Error("nothing else was evaluated meanwhile")
 				}
 				return
 			default:
 			}
-			work := Component(defined("quiet", quiet))
+			work := Component(newDefinition("quiet", minimal))
 			work.Context.Name = "quiet"
 			if _, err := evaluator.Render(t.Context(), work); err != nil {
-				t.Errorf("beside a bomb: %v", err)
+				t.Errorf("concurrently with a bomb: %v", err)
 				return
 			}
 		}
@@ -167,20 +167,20 @@ func TestBombs(t *testing.T) {
 		}
 		name := strings.TrimSuffix(filepath.Base(bomb), ".cue")
 		limit := (*LimitError)(nil)
-		if err := explode(t, evaluator, name, string(source)); !errors.As(err, &limit) || !strings.Contains(limit.Error(), name) || !strings.Contains(limit.Error(), "was stopped") {
-			t.Errorf("%s: got %v, want that it was stopped, with its name", name, err)
+		if err := evaluateBomb(t, evaluator, name, string(source)); !errors.As(err, &limit) || !strings.Contains(limit.Error(), name) || !strings.Contains(limit.Error(), "was stopped") {
+			t.Errorf("%s: got %v, want a LimitError with its name", name, err)
 		}
 	}
-	close(others)
+	close(done)
 	group.Wait()
 }
 
-// explode evaluates a bomb to the end: renders it and judges it.
-func explode(t *testing.T, evaluator *Evaluator, name, source string) error {
+// evaluateBomb renders a runaway definition and evaluates its health.
+func evaluateBomb(t *testing.T, evaluator *Evaluator, name, source string) error {
 	t.Helper()
-	work := Component(defined(name, source))
+	work := Component(newDefinition(name, source))
 	if strings.HasPrefix(name, "trait-") {
-		work = Work{Type: "x", Definition: defined("x", "parameter: {}\noutput: {apiVersion: \"v1\", kind: \"X\", spec: a: 1}"), Traits: []Trait{trait(name, source, "")}}
+		work = Work{Type: "x", Definition: newDefinition("x", "parameter: {}\noutput: {apiVersion: \"v1\", kind: \"X\", spec: a: 1}"), Traits: []Trait{trait(name, source, "")}}
 	}
 	work.Context.Name = name
 	rendering, err := evaluator.Render(t.Context(), work)
@@ -193,15 +193,15 @@ func explode(t *testing.T, evaluator *Evaluator, name, source string) error {
 	return err
 }
 
-// Whoever asks decodes and keeps what is rendered, in a process that others need.
-func TestARenderingHasABoundedSize(t *testing.T) {
+// The shared parent process decodes and retains the result, so its size must be limited.
+func TestResultSizeLimit(t *testing.T) {
 	const large = `
 import "strings"
 parameters: {}
 outputs: [{name: "a", value: {apiVersion: "v1", kind: "A", text: strings.Repeat("0123456789abcdef", 4194304)}}]`
 	evaluator := newEvaluator(t, Options{Size: 1, Memory: 4 << 30, Deadline: time.Minute})
-	_, err := evaluator.Render(t.Context(), Work{Type: "large", Definition: defined("large", large)})
-	if wrong := (*cue.Error)(nil); !errors.As(err, &wrong) || !strings.Contains(err.Error(), "at most 16 MiB are allowed") {
+	_, err := evaluator.Render(t.Context(), Work{Type: "large", Definition: newDefinition("large", large)})
+	if cueErr := (*cue.Error)(nil); !errors.As(err, &cueErr) || !strings.Contains(err.Error(), "at most 16 MiB are allowed") {
 		t.Errorf("got %v", err)
 	}
 }

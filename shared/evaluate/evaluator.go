@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Options bound evaluation. Each has a default that serves; Kind is set.
+// Options limits evaluations. The zero value is valid, and New sets Kind.
 type Options = worker.Options
 
 // kind of the workers.
@@ -20,144 +20,146 @@ const kind = "evaluate"
 
 // Evaluator evaluates in worker processes. It is safe for concurrent use.
 type Evaluator struct {
-	pool *worker.Pool[question, answer]
+	pool *worker.Pool[request, response]
 }
 
-// New makes an Evaluator. The program must call ServeIfWorker first thing in main.
+// New returns an Evaluator. The program must call ServeIfWorker at the start of main.
 func New(options Options) *Evaluator {
 	options.Kind = kind
-	return &Evaluator{pool: worker.NewPool[question, answer](options)}
+	return &Evaluator{pool: worker.NewPool[request, response](options)}
 }
 
-func init() { workers.Register(kind, func() { worker.Serve(kind, newAnswerer(nil).answer) }) }
+func init() { workers.Register(kind, func() { worker.Serve(kind, newHandler(nil).handle) }) }
 
-// ServeIfWorker works for another process and then exits, if this one was started to do so. Otherwise it returns at once. It serves
-// all of this module's packages that the program links.
+// ServeIfWorker serves requests and exits if this process was started as a worker. Otherwise it returns immediately. It
+// serves all packages of this module that the program links.
 func ServeIfWorker() { workers.Serve() }
 
-// ServeIfWorkerWith serves the Evaluator alone, for a program that has more to evaluate: other answers all that Ask asks. It must be
-// called before ServeIfWorker.
-func ServeIfWorkerWith(other func(question []byte) []byte) {
-	worker.Serve(kind, newAnswerer(other).answer)
+// ServeIfWorkerWith is like ServeIfWorker, but serves only the Evaluator and passes the requests of Ask to other. It
+// must be called before ServeIfWorker.
+func ServeIfWorkerWith(other func(req []byte) []byte) {
+	worker.Serve(kind, newHandler(other).handle)
 }
 
-// Start keeps the Evaluator until ctx ends, and then ends its workers.
+// Start blocks until ctx is canceled, and then stops the workers.
 func (e *Evaluator) Start(ctx context.Context) error {
 	<-ctx.Done()
 	e.pool.Close()
 	return nil
 }
 
-// NeedLeaderElection is false: a replica that waits to lead checks as well.
+// NeedLeaderElection returns false, because standby replicas also validate.
 func (e *Evaluator) NeedLeaderElection() bool { return false }
 
-// Close ends the workers. Evaluations that run end first.
+// Close stops the workers after their running evaluations finish.
 func (e *Evaluator) Close() { e.pool.Close() }
 
-// Definitions finds what is wrong with the definitions of a work as such, all at once. The error joins *DefinitionErrors, or is a
+// Definitions validates the definitions of a work, ignoring properties. It returns joined *DefinitionErrors, or a
 // *LimitError.
 func (e *Evaluator) Definitions(ctx context.Context, work Work) error {
-	_, err := e.ask(ctx, question{Operation: checkDefinitions}, work)
+	_, err := e.evaluate(ctx, request{Operation: opCheckDefinitions}, work)
 	return err
 }
 
-// Check finds what Render would find wrong on any cluster, without the context that only a spoke has. The error is a
+// Check reports the errors that Render would return on any cluster, without a spoke's context. The error is a
 // *DefinitionError, a *PropertiesError or a *LimitError.
 func (e *Evaluator) Check(ctx context.Context, work Work) error {
 	if work.renderPlain() != nil {
 		return nil
 	}
-	_, err := e.ask(ctx, question{Operation: check}, work)
+	_, err := e.evaluate(ctx, request{Operation: opCheck}, work)
 	return err
 }
 
-// Prepare gives the component's properties after its pre traits, without rendering. The error is one of those of Render.
+// Prepare returns the component's properties after its pre traits, without rendering. It returns the same errors as
+// Render.
 func (e *Evaluator) Prepare(ctx context.Context, work Work) ([]byte, error) {
-	got, err := e.ask(ctx, question{Operation: prepare}, work)
+	resp, err := e.evaluate(ctx, request{Operation: opPrepare}, work)
 	if err != nil {
 		return nil, err
 	}
-	return got.Properties, nil
+	return resp.Properties, nil
 }
 
-// Render renders. Nothing is rendered in part, but for outputs that are Pending. The error is a *DefinitionError, a *PropertiesError, a *LimitError, or is or
-// wraps a *cue.Error, unless something is wrong with the program itself.
+// Render renders all outputs that are not Pending, or none. Except for internal errors, the error is a
+// *DefinitionError, a *PropertiesError or a *LimitError, or matches *cue.Error.
 func (e *Evaluator) Render(ctx context.Context, work Work) (*Rendering, error) {
 	if rendering := work.renderPlain(); rendering != nil {
 		return rendering, nil
 	}
-	got, err := e.ask(ctx, question{Operation: renderAll}, work)
+	resp, err := e.evaluate(ctx, request{Operation: opRender}, work)
 	if err != nil {
 		return nil, err
 	}
-	return got.rendering()
+	return resp.rendering()
 }
 
-// Judge evaluates health, message and exports over what is live: the context's Status and Outputs, by output name. The
-// rendering is what Render gave for the same work.
+// Judge evaluates health, message and exports against the live Status and Outputs in the context. rendering must come
+// from Render for the same work.
 func (e *Evaluator) Judge(ctx context.Context, work Work, rendering *Rendering) (cue.Judgement, error) {
 	if work.isPlain() { // it has no health expression: the caller assesses each object by its kind
 		return cue.Judgement{Healthy: true}, nil
 	}
-	got, err := e.ask(ctx, question{Operation: judge, Rendered: renderedOf(rendering)}, work)
+	resp, err := e.evaluate(ctx, request{Operation: opHealth, Rendered: renderedOf(rendering)}, work)
 	if err != nil {
 		return cue.Judgement{}, err
 	}
-	return got.judgement()
+	return resp.health()
 }
 
-// JudgeTraits asks each trait that has something to say of its objects.
+// JudgeTraits evaluates the status of each trait that defines one.
 func (e *Evaluator) JudgeTraits(ctx context.Context, work Work, rendering *Rendering) ([]render.TraitJudgement, error) {
-	got, err := e.ask(ctx, question{Operation: judgeTraits, Rendered: renderedOf(rendering)}, work)
+	resp, err := e.evaluate(ctx, request{Operation: opTraitHealth, Rendered: renderedOf(rendering)}, work)
 	if err != nil {
 		return nil, err
 	}
-	return got.traitJudgements()
+	return resp.traitHealth()
 }
 
-// After runs the traits of the phase post, once the component is healthy. What they add joins no list that was applied before.
+// After runs the post traits once the component is healthy. It returns only the added outputs.
 func (e *Evaluator) After(ctx context.Context, work Work, rendering *Rendering) ([]cue.Output, error) {
-	got, err := e.ask(ctx, question{Operation: after, Rendered: renderedOf(rendering)}, work)
+	resp, err := e.evaluate(ctx, request{Operation: opPostTraits, Rendered: renderedOf(rendering)}, work)
 	if err != nil {
 		return nil, err
 	}
-	return decodeObjects(got.Objects)
+	return decodeObjects(resp.Objects)
 }
 
-// ask has a worker answer. What took too much is remembered by component and definition, so that one component that does is
-// in the way of none but its like.
-func (e *Evaluator) ask(ctx context.Context, asked question, work Work) (answer, error) {
+// evaluate sends a request to a worker. Exceeded limits are tracked by component and definition, so that an expensive
+// component does not block others.
+func (e *Evaluator) evaluate(ctx context.Context, req request, work Work) (response, error) {
 	var err error
-	if asked.Work, err = encodeWork(work); err != nil {
-		return answer{}, err
+	if req.Work, err = encodeWork(work); err != nil {
+		return response{}, err
 	}
 	key := strings.Join([]string{work.Context.Namespace, work.Context.Name, work.Definition.Hash()}, "/")
-	got, err := e.call(ctx, key, namesOf(work), asked)
+	resp, err := e.call(ctx, key, namesOf(work), req)
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	return got, got.err()
+	return resp, resp.err()
 }
 
-// Ask has a worker answer a question of another package, so that all that is evaluated shares the processes. Key says who asks, and name
-// what is evaluated: an evaluation that takes too much is a *LimitError, and keeps only its like from being evaluated.
-func (e *Evaluator) Ask(ctx context.Context, key, name string, asked []byte) ([]byte, error) {
-	got, err := e.call(ctx, key, name, question{Operation: askOther, Other: asked})
+// Ask sends another package's request to a worker, so that all evaluations share one pool. key identifies the caller,
+// and name appears in errors. An evaluation that exceeds a limit returns a *LimitError, and delays only requests with
+// the same key.
+func (e *Evaluator) Ask(ctx context.Context, key, name string, req []byte) ([]byte, error) {
+	resp, err := e.call(ctx, key, name, request{Operation: opOther, Other: req})
 	if err == nil {
-		err = got.err()
+		err = resp.err()
 	}
-	return got.Other, err
+	return resp.Other, err
 }
 
-func (e *Evaluator) call(ctx context.Context, key, name string, asked question) (answer, error) {
-	got, err := e.pool.Call(ctx, key, asked)
+func (e *Evaluator) call(ctx context.Context, key, name string, req request) (response, error) {
+	resp, err := e.pool.Call(ctx, key, req)
 	if exceeded := (*worker.Exceeded)(nil); errors.As(err, &exceeded) {
-		return answer{}, &LimitError{Name: name, Err: exceeded}
+		return response{}, &LimitError{Name: name, Err: exceeded}
 	}
-	return got, err
+	return resp, err
 }
 
-// namesOf are the definitions of a work, any of which may be what takes too much.
+// namesOf describes all definitions of a work, since any of them may have exceeded a limit.
 func namesOf(work Work) string {
 	name := "definition " + work.Definition.Name
 	for i, trait := range work.Traits {
@@ -171,7 +173,7 @@ func namesOf(work Work) string {
 	return name
 }
 
-// Component is a work that has a definition and nothing else.
+// Component returns a Work with only a definition.
 func Component(def definition.Definition) Work {
 	return Work{Type: def.Name, Definition: def}
 }

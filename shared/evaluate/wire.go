@@ -12,12 +12,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// question is what travels to a worker. Whatever has no fixed shape travels as JSON.
-type question struct {
+// request is the message sent to a worker. Values without a fixed type are encoded as JSON.
+type request struct {
 	Operation operation
 	Work      work
 	Rendered  rendered
-	// Other is a question of another package.
+	// Other is a request of another package.
 	Other []byte
 }
 
@@ -34,38 +34,38 @@ type contextFields struct {
 	Outputs, Status, Values                 []byte
 }
 
-// rendered is what judging needs of a rendering: not the objects, but whose they are.
+// rendered is the part of a Rendering that health evaluation needs: the identity and origin of each object.
 type rendered struct {
 	Properties []byte
 	Objects    []object
 }
 
-// object is an output whose Object travels as JSON, of which judging needs only the identity.
+// object is an output whose Object is encoded as JSON.
 type object struct {
 	cue.Output
 	Content []byte
 }
 
-func encodeWork(sent Work) (work, error) {
-	encoded := work{Type: sent.Type, Definition: sent.Definition, Properties: sent.Properties, Traits: sent.Traits}
+func encodeWork(input Work) (work, error) {
+	encoded := work{Type: input.Type, Definition: input.Definition, Properties: input.Properties, Traits: input.Traits}
 	encoded.Context = contextFields{
-		Name: sent.Context.Name, Namespace: sent.Context.Namespace, AppName: sent.Context.AppName, ComponentName: sent.Context.ComponentName,
+		Name: input.Context.Name, Namespace: input.Context.Namespace, AppName: input.Context.AppName, ComponentName: input.Context.ComponentName,
 	}
 	var err error
 	for _, part := range []struct {
-		into  *[]byte
-		value any
-		there bool
+		into    *[]byte
+		value   any
+		present bool
 	}{
-		{&encoded.Context.Outputs, sent.Context.Outputs, sent.Context.Outputs != nil},
-		{&encoded.Context.Status, sent.Context.Status, sent.Context.Status != nil},
-		{&encoded.Context.Values, sent.Context.Values, sent.Context.Values != nil},
+		{&encoded.Context.Outputs, input.Context.Outputs, input.Context.Outputs != nil},
+		{&encoded.Context.Status, input.Context.Status, input.Context.Status != nil},
+		{&encoded.Context.Values, input.Context.Values, input.Context.Values != nil},
 	} {
-		if !part.there {
+		if !part.present {
 			continue
 		}
 		if *part.into, err = json.Marshal(part.value); err != nil {
-			return work{}, fmt.Errorf("encoding the context of %s: %w", sent.Context.Name, err)
+			return work{}, fmt.Errorf("encoding the context of %s: %w", input.Context.Name, err)
 		}
 	}
 	return encoded, nil
@@ -88,24 +88,24 @@ func (c contextFields) decode() (cue.Context, error) {
 }
 
 func renderedOf(rendering *Rendering) rendered {
-	kept := rendered{Properties: rendering.Properties}
-	for _, one := range rendering.Objects {
-		kept.Objects = append(kept.Objects, object{
-			Output: cue.Output{Name: one.Name, Declared: one.Declared, From: one.From, Trait: one.Trait}, Content: identityOf(one.Object),
+	summary := rendered{Properties: rendering.Properties}
+	for _, output := range rendering.Objects {
+		summary.Objects = append(summary.Objects, object{
+			Output: cue.Output{Name: output.Name, Declared: output.Declared, From: output.From, Trait: output.Trait}, Content: identityOf(output.Object),
 		})
 	}
-	return kept
+	return summary
 }
 
-// identityOf is what tells an object from others, as an object.
-func identityOf(whole *unstructured.Unstructured) []byte {
+// identityOf returns the JSON of obj with only its apiVersion, kind, name and namespace.
+func identityOf(obj *unstructured.Unstructured) []byte {
 	identity := &unstructured.Unstructured{}
-	identity.SetAPIVersion(whole.GetAPIVersion())
-	identity.SetKind(whole.GetKind())
-	identity.SetName(whole.GetName())
-	identity.SetNamespace(whole.GetNamespace())
+	identity.SetAPIVersion(obj.GetAPIVersion())
+	identity.SetKind(obj.GetKind())
+	identity.SetName(obj.GetName())
+	identity.SetNamespace(obj.GetNamespace())
 	encoded, err := json.Marshal(identity.Object)
-	if err != nil { // four strings
+	if err != nil { // encoding four strings cannot fail
 		panic(err)
 	}
 	return encoded
@@ -113,25 +113,25 @@ func identityOf(whole *unstructured.Unstructured) []byte {
 
 func encodeObjects(outputs []cue.Output) ([]object, error) {
 	encoded := make([]object, len(outputs))
-	for i, one := range outputs {
-		content, err := json.Marshal(one.Object.Object)
+	for i, output := range outputs {
+		content, err := json.Marshal(output.Object.Object)
 		if err != nil {
-			return nil, fmt.Errorf("encoding output %s: %w", one.Name, err)
+			return nil, fmt.Errorf("encoding output %s: %w", output.Name, err)
 		}
-		one.Object = nil
-		encoded[i] = object{Output: one, Content: content}
+		output.Object = nil
+		encoded[i] = object{Output: output, Content: content}
 	}
 	return encoded, nil
 }
 
 func decodeObjects(encoded []object) ([]cue.Output, error) {
 	outputs := make([]cue.Output, len(encoded))
-	for i, one := range encoded {
+	for i, output := range encoded {
 		content := map[string]any{}
-		if err := utiljson.Unmarshal(one.Content, &content); err != nil {
-			return nil, fmt.Errorf("decoding output %s: %w", one.Name, err)
+		if err := utiljson.Unmarshal(output.Content, &content); err != nil {
+			return nil, fmt.Errorf("decoding output %s: %w", output.Name, err)
 		}
-		outputs[i] = one.Output
+		outputs[i] = output.Output
 		outputs[i].Object = &unstructured.Unstructured{Object: content}
 	}
 	return outputs, nil

@@ -8,18 +8,18 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// Work is a component to evaluate: its definition and its traits as they are written, and what they are given.
+// Work is a component to evaluate: its uncompiled definition and traits, and their input.
 type Work struct {
 	// Type of the component, as the user wrote it.
 	Type       string
 	Definition definition.Definition
-	// Properties are JSON, or nil where the user gave none. They must be free of from* directives.
+	// Properties is JSON, or nil. It must not contain from* directives.
 	Properties []byte
 	Traits     []Trait
 	Context    cue.Context
 }
 
-// Trait is a trait of a component, with the properties that the user gave it.
+// Trait is a trait of a component, with its properties.
 type Trait struct {
 	// Type as the user wrote it.
 	Type       string
@@ -27,29 +27,29 @@ type Trait struct {
 	Properties []byte
 }
 
-// Rendering is what a component renders to.
+// Rendering is the result of rendering a component.
 type Rendering struct {
-	// Objects in the order in which they were rendered. Each has a name; no two outputs have one.
+	// Objects holds the outputs in render order. Their names are unique.
 	Objects []cue.Output
-	// Properties are the component's after its pre traits.
+	// Properties holds the component's properties after its pre traits.
 	Properties []byte
-	// Dispatcher is what a pre trait put in the place of the component's dispatcher, as JSON; nil when none did.
+	// Dispatcher is the JSON of the dispatcher set by a pre trait, or nil.
 	Dispatcher []byte
 	// Pending are the outputs that wait for the live objects of others. They are not among the Objects.
 	Pending []cue.Output
-	// Reads tells which outputs' live objects the rendering depends on.
+	// Reads lists the outputs whose live objects the rendering depends on.
 	Reads render.Reads
-	// HasHealth tells whether the definition says itself when it is healthy.
+	// HasHealth is set if the definition has a health expression.
 	HasHealth bool
-	// ReadsOutputs tells whether judging needs context.Outputs.
+	// ReadsOutputs is set if health evaluation needs context.Outputs.
 	ReadsOutputs bool
-	// HasAfter tells whether there are traits of the phase post.
+	// HasAfter is set if there are post traits.
 	HasAfter bool
-	// Warnings are parameters that are accepted and do nothing, in words.
+	// Warnings describes parameters that are accepted but have no effect.
 	Warnings []string
 }
 
-// DefinitionError is about a definition as such, whatever it is given.
+// DefinitionError reports a definition that is invalid regardless of its input.
 type DefinitionError struct {
 	// Kind is ComponentDefinition or TraitDefinition.
 	Kind string
@@ -63,50 +63,50 @@ func (e *DefinitionError) Error() string {
 	return e.Kind + " " + e.Name + " is broken: " + e.Err.Error()
 }
 
-// Unwrap gives the *cue.Error.
+// Unwrap returns the *cue.Error.
 func (e *DefinitionError) Unwrap() error { return e.Err }
 
-// DefinitionErrors are all *DefinitionErrors in err.
+// DefinitionErrors returns all *DefinitionErrors in err.
 func DefinitionErrors(err error) []*DefinitionError {
 	if joined, ok := err.(interface{ Unwrap() []error }); ok {
-		var found []*DefinitionError
-		for _, one := range joined.Unwrap() {
-			found = append(found, DefinitionErrors(one)...)
+		var errs []*DefinitionError
+		for _, cause := range joined.Unwrap() {
+			errs = append(errs, DefinitionErrors(cause)...)
 		}
-		return found
+		return errs
 	}
-	one := (*DefinitionError)(nil)
-	if errors.As(err, &one) {
-		return []*DefinitionError{one}
+	cause := (*DefinitionError)(nil)
+	if errors.As(err, &cause) {
+		return []*DefinitionError{cause}
 	}
 	return nil
 }
 
-// PropertiesError is about what a definition was given.
+// PropertiesError reports invalid properties.
 type PropertiesError struct {
 	// Err is or wraps a *cue.Error.
 	Err error
 }
 
-// Error is the problems.
+// Error returns the message of Err.
 func (e *PropertiesError) Error() string { return e.Err.Error() }
 
-// Unwrap gives what is or wraps the *cue.Error.
+// Unwrap returns Err.
 func (e *PropertiesError) Unwrap() error { return e.Err }
 
-// LimitError is about an evaluation that took more time or memory than it may, and was ended.
+// LimitError reports an evaluation that was killed for exceeding its time or memory limit.
 type LimitError struct {
 	// Name of the definition.
 	Name string
-	// Err says what it took.
+	// Err describes the exceeded limit.
 	Err error
 }
 
-// Error says what was ended, why, and what to look for.
+// Error names the definition and the limit, and suggests likely causes.
 func (e *LimitError) Error() string {
 	return "the evaluation of " + e.Name + " " + e.Err.Error() +
 		" and was stopped: look for a list or string whose size depends on a parameter, a comprehension within a comprehension, or a disjunction of many structs"
 }
 
-// Unwrap gives what it took.
+// Unwrap returns Err.
 func (e *LimitError) Unwrap() error { return e.Err }
