@@ -1,4 +1,4 @@
-// Package exact reads JSON without rounding its numbers.
+// Package exact provides Decode, which decodes JSON without rounding numbers.
 package exact
 
 import (
@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 )
 
-// Decode reads JSON into a Go value. Numbers in what is any stay as they are written, as json.Number.
-func Decode(content []byte, into any) error {
+// Decode decodes JSON into v. Numbers in interface values become json.Number.
+func Decode(content []byte, v any) error {
 	decoder := json.NewDecoder(bytes.NewReader(content))
 	decoder.UseNumber()
-	return decoder.Decode(into)
+	return decoder.Decode(v)
 }
