@@ -1,5 +1,5 @@
-// Package gzipped holds what is too large to stand in a Kubernetes object as it is. Whoever wrote it, reading it takes no more memory than
-// the reader allows.
+// Package gzipped compresses content that is too large for a Kubernetes object. Encode is deterministic, and Decode
+// limits the decompressed size of untrusted input.
 package gzipped
 
 import (
@@ -10,32 +10,32 @@ import (
 	"sync"
 )
 
-// writers are kept, since each has tables of a MiB, and most contents are small.
+// writers are pooled because each allocates about 1 MiB, and most content is small.
 var writers = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
 
-// Encode compresses content. Equal contents give equal bytes.
+// Encode compresses content deterministically.
 func Encode(content []byte) []byte {
 	var compressed bytes.Buffer
 	writer := writers.Get().(*gzip.Writer)
 	defer writers.Put(writer)
 	writer.Reset(&compressed)
-	_, _ = writer.Write(content) // neither can fail: a buffer takes everything
+	_, _ = writer.Write(content) // writing to a bytes.Buffer cannot fail
 	_ = writer.Close()
 	return compressed.Bytes()
 }
 
-// Decode gives what Encode was given, which may have most bytes.
-func Decode(compressed []byte, most int) ([]byte, error) {
+// Decode decompresses the result of Encode. It fails if the content exceeds maxBytes.
+func Decode(compressed []byte, maxBytes int) ([]byte, error) {
 	reader, err := gzip.NewReader(bytes.NewReader(compressed))
 	if err != nil {
 		return nil, fmt.Errorf("it is not gzip: %w", err)
 	}
-	content, err := io.ReadAll(io.LimitReader(reader, int64(most)+1))
+	content, err := io.ReadAll(io.LimitReader(reader, int64(maxBytes)+1))
 	if err != nil {
 		return nil, fmt.Errorf("it cannot be decompressed: %w", err)
 	}
-	if len(content) > most {
-		return nil, fmt.Errorf("it has more than the %d bytes, decompressed, that are allowed", most)
+	if len(content) > maxBytes {
+		return nil, fmt.Errorf("it has more than the %d bytes, decompressed, that are allowed", maxBytes)
 	}
 	return content, nil
 }
