@@ -7,40 +7,40 @@ import (
 	"strings"
 )
 
-// ClaimName is the name of the ClusterClaim by which a cluster tells its pools.
+// ClaimName is the name of the ClusterClaim that lists a cluster's pools.
 const ClaimName = "node-pools.wheelwright.dev"
 
 const (
-	// maxClaim is the most bytes that a claim may have; OCM takes 1024.
+	// maxClaim is OCM's size limit for a claim, in bytes.
 	maxClaim = 1024
-	// more stands for the pools that do not fit, at the end of a claim. It sorts before all pools.
-	more = "..."
+	// truncationMarker ends a claim that omits pools. It sorts before all pools.
+	truncationMarker = "..."
 )
 
-// Claim lists the pools of all nodes in order, each as prefix/namespace/type, without a prefix as /namespace/type. Where not all of them fit,
-// the last ones are left out, and whole is false.
-func Claim(nodes iter.Seq[map[string]string]) (claim string, whole bool) {
-	found := map[string]struct{}{}
+// Claim returns the sorted pools of all nodes, each as prefix/namespace/type, where prefix may be empty. If they do not
+// all fit, it truncates the list and complete is false.
+func Claim(nodes iter.Seq[map[string]string]) (claim string, complete bool) {
+	pools := map[string]struct{}{}
 	for labels := range nodes {
 		for key, namespace := range labels {
 			prefix, name := splitLabel(key)
 			typ := labels[Label(prefix, Type)]
 			if name == Namespace && namespace != "" && (typ == General || typ == Agent) {
-				found[prefix+"/"+namespace+"/"+typ] = struct{}{}
+				pools[prefix+"/"+namespace+"/"+typ] = struct{}{}
 			}
 		}
 	}
-	claim = strings.Join(slices.Sorted(maps.Keys(found)), ",")
+	claim = strings.Join(slices.Sorted(maps.Keys(pools)), ",")
 	if len(claim) <= maxClaim {
 		return claim, true
 	}
-	fits := claim[:maxClaim-len(more)]
-	return fits[:strings.LastIndexByte(fits, ',')+1] + more, false
+	head := claim[:maxClaim-len(truncationMarker)]
+	return head[:strings.LastIndexByte(head, ',')+1] + truncationMarker, false
 }
 
 func splitLabel(key string) (prefix, name string) {
-	if at := strings.LastIndexByte(key, '/'); at >= 0 {
-		return key[:at], key[at+1:]
+	if i := strings.LastIndexByte(key, '/'); i >= 0 {
+		return key[:i], key[i+1:]
 	}
 	return "", key
 }
@@ -51,7 +51,7 @@ func InClaim(claim, prefix, namespace string) Pools {
 	return Pools{
 		General: slices.Contains(pools, general),
 		Agent:   slices.Contains(pools, prefix+"/"+namespace+"/"+Agent),
-		// What sorts before the last one that is listed is listed too.
-		Unlisted: slices.Contains(pools, more) && slices.Max(pools) < general,
+		// The list is sorted, so only pools after its last entry can be missing.
+		Unlisted: slices.Contains(pools, truncationMarker) && slices.Max(pools) < general,
 	}
 }

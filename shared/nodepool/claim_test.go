@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// A claim says of each namespace and prefix what the nodes themselves say.
-func TestClaimSaysWhatTheNodesSay(t *testing.T) {
+func TestClaimMatchesNodeLabels(t *testing.T) {
 	nodes := []map[string]string{
 		{"vald/namespace": "a", "vald/type": General},
 		{"vald/namespace": "a", "vald/type": Agent, "zone": "x"},
@@ -17,9 +16,9 @@ func TestClaimSaysWhatTheNodesSay(t *testing.T) {
 		{"vald/namespace": "f"},
 		{"kubernetes.io/hostname": "n"},
 	}
-	claim, whole := Claim(slices.Values(nodes))
-	if !whole {
-		t.Error("a short claim is cut")
+	claim, complete := Claim(slices.Values(nodes))
+	if !complete {
+		t.Error("a short claim was truncated")
 	}
 	for _, prefix := range []string{"", "vald", "other.example"} {
 		for _, namespace := range []string{"a", "b", "c", "d", "e", "f", ""} {
@@ -47,21 +46,21 @@ func find(nodes []map[string]string, prefix, namespace string) Pools {
 	return found
 }
 
-func TestClaimFits(t *testing.T) {
+func TestClaimTruncation(t *testing.T) {
 	var nodes []map[string]string
 	for i := range 200 {
 		nodes = append(nodes, map[string]string{"namespace": fmt.Sprintf("team-%03d", i), "type": General})
 	}
-	claim, whole := Claim(slices.Values(nodes))
-	if whole || len(claim) > maxClaim {
-		t.Errorf("%d bytes, whole: %v", len(claim), whole)
+	claim, complete := Claim(slices.Values(nodes))
+	if complete || len(claim) > maxClaim {
+		t.Errorf("%d bytes, complete: %v", len(claim), complete)
 	}
 	for namespace, want := range map[string]Pools{"team-000": {General: true}, "a": {}, "team-199": {Unlisted: true}, "user": {Unlisted: true}} {
 		if got := InClaim(claim, "", namespace); got != want {
 			t.Errorf("namespace %s: %+v by the claim %s", namespace, got, claim)
 		}
 	}
-	if claim, whole := Claim(slices.Values([]map[string]string(nil))); claim != "" || !whole {
-		t.Errorf("without nodes: %q, %v", claim, whole)
+	if claim, complete := Claim(slices.Values([]map[string]string(nil))); claim != "" || !complete {
+		t.Errorf("without nodes: %q, %v", claim, complete)
 	}
 }

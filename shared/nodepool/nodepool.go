@@ -1,30 +1,28 @@
-// Package nodepool tells which pools of nodes a cluster has for a namespace, by the labels of its nodes. The agent looks, and the
-// hub decides by it.
 package nodepool
 
 // Types of pools.
 const (
 	// General nodes run everything.
 	General = "general"
-	// Agent nodes run Vald's agents alone.
+	// Agent nodes run only Vald agents.
 	Agent = "agent"
 )
 
-// Names of labels, each behind the prefix, if there is one.
+// Label names, without the optional prefix.
 const (
 	Namespace = "namespace"
 	Type      = "type"
 	Role      = "role"
 )
 
-// Pools are those that a cluster has for a namespace.
+// Pools lists the node pools that a cluster has for a namespace.
 type Pools struct {
 	General, Agent bool
-	// Unlisted: there can be others, because the cluster has more pools than fit into its claim.
+	// Unlisted is set if the claim was truncated, so more pools may exist.
 	Unlisted bool
 }
 
-// Label is the key of a label. Without a prefix it is the name alone.
+// Label returns the label key for name, with an optional prefix.
 func Label(prefix, name string) string {
 	if prefix == "" {
 		return name
