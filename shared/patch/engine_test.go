@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// pairs are objects and patches that between them use every strategy, also where it does not fit.
+// pairs lists objects and patches that cover every strategy, including misapplied ones.
 var pairs = [][2]string{
 	{`a: 1, b: c: "x"`, `b: d: "y"`},
 	{`a: 1`, `a: 2`},
@@ -62,9 +62,8 @@ a: strings.ToUpper("x")`, `b: 1`},
 	{`a?: int, b!: string`, `b: "x"`},
 }
 
-// FuzzAgreesWithTheEngine compares with KubeVela's own engine, whose rules these are, over two patches one after the other. Where
-// an element has not exactly one literal key the engine merges it into whatever stands at its position: TestKeys has what is
-// right then.
+// FuzzAgreesWithTheEngine compares two consecutive patches with KubeVela's engine, the reference implementation. The
+// engine merges an element by position unless it has exactly one literal key; TestKeys covers those cases.
 func FuzzAgreesWithTheEngine(f *testing.F) {
 	for _, pair := range pairs {
 		f.Add(pair[0], pair[1], "")
@@ -95,7 +94,7 @@ func FuzzAgreesWithTheEngine(f *testing.F) {
 	})
 }
 
-// objectMerge gives the merged object in JSON, in the form that costs least.
+// objectMerge returns the merged object as JSON, using the fast path if possible.
 func objectMerge(object Object, patches []cue.Value) (string, error) {
 	for _, patch := range patches {
 		if err := object.MergeStrategic(patch); err != nil {
@@ -110,8 +109,8 @@ func objectMerge(object Object, patches []cue.Value) (string, error) {
 	return string(encoded), err
 }
 
-// engineMerge gives the merged object in JSON, unless the engine refuses, or breaks down. It is comparable where each element
-// has the key that it is merged by.
+// engineMerge returns the JSON that KubeVela's engine produces, or refused if it fails or panics. The result is
+// comparable only if every element has its merge key.
 func engineMerge(base cue.Value, patches []cue.Value, texts ...string) (merged string, refused, comparable bool) {
 	defer func() {
 		if recover() != nil {
@@ -133,27 +132,27 @@ func engineMerge(base cue.Value, patches []cue.Value, texts ...string) (merged s
 
 var patchKeys = regexp.MustCompile(`\+patchKey=(\S+)`)
 
-// isByKey tells whether each element of all lists in base and patch has the keys that the patch's text merges by, as literals, or
-// none in the patch has any.
+// isByKey reports whether either all list elements of base and patch have literal merge keys, or no element of patch
+// has a key.
 func isByKey(base, patch cue.Value, text string) bool {
 	for _, key := range patchKeys.FindAllStringSubmatch(text, -1) {
 		path := cue.ParsePath(key[1])
 		if path.Err() != nil {
 			return false
 		}
-		wanted, wantedWithout := countKeys(patch, path)
-		_, thereWithout := countKeys(base, path)
-		if wanted > 0 && wantedWithout+thereWithout > 0 {
+		patchWith, patchWithout := countKeys(patch, path)
+		_, baseWithout := countKeys(base, path)
+		if patchWith > 0 && patchWithout+baseWithout > 0 {
 			return false
 		}
 	}
 	return true
 }
 
-// countKeys counts the elements of all lists in value that have something at key, and those that have no literal there.
+// countKeys counts the list elements in value that have key, and the elements without a literal at key.
 func countKeys(value cue.Value, key cue.Path) (with, without int) {
-	value.Walk(func(one cue.Value) bool {
-		items, err := one.List()
+	value.Walk(func(node cue.Value) bool {
+		items, err := node.List()
 		for err == nil && items.Next() {
 			found := items.Value().LookupPath(key)
 			if found.Exists() {
@@ -168,14 +167,14 @@ func countKeys(value cue.Value, key cue.Path) (with, without int) {
 	return with, without
 }
 
-// sameJSON tells whether two texts are the same JSON, digit by digit.
+// sameJSON reports whether two JSON documents are equal, comparing numbers exactly.
 func sameJSON(t *testing.T, texts ...string) bool {
 	t.Helper()
 	var values []any
 	for _, text := range texts {
 		var value any
 		if err := exact.Decode([]byte(text), &value); err != nil {
-			t.Errorf("%s is no JSON: %v", text, err)
+			t.Errorf("%s is not JSON: %v", text, err)
 		}
 		values = append(values, value)
 	}

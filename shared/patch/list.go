@@ -11,91 +11,90 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// item is an element of a list, with the value that it has for each of the keys that elements are merged by; nil where it has
-// none.
+// item is a list element with the value of each merge key, or nil for a missing key.
 type item struct {
 	expression ast.Expr
 	keys       []any
 }
 
-// mergeByKeys rewrites patch so that each of its items stands where the base has the same one; the others come after all of
-// the base's. Each of keys is a path, as configMapRef.name. Without a key in any item they stay where they are. With retain,
-// what the base has of an item is given up for the patch's.
+// mergeByKeys reorders patch so that each item lines up with the matching item of base; unmatched items go last. Keys
+// are paths, such as configMapRef.name. If no item has a key, the patch is unchanged. With retain, a patch item
+// replaces its base item.
 func mergeByKeys(base, patch *ast.ListLit, keys []string, retain bool) error {
-	wanted, err := wantedItems(patch, keys)
-	if err != nil || len(wanted) == 0 && len(patch.Elts) > 0 {
+	patchItems, err := keyedItems(patch, keys)
+	if err != nil || len(patchItems) == 0 && len(patch.Elts) > 0 {
 		return err
 	}
-	items := make([]ast.Expr, 0, len(base.Elts)+len(wanted)+1)
+	items := make([]ast.Expr, 0, len(base.Elts)+len(patchItems)+1)
 	for i, expression := range base.Elts {
 		if _, open := expression.(*ast.Ellipsis); open {
 			continue
 		}
-		there, _ := itemOf(expression, keys) // what the base leaves open is nobody's, and refused if it stays so
-		at := slices.IndexFunc(wanted, there.isSame)
-		if at < 0 {
+		baseItem, _ := itemOf(expression, keys) // an unresolved key matches nothing, and is rejected later if it stays unresolved
+		index := slices.IndexFunc(patchItems, baseItem.isSame)
+		if index < 0 {
 			items = append(items, ast.NewStruct())
 			continue
 		}
 		if retain {
 			base.Elts[i] = ast.NewStruct()
 		}
-		items = append(items, wanted[at].expression)
-		wanted = slices.Delete(wanted, at, at+1)
+		items = append(items, patchItems[index].expression)
+		patchItems = slices.Delete(patchItems, index, index+1)
 	}
-	for _, left := range wanted {
-		items = append(items, left.expression)
+	for _, unmatched := range patchItems {
+		items = append(items, unmatched.expression)
 	}
 	patch.Elts = append(items, &ast.Ellipsis{})
 	return nil
 }
 
-// wantedItems are the items of a patch that have a key. Of two that are the same the last one counts.
-func wantedItems(patch *ast.ListLit, keys []string) ([]item, error) {
-	var wanted []item
+// keyedItems returns the items of patch that have a key. The last duplicate wins.
+func keyedItems(patch *ast.ListLit, keys []string) ([]item, error) {
+	var patchItems []item
 	for i, expression := range patch.Elts {
 		if _, open := expression.(*ast.Ellipsis); open {
 			continue
 		}
-		one, undecided := itemOf(expression, keys)
-		if undecided != "" {
-			path := append([]string{strconv.Itoa(i)}, strings.Split(undecided, ".")...)
+		element, unresolved := itemOf(expression, keys)
+		if unresolved != "" {
+			path := append([]string{strconv.Itoa(i)}, strings.Split(unresolved, ".")...)
 			return nil, &keyError{cueError: errors.Newf(token.NoPos, "its value is ambiguous, but elements of this list are merged by it"), path: path}
 		}
-		if one.hasKey() {
-			wanted = append(slices.DeleteFunc(wanted, one.isSame), one)
+		if element.hasKey() {
+			patchItems = append(slices.DeleteFunc(patchItems, element.isSame), element)
 		}
 	}
-	return wanted, nil
+	return patchItems, nil
 }
 
-// itemOf reads the keys of an item, and names one that it has without a value.
-func itemOf(expression ast.Expr, keys []string) (one item, undecided string) {
-	one = item{expression: expression, keys: make([]any, len(keys))}
+// itemOf reads the keys of an item. unresolved names a key that has no concrete value.
+func itemOf(expression ast.Expr, keys []string) (element item, unresolved string) {
+	element = item{expression: expression, keys: make([]any, len(keys))}
 	for i, key := range keys {
 		value, _ := find(expression, strings.Split(key, ".")).(ast.Expr)
 		if value == nil {
 			continue
 		}
-		if one.keys[i] = decided(value); one.keys[i] == nil {
-			undecided = key
+		if element.keys[i] = keyValue(value); element.keys[i] == nil {
+			unresolved = key
 		}
 	}
-	return one, undecided
+	return element, unresolved
 }
 
 func (i item) hasKey() bool {
 	return slices.ContainsFunc(i.keys, func(value any) bool { return value != nil })
 }
 
-// isSame tells whether two items have a key in common and differ in none that both have.
+// isSame reports whether two items share at least one key and agree on all shared keys.
 func (i item) isSame(other item) bool {
 	common := false
-	for at, value := range i.keys {
-		if value == nil || other.keys[at] == nil {
+	for index, value := range i.keys {
+		if value == nil || other.keys[index] == nil {
 			continue
 		}
-		if value != other.keys[at] {
+		if value != other.keys[index] {
 			return false
 		}
 		common = true
@@ -103,12 +102,12 @@ func (i item) isSame(other item) bool {
 	return common
 }
 
-// decided is the value of a literal, or of the default among alternatives; nil where there is neither.
-func decided(expression ast.Expr) any {
+// keyValue returns the value of a literal or of a disjunction's default, or nil.
+func keyValue(expression ast.Expr) any {
 	var marked []ast.Expr
 	for _, alternative := range alternatives(expression) {
-		if one, ok := alternative.(*ast.UnaryExpr); ok && one.Op == token.MUL {
-			marked = append(marked, one.X)
+		if unary, ok := alternative.(*ast.UnaryExpr); ok && unary.Op == token.MUL {
+			marked = append(marked, unary.X)
 		}
 	}
 	if len(marked) == 1 {
@@ -130,17 +129,17 @@ func decided(expression ast.Expr) any {
 
 type cueError = errors.Error
 
-// keyError is about a key without a value. It has a path, as CUE's errors have.
+// keyError reports a merge key without a concrete value. Like CUE errors, it has a path.
 type keyError struct {
 	cueError
 	path []string
 }
 
-// Path of the key.
+// Path returns the path of the key.
 func (e *keyError) Path() []string { return e.path }
 
-// within is err with the path of the list before its own.
-func within(path []string, err error) error {
+// prefixPath prepends the list's path to that of a keyError.
+func prefixPath(path []string, err error) error {
 	if key := (*keyError)(nil); errors.As(err, &key) {
 		key.path = append(path[:len(path):len(path)], key.path...)
 	}

@@ -9,31 +9,30 @@ import (
 	"github.com/kubevela/workflow/pkg/cue/model/sets"
 )
 
-// Object is an object on the way through its patches. It is held in whatever form costs least, and evaluated when somebody
-// needs that. The values that it was made of and patched with must be good for as long as it is used. It belongs to one
-// goroutine.
+// Object is an object being patched. It is kept in the cheapest form and evaluated lazily. Its initial value and its
+// patches must stay valid while it is in use. It is not safe for concurrent use.
 type Object struct {
-	// value is the object before the patches, which are those that plain has and value has not.
+	// patches have been applied to plain, but not yet to value.
 	value   cue.Value
 	patches []cue.Value
-	// plain is the object written down, when it is plain; nil otherwise, or as long as nobody looked.
-	plain  *ast.File
-	looked bool
-	// seen is the object in JSON, once someone looked.
-	seen json.RawMessage
+	// plain is the object's AST. It is nil if the object is not plain or has not been checked.
+	plain   *ast.File
+	checked bool
+	// encoded caches the result of JSON.
+	encoded json.RawMessage
 }
 
-// NewObject is an object that was not patched yet. It is always evaluated where its definition constrains fields in a way that is not
-// seen in what is written down.
+// NewObject returns an unpatched object. Set evaluated to disable the AST fast path if the definition has constraints
+// that the AST does not show.
 func NewObject(value cue.Value, evaluated bool) Object {
-	return Object{value: value, looked: evaluated}
+	return Object{value: value, checked: evaluated}
 }
 
-// Value is the object as a CUE value.
+// Value evaluates the object.
 func (o *Object) Value() cue.Value {
 	for len(o.patches) > 0 {
 		merged, err := merge(o.value, func() (cue.Value, error) { return unify(o.value, o.patches[0]) })
-		if err != nil { // nothing is merged as it is written that evaluation would refuse
+		if err != nil { // the fast path accepts only patches that evaluation accepts too
 			return cuecontext.New().BuildFile(clonePlain(o.plain))
 		}
 		o.value, o.patches = merged, o.patches[1:]
@@ -41,17 +40,17 @@ func (o *Object) Value() cue.Value {
 	return o.value
 }
 
-// IsPlain tells whether the object is known to be concrete, but for defaults, without evaluating it. It looks once.
+// IsPlain reports whether the object is known to be concrete, apart from defaults, without evaluation. The result is
+// cached.
 func (o *Object) IsPlain() bool {
-	if o.plain == nil && !o.looked {
-		o.looked = true
+	if o.plain == nil && !o.checked {
+		o.checked = true
 		o.plain = plainForm(o.value)
 	}
 	return o.plain != nil
 }
 
-// Plain is the object as Go has JSON, with numbers as they are written and defaults decided, if it was found to be plain
-// before.
+// Plain returns the object as decoded JSON, with exact numbers and resolved defaults, if IsPlain has returned true.
 func (o *Object) Plain() (map[string]any, bool) {
 	if o.plain == nil {
 		return nil, false
@@ -59,81 +58,81 @@ func (o *Object) Plain() (map[string]any, bool) {
 	return decodeFields(o.plain.Decls)
 }
 
-// JSON is the object in JSON. It fails when the object is not concrete.
+// JSON encodes the object. It fails if the object is not concrete.
 func (o *Object) JSON() (json.RawMessage, error) {
-	if o.seen != nil {
-		return o.seen, nil
+	if o.encoded != nil {
+		return o.encoded, nil
 	}
 	var err error
 	if plain, ok := o.Plain(); ok {
-		o.seen, err = json.Marshal(plain)
+		o.encoded, err = json.Marshal(plain)
 	} else {
-		o.seen, err = o.Value().MarshalJSON()
+		o.encoded, err = o.Value().MarshalJSON()
 	}
-	return o.seen, err
+	return o.encoded, err
 }
 
-// plainForm is value written down, or nil where that is not plain.
+// plainForm returns the AST of value, or nil if it is not plain.
 func plainForm(value cue.Value) (plain *ast.File) {
 	defer func() {
 		if recover() != nil {
-			plain = nil // evaluation says what is wrong
+			plain = nil // evaluation will report the error
 		}
 	}()
 	if !value.Exists() || value.Kind() != cue.StructKind {
 		return nil
 	}
-	written, ok := writePlain(value)
-	structure, isOpen := written.(*ast.StructLit)
+	expr, ok := exportPlain(value)
+	structure, isOpen := expr.(*ast.StructLit)
 	if !ok || !isOpen {
 		return nil
 	}
 	return &ast.File{Decls: structure.Elts}
 }
 
-// Merge merges patch into the object. A strategy on the patch as a whole (jsonMergePatch, jsonPatch) is followed.
-// Defaults stay defaults, except under the two JSON strategies, which decide them.
+// Merge merges patch into the object, honoring a top-level jsonMergePatch or jsonPatch strategy. Those two resolve
+// defaults; other patches preserve them.
 func (o *Object) Merge(patch cue.Value) error {
-	whole := sets.CreateUnifyOptionsForPatcher(patch)
-	if len(whole) == 0 {
+	options := sets.CreateUnifyOptionsForPatcher(patch)
+	if len(options) == 0 {
 		return o.MergeStrategic(patch)
 	}
-	merged, err := merge(o.Value(), func() (cue.Value, error) { return sets.StrategyUnify(o.Value(), patch, whole...) })
+	merged, err := merge(o.Value(), func() (cue.Value, error) { return sets.StrategyUnify(o.Value(), patch, options...) })
 	if err == nil {
 		*o = NewObject(merged, false)
 	}
 	return err
 }
 
-// MergeStrategic is Merge without a look at strategies on the patch as a whole: those on its fields alone count.
+// MergeStrategic is like Merge, but honors only strategies on fields.
 func (o *Object) MergeStrategic(patch cue.Value) error {
 	if o.IsPlain() {
 		if merged := o.mergePlain(patch); merged != nil {
-			o.plain, o.patches, o.seen = merged, append(o.patches, patch), nil
+			o.plain, o.patches, o.encoded = merged, append(o.patches, patch), nil
 			return nil
 		}
 	}
 	merged, err := merge(o.Value(), func() (cue.Value, error) { return unify(o.Value(), patch) })
 	if err == nil {
-		*o = Object{value: merged, looked: o.looked && o.plain == nil}
+		*o = Object{value: merged, checked: o.checked && o.plain == nil}
 	}
 	return err
 }
 
-// mergePlain merges what is written down, or gives nil where that does not do.
+// mergePlain merges the ASTs. It returns nil if the merge needs evaluation.
 func (o *Object) mergePlain(patch cue.Value) (merged *ast.File) {
 	defer func() {
 		if recover() != nil {
-			merged = nil // evaluation says what is wrong
+			merged = nil // evaluation will report the error
 		}
 	}()
-	patchFile, err := write(patch)
+	patchFile, err := exportPatch(patch)
 	if err != nil || hasImports(patchFile) {
 		return nil
 	}
 	base := clonePlain(o.plain)
 	openLists(base)
-	if err := follow(base, patchFile); err != nil {
+	if err := applyStrategies(base, patchFile); err != nil {
 		return nil
 	}
 	unified, ok := unifyPlain(base, patchFile)

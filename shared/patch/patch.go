@@ -1,9 +1,3 @@
-// Package patch merges patches into objects the way KubeVela v1 does: by CUE unification, steered by the comments
-// +patchKey and +patchStrategy in the patch. The rules are KubeVela's, found by comparing with its own engine; the two
-// strategies for a patch as a whole, jsonMergePatch and jsonPatch, are that engine's code.
-//
-// Objects that are plain are unified as they are written, without CUE's evaluator: plain.go, write.go and object.go. A warm render of a
-// web service with two traits takes 2.6 ms by it, and 4.8 ms without (record render-warm of test/bench).
 package patch
 
 import (
@@ -17,8 +11,8 @@ import (
 	"github.com/kubevela/workflow/pkg/cue/model/sets"
 )
 
-// merge turns a panic, which some syntax trees bring about, into an error.
-func merge(base cue.Value, merging func() (cue.Value, error)) (merged cue.Value, err error) {
+// merge calls fn, and converts the panics that some ASTs cause to errors.
+func merge(base cue.Value, fn func() (cue.Value, error)) (merged cue.Value, err error) {
 	defer func() {
 		if failure := recover(); failure != nil {
 			err = fmt.Errorf("the patch cannot be merged: %v", failure)
@@ -27,20 +21,20 @@ func merge(base cue.Value, merging func() (cue.Value, error)) (merged cue.Value,
 	if !base.Exists() {
 		return cue.Value{}, errors.New("there is not an object to patch")
 	}
-	return merging()
+	return fn()
 }
 
-// unify writes both down, lets the patch's comments rewrite them, and evaluates them as one.
+// unify exports base and patch, applies the patch's strategies to the ASTs, and evaluates their conjunction.
 func unify(base, patch cue.Value) (cue.Value, error) {
 	baseFile, err := sets.OpenListLit(base)
 	if err != nil {
 		return cue.Value{}, fmt.Errorf("encoding the object: %w", err)
 	}
-	patchFile, err := write(patch)
+	patchFile, err := exportPatch(patch)
 	if err != nil {
 		return cue.Value{}, err
 	}
-	if err := follow(baseFile, patchFile); err != nil {
+	if err := applyStrategies(baseFile, patchFile); err != nil {
 		return cue.Value{}, err
 	}
 	merged := build(baseFile, patchFile)
@@ -50,8 +44,8 @@ func unify(base, patch cue.Value) (cue.Value, error) {
 	return merged, merged.Validate(cue.All())
 }
 
-// write writes a patch down, with its comments.
-func write(patch cue.Value) (*ast.File, error) {
+// exportPatch returns the AST of patch, with comments.
+func exportPatch(patch cue.Value) (*ast.File, error) {
 	//lint:ignore SA1019 without it CUE v0.14 decides defaults that refer to something, as *parameter.replicas | int
 	file, err := sets.ToFile(patch.Syntax(cue.Docs(true), cue.ResolveReferences(true)))
 	if err != nil {
@@ -60,8 +54,8 @@ func write(patch cue.Value) (*ast.File, error) {
 	return file, nil
 }
 
-// build evaluates two files as one value. Each stays a struct by itself, so that a name in one means nothing in the other;
-// with imports, which an expression cannot have, they are evaluated apart.
+// build unifies two files, keeping their scopes separate. Files with imports are built separately, because an
+// expression cannot have imports.
 func build(base, patch *ast.File) cue.Value {
 	context := cuecontext.New()
 	if len(base.Imports)+len(patch.Imports) > 0 || hasImports(base) || hasImports(patch) {

@@ -20,10 +20,10 @@ none: {}`)
 		patch string
 		want  string
 	}{
-		"a default gives way":              {(*Object).Merge, "plain", `{"a":2,"list":[{"name":"x","v":1}]}`},
-		"nothing":                          {(*Object).Merge, "none", `{"a":1,"list":[{"name":"x","v":1}]}`},
-		"a strategy on the whole":          {(*Object).Merge, "whole", `{"a":1}`},
-		"which counts in one of them only": {(*Object).MergeStrategic, "whole", ""},
+		"overrides a default": {(*Object).Merge, "plain", `{"a":2,"list":[{"name":"x","v":1}]}`},
+		"nothing":             {(*Object).Merge, "none", `{"a":1,"list":[{"name":"x","v":1}]}`},
+		"top-level strategy":  {(*Object).Merge, "whole", `{"a":1}`},
+		"MergeStrategic ignores a top-level strategy": {(*Object).MergeStrategic, "whole", ""},
 	} {
 		object := NewObject(at("base"), false)
 		err := tc.merge(&object, at(tc.patch))
@@ -42,8 +42,8 @@ none: {}`)
 			t.Errorf("%s: got %s, %v", name, got, err)
 		}
 	}
-	nothing := NewObject(at("nothing"), false)
-	if err := nothing.Merge(at("plain")); err == nil {
-		t.Error("nothing was patched")
+	missing := NewObject(at("nothing"), false)
+	if err := missing.Merge(at("plain")); err == nil {
+		t.Error("got no error for a missing object")
 	}
 }

@@ -10,23 +10,23 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// Most objects are plain by the time that they are patched: structs, lists and literals, and here and there a default that
-// is still open. What unifying two of them gives can be read off them, at a tenth of what evaluating them costs. Everything
-// here gives up (ok is false) at the first thing that is not plain, or in conflict; evaluation then has the word.
+// Most patched objects are plain: structs, lists, literals and a few unresolved defaults. Unifying their ASTs directly
+// takes a tenth of the time of evaluation. The functions in this file return false on a conflict or a non-plain node,
+// and the caller then falls back to evaluation.
 
-// unifyPlain is what patch and base are together. Nodes of both are used in it, and none is changed.
+// unifyPlain unifies base and patch. The result shares nodes with both, and neither is modified.
 func unifyPlain(base, patch *ast.File) (merged *ast.File, ok bool) {
 	declarations, ok := unifyFields(base.Decls, patch.Decls)
 	return &ast.File{Decls: declarations}, ok
 }
 
 func unifyFields(base, patch []ast.Decl) (merged []ast.Decl, ok bool) {
-	there, ok := readFields(base)
+	baseFields, ok := readFields(base)
 	if !ok {
 		return nil, false
 	}
-	wanted, ok := readFields(patch)
-	if !ok || there.hasPattern && wanted.hasAny() || wanted.hasPattern && there.hasAny() {
+	patchFields, ok := readFields(patch)
+	if !ok || baseFields.hasPattern && patchFields.hasAny() || patchFields.hasPattern && baseFields.hasAny() {
 		return nil, false
 	}
 	for _, declaration := range base {
@@ -34,69 +34,69 @@ func unifyFields(base, patch []ast.Decl) (merged []ast.Decl, ok bool) {
 		if kind == ellipsis { // plain structs are open
 			continue
 		}
-		if want := wanted.regular[name]; want != nil && kind == regular {
+		if patchField := patchFields.regular[name]; patchField != nil && kind == regular {
 			field := declaration.(*ast.Field)
-			value, ok := unifyExpressions(field.Value, want.Value)
+			value, ok := unifyExpressions(field.Value, patchField.Value)
 			if !ok {
 				return nil, false
 			}
 			declaration = &ast.Field{Label: field.Label, Value: value}
-		} else if kind != pattern && wanted.names[name] { // one of the two says what the other one must be
+		} else if kind != pattern && patchFields.names[name] { // an optional field constrains the other side
 			return nil, false
 		}
 		merged = append(merged, declaration)
 	}
 	for _, declaration := range patch {
-		if name, kind := kindOf(declaration); kind == pattern || kind != ellipsis && !there.names[name] {
+		if name, kind := kindOf(declaration); kind == pattern || kind != ellipsis && !baseFields.names[name] {
 			merged = append(merged, declaration)
 		}
 	}
 	return merged, true
 }
 
-// fieldKind is what a declaration in a struct is.
+// fieldKind classifies a struct declaration.
 type fieldKind int
 
 const (
 	other fieldKind = iota
 	regular
-	// optional fields say what a field must be if it is there.
+	// optional constrains a field if it exists.
 	optional
-	// pattern says what fields of any name must be.
+	// pattern constrains all fields that match it.
 	pattern
 	ellipsis
 )
 
-// fields are those of a struct.
+// fields indexes the declarations of a struct.
 type fields struct {
 	regular map[string]*ast.Field
-	// names are those of regular and optional fields.
+	// names holds the regular and optional field names.
 	names      map[string]bool
 	hasPattern bool
 }
 
 func (f fields) hasAny() bool { return len(f.names) > 0 || f.hasPattern }
 
-func readFields(declarations []ast.Decl) (read fields, ok bool) {
-	read = fields{regular: make(map[string]*ast.Field, len(declarations)), names: make(map[string]bool, len(declarations))}
+func readFields(declarations []ast.Decl) (index fields, ok bool) {
+	index = fields{regular: make(map[string]*ast.Field, len(declarations)), names: make(map[string]bool, len(declarations))}
 	for _, declaration := range declarations {
 		name, kind := kindOf(declaration)
 		switch kind {
 		case other:
 			return fields{}, false
 		case pattern:
-			read.hasPattern = true
+			index.hasPattern = true
 		case regular, optional:
-			if read.names[name] {
+			if index.names[name] {
 				return fields{}, false
 			}
-			read.names[name] = true
+			index.names[name] = true
 			if kind == regular {
-				read.regular[name] = declaration.(*ast.Field)
+				index.regular[name] = declaration.(*ast.Field)
 			}
 		}
 	}
-	return read, true
+	return index, true
 }
 
 func kindOf(declaration ast.Decl) (name string, kind fieldKind) {
@@ -142,7 +142,7 @@ func unifyExpressions(base, patch ast.Expr) (merged ast.Expr, ok bool) {
 	return nil, false
 }
 
-// unifyLists goes by position. A closed list must not be shorter than the other one.
+// unifyLists unifies by position. A closed list must not be shorter than the other list.
 func unifyLists(base, patch *ast.ListLit) (merged ast.Expr, ok bool) {
 	baseItems, baseOpen, baseOK := itemsOf(base)
 	patchItems, patchOpen, patchOK := itemsOf(patch)
@@ -170,7 +170,7 @@ func unifyLists(base, patch *ast.ListLit) (merged ast.Expr, ok bool) {
 	return &ast.ListLit{Elts: items}, true
 }
 
-// itemsOf are a list's items, and whether more may follow.
+// itemsOf returns the items of list, and whether it is open.
 func itemsOf(list *ast.ListLit) (items []ast.Expr, open, ok bool) {
 	items = list.Elts
 	if last := len(items) - 1; last >= 0 {
@@ -184,23 +184,23 @@ func itemsOf(list *ast.ListLit) (items []ast.Expr, open, ok bool) {
 	for _, item := range items {
 		switch item.(type) {
 		case *ast.StructLit, *ast.ListLit, *ast.BasicLit, *ast.BinaryExpr, *ast.CallExpr:
-		default: // a comprehension is several items, or none
+		default: // a comprehension yields any number of items
 			return nil, false, false
 		}
 	}
 	return items, open, true
 }
 
-func sameLiteral(one, other *ast.BasicLit) bool {
-	if one.Kind != other.Kind {
+func sameLiteral(x, y *ast.BasicLit) bool {
+	if x.Kind != y.Kind {
 		return false
 	}
-	a, okA := literalValue(one)
-	b, okB := literalValue(other)
+	a, okA := literalValue(x)
+	b, okB := literalValue(y)
 	return okA && okB && a == b
 }
 
-// decodePlain is a plain value as Go has JSON, with numbers as they are written. Defaults are decided.
+// decodePlain decodes a plain expression to JSON values, with exact numbers and resolved defaults.
 func decodePlain(expression ast.Expr) (value any, ok bool) {
 	switch expression := expression.(type) {
 	case *ast.BasicLit:
@@ -230,12 +230,12 @@ func decodePlain(expression ast.Expr) (value any, ok bool) {
 }
 
 func decodeFields(declarations []ast.Decl) (object map[string]any, ok bool) {
-	read, ok := readFields(declarations)
+	index, ok := readFields(declarations)
 	if !ok {
 		return nil, false
 	}
-	object = make(map[string]any, len(read.regular))
-	for name, field := range read.regular {
+	object = make(map[string]any, len(index.regular))
+	for name, field := range index.regular {
 		if object[name], ok = decodePlain(field.Value); !ok {
 			return nil, false
 		}
@@ -243,7 +243,7 @@ func decodeFields(declarations []ast.Decl) (object map[string]any, ok bool) {
 	return object, true
 }
 
-// defaultValue is that of a disjunction in which one literal is marked as the default.
+// defaultValue returns the default of a disjunction that has exactly one literal default.
 func defaultValue(expression *ast.BinaryExpr) (value any, ok bool) {
 	var marked *ast.BasicLit
 	for _, alternative := range alternatives(expression) {
@@ -275,7 +275,7 @@ func alternatives(expression ast.Expr) []ast.Expr {
 	return []ast.Expr{expression}
 }
 
-// decimal is how JSON and CUE spell numbers alike.
+// decimal matches number syntax that is valid in both JSON and CUE.
 var decimal = regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?$`)
 
 func literalValue(node *ast.BasicLit) (value any, ok bool) {
@@ -298,7 +298,7 @@ func literalValue(node *ast.BasicLit) (value any, ok bool) {
 	return nil, false
 }
 
-// clonePlain copies the structs, fields and lists of a file, which following a patch's comments changes.
+// clonePlain copies the structs, fields and lists of file, which applyStrategies modifies.
 func clonePlain(file *ast.File) *ast.File {
 	return &ast.File{Decls: cloneFields(file.Decls)}
 }
@@ -334,7 +334,7 @@ func cloneExpression(expression ast.Expr) ast.Expr {
 	return expression
 }
 
-// openLists opens the lists that are fields, as the engine does with those of an object before it is patched.
+// openLists adds an ellipsis to list-valued fields, as KubeVela's engine does before patching.
 func openLists(file *ast.File) {
 	ast.Walk(file, func(node ast.Node) bool {
 		if field, ok := node.(*ast.Field); ok {

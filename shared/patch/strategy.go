@@ -8,7 +8,7 @@ import (
 	"cuelang.org/go/cue/ast"
 )
 
-// Names of what comments in a patch can say, as in // +patchKey=name.
+// Tags and strategies in patch comments, such as // +patchKey=name.
 const (
 	patchKey      = "patchKey"
 	patchStrategy = "patchStrategy"
@@ -17,71 +17,70 @@ const (
 	replace    = "replace"
 )
 
-// follow rewrites base and patch so that unifying them does what the comments in patch ask for. Where a strategy does not
-// fit what it stands at, it does nothing, as in KubeVela.
-func follow(base, patch *ast.File) error {
-	guide := &guide{base: base}
-	guide.declarations(patch.Decls, nil, nil)
-	return guide.err
+// applyStrategies rewrites base and patch so that unifying them implements the tags in patch. As in KubeVela, a
+// strategy that does not apply to its field is ignored.
+func applyStrategies(base, patch *ast.File) error {
+	r := &rewriter{base: base}
+	r.declarations(patch.Decls, nil, nil)
+	return r.err
 }
 
-// guide walks a patch beside the base that it is for.
-type guide struct {
+// rewriter walks a patch and the corresponding nodes of its base.
+type rewriter struct {
 	base *ast.File
-	// err is why the patch cannot be followed.
-	err error
+	err  error
 }
 
-func (g *guide) declarations(declarations []ast.Decl, path []string, tags map[string]string) {
+func (r *rewriter) declarations(declarations []ast.Decl, path []string, tags map[string]string) {
 	for _, declaration := range declarations {
-		g.node(declaration, path, tags)
+		r.node(declaration, path, tags)
 	}
 }
 
-func (g *guide) expressions(expressions []ast.Expr, path []string, tags map[string]string) {
+func (r *rewriter) expressions(expressions []ast.Expr, path []string, tags map[string]string) {
 	for index, expression := range expressions {
-		g.node(expression, below(path, strconv.Itoa(index)), tags)
+		r.node(expression, childPath(path, strconv.Itoa(index)), tags)
 	}
 }
 
-// node walks what is at path. Tags are those of the fields above it, which lists inherit.
-func (g *guide) node(node ast.Node, path []string, tags map[string]string) {
+// node visits the node at path. tags come from the enclosing fields, and lists inherit them.
+func (r *rewriter) node(node ast.Node, path []string, tags map[string]string) {
 	switch node := node.(type) {
 	case *ast.Field:
-		g.field(node, path, tags)
+		r.field(node, path, tags)
 	case *ast.StructLit:
-		g.declarations(node.Elts, path, tags)
+		r.declarations(node.Elts, path, tags)
 	case *ast.ListLit:
-		g.expressions(node.Elts, path, tags)
+		r.expressions(node.Elts, path, tags)
 	case *ast.BinaryExpr:
-		g.node(node.X, path, tags)
-		g.node(node.Y, path, tags)
+		r.node(node.X, path, tags)
+		r.node(node.Y, path, tags)
 	case *ast.UnaryExpr:
-		g.node(node.X, path, tags)
+		r.node(node.X, path, tags)
 	case *ast.EmbedDecl:
-		g.node(node.Expr, path, tags)
+		r.node(node.Expr, path, tags)
 	case *ast.Comprehension:
-		g.node(node.Value, path, tags)
+		r.node(node.Value, path, tags)
 	case *ast.CallExpr:
 		if inner := withoutClose(node); inner != ast.Node(node) {
-			g.node(inner, path, tags)
+			r.node(inner, path, tags)
 			return
 		}
-		g.expressions(node.Args, path, tags)
+		r.expressions(node.Args, path, tags)
 	}
 }
 
-func (g *guide) field(field *ast.Field, path []string, tags map[string]string) {
+func (r *rewriter) field(field *ast.Field, path []string, tags map[string]string) {
 	label := labelOf(field)
 	own := tagsOf(field)
 	key := tags[patchKey]
-	if given, ok := own[patchKey]; ok {
-		key = given
+	if ownKey, ok := own[patchKey]; ok {
+		key = ownKey
 	}
 	if list, ok := withoutClose(field.Value).(*ast.ListLit); ok {
-		g.list(list, below(path, label), key, own[patchStrategy])
+		r.list(list, childPath(path, label), key, own[patchStrategy])
 	} else if own[patchStrategy] == retainKeys {
-		g.replaceField(field, path)
+		r.replaceField(field, path)
 	}
 	if label == "" || strings.HasPrefix(label, "#") || field.Value == nil {
 		return
@@ -91,39 +90,39 @@ func (g *guide) field(field *ast.Field, path []string, tags map[string]string) {
 		inherited = map[string]string{}
 	}
 	maps.Copy(inherited, own)
-	g.node(field.Value, below(path, label), inherited)
+	r.node(field.Value, childPath(path, label), inherited)
 }
 
-func (g *guide) list(list *ast.ListLit, path []string, key, strategy string) {
-	base, ok := find(g.base, path).(*ast.ListLit)
+func (r *rewriter) list(list *ast.ListLit, path []string, key, strategy string) {
+	base, ok := find(r.base, path).(*ast.ListLit)
 	switch {
 	case !ok:
 	case strategy == replace:
 		base.Elts = list.Elts
 	case key != "":
 		if err := mergeByKeys(base, list, strings.Split(key, ","), strategy == retainKeys); err != nil {
-			g.err = within(path, err)
+			r.err = prefixPath(path, err)
 		}
 	}
 }
 
-// replaceField puts the patch's value in the place of the base's, in the struct at path.
-func (g *guide) replaceField(field *ast.Field, path []string) {
+// replaceField overwrites the base's field in the struct at path with the patch's value.
+func (r *rewriter) replaceField(field *ast.Field, path []string) {
 	var declarations []ast.Decl
-	switch base := find(g.base, path).(type) {
+	switch base := find(r.base, path).(type) {
 	case *ast.StructLit:
 		declarations = base.Elts
 	case *ast.File:
 		declarations = base.Decls
 	}
 	for _, declaration := range declarations {
-		if there, ok := declaration.(*ast.Field); ok && labelOf(there) == labelOf(field) {
-			there.Value = field.Value
+		if baseField, ok := declaration.(*ast.Field); ok && labelOf(baseField) == labelOf(field) {
+			baseField.Value = field.Value
 		}
 	}
 }
 
-// find is the node at path, without a close() around it, or nil.
+// find returns the node at path, unwrapping close(), or nil.
 func find(node ast.Node, path []string) ast.Node {
 	if len(path) == 0 {
 		return withoutClose(node)
@@ -162,7 +161,7 @@ func findItem(items []ast.Expr, path []string) ast.Node {
 	return find(items[index], path[1:])
 }
 
-// withoutClose is what a close() is around, or the node itself.
+// withoutClose returns the argument of a close() call, or node itself.
 func withoutClose(node ast.Node) ast.Node {
 	call, ok := node.(*ast.CallExpr)
 	if !ok || len(call.Args) != 1 {
@@ -174,7 +173,7 @@ func withoutClose(node ast.Node) ast.Node {
 	return node
 }
 
-// labelOf is a field's label as it is written, with its quotes.
+// labelOf returns a field's label verbatim, including quotes.
 func labelOf(field *ast.Field) string {
 	switch label := field.Label.(type) {
 	case *ast.Ident:
@@ -185,7 +184,7 @@ func labelOf(field *ast.Field) string {
 	return ""
 }
 
-// tagsOf are what the comments beside a field say: lines such as // +patchKey=name.
+// tagsOf parses a field's comment tags, such as // +patchKey=name.
 func tagsOf(field *ast.Field) map[string]string {
 	tags := map[string]string{}
 	for _, group := range ast.Comments(field) {
@@ -203,6 +202,6 @@ func tagsOf(field *ast.Field) map[string]string {
 	return tags
 }
 
-func below(path []string, name string) []string {
+func childPath(path []string, name string) []string {
 	return append(path[:len(path):len(path)], name)
 }

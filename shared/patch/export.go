@@ -10,51 +10,50 @@ import (
 	"cuelang.org/go/cue/token"
 )
 
-// anything stands where what a value must be is left out: evaluation knows it.
-var anything = ast.NewIdent("_")
+// top replaces constraints that only evaluation needs.
+var top = ast.NewIdent("_")
 
-// anyField finds the pattern that holds for fields of any name.
+// anyField selects the pattern constraint on all fields.
 var anyField = cue.MakePath(cue.AnyString)
 
-// anyItem finds what holds for items of a list beyond those that it has.
+// anyItem selects the constraint on additional list items.
 var anyItem = cue.MakePath(cue.AnyIndex)
 
-// writePlain writes a value down as far as it is plain: what is decided is there, and of what is not decided yet (defaults that
-// may be overridden, optional fields, patterns) only that it is. CUE's own way to write values down does the same with
-// everything, at three times the cost.
-func writePlain(value cue.Value) (written ast.Expr, ok bool) {
+// exportPlain converts a plain value to an AST. It keeps concrete values, and uses placeholders for the constraints of
+// defaults, optional fields and patterns. CUE's exporter keeps everything, but is three times slower.
+func exportPlain(value cue.Value) (expr ast.Expr, ok bool) {
 	switch value.Kind() {
 	case cue.StructKind:
-		return writeStruct(value)
+		return exportStruct(value)
 	case cue.ListKind:
-		return writeList(value)
+		return exportList(value)
 	case cue.BottomKind:
 		chosen, hasDefault := value.Default()
 		if !hasDefault {
 			return nil, false
 		}
-		decided, ok := writeScalar(chosen)
-		return &ast.BinaryExpr{Op: token.OR, X: &ast.UnaryExpr{Op: token.MUL, X: decided}, Y: anything}, ok
+		scalar, ok := exportScalar(chosen)
+		return &ast.BinaryExpr{Op: token.OR, X: &ast.UnaryExpr{Op: token.MUL, X: scalar}, Y: top}, ok
 	}
-	return writeScalar(value)
+	return exportScalar(value)
 }
 
-func writeStruct(value cue.Value) (written ast.Expr, ok bool) {
+func exportStruct(value cue.Value) (expr ast.Expr, ok bool) {
 	fields, err := value.Fields(cue.Optional(true))
 	if err != nil {
 		return nil, false
 	}
 	structure := &ast.StructLit{}
 	if value.LookupPath(anyField).Exists() {
-		structure.Elts = append(structure.Elts, &ast.Field{Label: ast.NewList(anything), Value: anything})
+		structure.Elts = append(structure.Elts, &ast.Field{Label: ast.NewList(top), Value: top})
 	}
 	for fields.Next() {
 		field := &ast.Field{}
 		selector := fields.Selector()
 		field.Label = label(selector.Unquoted())
 		if fields.IsOptional() {
-			field.Constraint, field.Value = token.OPTION, anything
-		} else if field.Value, ok = writePlain(fields.Value()); !ok {
+			field.Constraint, field.Value = token.OPTION, top
+		} else if field.Value, ok = exportPlain(fields.Value()); !ok {
 			return nil, false
 		}
 		structure.Elts = append(structure.Elts, field)
@@ -65,14 +64,14 @@ func writeStruct(value cue.Value) (written ast.Expr, ok bool) {
 	return structure, true
 }
 
-func writeList(value cue.Value) (written ast.Expr, ok bool) {
+func exportList(value cue.Value) (expr ast.Expr, ok bool) {
 	items, err := value.List()
 	if err != nil {
 		return nil, false
 	}
 	list := &ast.ListLit{}
 	for items.Next() {
-		item, ok := writePlain(items.Value())
+		item, ok := exportPlain(items.Value())
 		if !ok {
 			return nil, false
 		}
@@ -80,20 +79,20 @@ func writeList(value cue.Value) (written ast.Expr, ok bool) {
 	}
 	if value.Allows(cue.AnyIndex) {
 		if rest := value.LookupPath(anyItem); rest.Exists() && rest.IncompleteKind() != cue.TopKind {
-			return nil, false // items that a later patch adds have to be of some type
+			return nil, false // items added by a later patch need a type check
 		}
 		list.Elts = append(list.Elts, &ast.Ellipsis{})
 	}
 	return list, true
 }
 
-func writeScalar(value cue.Value) (written ast.Expr, ok bool) {
+func exportScalar(value cue.Value) (expr ast.Expr, ok bool) {
 	switch value.Kind() {
 	case cue.NullKind:
 		return ast.NewNull(), true
 	case cue.BoolKind:
-		truth, err := value.Bool()
-		return ast.NewBool(truth), err == nil
+		b, err := value.Bool()
+		return ast.NewBool(b), err == nil
 	case cue.StringKind:
 		text, err := value.String()
 		return &ast.BasicLit{Kind: token.STRING, Value: literal.String.Quote(text)}, err == nil
@@ -107,7 +106,7 @@ func writeScalar(value cue.Value) (written ast.Expr, ok bool) {
 	return nil, false
 }
 
-// label is a field's label as CUE writes it, with quotes where it needs them: strategies compare labels as they are written.
+// label quotes name only if CUE would, because strategies compare labels verbatim.
 func label(name string) ast.Label {
 	if strings.HasPrefix(name, "#") || strings.HasPrefix(name, "_") || !ast.IsValidIdent(name) {
 		return ast.NewString(name)
