@@ -1,4 +1,4 @@
-// Package podstatus says why a pod does not run.
+// Package podstatus explains why a pod is not running. Its entry point is Of.
 package podstatus
 
 import (
@@ -11,11 +11,11 @@ import (
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 )
 
-// patient are reasons of waiting that are part of every start.
-var patient = []string{"", "ContainerCreating", "PodInitializing"}
+// startupReasons lists the waiting reasons of a normal start.
+var startupReasons = []string{"", "ContainerCreating", "PodInitializing"}
 
-// Of says how a pod stands, with the one word that the kubelet has for what is wrong, and what it says of that. A
-// container that cannot start comes before all else.
+// Of returns the status of a pod, with the kubelet's reason and message. A container that cannot start takes
+// precedence.
 func Of(pod *corev1.Pod) (status.Status, string, string) {
 	if pod.DeletionTimestamp != nil {
 		return status.TerminatingStatus, "Terminating", ""
@@ -24,19 +24,19 @@ func Of(pod *corev1.Pod) (status.Status, string, string) {
 	case corev1.PodSucceeded:
 		return status.CurrentStatus, "Completed", ""
 	case corev1.PodFailed:
-		return status.FailedStatus, cmp.Or(pod.Status.Reason, ended(pod).reason, "Failed"), cmp.Or(pod.Status.Message, ended(pod).message)
+		return status.FailedStatus, cmp.Or(pod.Status.Reason, firstFailure(pod).reason, "Failed"), cmp.Or(pod.Status.Message, firstFailure(pod).message)
 	}
 	for _, container := range containers(pod) {
-		if waiting := container.State.Waiting; waiting != nil && !slices.Contains(patient, waiting.Reason) {
+		if waiting := container.State.Waiting; waiting != nil && !slices.Contains(startupReasons, waiting.Reason) {
 			return status.FailedStatus, waiting.Reason, waitingText(container)
 		}
 	}
-	for _, one := range pod.Status.Conditions {
-		if one.Type == corev1.PodScheduled && one.Status == corev1.ConditionFalse {
-			return status.InProgressStatus, cmp.Or(one.Reason, "Unschedulable"), one.Message
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodScheduled && condition.Status == corev1.ConditionFalse {
+			return status.InProgressStatus, cmp.Or(condition.Reason, "Unschedulable"), condition.Message
 		}
 	}
-	if crash := ended(pod); crash.reason != "" {
+	if crash := firstFailure(pod); crash.reason != "" {
 		return status.InProgressStatus, crash.reason, crash.message
 	}
 	for _, container := range pod.Status.ContainerStatuses {
@@ -47,29 +47,29 @@ func Of(pod *corev1.Pod) (status.Status, string, string) {
 			return status.InProgressStatus, "NotReady", notReadyText(container)
 		}
 	}
-	for _, one := range pod.Status.Conditions {
-		if one.Type == corev1.PodReady && one.Status == corev1.ConditionTrue {
+	for _, condition := range pod.Status.Conditions {
+		if condition.Type == corev1.PodReady && condition.Status == corev1.ConditionTrue {
 			return status.CurrentStatus, "", ""
 		}
 	}
 	return status.InProgressStatus, "", "it is not ready yet"
 }
 
-// containers are the states of all containers, those that run first at the front.
+// containers returns all container statuses, init containers first.
 func containers(pod *corev1.Pod) []corev1.ContainerStatus {
 	return slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 }
 
-type ending struct{ reason, message string }
+type termination struct{ reason, message string }
 
-// ended is how a container of a pod ended badly, if one did.
-func ended(pod *corev1.Pod) ending {
+// firstFailure returns the first container termination with a non-zero exit code, or the zero value.
+func firstFailure(pod *corev1.Pod) termination {
 	for _, container := range containers(pod) {
-		if end := container.State.Terminated; end != nil && end.ExitCode != 0 {
-			return ending{cmp.Or(end.Reason, "Error"), fmt.Sprintf("container %s %s", container.Name, exitText(end))}
+		if terminated := container.State.Terminated; terminated != nil && terminated.ExitCode != 0 {
+			return termination{cmp.Or(terminated.Reason, "Error"), fmt.Sprintf("container %s %s", container.Name, exitText(terminated))}
 		}
 	}
-	return ending{}
+	return termination{}
 }
 
 func waitingText(container corev1.ContainerStatus) string {
@@ -91,13 +91,13 @@ func notReadyText(container corev1.ContainerStatus) string {
 	return text
 }
 
-func exitText(end *corev1.ContainerStateTerminated) string {
-	text := fmt.Sprintf("exited with code %d", end.ExitCode)
-	if end.Reason != "" && end.Reason != "Error" {
-		text += " (" + end.Reason + ")"
+func exitText(terminated *corev1.ContainerStateTerminated) string {
+	text := fmt.Sprintf("exited with code %d", terminated.ExitCode)
+	if terminated.Reason != "" && terminated.Reason != "Error" {
+		text += " (" + terminated.Reason + ")"
 	}
-	if end.Message != "" {
-		text += ": " + end.Message
+	if terminated.Message != "" {
+		text += ": " + terminated.Message
 	}
 	return text
 }

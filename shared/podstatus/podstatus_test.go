@@ -8,15 +8,15 @@ import (
 	"sigs.k8s.io/cli-utils/pkg/kstatus/status"
 )
 
-func waitsFor(reason, message string) corev1.ContainerState {
+func waitingState(reason, message string) corev1.ContainerState {
 	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
 }
 
-func endedWith(code int32, reason string) corev1.ContainerState {
+func terminatedState(code int32, reason string) corev1.ContainerState {
 	return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code, Reason: reason}}
 }
 
-func TestPodsSayWhatPeopleLookFor(t *testing.T) {
+func TestOf(t *testing.T) {
 	running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	main := func(state, last corev1.ContainerState, ready bool) []corev1.ContainerStatus {
 		return []corev1.ContainerStatus{{Name: "main", State: state, LastTerminationState: last, Ready: ready}}
@@ -32,21 +32,21 @@ func TestPodsSayWhatPeopleLookFor(t *testing.T) {
 			Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}}, status.CurrentStatus, "", ""},
 		"completed": {corev1.PodStatus{Phase: corev1.PodSucceeded}, status.CurrentStatus, "Completed", ""},
 		"evicted":   {corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Message: "low on memory"}, status.FailedStatus, "Evicted", "low on memory"},
-		"failed for good": {corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: main(endedWith(3, "Error"), none, false)},
+		"failed permanently": {corev1.PodStatus{Phase: corev1.PodFailed, ContainerStatuses: main(terminatedState(3, "Error"), none, false)},
 			status.FailedStatus, "Error", "container main exited with code 3"},
-		"crashes": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(waitsFor("CrashLoopBackOff", "back-off 5m"), endedWith(137, "OOMKilled"), false)},
+		"crashes": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(waitingState("CrashLoopBackOff", "back-off 5m"), terminatedState(137, "OOMKilled"), false)},
 			status.FailedStatus, "CrashLoopBackOff", "container main is waiting: back-off 5m: the last time, it exited with code 137 (OOMKilled)"},
-		"init container without image": {corev1.PodStatus{Phase: corev1.PodPending, InitContainerStatuses: main(waitsFor("ImagePullBackOff", "no such image"), none, false),
-			ContainerStatuses: main(waitsFor("PodInitializing", ""), none, false)}, status.FailedStatus, "ImagePullBackOff", "container main is waiting: no such image"},
+		"init container without image": {corev1.PodStatus{Phase: corev1.PodPending, InitContainerStatuses: main(waitingState("ImagePullBackOff", "no such image"), none, false),
+			ContainerStatuses: main(waitingState("PodInitializing", ""), none, false)}, status.FailedStatus, "ImagePullBackOff", "container main is waiting: no such image"},
 		"no node": {corev1.PodStatus{Phase: corev1.PodPending, Conditions: []corev1.PodCondition{
 			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "Unschedulable", Message: "0/3 nodes"}}}, status.InProgressStatus, "Unschedulable", "0/3 nodes"},
-		"starts": {corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: main(waitsFor("ContainerCreating", ""), none, false)},
+		"starts": {corev1.PodStatus{Phase: corev1.PodPending, ContainerStatuses: main(waitingState("ContainerCreating", ""), none, false)},
 			status.InProgressStatus, "ContainerCreating", "container main is waiting"},
-		"its probe fails": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(running, endedWith(1, "Error"), false)},
+		"its probe fails": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(running, terminatedState(1, "Error"), false)},
 			status.InProgressStatus, "NotReady", "container main is running but not ready; the last time, it exited with code 1"},
-		"between two tries": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(endedWith(2, "Error"), none, false)},
+		"between restarts": {corev1.PodStatus{Phase: corev1.PodRunning, ContainerStatuses: main(terminatedState(2, "Error"), none, false)},
 			status.InProgressStatus, "Error", "container main exited with code 2"},
-		"nothing said": {corev1.PodStatus{Phase: corev1.PodPending}, status.InProgressStatus, "", "it is not ready yet"},
+		"empty status": {corev1.PodStatus{Phase: corev1.PodPending}, status.InProgressStatus, "", "it is not ready yet"},
 	} {
 		health, reason, message := Of(&corev1.Pod{Status: tc.pod})
 		if health != tc.health || reason != tc.reason || message != tc.message {
