@@ -13,22 +13,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// given is a trait in a test: its definition's CUE and the properties that the user gives it. Nil properties are none.
-type given struct {
+// testTrait is a trait's CUE source and optional properties.
+type testTrait struct {
 	typ        string
 	source     string
 	properties string
 }
 
-// request compiles a component and traits. Everything of the context that definitions of KubeVela v1 use is there.
-func request(t testing.TB, source, properties string, traits ...given) Request {
+// request compiles a component and its traits, with the context that KubeVela v1 definitions need.
+func request(t testing.TB, source, properties string, traits ...testTrait) Request {
 	t.Helper()
 	compiler := NewCompiler()
 	component, err := compiler.Component(definition.Definition{Name: "web", Files: map[string]string{"template.cue": source}})
 	if err != nil {
 		t.Fatalf("compiling the component: %v", err)
 	}
-	made := Request{
+	req := Request{
 		Type: "web", Component: component, Properties: jsonOrNil(properties),
 		Context: cue.Context{Name: "shop-web", Namespace: "shop", AppName: "shop"}.With(map[string]any{"revision": "r1"}),
 	}
@@ -41,9 +41,9 @@ func request(t testing.TB, source, properties string, traits ...given) Request {
 		if err != nil {
 			t.Fatalf("compiling trait %s: %v", trait.typ, err)
 		}
-		made.Traits = append(made.Traits, AppliedTrait{Type: trait.typ, Definition: compiled, Properties: jsonOrNil(trait.properties)})
+		req.Traits = append(req.Traits, AppliedTrait{Type: trait.typ, Definition: compiled, Properties: jsonOrNil(trait.properties)})
 	}
-	return made
+	return req
 }
 
 func jsonOrNil(text string) []byte {
@@ -81,19 +81,19 @@ func decode(t testing.TB, text string) any {
 	return value
 }
 
-// wantRefusal checks that err is a *cue.Error that says all parts.
-func wantRefusal(t testing.TB, err error, parts ...string) {
+// wantError checks that err is a *cue.Error that contains all parts.
+func wantError(t testing.TB, err error, parts ...string) {
 	t.Helper()
 	if err == nil {
-		t.Errorf("rendered, want a refusal that says %q", parts)
+		t.Errorf("rendered, want an error containing %q", parts)
 		return
 	}
-	if fault := (*cue.Error)(nil); !errors.As(err, &fault) {
+	if cueErr := (*cue.Error)(nil); !errors.As(err, &cueErr) {
 		t.Errorf("got %T, want a *cue.Error: %v", err, err)
 	}
 	for _, part := range parts {
 		if !strings.Contains(err.Error(), part) {
-			t.Errorf("the refusal does not say %q: %v", part, err)
+			t.Errorf("the error does not contain %q: %v", part, err)
 		}
 	}
 }

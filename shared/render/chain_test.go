@@ -15,7 +15,7 @@ outputs: [
 	{name: "db", type: "component", value: {type: "postgres", properties: size: *1 | int}},
 ]`
 
-// labelled is a trait that patches all outputs that are there, and app by its name.
+// labelled is a trait that patches all rendered outputs, and app by name.
 const labelled = `
 parameters: {}
 patch: outputs: [
@@ -23,12 +23,12 @@ patch: outputs: [
 	{name: "app", value: metadata: annotations: note: "x"},
 ]`
 
-func TestTraitsOfAComposition(t *testing.T) {
-	made := request(t, composed, "", given{typ: "labelled", source: labelled}, given{typ: "sized", source: `
+func TestTraitsOnNestedComponents(t *testing.T) {
+	req := request(t, composed, "", testTrait{typ: "labelled", source: labelled}, testTrait{typ: "sized", source: `
 parameters: {}
 patch: outputs: [{name: "db", value: spec: properties: size: 3}]
 outputs: [{name: "side", type: "component", value: {definition: "cache"}}]`})
-	rendering, err := Render(made)
+	rendering, err := Render(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ outputs: [{name: "side", type: "component", value: {definition: "cache"}}]`})
 		t.Errorf("pending (-want +got):\n%s", diff)
 	}
 	if !rendering.Reads.Has("db") || rendering.Reads.Has("app") || rendering.Reads.None() {
-		t.Errorf("reads %+v, want db alone", rendering.Reads)
+		t.Errorf("reads %+v, want only db", rendering.Reads)
 	}
 	wantObject(t, rendering, "db", `{"apiVersion":"core.wheelwright.dev/v1alpha1","kind":"Component",
 		"metadata":{"name":"shop-web-db","namespace":"shop","labels":{"team":"a"}},"spec":{"type":"postgres","properties":{"size":3}}}`)
@@ -49,8 +49,8 @@ outputs: [{name: "side", type: "component", value: {definition: "cache"}}]`})
 		}
 	}
 
-	made.Context.Outputs = map[string]map[string]any{"db": {"status": map[string]any{"exports": map[string]any{"host": "h"}}}}
-	rendering, err = Render(made)
+	req.Context.Outputs = map[string]map[string]any{"db": {"status": map[string]any{"exports": map[string]any{"host": "h"}}}}
+	rendering, err = Render(req)
 	if err != nil || len(rendering.Pending) > 0 {
 		t.Fatalf("once db is live: %v, pending %v", err, rendering.Pending)
 	}
@@ -58,32 +58,32 @@ outputs: [{name: "side", type: "component", value: {definition: "cache"}}]`})
 		"metadata":{"name":"shop-web","labels":{"team":"a"},"annotations":{"note":"x"}}}`)
 }
 
-// A trait of KubeVela's shape is for the first output: while that waits, it must not patch the next one.
-func TestV1TraitWaitsWithTheFirstOutput(t *testing.T) {
-	made := request(t, composed, "", given{typ: "noted", source: `patch: metadata: annotations: note: "x"
+// A KubeVela v1 trait targets the first output, and must not patch the next one while that is pending.
+func TestV1TraitWaitsForFirstOutput(t *testing.T) {
+	req := request(t, composed, "", testTrait{typ: "noted", source: `patch: metadata: annotations: note: "x"
 outputs: more: {apiVersion: "v1", kind: "More"}`})
-	rendering, err := Render(made)
+	rendering, err := Render(req)
 	if err != nil || len(rendering.Objects) != 1 {
-		t.Fatalf("got %v, %+v, want db alone", err, rendering)
+		t.Fatalf("got %v, %+v, want only db", err, rendering)
 	}
 	wantObject(t, rendering, "db", `{"apiVersion":"core.wheelwright.dev/v1alpha1","kind":"Component",
 		"metadata":{"name":"shop-web-db","namespace":"shop"},"spec":{"type":"postgres","properties":{"size":1}}}`)
 
-	made.Context.Outputs = map[string]map[string]any{"db": {"status": map[string]any{"exports": map[string]any{"host": "h"}}}}
-	if rendering, err = Render(made); err != nil || len(rendering.Objects) != 3 {
+	req.Context.Outputs = map[string]map[string]any{"db": {"status": map[string]any{"exports": map[string]any{"host": "h"}}}}
+	if rendering, err = Render(req); err != nil || len(rendering.Objects) != 3 {
 		t.Fatalf("once db is live: %v, %+v", err, rendering)
 	}
 	wantObject(t, rendering, "app", `{"apiVersion":"v1","kind":"App","host":"h","metadata":{"name":"shop-web","annotations":{"note":"x"}}}`)
 }
 
-// What only the hub gives cannot be had by way of a patch or a plain object either.
-func TestComponentsHaveNoRevisionOfTheirOwn(t *testing.T) {
-	_, err := Render(request(t, composed, "", given{typ: "bad", source: `
+// Neither a patch nor a plain object can set the fields reserved for the hub.
+func TestReservedComponentFields(t *testing.T) {
+	_, err := Render(request(t, composed, "", testTrait{typ: "bad", source: `
 parameters: {}
 patch: outputs: [{name: "db", value: spec: revision: "r1"}]`}))
-	wantRefusal(t, err, "db: the spec of Component shop-web-db has revision, which only the hub sets")
+	wantError(t, err, "db: the spec of Component shop-web-db has revision, which only the hub sets")
 	_, err = Render(request(t, `
 parameters: {}
 outputs: [{name: "x", value: {apiVersion: "core.wheelwright.dev/v1alpha1", kind: "Component", metadata: name: "x", spec: {type: "a", definitionSnapshot: name: "b"}}}]`, ""))
-	wantRefusal(t, err, "x: the spec of Component x has definitionSnapshot")
+	wantError(t, err, "x: the spec of Component x has definitionSnapshot")
 }

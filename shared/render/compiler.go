@@ -8,15 +8,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/vela"
 )
 
-// keptTemplates bounds how many definitions of KubeVela's shape are kept compiled.
-const keptTemplates = 256
+// cacheSize is the number of compiled KubeVela v1 definitions to cache.
+const cacheSize = 256
 
-// Compiler compiles definitions of both shapes, and keeps what it compiled by name and content. It is safe for concurrent
-// use.
+// Compiler compiles definitions of both shapes, and caches them by name and content. It is safe for concurrent use.
 type Compiler struct {
 	kep *cue.Compiler
 	v1  *lru.Cache // templateKey to *vela.Template
-	// kepShaped has the shapeKeys of definitions of the KEP's shape. Parsing one to find its shape costs more than checking properties.
+	// kepShaped caches the shapeKeys of KEP definitions, because parsing to detect the shape costs more than validating
+	// properties.
 	kepShaped *lru.Cache
 }
 
@@ -24,23 +24,23 @@ type templateKey struct {
 	name, hash string
 }
 
-// shapeKey has the kind, because the same source can have another shape as a trait.
+// shapeKey includes the kind, because the same source can have a different shape as a trait.
 type shapeKey struct {
 	hash    string
 	isTrait bool
 }
 
-// NewCompiler makes an empty Compiler.
+// NewCompiler returns a Compiler with an empty cache.
 func NewCompiler() *Compiler {
-	return &Compiler{kep: cue.NewCompiler(cue.Options{}), v1: lru.New(keptTemplates), kepShaped: lru.New(keptTemplates)}
+	return &Compiler{kep: cue.NewCompiler(cue.Options{}), v1: lru.New(cacheSize), kepShaped: lru.New(cacheSize)}
 }
 
-// Component compiles the definition of a component. The *cue.Error has the place of everything that is wrong with the
-// definition itself.
+// Component compiles a component definition. It returns a *cue.Error with the position of each problem in the
+// definition.
 func (c *Compiler) Component(def definition.Definition) (component *Component, err error) {
 	defer cue.Guard(def.Name, &err)
-	if kept := c.kept(def); kept != nil {
-		return &Component{name: def.Name, v1: kept}, kept.CheckComponent()
+	if cached := c.cachedV1(def); cached != nil {
+		return &Component{name: def.Name, v1: cached}, cached.CheckComponent()
 	}
 	shape, forms, err := c.shapeOf(def, false)
 	if err != nil {
@@ -53,19 +53,18 @@ func (c *Compiler) Component(def definition.Definition) (component *Component, e
 		}
 		return &Component{name: def.Name, kep: template}, nil
 	}
-	template, err := c.keep(def, forms)
+	template, err := c.compileV1(def, forms)
 	if err != nil {
 		return nil, err
 	}
 	return &Component{name: def.Name, v1: template}, template.CheckComponent()
 }
 
-// Trait compiles the definition of a trait. The *cue.Error has the place of everything that is wrong with the definition
-// itself.
+// Trait compiles a trait definition. It returns a *cue.Error with the position of each problem in the definition.
 func (c *Compiler) Trait(def definition.Trait) (trait *Trait, err error) {
 	defer cue.Guard(def.Name, &err)
-	if kept := c.kept(def.Definition); kept != nil {
-		return v1Trait(def, kept)
+	if cached := c.cachedV1(def.Definition); cached != nil {
+		return v1Trait(def, cached)
 	}
 	shape, forms, err := c.shapeOf(def.Definition, true)
 	if err != nil {
@@ -74,14 +73,14 @@ func (c *Compiler) Trait(def definition.Trait) (trait *Trait, err error) {
 	if shape == cue.KEP {
 		return c.kepTrait(def)
 	}
-	template, err := c.keep(def.Definition, forms)
+	template, err := c.compileV1(def.Definition, forms)
 	if err != nil {
 		return nil, err
 	}
 	return v1Trait(def, template)
 }
 
-// shapeOf returns the shape of a definition, and its forms unless that shape is the KEP's.
+// shapeOf returns the shape of a definition and, for V1, its forms.
 func (c *Compiler) shapeOf(def definition.Definition, isTrait bool) (cue.Shape, []cue.Form, error) {
 	key := shapeKey{def.Hash(), isTrait}
 	if _, known := c.kepShaped.Get(key); known {
@@ -102,15 +101,15 @@ func (c *Compiler) shapeOf(def definition.Definition, isTrait bool) (cue.Shape, 
 	return cue.KEP, nil, nil
 }
 
-// kept finds a definition that was found to be of KubeVela's shape.
-func (c *Compiler) kept(def definition.Definition) *vela.Template {
-	if found, ok := c.v1.Get(templateKey{name: def.Name, hash: def.Hash()}); ok {
-		return found.(*vela.Template)
+// cachedV1 returns the cached KubeVela v1 template for def, or nil.
+func (c *Compiler) cachedV1(def definition.Definition) *vela.Template {
+	if cached, ok := c.v1.Get(templateKey{name: def.Name, hash: def.Hash()}); ok {
+		return cached.(*vela.Template)
 	}
 	return nil
 }
 
-func (c *Compiler) keep(def definition.Definition, forms []cue.Form) (*vela.Template, error) {
+func (c *Compiler) compileV1(def definition.Definition, forms []cue.Form) (*vela.Template, error) {
 	template, err := vela.New(def, forms)
 	if err != nil {
 		return nil, err

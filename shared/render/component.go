@@ -5,16 +5,16 @@ import (
 	"wheelwright.dev/wheelwright/shared/vela"
 )
 
-// Component is a compiled component definition, of one shape or the other.
+// Component is a compiled component definition of either shape.
 type Component struct {
 	name string
 	kep  *cue.Template
 	v1   *vela.Template
 }
 
-// CheckParameters checks properties against the parameters that the definition declares, as far as its shape allows: one of
-// KubeVela's shape accepts unknown ones, and needs others only where it reads them. The *cue.Error has all problems at once. It needs
-// nothing but the properties, so that the hub refuses what a spoke would.
+// CheckParameters validates properties against the definition's parameters, and returns a *cue.Error with all problems.
+// A KubeVela v1 definition accepts unknown parameters, and requires only those it reads. No context is needed, so the
+// hub can reject the same properties as a spoke.
 func (c *Component) CheckParameters(properties []byte) (err error) {
 	defer cue.Guard(c.name, &err)
 	if c.kep != nil {
@@ -23,18 +23,17 @@ func (c *Component) CheckParameters(properties []byte) (err error) {
 	return c.v1.CheckNeeded(properties)
 }
 
-// Unknown are the parameters that a definition accepts without knowing them, in words. Only a definition of KubeVela's shape
-// does so.
+// Unknown returns a warning for each undeclared parameter. Only KubeVela v1 definitions accept these.
 func (c *Component) Unknown(properties []byte) []string {
 	if c.v1 == nil {
 		return nil
 	}
-	var passed error // what cannot be evaluated is refused elsewhere
-	defer cue.Guard(c.name, &passed)
+	var ignored error // evaluation errors are reported elsewhere
+	defer cue.Guard(c.name, &ignored)
 	return c.v1.Unknown(properties)
 }
 
-// HasHealth tells whether the definition says itself when it is healthy.
+// HasHealth reports whether the definition has a health expression.
 func (c *Component) HasHealth() bool {
 	if c.kep != nil {
 		return c.kep.HasHealth()
@@ -42,11 +41,11 @@ func (c *Component) HasHealth() bool {
 	return c.v1.HasHealth()
 }
 
-// ReadsOutputs tells whether judging needs context.Outputs.
+// ReadsOutputs reports whether Judge needs context.Outputs.
 func (c *Component) ReadsOutputs() bool { return c.kep == nil || c.kep.ReadsOutputs() }
 
-// Judge evaluates the definition's health, message and exports over live objects. Properties are those that the component
-// was rendered with.
+// Judge evaluates the definition's health, message and exports against live objects. properties must be the same as for
+// rendering.
 func (c *Component) Judge(context cue.Context, properties []byte) (judgement cue.Judgement, err error) {
 	defer cue.Guard(c.name, &err)
 	if c.kep != nil {

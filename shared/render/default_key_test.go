@@ -2,13 +2,13 @@ package render
 
 import "testing"
 
-// Traits that name their elements by defaults, which nobody overrides, in every place where a patch can stand.
-func TestElementsNamedByDefaults(t *testing.T) {
+// Merge keys that come from defaults must work in every kind of patch.
+func TestDefaultMergeKeys(t *testing.T) {
 	const component = `
 parameter: {}
 output: {apiVersion: "v1", kind: "Thing", spec: {volumes: [{name: "data"}], ports: [{port: *80 | int, name: "http"}]}}
 outputs: side: {apiVersion: "v1", kind: "Side", spec: volumes: [{name: "data"}]}`
-	logs := given{typ: "logs", source: `
+	logs := testTrait{typ: "logs", source: `
 patch: spec: {
 	// +patchKey=name
 	volumes: [{name: parameter.volume, path: parameter.path}]
@@ -18,32 +18,32 @@ patchOutputs: side: spec: {
 	volumes: [{name: parameter.volume}]
 }
 parameter: {volume: *"logs" | string, path: *"/var/log" | string}`}
-	scratch := given{typ: "scratch", source: "patch: spec: {\n// +patchKey=name\nvolumes: [{name: \"scratch\", size: 1}]\n}"}
-	labels := given{typ: "labels", source: "// +patchStrategy=jsonMergePatch\npatch: {metadata: labels: a: \"b\"}"}
-	tls := given{typ: "tls", source: `
+	scratch := testTrait{typ: "scratch", source: "patch: spec: {\n// +patchKey=name\nvolumes: [{name: \"scratch\", size: 1}]\n}"}
+	labels := testTrait{typ: "labels", source: "// +patchStrategy=jsonMergePatch\npatch: {metadata: labels: a: \"b\"}"}
+	tls := testTrait{typ: "tls", source: `
 patch: spec: {
 	// +patchKey=port
 	ports: [{port: parameter.port, name: "https"}]
 }
 parameter: port: *443 | int`}
-	kep := given{typ: "kep", source: `
+	kep := testTrait{typ: "kep", source: `
 parameters: {volume: *"logs" | string}
 patch: outputs: [{name: "output", value: spec: {
 	// +patchKey=name
 	volumes: [{name: parameters.volume, readOnly: true}]
 }}]`}
 	for name, tc := range map[string]struct {
-		traits                []given
-		volumes, ports, aside string
+		traits                      []testTrait
+		volumes, ports, sideVolumes string
 	}{
-		"one":                        {[]given{logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"after another":              {[]given{scratch, logs}, `{"name":"data"},{"name":"scratch","size":1},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"before another":             {[]given{logs, scratch}, `{"name":"data"},{"name":"logs","path":"/var/log"},{"name":"scratch","size":1}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"twice":                      {[]given{logs, logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"after a JSON patch":         {[]given{logs, labels, logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"in the KEP's shape":         {[]given{scratch, kep}, `{"name":"data"},{"name":"scratch","size":1},{"name":"logs","readOnly":true}`, ``, `{"name":"data"}`},
-		"in one shape and the other": {[]given{logs, kep}, `{"name":"data"},{"name":"logs","path":"/var/log","readOnly":true}`, ``, `{"name":"data"},{"name":"logs"}`},
-		"by a number":                {[]given{tls}, `{"name":"data"}`, `,{"port":443,"name":"https"}`, `{"name":"data"}`},
+		"one":                {[]testTrait{logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"after another":      {[]testTrait{scratch, logs}, `{"name":"data"},{"name":"scratch","size":1},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"before another":     {[]testTrait{logs, scratch}, `{"name":"data"},{"name":"logs","path":"/var/log"},{"name":"scratch","size":1}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"twice":              {[]testTrait{logs, logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"after a JSON patch": {[]testTrait{logs, labels, logs}, `{"name":"data"},{"name":"logs","path":"/var/log"}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"KEP shape":          {[]testTrait{scratch, kep}, `{"name":"data"},{"name":"scratch","size":1},{"name":"logs","readOnly":true}`, ``, `{"name":"data"}`},
+		"mixed shapes":       {[]testTrait{logs, kep}, `{"name":"data"},{"name":"logs","path":"/var/log","readOnly":true}`, ``, `{"name":"data"},{"name":"logs"}`},
+		"by a number":        {[]testTrait{tls}, `{"name":"data"}`, `,{"port":443,"name":"https"}`, `{"name":"data"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rendering, err := Render(request(t, component, "", tc.traits...))
@@ -56,18 +56,18 @@ patch: outputs: [{name: "output", value: spec: {
 			}
 			wantObject(t, rendering, "output", `{"apiVersion":"v1","kind":"Thing","metadata":`+metadata+
 				`,"spec":{"volumes":[`+tc.volumes+`],"ports":[{"port":80,"name":"http"}`+tc.ports+`]}}`)
-			wantObject(t, rendering, "side", `{"apiVersion":"v1","kind":"Side","metadata":{"name":"shop-web-side"},"spec":{"volumes":[`+tc.aside+`]}}`)
+			wantObject(t, rendering, "side", `{"apiVersion":"v1","kind":"Side","metadata":{"name":"shop-web-side"},"spec":{"volumes":[`+tc.sideVolumes+`]}}`)
 		})
 	}
 }
 
-func TestElementsWithoutADecidedKey(t *testing.T) {
+func TestAmbiguousMergeKeys(t *testing.T) {
 	const component = "parameter: {}\noutput: {apiVersion: \"v1\", kind: \"Thing\", volumes: [{name: \"data\"}]}"
 	for name, parameter := range map[string]string{"a parameter that is missing": `string`, "alternatives without a default": `"data" | "logs"`} {
 		t.Run(name, func(t *testing.T) {
-			_, err := Render(request(t, component, "", given{
+			_, err := Render(request(t, component, "", testTrait{
 				source: "parameter: volume: " + parameter + "\npatch: {\n// +patchKey=name\nvolumes: [{name: parameter.volume}]\n}"}))
-			wantRefusal(t, err, "traits[0] change", `missing required parameter "volume"`, "patch.volumes[0].name: its value is ambiguous")
+			wantError(t, err, "traits[0] change", `missing required parameter "volume"`, "patch.volumes[0].name: its value is ambiguous")
 		})
 	}
 }

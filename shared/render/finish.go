@@ -8,12 +8,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// maxLabel is how long a name may be that outputs of KubeVela's shape get, before it is shortened.
+// maxLabel is the length at which names derived from KubeVela v1 outputs are truncated.
 const maxLabel = 40
 
-// finish decides the draft's defaults and names what has no name of its own.
-func finish(request Request, drafted *cue.Draft, rendering *Rendering) error {
-	outputs, err := drafted.Finish()
+// finish resolves the draft's defaults and names unnamed objects.
+func finish(request Request, draft *cue.Draft, rendering *Rendering) error {
+	outputs, err := draft.Finish()
 	if err != nil {
 		return err
 	}
@@ -29,7 +29,7 @@ func finish(request Request, drafted *cue.Draft, rendering *Rendering) error {
 	return markReplaced(request, outputs)
 }
 
-// checkComponents refuses Components among the objects that say of themselves what only the hub may say.
+// checkComponents rejects Components that set fields reserved for the hub.
 func checkComponents(objects []cue.Output) error {
 	var problems []cue.Problem
 	for _, object := range objects {
@@ -43,8 +43,8 @@ func checkComponents(objects []cue.Output) error {
 	return cue.NewError(problems)
 }
 
-// objectName is the component's name for its main object, and for all others where nothing but the KEP's shape is involved; what else is
-// left unnamed is told apart by its output's name.
+// objectName returns the default name of an object. The main object, and objects that involve only KEP definitions, get
+// the component's name. Others get the output name as a suffix.
 func objectName(request Request, index int, output cue.Output) string {
 	if index == 0 || request.Component.kep != nil && !writtenInV1(request, output) {
 		return request.Context.Name
@@ -52,8 +52,7 @@ func objectName(request Request, index int, output cue.Output) string {
 	return request.Context.Name + "-" + cue.Label(output.Name, maxLabel)
 }
 
-// outputName is name, made valid and unique: outputs of KubeVela's shape may be called anything, and two traits may use one
-// name.
+// outputName makes name valid and unique. KubeVela v1 allows any output name, and two traits may use the same name.
 func outputName(name string, taken map[string]bool) string {
 	valid := name
 	if len(validation.IsValidLabelValue(name)) > 0 || name == "" {
@@ -67,18 +66,18 @@ func outputName(name string, taken map[string]bool) string {
 	return unique
 }
 
-// markReplaced finds objects that are rendered more than once. Only what KubeVela's own definitions do is passed over:
-// there the last one counts.
+// markReplaced finds objects that are rendered more than once. That is an error unless a KubeVela v1 definition is
+// involved, in which case the last one wins.
 func markReplaced(request Request, objects []cue.Output) error {
 	last := map[string]int{}
 	var problems []cue.Problem
 	for i, object := range objects {
 		key := cue.Identity(object.Object, request.Context.Namespace)
-		if before, ok := last[key]; ok {
-			objects[before].Replaced = true
-			if !allows(request, objects[before], object) {
+		if previous, ok := last[key]; ok {
+			objects[previous].Replaced = true
+			if !allowsDuplicate(request, objects[previous], object) {
 				problems = append(problems, cue.Problem{Path: object.Name, Message: object.Object.GetKind() + " " +
-					object.Object.GetName() + " is already rendered, by " + origin(objects[before].From) + " as output " + strconv.Quote(objects[before].Name)})
+					object.Object.GetName() + " is already rendered, by " + origin(objects[previous].From) + " as output " + strconv.Quote(objects[previous].Name)})
 			}
 		}
 		last[key] = i
@@ -86,8 +85,8 @@ func markReplaced(request Request, objects []cue.Output) error {
 	return cue.NewError(problems)
 }
 
-// allows tells whether an object may be rendered by both: when one of them is written in KubeVela's shape.
-func allows(request Request, first, second cue.Output) bool {
+// allowsDuplicate reports whether either output comes from a KubeVela v1 definition.
+func allowsDuplicate(request Request, first, second cue.Output) bool {
 	return writtenInV1(request, first) || writtenInV1(request, second)
 }
 

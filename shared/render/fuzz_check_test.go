@@ -11,70 +11,69 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// fuzzed is a request that came from a fuzzer, and the texts that it was made of.
+// fuzzed is a fuzzer-generated request and its raw inputs.
 type fuzzed struct {
 	Request
 	input []string
 }
 
-// check renders twice and judges, and holds what comes out against what must always be so. It gives the rendering, or nil
-// where the request was refused.
+// check renders twice, evaluates health and verifies the invariants. It returns nil if the request was rejected.
 func (f fuzzed) check(t *testing.T) *Rendering {
 	t.Helper()
-	given := f.snapshot(t)
+	before := f.snapshot(t)
 	first, err := Render(f.Request)
 	second, again := Render(f.Request)
 	if textOf(err) != textOf(again) {
-		t.Errorf("rendered twice:\n%v\n%v", textOf(err), textOf(again))
+		t.Errorf("rendering is not deterministic:\n%v\n%v", textOf(err), textOf(again))
 	}
 	if err != nil {
 		fuzzing.Refused(t, err, f.input...)
 	}
-	if after := f.snapshot(t); after != given {
-		t.Errorf("rendering changed its input:\nbefore %s\nafter  %s", given, after)
+	if after := f.snapshot(t); after != before {
+		t.Errorf("rendering changed its input:\nbefore %s\nafter  %s", before, after)
 	}
 	if err != nil || again != nil {
 		return nil
 	}
-	if one, other := encode(t, first.Objects), encode(t, second.Objects); one != other {
-		t.Errorf("rendered twice:\n%s\n%s", one, other)
+	if firstJSON, secondJSON := encode(t, first.Objects), encode(t, second.Objects); firstJSON != secondJSON {
+		t.Errorf("rendering is not deterministic:\n%s\n%s", firstJSON, secondJSON)
 	}
 	checkObjects(t, first.Objects)
-	f.judge(t, first)
+	f.checkHealth(t, first)
 	return first
 }
 
-// judge judges over the objects as they were rendered, as if nothing had a status yet, and then with one.
-func (f fuzzed) judge(t *testing.T, rendering *Rendering) {
+// checkHealth evaluates health first without live objects, and then with a status on each rendered object.
+func (f fuzzed) checkHealth(t *testing.T, rendering *Rendering) {
 	t.Helper()
 	status := map[string]any{"readyReplicas": 1, "replicas": 1, "succeeded": 1}
 	live := f.Context
-	f.judgeOver(t, rendering, live)
+	f.checkHealthWith(t, rendering, live)
 	live.Outputs, live.Status = map[string]map[string]any{}, map[string]map[string]any{}
 	for _, object := range rendering.Objects {
 		content := object.Object.DeepCopy().Object
 		content["status"] = status
 		live.Outputs[object.Name], live.Status[object.Name] = content, status
 	}
-	f.judgeOver(t, rendering, live)
+	f.checkHealthWith(t, rendering, live)
 }
 
-func (f fuzzed) judgeOver(t *testing.T, rendering *Rendering, live cue.Context) {
+func (f fuzzed) checkHealthWith(t *testing.T, rendering *Rendering, live cue.Context) {
 	t.Helper()
 	before := encode(t, live)
-	judgement, err := rendering.Judge(live)
+	health, err := rendering.Judge(live)
 	again, errAgain := rendering.Judge(live)
 	if err != nil {
 		fuzzing.Refused(t, err, f.input...)
 	}
-	if textOf(err) != textOf(errAgain) || encodeJudgement(t, judgement) != encodeJudgement(t, again) {
-		t.Errorf("judged twice:\n%+v, %v\n%+v, %v", judgement, err, again, errAgain)
+	if textOf(err) != textOf(errAgain) || encodeHealth(t, health) != encodeHealth(t, again) {
+		t.Errorf("health is not deterministic:\n%+v, %v\n%+v, %v", health, err, again, errAgain)
 	}
-	if !judgement.Healthy && judgement.Exports != nil {
-		t.Errorf("exports of what is not healthy: %v", judgement.Exports)
+	if !health.Healthy && health.Exports != nil {
+		t.Errorf("an unhealthy component has exports: %v", health.Exports)
 	}
-	if judgement.ExportsError != nil {
-		fuzzing.Refused(t, judgement.ExportsError, f.input...)
+	if health.ExportsError != nil {
+		fuzzing.Refused(t, health.ExportsError, f.input...)
 	}
 	if _, err := rendering.JudgeTraits(live); err != nil {
 		fuzzing.Refused(t, err, f.input...)
@@ -85,21 +84,21 @@ func (f fuzzed) judgeOver(t *testing.T, rendering *Rendering, live cue.Context) 
 		checkObjects(t, append(append([]cue.Output{}, rendering.Objects...), added...))
 	}
 	if after := encode(t, live); after != before {
-		t.Errorf("judging changed what is live:\nbefore %s\nafter  %s", before, after)
+		t.Errorf("health evaluation modified the context:\nbefore %s\nafter  %s", before, after)
 	}
 }
 
-// snapshot is everything in the request that a caller may still hold.
+// snapshot encodes the parts of the request that rendering must not modify.
 func (f fuzzed) snapshot(t *testing.T) string {
 	t.Helper()
-	held := []any{f.Context, string(f.Properties)}
+	inputs := []any{f.Context, string(f.Properties)}
 	for _, trait := range f.Traits {
-		held = append(held, trait.Type, string(trait.Properties))
+		inputs = append(inputs, trait.Type, string(trait.Properties))
 	}
-	return encode(t, held)
+	return encode(t, inputs)
 }
 
-// checkObjects holds objects against what every API server and tracker asks of them.
+// checkObjects checks the requirements of the API server and the tracker.
 func checkObjects(t *testing.T, objects []cue.Output) {
 	t.Helper()
 	names, identities := map[string]bool{}, map[string]int{}
@@ -108,8 +107,8 @@ func checkObjects(t *testing.T, objects []cue.Output) {
 			t.Errorf("two outputs have the name %q", object.Name)
 		}
 		names[object.Name] = true
-		if wrong := validation.IsValidLabelValue(object.Name); len(wrong) > 0 || object.Name == "" {
-			t.Errorf("output name %q is no label: %v", object.Name, wrong)
+		if errs := validation.IsValidLabelValue(object.Name); len(errs) > 0 || object.Name == "" {
+			t.Errorf("output name %q is not a valid label: %v", object.Name, errs)
 		}
 		content := object.Object
 		if content.GetKind() == "" || content.GetName() == "" {
@@ -117,7 +116,7 @@ func checkObjects(t *testing.T, objects []cue.Output) {
 		}
 		identity := cue.Identity(content, fuzzContext().Namespace)
 		if before, ok := identities[identity]; ok && !objects[before].Replaced {
-			t.Errorf("outputs %q and %q are one object", objects[before].Name, object.Name)
+			t.Errorf("outputs %q and %q are the same object", objects[before].Name, object.Name)
 		}
 		identities[identity] = i
 	}
@@ -134,19 +133,19 @@ func encode(t *testing.T, value any) string {
 	t.Helper()
 	encoded, err := json.Marshal(value)
 	if err != nil {
-		t.Errorf("it is not JSON: %v", err)
+		t.Errorf("encoding JSON: %v", err)
 	}
 	return string(encoded)
 }
 
-func encodeJudgement(t *testing.T, judgement cue.Judgement) string {
+func encodeHealth(t *testing.T, health cue.Judgement) string {
 	t.Helper()
-	wrong := textOf(judgement.ExportsError)
-	judgement.ExportsError = nil
-	return encode(t, judgement) + wrong
+	errs := textOf(health.ExportsError)
+	health.ExportsError = nil
+	return encode(t, health) + errs
 }
 
-// defined is a definition of one file, or of two where the text has a line of dashes.
-func defined(name, source string) definition.Definition {
+// newDefinition returns a definition with one file, or two if source contains a --- line.
+func newDefinition(name, source string) definition.Definition {
 	return definition.Definition{Name: name, Files: filesOf(source)}
 }

@@ -8,20 +8,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// checkEcho compares what the parameter echo brought with what the object has of it. Nothing may be lost on the way: no key,
-// no item, no digit that Kubernetes can hold.
+// checkEcho checks that the echo parameter reaches the object without losing keys, items or representable digits.
 func checkEcho(t *testing.T, properties []byte, rendering *Rendering) {
 	t.Helper()
-	var given struct {
+	var input struct {
 		Echo json.RawMessage `json:"echo"`
 	}
-	if json.Unmarshal(cue.OrEmpty(properties), &given) != nil || given.Echo == nil {
+	if json.Unmarshal(cue.OrEmpty(properties), &input) != nil || input.Echo == nil {
 		return
 	}
 	spec, _ := rendering.Objects[0].Object.Object["spec"].(map[string]any)
-	want, got := decode(t, string(given.Echo)), decode(t, encode(t, spec["echo"]))
+	want, got := decode(t, string(input.Echo)), decode(t, encode(t, spec["echo"]))
 	if !same(want, got) {
-		t.Errorf("properties do not arrive as they were given:\nwant %s\ngot  %s", given.Echo, encode(t, got))
+		t.Errorf("properties changed during rendering:\nwant %s\ngot  %s", input.Echo, encode(t, got))
 	}
 }
 
@@ -34,7 +33,7 @@ func same(want, got any) bool {
 			return false
 		}
 		for key := range want {
-			if below, ok := fields[key]; !ok || !same(want[key], below) {
+			if field, ok := fields[key]; !ok || !same(want[key], field) {
 				return false
 			}
 		}
@@ -57,13 +56,13 @@ func same(want, got any) bool {
 	return want == got
 }
 
-// sameNumber wants integers to be equal, and others as equal as a float can be.
+// sameNumber compares integers exactly, and other numbers as float64.
 func sameNumber(want, got json.Number) bool {
-	if whole, ok := new(big.Int).SetString(want.String(), 10); ok {
-		same, isWhole := new(big.Int).SetString(got.String(), 10)
-		return isWhole && whole.Cmp(same) == 0
+	if wantInt, ok := new(big.Int).SetString(want.String(), 10); ok {
+		gotInt, isInt := new(big.Int).SetString(got.String(), 10)
+		return isInt && wantInt.Cmp(gotInt) == 0
 	}
-	wanted, err := want.Float64()
-	found, errFound := got.Float64()
-	return err == nil && errFound == nil && wanted == found
+	wantFloat, err := want.Float64()
+	gotFloat, gotErr := got.Float64()
+	return err == nil && gotErr == nil && wantFloat == gotFloat
 }

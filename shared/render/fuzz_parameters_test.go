@@ -9,11 +9,11 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Any bytes as properties, over definitions of both shapes whose parameters have all that a schema can have.
+// FuzzParameters passes arbitrary properties to definitions of both shapes that use every schema feature.
 func FuzzParameters(f *testing.F) {
 	var components []*Component
 	seeds(f, func(text string) {
-		component, err := NewCompiler().Component(defined("web", text))
+		component, err := NewCompiler().Component(newDefinition("web", text))
 		if err != nil {
 			f.Fatal(err)
 		}
@@ -27,13 +27,13 @@ func FuzzParameters(f *testing.F) {
 	f.Fuzz(func(t *testing.T, which uint8, properties []byte) {
 		fuzzing.Within(t, func() {
 			component := components[int(which)%len(components)]
-			made := Request{Type: "web", Component: component, Properties: properties, Context: fuzzContext()}
-			rendering := fuzzed{Request: made, input: []string{string(properties)}}.check(t)
+			req := Request{Type: "web", Component: component, Properties: properties, Context: fuzzContext()}
+			rendering := fuzzed{Request: req, input: []string{string(properties)}}.check(t)
 			err := component.CheckParameters(properties)
 			if err != nil {
 				fuzzing.Refused(t, err, string(properties))
 			}
-			if checked := Check(made); textOf(checked) != textOf(err) {
+			if checked := Check(req); textOf(checked) != textOf(err) {
 				t.Errorf("the hub and the spoke do not agree:\n%v\n%v", checked, err)
 			}
 			if rendering == nil {
@@ -43,32 +43,32 @@ func FuzzParameters(f *testing.F) {
 				t.Errorf("rendered with properties that are refused: %v", err)
 			}
 			checkEcho(t, properties, rendering)
-			checkUnknown(t, made)
+			checkUnknown(t, req)
 		})
 	})
 }
 
-// checkUnknown adds a parameter that nobody declares: the KEP's shape refuses it, KubeVela's accepts it and says so.
-func checkUnknown(t *testing.T, made Request) {
+// checkUnknown adds an undeclared parameter. A KEP definition must reject it, and a KubeVela v1 definition must warn.
+func checkUnknown(t *testing.T, req Request) {
 	t.Helper()
-	given := map[string]json.RawMessage{}
-	if trimmed := bytes.TrimSpace(made.Properties); len(trimmed) > 0 {
-		if err := json.Unmarshal(trimmed, &given); err != nil {
+	properties := map[string]json.RawMessage{}
+	if trimmed := bytes.TrimSpace(req.Properties); len(trimmed) > 0 {
+		if err := json.Unmarshal(trimmed, &properties); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if given == nil {
-		given = map[string]json.RawMessage{}
+	if properties == nil {
+		properties = map[string]json.RawMessage{}
 	}
-	given["nobodyDeclaredThis"] = json.RawMessage("1")
-	made.Properties = []byte(encode(t, given))
-	if made.Component.kep == nil {
-		if unknown := strings.Join(made.Component.Unknown(made.Properties), " "); !strings.Contains(unknown, `"nobodyDeclaredThis"`) {
+	properties["undeclaredParameter"] = json.RawMessage("1")
+	req.Properties = []byte(encode(t, properties))
+	if req.Component.kep == nil {
+		if unknown := strings.Join(req.Component.Unknown(req.Properties), " "); !strings.Contains(unknown, `"undeclaredParameter"`) {
 			t.Errorf("an unknown parameter is not named: %s", unknown)
 		}
 		return
 	}
-	if _, err := Render(made); err == nil || !strings.Contains(err.Error(), `unknown parameter "nobodyDeclaredThis"`) {
+	if _, err := Render(req); err == nil || !strings.Contains(err.Error(), `unknown parameter "undeclaredParameter"`) {
 		t.Errorf("an unknown parameter is not refused: %v", err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Objects and patches with all strategies, as bytes decide.
+// FuzzPatchStrategies generates objects and patches that cover all strategies.
 func FuzzPatchStrategies(f *testing.F) {
 	for _, seed := range []string{"", "\x00", "0123456789abcdefghijklmnopqrstuvwxyz", "\x02\x04\x00\x01\x03\x02\x01\x00\x07\x06\x05\x04\x03\x02\x01\x00\x0b\x0a\x09\x08\x07\x06\x05\x04"} {
 		for which := range uint8(3) {
@@ -23,14 +23,14 @@ func FuzzPatchStrategies(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, which uint8, base, patch []byte) {
 		if len(base) > 200 || len(patch) > 200 {
-			return // more choices make nothing new, only more of it
+			return // longer inputs add no new cases
 		}
 		fuzzing.Within(t, func() {
 			switch which % 3 {
 			case 0:
-				wild := (&writer{choices: patch, comments: fuzzComments})
-				where := wild.pick([]string{"patch", "patchOutputs: side", "patch"})
-				applyPatch(t, (&writer{choices: base}).object(3), wild.pick(fuzzComments)+"\n"+where+": {value: "+wild.object(3)+"}")
+				gen := (&generator{choices: patch, comments: fuzzComments})
+				field := gen.pick([]string{"patch", "patchOutputs: side", "patch"})
+				applyPatch(t, (&generator{choices: base}).object(3), gen.pick(fuzzComments)+"\n"+field+": {value: "+gen.object(3)+"}")
 			case 1:
 				checkMergePatch(t, base, patch)
 			case 2:
@@ -40,35 +40,35 @@ func FuzzPatchStrategies(f *testing.F) {
 	})
 }
 
-// applyPatch applies one trait to two like objects, and gives the first one as JSON, or "" where it was refused.
+// applyPatch applies a trait to a component with two equal values. It returns the first as JSON, or "" on error.
 func applyPatch(t *testing.T, object, trait string) string {
 	t.Helper()
 	source := "parameter: {...}\noutput: {apiVersion: \"v1\", kind: \"Main\", value: " + object + "}\n" +
 		"outputs: side: {apiVersion: \"v1\", kind: \"Side\", value: " + object + "}"
 	compiler := NewCompiler()
-	component, err := compiler.Component(defined("web", source))
+	component, err := compiler.Component(newDefinition("web", source))
 	if err != nil {
 		fuzzing.Refused(t, err, source)
 		return ""
 	}
-	compiled, err := compiler.Trait(definition.Trait{Definition: defined("change", "parameter: {...}\n"+trait)})
+	compiled, err := compiler.Trait(definition.Trait{Definition: newDefinition("change", "parameter: {...}\n"+trait)})
 	if err != nil {
 		fuzzing.Refused(t, err, trait)
 		return ""
 	}
-	made := Request{Type: "web", Component: component, Context: fuzzContext(), Traits: []AppliedTrait{{Type: "change", Definition: compiled}}}
-	rendering := fuzzed{Request: made, input: []string{source, trait}}.check(t)
+	req := Request{Type: "web", Component: component, Context: fuzzContext(), Traits: []AppliedTrait{{Type: "change", Definition: compiled}}}
+	rendering := fuzzed{Request: req, input: []string{source, trait}}.check(t)
 	if rendering == nil {
 		return ""
 	}
 	return encode(t, rendering.Objects[0].Object.Object["value"])
 }
 
-// checkMergePatch holds a JSON merge patch against a library that does nothing else.
+// checkMergePatch compares a JSON merge patch with a reference library.
 func checkMergePatch(t *testing.T, base, patch []byte) {
 	t.Helper()
-	object := (&writer{choices: base, plain: true}).object(3)
-	change := (&writer{choices: patch, plain: true}).object(3)
+	object := (&generator{choices: base, plain: true}).object(3)
+	change := (&generator{choices: patch, plain: true}).object(3)
 	got := applyPatch(t, object, "// +patchStrategy=jsonMergePatch\npatch: {value: "+change+"}")
 	if got == "" {
 		return
@@ -77,7 +77,7 @@ func checkMergePatch(t *testing.T, base, patch []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// KubeVela's engine keeps a null that takes out what is not there.
+	// KubeVela's engine keeps a null for a field that does not exist.
 	if !same(withoutNulls(decode(t, string(want))), withoutNulls(decode(t, got))) {
 		t.Errorf("a JSON merge patch of %s by %s:\nwant %s\ngot  %s", object, change, want, got)
 	}
@@ -97,11 +97,11 @@ func withoutNulls(value any) any {
 	return kept
 }
 
-// checkPatchKey merges two lists of things with names: what was there stays in its order, and what is new comes behind it.
+// checkPatchKey merges two lists by name. Existing items must keep their order, and new items are appended.
 func checkPatchKey(t *testing.T, base, patch []byte) {
 	t.Helper()
 	before, change := namesFrom(base), namesFrom(patch)
-	got := applyPatch(t, "{list: "+thingsOf(before, "a")+"}", "patch: value: {\n// +patchKey=name\nlist: "+thingsOf(change, "b")+"\n}")
+	got := applyPatch(t, "{list: "+listOf(before, "a")+"}", "patch: value: {\n// +patchKey=name\nlist: "+listOf(change, "b")+"\n}")
 	want := slices.Clone(before)
 	for _, name := range change {
 		if !slices.Contains(want, name) {
@@ -109,7 +109,7 @@ func checkPatchKey(t *testing.T, base, patch []byte) {
 		}
 	}
 	if got == "" {
-		t.Errorf("things %q cannot be patched by %q", before, change)
+		t.Errorf("items %q cannot be patched by %q", before, change)
 		return
 	}
 	var names []string
@@ -119,11 +119,11 @@ func checkPatchKey(t *testing.T, base, patch []byte) {
 		name := fields["name"].(string)
 		names = append(names, name)
 		if (fields["a"] != nil) != slices.Contains(before, name) || (fields["b"] != nil) != slices.Contains(change, name) {
-			t.Errorf("%q is not put together as it should be: %v", name, fields)
+			t.Errorf("%q was merged incorrectly: %v", name, fields)
 		}
 	}
 	if !slices.Equal(names, want) {
-		t.Errorf("things %q patched by %q: want %q, got %q", before, change, want, names)
+		t.Errorf("items %q patched by %q: want %q, got %q", before, change, want, names)
 	}
 }
 
@@ -137,18 +137,18 @@ func namesFrom(choices []byte) []string {
 	return names
 }
 
-func thingsOf(names []string, field string) string {
-	var things []string
+func listOf(names []string, field string) string {
+	var items []string
 	for _, name := range names {
-		things = append(things, fmt.Sprintf("{name: %q, %s: 1}", name, field))
+		items = append(items, fmt.Sprintf("{name: %q, %s: 1}", name, field))
 	}
-	return "[" + strings.Join(things, ", ") + "]"
+	return "[" + strings.Join(items, ", ") + "]"
 }
 
-// cueToJSON reads what a writer wrote plain, which a component renders as it is.
+// cueToJSON converts plain generated CUE to JSON by rendering it.
 func cueToJSON(t *testing.T, object string) string {
 	t.Helper()
-	component, err := NewCompiler().Component(defined("web", "output: {apiVersion: \"v1\", kind: \"A\", value: "+object+"}"))
+	component, err := NewCompiler().Component(newDefinition("web", "output: {apiVersion: \"v1\", kind: \"A\", value: "+object+"}"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// secondFile parts the text of a definition into two files.
+// secondFile separates the two files of a definition's source.
 const secondFile = "\n---\n"
 
 func filesOf(source string) map[string]string {
@@ -23,7 +23,7 @@ func filesOf(source string) map[string]string {
 	return files
 }
 
-// seeds adds what lies in files as seeds.
+// seeds calls add with the content of each matching file.
 func seeds(f *testing.F, add func(text string), patterns ...string) {
 	f.Helper()
 	for _, pattern := range patterns {
@@ -45,19 +45,19 @@ func fuzzContext() cue.Context {
 	return cue.Context{Name: "shop-web", Namespace: "shop", AppName: "shop", ComponentName: "web"}.With(map[string]any{"revision": "r1"})
 }
 
-// Any text as the definition of a component.
+// FuzzDefinition compiles and renders arbitrary component definitions.
 func FuzzDefinition(f *testing.F) {
 	seeds(f, func(text string) { f.Add(text) }, "testdata/parameters/*.cue", "testdata/definitions/*.cue",
 		"../../examples/definitions/component/*.cue", "../../examples/definitions/component/*/template.cue")
-	for _, source := range []string{shop, shaped, pod, "", "parameters: {\n---\n}", "outputs: [{name: \"a\", value: {}}]", "output: {apiVersion: \"v1\", kind: \"A\", metadata: 1}"} {
+	for _, source := range []string{shop, v1Schema, pod, "", "parameters: {\n---\n}", "outputs: [{name: \"a\", value: {}}]", "output: {apiVersion: \"v1\", kind: \"A\", metadata: 1}"} {
 		f.Add(source)
 	}
 	f.Fuzz(func(t *testing.T, source string) {
 		fuzzing.Within(t, func() {
 			cue.FindHeader([]byte(source))
 			compiler := NewCompiler()
-			component, err := compiler.Component(defined("web", source))
-			_, again := compiler.Component(defined("web", source))
+			component, err := compiler.Component(newDefinition("web", source))
+			_, again := compiler.Component(newDefinition("web", source))
 			if textOf(err) != textOf(again) {
 				t.Errorf("compiled twice:\n%v\n%v", err, again)
 			}
@@ -66,18 +66,18 @@ func FuzzDefinition(f *testing.F) {
 				return
 			}
 			for _, properties := range []string{"", `{"image":"a:1","port":80,"name":"x"}`} {
-				made := Request{Type: "web", Component: component, Properties: jsonOrNil(properties), Context: fuzzContext()}
-				fuzzed{Request: made, input: []string{source, properties}}.check(t)
-				if err := component.CheckParameters(made.Properties); err != nil {
+				req := Request{Type: "web", Component: component, Properties: jsonOrNil(properties), Context: fuzzContext()}
+				fuzzed{Request: req, input: []string{source, properties}}.check(t)
+				if err := component.CheckParameters(req.Properties); err != nil {
 					fuzzing.Refused(t, err, source)
 				}
-				component.Unknown(made.Properties)
+				component.Unknown(req.Properties)
 			}
 		})
 	})
 }
 
-// Any text as the definition of a trait and any bytes as its properties, on components of both shapes.
+// FuzzTrait applies arbitrary traits and properties to components of both shapes.
 func FuzzTrait(f *testing.F) {
 	seeds(f, func(text string) {
 		f.Add(text, `{"image":"a:1","name":"side","size":"small","team":"t","title":"x","n":1}`)
@@ -85,7 +85,7 @@ func FuzzTrait(f *testing.F) {
 	compiler := NewCompiler()
 	var components []*Component
 	for _, source := range []string{shop, pod} {
-		component, err := compiler.Component(defined("web", source))
+		component, err := compiler.Component(newDefinition("web", source))
 		if err != nil {
 			f.Fatal(err)
 		}
@@ -93,18 +93,18 @@ func FuzzTrait(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, source, properties string) {
 		fuzzing.Within(t, func() {
-			trait, err := NewCompiler().Trait(definition.Trait{Definition: defined("change", source)})
+			trait, err := NewCompiler().Trait(definition.Trait{Definition: newDefinition("change", source)})
 			if err != nil {
 				fuzzing.Refused(t, err, source)
 				return
 			}
-			given := []AppliedTrait{{Type: "change", Definition: trait, Properties: jsonOrNil(properties)}}
-			for i, own := range []string{`{"image":"a"}`, `{}`} {
-				made := Request{Type: "site", Component: components[i], Properties: []byte(own), Traits: given, Context: fuzzContext()}
-				if err := Check(made); err != nil {
+			traits := []AppliedTrait{{Type: "change", Definition: trait, Properties: jsonOrNil(properties)}}
+			for i, componentProperties := range []string{`{"image":"a"}`, `{}`} {
+				req := Request{Type: "site", Component: components[i], Properties: []byte(componentProperties), Traits: traits, Context: fuzzContext()}
+				if err := Check(req); err != nil {
 					fuzzing.Refused(t, err, source, properties)
 				}
-				fuzzed{Request: made, input: []string{source, properties}}.check(t)
+				fuzzed{Request: req, input: []string{source, properties}}.check(t)
 			}
 			trait.Unknown([]byte(properties))
 		})

@@ -11,9 +11,9 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// What could ask for more than there is, and is refused before it does. What is not refused lies in testdata/hostile/bombs:
-// only a process of its own, with a deadline and a limit on its memory, bounds that.
-func TestHostileIsRefused(t *testing.T) {
+// These definitions are rejected before they can exhaust resources. The ones in testdata/hostile/bombs are not, and
+// need a worker's time and memory limits.
+func TestHostileDefinitions(t *testing.T) {
 	files, err := filepath.Glob("testdata/hostile/refused/*.cue")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no hostile definitions: %v", err)
@@ -25,12 +25,12 @@ func TestHostileIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 			fuzzing.Within(t, func() {
-				component, err := NewCompiler().Component(defined("web", string(source)))
+				component, err := NewCompiler().Component(newDefinition("web", string(source)))
 				if err == nil {
 					_, err = Render(Request{Type: "web", Component: component, Context: fuzzContext()})
 				}
 				if err == nil {
-					t.Error("it was rendered")
+					t.Error("got no error")
 					return
 				}
 				fuzzing.Refused(t, err, string(source))
@@ -39,8 +39,8 @@ func TestHostileIsRefused(t *testing.T) {
 	}
 }
 
-// The hub reads definitions in its own process, which no bomb may end.
-func TestBombsAreReadWithoutGoingOff(t *testing.T) {
+// The hub parses definitions in its main process, so parsing must not evaluate them.
+func TestParsingDoesNotEvaluateBombs(t *testing.T) {
 	files, err := filepath.Glob("testdata/hostile/bombs/*.cue")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no bombs: %v", err)
@@ -50,12 +50,12 @@ func TestBombsAreReadWithoutGoingOff(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		fuzzing.Within(t, func() { cue.Composes(defined("web", string(source)+"\n#mentioned: \"component\"")) })
+		fuzzing.Within(t, func() { cue.Composes(newDefinition("web", string(source)+"\n#mentioned: \"component\"")) })
 	}
 }
 
-// What no API server takes is refused in both shapes, in the same words.
-func TestWrongObjectIsRefused(t *testing.T) {
+// Both shapes reject invalid objects with the same message.
+func TestInvalidObjects(t *testing.T) {
 	for object, want := range map[string]string{
 		`apiVersion: "v1"`:                                          "the object has no kind",
 		`apiVersion: "v1", kind: "A", metadata: 1`:                  "metadata must be a map",
@@ -70,25 +70,25 @@ func TestWrongObjectIsRefused(t *testing.T) {
 			"parameter: {}\noutput: {" + object + "}",
 		} {
 			_, err := Render(request(t, source, ""))
-			wantRefusal(t, err, "web/template.cue:2:", want)
+			wantError(t, err, "web/template.cue:2:", want)
 		}
 	}
 }
 
-// A missing apiVersion is refused in the KEP's shape. KubeVela renders it, so the other shape does too.
+// Only the KEP shape requires apiVersion, because KubeVela renders objects without it.
 func TestMissingAPIVersion(t *testing.T) {
 	_, err := Render(request(t, "outputs: [{name: \"a\", value: kind: \"A\"}]", ""))
-	wantRefusal(t, err, "web/template.cue:1:", "the object has no apiVersion")
+	wantError(t, err, "web/template.cue:1:", "the object has no apiVersion")
 	if _, err := Render(request(t, "parameter: {}\noutput: kind: \"A\"", "")); err != nil {
 		t.Error(err)
 	}
 }
 
-// Numbers and texts that JSON has and CUE reads otherwise, or not at all.
-func TestPropertiesThatCUEReadsOtherwise(t *testing.T) {
+// CUE misreads or rejects some valid JSON numbers and strings.
+func TestJSONEdgeCases(t *testing.T) {
 	const kep = "parameters: echo: _\noutputs: [{name: \"a\", value: {apiVersion: \"v1\", kind: \"A\", spec: echo: parameters.echo}}]"
 	const v1 = "parameter: echo: _\noutput: {apiVersion: \"v1\", kind: \"A\", spec: echo: parameter.echo}"
-	for echo, refusal := range map[string]string{
+	for echo, wantErr := range map[string]string{
 		`1e999999999`:       "the number 1e999999999 is too large or too small",
 		`[-1E400]`:          "the number 1E400 is too large or too small",
 		`1e308`:             "",
@@ -101,8 +101,8 @@ func TestPropertiesThatCUEReadsOtherwise(t *testing.T) {
 		for _, source := range []string{kep, v1} {
 			properties := `{"echo":` + echo + `}`
 			rendering, err := Render(request(t, source, properties))
-			if refusal != "" {
-				wantRefusal(t, err, refusal)
+			if wantErr != "" {
+				wantError(t, err, wantErr)
 				continue
 			}
 			if err != nil {
@@ -114,22 +114,20 @@ func TestPropertiesThatCUEReadsOtherwise(t *testing.T) {
 	}
 }
 
-// A file that is a value and no fields is refused as such, in every kind of definition.
-func TestValueIsNoDefinition(t *testing.T) {
+func TestTopLevelLiteralIsRejected(t *testing.T) {
 	for _, source := range []string{"8", `"text"`, "[1]", "parameters: {}\noutputs: []\n8"} {
 		compiler := NewCompiler()
-		_, err := compiler.Component(defined("web", source))
-		wantRefusal(t, err, "web/template.cue:", "a definition consists of fields")
-		_, err = compiler.Trait(definition.Trait{Definition: defined("change", source)})
-		wantRefusal(t, err, "change/template.cue:", "a definition consists of fields")
+		_, err := compiler.Component(newDefinition("web", source))
+		wantError(t, err, "web/template.cue:", "a definition consists of fields")
+		_, err = compiler.Trait(definition.Trait{Definition: newDefinition("change", source)})
+		wantError(t, err, "change/template.cue:", "a definition consists of fields")
 	}
 }
 
-// A function of CUE's library that fails says why.
-func TestFailedFunctionSaysWhy(t *testing.T) {
+func TestBuiltinErrorIncludesCause(t *testing.T) {
 	_, err := Render(request(t, `import "strconv"
 #n: strconv.Atoi("many")
 parameters: {}
 outputs: [{name: "a", value: {apiVersion: "v1", kind: "A", n: #n}}]`, ""))
-	wantRefusal(t, err, "web/template.cue:2:5", "error in call to strconv.Atoi", `parsing "many": invalid syntax`)
+	wantError(t, err, "web/template.cue:2:5", "error in call to strconv.Atoi", `parsing "many": invalid syntax`)
 }

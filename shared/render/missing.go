@@ -6,58 +6,58 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// withMissing puts what is wrong with parameters before an error that objects are not concrete. A definition of KubeVela's
-// shape asks for a parameter only where it needs it, and then in terms of the object.
+// withMissing prepends parameter problems to an error about non-concrete objects. In a KubeVela v1 definition, a
+// missing parameter otherwise surfaces only as an incomplete field.
 func (r Request) withMissing(err error) error {
-	fault := (*cue.Error)(nil)
-	if !errors.As(err, &fault) {
+	cueErr := (*cue.Error)(nil)
+	if !errors.As(err, &cueErr) {
 		return err
 	}
-	var found []error
+	var errs []error
 	if v1 := r.Component.v1; v1 != nil {
-		found = append(found, v1.CheckParameters(r.Properties))
+		errs = append(errs, v1.CheckParameters(r.Properties))
 	}
 	for i, trait := range r.Traits {
 		if v1 := trait.Definition.v1; v1 != nil {
-			found = append(found, atTrait(trait.place(i), v1.CheckParameters(trait.Properties)))
+			errs = append(errs, atTrait(trait.label(i), v1.CheckParameters(trait.Properties)))
 		}
 	}
-	return joined(append(found, err)...)
+	return joinProblems(append(errs, err)...)
 }
 
-// withMissing puts what is wrong with the trait's own parameters before an error that its patch cannot be merged.
+// withMissing prepends the trait's parameter problems to a merge error.
 func (a AppliedTrait) withMissing(err error) error {
-	fault := (*cue.Error)(nil)
-	if a.Definition.v1 == nil || !errors.As(err, &fault) {
+	cueErr := (*cue.Error)(nil)
+	if a.Definition.v1 == nil || !errors.As(err, &cueErr) {
 		return err
 	}
-	return joined(a.Definition.v1.CheckParameters(a.Properties), err)
+	return joinProblems(a.Definition.v1.CheckParameters(a.Properties), err)
 }
 
-// atTrait puts a trait's place before each problem of err.
-func atTrait(place string, err error) error {
-	fault := (*cue.Error)(nil)
-	if !errors.As(err, &fault) {
+// atTrait prefixes each problem of err with a trait's label.
+func atTrait(label string, err error) error {
+	cueErr := (*cue.Error)(nil)
+	if !errors.As(err, &cueErr) {
 		return err
 	}
-	problems := make([]cue.Problem, len(fault.Problems))
-	for i, problem := range fault.Problems {
-		problems[i] = cue.Problem{Message: place + ": " + problem.String()}
+	problems := make([]cue.Problem, len(cueErr.Problems))
+	for i, problem := range cueErr.Problems {
+		problems[i] = cue.Problem{Message: label + ": " + problem.String()}
 	}
 	return &cue.Error{Problems: problems}
 }
 
-// joined has the problems of all errors, in their order. An error that is about something else than a definition and its
-// input goes first and alone.
-func joined(all ...error) error {
+// joinProblems merges the problems of errs in order. An error that is not a *cue.Error takes precedence and is returned
+// alone.
+func joinProblems(errs ...error) error {
 	var problems []cue.Problem
-	for _, err := range all {
-		fault := (*cue.Error)(nil)
-		if err != nil && !errors.As(err, &fault) {
+	for _, err := range errs {
+		cueErr := (*cue.Error)(nil)
+		if err != nil && !errors.As(err, &cueErr) {
 			return err
 		}
-		if fault != nil {
-			problems = append(problems, fault.Problems...)
+		if cueErr != nil {
+			problems = append(problems, cueErr.Problems...)
 		}
 	}
 	if len(problems) == 0 {

@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// One compiled definition serves many components at once, each with what is its own.
+// Concurrent renders of one compiled definition must not mix their inputs.
 func TestRenderInParallel(t *testing.T) {
-	for name, made := range map[string]Request{
-		"the KEP's shape": request(t, shop, "", given{typ: "label", source: `patch: outputs: [{name: "service", metadata: labels: of: context.parameters.image}]`}),
-		"KubeVela's shape": request(t, shaped, "", given{typ: "label", source: `
+	for name, base := range map[string]Request{
+		"KEP": request(t, shop, "", testTrait{typ: "label", source: `patch: outputs: [{name: "service", metadata: labels: of: context.parameters.image}]`}),
+		"KubeVela v1": request(t, v1Schema, "", testTrait{typ: "label", source: `
 parameter: {}
 patch: metadata: labels: of: context.output.image`}),
 	} {
@@ -18,9 +18,9 @@ patch: metadata: labels: of: context.output.image`}),
 			var group sync.WaitGroup
 			for n := range 16 {
 				group.Go(func() {
-					mine := made
-					mine.Properties = fmt.Appendf(nil, `{"image":"i%d"}`, n)
-					rendering, err := Render(mine)
+					req := base
+					req.Properties = fmt.Appendf(nil, `{"image":"i%d"}`, n)
+					rendering, err := Render(req)
 					if err != nil {
 						t.Error(err)
 						return
@@ -37,21 +37,21 @@ patch: metadata: labels: of: context.output.image`}),
 }
 
 func BenchmarkRenderV1(b *testing.B) {
-	made := request(b, pod, "", given{source: `patch: spec: {replicas: 3}`}, given{typ: "side", source: `patch: spec: template: spec: {
+	req := request(b, pod, "", testTrait{source: `patch: spec: {replicas: 3}`}, testTrait{typ: "side", source: `patch: spec: template: spec: {
 	// +patchKey=name
 	containers: [{name: "new", image: "c:1"}]
 }`})
 	for b.Loop() {
-		if _, err := Render(made); err != nil {
+		if _, err := Render(req); err != nil {
 			b.Fatal(err)
 		}
 	}
 }
 
 func BenchmarkRenderWithTraits(b *testing.B) {
-	made := request(b, shop, `{"image":"a"}`, given{typ: "label", source: `patch: outputs: [for o in context.outputs {name: o.name, metadata: labels: a: "b"}]`})
+	req := request(b, shop, `{"image":"a"}`, testTrait{typ: "label", source: `patch: outputs: [for o in context.outputs {name: o.name, metadata: labels: a: "b"}]`})
 	for b.Loop() {
-		if _, err := Render(made); err != nil {
+		if _, err := Render(req); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -11,18 +11,18 @@ import (
 	"wheelwright.dev/wheelwright/shared/vela"
 )
 
-// Trait is a compiled trait definition, of one shape or the other.
+// Trait is a compiled trait definition of either shape.
 type Trait struct {
 	name string
-	// phase is when the trait has its effect. One of KubeVela's shape is always of the default phase.
+	// phase is always PhaseDefault for a KubeVela v1 trait.
 	phase     definition.Phase
 	appliesTo []string
 	kep       *cue.Trait
 	v1        *vela.Template
 }
 
-// appliesToType tells whether the trait is for components of a type. What KubeVela's definitions say of workloads is not
-// looked at, as KubeVela's own engine does not look at it.
+// appliesToType reports whether the trait supports a component type. Like KubeVela's engine, it ignores
+// appliesToWorkloads.
 func (t *Trait) appliesToType(component string) bool {
 	reference, err := definition.ParseReference(component)
 	if err != nil {
@@ -51,7 +51,7 @@ func (c *Compiler) kepTrait(def definition.Trait) (*Trait, error) {
 	return trait, nil
 }
 
-// v1Trait is a trait of KubeVela's shape, which knows no phases.
+// v1Trait wraps a KubeVela v1 trait, which has no phases.
 func v1Trait(def definition.Trait, template *vela.Template) (*Trait, error) {
 	if def.Phase != "" && def.Phase != definition.PhaseDefault {
 		return nil, cue.NewError([]cue.Problem{{Position: def.Name, Message: fmt.Sprintf(
@@ -60,17 +60,17 @@ func v1Trait(def definition.Trait, template *vela.Template) (*Trait, error) {
 	return &Trait{name: def.Name, phase: definition.PhaseDefault, appliesTo: def.AppliesTo, v1: template}, template.CheckTrait()
 }
 
-// AppliedTrait is a trait of a component, with the properties that the user gave it.
+// AppliedTrait is a trait of a component, with its properties.
 type AppliedTrait struct {
 	// Type as the user wrote it.
 	Type       string
 	Definition *Trait
-	// Properties are JSON, or nil where the user gave none.
+	// Properties is JSON, or nil.
 	Properties []byte
 }
 
-// place names the trait in a message: which one of the list it is, and its type.
-func (a AppliedTrait) place(index int) string {
+// label identifies the trait in messages by index and type.
+func (a AppliedTrait) label(index int) string {
 	return "traits[" + strconv.Itoa(index) + "] " + a.Type
 }
 
@@ -79,12 +79,12 @@ func appliesToText(types []string) string {
 	return strings.Join(sorted, ", ")
 }
 
-// Unknown are the parameters that the trait accepts without knowing them, in words.
+// Unknown returns a warning for each undeclared parameter.
 func (t *Trait) Unknown(properties []byte) []string {
 	if t.v1 == nil {
 		return nil
 	}
-	var passed error // what cannot be evaluated is refused elsewhere
-	defer cue.Guard(t.name, &passed)
+	var ignored error // evaluation errors are reported elsewhere
+	defer cue.Guard(t.name, &ignored)
 	return t.v1.Unknown(properties)
 }

@@ -24,36 +24,35 @@ outputs: [
 	{name: "service", value: {apiVersion: "v1", kind: "Service"}},
 ]`
 
-// Each phase in one table: what a trait asks for, and what becomes of it.
 func TestTraitPhases(t *testing.T) {
 	const workload = `{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"shop-web"},"spec":{"replicas":1,"strategy":"Rolling","containers":[{"name":"main","image":"a"}]}}`
 	const service = `{"apiVersion":"v1","kind":"Service","metadata":{"name":"shop-web"}}`
 	for name, tc := range map[string]struct {
-		traits  []given
+		traits  []testTrait
 		want    map[string]string
-		refusal []string
+		wantErr []string
 	}{
 		"pre changes properties": {
-			traits: []given{{source: `phase: "pre"
+			traits: []testTrait{{source: `phase: "pre"
 parameters: by: int
 patch: properties: replicas: 1 + parameters.by`, properties: `{"by":3}`}},
 			want: map[string]string{"workload": strings.ReplaceAll(workload, `"replicas":1`, `"replicas":4`)},
 		},
-		"pre sees what the user gave, and no default": {
-			traits: []given{{source: `phase: "pre"
+		"pre sees properties without defaults": {
+			traits: []testTrait{{source: `phase: "pre"
 patch: properties: replicas: context.parameters.replicas * 2`}},
-			refusal: []string{"traits[0] change", "undefined field: replicas"},
+			wantErr: []string{"traits[0] change", "undefined field: replicas"},
 		},
 		"pre writes properties": {
-			traits:  []given{{source: `phase: "pre"` + "\npatch: parameters: replicas: 2"}},
-			refusal: []string{"write patch: properties: {...}"},
+			traits:  []testTrait{{source: `phase: "pre"` + "\npatch: parameters: replicas: 2"}},
+			wantErr: []string{"write patch: properties: {...}"},
 		},
-		"what pre makes of the properties is checked": {
-			traits:  []given{{source: `phase: "pre"` + "\npatch: properties: {replicas: 2, imag: 1}"}},
-			refusal: []string{`unknown parameter "imag": did you mean "image"?`},
+		"patched properties are validated": {
+			traits:  []testTrait{{source: `phase: "pre"` + "\npatch: properties: {replicas: 2, imag: 1}"}},
+			wantErr: []string{`unknown parameter "imag": did you mean "image"?`},
 		},
-		"pre traits see what the ones before left, and null takes out": {
-			traits: []given{
+		"pre traits chain, and null deletes": {
+			traits: []testTrait{
 				{typ: "one", source: `phase: "pre"
 patch: properties: {image: "\(context.parameters.image)b", replicas: 5}`},
 				{typ: "two", source: `phase: "pre"
@@ -62,7 +61,7 @@ patch: properties: {image: "\(context.parameters.image)c", replicas: null}`},
 			want: map[string]string{"workload": strings.ReplaceAll(workload, `"image":"a"`, `"image":"abc"`)},
 		},
 		"default patches value, bare fields, and adds": {
-			traits: []given{{typ: "label", source: `
+			traits: []testTrait{{typ: "label", source: `
 parameters: value: string
 patch: outputs: [
 	{name: "workload", value: {spec: {replicas: 2, strategy: "Recreate"}}},
@@ -76,21 +75,21 @@ outputs: [{name: "extra", value: {apiVersion: "v1", kind: "ConfigMap", data: {of
 			},
 		},
 		"default reaches every output, as the KEP shows": {
-			traits: []given{{source: `patch: outputs: [for o in context.outputs {name: o.name, metadata: annotations: kind: o.value.kind}]`}},
+			traits: []testTrait{{source: `patch: outputs: [for o in context.outputs {name: o.name, metadata: annotations: kind: o.value.kind}]`}},
 			want: map[string]string{
 				"service":  `{"apiVersion":"v1","kind":"Service","metadata":{"name":"shop-web","annotations":{"kind":"Service"}}}`,
 				"workload": strings.ReplaceAll(workload, `"name":"shop-web"`, `"name":"shop-web","annotations":{"kind":"Deployment"}`),
 			},
 		},
 		"default follows patch strategies": {
-			traits: []given{{source: `patch: outputs: [{name: "workload", value: spec: {
+			traits: []testTrait{{source: `patch: outputs: [{name: "workload", value: spec: {
 	// +patchKey=name
 	containers: [{name: "side", image: "s"}]
 }}]`}},
 			want: map[string]string{"workload": strings.ReplaceAll(workload, `"image":"a"}`, `"image":"a"},{"name":"side","image":"s"}`)},
 		},
 		"in list order, and one type twice": {
-			traits: []given{
+			traits: []testTrait{
 				{typ: "note", source: `parameters: {k: string}
 patch: outputs: [{name: "service", metadata: annotations: (parameters.k): "\(len([for k, v in *context.outputs.service.metadata.annotations | {} {k}]))"}]`, properties: `{"k":"a"}`},
 				{typ: "note", source: `parameters: {k: string}
@@ -98,62 +97,62 @@ patch: outputs: [{name: "service", metadata: annotations: (parameters.k): "\(len
 			},
 			want: map[string]string{"service": strings.ReplaceAll(service, `{"name":"shop-web"}`, `{"name":"shop-web","annotations":{"a":"0","b":"1"}}`)},
 		},
-		"post adds nothing before": {
-			traits: []given{{source: `phase: "post"
+		"post adds nothing during Render": {
+			traits: []testTrait{{source: `phase: "post"
 outputs: [{name: "after", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "after"}}]`}},
 			want: map[string]string{"workload": workload, "service": service},
 		},
 		"KubeVela's patch goes to the first output": {
-			traits: []given{{source: `parameter: {n: int}
+			traits: []testTrait{{source: `parameter: {n: int}
 patch: spec: replicas: parameter.n
 outputs: more: {apiVersion: "v1", kind: "ConfigMap"}`, properties: `{"n":4}`}},
 			want: map[string]string{"workload": strings.ReplaceAll(workload, `"replicas":1`, `"replicas":4`)},
 		},
 		"an unknown output": {
-			traits:  []given{{source: `patch: outputs: [{name: "wokload", value: spec: replicas: 2}]`}},
-			refusal: []string{"traits[0] change", "change/template.cue:1:18", `there is no output "wokload" to patch`, `did you mean "workload"?`},
+			traits:  []testTrait{{source: `patch: outputs: [{name: "wokload", value: spec: replicas: 2}]`}},
+			wantErr: []string{"traits[0] change", "change/template.cue:1:18", `there is no output "wokload" to patch`, `did you mean "workload"?`},
 		},
 		"unknown outputs, all at once": {
-			traits:  []given{{source: `patch: outputs: [{name: "x1"}, {name: "y22"}]`}},
-			refusal: []string{`"x1" to patch: there are "service", "workload"`, `"y22" to patch`},
+			traits:  []testTrait{{source: `patch: outputs: [{name: "x1"}, {name: "y22"}]`}},
+			wantErr: []string{`"x1" to patch: there are "service", "workload"`, `"y22" to patch`},
 		},
-		"an output that is there already": {
-			traits:  []given{{}, {typ: "add", source: `outputs: [{name: "service", value: {apiVersion: "v1", kind: "ConfigMap"}}]`}}[1:],
-			refusal: []string{"traits[0] add", `output "service" already exists, from the component`},
+		"duplicate output": {
+			traits:  []testTrait{{}, {typ: "add", source: `outputs: [{name: "service", value: {apiVersion: "v1", kind: "ConfigMap"}}]`}}[1:],
+			wantErr: []string{"traits[0] add", `output "service" already exists, from the component`},
 		},
-		"an object that is there already": {
-			traits:  []given{{typ: "add", source: `outputs: [{name: "other", value: {apiVersion: "v1", kind: "Service"}}]`}},
-			refusal: []string{"Service shop-web is already rendered, by the component"},
+		"duplicate object": {
+			traits:  []testTrait{{typ: "add", source: `outputs: [{name: "other", value: {apiVersion: "v1", kind: "Service"}}]`}},
+			wantErr: []string{"Service shop-web is already rendered, by the component"},
 		},
 		"a conflict": {
-			traits:  []given{{source: `patch: outputs: [{name: "workload", value: spec: containers: [{name: "other"}]}]`}},
-			refusal: []string{"traits[0] change", "change/template.cue:1:18", "workload.spec.containers", "conflicting values"},
+			traits:  []testTrait{{source: `patch: outputs: [{name: "workload", value: spec: containers: [{name: "other"}]}]`}},
+			wantErr: []string{"traits[0] change", "change/template.cue:1:18", "workload.spec.containers", "conflicting values"},
 		},
 		"a trait's own parameters": {
-			traits:  []given{{source: `parameters: {value: string}` + "\noutputs: []", properties: `{"valeu":"x"}`}},
-			refusal: []string{"traits[0] change", `unknown parameter "valeu": did you mean "value"?`, `missing required parameter "value"`},
+			traits:  []testTrait{{source: `parameters: {value: string}` + "\noutputs: []", properties: `{"valeu":"x"}`}},
+			wantErr: []string{"traits[0] change", `unknown parameter "valeu": did you mean "value"?`, `missing required parameter "value"`},
 		},
 		"a type that it does not apply to": {
-			traits:  []given{{source: `appliesTo: ["worker", "task"]` + "\noutputs: []"}},
-			refusal: []string{"traits[0] change does not apply to components of type web: it supports task, worker"},
+			traits:  []testTrait{{source: `appliesTo: ["worker", "task"]` + "\noutputs: []"}},
+			wantErr: []string{"traits[0] change does not apply to components of type web: it supports task, worker"},
 		},
 		"a type that it applies to": {
-			traits: []given{{source: `appliesTo: ["web"]` + "\noutputs: []"}},
+			traits: []testTrait{{source: `appliesTo: ["web"]` + "\noutputs: []"}},
 			want:   map[string]string{"service": service},
 		},
 		"pre cannot render": {
-			traits:  []given{{source: `phase: "pre"` + "\noutputs: []"}},
-			refusal: []string{"a trait of the phase pre has no outputs"},
+			traits:  []testTrait{{source: `phase: "pre"` + "\noutputs: []"}},
+			wantErr: []string{"a trait of the phase pre has no outputs"},
 		},
 		"default cannot change properties": {
-			traits:  []given{{source: `patch: properties: replicas: 2`}},
-			refusal: []string{"only a trait of the phase pre can change properties"},
+			traits:  []testTrait{{source: `patch: properties: replicas: 2`}},
+			wantErr: []string{"only a trait of the phase pre can change properties"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rendering, err := Render(request(t, shop, `{"image":"a"}`, tc.traits...))
-			if tc.refusal != nil {
-				wantRefusal(t, err, tc.refusal...)
+			if tc.wantErr != nil {
+				wantError(t, err, tc.wantErr...)
 				return
 			}
 			if err != nil {
@@ -167,7 +166,7 @@ outputs: more: {apiVersion: "v1", kind: "ConfigMap"}`, properties: `{"n":4}`}},
 }
 
 func TestTraitDispatcher(t *testing.T) {
-	rendering, err := Render(request(t, shop, `{"image":"a"}`, given{source: `phase: "pre"
+	rendering, err := Render(request(t, shop, `{"image":"a"}`, testTrait{source: `phase: "pre"
 dispatcher: {name: "local"}`}))
 	if err != nil {
 		t.Fatal(err)
@@ -178,7 +177,7 @@ dispatcher: {name: "local"}`}))
 }
 
 func TestTraitAfter(t *testing.T) {
-	rendering, err := Render(request(t, shop, `{"image":"a"}`, given{typ: "dns", source: `phase: "post"
+	rendering, err := Render(request(t, shop, `{"image":"a"}`, testTrait{typ: "dns", source: `phase: "post"
 parameters: zone: string
 outputs: [{name: "record", value: {
 	apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-record"
@@ -203,7 +202,7 @@ outputs: [{name: "record", value: {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if _, err := rendering.After(cue.Context{Name: "shop-web", Status: map[string]map[string]any{}}); err == nil {
-		t.Error("a status that is not there rendered")
+		t.Error("got no error for a missing status")
 	}
 }
 
@@ -219,15 +218,15 @@ func TestTraitPhaseFromObject(t *testing.T) {
 		t.Errorf("got %v, %v", trait, err)
 	}
 	_, err := compile("", `phase: "later"`)
-	wantRefusal(t, err, "x/template.cue:1:1", `"later"`, `"pre", "default" or "post"`)
+	wantError(t, err, "x/template.cue:1:1", `"later"`, `"pre", "default" or "post"`)
 }
 
-// A trait of the KEP's shape on a component of KubeVela's shape: the main object is the output named output.
+// A KEP trait addresses the main object of a KubeVela v1 component as "output".
 func TestTraitOnV1Component(t *testing.T) {
 	rendering, err := Render(request(t, `
 parameter: {}
 output: {apiVersion: "v1", kind: "Thing", n: *1 | int}
-outputs: side: {apiVersion: "v1", kind: "Side"}`, "", given{source: `
+outputs: side: {apiVersion: "v1", kind: "Side"}`, "", testTrait{source: `
 patch: outputs: [{name: "output", value: n: 2}, for o in context.outputs if o.name != "output" {name: o.name, metadata: labels: a: "b"}]`}))
 	if err != nil {
 		t.Fatal(err)

@@ -28,9 +28,9 @@ output: {
 		"text with a sign": {map[string]any{"clusterVersion": map[string]any{"minor": "24+"}}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			made := request(t, component, `{"a":1}`)
-			made.Context = made.Context.With(tc.values)
-			rendering, err := Render(made)
+			req := request(t, component, `{"a":1}`)
+			req.Context = req.Context.With(tc.values)
+			rendering, err := Render(req)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -43,11 +43,11 @@ output: {
 	}
 }
 
-// A Component without an Application is its own, whatever else the definition reads.
+// A standalone Component uses its own name as context.appName.
 func TestV1AppName(t *testing.T) {
-	made := request(t, `output: {apiVersion: "v1", kind: "Thing", of: context.appName}`, "", given{source: `patch: patchedOf: context.appName`})
-	made.Context.AppName = ""
-	rendering, err := Render(made)
+	req := request(t, `output: {apiVersion: "v1", kind: "Thing", of: context.appName}`, "", testTrait{source: `patch: patchedOf: context.appName`})
+	req.Context.AppName = ""
+	rendering, err := Render(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestV1TraitContext(t *testing.T) {
 	rendering, err := Render(request(t, `
 parameter: {n: *2 | int}
 output: {apiVersion: "v1", kind: "Thing", n: *1 | int}
-outputs: {"a-b": {apiVersion: "v1", kind: "Other", d: *"x" | string}}`, `{"n":7}`, given{source: `
+outputs: {"a-b": {apiVersion: "v1", kind: "Other", d: *"x" | string}}`, `{"n":7}`, testTrait{source: `
 patch: {seen: "\(context.output.n) \(context.outputs["a-b"].d) \(context.componentType) \(context.parameter.n)", n: 3}`}))
 	if err != nil {
 		t.Fatal(err)
@@ -66,9 +66,9 @@ patch: {seen: "\(context.output.n) \(context.outputs["a-b"].d) \(context.compone
 	wantObject(t, rendering, "output", `{"apiVersion":"v1","kind":"Thing","metadata":{"name":"shop-web"},"n":3,"seen":"1 x web 7"}`)
 }
 
-// KubeVela keeps two outputs of one name, and two of one object, whether they state the component's namespace or not.
-func TestV1TwoOutputsOfOneName(t *testing.T) {
-	service := given{typ: "expose", source: `
+// KubeVela allows duplicate output names and duplicate objects, with or without an explicit namespace.
+func TestV1DuplicateOutputs(t *testing.T) {
+	service := testTrait{typ: "expose", source: `
 parameter: {port: int, name: *context.name | string, metadata: {...}}
 outputs: service: {apiVersion: "v1", kind: "Service", metadata: {name: parameter.name, parameter.metadata}, spec: ports: [{port: parameter.port}]}
 status: healthPolicy: "isHealth: context.outputs.service.up"`}
@@ -94,13 +94,13 @@ output: {apiVersion: "v1", kind: "Thing"}`, "", first, second, third))
 	}
 	live := map[string]map[string]any{"output": {}, "service-2": {"up": true}, "service-3": {"up": true}}
 	if got, err := rendering.Judge(cue.Context{Name: "a", Outputs: live}); err != nil || !got.Healthy {
-		t.Errorf("with all that is applied: got %+v, %v", got, err)
+		t.Errorf("with all objects live: got %+v, %v", got, err)
 	}
 }
 
-// What traits of KubeVela's shape leave unnamed is in the way of no other object, whatever the component's shape is.
+// Unnamed objects of KubeVela v1 traits get unique names, for components of either shape.
 func TestV1UnnamedOutputs(t *testing.T) {
-	config := given{typ: "settings", source: `outputs: config: {apiVersion: "v1", kind: "ConfigMap"}`}
+	config := testTrait{typ: "settings", source: `outputs: config: {apiVersion: "v1", kind: "ConfigMap"}`}
 	for _, component := range []string{
 		`outputs: [{name: "output", value: {apiVersion: "v1", kind: "ConfigMap"}}]`, `output: {apiVersion: "v1", kind: "ConfigMap"}`,
 	} {
@@ -119,7 +119,7 @@ func TestV1UnnamedOutputs(t *testing.T) {
 	}
 }
 
-// KubeVela's own files: a header, and the template one level down.
+// KubeVela's files have a header and a nested template.
 func TestV1FileForm(t *testing.T) {
 	const file = `import "strings"
 
@@ -149,8 +149,8 @@ template: {
 	if err != nil {
 		t.Fatal(err)
 	}
-	made := Request{Type: "web", Component: component, Properties: []byte(`{"n":2}`), Context: cue.Context{Name: "a", Namespace: "b"}}
-	rendering, err := Render(made)
+	req := Request{Type: "web", Component: component, Properties: []byte(`{"n":2}`), Context: cue.Context{Name: "a", Namespace: "b"}}
+	rendering, err := Render(req)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -165,7 +165,7 @@ template: {
 		"not healthy": {map[string]map[string]any{
 			"output": {"spec": map[string]any{"n": 2}, "status": map[string]any{"ready": 1}}, "side": {"status": map[string]any{"up": true}},
 		}, cue.Judgement{Message: "1 of 2 in a"}},
-		"not decided": {map[string]map[string]any{"output": {"spec": map[string]any{"n": 2}}, "side": {}},
+		"incomplete": {map[string]map[string]any{"output": {"spec": map[string]any{"n": 2}}, "side": {}},
 			cue.Judgement{Message: "isHealth cannot be evaluated yet (web/healthPolicy:1:26: undefined field: status)"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -180,8 +180,8 @@ template: {
 	}
 }
 
-// Places are those of the author's file, whatever form it has.
-func TestV1Places(t *testing.T) {
+// Error positions refer to the original file, in either form.
+func TestV1ErrorPositions(t *testing.T) {
 	_, err := NewCompiler().Component(definition.Definition{Name: "web", Files: map[string]string{"web.cue": `"web": {
 	type: "component"
 }
@@ -190,24 +190,24 @@ template: {
 	output: {apiVersion: "v1", kind: nobody}
 }
 `}})
-	wantRefusal(t, err, "web/web.cue:6:35", "nobody")
+	wantError(t, err, "web/web.cue:6:35", "nobody")
 
 	_, err = NewCompiler().Component(definition.Definition{Name: "web", Files: map[string]string{"web.cue": "import \"vela/op\"\n\"web\": type: \"component\"\ntemplate: {\n\toutput: op.x\n}\n"}})
-	wantRefusal(t, err, "web/web.cue:1:8", "nothing but CUE's standard library")
+	wantError(t, err, "web/web.cue:1:8", "nothing but CUE's standard library")
 
 	for name, source := range map[string]string{
 		"no output":  `"web": {type: "component"}` + "\ntemplate: {parameter: {}}\n",
 		"processing": "output: {}\nprocessing: http: url: \"x\"\n",
 	} {
 		_, err := NewCompiler().Component(definition.Definition{Name: "web", Files: map[string]string{"web.cue": source}})
-		wantRefusal(t, err, strings.Fields(name)[len(strings.Fields(name))-1])
+		wantError(t, err, strings.Fields(name)[len(strings.Fields(name))-1])
 	}
 }
 
-// A trait's health counts too: the component is as healthy as the least of them. Each sees what it has rendered itself, also beside
-// another one of its type.
+// An unhealthy trait makes the component unhealthy. Each trait sees only its own outputs, even if its type is used
+// twice.
 func TestV1TraitHealth(t *testing.T) {
-	ingress := given{typ: "ingress", source: `
+	ingress := testTrait{typ: "ingress", source: `
 outputs: in: {apiVersion: "v1", kind: "Ingress"}
 status: {
 	healthPolicy: "isHealth: len(context.outputs.in.status.ips) > 0"
@@ -237,36 +237,38 @@ output: {apiVersion: "v1", kind: "Thing"}`, "", ingress, ingress))
 	}
 }
 
-// Whatever is not healthy, all details are there; the message is that of the first one.
-func TestV1DetailsOfWhatIsNotHealthy(t *testing.T) {
-	judged := func(policy string) string {
+// An unhealthy result has all details, and the message of the first failure.
+func TestV1UnhealthyDetails(t *testing.T) {
+	withStatus := func(policy string) string {
 		return "\nstatus: {healthPolicy: \"isHealth: " + policy + "\", details: \"policy: \\\"" + policy + "\\\"\"}"
 	}
-	trait := func(typ, policy string) given { return given{typ: typ, source: "patch: {}" + judged(policy)} }
-	const wrong = "1 & 2"
+	trait := func(typ, policy string) testTrait {
+		return testTrait{typ: typ, source: "patch: {}" + withStatus(policy)}
+	}
+	const conflict = "1 & 2"
 	for name, tc := range map[string]struct {
 		component, first, second string
 		want                     cue.Judgement
 		err                      string
 	}{
-		"the component":                  {component: "false", first: "true", second: "false", want: cue.Judgement{}},
-		"the component, beside an error": {component: "false", first: wrong, second: "true", want: cue.Judgement{}},
-		"both traits":                    {component: "true", first: "false", second: "false", want: cue.Judgement{Message: "traits[0] a: not healthy yet"}},
-		"a trait before an error":        {component: "true", first: "false", second: wrong, want: cue.Judgement{Message: "traits[0] a: not healthy yet"}},
-		"a trait after an error":         {component: "true", first: wrong, second: "false", err: "traits[0] a: "},
+		"the component":                     {component: "false", first: "true", second: "false", want: cue.Judgement{}},
+		"the component, with a trait error": {component: "false", first: conflict, second: "true", want: cue.Judgement{}},
+		"both traits":                       {component: "true", first: "false", second: "false", want: cue.Judgement{Message: "traits[0] a: not healthy yet"}},
+		"a trait before an error":           {component: "true", first: "false", second: conflict, want: cue.Judgement{Message: "traits[0] a: not healthy yet"}},
+		"a trait after an error":            {component: "true", first: conflict, second: "false", err: "traits[0] a: "},
 	} {
-		rendering, err := Render(request(t, `output: {apiVersion: "v1", kind: "Thing"}`+judged(tc.component), "", trait("a", tc.first), trait("b", tc.second)))
+		rendering, err := Render(request(t, `output: {apiVersion: "v1", kind: "Thing"}`+withStatus(tc.component), "", trait("a", tc.first), trait("b", tc.second)))
 		if err != nil {
 			t.Fatal(err)
 		}
 		got, err := rendering.Judge(cue.Context{Name: "a"})
 		if tc.err != "" {
-			wantRefusal(t, err, tc.err)
+			wantError(t, err, tc.err)
 			continue
 		}
 		tc.want.Details = map[string]string{"policy": tc.component}
 		for typ, policy := range map[string]string{"a": tc.first, "b": tc.second} {
-			if policy != wrong {
+			if policy != conflict {
 				tc.want.Details[typ+".policy"] = policy
 			}
 		}
