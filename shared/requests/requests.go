@@ -1,4 +1,4 @@
-// Package requests makes requests to reconcile objects.
+// Package requests provides ForList, which maps cached objects to reconcile requests.
 package requests
 
 import (
@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// ForList gives a request for each listed object that keep chooses, or for all where it is nil. The reader must be a cache: nothing is
-// copied, so that keep must not change what it sees.
+// ForList returns a request for each listed object that keep accepts, or for all if keep is nil. The reader must be a
+// cache. Objects are not copied, so keep must not modify them.
 func ForList[O client.Object](
 	ctx context.Context, cached client.Reader, list client.ObjectList, keep func(O) bool, options ...client.ListOption,
 ) []reconcile.Request {
