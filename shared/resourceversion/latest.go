@@ -7,15 +7,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Latest keeps what our last write of each object returned, until the cache shows it. Where Written tells that the cache is
-// behind, Latest bridges the gap: the next reconcile starts from our own write and does not run into a conflict with it.
-// The zero value is ready for use, and safe for concurrent use.
+// Latest stores the result of the last write of each object until the cache catches up. Written only detects a stale
+// cache; Latest lets the next reconcile continue from the write without a conflict. The zero value is ready for use,
+// and safe for concurrent use.
 type Latest[T metav1.Object] struct {
 	mu      sync.Mutex
 	objects map[types.UID]T
 }
 
-// Note keeps the object as the API server answered to a write. It must not be changed afterwards.
+// Note records the object returned by a write. The caller must not modify it afterwards.
 func (l *Latest[T]) Note(object T) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -25,8 +25,7 @@ func (l *Latest[T]) Note(object T) {
 	l.objects[object.GetUID()] = object
 }
 
-// Of returns our own last write where the cache is behind it, else the object as the cache shows it. What the cache has
-// caught up with is let go of.
+// Of returns the last written object if cached is older. Otherwise it drops the record and returns cached.
 func (l *Latest[T]) Of(cached T) T {
 	l.mu.Lock()
 	defer l.mu.Unlock()

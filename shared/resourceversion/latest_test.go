@@ -8,25 +8,25 @@ import (
 
 func TestLatest(t *testing.T) {
 	var l Latest[metav1.Object]
-	cached, written := at("a", "5"), at("a", "7")
+	cached, written := objectAt("a", "5"), objectAt("a", "7")
 	if l.Of(cached) != cached {
-		t.Error("nothing was written")
+		t.Error("want the cached object before any write")
 	}
 	l.Note(written)
 	if l.Of(cached) != written {
-		t.Error("a cache behind our write is believed")
+		t.Error("got the stale cached object")
 	}
-	other := at("b", "5")
+	other := objectAt("b", "5")
 	if l.Of(other) != other {
-		t.Error("our write of one object is taken for another")
+		t.Error("a write affected another object")
 	}
-	newer := at("a", "8")
+	newer := objectAt("a", "8")
 	if l.Of(newer) != newer || l.Of(cached) != cached {
-		t.Error("what the cache has caught up with is kept")
+		t.Error("the record remains after the cache caught up")
 	}
 	l.Note(written)
 	l.Forget("a")
 	if l.Of(cached) != cached || len(l.objects) != 0 {
-		t.Error("what was forgotten is kept")
+		t.Error("the record remains after Forget")
 	}
 }

@@ -9,17 +9,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Written remembers the resource version that our last write of each object returned, until the cache shows it. Whoever
-// decides from a cache asks it first: what the cache shows may be older than what we did ourselves. The zero value is ready
-// for use, and safe for concurrent use.
+// Written tracks the resource version of the last write of each object until the cache catches up. Controllers use it
+// to avoid acting on a stale cache. The zero value is ready for use, and safe for concurrent use.
 //
-// A restart forgets everything, which is safe: the cache then starts from a list that is newer than our last write.
+// Losing this state on restart is safe, because the new cache starts from a list that includes the last write.
 type Written struct {
 	mu       sync.Mutex
 	versions map[types.UID]string
 }
 
-// Note remembers the object as the API server answered to a write.
+// Note records the resource version returned by a write.
 func (w *Written) Note(object metav1.Object) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -29,21 +28,21 @@ func (w *Written) Note(object metav1.Object) {
 	w.versions[object.GetUID()] = object.GetResourceVersion()
 }
 
-// gone is newer than every version that the API server hands out.
-var gone = strconv.FormatUint(math.MaxUint64, 10)
+// deletedVersion is newer than any real resource version.
+var deletedVersion = strconv.FormatUint(math.MaxUint64, 10)
 
-// NoteGone remembers that our last write ended an object. Whatever the cache still shows of it is old, until Forget.
+// NoteGone records that a write deleted an object. Cached copies count as stale until Forget.
 func (w *Written) NoteGone(uid types.UID) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.versions == nil {
 		w.versions = map[types.UID]string{}
 	}
-	w.versions[uid] = gone
+	w.versions[uid] = deletedVersion
 }
 
-// AheadOf tells whether the object, as the cache shows it, is older than our last write; then the event of that write is
-// still to come. What the cache has caught up with is forgotten, so that no more is remembered than writes in flight.
+// AheadOf reports whether cached is older than the last write, in which case a watch event will follow. Otherwise it
+// drops the record, so that only in-flight writes use memory.
 func (w *Written) AheadOf(cached metav1.Object) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -7,29 +7,29 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func at(uid types.UID, version string) metav1.Object {
+func objectAt(uid types.UID, version string) metav1.Object {
 	return &metav1.ObjectMeta{UID: uid, ResourceVersion: version}
 }
 
 func TestWritten(t *testing.T) {
 	var w Written
-	if w.AheadOf(at("a", "5")) {
-		t.Error("nothing was written")
+	if w.AheadOf(objectAt("a", "5")) {
+		t.Error("the cache is stale before any write")
 	}
-	w.Note(at("a", "7"))
-	if !w.AheadOf(at("a", "6")) || w.AheadOf(at("b", "6")) {
-		t.Error("a cache behind our write is not told from one of another object")
+	w.Note(objectAt("a", "7"))
+	if !w.AheadOf(objectAt("a", "6")) || w.AheadOf(objectAt("b", "6")) {
+		t.Error("want only the written object to be stale")
 	}
-	if w.AheadOf(at("a", "8")) || w.AheadOf(at("a", "6")) {
-		t.Error("what the cache has caught up with is remembered")
+	if w.AheadOf(objectAt("a", "8")) || w.AheadOf(objectAt("a", "6")) {
+		t.Error("the record remains after the cache caught up")
 	}
-	w.Note(at("a", "9"))
+	w.Note(objectAt("a", "9"))
 	w.Forget("a")
-	if w.AheadOf(at("a", "8")) || len(w.versions) != 0 {
-		t.Error("what was forgotten is remembered")
+	if w.AheadOf(objectAt("a", "8")) || len(w.versions) != 0 {
+		t.Error("the record remains after Forget")
 	}
 	w.NoteGone("a")
-	if !w.AheadOf(at("a", "9")) || !w.AheadOf(at("a", "99")) || w.AheadOf(at("b", "9")) {
-		t.Error("an object that is gone is believed to be there")
+	if !w.AheadOf(objectAt("a", "9")) || !w.AheadOf(objectAt("a", "99")) || w.AheadOf(objectAt("b", "9")) {
+		t.Error("want only the deleted object to be stale")
 	}
 }
