@@ -1,7 +1,7 @@
-// Package sign is how a spoke knows that what it is to act upon comes from its hub, unaltered, and is the newest of its kind.
+// Package sign lets a spoke verify that an object comes from its hub, is unmodified, and is not a replay.
 //
-// The hub signs a Statement about each object that it dispatches: the whole spec, and for which cluster and name it is. It
-// travels with the object as a DSSE envelope (github.com/secure-systems-lab/dsse) with ed25519 signatures. The agent acts on the
-// bytes that were signed, never on what stands beside them. A KeySet says whom to believe; a new one must be signed by a key
-// of the one before.
+// The hub signs a Statement for each object that it dispatches, covering the whole spec, the cluster and the name. The
+// statement is delivered in a DSSE envelope (github.com/secure-systems-lab/dsse) with ed25519 signatures. The agent
+// uses only the signed bytes. A KeySet holds the trusted keys, and its successor must be signed by one of them. Start
+// with Ring.Sign and KeySet.Verify.
 package sign

@@ -11,15 +11,15 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Reasons why an envelope is not believed.
+// Verification errors.
 var (
-	// ErrUnknownKey: no signature is by a key of the set.
+	// ErrUnknownKey means that no signature is from a trusted key.
 	ErrUnknownKey = errors.New("it is not signed by a trusted key")
-	// ErrTampered: a signature that claims to be by a key of the set does not fit.
+	// ErrTampered means that a signature names a trusted key but is invalid.
 	ErrTampered = errors.New("its signature does not match its content")
 )
 
-// newEnvelope puts a payload into an envelope, with a signature by each key.
+// newEnvelope signs payload with each key.
 func newEnvelope(payloadType string, payload []byte, keys ...PrivateKey) *corev1alpha1.Envelope {
 	envelope := &corev1alpha1.Envelope{PayloadType: payloadType, Payload: payload}
 	encoded := dsse.PAE(payloadType, payload)
@@ -31,7 +31,7 @@ func newEnvelope(payloadType string, payload []byte, keys ...PrivateKey) *corev1
 	return envelope
 }
 
-// verify tells whether at least one of the keys signed an envelope's payload, as what it is taken for.
+// verify checks that envelope has the given payload type and a valid signature from at least one of keys.
 func verify(envelope *corev1alpha1.Envelope, payloadType string, keys []PublicKey) error {
 	if envelope.PayloadType != payloadType {
 		return fmt.Errorf("it is signed as %q, not as %q", envelope.PayloadType, payloadType)
@@ -52,7 +52,7 @@ func verify(envelope *corev1alpha1.Envelope, payloadType string, keys []PublicKe
 	return failure
 }
 
-// Encode is an envelope as JSON, as it stands in a ConfigMap.
+// Encode returns the JSON of envelope, as stored in a ConfigMap.
 func Encode(envelope *corev1alpha1.Envelope) (string, error) {
 	encoded, err := json.Marshal(envelope)
 	if err != nil {

@@ -9,12 +9,12 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Whatever stands in an envelope, whether a stranger made it or a trusted key signed it: nothing is believed that was not signed, and
-// nothing breaks.
+// FuzzEnvelope checks that no envelope causes a panic, even if a trusted key signed it, and that only signed content is
+// accepted.
 func FuzzEnvelope(f *testing.F) {
-	ring, stranger := &Ring{Version: 5, Signing: make(PrivateKey, 32)}, &Ring{Version: 6, Signing: bytes.Repeat([]byte{1}, 32)}
+	ring, untrusted := &Ring{Version: 5, Signing: make(PrivateKey, 32)}, &Ring{Version: 6, Signing: bytes.Repeat([]byte{1}, 32)}
 	set := trusted(f, ring)
-	for _, seed := range []*corev1alpha1.Envelope{signed(f, ring, `{"type":"webservice"}`), published(f, ring), published(f, stranger), {}} {
+	for _, seed := range []*corev1alpha1.Envelope{signed(f, ring, `{"type":"webservice"}`), published(f, ring), published(f, untrusted), {}} {
 		encoded, err := Encode(seed)
 		if err != nil {
 			f.Fatal(err)
@@ -34,10 +34,10 @@ func FuzzEnvelope(f *testing.F) {
 	})
 }
 
-// checkHostile signs what was read of an envelope, and wants the same signature in it, where it is believed.
+// checkHostile checks that an accepted envelope contains the ring's signature of its payload.
 func checkHostile(t *testing.T, ring *Ring, set *KeySet, envelope *corev1alpha1.Envelope) {
 	t.Helper()
-	if believed := readAll(set, envelope); !believed {
+	if accepted := readAll(set, envelope); !accepted {
 		return
 	}
 	for _, signature := range envelope.Signatures {
@@ -45,20 +45,20 @@ func checkHostile(t *testing.T, ring *Ring, set *KeySet, envelope *corev1alpha1.
 			return
 		}
 	}
-	t.Errorf("it is believed, and was never signed: %+v", envelope)
+	t.Errorf("accepted an unsigned envelope: %+v", envelope)
 }
 
-// readAll reads an envelope as everything that it may be, and tells whether the set of keys believes it.
-func readAll(set *KeySet, envelope *corev1alpha1.Envelope) (believed bool) {
+// readAll decodes envelope as each payload type, and reports whether set accepts it.
+func readAll(set *KeySet, envelope *corev1alpha1.Envelope) (accepted bool) {
 	if statement, err := Unverified(envelope); err == nil {
 		_ = statement.DecodeSpec(&corev1alpha1.ComponentSpec{})
 		if _, err := set.Verify(envelope, statement.Subject); err == nil {
-			believed = true
+			accepted = true
 		}
 	}
 	if first, err := FirstKeySet(envelope); err == nil {
 		_, _ = first.Next(envelope)
 	}
 	_, err := set.Next(envelope)
-	return believed || err == nil
+	return accepted || err == nil
 }

@@ -11,7 +11,7 @@ import (
 // PublicKey is an ed25519 public key, base64 in JSON.
 type PublicKey []byte
 
-// ID names the key in signatures: the head of its SHA-256.
+// ID returns the key ID used in signatures, a prefix of the key's SHA-256.
 func (k PublicKey) ID() string {
 	sum := sha256.Sum256(k)
 	return hex.EncodeToString(sum[:8])
@@ -20,21 +20,21 @@ func (k PublicKey) ID() string {
 // PrivateKey is the seed of an ed25519 key, base64 in JSON.
 type PrivateKey []byte
 
-// NewPrivateKey draws a key.
+// NewPrivateKey generates a random key.
 func NewPrivateKey() PrivateKey {
 	_, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
-		panic(err) // never: crypto/rand ends the program rather than return weak bits
+		panic(err) // unreachable: crypto/rand crashes instead of returning an error
 	}
 	return PrivateKey(private.Seed())
 }
 
 func (k PrivateKey) private() ed25519.PrivateKey { return ed25519.NewKeyFromSeed(k) }
 
-// Public is what others verify with.
+// Public returns the public key.
 func (k PrivateKey) Public() PublicKey { return PublicKey(k.private().Public().(ed25519.PublicKey)) }
 
-// ID is that of the public key.
+// ID returns the ID of the public key.
 func (k PrivateKey) ID() string { return k.Public().ID() }
 
 func (k PrivateKey) check() error {

@@ -10,18 +10,18 @@ import (
 
 const keySetType = "application/vnd.wheelwright.keys+json"
 
-// errOldKeySet says that a set of keys is older than the one that is trusted.
+// errOldKeySet rejects a rollback to an older key set.
 var errOldKeySet = errors.New("it is older than the set of keys that is trusted")
 
-// KeySet is whom a spoke believes.
+// KeySet holds the public keys that a spoke trusts.
 type KeySet struct {
 	// Version of the Ring that it was published from.
 	Version int64       `json:"version"`
 	Keys    []PublicKey `json:"keys"`
 }
 
-// FirstKeySet is the set in an envelope that a spoke meets first, which it can only take at its word: it must at least be
-// signed by a key of its own.
+// FirstKeySet returns the initial key set of a spoke (trust on first use). The envelope must be signed by one of the
+// keys in it.
 func FirstKeySet(envelope *corev1alpha1.Envelope) (*KeySet, error) {
 	set, err := decodeKeySet(envelope.Payload)
 	if err == nil {
@@ -33,7 +33,7 @@ func FirstKeySet(envelope *corev1alpha1.Envelope) (*KeySet, error) {
 	return set, nil
 }
 
-// Next is the set in an envelope, which a key of this set must have signed. It is the same set where nothing has changed.
+// Next returns the key set in envelope, which a key of s must have signed. It returns s if the version is unchanged.
 func (s *KeySet) Next(envelope *corev1alpha1.Envelope) (*KeySet, error) {
 	if err := verify(envelope, keySetType, s.Keys); err != nil {
 		return nil, err

@@ -11,35 +11,35 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxRetired is how many keys that are trusted no more vouch for later ones.
+// maxRetired is the number of retired keys that still sign key sets.
 const maxRetired = 8
 
-// Ring holds the hub's own keys. It is kept as JSON in a Secret, and changed as a whole: each change makes another Ring. Keys are
-// rotated in three steps, each of which may take as long as it likes: Prepare, Promote, Retire.
+// Ring holds the hub's private keys, and is stored as JSON in a Secret. It is immutable: each change returns a new
+// Ring. Rotation has three steps, with any delay between them: Prepare, Promote, Retire.
 type Ring struct {
-	// Version grows with each change, so that spokes do not go back to a set of keys that was replaced. It follows the clock, in
-	// microseconds, so that it also grows where the hub was restored from a backup.
+	// Version increases with each change, so that spokes reject replaced key sets. It is based on the clock, in
+	// microseconds, so that it also increases after the hub is restored from a backup.
 	Version int64 `json:"version"`
-	// Epoch is the Version at which a person had everything signed anew.
+	// Epoch is the Version at which a user last requested re-signing.
 	Epoch int64 `json:"epoch"`
-	// Signing is the key that signs.
+	// Signing is the active key.
 	Signing PrivateKey `json:"signing"`
-	// Next, if any, is trusted already, and signs when spokes know it.
+	// Next, if set, is already trusted, and becomes active once the spokes have it.
 	Next PrivateKey `json:"next,omitempty"`
-	// Former, if any, signed before, and is trusted until nothing is signed by it any more.
+	// Former, if set, is the previous active key. It stays trusted until everything is re-signed.
 	Former PrivateKey `json:"former,omitempty"`
-	// Retired keys are trusted no more. They only sign sets of keys, the newest first: a spoke that was away when its key was dropped
-	// believes no other.
+	// Retired holds untrusted keys, newest first. They still sign key sets, because a spoke that was unreachable during
+	// a rotation trusts no newer key.
 	Retired []PrivateKey `json:"retired,omitempty"`
 }
 
-// NewRing has one key.
+// NewRing returns a Ring with a new signing key.
 func NewRing() *Ring {
 	now := time.Now().UnixMicro()
 	return &Ring{Version: now, Epoch: now, Signing: NewPrivateKey()}
 }
 
-// ParseRing reads what Encode wrote.
+// ParseRing parses the result of Encode.
 func ParseRing(encoded []byte) (*Ring, error) {
 	ring := &Ring{}
 	if err := json.Unmarshal(encoded, ring); err != nil {
@@ -48,7 +48,7 @@ func ParseRing(encoded []byte) (*Ring, error) {
 	if ring.Signing == nil {
 		return nil, errors.New("there is no signing key")
 	}
-	for _, key := range ring.vouching() {
+	for _, key := range ring.keySetSigners() {
 		if err := key.check(); err != nil {
 			return nil, fmt.Errorf("reading the signing keys: %w", err)
 		}
@@ -56,63 +56,63 @@ func ParseRing(encoded []byte) (*Ring, error) {
 	return ring, nil
 }
 
-// Encode is the Ring as JSON.
+// Encode returns the Ring as JSON.
 func (r *Ring) Encode() []byte {
 	encoded, err := json.Marshal(r)
 	if err != nil {
-		panic(err) // never: numbers and bytes
+		panic(err) // unreachable: a Ring has only numbers and bytes
 	}
 	return encoded
 }
 
-// changed is a copy with a later version.
-func (r *Ring) changed() *Ring {
+// nextVersion returns a copy of r with a higher version.
+func (r *Ring) nextVersion() *Ring {
 	next := *r
 	next.Version = max(time.Now().UnixMicro(), r.Version+1)
 	return &next
 }
 
-// Prepare makes spokes trust a key that signs nothing yet.
+// Prepare adds key as trusted, but not yet active.
 func (r *Ring) Prepare(key PrivateKey) *Ring {
-	next := r.changed()
+	next := r.nextVersion()
 	next.Next = key
 	return next
 }
 
-// Promote lets the key that was prepared sign. The one before stays trusted.
+// Promote activates the prepared key. The previous key stays trusted.
 func (r *Ring) Promote() *Ring {
-	next := r.changed()
+	next := r.nextVersion()
 	next.Signing, next.Next, next.Former = r.Next, nil, r.Signing
 	return next
 }
 
-// Retire drops the key that signed before.
+// Retire stops trusting the previous key.
 func (r *Ring) Retire() *Ring {
-	next := r.changed()
+	next := r.nextVersion()
 	retired := append([]PrivateKey{r.Former}, r.Retired...)
 	next.Former, next.Retired = nil, retired[:min(len(retired), maxRetired)]
 	return next
 }
 
-// NextEpoch has everything signed anew.
+// NextEpoch starts a new epoch, which causes everything to be re-signed.
 func (r *Ring) NextEpoch() *Ring {
-	next := r.changed()
+	next := r.nextVersion()
 	next.Epoch = next.Version
 	return next
 }
 
-// SigningEpoch names what everything is signed with now. What was signed under another one is due to be signed anew.
+// SigningEpoch identifies the current epoch and signing key. Objects signed under a different value must be re-signed.
 func (r *Ring) SigningEpoch() string { return strconv.FormatInt(r.Epoch, 10) + "-" + r.Signing.ID() }
 
-// Trusted are the keys that spokes are to trust, the one that signs first.
+// Trusted returns the keys that spokes should trust, starting with the active key.
 func (r *Ring) Trusted() []PrivateKey {
 	return slices.DeleteFunc([]PrivateKey{r.Signing, r.Next, r.Former}, func(key PrivateKey) bool { return key == nil })
 }
 
-// vouching are the keys that sign sets of keys.
-func (r *Ring) vouching() []PrivateKey { return append(r.Trusted(), r.Retired...) }
+// keySetSigners returns the keys that sign key sets.
+func (r *Ring) keySetSigners() []PrivateKey { return append(r.Trusted(), r.Retired...) }
 
-// Sign puts a statement into an envelope.
+// Sign signs statement with the active key.
 func (r *Ring) Sign(statement Statement) (*corev1alpha1.Envelope, error) {
 	payload, err := json.Marshal(statement.payload())
 	if err != nil {
@@ -121,7 +121,7 @@ func (r *Ring) Sign(statement Statement) (*corev1alpha1.Envelope, error) {
 	return newEnvelope(statementType, payload, r.Signing), nil
 }
 
-// Publish is the set of keys for spokes. Whoever trusts one of them, or of those that were retired last, believes it.
+// Publish returns the key set for spokes, signed by all trusted and recently retired keys.
 func (r *Ring) Publish() (*corev1alpha1.Envelope, error) {
 	set := KeySet{Version: r.Version}
 	for _, key := range r.Trusted() {
@@ -131,5 +131,5 @@ func (r *Ring) Publish() (*corev1alpha1.Envelope, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encoding the set of keys: %w", err)
 	}
-	return newEnvelope(keySetType, payload, r.vouching()...), nil
+	return newEnvelope(keySetType, payload, r.keySetSigners()...), nil
 }

@@ -12,10 +12,10 @@ import (
 
 const statementType = "application/vnd.wheelwright.dispatch+json"
 
-// maxSpec bounds what a compressed spec may become, in bytes. A work holds half a MiB of JSON.
+// maxSpec limits the decompressed size of a spec, in bytes. A work holds 512 KiB of JSON.
 const maxSpec = 8 << 20
 
-// Subject is what a statement is about. A statement holds for no other object, whatever their specs.
+// Subject identifies the only object that a statement is valid for.
 type Subject struct {
 	Cluster   string `json:"cluster"`
 	Kind      string `json:"kind"`
@@ -27,14 +27,14 @@ func (s Subject) String() string {
 	return fmt.Sprintf("%s %s/%s on cluster %s", s.Kind, s.Namespace, s.Name, s.Cluster)
 }
 
-// Statement is what the hub says of one object that it dispatches.
+// Statement is the signed description of a dispatched object.
 type Statement struct {
 	Subject
-	// Revision of the spec, as the object carries it.
+	// Revision is the revision in the object's spec.
 	Revision string `json:"revision"`
-	// Sequence grows with each statement about a subject, so that an old one cannot be played again.
+	// Sequence increases with each statement for a subject, to prevent replays.
 	Sequence int64 `json:"sequence"`
-	// Spec is the object's whole spec without its revision, as JSON that package gzipped has compressed.
+	// Spec is the object's spec without its revision, as gzipped JSON.
 	Spec []byte `json:"spec"`
 	// Definitions is the digest of the chunk that has the spec's definitionSnapshot. If it is set, the spec has only the snapshot's name.
 	Definitions string `json:"definitions,omitempty"`
@@ -57,19 +57,19 @@ func (s Statement) payload() payload {
 	return encoded
 }
 
-// Verify gives the statement in an envelope, which a key of the set must have signed about the subject.
-func (s *KeySet) Verify(envelope *corev1alpha1.Envelope, about Subject) (*Statement, error) {
+// Verify returns the statement in envelope if a key of s signed it for subject.
+func (s *KeySet) Verify(envelope *corev1alpha1.Envelope, subject Subject) (*Statement, error) {
 	if err := verify(envelope, statementType, s.Keys); err != nil {
 		return nil, err
 	}
 	statement, err := Unverified(envelope)
-	if err == nil && statement.Subject != about {
+	if err == nil && statement.Subject != subject {
 		return nil, fmt.Errorf("it was signed for %s", statement.Subject)
 	}
 	return statement, err
 }
 
-// Unverified gives the statement in an envelope, whoever signed it, for those who believe everybody.
+// Unverified returns the statement in envelope without checking its signatures.
 func Unverified(envelope *corev1alpha1.Envelope) (*Statement, error) {
 	decoded := &payload{}
 	if err := json.Unmarshal(envelope.Payload, decoded); err != nil {
@@ -81,7 +81,7 @@ func Unverified(envelope *corev1alpha1.Envelope) (*Statement, error) {
 	return &decoded.Statement, nil
 }
 
-// DecodeSpec reads the signed spec into an object's typed one.
+// DecodeSpec decodes the signed spec into spec.
 func (s *Statement) DecodeSpec(spec any) error {
 	if missing := capability.Missing(capability.Claim(), s.Requires...); len(missing) > 0 {
 		return fmt.Errorf("the signed spec requires %s, which this version does not support: upgrade the agent", strings.Join(missing, ", "))

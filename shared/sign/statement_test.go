@@ -14,7 +14,7 @@ import (
 
 var web = Subject{Cluster: "dev-eu", Kind: "Component", Namespace: "shop", Name: "web"}
 
-// published is what spokes get of a ring.
+// published returns the signed key set of ring.
 func published(t testing.TB, ring *Ring) *corev1alpha1.Envelope {
 	t.Helper()
 	envelope, err := ring.Publish()
@@ -42,7 +42,7 @@ func signed(t testing.TB, ring *Ring, spec string) *corev1alpha1.Envelope {
 	return envelope
 }
 
-func TestWhatWasSignedIsRead(t *testing.T) {
+func TestSignAndVerify(t *testing.T) {
 	ring := NewRing()
 	statement, err := trusted(t, ring).Verify(signed(t, ring, `{"type":"webservice","properties":{"image":"web:1"}}`), web)
 	if err != nil {
@@ -57,65 +57,65 @@ func TestWhatWasSignedIsRead(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithAnEnvelopeIsRefused(t *testing.T) {
+func TestInvalidEnvelopes(t *testing.T) {
 	ring, other := NewRing(), NewRing()
 	set := trusted(t, ring)
 	good := signed(t, ring, `{}`)
-	elsewhere := func(change func(*Subject)) Subject {
+	subjectWith := func(change func(*Subject)) Subject {
 		changed := web
 		change(&changed)
 		return changed
 	}
 	for name, c := range map[string]struct {
-		change func(*corev1alpha1.Envelope)
-		about  Subject
-		want   error
-		says   string
+		change   func(*corev1alpha1.Envelope)
+		subject  Subject
+		want     error
+		wantText string
 	}{
 		"tampered payload": {change: func(e *corev1alpha1.Envelope) {
 			e.Payload = bytes.Replace(e.Payload, []byte(`"r1"`), []byte(`"r2"`), 1)
 		}, want: ErrTampered},
-		"signed as something else": {change: func(e *corev1alpha1.Envelope) { *e = *published(t, ring) }, says: "vnd.wheelwright.keys+json"},
-		"taken for something else": {change: func(e *corev1alpha1.Envelope) {
+		"wrong payload type": {change: func(e *corev1alpha1.Envelope) { *e = *published(t, ring) }, wantText: "vnd.wheelwright.keys+json"},
+		"tampered payload type": {change: func(e *corev1alpha1.Envelope) {
 			*e = *published(t, ring)
 			e.PayloadType = statementType
 		}, want: ErrTampered},
 		"by another key": {change: func(e *corev1alpha1.Envelope) { *e = *signed(t, other, `{}`) }, want: ErrUnknownKey},
-		"a key id that lies": {change: func(e *corev1alpha1.Envelope) {
+		"forged key id": {change: func(e *corev1alpha1.Envelope) {
 			*e = *signed(t, other, `{}`)
 			e.Signatures[0].KeyID = ring.Signing.ID()
 		}, want: ErrTampered},
 		"a key id of another key": {change: func(e *corev1alpha1.Envelope) { e.Signatures[0].KeyID = other.Signing.ID() }, want: ErrUnknownKey},
-		"a key id that is none":   {change: func(e *corev1alpha1.Envelope) { e.Signatures[0].KeyID = "" }, want: ErrUnknownKey},
+		"empty key id":            {change: func(e *corev1alpha1.Envelope) { e.Signatures[0].KeyID = "" }, want: ErrUnknownKey},
 		"no signatures":           {change: func(e *corev1alpha1.Envelope) { e.Signatures = nil }, want: ErrUnknownKey},
 		"a signature cut short":   {change: func(e *corev1alpha1.Envelope) { e.Signatures[0].Sig = e.Signatures[0].Sig[:63] }, want: ErrTampered},
-		"nothing at all":          {change: func(e *corev1alpha1.Envelope) { *e = corev1alpha1.Envelope{} }, says: `signed as ""`},
-		"no statement":            {change: func(e *corev1alpha1.Envelope) { *e = *newEnvelope(statementType, []byte(`[]`), ring.Signing) }, says: "cannot be read"},
-		"another cluster":         {about: elsewhere(func(s *Subject) { s.Cluster = "prod-eu" }), says: "signed for Component shop/web on cluster dev-eu"},
-		"another kind":            {about: elsewhere(func(s *Subject) { s.Kind = "Observation" }), says: "signed for"},
-		"another namespace":       {about: elsewhere(func(s *Subject) { s.Namespace = "bank" }), says: "signed for"},
-		"another name":            {about: elsewhere(func(s *Subject) { s.Name = "api" }), says: "signed for"},
+		"nothing at all":          {change: func(e *corev1alpha1.Envelope) { *e = corev1alpha1.Envelope{} }, wantText: `signed as ""`},
+		"no statement":            {change: func(e *corev1alpha1.Envelope) { *e = *newEnvelope(statementType, []byte(`[]`), ring.Signing) }, wantText: "cannot be read"},
+		"another cluster":         {subject: subjectWith(func(s *Subject) { s.Cluster = "prod-eu" }), wantText: "signed for Component shop/web on cluster dev-eu"},
+		"another kind":            {subject: subjectWith(func(s *Subject) { s.Kind = "Observation" }), wantText: "signed for"},
+		"another namespace":       {subject: subjectWith(func(s *Subject) { s.Namespace = "bank" }), wantText: "signed for"},
+		"another name":            {subject: subjectWith(func(s *Subject) { s.Name = "api" }), wantText: "signed for"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			envelope, about := good.DeepCopy(), web
+			envelope, subject := good.DeepCopy(), web
 			if c.change != nil {
 				c.change(envelope)
 			} else {
-				about = c.about
+				subject = c.subject
 			}
-			statement, err := set.Verify(envelope, about)
+			statement, err := set.Verify(envelope, subject)
 			if err == nil || statement != nil {
-				t.Fatalf("it is believed: %+v", statement)
+				t.Fatalf("accepted: %+v", statement)
 			}
-			if c.want != nil && !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("it is refused because %v, want %v %s", err, c.want, c.says)
+			if c.want != nil && !errors.Is(err, c.want) || !strings.Contains(err.Error(), c.wantText) {
+				t.Errorf("got %v, want %v %s", err, c.want, c.wantText)
 			}
 		})
 	}
 }
 
-// One good signature is enough, wherever it stands: keys come and go.
-func TestOneOfSeveralSignaturesIsEnough(t *testing.T) {
+// One valid signature in any position suffices, because keys rotate.
+func TestAnyValidSignatureSuffices(t *testing.T) {
 	ring, other := NewRing(), NewRing()
 	envelope := signed(t, ring, `{}`)
 	forged := signed(t, other, `{}`).Signatures[0]
@@ -126,26 +126,26 @@ func TestOneOfSeveralSignaturesIsEnough(t *testing.T) {
 	}
 }
 
-func TestSpecsThatCannotBeRead(t *testing.T) {
+func TestDecodeSpecErrors(t *testing.T) {
 	bomb := gzipped.Encode(append(append([]byte(`{"type":"`), bytes.Repeat([]byte("a"), 2*maxSpec)...), `"}`...))
 	cut := gzipped.Encode([]byte(`{"type":"webservice"}`))
 	for name, c := range map[string]struct {
-		spec []byte
-		says string
+		spec     []byte
+		wantText string
 	}{
-		"nothing":                   {nil, "not gzip"},
-		"not compressed":            {[]byte(`{"type":"webservice"}`), "not gzip"},
-		"cut short":                 {cut[:len(cut)/2], "cannot be decompressed"},
-		"more than a spec may have": {bomb, "more than"},
-		"no spec":                   {gzipped.Encode([]byte(`[]`)), "cannot be read"},
+		"nothing":        {nil, "not gzip"},
+		"not compressed": {[]byte(`{"type":"webservice"}`), "not gzip"},
+		"cut short":      {cut[:len(cut)/2], "cannot be decompressed"},
+		"too large":      {bomb, "more than"},
+		"no spec":        {gzipped.Encode([]byte(`[]`)), "cannot be read"},
 	} {
 		spec := corev1alpha1.ComponentSpec{}
 		err := (&Statement{Spec: c.spec}).DecodeSpec(&spec)
-		if err == nil || !strings.Contains(err.Error(), c.says) {
-			t.Errorf("%s: got %v, want what says %q", name, err, c.says)
+		if err == nil || !strings.Contains(err.Error(), c.wantText) {
+			t.Errorf("%s: got %v, want an error containing %q", name, err, c.wantText)
 		}
 		if diff := cmp.Diff(corev1alpha1.ComponentSpec{}, spec); diff != "" {
-			t.Errorf("%s: something was read:\n%s", name, diff)
+			t.Errorf("%s: the spec was modified:\n%s", name, diff)
 		}
 	}
 }
