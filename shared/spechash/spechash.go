@@ -1,5 +1,5 @@
-// Package spechash tells specs apart. By it, hub and agent know that they speak of the same spec of an object that has no place for a
-// revision.
+// Package spechash hashes the specs of objects that have no revision field, so that the hub and the agent can tell
+// whether they refer to the same spec. Its entry point is Of.
 package spechash
 
 import (
@@ -9,11 +9,11 @@ import (
 	"fmt"
 )
 
-// version starts every hash, so that another way of hashing is seen as other content, never as agreement.
+// version prefixes every hash, so that hashes from different algorithms never match.
 const version = "s1-"
 
-// Of hashes a spec as JSON holds it. What is null or an empty map says nothing: an API server leaves such behind where a field was
-// taken away. Whole numbers are the same whether they are written as 2 or as 2.0.
+// Of hashes the JSON of spec. It ignores nulls and empty maps, which the API server can leave after a field is removed.
+// 2 and 2.0 hash the same.
 func Of(spec map[string]any) (string, error) {
 	encoded, err := json.Marshal(omitEmpty(spec))
 	if err != nil {
@@ -23,15 +23,15 @@ func Of(spec map[string]any) (string, error) {
 	return version + hex.EncodeToString(sum[:16]), nil
 }
 
-// omitEmpty is fields without those that say nothing.
+// omitEmpty recursively drops nulls and empty maps.
 func omitEmpty(fields map[string]any) map[string]any {
 	kept := make(map[string]any, len(fields))
 	for key, value := range fields {
 		switch value := value.(type) {
 		case nil:
 		case map[string]any:
-			if below := omitEmpty(value); len(below) > 0 {
-				kept[key] = below
+			if nested := omitEmpty(value); len(nested) > 0 {
+				kept[key] = nested
 			}
 		default:
 			kept[key] = value
