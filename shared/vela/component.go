@@ -6,9 +6,9 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Component evaluates a component's definition. Properties are JSON, or nil where the user gave none. What is missing is
-// found when the draft is finished, or when a trait looks at it, since a trait may not fill it in. The error is a *cue.Error
-// unless something is wrong with the program itself.
+// Component evaluates a component definition. properties is JSON, or nil. Missing values are reported when the draft is
+// finished or passed to a trait, since traits must not fill them in. Except for internal errors, the error is a
+// *cue.Error.
 func (t *Template) Component(context cue.Context, properties []byte) (*cue.Draft, error) {
 	if properties == nil {
 		properties = []byte("{}")
@@ -24,24 +24,24 @@ func (t *Template) Component(context cue.Context, properties []byte) (*cue.Draft
 	if err != nil {
 		return nil, err
 	}
-	done, err := t.evaluate(in)
+	eval, err := t.evaluate(in)
 	if err != nil {
 		return nil, err
 	}
-	drafted := &cue.Draft{}
-	drafted.Hold(done.close)
-	main := done.root.LookupPath(pathOf(outputField))
+	draft := &cue.Draft{}
+	draft.Hold(eval.close)
+	main := eval.root.LookupPath(pathOf(outputField))
 	if !main.Exists() {
-		drafted.Close()
+		draft.Close()
 		return nil, cue.NewError([]cue.Problem{{Position: t.definition.Name, Path: outputField, Message: "with these parameters there is no output to render"}})
 	}
-	others, err := t.parts(done.root, "")
+	others, err := t.parts(eval.root, "")
 	if err != nil {
-		drafted.Close()
+		draft.Close()
 		return nil, err
 	}
-	drafted.Parts = append([]cue.OpenOutput{t.open(MainOutput, "", main)}, others...)
-	return drafted, nil
+	draft.Parts = append([]cue.OpenOutput{t.open(MainOutput, "", main)}, others...)
+	return draft, nil
 }
 
 // parts reads outputs in the order in which they are declared.

@@ -10,20 +10,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// contextFor is what the definition reads of contextOf.
+// contextFor is like contextOf, but returns only the fields that the definition reads.
 func (t *Template) contextFor(context cue.Context, parameters []byte) (map[string]any, error) {
 	if t.reads == nil {
 		return contextOf(context, parameters)
 	}
-	only := map[string]bool{"parameters": t.reads[parameterField], "name": true} // appName may be the name
+	only := map[string]bool{"parameters": t.reads[parameterField], "name": true} // appName defaults to name
 	maps.Copy(only, t.reads)
 	fields, err := contextOf(context.Only(only), parameters)
 	maps.DeleteFunc(fields, func(key string, _ any) bool { return !t.reads[key] })
 	return fields, err
 }
 
-// contextOf is the context under the keys that definitions of KubeVela v1 know. Those that Wheelwright has nothing to say
-// for are there and empty, since such definitions take them for granted.
+// contextOf converts context to the KubeVela v1 keys. Keys without a Wheelwright equivalent are present but empty,
+// because definitions assume that they exist.
 func contextOf(context cue.Context, parameters []byte) (map[string]any, error) {
 	fields := map[string]any{
 		"appName": context.Name, "appRevision": "", "appRevisionNum": 0, "revision": "",
@@ -35,25 +35,26 @@ func contextOf(context cue.Context, parameters []byte) (map[string]any, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encoding the context: %w", err)
 	}
-	given, err := decodeMap(encoded)
+	values, err := decodeMap(encoded)
 	if err != nil {
 		return nil, err
 	}
-	maps.Copy(fields, given)
-	numberMinor(fields["clusterVersion"])
+	maps.Copy(fields, values)
+	parseMinorVersion(fields["clusterVersion"])
 	if _, ok := fields["parameter"]; ok {
 		return fields, nil
 	}
 	if parameters != nil {
 		fields["parameter"] = json.RawMessage(parameters)
-	} else if ofComponent, ok := fields["parameters"]; ok { // in a trait's context
-		fields["parameter"] = ofComponent
+	} else if componentParameters, ok := fields["parameters"]; ok { // in a trait's context
+		fields["parameter"] = componentParameters
 	}
 	return fields, nil
 }
 
-// numberMinor makes a number of the minor version, which API servers state as text, and some with a sign behind it, as 25+.
-func numberMinor(version any) {
+// parseMinorVersion converts the minor version to a number. API servers report it as a string, sometimes with a suffix,
+// as in "25+".
+func parseMinorVersion(version any) {
 	fields, ok := version.(map[string]any)
 	if !ok {
 		return

@@ -9,32 +9,31 @@ import (
 )
 
 const (
-	// longestDetail bounds the names of details as KubeVela does: longer ones are passed over.
-	longestDetail = 31
-	// localPrefix marks details that the definition alone reads.
+	// maxDetailName is KubeVela's length limit for detail names. Longer names are skipped.
+	maxDetailName = 31
+	// localPrefix marks details that only the definition reads.
 	localPrefix = "$"
 )
 
-// detailsOf evaluates the fields of status.details. Those that are decided are known to the other status texts; shown are the ones
-// that people see, of which only texts are not in JSON. A detail that reads what is not there is left out, and does not keep
-// the others back.
+// detailsOf evaluates status.details. known holds the concrete values for the other status snippets. shown holds the
+// user-visible values, with non-strings encoded as JSON. An incomplete detail is omitted without affecting the others.
 func (t *Template) detailsOf(fields map[string]any, properties []byte) (known map[string]any, shown map[string]string) {
 	if t.details == nil {
 		return nil, nil
 	}
-	done, err := judge(t.details, fields, properties)
+	eval, err := evaluateStatus(t.details, fields, properties)
 	if err != nil {
 		return nil, nil
 	}
-	defer done.close()
-	all, err := done.root.Fields()
+	defer eval.close()
+	iter, err := eval.root.Fields()
 	if err != nil {
 		return nil, nil
 	}
 	known, shown = map[string]any{}, map[string]string{}
-	for all.Next() {
-		name, value := all.Selector().Unquoted(), all.Value()
-		if name == "context" || name == parameterField || len(name) > longestDetail || isLocal(value) || value.Validate(cuelang.Concrete(true)) != nil {
+	for iter.Next() {
+		name, value := iter.Selector().Unquoted(), iter.Value()
+		if name == "context" || name == parameterField || len(name) > maxDetailName || isLocal(value) || value.Validate(cuelang.Concrete(true)) != nil {
 			continue
 		}
 		encoded, err := value.MarshalJSON()
@@ -52,7 +51,7 @@ func (t *Template) detailsOf(fields map[string]any, properties []byte) (known ma
 	return known, shown
 }
 
-// isLocal tells whether a detail has the attribute @local() or @private(), which keeps it within the details.
+// isLocal reports whether a detail has the attribute @local() or @private(), which limits it to the details snippet.
 func isLocal(value cuelang.Value) bool {
 	return slices.ContainsFunc(value.Attributes(cuelang.FieldAttr), func(attribute cuelang.Attribute) bool {
 		return attribute.Name() == "local" || attribute.Name() == "private"

@@ -10,32 +10,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// input is what an evaluation puts in, as JSON by field: parameter and context. A parameter that is absent is none.
+// input holds the JSON of the fields parameter and context. Absent fields are not injected.
 type input map[string][]byte
 
-// evaluate puts the input into the definition and checks the result as KubeVela does: what the definition's author refuses
-// by errs, and everything that is in conflict. What is not concrete is no error yet.
+// evaluate unifies the definition with in. Like KubeVela, it reports the messages in errs and all conflicts, but allows
+// non-concrete values.
 func (t *Template) evaluate(in input) (*evaluation, error) {
-	done, err := t.text.evaluate(in)
+	eval, err := t.program.evaluate(in)
 	if err != nil {
 		return nil, err
 	}
 	var problems []cue.Problem
-	for _, message := range refusals(done.root) {
+	for _, message := range declaredErrors(eval.root) {
 		problems = append(problems, cue.Problem{Position: cue.FormatPosition(t.declared[errsField].Pos()), Message: message})
 	}
-	if err := done.root.Validate(); err != nil {
-		problems = append(problems, t.explain(in, locate(done.root, cue.ProblemsOf(err)))...)
+	if err := eval.root.Validate(); err != nil {
+		problems = append(problems, t.explain(in, locate(eval.root, cue.ProblemsOf(err)))...)
 	}
 	if len(problems) > 0 {
-		done.close()
+		eval.close()
 		return nil, cue.NewError(problems)
 	}
-	return done, nil
+	return eval, nil
 }
 
-// refusals are the texts in errs. An errs of another type is none: KubeVela passes it over too.
-func refusals(root cuelang.Value) []string {
+// declaredErrors returns the messages in errs. Like KubeVela, it ignores an errs that is not a list of strings.
+func declaredErrors(root cuelang.Value) []string {
 	var messages []string
 	if errs := root.LookupPath(pathOf(errsField)); errs.Exists() {
 		if err := errs.Decode(&messages); err != nil {
@@ -45,7 +45,7 @@ func refusals(root cuelang.Value) []string {
 	return messages
 }
 
-// syntax is the input as a CUE struct.
+// syntax returns the input as a CUE struct.
 func (in input) syntax() (*ast.StructLit, error) {
 	structure := &ast.StructLit{}
 	for _, name := range []string{parameterField, "context"} {
@@ -62,7 +62,7 @@ func (in input) syntax() (*ast.StructLit, error) {
 	return structure, nil
 }
 
-// newInput is the input of an evaluation. Parameters may be nil.
+// newInput encodes the input of an evaluation. parameters may be nil.
 func newInput(context map[string]any, parameters []byte) (input, error) {
 	in := input{}
 	encoded, err := json.Marshal(context)

@@ -10,26 +10,26 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// explain puts the problems with parameters into words for the one who wrote them; the others stay as CUE has them.
-func (t *Template) explain(in input, found []cue.Problem) []cue.Problem {
+// explain replaces CUE's parameter errors with readable messages, and keeps the other problems.
+func (t *Template) explain(in input, problems []cue.Problem) []cue.Problem {
 	var rest []cue.Problem
-	for _, problem := range found {
+	for _, problem := range problems {
 		if problem.Path != parameterField && !strings.HasPrefix(problem.Path, parameterField+".") {
 			rest = append(rest, problem)
 		}
 	}
-	if len(rest) == len(found) {
-		return found
+	if len(rest) == len(problems) {
+		return problems
 	}
 	explained, err := t.explainParameters(in)
 	if err != nil || len(explained) == 0 {
-		return found
+		return problems
 	}
 	return append(explained, rest...)
 }
 
-// locate gives problems that have no place, as those between two values from outside have none, the place of the field
-// that they are in.
+// locate fills in missing positions from the nearest enclosing field. Conflicts between two injected values have no
+// position.
 func locate(root cuelang.Value, problems []cue.Problem) []cue.Problem {
 	for i, problem := range problems {
 		path := cuelang.ParsePath(problem.Path)
@@ -45,12 +45,12 @@ func locate(root cuelang.Value, problems []cue.Problem) []cue.Problem {
 }
 
 func (t *Template) explainParameters(in input) ([]cue.Problem, error) {
-	done, err := t.text.evaluate(input{"context": in["context"]})
+	eval, err := t.program.evaluate(input{"context": in["context"]})
 	if err != nil {
 		return nil, err
 	}
-	defer done.close()
-	return cue.ExplainParameters(done.root.LookupPath(pathOf(parameterField)), in[parameterField])
+	defer eval.close()
+	return cue.ExplainParameters(eval.root.LookupPath(pathOf(parameterField)), in[parameterField])
 }
 
 func decodeMap(content []byte) (map[string]any, error) {

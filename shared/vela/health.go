@@ -9,13 +9,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// healthKeys are all that such an expression sees of the context, beside the objects.
+// healthKeys lists the context fields that status snippets see in addition to the objects.
 var healthKeys = []string{"name", "appName", "appRevision"}
 
-// Judge evaluates details, healthPolicy and customStatus over context.Outputs, which are live objects by output name; a
-// component's main object is MainOutput. Each sees what those before it came to as context.status. Without a healthPolicy
-// everything is healthy. An expression that reads what is not there is not decided, which is not healthy and no error. The error
-// is a *cue.Error.
+// Judge evaluates details, healthPolicy and customStatus against the live objects in context.Outputs, where the main
+// object is MainOutput. Each snippet sees the earlier results in context.status. Without a healthPolicy, the result is
+// healthy. An incomplete expression counts as unhealthy, not as an error. The error is a *cue.Error.
 func (t *Template) Judge(context cue.Context, properties []byte) (cue.Judgement, error) {
 	fields, err := t.healthContext(context)
 	if err != nil {
@@ -27,18 +26,18 @@ func (t *Template) Judge(context cue.Context, properties []byte) (cue.Judgement,
 	if details != nil {
 		status["details"] = details
 	}
-	judgement := cue.Judgement{Healthy: true}
+	result := cue.Judgement{Healthy: true}
 	if t.HasHealth() {
-		if judgement, err = t.isHealthy(fields, properties); err != nil {
+		if result, err = t.isHealthy(fields, properties); err != nil {
 			return cue.Judgement{}, err
 		}
 	}
-	judgement.Details = shown
-	status["healthy"] = judgement.Healthy
+	result.Details = shown
+	status["healthy"] = result.Healthy
 	if message := t.messageOf(fields, properties); message != "" {
-		judgement.Message = message
+		result.Message = message
 	}
-	return judgement, nil
+	return result, nil
 }
 
 func (t *Template) healthContext(context cue.Context) (map[string]any, error) {
@@ -65,13 +64,13 @@ func (t *Template) healthContext(context cue.Context) (map[string]any, error) {
 }
 
 func (t *Template) isHealthy(fields map[string]any, properties []byte) (cue.Judgement, error) {
-	done, err := judge(t.policy, fields, properties)
+	eval, err := evaluateStatus(t.policy, fields, properties)
 	if err != nil {
 		return cue.Judgement{}, err
 	}
-	defer done.close()
-	root := done.root
-	// As KubeVela has it, a policy in which anything is in doubt decides nothing.
+	defer eval.close()
+	root := eval.root
+	// As in KubeVela, an error anywhere in the policy invalidates isHealth.
 	expression := root.LookupPath(pathOf("isHealth"))
 	if root.Err() != nil {
 		expression = root
@@ -89,28 +88,28 @@ func (t *Template) isHealthy(fields map[string]any, properties []byte) (cue.Judg
 	return cue.Judgement{Message: reason}, nil
 }
 
-// messageOf is the definition's own words, or "" where it finds none for these objects.
+// messageOf returns the customStatus message, or "" if it cannot be evaluated.
 func (t *Template) messageOf(fields map[string]any, properties []byte) string {
 	if t.message == nil {
 		return ""
 	}
-	done, err := judge(t.message, fields, properties)
+	eval, err := evaluateStatus(t.message, fields, properties)
 	if err != nil {
 		return ""
 	}
-	defer done.close()
-	if done.root.Err() != nil {
+	defer eval.close()
+	if eval.root.Err() != nil {
 		return ""
 	}
-	message, err := done.root.LookupPath(pathOf("message")).String()
+	message, err := eval.root.LookupPath(pathOf("message")).String()
 	if err != nil {
 		return ""
 	}
 	return message
 }
 
-// judge evaluates one of the status texts with its input.
-func judge(status *text, fields map[string]any, properties []byte) (*evaluation, error) {
+// evaluateStatus evaluates a status snippet.
+func evaluateStatus(status *program, fields map[string]any, properties []byte) (*evaluation, error) {
 	if properties == nil {
 		properties = []byte("{}")
 	}
@@ -121,18 +120,18 @@ func judge(status *text, fields map[string]any, properties []byte) (*evaluation,
 	return status.evaluate(in)
 }
 
-// statusText is one of the status texts, or nil where there is none.
-func (t *Template) statusText(name, content string) *text {
+// statusProgram returns the program for a status snippet, or nil if it is empty.
+func (t *Template) statusProgram(name, content string) *program {
 	if content == "" {
 		return nil
 	}
-	return newText(t.definition.Name, func() ([]*ast.File, error) {
+	return newProgram(t.definition.Name, func() ([]*ast.File, error) {
 		file, err := cue.ParseText(t.definition.Name+"/"+name, content)
 		return []*ast.File{file}, err
 	})
 }
 
-// checkStatus finds what is wrong with the status texts by themselves.
+// checkStatus checks the syntax of the status snippets.
 func (t *Template) checkStatus() error {
 	if _, err := cue.ParseText(t.definition.Name+"/healthPolicy", t.health.HealthPolicy); err != nil {
 		return err

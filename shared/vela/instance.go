@@ -7,15 +7,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// text is CUE that is evaluated again and again with other input.
-type text struct {
+// program is CUE source that is evaluated repeatedly with different input.
+type program struct {
 	name      string
 	instances *cue.Pool
 }
 
-// newText makes a text. Parse gives fresh syntax trees, since building writes into them.
-func newText(name string, parse func() ([]*ast.File, error)) *text {
-	return &text{name: name, instances: cue.NewPool(0, func() (cuelang.Value, error) {
+// newProgram returns a program. parse must return fresh ASTs, because building mutates them.
+func newProgram(name string, parse func() ([]*ast.File, error)) *program {
+	return &program{name: name, instances: cue.NewPool(0, func() (cuelang.Value, error) {
 		files, err := parse()
 		if err != nil {
 			return cuelang.Value{}, err
@@ -28,16 +28,16 @@ func newText(name string, parse func() ([]*ast.File, error)) *text {
 	})}
 }
 
-// evaluation is a text with its input in it. Its values are good until it is closed.
+// evaluation is a program unified with its input. Its values are valid until close is called.
 type evaluation struct {
 	root  cuelang.Value
 	close func()
 }
 
-// evaluate puts input into the text. A panic of the CUE evaluator becomes an error.
-func (t *text) evaluate(in input) (done *evaluation, err error) {
-	defer cue.Guard(t.name, &err)
-	borrowed, err := t.instances.Borrow()
+// evaluate unifies the program with in. It converts a panic of the CUE evaluator to an error.
+func (p *program) evaluate(in input) (eval *evaluation, err error) {
+	defer cue.Guard(p.name, &err)
+	borrowed, err := p.instances.Borrow()
 	if err != nil {
 		return nil, err
 	}
@@ -49,5 +49,5 @@ func (t *text) evaluate(in input) (done *evaluation, err error) {
 	if len(expression.Elts) > 0 {
 		root = root.Unify(root.Context().BuildExpr(expression))
 	}
-	return &evaluation{root: root, close: func() { t.instances.Return(borrowed) }}, nil
+	return &evaluation{root: root, close: func() { p.instances.Return(borrowed) }}, nil
 }

@@ -8,8 +8,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-func TestRespellNumber(t *testing.T) {
-	for spelled, want := range map[string]string{
+func TestNormalizeNumber(t *testing.T) {
+	for literal, want := range map[string]string{
 		"8080":                    "8080",
 		"8080.0":                  "8080",
 		"8e3":                     "8000",
@@ -24,8 +24,8 @@ func TestRespellNumber(t *testing.T) {
 		"1e400":                   "1e400",
 		"123456789012345678901.5": "123456789012345678901.5",
 	} {
-		if got := respellNumber(spelled); got != want {
-			t.Errorf("%s: got %s, want %s", spelled, got, want)
+		if got := normalizeNumber(literal); got != want {
+			t.Errorf("%s: got %s, want %s", literal, got, want)
 		}
 	}
 }
@@ -36,11 +36,11 @@ func TestCanonical(t *testing.T) {
 		t.Errorf("got %s, %v", got, err)
 	}
 	if _, err := canonical([]byte(`{`)); err == nil {
-		t.Error("what is no JSON was read")
+		t.Error("got no error for invalid JSON")
 	}
 }
 
-// Keys that KubeVela's definitions take for granted are there, and what is given lies over them.
+// The keys that KubeVela definitions assume have defaults, which the context overrides.
 func TestContextOf(t *testing.T) {
 	got, err := contextOf(cue.Context{Name: "web"}.With(map[string]any{"cluster": "eu", "clusterVersion": map[string]any{"minor": " 25+ "}}), []byte(`{"a":1}`))
 	if err != nil {

@@ -11,18 +11,18 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// CheckParameters finds what is wrong with properties by themselves: wrong types and values, and what is missing. Unknown
-// ones are accepted, as KubeVela does. The error is a *cue.Error.
+// CheckParameters returns a *cue.Error for invalid and missing properties. Like KubeVela, it accepts unknown ones.
 func (t *Template) CheckParameters(properties []byte) error {
 	return t.checkParameters(properties, cue.ExplainParameters)
 }
 
-// CheckGiven is CheckParameters without what is missing: which parameters are needed may depend on others, and on the cluster.
+// CheckGiven is like CheckParameters, but ignores missing parameters, since the required set can depend on other
+// parameters and on the cluster.
 func (t *Template) CheckGiven(properties []byte) error {
 	return t.checkNeeded(properties, func([]string) bool { return false })
 }
 
-// CheckNeeded is CheckGiven with what is missing of the parameters that a component needs in any case.
+// CheckNeeded is like CheckGiven, but also reports missing parameters that a component reads unconditionally.
 func (t *Template) CheckNeeded(properties []byte) error {
 	var rendered []ast.Node
 	for _, name := range []string{outputField, outputsField} {
@@ -33,8 +33,8 @@ func (t *Template) CheckNeeded(properties []byte) error {
 	needed := cue.ReadingsOf(parameterField, rendered...)
 	return t.checkNeeded(properties, func(path []string) bool {
 		return slices.ContainsFunc(needed, func(read cue.Reading) bool {
-			both := min(len(read.Path), len(path))
-			return read.Always && slices.Equal(read.Path[:both], path[:both])
+			common := min(len(read.Path), len(path))
+			return read.Always && slices.Equal(read.Path[:common], path[:common])
 		})
 	})
 }
@@ -46,12 +46,12 @@ func (t *Template) checkNeeded(properties []byte, needed func(path []string) boo
 }
 
 func (t *Template) checkParameters(properties []byte, explain func(schema cuelang.Value, properties []byte) ([]cue.Problem, error)) error {
-	done, content, err := t.withoutParameters(properties)
+	eval, content, err := t.withoutParameters(properties)
 	if err != nil {
 		return err
 	}
-	defer done.close()
-	problems, err := explain(done.root.LookupPath(pathOf(parameterField)), content)
+	defer eval.close()
+	problems, err := explain(eval.root.LookupPath(pathOf(parameterField)), content)
 	if err != nil {
 		return err
 	}
@@ -61,24 +61,24 @@ func (t *Template) checkParameters(properties []byte, explain func(schema cuelan
 	return nil
 }
 
-// Unknown names the parameters that are accepted and do nothing.
+// Unknown returns a warning for each undeclared parameter.
 func (t *Template) Unknown(properties []byte) []string {
 	known := t.known()
 	if known == nil {
 		return nil
 	}
-	given, err := decodeMap(properties)
+	values, err := decodeMap(properties)
 	if err != nil {
 		return nil
 	}
 	var messages []string
-	for _, path := range unknownIn(known, given, nil) {
+	for _, path := range unknownIn(known, values, nil) {
 		messages = append(messages, fmt.Sprintf("parameter %q is unknown to %s and has no effect", path, t.definition.Name))
 	}
 	return messages
 }
 
-// withoutParameters evaluates the definition as it is before it gets parameters, and gives the properties in canonical form.
+// withoutParameters evaluates the definition without parameters. It also returns properties in canonical form.
 func (t *Template) withoutParameters(properties []byte) (*evaluation, []byte, error) {
 	properties = cue.OrEmpty(properties)
 	if err := cue.CheckProperties(properties); err != nil {
@@ -96,21 +96,21 @@ func (t *Template) withoutParameters(properties []byte) (*evaluation, []byte, er
 	if err != nil {
 		return nil, nil, err
 	}
-	done, err := t.text.evaluate(in)
-	return done, content, err
+	eval, err := t.program.evaluate(in)
+	return eval, content, err
 }
 
-// knownFields are the fields of a struct by name. Nil stands for a struct that declares none and takes anything.
+// knownFields is the tree of a struct's declared fields. nil accepts any field.
 type knownFields map[string]knownFields
 
 // readKnown reads the parameters that the definition declares.
 func (t *Template) readKnown() knownFields {
-	done, _, err := t.withoutParameters(nil)
+	eval, _, err := t.withoutParameters(nil)
 	if err != nil {
 		return nil
 	}
-	defer done.close()
-	return fieldsOf(done.root.LookupPath(pathOf(parameterField)))
+	defer eval.close()
+	return fieldsOf(eval.root.LookupPath(pathOf(parameterField)))
 }
 
 func fieldsOf(schema cuelang.Value) knownFields {
@@ -132,21 +132,21 @@ func fieldsOf(schema cuelang.Value) knownFields {
 	return known
 }
 
-// unknownIn walks the maps of given beside what is known.
-func unknownIn(known knownFields, given map[string]any, path []string) []string {
+// unknownIn returns the paths in values that known does not declare.
+func unknownIn(known knownFields, values map[string]any, path []string) []string {
 	if known == nil {
 		return nil
 	}
 	var unknown []string
-	for _, key := range slices.Sorted(maps.Keys(given)) {
-		here := append(slices.Clone(path), key)
-		below, declared := known[key]
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		fieldPath := append(slices.Clone(path), key)
+		nested, declared := known[key]
 		if !declared {
-			unknown = append(unknown, cue.ParameterPath(here))
+			unknown = append(unknown, cue.ParameterPath(fieldPath))
 			continue
 		}
-		if fields, ok := given[key].(map[string]any); ok {
-			unknown = append(unknown, unknownIn(below, fields, here)...)
+		if fields, ok := values[key].(map[string]any); ok {
+			unknown = append(unknown, unknownIn(nested, fields, fieldPath)...)
 		}
 	}
 	return unknown

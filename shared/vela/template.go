@@ -28,25 +28,25 @@ const (
 // MainOutput is the name of a component's main object among its outputs.
 const MainOutput = "output"
 
-// Template is a definition in the shape of KubeVela v1, sound as text. It is immutable and safe for concurrent use.
+// Template is a syntactically valid KubeVela v1 definition. It is immutable and safe for concurrent use.
 type Template struct {
 	definition definition.Definition
 	forms      []cue.Form
 	declared   map[string]*ast.Field
-	text       *text
-	// reads are the fields of the context that the definition refers to; nil stands for all of them.
+	program    *program
+	// reads holds the context fields that the definition refers to. nil means all.
 	reads  map[string]bool
 	health cue.StatusTexts
-	// evaluated is set where what the definition renders must be evaluated to be patched.
+	// evaluated is set if patching the outputs requires evaluation.
 	evaluated bool
-	// known are the parameters that it declares.
+	// known returns the declared parameters.
 	known func() knownFields
-	// policy, message and details are the status texts; nil where there are none.
-	policy, message, details *text
+	// policy, message and details are the optional status snippets.
+	policy, message, details *program
 }
 
-// New makes a Template of a definition whose files were read as forms. It evaluates the definition once without parameters
-// to find what is wrong in any case. The error is a *cue.Error.
+// New returns the Template for a parsed definition. It evaluates the definition once without parameters, to find errors
+// that do not depend on input. The error is a *cue.Error.
 func New(def definition.Definition, forms []cue.Form) (*Template, error) {
 	template := &Template{definition: def, forms: forms, declared: cue.Declared(forms),
 		reads: readsContext(forms), evaluated: cue.HasUnusualPatterns(forms)}
@@ -62,18 +62,19 @@ func New(def definition.Definition, forms []cue.Form) (*Template, error) {
 		return nil, cue.NewError([]cue.Problem{template.problemAt(node,
 			"processing is not supported: a definition can depend only on its parameters and the context")})
 	}
-	template.text = newText(def.Name, func() ([]*ast.File, error) { return cue.ParseForms(forms) })
+	template.program = newProgram(def.Name, func() ([]*ast.File, error) { return cue.ParseForms(forms) })
 	template.known = sync.OnceValue(template.readKnown)
 	if err := template.readStatus(); err != nil {
 		return nil, err
 	}
-	template.policy = template.statusText("healthPolicy", template.health.HealthPolicy)
-	template.message = template.statusText("customStatus", template.health.CustomStatus)
-	template.details = template.statusText("details", template.health.Details)
+	template.policy = template.statusProgram("healthPolicy", template.health.HealthPolicy)
+	template.message = template.statusProgram("customStatus", template.health.CustomStatus)
+	template.details = template.statusProgram("details", template.health.Details)
 	return template, template.checkStatus()
 }
 
-// readsContext finds what is referred to of the context, since putting in what nothing reads costs as much as reading it.
+// readsContext returns the context fields that forms refer to, or nil for all. Injecting an unused field costs as much
+// as reading it.
 func readsContext(forms []cue.Form) map[string]bool {
 	reads := map[string]bool{}
 	for _, form := range forms {
@@ -86,26 +87,26 @@ func readsContext(forms []cue.Form) map[string]bool {
 	return reads
 }
 
-// open is what a field of the definition renders.
+// open wraps a rendered value as a patchable output.
 func (t *Template) open(name, from string, value cuelang.Value) cue.OpenOutput {
 	return cue.OpenOutput{
 		Output: cue.Output{Name: name, Type: cue.OutputTypeResource, From: from}, Content: patch.NewObject(value, t.evaluated),
 	}
 }
 
-// readsField tells whether the definition may read a field of the context.
+// readsField reports whether the definition may read a field of the context.
 func (t *Template) readsField(name string) bool { return t.reads == nil || t.reads[name] }
 
-// HasHealth tells whether the definition says itself when it is healthy.
+// HasHealth reports whether the definition has a healthPolicy.
 func (t *Template) HasHealth() bool { return t.health.HealthPolicy != "" }
 
-// HasDetails tells whether the definition says more of its objects than whether they are healthy.
+// HasDetails reports whether the definition has status details.
 func (t *Template) HasDetails() bool { return t.health.Details != "" }
 
-// HasStatus tells whether the definition has anything to say of live objects.
+// HasStatus reports whether the definition has any status snippet.
 func (t *Template) HasStatus() bool { return t.health != (cue.StatusTexts{}) }
 
-// CheckComponent finds what every component must declare.
+// CheckComponent checks that the definition declares an output.
 func (t *Template) CheckComponent() error {
 	if t.declared[outputField] != nil {
 		return nil
@@ -113,30 +114,30 @@ func (t *Template) CheckComponent() error {
 	return cue.NewError([]cue.Problem{{Position: t.definition.Name, Message: "the definition declares no output: add output: {apiVersion: ..., kind: ...}"}})
 }
 
-// readStatus evaluates the definition without input, which finds what is wrong in any case, and the texts of one that has no
-// header: status: {healthPolicy: "...", customStatus: "...", details: "..."}.
+// readStatus evaluates the definition without input to surface errors. If the header has no status snippets, it reads
+// them from status: {healthPolicy: "...", customStatus: "...", details: "..."}.
 func (t *Template) readStatus() error {
-	done, err := t.text.evaluate(nil)
+	eval, err := t.program.evaluate(nil)
 	if err != nil {
 		return err
 	}
-	defer done.close()
+	defer eval.close()
 	if t.declared[statusField] == nil || t.health != (cue.StatusTexts{}) {
 		return nil
 	}
-	for _, text := range []struct {
+	for _, snippet := range []struct {
 		name string
 		into *string
 	}{{"healthPolicy", &t.health.HealthPolicy}, {"customStatus", &t.health.CustomStatus}, {"details", &t.health.Details}} {
-		field := done.root.LookupPath(pathOf(statusField, text.name))
+		field := eval.root.LookupPath(pathOf(statusField, snippet.name))
 		if !field.Exists() {
 			continue
 		}
-		found, err := field.String()
+		source, err := field.String()
 		if err != nil {
-			return cue.NewError([]cue.Problem{cue.ProblemAt(field, fmt.Sprintf("status.%s must be a string of CUE", text.name))})
+			return cue.NewError([]cue.Problem{cue.ProblemAt(field, fmt.Sprintf("status.%s must be a string of CUE", snippet.name))})
 		}
-		*text.into = found
+		*snippet.into = source
 	}
 	return nil
 }

@@ -10,19 +10,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// CheckTrait refuses a trait that KubeVela renders once the component is there, and that reads what has become of it: it would never be
-// rendered here.
+// CheckTrait rejects a PostDispatch trait that reads the status of live objects, because it could never be rendered
+// here.
 func (t *Template) CheckTrait() error {
-	late := func(form cue.Form) bool { return form.Header != nil && form.Header.Stage == cue.StagePostDispatch }
-	if !slices.ContainsFunc(t.forms, late) {
+	isPostDispatch := func(form cue.Form) bool { return form.Header != nil && form.Header.Stage == cue.StagePostDispatch }
+	if !slices.ContainsFunc(t.forms, isPostDispatch) {
 		return nil
 	}
 	var problems []cue.Problem
 	for _, form := range t.forms {
-		for _, reading := range cue.ReadingsOf("context", form.Syntax) {
-			path := strings.Join(reading.Path, ".")
-			if strings.HasPrefix(path+".", "output.status.") || len(reading.Path) > 2 && reading.Path[0] == outputsField && reading.Path[2] == statusField {
-				problems = append(problems, cue.Problem{Position: cue.FormatPosition(reading.Position), Message: "the trait reads context." + path +
+		for _, selector := range cue.ReadingsOf("context", form.Syntax) {
+			path := strings.Join(selector.Path, ".")
+			if strings.HasPrefix(path+".", "output.status.") || len(selector.Path) > 2 && selector.Path[0] == outputsField && selector.Path[2] == statusField {
+				problems = append(problems, cue.Problem{Position: cue.FormatPosition(selector.Position), Message: "the trait reads context." + path +
 					`, which does not exist yet when it is rendered: use a trait with phase: "post", which reads context.status`})
 			}
 		}
@@ -30,16 +30,15 @@ func (t *Template) CheckTrait() error {
 	return cue.NewError(problems)
 }
 
-// Trait evaluates a trait's definition over the draft and applies it: its outputs join the draft, its patch goes to the
-// main object and its patchOutputs to the others by name. A draft to which a trait fails is of no more use. Properties are
-// JSON, or nil where the user gave none.
+// Trait evaluates a trait and applies it to target: outputs are appended, patch is merged into the main object, and
+// patchOutputs into the others by name. After an error, target is unusable. properties is JSON, or nil.
 func (t *Template) Trait(target *cue.Draft, context cue.Context, properties []byte) error {
-	done, err := t.overlook(target, context, properties)
+	eval, err := t.evaluateTrait(target, context, properties)
 	if err != nil {
 		return err
 	}
-	target.Hold(done.close)
-	root := done.root
+	target.Hold(eval.close)
+	root := eval.root
 	parts, err := t.parts(root, t.definition.Name)
 	if err != nil {
 		return err
@@ -51,8 +50,8 @@ func (t *Template) Trait(target *cue.Draft, context cue.Context, properties []by
 	return t.patchOthers(target, root)
 }
 
-// overlook evaluates the definition with the draft in its context.
-func (t *Template) overlook(target *cue.Draft, context cue.Context, properties []byte) (*evaluation, error) {
+// evaluateTrait evaluates the definition with the draft in its context.
+func (t *Template) evaluateTrait(target *cue.Draft, context cue.Context, properties []byte) (*evaluation, error) {
 	if properties != nil {
 		if err := cue.CheckProperties(properties); err != nil {
 			return nil, err
@@ -62,7 +61,7 @@ func (t *Template) overlook(target *cue.Draft, context cue.Context, properties [
 	if err != nil {
 		return nil, err
 	}
-	if err := t.show(target, fields); err != nil {
+	if err := t.addOutputs(target, fields); err != nil {
 		return nil, err
 	}
 	in, err := newInput(fields, properties)
@@ -72,22 +71,22 @@ func (t *Template) overlook(target *cue.Draft, context cue.Context, properties [
 	return t.evaluate(in)
 }
 
-// show puts the draft into a trait's context: the main object, and the others by name, of which the last counts.
-func (t *Template) show(target *cue.Draft, fields map[string]any) error {
+// addOutputs adds the draft's objects to a trait's context, as output and outputs. The last output of a name wins.
+func (t *Template) addOutputs(target *cue.Draft, fields map[string]any) error {
 	outputs := map[string]json.RawMessage{}
 	for i, part := range target.Parts {
 		if i == 0 && !t.readsField(outputField) || i > 0 && !t.readsField(outputsField) {
 			continue
 		}
-		seen, err := target.Seen(i)
+		encoded, err := target.Seen(i)
 		if err != nil {
 			return err
 		}
 		if i == 0 {
-			fields[outputField] = seen
+			fields[outputField] = encoded
 			continue
 		}
-		outputs[part.Name] = seen
+		outputs[part.Name] = encoded
 	}
 	if len(outputs) > 0 {
 		fields[outputsField] = outputs
@@ -124,32 +123,32 @@ func (t *Template) patchOthers(target *cue.Draft, root cuelang.Value) error {
 	return nil
 }
 
-// patchError says which patch does not go with the object that it is for. Places within the merged object are nobody's: it
-// was put together on the way.
+// patchError attributes a merge error to the patch, because positions in the merged object do not refer to any source
+// file.
 func (t *Template) patchError(path string, err error) error {
 	position := t.definition.Name
 	if node := t.declared[patchField]; node != nil {
 		position = cue.FormatPosition(node.Pos())
 	}
-	found := cue.ProblemsOf(err)
-	problems := make([]cue.Problem, len(found))
-	for i, problem := range found {
+	causes := cue.ProblemsOf(err)
+	problems := make([]cue.Problem, len(causes))
+	for i, problem := range causes {
 		if strings.HasPrefix(problem.Message, `reference "`) {
-			// The engine writes down what is not decided, with names that nothing resolves any more.
-			return cue.NewError([]cue.Problem{{Position: position, Path: path, Message: undecided}})
+			// The engine exports incomplete values with references that no longer resolve.
+			return cue.NewError([]cue.Problem{{Position: position, Path: path, Message: unresolvedPatchMessage}})
 		}
 		problems[i] = cue.Problem{Position: position, Path: joinPath(path, problem.Path), Message: problem.Message}
 	}
 	return cue.NewError(problems)
 }
 
-// undecided is why a patch cannot be merged though nothing is in conflict.
-const undecided = "the patch cannot be resolved for this object: something that it reads does not exist or matches nothing, " +
+// unresolvedPatchMessage explains a merge failure that is not a conflict.
+const unresolvedPatchMessage = "the patch cannot be resolved for this object: something that it reads does not exist or matches nothing, " +
 	"such as the name of a container, or spec.template of an object that has none; or missing parameters make it ambiguous"
 
-func joinPath(path, below string) string {
-	if below == "" || below[0] == '[' {
-		return path + below
+func joinPath(path, child string) string {
+	if child == "" || child[0] == '[' {
+		return path + child
 	}
-	return path + "." + below
+	return path + "." + child
 }
