@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// minBudget is what one worker needs for ordinary input.
+// minBudget is the memory that one worker needs for ordinary input.
 const minBudget = 128 << 20
 
 // budget is the memory that the workers of all pools in a process share. When a container exceeds its limit, Kubernetes kills all of its
@@ -22,8 +22,8 @@ type budget struct {
 	pools sync.Map
 }
 
-// idler can end its idle workers.
-type idler interface{ endIdle() }
+// idler can stop its idle workers.
+type idler interface{ stopIdle() }
 
 var containerBudget = sync.OnceValue(func() *budget { return newBudget(memoryLimit(os.DirFS("/"))) })
 
@@ -51,7 +51,7 @@ func (b *budget) fit(options Options) Options {
 	return options
 }
 
-// reserve waits until the memory is free. Idle workers make room, and no worker stays idle meanwhile.
+// reserve waits until the memory is free. It stops idle workers, and pools keep none while it waits.
 func (b *budget) reserve(ctx context.Context, memory uint64) error {
 	if b == nil || b.free.TryAcquire(int64(memory)) {
 		return nil
@@ -59,7 +59,7 @@ func (b *budget) reserve(ctx context.Context, memory uint64) error {
 	b.waiting.Add(1)
 	defer b.waiting.Add(-1)
 	for pool := range b.pools.Range {
-		pool.(idler).endIdle()
+		pool.(idler).stopIdle()
 	}
 	return b.free.Acquire(ctx, int64(memory))
 }
@@ -70,7 +70,7 @@ func (b *budget) release(memory uint64) {
 	}
 }
 
-func (b *budget) isAwaited() bool { return b != nil && b.waiting.Load() > 0 }
+func (b *budget) hasWaiters() bool { return b != nil && b.waiting.Load() > 0 }
 
 func (b *budget) join(pool idler) {
 	if b != nil {

@@ -32,7 +32,7 @@ func TestMemoryLimit(t *testing.T) {
 	}
 }
 
-func TestPoolsFitTheContainer(t *testing.T) {
+func TestPoolFitsContainerLimit(t *testing.T) {
 	type shape struct {
 		size, slow int
 		mebibytes  uint64
@@ -48,24 +48,24 @@ func TestPoolsFitTheContainer(t *testing.T) {
 }
 
 func TestPoolsShareOneBudget(t *testing.T) {
-	room := newBudget(256 << 20) // for one worker
-	var pools [2]*Pool[asked, answered]
+	shared := newBudget(256 << 20) // for one worker
+	var pools [2]*Pool[testRequest, testResponse]
 	for i := range pools {
-		pools[i] = poolWithin[asked, answered](Options{Kind: testKind, SlowAfter: patience, Deadline: patience}, room)
+		pools[i] = newPoolWithBudget[testRequest, testResponse](Options{Kind: testKind, SlowAfter: waitTimeout, Deadline: waitTimeout}, shared)
 		t.Cleanup(pools[i].Close)
 	}
 	idle := echo(t, pools[0], "a", 1).PID
 	if echo(t, pools[1], "a", 2); alive(idle) {
 		t.Error("the idle worker of the other pool did not make room")
 	}
-	_, err := pools[0].Call(t.Context(), "greedy", asked{Kind: "eat"})
+	_, err := pools[0].Call(t.Context(), "greedy", testRequest{Kind: "eat"})
 	if !errors.As(err, new(*Exceeded)) || !strings.Contains(err.Error(), "128Mi of memory (raise the container's memory limit") {
 		t.Errorf("got %v", err)
 	}
 	var group sync.WaitGroup
 	for i := range 16 {
 		group.Go(func() {
-			if got, err := pools[i%2].Call(t.Context(), "a", asked{Number: i}); err != nil || got.Number != i {
+			if got, err := pools[i%2].Call(t.Context(), "a", testRequest{Number: i}); err != nil || got.Number != i {
 				t.Errorf("call %d got %+v, %v", i, got, err)
 			}
 		})
@@ -73,7 +73,7 @@ func TestPoolsShareOneBudget(t *testing.T) {
 	group.Wait()
 	pools[0].Close()
 	pools[1].Close()
-	if !room.free.TryAcquire(int64(room.total)) {
+	if !shared.free.TryAcquire(int64(shared.total)) {
 		t.Error("memory is still reserved")
 	}
 }

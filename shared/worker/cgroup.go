@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// noLimit and above is how cgroup v1 writes that there is no limit.
+// noLimit is the threshold above which a cgroup v1 limit means unlimited.
 const noLimit = 1 << 62
 
 // memoryLimit returns the lowest memory limit of this process's cgroup and its ancestors, in bytes, or 0 if there is none.

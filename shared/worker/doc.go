@@ -1,6 +1,6 @@
-// Package worker runs calls in worker processes: copies of the program's own binary that do nothing else. What happens in one
-// (a call that never ends, or takes all memory, or overflows the stack) ends that process and nothing else.
+// Package worker runs calls in subprocesses of the program's own binary. A call that hangs, exhausts memory or
+// overflows the stack kills only its worker.
 //
-// A program serves by calling Serve first thing in main, which returns at once where it was not started as a worker; and
-// calls through a Pool.
+// A program calls Serve at the start of main, which returns immediately unless the process is a worker. It sends
+// requests with Pool.Call.
 package worker

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// Limit is what a call can run into.
+// Limit identifies the limit that a call exceeded.
 type Limit string
 
 // The limits.
@@ -17,31 +17,31 @@ const (
 	LimitTime   Limit = "time"
 	LimitMemory Limit = "memory"
 	LimitStack  Limit = "stack"
-	// LimitNone is for a worker that ended by itself.
+	// LimitNone means that the worker crashed or exited.
 	LimitNone Limit = "none"
-	// LimitMachine is for a worker that was killed from outside, as the kernel does where the machine is short of memory.
+	// LimitMachine means that the worker was killed externally, for example by the OOM killer.
 	LimitMachine Limit = "machine"
 )
 
-// Exceeded is the error of a call that was ended for what it took.
+// Exceeded is the error of a call that exceeded a limit or lost its worker.
 type Exceeded struct {
 	Limit Limit
 	text  string
 }
 
-// Error goes on after a subject, as in "the evaluation did not end within 10s".
+// Error returns a phrase that needs a subject, such as "did not finish within 10s".
 func (e *Exceeded) Error() string { return e.text }
 
-// ErrBusy is the error of a call by one whose calls take long, while others of that kind run. It may be made again later.
+// ErrBusy is returned for a slow call while all slow slots are in use. The call can be retried.
 var ErrBusy = errors.New("other slow evaluations are still running")
 
-// exitMemory is the exit code of a worker that used more memory than it may.
+// exitMemory is the exit code of a worker that exceeded its memory limit.
 const exitMemory = 77
 
 // maxStack bounds the stack of one goroutine in a worker, in bytes.
 const maxStack = 64 << 20
 
-// causeOf reads what a worker left behind.
+// causeOf classifies a worker's exit by its status and standard error.
 func causeOf(exit *exec.ExitError, stderr string, options Options) error {
 	memory := resource.NewQuantity(int64(options.Memory), resource.BinarySI).String()
 	switch {

@@ -8,13 +8,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// dataReserve is what Go's runtime maps beside what it uses.
+// dataReserve allows for memory that the Go runtime maps but does not use.
 const dataReserve = 512 << 20
 
-// limitData has the kernel refuse what goes far beyond memory at once, before the next look at it. Where it cannot, the
-// watch has to do.
+// limitData makes the kernel reject huge allocations that would occur between two polls of exitAbove. It is best
+// effort.
 func limitData(memory uint64) {
-	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // rather a worker than the program
+	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("1000"), 0) // make the OOM killer prefer workers
 	bound := memory + dataReserve
 	_ = unix.Setrlimit(unix.RLIMIT_DATA, &unix.Rlimit{Cur: bound, Max: bound})
 }

@@ -2,6 +2,6 @@
 
 package worker
 
-// limitData does nothing: only Linux counts what a process writes to, and the race detector writes to far more than the
-// program. The watch has to do.
+// limitData is a no-op, which leaves the limit to exitAbove. Only Linux accounts for all writable memory, and the race
+// detector needs far more of it than the program.
 func limitData(uint64) {}

@@ -6,18 +6,17 @@ import (
 	"time"
 )
 
-// watchEvery is how often the memory in use is looked at.
-const watchEvery = 20 * time.Millisecond
+const memoryPollInterval = 20 * time.Millisecond
 
-// exitAbove ends this process once it uses more than memory bytes.
+// exitAbove exits the process once it uses more than memory bytes.
 func exitAbove(memory uint64) {
 	for inUse() <= memory {
-		time.Sleep(watchEvery)
+		time.Sleep(memoryPollInterval)
 	}
 	os.Exit(exitMemory)
 }
 
-// inUse is what this process has of the machine's memory, in bytes.
+// inUse returns the bytes that the runtime has obtained from the OS and not released.
 func inUse() uint64 {
 	samples := []metrics.Sample{{Name: "/memory/classes/total:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
 	metrics.Read(samples)
@@ -25,8 +24,8 @@ func inUse() uint64 {
 	return total - min(released, total)
 }
 
-// live is what the last collection of garbage left, in bytes.
-func live() uint64 {
+// liveHeap returns the bytes that survived the last garbage collection.
+func liveHeap() uint64 {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(samples)
 	return samples[0].Value.Uint64()

@@ -20,27 +20,27 @@ const (
 	defaultMemory    = 512 << 20
 	defaultMaxCalls  = 4096
 	defaultIdleAfter = time.Minute
-	// maxSuspects bounds the callers that are remembered for calls that took long.
-	maxSuspects = 4096
+	// maxSlowKeys limits the number of keys that are tracked as slow.
+	maxSlowKeys = 4096
 )
 
 // Options of a Pool. In a container with a memory limit, Size, Slow and Memory are upper bounds: all workers of a process share half of it.
 type Options struct {
-	// Kind is what the workers serve, as Serve has it. It has no default.
+	// Kind must match the kind passed to Serve. It is required.
 	Kind string
-	// Size is how many calls run at once. Default: one for each CPU.
+	// Size is the number of concurrent calls. Default: one for each CPU.
 	Size int
-	// Deadline ends a call. Default 10 seconds.
+	// Deadline is the timeout of a call. Default 10 seconds.
 	Deadline time.Duration
-	// SlowAfter is when a call gives its place to others and goes on beside them. Default 1 second.
+	// SlowAfter is the time after which a call moves to a slow slot and frees its regular slot. Default 1 second.
 	SlowAfter time.Duration
-	// Slow is how many calls may go on that way. Default 2.
+	// Slow is the number of slow slots. Default 2.
 	Slow int
-	// Memory is what one worker may use, in bytes. Default 512 MiB.
+	// Memory is the memory limit of each worker, in bytes. Default 512 MiB.
 	Memory uint64
 	// MaxCalls is the number of calls after which a worker is replaced. Default 4096.
 	MaxCalls int
-	// IdleAfter ends a worker that nobody needs. Default 1 minute.
+	// IdleAfter is the time after which an idle worker is stopped. Default 1 minute.
 	IdleAfter time.Duration
 
 	// reduced is set if Memory was lowered to fit the container.
@@ -58,162 +58,163 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-func orDefault[T int | uint64 | time.Duration](value, standard T) T {
+func orDefault[T int | uint64 | time.Duration](value, fallback T) T {
 	if value <= 0 {
-		return standard
+		return fallback
 	}
 	return value
 }
 
-// ErrClosed is what calls through a closed Pool end with.
+// ErrClosed is returned by calls on a closed Pool.
 var ErrClosed = errors.New("the worker processes are shut down")
 
-// ErrNoWorker is what a call ends with where the machine lets no worker start. It says nothing of the question.
+// ErrNoWorker is returned if a worker process fails to start. The request is not at fault.
 var ErrNoWorker = errors.New("no worker process can be started")
 
-// Pool calls workers, which it starts when they are needed. Questions and answers must be of types that encoding/gob takes. It
-// is safe for concurrent use.
-type Pool[Question, Answer any] struct {
+// Pool sends requests to workers, which it starts on demand. Requests and responses must be encodable with
+// encoding/gob. A Pool is safe for concurrent use.
+type Pool[Request, Response any] struct {
 	options Options
 	budget  *budget
-	// places are for calls that are not known to be slow, and slow for the others.
-	places, slow chan struct{}
-	// suspects are keys whose last call took long.
-	suspects *lru.Cache
+	// slots and slow are the semaphores for regular and slow calls.
+	slots, slow chan struct{}
+	// slowKeys holds the keys whose last call was slow or failed.
+	slowKeys *lru.Cache
 
 	mutex   sync.Mutex
 	closed  bool
-	idle    []*process[Question, Answer]
+	idle    []*process[Request, Response]
 	running sync.WaitGroup
 }
 
-// NewPool makes a Pool. No worker is started yet.
-func NewPool[Question, Answer any](options Options) *Pool[Question, Answer] {
-	return poolWithin[Question, Answer](options, containerBudget())
+// NewPool returns a Pool. It starts no workers yet.
+func NewPool[Request, Response any](options Options) *Pool[Request, Response] {
+	return newPoolWithBudget[Request, Response](options, containerBudget())
 }
 
-func poolWithin[Question, Answer any](options Options, memory *budget) *Pool[Question, Answer] {
+func newPoolWithBudget[Request, Response any](options Options, memory *budget) *Pool[Request, Response] {
 	options = memory.fit(options.withDefaults())
-	pool := &Pool[Question, Answer]{
+	pool := &Pool[Request, Response]{
 		options: options, budget: memory,
-		places: make(chan struct{}, options.Size), slow: make(chan struct{}, options.Slow), suspects: lru.New(maxSuspects),
+		slots: make(chan struct{}, options.Size), slow: make(chan struct{}, options.Slow), slowKeys: lru.New(maxSlowKeys),
 	}
 	memory.join(pool)
 	return pool
 }
 
-// Call has a worker answer question. Key says who asks: one whose calls take long has its place apart from then on, until it
-// is quick again. The error is an *Exceeded when the call was ended for what it took, and ErrBusy when it takes long and too
-// many such calls run already: neither it nor its caller is in the way of others.
-func (p *Pool[Question, Answer]) Call(ctx context.Context, key string, question Question) (Answer, error) {
-	var none Answer
-	places, err := p.enter(ctx, key)
+// Call sends request to a worker. key identifies the caller: after a slow call, it uses the slow slots until a call is
+// fast again, so that it cannot block others. The error is an *Exceeded if the call exceeded a limit, and ErrBusy if it
+// is slow and no slow slot is free.
+func (p *Pool[Request, Response]) Call(ctx context.Context, key string, request Request) (Response, error) {
+	var zero Response
+	slots, err := p.acquire(ctx, key)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
-	defer func() { <-places }()
+	defer func() { <-slots }()
 	worker, err := p.take(ctx)
 	if err != nil {
-		return none, err
+		return zero, err
 	}
 	defer p.running.Done()
-	got, places, err := p.ask(ctx, places, worker, question)
-	if worker.vanished(got.err, p.options) { // a new one shows whether it is the question's fault
+	result, slots, err := p.send(ctx, slots, worker, request)
+	if worker.vanished(result.err, p.options) { // retry on a new worker, because the request may not be at fault
 		if worker, err = p.start(ctx); err != nil {
-			return none, err
+			return zero, err
 		}
-		got, places, err = p.ask(ctx, places, worker, question)
+		result, slots, err = p.send(ctx, slots, worker, request)
 	}
 	if err != nil {
 		if ctx.Err() == nil {
-			p.suspects.Add(key, nil)
+			p.slowKeys.Add(key, nil)
 		}
-		return none, err
+		return zero, err
 	}
-	if got.err != nil {
+	if result.err != nil {
 		worker.kill()
-		p.suspects.Add(key, nil)
-		return none, worker.cause(got.err, p.options)
+		p.slowKeys.Add(key, nil)
+		return zero, worker.cause(result.err, p.options)
 	}
-	p.giveBack(worker, got.retire)
-	p.trust(key, got.took)
-	return got.answer, nil
+	p.put(worker, result.retire)
+	p.recordDuration(key, result.took)
+	return result.response, nil
 }
 
-// ask has a worker answer, and ends one that does not in time. The place that the call has in the end is given back.
-func (p *Pool[Question, Answer]) ask(
-	ctx context.Context, places chan struct{}, worker *process[Question, Answer], question Question,
-) (exchanged[Answer], chan struct{}, error) {
-	answered := make(chan exchanged[Answer], 1)
-	go func() { answered <- worker.exchange(question) }()
-	got, places, err := p.await(ctx, places, answered)
+// send runs request on worker, and kills the worker if the call is aborted. It also returns the semaphore that the call
+// now holds.
+func (p *Pool[Request, Response]) send(
+	ctx context.Context, slots chan struct{}, worker *process[Request, Response], request Request,
+) (callResult[Response], chan struct{}, error) {
+	results := make(chan callResult[Response], 1)
+	go func() { results <- worker.exchange(request) }()
+	result, slots, err := p.await(ctx, slots, results)
 	if err != nil {
 		worker.kill()
-		<-answered
+		<-results
 	}
-	return got, places, err
+	return result, slots, err
 }
 
-// enter waits for a place, but not among those that take long.
-func (p *Pool[Question, Answer]) enter(ctx context.Context, key string) (chan struct{}, error) {
-	if _, suspect := p.suspects.Get(key); suspect {
-		return p.slow, tryEnter(p.slow)
+// acquire waits for a regular slot. For a slow key, it takes a slow slot or fails immediately.
+func (p *Pool[Request, Response]) acquire(ctx context.Context, key string) (chan struct{}, error) {
+	if _, isSlow := p.slowKeys.Get(key); isSlow {
+		return p.slow, tryAcquire(p.slow)
 	}
 	select {
-	case p.places <- struct{}{}:
-		return p.places, nil
+	case p.slots <- struct{}{}:
+		return p.slots, nil
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-func tryEnter(places chan struct{}) error {
+func tryAcquire(slots chan struct{}) error {
 	select {
-	case places <- struct{}{}:
+	case slots <- struct{}{}:
 		return nil
 	default:
 		return ErrBusy
 	}
 }
 
-// await waits for an answer as long as it may take. A call that takes long changes its place for one among its like, or ends
-// where there is none. The place that it has in the end is given back.
-func (p *Pool[Question, Answer]) await(ctx context.Context, places chan struct{}, answered chan exchanged[Answer]) (exchanged[Answer], chan struct{}, error) {
+// await waits for the response until the deadline. A slow call moves to a slow slot, or fails if none is free. It also
+// returns the semaphore that the call now holds.
+func (p *Pool[Request, Response]) await(ctx context.Context, slots chan struct{}, results chan callResult[Response]) (callResult[Response], chan struct{}, error) {
 	slow, deadline := time.NewTimer(p.options.SlowAfter), time.NewTimer(p.options.Deadline)
 	defer slow.Stop()
 	defer deadline.Stop()
 	for {
 		select {
-		case got := <-answered:
-			return got, places, nil
+		case result := <-results:
+			return result, slots, nil
 		case <-slow.C:
-			if places == p.slow {
+			if slots == p.slow {
 				continue
 			}
-			if err := tryEnter(p.slow); err != nil {
-				return exchanged[Answer]{}, places, err
+			if err := tryAcquire(p.slow); err != nil {
+				return callResult[Response]{}, slots, err
 			}
-			<-places
-			places = p.slow
+			<-slots
+			slots = p.slow
 		case <-deadline.C:
-			return exchanged[Answer]{}, places, &Exceeded{Limit: LimitTime, text: fmt.Sprintf("did not finish within %v", p.options.Deadline)}
+			return callResult[Response]{}, slots, &Exceeded{Limit: LimitTime, text: fmt.Sprintf("did not finish within %v", p.options.Deadline)}
 		case <-ctx.Done():
-			return exchanged[Answer]{}, places, ctx.Err()
+			return callResult[Response]{}, slots, ctx.Err()
 		}
 	}
 }
 
-// trust remembers whether a call took long.
-func (p *Pool[Question, Answer]) trust(key string, took time.Duration) {
+// recordDuration marks key as slow or fast.
+func (p *Pool[Request, Response]) recordDuration(key string, took time.Duration) {
 	if took < p.options.SlowAfter {
-		p.suspects.Remove(key)
+		p.slowKeys.Remove(key)
 		return
 	}
-	p.suspects.Add(key, nil)
+	p.slowKeys.Add(key, nil)
 }
 
-// take gives an idle worker, or a new one. The caller counts as running.
-func (p *Pool[Question, Answer]) take(ctx context.Context) (*process[Question, Answer], error) {
+// take returns an idle or new worker, and adds the call to p.running.
+func (p *Pool[Request, Response]) take(ctx context.Context) (*process[Request, Response], error) {
 	p.mutex.Lock()
 	if p.closed {
 		p.mutex.Unlock()
@@ -236,12 +237,12 @@ func (p *Pool[Question, Answer]) take(ctx context.Context) (*process[Question, A
 }
 
 // start starts a worker once the budget has room for it.
-func (p *Pool[Question, Answer]) start(ctx context.Context) (*process[Question, Answer], error) {
+func (p *Pool[Request, Response]) start(ctx context.Context) (*process[Request, Response], error) {
 	if err := p.budget.reserve(ctx, p.options.Memory); err != nil {
 		return nil, err
 	}
 	release := func() { p.budget.release(p.options.Memory) }
-	worker, err := start[Question, Answer](p.options)
+	worker, err := start[Request, Response](p.options)
 	if err != nil {
 		release()
 		return nil, err
@@ -250,17 +251,17 @@ func (p *Pool[Question, Answer]) start(ctx context.Context) (*process[Question, 
 	return worker, nil
 }
 
-// giveBack keeps a worker for the next call, or ends it when it has done its share.
-func (p *Pool[Question, Answer]) giveBack(worker *process[Question, Answer], retire bool) {
+// put returns a worker to the pool, or kills it if it must retire or is not needed.
+func (p *Pool[Request, Response]) put(worker *process[Request, Response], retire bool) {
 	if retire || !p.keep(worker) {
 		worker.kill()
 	}
 }
 
-func (p *Pool[Question, Answer]) keep(worker *process[Question, Answer]) bool {
+func (p *Pool[Request, Response]) keep(worker *process[Request, Response]) bool {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.closed || len(p.idle) >= p.options.Size || p.budget.isAwaited() {
+	if p.closed || len(p.idle) >= p.options.Size || p.budget.hasWaiters() {
 		return false
 	}
 	worker.expiry = time.AfterFunc(p.options.IdleAfter, func() { p.expire(worker) })
@@ -268,8 +269,8 @@ func (p *Pool[Question, Answer]) keep(worker *process[Question, Answer]) bool {
 	return true
 }
 
-// expire ends a worker that is still idle.
-func (p *Pool[Question, Answer]) expire(worker *process[Question, Answer]) {
+// expire stops a worker if it is still idle.
+func (p *Pool[Request, Response]) expire(worker *process[Request, Response]) {
 	p.mutex.Lock()
 	index := slices.Index(p.idle, worker)
 	if index >= 0 {
@@ -281,17 +282,17 @@ func (p *Pool[Question, Answer]) expire(worker *process[Question, Answer]) {
 	}
 }
 
-// Close ends all workers and waits for the calls that run. It may be called more than once.
-func (p *Pool[Question, Answer]) Close() {
+// Close stops all workers and waits for running calls. It is idempotent.
+func (p *Pool[Request, Response]) Close() {
 	p.mutex.Lock()
 	p.closed = true
 	p.mutex.Unlock()
-	p.endIdle()
+	p.stopIdle()
 	p.budget.leave(p)
 	p.running.Wait()
 }
 
-func (p *Pool[Question, Answer]) endIdle() {
+func (p *Pool[Request, Response]) stopIdle() {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	for _, worker := range p.idle {

@@ -12,47 +12,47 @@ import (
 	"time"
 )
 
-// Environment of a worker. It gets nothing else of the program's: what it evaluates is not trusted.
+// Environment variables of a worker. It inherits no others, because it evaluates untrusted input.
 const (
 	roleVariable   = "WHEELWRIGHT_WORKER"
 	memoryVariable = "WHEELWRIGHT_WORKER_MEMORY"
 	callsVariable  = "WHEELWRIGHT_WORKER_CALLS"
 )
 
-// envelope is an answer as it travels.
-type envelope[Answer any] struct {
-	Answer Answer
-	// Retire is set when the worker has done its share and ends.
+// envelope is the wire format of a response.
+type envelope[Response any] struct {
+	Answer Response
+	// Retire is set when the worker has reached its quota and must be replaced.
 	Retire bool
 }
 
-// exchanged is how a call went.
-type exchanged[Answer any] struct {
-	answer Answer
-	retire bool
-	took   time.Duration
-	err    error
+// callResult is the result of one round trip to a worker.
+type callResult[Response any] struct {
+	response Response
+	retire   bool
+	took     time.Duration
+	err      error
 }
 
 // process is a worker. One call uses it at a time.
-type process[Question, Answer any] struct {
-	command *exec.Cmd
-	encoder *gob.Encoder
-	decoder *gob.Decoder
-	stdin   io.Closer
-	stderr  *head
-	expiry  *time.Timer
-	ended   sync.Once
-	state   error
+type process[Request, Response any] struct {
+	command  *exec.Cmd
+	encoder  *gob.Encoder
+	decoder  *gob.Decoder
+	stdin    io.Closer
+	stderr   *prefixBuffer
+	expiry   *time.Timer
+	killOnce sync.Once
+	waitErr  error
 	// release returns its memory to the budget. It is nil until the worker is ready.
 	release func()
 }
 
-// startTimeout is when a worker that does not come up is given up.
+// startTimeout limits the wait for a new worker to become ready.
 const startTimeout = time.Minute
 
-// start starts a worker. The error is ErrNoWorker.
-func start[Question, Answer any](options Options) (_ *process[Question, Answer], failure error) {
+// start starts a worker. Errors wrap ErrNoWorker.
+func start[Request, Response any](options Options) (_ *process[Request, Response], failure error) {
 	defer func() {
 		if failure != nil {
 			failure = fmt.Errorf("%w: %w", ErrNoWorker, failure)
@@ -67,7 +67,7 @@ func start[Question, Answer any](options Options) (_ *process[Question, Answer],
 		roleVariable + "=" + options.Kind, memoryVariable + "=" + strconv.FormatUint(options.Memory, 10),
 		callsVariable + "=" + strconv.Itoa(options.MaxCalls), "GOTRACEBACK=none",
 	}
-	worker := &process[Question, Answer]{command: command, stderr: &head{}}
+	worker := &process[Request, Response]{command: command, stderr: &prefixBuffer{}}
 	command.Stderr = worker.stderr
 	in, err := command.StdinPipe()
 	if err != nil {
@@ -81,14 +81,14 @@ func start[Question, Answer any](options Options) (_ *process[Question, Answer],
 		return nil, err
 	}
 	worker.encoder, worker.decoder, worker.stdin = gob.NewEncoder(in), gob.NewDecoder(out), in
-	// That it takes a while to start is no fault of the first call.
-	greeting := make(chan error, 1)
+	// Wait for readiness, so that startup does not count against the first call.
+	handshake := make(chan error, 1)
 	go func() {
-		var ready envelope[Answer]
-		greeting <- worker.decoder.Decode(&ready)
+		var ready envelope[Response]
+		handshake <- worker.decoder.Decode(&ready)
 	}()
 	select {
-	case err = <-greeting:
+	case err = <-handshake:
 	case <-time.After(startTimeout):
 		err = fmt.Errorf("it was not ready within %v", startTimeout)
 	}
@@ -99,41 +99,41 @@ func start[Question, Answer any](options Options) (_ *process[Question, Answer],
 	return worker, nil
 }
 
-// exchange asks and waits for the answer.
-func (p *process[Question, Answer]) exchange(question Question) exchanged[Answer] {
-	began := time.Now()
-	var got envelope[Answer]
-	err := p.encoder.Encode(&question)
+// exchange sends request and waits for the response.
+func (p *process[Request, Response]) exchange(request Request) callResult[Response] {
+	startTime := time.Now()
+	var reply envelope[Response]
+	err := p.encoder.Encode(&request)
 	if err == nil {
-		err = p.decoder.Decode(&got)
+		err = p.decoder.Decode(&reply)
 	}
-	return exchanged[Answer]{answer: got.Answer, retire: got.Retire, took: time.Since(began), err: err}
+	return callResult[Response]{response: reply.Answer, retire: reply.Retire, took: time.Since(startTime), err: err}
 }
 
-// kill ends the process, if it did not end by itself, and reaps it.
-func (p *process[Question, Answer]) kill() {
-	p.ended.Do(func() {
-		_ = p.stdin.Close()          // it is gone, or will be in a moment
-		_ = p.command.Process.Kill() // fails where it ended already
-		p.state = p.command.Wait()
+// kill terminates and reaps the process. It is idempotent.
+func (p *process[Request, Response]) kill() {
+	p.killOnce.Do(func() {
+		_ = p.stdin.Close()          // the process is about to be killed
+		_ = p.command.Process.Kill() // fails if it has already exited
+		p.waitErr = p.command.Wait()
 		if p.release != nil {
 			p.release()
 		}
 	})
 }
 
-// cause says why a worker that was killed gave no answer. Before it was killed it had ended, or stopped making sense.
-func (p *process[Question, Answer]) cause(err error, options Options) error {
+// cause explains why a worker exited or sent an invalid response. It must be called after kill.
+func (p *process[Request, Response]) cause(err error, options Options) error {
 	exit := (*exec.ExitError)(nil)
-	if !errors.As(p.state, &exit) {
+	if !errors.As(p.waitErr, &exit) {
 		return fmt.Errorf("asking a worker process: %w", err)
 	}
 	return causeOf(exit, p.stderr.String(), options)
 }
 
-// vanished tells whether a worker that gave no answer ended for no limit that is known. One that served others before may have been killed
-// from outside, even while it was idle.
-func (p *process[Question, Answer]) vanished(err error, options Options) bool {
+// vanished reports whether a reused worker failed without exceeding a known limit. It may have been killed externally,
+// even while idle.
+func (p *process[Request, Response]) vanished(err error, options Options) bool {
 	if err == nil || p.expiry == nil {
 		return false
 	}
@@ -142,24 +142,24 @@ func (p *process[Question, Answer]) vanished(err error, options Options) bool {
 	return errors.As(p.cause(err, options), &exceeded) && (exceeded.Limit == LimitNone || exceeded.Limit == LimitMachine)
 }
 
-// head keeps the beginning of what is written to it.
-type head struct {
+// prefixBuffer retains the first maxPrefix bytes written to it.
+type prefixBuffer struct {
 	mutex sync.Mutex
-	kept  []byte
+	buf   []byte
 }
 
-// maxHead is enough for the first lines that Go's runtime ends with.
-const maxHead = 1024
+// maxPrefix is enough for the first lines of a Go crash report.
+const maxPrefix = 1024
 
-func (h *head) Write(data []byte) (int, error) {
-	h.mutex.Lock()
-	defer h.mutex.Unlock()
-	h.kept = append(h.kept, data[:min(len(data), maxHead-len(h.kept))]...)
+func (b *prefixBuffer) Write(data []byte) (int, error) {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	b.buf = append(b.buf, data[:min(len(data), maxPrefix-len(b.buf))]...)
 	return len(data), nil
 }
 
-func (h *head) String() string {
-	h.mutex.Lock()
-	defer h.mutex.Unlock()
-	return string(h.kept)
+func (b *prefixBuffer) String() string {
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	return string(b.buf)
 }

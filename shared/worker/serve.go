@@ -13,12 +13,12 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
-// gcPercent trades memory, which is bounded, for less collecting.
+// gcPercent trades memory, which is limited anyway, for fewer collections.
 const gcPercent = 300
 
-// Serve answers questions from standard input until it is closed and ends the process, where the process was started as a
-// worker of that kind. Otherwise it returns at once.
-func Serve[Question, Answer any](kind string, answer func(Question) Answer) {
+// Serve returns immediately unless the process was started as a worker of the given kind. A worker handles requests
+// from standard input until it is closed, and then exits.
+func Serve[Request, Response any](kind string, handle func(Request) Response) {
 	if os.Getenv(roleVariable) != kind {
 		return
 	}
@@ -31,23 +31,23 @@ func Serve[Question, Answer any](kind string, answer func(Question) Answer) {
 		calls = defaultMaxCalls
 	}
 	limit(memory)
-	if err := serve(questions(), os.Stdout, answer, share{calls: calls, memory: memory / 4}); err != nil {
+	if err := serve(nonblockingStdin(), os.Stdout, handle, quota{calls: calls, memory: memory / 4}); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 	os.Exit(0)
 }
 
-// questions is standard input, read in a way that lets an answer be worked on while the next question is awaited: a read that
-// blocks its thread would keep the one CPU until the runtime notices.
-func questions() io.Reader {
+// nonblockingStdin returns standard input in non-blocking mode. A blocking read would hold the only P until the runtime
+// retakes it, which delays the running request.
+func nonblockingStdin() io.Reader {
 	if err := posix.SetNonblock(os.Stdin); err != nil {
 		return os.Stdin
 	}
 	return os.NewFile(os.Stdin.Fd(), "questions")
 }
 
-// limit bounds what this process takes. One evaluation keeps one CPU busy and not more.
+// limit restricts the process to one CPU and limits its memory and stack.
 func limit(memory uint64) {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(gcPercent)
@@ -57,44 +57,44 @@ func limit(memory uint64) {
 	go exitAbove(memory)
 }
 
-// share is what a worker does before it makes room for a new one: CUE never lets go of the field names that it saw. Memory
-// is what it may still hold when a call is over, in bytes.
-type share struct {
+// quota determines when a worker is replaced, which is needed because CUE never frees field names. memory limits the
+// live heap after a call, in bytes.
+type quota struct {
 	calls  int
 	memory uint64
 }
 
-func (s share) done(calls int) bool { return calls >= s.calls || live() > s.memory }
+func (q quota) exhausted(calls int) bool { return calls >= q.calls || liveHeap() > q.memory }
 
-func serve[Question, Answer any](in io.Reader, out io.Writer, answer func(Question) Answer, share share) error {
-	questions := make(chan Question)
+func serve[Request, Response any](in io.Reader, out io.Writer, handle func(Request) Response, quota quota) error {
+	requests := make(chan Request)
 	failed := make(chan error, 1)
 	go func() {
 		decoder := gob.NewDecoder(in)
 		for {
-			var question Question
-			err := decoder.Decode(&question)
+			var request Request
+			err := decoder.Decode(&request)
 			if err == io.EOF {
-				os.Exit(0) // whoever asked is gone, and nobody waits for what is being evaluated
+				os.Exit(0) // the parent is gone, so abandon the running evaluation
 			}
 			if err != nil {
 				failed <- fmt.Errorf("reading a request: %w", err)
 				return
 			}
-			questions <- question
+			requests <- request
 		}
 	}()
 	encoder := gob.NewEncoder(out)
-	if err := encoder.Encode(&envelope[Answer]{}); err != nil {
-		return fmt.Errorf("saying that it is ready: %w", err)
+	if err := encoder.Encode(&envelope[Response]{}); err != nil {
+		return fmt.Errorf("signaling readiness: %w", err)
 	}
 	for calls := 1; ; calls++ {
 		select {
 		case err := <-failed:
 			return err
-		case question := <-questions:
-			answered := envelope[Answer]{Answer: answer(question), Retire: share.done(calls)}
-			if err := encoder.Encode(&answered); err != nil {
+		case request := <-requests:
+			reply := envelope[Response]{Answer: handle(request), Retire: quota.exhausted(calls)}
+			if err := encoder.Encode(&reply); err != nil {
 				return fmt.Errorf("writing a response: %w", err)
 			}
 		}

@@ -18,15 +18,15 @@ import (
 
 const testKind = "test"
 
-// patience bounds each wait.
-const patience = 30 * time.Second
+// waitTimeout limits each wait.
+const waitTimeout = 30 * time.Second
 
-type asked struct {
+type testRequest struct {
 	Kind   string
 	Number int
 }
 
-type answered struct {
+type testResponse struct {
 	Number int
 	PID    int
 	// Environment is the names of the worker's variables.
@@ -34,27 +34,27 @@ type answered struct {
 }
 
 func TestMain(m *testing.M) {
-	Serve(testKind, answerTest)
+	Serve(testKind, handleTestRequest)
 	os.Exit(m.Run())
 }
 
-// sink keeps what is allocated in a worker.
+// sink keeps a worker's allocations reachable.
 var sink [][]byte
 
-func answerTest(question asked) answered {
-	switch question.Kind {
+func handleTestRequest(request testRequest) testResponse {
+	switch request.Kind {
 	case "spin":
 		for i := 0; ; i++ {
 			sink = [][]byte{make([]byte, i%64)}
 		}
 	case "eat":
 		for {
-			sink = append(sink, touched(1<<20))
+			sink = append(sink, allocate(1<<20))
 		}
 	case "gulp":
-		sink = append(sink, touched(10<<30))
+		sink = append(sink, allocate(10<<30))
 	case "recurse":
-		return answered{Number: recurse(0)}
+		return testResponse{Number: recurse(0)}
 	case "exit":
 		os.Exit(3)
 	case "panic":
@@ -67,10 +67,10 @@ func answerTest(question asked) answered {
 		name, _, _ := strings.Cut(variable, "=")
 		names = append(names, name)
 	}
-	return answered{Number: question.Number, PID: os.Getpid(), Environment: names}
+	return testResponse{Number: request.Number, PID: os.Getpid(), Environment: names}
 }
 
-func touched(size int) []byte {
+func allocate(size int) []byte {
 	memory := make([]byte, size)
 	for i := 0; i < len(memory); i += 4096 {
 		memory[i] = 1
@@ -85,17 +85,17 @@ func recurse(n int) int {
 	return recurse(n+1) + 1
 }
 
-func newPool(t *testing.T, options Options) *Pool[asked, answered] {
+func newPool(t *testing.T, options Options) *Pool[testRequest, testResponse] {
 	t.Helper()
 	options.Kind = testKind
-	pool := NewPool[asked, answered](options)
+	pool := NewPool[testRequest, testResponse](options)
 	t.Cleanup(pool.Close)
 	return pool
 }
 
-func echo(t *testing.T, pool *Pool[asked, answered], key string, number int) answered {
+func echo(t *testing.T, pool *Pool[testRequest, testResponse], key string, number int) testResponse {
 	t.Helper()
-	got, err := pool.Call(t.Context(), key, asked{Number: number})
+	got, err := pool.Call(t.Context(), key, testRequest{Number: number})
 	if err != nil || got.Number != number {
 		t.Fatalf("got %+v, %v, want %d", got, err, number)
 	}
@@ -104,13 +104,13 @@ func echo(t *testing.T, pool *Pool[asked, answered], key string, number int) ans
 
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
-func TestEveryCallGetsItsOwnAnswer(t *testing.T) {
+func TestConcurrentCalls(t *testing.T) {
 	pool := newPool(t, Options{Size: 2})
 	var group sync.WaitGroup
 	pids := sync.Map{}
 	for i := range 200 {
 		group.Go(func() {
-			got, err := pool.Call(t.Context(), "key", asked{Number: i})
+			got, err := pool.Call(t.Context(), "key", testRequest{Number: i})
 			if err != nil || got.Number != i {
 				t.Errorf("got %+v, %v, want %d", got, err, i)
 			}
@@ -125,7 +125,7 @@ func TestEveryCallGetsItsOwnAnswer(t *testing.T) {
 	}
 }
 
-func TestAWorkerSeesNothingOfTheProgram(t *testing.T) {
+func TestWorkerInheritsNoEnvironment(t *testing.T) {
 	t.Setenv("WHEELWRIGHT_TEST_SECRET", "x")
 	for _, name := range echo(t, newPool(t, Options{}), "key", 1).Environment {
 		if !strings.HasPrefix(name, roleVariable) && name != "GOTRACEBACK" {
@@ -134,8 +134,8 @@ func TestAWorkerSeesNothingOfTheProgram(t *testing.T) {
 	}
 }
 
-// Calls that never end must not be in the way of others, however many there are, nor keep whoever makes them.
-func TestOthersGoOnBesideCallsThatNeverEnd(t *testing.T) {
+// Any number of endless calls must not block other calls, and the excess ones must fail fast.
+func TestSlowCallsDoNotBlockOthers(t *testing.T) {
 	pool := newPool(t, Options{Size: 2, Slow: 2, SlowAfter: 300 * time.Millisecond, Deadline: time.Hour})
 	const endless = 8
 	busy, cancelled := atomic.Int32{}, atomic.Int32{}
@@ -145,7 +145,7 @@ func TestOthersGoOnBesideCallsThatNeverEnd(t *testing.T) {
 	defer cancel()
 	for i := range endless {
 		group.Go(func() {
-			switch _, err := pool.Call(ctx, fmt.Sprintf("endless-%d", i), asked{Kind: "spin"}); {
+			switch _, err := pool.Call(ctx, fmt.Sprintf("endless-%d", i), testRequest{Kind: "spin"}); {
 			case errors.Is(err, ErrBusy):
 				busy.Add(1)
 			case errors.Is(err, context.Canceled):
@@ -155,40 +155,40 @@ func TestOthersGoOnBesideCallsThatNeverEnd(t *testing.T) {
 			}
 		})
 	}
-	testkit.UntilTrue(t, patience, "the endless calls to be known", func() bool { return busy.Load() == endless-2 })
-	testkit.UntilTrue(t, patience, "the places to be free", func() bool { return len(pool.places) == 0 })
+	testkit.UntilTrue(t, waitTimeout, "the excess calls to fail", func() bool { return busy.Load() == endless-2 })
+	testkit.UntilTrue(t, waitTimeout, "the slots to be free", func() bool { return len(pool.slots) == 0 })
 	for i := range 100 {
 		echo(t, pool, "quick", i)
 	}
 	cancel()
 	group.Wait()
 	if cancelled.Load() != 2 {
-		t.Errorf("%d calls went on among the slow ones, want 2", cancelled.Load())
+		t.Errorf("%d calls continued in slow slots, want 2", cancelled.Load())
 	}
 }
 
-func TestACallThatNeverEndsIsEnded(t *testing.T) {
+func TestDeadline(t *testing.T) {
 	pool := newPool(t, Options{Size: 1, Deadline: 100 * time.Millisecond})
-	_, err := pool.Call(t.Context(), "key", asked{Kind: "spin"})
+	_, err := pool.Call(t.Context(), "key", testRequest{Kind: "spin"})
 	exceeded := (*Exceeded)(nil)
 	if !errors.As(err, &exceeded) || exceeded.Limit != LimitTime || exceeded.Error() != "did not finish within 100ms" {
-		t.Errorf("got %v, want that the time was exceeded", err)
+		t.Errorf("got %v, want a timeout", err)
 	}
 }
 
-func TestASuspectIsTrustedAgainOnceItIsQuick(t *testing.T) {
+func TestFastCallClearsSlowKey(t *testing.T) {
 	pool := newPool(t, Options{Size: 1, Slow: 1, SlowAfter: 200 * time.Millisecond, Deadline: 400 * time.Millisecond})
-	if _, err := pool.Call(t.Context(), "key", asked{Kind: "spin"}); err == nil {
+	if _, err := pool.Call(t.Context(), "key", testRequest{Kind: "spin"}); err == nil {
 		t.Fatal("an endless call ended")
 	}
-	if pool.suspects.Len() != 1 {
-		t.Fatal("it is not remembered")
+	if pool.slowKeys.Len() != 1 {
+		t.Fatal("the key is not marked as slow")
 	}
 	// On a busy machine a quick call may look slow, but not every one.
-	testkit.UntilTrue(t, patience, "trust", func() bool { echo(t, pool, "key", 1); return pool.suspects.Len() == 0 })
+	testkit.UntilTrue(t, waitTimeout, "the slow key to be cleared", func() bool { echo(t, pool, "key", 1); return pool.slowKeys.Len() == 0 })
 }
 
-func TestWhatAWorkerTakesIsBounded(t *testing.T) {
+func TestWorkerLimits(t *testing.T) {
 	for kind, want := range map[string]struct {
 		limit Limit
 		text  string
@@ -203,20 +203,20 @@ func TestWhatAWorkerTakesIsBounded(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			pool := newPool(t, Options{Size: 1, Memory: 256 << 20, Deadline: time.Minute})
 			before := echo(t, pool, "key", 1)
-			_, err := pool.Call(t.Context(), "key", asked{Kind: kind})
+			_, err := pool.Call(t.Context(), "key", testRequest{Kind: kind})
 			exceeded := (*Exceeded)(nil)
 			if !errors.As(err, &exceeded) || exceeded.Limit != want.limit || exceeded.Error() != want.text {
 				t.Errorf("got %v, want %v: %s", err, want.limit, want.text)
 			}
 			if alive(before.PID) {
-				t.Errorf("process %d is still there", before.PID)
+				t.Errorf("process %d is still running", before.PID)
 			}
 			echo(t, pool, "key", 2)
 		})
 	}
 }
 
-func TestAWorkerIsReplacedAfterItsShare(t *testing.T) {
+func TestMaxCalls(t *testing.T) {
 	pool := newPool(t, Options{Size: 1, MaxCalls: 3})
 	pids := map[int]int{}
 	for i := range 9 {
@@ -227,71 +227,71 @@ func TestAWorkerIsReplacedAfterItsShare(t *testing.T) {
 			t.Errorf("process %d answered %d calls, want 3", pid, calls)
 		}
 		if alive(pid) {
-			t.Errorf("process %d is still there", pid)
+			t.Errorf("process %d is still running", pid)
 		}
 	}
 }
 
-func TestAWorkerThatNobodyNeedsEnds(t *testing.T) {
+func TestIdleWorkerExpires(t *testing.T) {
 	pool := newPool(t, Options{Size: 1, IdleAfter: time.Millisecond})
 	pid := echo(t, pool, "key", 1).PID
-	testkit.UntilTrue(t, patience, "the idle worker to end", func() bool { return !alive(pid) })
+	testkit.UntilTrue(t, waitTimeout, "the idle worker to exit", func() bool { return !alive(pid) })
 	echo(t, pool, "key", 2)
 }
 
-// Where memory is short, the kernel ends workers first, and most of them are idle.
-func TestAWorkerThatEndedWhileIdleIsNobodysFault(t *testing.T) {
+// Under memory pressure the kernel kills workers first, and most are idle.
+func TestRetryAfterIdleWorkerDies(t *testing.T) {
 	pool := newPool(t, Options{Size: 1})
 	pid := echo(t, pool, "key", 1).PID
 	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
 		t.Fatal(err)
 	}
-	if err := pool.idle[0].decoder.Decode(&envelope[answered]{}); !errors.Is(err, io.EOF) { // its output closes as it ends
+	if err := pool.idle[0].decoder.Decode(&envelope[testResponse]{}); !errors.Is(err, io.EOF) { // its stdout closes on exit
 		t.Fatal(err)
 	}
 	echo(t, pool, "innocent", 2)
-	if pool.suspects.Len() != 0 {
-		t.Error("the caller is a suspect")
+	if pool.slowKeys.Len() != 0 {
+		t.Error("the caller is marked as slow")
 	}
 }
 
-func TestACallerThatGivesUpLeavesNoWorkerBehind(t *testing.T) {
+func TestCancelKillsWorker(t *testing.T) {
 	pool := newPool(t, Options{Size: 1})
 	pid := echo(t, pool, "key", 1).PID
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := pool.Call(ctx, "key", asked{Kind: "spin"}); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := pool.Call(ctx, "key", testRequest{Kind: "spin"}); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want the context's error", err)
 	}
 	if alive(pid) {
-		t.Errorf("process %d is still there", pid)
+		t.Errorf("process %d is still running", pid)
 	}
 }
 
-func TestAClosedPoolHasNoWorkersAndTakesNoCalls(t *testing.T) {
+func TestClose(t *testing.T) {
 	pool := newPool(t, Options{Size: 1})
 	pid := echo(t, pool, "key", 1).PID
 	pool.Close()
 	pool.Close()
 	if alive(pid) {
-		t.Errorf("process %d is still there", pid)
+		t.Errorf("process %d is still running", pid)
 	}
-	if _, err := pool.Call(t.Context(), "key", asked{}); !errors.Is(err, ErrClosed) {
+	if _, err := pool.Call(t.Context(), "key", testRequest{}); !errors.Is(err, ErrClosed) {
 		t.Errorf("got %v, want %v", err, ErrClosed)
 	}
 }
 
-// A program that is killed cannot end its workers. They notice, also in the middle of a call.
-func TestAWorkerEndsWithTheProgram(t *testing.T) {
-	worker, err := start[asked, answered](Options{Kind: testKind}.withDefaults())
+// A killed parent cannot stop its workers, so they must exit on their own, even during a call.
+func TestWorkerExitsWithParent(t *testing.T) {
+	worker, err := start[testRequest, testResponse](Options{Kind: testKind}.withDefaults())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer worker.kill()
-	if got := worker.exchange(asked{Number: 1}); got.err != nil {
+	if got := worker.exchange(testRequest{Number: 1}); got.err != nil {
 		t.Fatal(got.err)
 	}
-	if err := worker.encoder.Encode(&asked{Kind: "spin"}); err != nil {
+	if err := worker.encoder.Encode(&testRequest{Kind: "spin"}); err != nil {
 		t.Fatal(err)
 	}
 	if err := worker.stdin.Close(); err != nil {
