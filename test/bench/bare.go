@@ -14,8 +14,8 @@ import (
 )
 
 // onBareHub takes a measurement on a control plane that has the CRDs of a hub, and none of its controllers.
-func onBareHub(take func(context.Context, *rest.Config) ([]record, error)) func(context.Context) ([]record, error) {
-	return func(ctx context.Context) (found []record, err error) {
+func onBareHub(measure func(context.Context, *rest.Config) ([]record, error)) func(context.Context) ([]record, error) {
+	return func(ctx context.Context) (results []record, err error) {
 		assets, err := build.ControlPlane(ctx, os.Stderr)
 		if err != nil {
 			return nil, err
@@ -37,6 +37,6 @@ func onBareHub(take func(context.Context, *rest.Config) ([]record, error)) func(
 		if _, err := envtest.InstallCRDs(plane.RESTConfig(), crds); err != nil {
 			return nil, err
 		}
-		return take(ctx, plane.RESTConfig())
+		return measure(ctx, plane.RESTConfig())
 	}
 }

@@ -29,18 +29,18 @@ type bench struct {
 	spoke       string
 	hubClient   client.WithWatch
 	spokeClient client.WithWatch
-	// user is the name that the hub knows this program by.
+	// user is this program's user name on the hub.
 	user string
 }
 
-// quick is config without a limit of its own: what is measured is how fast the cluster is.
-func quick(config *rest.Config) *rest.Config {
+// unthrottled returns config without a client-side rate limit, so that only the cluster is measured.
+func unthrottled(config *rest.Config) *rest.Config {
 	config = rest.CopyConfig(config)
 	config.QPS = -1
 	return config
 }
 
-// newApplication is an Application of n web services on the cluster.
+// newApplication returns an Application with n web services on the spoke.
 func (b *bench) newApplication(name string, n int) *corev1alpha1.Application {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	app.Spec.Placement.Clusters = []string{b.spoke}
@@ -56,9 +56,9 @@ func properties(n int) *runtime.RawExtension {
 	return &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"image":"registry.example/web:1","config":{"n":"%d"}}`, n)}
 }
 
-// awaitReady watches the Application until the hub reads all of its current generation healthy.
-func (b *bench) awaitReady(ctx context.Context, app *corev1alpha1.Application, limit time.Duration) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+// awaitReady waits until the Application is Ready at its current generation.
+func (b *bench) awaitReady(ctx context.Context, app *corev1alpha1.Application, timeout time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	wanted := app.Generation
 	events, err := b.hubClient.Watch(ctx, &corev1alpha1.ApplicationList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": app.Name})
@@ -67,9 +67,9 @@ func (b *bench) awaitReady(ctx context.Context, app *corev1alpha1.Application, l
 	}
 	defer events.Stop()
 	for event := range events.ResultChan() {
-		if now, ok := event.Object.(*corev1alpha1.Application); ok {
-			now.DeepCopyInto(app)
-			if event.Type != watch.Deleted && now.Generation >= wanted && ready(now) { // a watch can begin with an older state
+		if current, ok := event.Object.(*corev1alpha1.Application); ok {
+			current.DeepCopyInto(app)
+			if event.Type != watch.Deleted && current.Generation >= wanted && ready(current) { // a watch can begin with an older state
 				return nil
 			}
 		}
@@ -98,5 +98,5 @@ func (b *bench) remove(ctx context.Context, app *corev1alpha1.Application) error
 			return nil
 		}
 	}
-	return fmt.Errorf("watching the end of Application %s: %w", app.Name, ctx.Err())
+	return fmt.Errorf("waiting for the deletion of Application %s: %w", app.Name, ctx.Err())
 }

@@ -26,18 +26,18 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// orderStages are the clusters of each stage of a ChangeOrder. In each, half of them get the change at a time. That is the shape in which KubeFleet has
-// published figures of its own.
+// orderStages lists the number of clusters in each stage. Each stage updates half of them at a time, as in KubeFleet's
+// published benchmark.
 var orderStages = []struct {
 	name     string
 	clusters int
 }{{"dev", rounds(20, 4)}, {"staging", rounds(30, 4)}, {"prod", rounds(50, 4)}}
 
 var (
-	// oneOrder is how often a single order is measured, and manyOrders how many are under way at once.
-	oneOrder   = rounds(5, 1)
-	manyOrders = hubSize(100, 2)
-	// manySpaces is how many Spaces there are when the hub is restarted.
+	// singleOrderRounds is the number of single-order runs, and manyOrders the number of concurrent orders.
+	singleOrderRounds = rounds(5, 1)
+	manyOrders        = hubSize(100, 2)
+	// manySpaces is the number of Spaces during the hub restart.
 	manySpaces = hubSize(1000, 10)
 )
 
@@ -56,7 +56,7 @@ spec:
 type orders struct {
 	*largeHub
 	changes.Hub
-	// components that there are, and the newest revision of the first one.
+	// components counts the created components, and revision is the latest revision of the first.
 	components, revision int
 }
 
@@ -66,7 +66,7 @@ func newOrders(hub *largeHub) *orders {
 
 func component(n int) string { return fmt.Sprintf("c%03d", n) }
 
-// files of a package: one ConfigMap, and the workflow where it is the one for that.
+// files returns a package with one ConfigMap. The package "workflow" also has the ChangeWorkflow.
 func (o *orders) files(name string) content.Files {
 	files := content.Files{
 		"Kptfile":       "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: " + name + "}\n",
@@ -78,7 +78,7 @@ func (o *orders) files(name string) content.Files {
 	return files
 }
 
-// prepareComponents makes components, each with a variant for each stage, and waits until everything is delivered.
+// prepareComponents creates components with a variant per stage, and waits for their delivery.
 func (o *orders) prepareComponents(ctx context.Context, from, to int) error {
 	if from == to {
 		return nil
@@ -112,18 +112,18 @@ func (o *orders) prepareComponents(ctx context.Context, from, to int) error {
 	if err != nil {
 		return err
 	}
-	return awaitRest(ctx, o.manager)
+	return awaitIdle(ctx, o.manager)
 }
 
-// clear deletes the Applications of earlier measurements, which would count in these.
+// clear deletes the Applications of earlier measurements, which would skew the results.
 func (o *orders) clear(ctx context.Context) error {
 	if err := o.Client.DeleteAllOf(ctx, &corev1alpha1.Application{}, client.InNamespace(namespace)); err != nil {
 		return err
 	}
-	return awaitRest(ctx, o.manager)
+	return awaitIdle(ctx, o.manager)
 }
 
-// forEach does something for each number below a count, some at a time.
+// forEach calls do for each index below count, with limited concurrency.
 func forEach(ctx context.Context, count int, do func(context.Context, int) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(concurrency)
@@ -156,11 +156,11 @@ func (o *orders) publish(ctx context.Context, name string, first packagev1alpha1
 	return err
 }
 
-func (o *orders) addVariant(ctx context.Context, of, stage string, names []string) error {
-	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: of + "-" + stage, Labels: map[string]string{"Stage": stage}}}
+func (o *orders) addVariant(ctx context.Context, base, stage string, names []string) error {
+	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: base + "-" + stage, Labels: map[string]string{"Stage": stage}}}
 	half := intstr.FromString("50%")
 	space.Spec = changev1alpha1.SpaceSpec{
-		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: space.Name}, Upstream: of,
+		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: space.Name}, Upstream: base,
 		Target: &corev1alpha1.ApplicationPlacement{Clusters: names, RolloutStrategy: &clusterv1alpha1.RolloutStrategy{
 			Type: clusterv1alpha1.Progressive, Progressive: &clusterv1alpha1.RolloutProgressive{MaxConcurrency: half},
 		}},
@@ -177,30 +177,30 @@ func (o *orders) change(ctx context.Context, name string) error {
 	return o.publish(ctx, name, task)
 }
 
-// order brings the newest revision of a component everywhere, and returns how long that takes.
+// order promotes the latest revision of a component through all stages, and returns the duration.
 func (o *orders) order(ctx context.Context, name string) (time.Duration, error) {
-	began := time.Now()
-	made, err := o.Create(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("%s-r%d", name, o.revision)}, Spec: changev1alpha1.ChangeOrderSpec{
+	start := time.Now()
+	created, err := o.Create(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("%s-r%d", name, o.revision)}, Spec: changev1alpha1.ChangeOrderSpec{
 		Space: name, Workflow: changev1alpha1.WorkflowReference{Space: "workflow"}, Author: "admin", PromoteTo: "prod", PromotedBy: "admin",
 	}})
 	if err != nil {
 		return 0, err
 	}
-	last, err := o.Await(ctx, made, func(now *changev1alpha1.ChangeOrder) bool { return now.Status.Phase.HasEnded() })
+	last, err := o.Await(ctx, created, func(current *changev1alpha1.ChangeOrder) bool { return current.Status.Phase.HasEnded() })
 	if err == nil && !changes.IsComplete(last) {
 		err = fmt.Errorf("ChangeOrder %s ended as %s: %s", last.Name, last.Status.Phase, changes.Message(last))
 	}
-	return time.Since(began), err
+	return time.Since(start), err
 }
 
-// one measures one order at a time. The floor writes the same works in the same waves by hand.
-func (o *orders) one(ctx context.Context) ([]record, error) {
+// measureSingle measures one order at a time. The floor writes the same works in the same waves directly.
+func (o *orders) measureSingle(ctx context.Context) ([]record, error) {
 	if err := o.prepareComponents(ctx, 0, 1); err != nil {
 		return nil, err
 	}
 	var took, floor []time.Duration
 	name := component(0)
-	for range oneOrder {
+	for range singleOrderRounds {
 		before, selector, err := o.wavesOf(ctx, name)
 		if err != nil {
 			return nil, err
@@ -209,26 +209,26 @@ func (o *orders) one(ctx context.Context) ([]record, error) {
 		if err := o.change(ctx, name); err != nil {
 			return nil, err
 		}
-		one, err := o.order(ctx, name)
+		elapsed, err := o.order(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		took = append(took, one)
+		took = append(took, elapsed)
 		after, _, err := o.wavesOf(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		byHand, err := o.timeWaves(ctx, selector, before, after)
+		direct, err := o.timeWaves(ctx, selector, before, after)
 		if err != nil {
 			return nil, err
 		}
-		floor = append(floor, byHand...)
+		floor = append(floor, direct...)
 	}
 	return []record{measured("changeorder-100-clusters", percentile(took, 90), "ms").
 		withFloor(percentile(floor, 90), "writing the same works in the same waves").atMostTimes(1.4)}, nil
 }
 
-// wavesOf are the works of a component in the order in which its clusters get a change.
+// wavesOf returns the works of a component, grouped in rollout order.
 func (o *orders) wavesOf(ctx context.Context, name string) (waves [][]unstructured.Unstructured, selector client.ListOption, err error) {
 	var owners []string
 	for _, stage := range orderStages {
@@ -245,15 +245,16 @@ func (o *orders) wavesOf(ctx context.Context, name string) (waves [][]unstructur
 		half := (len(works) + 1) / 2
 		waves = append(waves, works[:half], works[half:])
 	}
-	ours, err := labels.NewRequirement(dispatch.OwnerUIDLabel, selection.In, owners)
+	requirement, err := labels.NewRequirement(dispatch.OwnerUIDLabel, selection.In, owners)
 	if err != nil {
 		return nil, nil, err
 	}
-	return waves, client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*ours)}, nil
+	return waves, client.MatchingLabelsSelector{Selector: labels.NewSelector().Add(*requirement)}, nil
 }
 
-// many measures orders that are all under way at once. The floor writes the same works in the same waves, each wave for all orders.
-func (o *orders) many(ctx context.Context) ([]record, error) {
+// measureConcurrent measures concurrent orders. The floor writes the same works in the same waves, each wave for all
+// orders.
+func (o *orders) measureConcurrent(ctx context.Context) ([]record, error) {
 	if err := o.prepareComponents(ctx, o.components, manyOrders); err != nil {
 		return nil, err
 	}
@@ -263,14 +264,14 @@ func (o *orders) many(ctx context.Context) ([]record, error) {
 	}); err != nil {
 		return nil, err
 	}
-	if err := awaitRest(ctx, o.manager); err != nil {
+	if err := awaitIdle(ctx, o.manager); err != nil {
 		return nil, err
 	}
 	before, err := o.allWaves(ctx)
 	if err != nil {
 		return nil, err
 	}
-	took, found, err := o.atOnce(ctx)
+	took, results, err := o.orderAll(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -279,11 +280,11 @@ func (o *orders) many(ctx context.Context) ([]record, error) {
 		return nil, err
 	}
 	floor, err := o.timeWaves(ctx, client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}, before, after)
-	return append(found, measured("changeorders-100-at-once", percentile(took, 90)/1000, "s").
+	return append(results, measured("changeorders-100-at-once", percentile(took, 90)/1000, "s").
 		withFloor(percentile(floor, 50)/1000, "writing the same works in the same waves").atMostTimes(1.5)), err
 }
 
-// allWaves are those of wavesOf for all components together.
+// allWaves merges the waves of all components.
 func (o *orders) allWaves(ctx context.Context) ([][]unstructured.Unstructured, error) {
 	all := make([][]unstructured.Unstructured, 2*len(orderStages))
 	for n := range manyOrders {
@@ -298,14 +299,14 @@ func (o *orders) allWaves(ctx context.Context) ([][]unstructured.Unstructured, e
 	return all, nil
 }
 
-// atOnce brings the newest revision of all components everywhere, and measures what that takes.
-func (o *orders) atOnce(ctx context.Context) (took []time.Duration, found []record, err error) {
+// orderAll promotes all components concurrently, and measures the cost.
+func (o *orders) orderAll(ctx context.Context) (took []time.Duration, results []record, err error) {
 	config, pid := o.fleet.Hub().Config, o.manager.Pods()[0].Pid
-	used, err := processorTime(pid)
+	cpuBefore, err := processorTime(pid)
 	if err != nil {
 		return nil, nil, err
 	}
-	asked, err := served(ctx, config, isRequest)
+	before, err := served(ctx, config, isRequest)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -320,20 +321,20 @@ func (o *orders) atOnce(ctx context.Context) (took []time.Duration, found []reco
 	if err := group.Wait(); err != nil {
 		return nil, nil, err
 	}
-	answered, err := served(ctx, config, isRequest)
+	after, err := served(ctx, config, isRequest)
 	if err != nil {
 		return nil, nil, err
 	}
-	now, err := processorTime(pid)
+	cpuAfter, err := processorTime(pid)
 	if err != nil {
 		return nil, nil, err
 	}
 	resident, err := residentOf(pid)
-	made := answered.since(asked)
+	delta := after.since(before)
 	return took, []record{
-		measured("changeorders-100-processor", now-used, "s"),
-		measured("changeorders-100-requests", made.sum(), "requests").
-			withFloor(float64((1+simulated.StatusWrites)*manyOrders*100), "one write and its status updates for each cluster and order").withNote(made.String()),
+		measured("changeorders-100-processor", cpuAfter-cpuBefore, "s"),
+		measured("changeorders-100-requests", delta.sum(), "requests").
+			withFloor(float64((1+simulated.StatusWrites)*manyOrders*100), "one write and its status updates for each cluster and order").withNote(delta.String()),
 		measured("changeorders-100-memory", resident, "MiB").withBaseline(o.idle, "the hub without clusters").atMost(500),
 	}, err
 }
@@ -346,7 +347,7 @@ func (o *orders) restartWithSpaces(ctx context.Context) ([]record, error) {
 	}); err != nil {
 		return nil, err
 	}
-	if err := awaitRest(ctx, o.manager); err != nil {
+	if err := awaitIdle(ctx, o.manager); err != nil {
 		return nil, err
 	}
 	restart, err := o.restart(ctx)

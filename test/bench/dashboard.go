@@ -29,22 +29,22 @@ import (
 )
 
 var (
-	// shown Applications, on a tenth of the clusters each.
-	shown = rounds(100, 2)
-	looks = rounds(20, 2)
+	// dashboardApps is the number of Applications. Each is on a tenth of the clusters.
+	dashboardApps = rounds(100, 2)
+	pageLoads     = rounds(20, 2)
 )
 
-// dashboard measures the page of the whole fleet, as a browser gets it, and when it is painted where Chromium is installed.
+// dashboard measures the load time of the fleet page and, if Chromium is installed, its first paint.
 func (h *largeHub) dashboard(ctx context.Context) ([]record, error) {
 	names := simulated.Names(clusters)
-	err := forEach(ctx, shown, func(ctx context.Context, n int) error {
+	err := forEach(ctx, dashboardApps, func(ctx context.Context, n int) error {
 		app := h.newApplication(fmt.Sprintf("shown-%03d", n), 1)
-		first := n * (clusters - clusters/10) / shown
+		first := n * (clusters - clusters/10) / dashboardApps
 		app.Spec.Placement.Clusters = names[first : first+max(clusters/10, 1)]
 		if err := h.hubClient.Create(ctx, app); err != nil {
 			return err
 		}
-		return h.awaitReady(ctx, app, manyTimeout)
+		return h.awaitReady(ctx, app, bulkTimeout)
 	})
 	if err != nil {
 		return nil, err
@@ -53,9 +53,9 @@ func (h *largeHub) dashboard(ctx context.Context) ([]record, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = d.process.Kill() }() // the fleet ends now
+	defer func() { _ = d.process.Kill() }() // the fleet is about to stop
 	var pages, assets, changes []time.Duration
-	for range looks {
+	for range pageLoads {
 		page, _, err := d.get(ctx, "/")
 		if err != nil {
 			return nil, err
@@ -66,7 +66,7 @@ func (h *largeHub) dashboard(ctx context.Context) ([]record, error) {
 		}
 		pages, assets = append(pages, page), append(assets, asset)
 	}
-	for n := range looks {
+	for n := range pageLoads {
 		took, err := h.timeChange(ctx, d, n%2 == 1)
 		if err != nil {
 			return nil, err
@@ -77,20 +77,20 @@ func (h *largeHub) dashboard(ctx context.Context) ([]record, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := []record{
+	results := []record{
 		measured("dashboard-page", percentile(pages, 90), "ms").withFloor(percentile(assets, 90), "a small static file").atMost(1000),
 		measured("dashboard-change", percentile(changes, 90), "ms").atMost(300),
 		measured("dashboard-memory", resident, "MiB").atMost(200),
 	}
 	if _, missing := exec.LookPath("chromium"); missing != nil {
-		return found, nil
+		return results, nil
 	}
 	paint, err := d.timePaint(ctx)
-	return append(found, paint), err
+	return append(results, paint), err
 }
 
-// opened is a dashboard with a browser's cookie.
-type opened struct {
+// dashboardSession is a running dashboard and an authenticated client.
+type dashboardSession struct {
 	process *process.Process
 	client  *http.Client
 	address string
@@ -100,7 +100,7 @@ type opened struct {
 
 var link = regexp.MustCompile(`http://(\S+)/\?token=\S+`)
 
-func (h *largeHub) startDashboard(ctx context.Context) (*opened, error) {
+func (h *largeHub) startDashboard(ctx context.Context) (*dashboardSession, error) {
 	kubeconfig := h.fleet.Hub().Kubeconfig
 	log := filepath.Join(filepath.Dir(kubeconfig), "dashboard.log")
 	started, err := process.Start(ctx, process.Spec{
@@ -109,11 +109,11 @@ func (h *largeHub) startDashboard(ctx context.Context) (*opened, error) {
 	if err != nil {
 		return nil, err
 	}
-	var found [][]byte
+	var match [][]byte
 	err = wait.PollUntilContextCancel(ctx, 100*time.Millisecond, true, func(context.Context) (bool, error) {
 		text, err := os.ReadFile(log)
-		found = link.FindSubmatch(text)
-		return found != nil, err
+		match = link.FindSubmatch(text)
+		return match != nil, err
 	})
 	if err != nil {
 		return nil, err
@@ -122,8 +122,8 @@ func (h *largeHub) startDashboard(ctx context.Context) (*opened, error) {
 	if err != nil {
 		return nil, err
 	}
-	d := &opened{process: started, client: &http.Client{Jar: jar}, address: "http://" + string(found[1]), link: string(found[0])}
-	token, err := url.Parse(string(found[0]))
+	d := &dashboardSession{process: started, client: &http.Client{Jar: jar}, address: "http://" + string(match[1]), link: string(match[0])}
+	token, err := url.Parse(string(match[0]))
 	if err != nil {
 		return nil, err
 	}
@@ -131,32 +131,33 @@ func (h *largeHub) startDashboard(ctx context.Context) (*opened, error) {
 	return d, err
 }
 
-func (d *opened) get(ctx context.Context, path string) (time.Duration, string, error) {
-	began := time.Now()
+func (d *dashboardSession) get(ctx context.Context, path string) (time.Duration, string, error) {
+	start := time.Now()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, d.address+path, nil)
 	if err != nil {
 		return 0, "", err
 	}
-	answer, err := d.client.Do(request)
+	response, err := d.client.Do(request)
 	if err != nil {
 		return 0, "", err
 	}
-	text, err := io.ReadAll(answer.Body)
-	if err == nil && answer.StatusCode != http.StatusOK {
-		err = fmt.Errorf("the dashboard answers %s: %s", answer.Status, text)
+	text, err := io.ReadAll(response.Body)
+	if err == nil && response.StatusCode != http.StatusOK {
+		err = fmt.Errorf("the dashboard returned %s: %s", response.Status, text)
 	}
-	return time.Since(began), string(text), errors.Join(err, answer.Body.Close())
+	return time.Since(start), string(text), errors.Join(err, response.Body.Close())
 }
 
-// timeChange lets one component on one cluster change, and measures from when the hub says so until a page that follows the events shows it.
-func (h *largeHub) timeChange(ctx context.Context, d *opened, healthy bool) (time.Duration, error) {
+// timeChange flips the health of one component on one cluster, and measures the time from the hub's status update until
+// a live page shows it.
+func (h *largeHub) timeChange(ctx context.Context, d *dashboardSession, healthy bool) (time.Duration, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	cluster := simulated.Names(1)[0]
 	square := regexp.MustCompile(`<a class="(\w+)" href="/clusters/` + cluster + `"`)
-	shows := make(chan error, 1)
+	displayed := make(chan error, 1)
 	go func() {
-		shows <- d.follow(ctx, func(page string) bool { return (square.FindStringSubmatch(page)[1] == "healthy") == healthy })
+		displayed <- d.follow(ctx, func(page string) bool { return (square.FindStringSubmatch(page)[1] == "healthy") == healthy })
 	}()
 	events, err := h.hubClient.Watch(ctx, &corev1alpha1.ApplicationList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": "shown-000"})
 	if err != nil {
@@ -173,16 +174,16 @@ func (h *largeHub) timeChange(ctx context.Context, d *opened, healthy bool) (tim
 	}
 	for event := range events.ResultChan() {
 		if app, ok := event.Object.(*corev1alpha1.Application); ok && meta.IsStatusConditionTrue(app.Status.Conditions, condition.Ready) == healthy {
-			known := time.Now()
-			err := <-shows
-			return max(time.Since(known), 0), err
+			updatedAt := time.Now()
+			err := <-displayed
+			return max(time.Since(updatedAt), 0), err
 		}
 	}
 	return 0, errors.New("the hub does not notice the change")
 }
 
-// follow does what the script of the page does, until a page is as it should be.
-func (d *opened) follow(ctx context.Context, isDone func(page string) bool) error {
+// follow reloads the page on each event, like the page's script, until isDone accepts it.
+func (d *dashboardSession) follow(ctx context.Context, isDone func(page string) bool) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, d.address+"/events", nil)
 	if err != nil {
 		return err
@@ -191,7 +192,7 @@ func (d *opened) follow(ctx context.Context, isDone func(page string) bool) erro
 	if err != nil {
 		return err
 	}
-	defer func() { _ = stream.Body.Close() }() // it is read no more
+	defer func() { _ = stream.Body.Close() }()
 	for lines := bufio.NewScanner(stream.Body); lines.Scan(); {
 		if !strings.HasPrefix(lines.Text(), "data:") {
 			continue

@@ -24,13 +24,13 @@ import (
 const distinctDiffs = 5
 
 // diff measures the diff of an Application on all clusters. The floor lists its works and renders once for each distinct result. Both use
-// the client of wheel, and start their worker processes anew in each round, as a command does.
+// the client of wheel, and start new worker processes in each round, as a command does.
 func (h *largeHub) diff(ctx context.Context) ([]record, error) {
 	app := varied(0)
 	if err := h.hubClient.Create(ctx, app); err != nil {
 		return nil, err
 	}
-	if err := h.awaitReady(ctx, app, manyTimeout); err != nil {
+	if err := h.awaitReady(ctx, app, bulkTimeout); err != nil {
 		return nil, err
 	}
 	hubClient, err := live.Connect(h.fleet.Hub().Config)
@@ -39,23 +39,23 @@ func (h *largeHub) diff(ctx context.Context) ([]record, error) {
 	}
 	var took, floor []time.Duration
 	for range rounds(9, 3) {
-		began := time.Now()
+		start := time.Now()
 		if err := diffOnce(ctx, hubClient, varied(1)); err != nil {
 			return nil, err
 		}
-		took, began = append(took, time.Since(began)), time.Now()
+		took, start = append(took, time.Since(start)), time.Now()
 		if err := listAndRender(ctx, hubClient, app); err != nil {
 			return nil, err
 		}
-		floor = append(floor, time.Since(began))
+		floor = append(floor, time.Since(start))
 	}
 	return []record{measured("diff-1000", percentile(took, 50), "ms").
 		withFloor(percentile(floor, 50), "listing the works, and rendering five times").atMostTimes(2)}, h.remove(ctx, app)
 }
 
-// varied is a version of an Application in which each fifth of the clusters has another value.
+// varied returns a version of an Application with a different value on each fifth of the clusters.
 func varied(version int) *corev1alpha1.Application {
-	app := everywhere("varied")
+	app := fleetApplication("varied")
 	app.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("Application"))
 	app.Spec.Overrides = make([]corev1alpha1.Override, distinctDiffs)
 	for i, name := range simulated.Names(clusters) {

@@ -16,8 +16,8 @@ var (
 	edits  = rounds(100, 3)
 )
 
-// editToHealthy measures the time from an edit of an Application, of a value that only reaches a ConfigMap, to the hub's
-// reading of Healthy at that revision. The floor is the same way on foot.
+// editToHealthy measures the time from an Application edit that only changes a ConfigMap until the hub reports that
+// revision healthy. The floor performs the same writes without controllers.
 func (b *bench) editToHealthy(ctx context.Context) ([]record, error) {
 	app := b.newApplication("edited", 1)
 	if err := b.hubClient.Create(ctx, app); err != nil {
@@ -37,10 +37,10 @@ func (b *bench) editToHealthy(ctx context.Context) ([]record, error) {
 	if err := b.remove(ctx, app); err != nil {
 		return nil, err
 	}
-	const floorIs = "the same writes and watches without controllers"
+	const description = "the same writes and watches without controllers"
 	return []record{
-		measured("edit-to-healthy", percentile(took, 50), "ms").withFloor(percentile(floor, 50), floorIs).atMostTimes(2.5),
-		measured("edit-to-healthy-p99", percentile(took, 99), "ms").withFloor(percentile(floor, 99), floorIs),
+		measured("edit-to-healthy", percentile(took, 50), "ms").withFloor(percentile(floor, 50), description).atMostTimes(2.5),
+		measured("edit-to-healthy-p99", percentile(took, 99), "ms").withFloor(percentile(floor, 99), description),
 	}, nil
 }
 
@@ -54,7 +54,7 @@ func (b *bench) edits(ctx context.Context, app *corev1alpha1.Application) ([]tim
 	for n := 1; n <= warmUp+edits; n++ {
 		before := app.DeepCopy()
 		app.Spec.Components[0].Properties = properties(n)
-		began := time.Now()
+		start := time.Now()
 		if err := b.hubClient.Patch(ctx, app, client.MergeFrom(before)); err != nil {
 			return nil, err
 		}
@@ -62,7 +62,7 @@ func (b *bench) edits(ctx context.Context, app *corev1alpha1.Application) ([]tim
 			return nil, err
 		}
 		if n > warmUp {
-			took = append(took, time.Since(began))
+			took = append(took, time.Since(start))
 		}
 	}
 	return took, nil

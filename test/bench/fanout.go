@@ -16,24 +16,24 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// fanOuts is how often an Application goes out, and its works by hand, in turns.
+// fanOuts is the number of rounds. Each runs the fan-out and then its floor.
 var fanOuts = rounds(3, 1)
 
-// hubConcurrency is how many clusters the hub's manager writes an Application to at a time.
+// hubConcurrency is the number of clusters that the hub manager writes to concurrently.
 const hubConcurrency = 16
 
-// everywhere is an Application of one web service on all clusters.
-func everywhere(name string) *corev1alpha1.Application {
+// fleetApplication returns an Application with one web service on all clusters.
+func fleetApplication(name string) *corev1alpha1.Application {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	app.Spec.Placement.ClusterSelector = &metav1.LabelSelector{}
 	app.Spec.Components = []corev1alpha1.ApplicationComponent{{Name: "web", Type: "webservice", Properties: properties(0)}}
 	return app
 }
 
-// fanOut measures the time from the creation of an Application until its works are there for all clusters. The floor creates the same
-// works again without the manager, as many at a time. The clusters have the namespace already.
+// fanOut measures the time from creating an Application until its works exist for all clusters. The floor recreates the
+// same works without the manager, at the same concurrency. The namespace already exists on the clusters.
 func (h *largeHub) fanOut(ctx context.Context) ([]record, error) {
-	took, floor, err := h.timeFanOuts(ctx, everywhere)
+	took, floor, err := h.timeFanOuts(ctx, fleetApplication)
 	if err != nil {
 		return nil, err
 	}
@@ -41,37 +41,37 @@ func (h *largeHub) fanOut(ctx context.Context) ([]record, error) {
 }
 
 // timeFanOuts returns the medians of the fan-out and of its floor, in milliseconds.
-func (h *largeHub) timeFanOuts(ctx context.Context, named func(string) *corev1alpha1.Application) (float64, float64, error) {
-	first := everywhere("first")
+func (h *largeHub) timeFanOuts(ctx context.Context, newApp func(string) *corev1alpha1.Application) (float64, float64, error) {
+	first := fleetApplication("first")
 	if err := client.IgnoreAlreadyExists(h.hubClient.Create(ctx, first)); err != nil {
 		return 0, 0, err
 	}
-	if err := h.awaitReady(ctx, first, manyTimeout); err != nil {
+	if err := h.awaitReady(ctx, first, bulkTimeout); err != nil {
 		return 0, 0, err
 	}
 	var took, floor []time.Duration
 	for n := range fanOuts {
-		app := named(fmt.Sprintf("out-%d", n))
-		one, works, err := h.timeFanOut(ctx, app)
+		app := newApp(fmt.Sprintf("out-%d", n))
+		elapsed, works, err := h.timeFanOut(ctx, app)
 		if err != nil {
 			return 0, 0, err
 		}
-		took = append(took, one)
-		if one, err = h.timeByHand(ctx, app, works); err != nil {
+		took = append(took, elapsed)
+		if elapsed, err = h.timeDirectCreate(ctx, app, works); err != nil {
 			return 0, 0, err
 		}
-		floor = append(floor, one)
+		floor = append(floor, elapsed)
 	}
 	return percentile(took, 50), percentile(floor, 50), nil
 }
 
-// timeFanOut gives back the works too, and removes the Application.
+// timeFanOut returns the duration of a fan-out and its works, and removes the Application.
 func (h *largeHub) timeFanOut(ctx context.Context, app *corev1alpha1.Application) (time.Duration, []unstructured.Unstructured, error) {
-	took, err := h.untilThere(ctx, app, func(ctx context.Context) error { return h.hubClient.Create(ctx, app) })
+	took, err := h.timeUntilCreated(ctx, app, func(ctx context.Context) error { return h.hubClient.Create(ctx, app) })
 	if err != nil {
 		return 0, nil, err
 	}
-	if err := h.awaitReady(ctx, app, manyTimeout); err != nil {
+	if err := h.awaitReady(ctx, app, bulkTimeout); err != nil {
 		return 0, nil, err
 	}
 	works, err := h.worksOf(ctx, app)
@@ -81,21 +81,21 @@ func (h *largeHub) timeFanOut(ctx context.Context, app *corev1alpha1.Application
 	return took, works, h.remove(ctx, app)
 }
 
-// timeByHand creates works as they were, while the manager is stopped, and removes them.
-func (h *largeHub) timeByHand(ctx context.Context, app *corev1alpha1.Application, works []unstructured.Unstructured) (time.Duration, error) {
+// timeDirectCreate recreates works while the manager is stopped, and then deletes them.
+func (h *largeHub) timeDirectCreate(ctx context.Context, app *corev1alpha1.Application, works []unstructured.Unstructured) (time.Duration, error) {
 	if err := h.manager.Pause(ctx); err != nil {
 		return 0, err
 	}
 	for i := range works {
 		works[i] = asCreated(works[i])
 	}
-	took, err := h.untilThere(ctx, app, func(ctx context.Context) error {
-		return inTurn(ctx, works, func(ctx context.Context, work *unstructured.Unstructured) error { return h.hubClient.Create(ctx, work) })
+	took, err := h.timeUntilCreated(ctx, app, func(ctx context.Context) error {
+		return forEachWork(ctx, works, func(ctx context.Context, work *unstructured.Unstructured) error { return h.hubClient.Create(ctx, work) })
 	})
 	if err != nil {
 		return 0, err
 	}
-	err = inTurn(ctx, works, func(ctx context.Context, work *unstructured.Unstructured) error { return h.hubClient.Delete(ctx, work) })
+	err = forEachWork(ctx, works, func(ctx context.Context, work *unstructured.Unstructured) error { return h.hubClient.Delete(ctx, work) })
 	if err != nil {
 		return 0, err
 	}
@@ -106,36 +106,37 @@ func (h *largeHub) timeByHand(ctx context.Context, app *corev1alpha1.Application
 	return took, h.warm(ctx)
 }
 
-// warm waits until the manager has done what a start brings, and has it check an Application: its worker processes start with that.
+// warm waits for the manager to finish starting, and delivers an Application to start its workers.
 func (h *largeHub) warm(ctx context.Context) error {
-	if err := awaitRest(ctx, h.manager); err != nil {
+	if err := awaitIdle(ctx, h.manager); err != nil {
 		return err
 	}
-	app := everywhere("warm")
+	app := fleetApplication("warm")
 	app.Spec.Placement = corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}
 	if err := h.hubClient.Create(ctx, app); err != nil {
 		return err
 	}
-	if err := h.awaitReady(ctx, app, manyTimeout); err != nil {
+	if err := h.awaitReady(ctx, app, bulkTimeout); err != nil {
 		return err
 	}
 	return h.remove(ctx, app)
 }
 
-// asCreated is a work without what the API server and the agents have added.
+// asCreated returns work without the fields that the API server and the agents added.
 func asCreated(work unstructured.Unstructured) unstructured.Unstructured {
-	made := unstructured.Unstructured{Object: map[string]any{"spec": work.Object["spec"]}}
-	made.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
-	made.SetNamespace(work.GetNamespace())
-	made.SetName(work.GetName())
-	made.SetLabels(work.GetLabels())
-	made.SetAnnotations(work.GetAnnotations())
-	return made
+	stripped := unstructured.Unstructured{Object: map[string]any{"spec": work.Object["spec"]}}
+	stripped.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
+	stripped.SetNamespace(work.GetNamespace())
+	stripped.SetName(work.GetName())
+	stripped.SetLabels(work.GetLabels())
+	stripped.SetAnnotations(work.GetAnnotations())
+	return stripped
 }
 
-// untilThere is the time from the beginning of create until a watch has shown the work of an Application for all clusters.
-func (h *largeHub) untilThere(ctx context.Context, app *corev1alpha1.Application, create func(context.Context) error) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, manyTimeout)
+// timeUntilCreated returns the time from calling create until a watch has seen the Application's work for every
+// cluster.
+func (h *largeHub) timeUntilCreated(ctx context.Context, app *corev1alpha1.Application, create func(context.Context) error) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, bulkTimeout)
 	defer cancel()
 	works := &metav1.PartialObjectMetadataList{}
 	works.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
@@ -145,23 +146,23 @@ func (h *largeHub) untilThere(ctx context.Context, app *corev1alpha1.Application
 		return 0, err
 	}
 	defer events.Stop()
-	began := time.Now()
+	start := time.Now()
 	created := make(chan error, 1)
 	go func() { created <- create(ctx) }()
-	there := 0
+	added := 0
 	for event := range events.ResultChan() {
 		if event.Type == watch.Added {
-			there++
+			added++
 		}
-		if there == clusters {
-			return time.Since(began), <-created
+		if added == clusters {
+			return time.Since(start), <-created
 		}
 	}
-	return 0, fmt.Errorf("%d works of %s are there for %d clusters: %w", there, app.Name, clusters, ctx.Err())
+	return 0, fmt.Errorf("%d works of %s exist for %d clusters: %w", added, app.Name, clusters, ctx.Err())
 }
 
-// inTurn does something with each work, as many at a time as the manager does.
-func inTurn(ctx context.Context, works []unstructured.Unstructured, do func(context.Context, *unstructured.Unstructured) error) error {
+// forEachWork calls do for each work, at the manager's concurrency.
+func forEachWork(ctx context.Context, works []unstructured.Unstructured, do func(context.Context, *unstructured.Unstructured) error) error {
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(hubConcurrency)
 	for i := range works {

@@ -8,10 +8,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// fanOutValues is fanOut for an Application that has another value on each cluster, so that each is validated, built and stored.
+// fanOutValues is like fanOut with a different value per cluster, so that each variant is validated, built and stored.
 func (h *largeHub) fanOutValues(ctx context.Context) ([]record, error) {
 	took, floor, err := h.timeFanOuts(ctx, func(name string) *corev1alpha1.Application {
-		app := everywhere("own-" + name)
+		app := fleetApplication("own-" + name)
 		app.Spec.Components[0].Properties = &runtime.RawExtension{
 			Raw: []byte(`{"image":"registry.example/web:1","config":{"host":{"fromCluster":{"template":"shop.${name}.example.com"}}}}`),
 		}

@@ -21,34 +21,35 @@ var (
 	flaps            = rounds(7, 1)
 )
 
-// flap measures what a cluster that goes and comes back costs the manager while many Applications are on it, in processor time and in lists.
+// flap measures the manager's CPU time and list requests when a cluster with many Applications disconnects and
+// reconnects.
 func (h *largeHub) flap(ctx context.Context) ([]record, error) {
 	for n := range flapApplications {
-		app := everywhere(fmt.Sprintf("flap-%d", n))
+		app := fleetApplication(fmt.Sprintf("flap-%d", n))
 		app.Spec.Placement = corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(flapClusters)}
 		if err := h.hubClient.Create(ctx, app); err != nil {
 			return nil, err
 		}
-		if err := h.awaitReady(ctx, app, manyTimeout); err != nil {
+		if err := h.awaitReady(ctx, app, bulkTimeout); err != nil {
 			return nil, err
 		}
 	}
-	if err := awaitRest(ctx, h.manager); err != nil {
+	if err := awaitIdle(ctx, h.manager); err != nil {
 		return nil, err
 	}
 	config := h.fleet.Hub().Config
-	listed, err := served(ctx, config, isList)
+	before, err := served(ctx, config, isList)
 	if err != nil {
 		return nil, err
 	}
 	var used, idle []time.Duration
 	for range flaps {
-		while, err := h.usedWhile(ctx, func() error {
+		flapCPU, err := h.cpuDuring(ctx, func() error {
 			for _, available := range []metav1.ConditionStatus{metav1.ConditionUnknown, metav1.ConditionTrue} {
-				if err := h.report(ctx, simulated.Names(1)[0], available); err != nil {
+				if err := h.setAvailable(ctx, simulated.Names(1)[0], available); err != nil {
 					return err
 				}
-				if err := awaitRest(ctx, h.manager); err != nil {
+				if err := awaitIdle(ctx, h.manager); err != nil {
 					return err
 				}
 			}
@@ -57,36 +58,36 @@ func (h *largeHub) flap(ctx context.Context) ([]record, error) {
 		if err != nil {
 			return nil, err
 		}
-		nothing, err := h.usedWhile(ctx, func() error { return errors.Join(awaitRest(ctx, h.manager), awaitRest(ctx, h.manager)) })
+		idleCPU, err := h.cpuDuring(ctx, func() error { return errors.Join(awaitIdle(ctx, h.manager), awaitIdle(ctx, h.manager)) })
 		if err != nil {
 			return nil, err
 		}
-		used, idle = append(used, while), append(idle, nothing)
+		used, idle = append(used, flapCPU), append(idle, idleCPU)
 	}
-	lists, err := served(ctx, config, isList)
-	made := lists.since(listed)
+	after, err := served(ctx, config, isList)
+	delta := after.since(before)
 	return []record{
 		measured("flap-1000", percentile(used, 50), "ms").withBaseline(percentile(idle, 50), "the same time without a flap"),
-		measured("flap-1000-lists", made.sum(), "lists").atMost(0).withNote(made.String()),
+		measured("flap-1000-lists", delta.sum(), "lists").atMost(0).withNote(delta.String()),
 	}, err
 }
 
-// usedWhile is how much processor time the manager uses while something happens.
-func (h *largeHub) usedWhile(ctx context.Context, happens func() error) (time.Duration, error) {
+// cpuDuring returns the manager's CPU time while run executes.
+func (h *largeHub) cpuDuring(ctx context.Context, run func() error) (time.Duration, error) {
 	pid := h.manager.Pods()[0].Pid
 	before, err := processorTime(pid)
 	if err != nil {
 		return 0, err
 	}
-	if err := happens(); err != nil {
+	if err := run(); err != nil {
 		return 0, err
 	}
 	after, err := processorTime(pid)
 	return time.Duration((after - before) * float64(time.Second)), err
 }
 
-// report says of a cluster whether it is available, as OCM does.
-func (h *largeHub) report(ctx context.Context, name string, available metav1.ConditionStatus) error {
+// setAvailable sets a cluster's Available condition, as OCM does.
+func (h *largeHub) setAvailable(ctx context.Context, name string, available metav1.ConditionStatus) error {
 	cluster := &clusterv1.ManagedCluster{}
 	if err := h.hubClient.Get(ctx, client.ObjectKey{Name: name}, cluster); err != nil {
 		return err
@@ -98,7 +99,7 @@ func (h *largeHub) report(ctx context.Context, name string, available metav1.Con
 	return h.hubClient.Status().Patch(ctx, cluster, client.MergeFrom(before))
 }
 
-// isList passes lists but those of services, which the API server makes itself.
+// isList matches list requests, except for services, which the API server lists itself.
 func isList(labels map[string]string) bool {
 	return labels["verb"] == "LIST" && labels["resource"] != "services"
 }

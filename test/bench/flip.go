@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// flipped is how often a cluster changes its mind about one component.
-var flipped = rounds(20, 2)
+// flipCount is the number of health changes.
+var flipCount = rounds(20, 2)
 
-// flips measures what one boolean that changes on one cluster makes the hub ask of its API server: all writes and lists but the answer
-// itself.
+// flips counts the hub's writes and lists when the health of one component changes on one cluster, excluding the
+// feedback itself.
 func (h *largeHub) flips(ctx context.Context) ([]record, error) {
 	app := &corev1alpha1.Application{}
 	if err := h.hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "first"}, app); err != nil {
@@ -36,14 +36,14 @@ func (h *largeHub) flips(ctx context.Context) ([]record, error) {
 		return nil, err
 	}
 	defer events.Stop()
-	if err := awaitRest(ctx, h.manager); err != nil { // it may still be cleaning up after the previous measurement
+	if err := awaitIdle(ctx, h.manager); err != nil { // it may still be cleaning up after the previous measurement
 		return nil, err
 	}
 	before, err := served(ctx, h.fleet.Hub().Config, isWriteOrList)
 	if err != nil {
 		return nil, err
 	}
-	for n := range flipped {
+	for n := range flipCount {
 		healthy := n%2 == 1
 		if err := simulated.Answer(ctx, h.hubClient, work, healthy); err != nil {
 			return nil, err
@@ -52,18 +52,18 @@ func (h *largeHub) flips(ctx context.Context) ([]record, error) {
 			return nil, err
 		}
 	}
-	if err := awaitRest(ctx, h.manager); err != nil {
+	if err := awaitIdle(ctx, h.manager); err != nil {
 		return nil, err
 	}
 	after, err := served(ctx, h.fleet.Hub().Config, isWriteOrList)
-	made := after.since(before)
-	told := made["POST events"] + made["PATCH events"]
-	return []record{measured("flip-writes", (made.sum()-told)/float64(flipped), "requests").
-		atMost(1).withNote(made.String() + "; Events are not counted")}, err
+	delta := after.since(before)
+	eventWrites := delta["POST events"] + delta["PATCH events"]
+	return []record{measured("flip-writes", (delta.sum()-eventWrites)/float64(flipCount), "requests").
+		atMost(1).withNote(delta.String() + "; Events are not counted")}, err
 }
 
-// isWriteOrList passes what a hub's manager may do. The status of works is what agents write, and services are listed by the API server
-// itself.
+// isWriteOrList matches the hub manager's requests. Agents write the status of works, and the API server lists
+// services.
 func isWriteOrList(labels map[string]string) bool {
 	return !isWorkStatus(labels) && (isWrite(labels) || isList(labels))
 }

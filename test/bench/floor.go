@@ -20,10 +20,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// floor walks the way of an edit on foot: the same kinds of writes to copies of the same objects, each made as soon as a
-// bare watch shows the one before, with nothing decided in between. Controllers and work agent are stopped meanwhile.
+// floor replays the writes of an edit on copies of the objects, with the controllers and the work agent stopped. Each
+// write follows as soon as a watch sees the previous one.
 func (b *bench) floor(ctx context.Context, app *corev1alpha1.Application) ([]time.Duration, error) {
-	w, err := b.newWalk(ctx, app)
+	r, err := b.newReplay(ctx, app)
 	if err != nil {
 		return nil, err
 	}
@@ -31,8 +31,8 @@ func (b *bench) floor(ctx context.Context, app *corev1alpha1.Application) ([]tim
 	if err != nil {
 		return nil, err
 	}
-	took, err := w.run(ctx)
-	return took, errors.Join(err, w.clear(ctx), resume())
+	took, err := r.run(ctx)
+	return took, errors.Join(err, r.clear(ctx), resume())
 }
 
 func (b *bench) stopEverything(ctx context.Context) (resume func() error, err error) {
@@ -47,8 +47,8 @@ func (b *bench) stopEverything(ctx context.Context) (resume func() error, err er
 	}, nil
 }
 
-// walk holds a copy of each object on the way, under the name floor.
-type walk struct {
+// replay holds a copy, named floor, of each object that an edit touches.
+type replay struct {
 	*bench
 	app       *corev1alpha1.Application
 	work      *workv1.ManifestWork
@@ -57,20 +57,20 @@ type walk struct {
 	config    *corev1.ConfigMap
 }
 
-// newWalk copies what an Application of one component was delivered as.
-func (b *bench) newWalk(ctx context.Context, app *corev1alpha1.Application) (*walk, error) {
+// newReplay copies the objects of a delivered single-component Application.
+func (b *bench) newReplay(ctx context.Context, app *corev1alpha1.Application) (*replay, error) {
 	name := app.Name + "-" + app.Spec.Components[0].Name
-	w := &walk{
+	r := &replay{
 		bench: b, app: app.DeepCopy(), work: &workv1.ManifestWork{}, component: &corev1alpha1.Component{},
 		tracker: &corev1alpha1.ResourceTracker{}, config: &corev1.ConfigMap{},
 	}
 	err := errors.Join(
-		b.hubClient.Get(ctx, client.ObjectKey{Namespace: b.spoke, Name: dispatch.WorkName("Component", namespace, name)}, w.work),
-		b.spokeClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, w.component),
-		b.spokeClient.Get(ctx, client.ObjectKey{Name: namespace + "." + name}, w.tracker),
-		b.spokeClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name + "-config"}, w.config),
+		b.hubClient.Get(ctx, client.ObjectKey{Namespace: b.spoke, Name: dispatch.WorkName("Component", namespace, name)}, r.work),
+		b.spokeClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, r.component),
+		b.spokeClient.Get(ctx, client.ObjectKey{Name: namespace + "." + name}, r.tracker),
+		b.spokeClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name + "-config"}, r.config),
 	)
-	for _, object := range w.objects() {
+	for _, object := range r.objects() {
 		object.SetName("floor")
 		object.SetUID("")
 		object.SetResourceVersion("")
@@ -79,58 +79,58 @@ func (b *bench) newWalk(ctx context.Context, app *corev1alpha1.Application) (*wa
 		object.SetLabels(nil)
 		object.SetManagedFields(nil)
 	}
-	return w, err
+	return r, err
 }
 
-func (w *walk) objects() []client.Object {
-	return []client.Object{w.app, w.work, w.component, w.tracker, w.config}
+func (r *replay) objects() []client.Object {
+	return []client.Object{r.app, r.work, r.component, r.tracker, r.config}
 }
 
-func (w *walk) on(object client.Object) client.WithWatch {
+func (r *replay) clientFor(object client.Object) client.WithWatch {
 	switch object.(type) {
 	case *corev1alpha1.Application, *workv1.ManifestWork:
-		return w.hubClient
+		return r.hubClient
 	}
-	return w.spokeClient
+	return r.spokeClient
 }
 
-func (w *walk) clear(ctx context.Context) error {
+func (r *replay) clear(ctx context.Context) error {
 	var failures []error
-	for _, object := range w.objects() {
-		failures = append(failures, w.on(object).Delete(ctx, object))
+	for _, object := range r.objects() {
+		failures = append(failures, r.clientFor(object).Delete(ctx, object))
 	}
 	return errors.Join(failures...)
 }
 
-func (w *walk) run(ctx context.Context) (took []time.Duration, err error) {
-	for _, object := range w.objects() {
-		if err := w.on(object).Create(ctx, object); err != nil {
+func (r *replay) run(ctx context.Context) (took []time.Duration, err error) {
+	for _, object := range r.objects() {
+		if err := r.clientFor(object).Create(ctx, object); err != nil {
 			return nil, err
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	group, ctx := errgroup.WithContext(ctx)
-	if err := w.startHops(ctx, group); err != nil {
+	if err := r.startRelays(ctx, group); err != nil {
 		return nil, err
 	}
-	arrived, err := w.hubClient.Watch(ctx, &corev1alpha1.ApplicationList{}, client.InNamespace(namespace))
+	arrived, err := r.hubClient.Watch(ctx, &corev1alpha1.ApplicationList{}, client.InNamespace(namespace))
 	if err != nil {
 		return nil, err
 	}
 	for n := 1; n <= warmUp+edits; n++ {
-		began := time.Now()
-		before := w.app.DeepCopy()
-		w.app.Spec.Components[0].Properties = properties(-n)
-		if err := w.hubClient.Patch(ctx, w.app, client.MergeFrom(before)); err != nil {
+		start := time.Now()
+		before := r.app.DeepCopy()
+		r.app.Spec.Components[0].Properties = properties(-n)
+		if err := r.hubClient.Patch(ctx, r.app, client.MergeFrom(before)); err != nil {
 			return nil, err
 		}
-		if err := awaitGenerationSeen(arrived, w.app.Generation); err != nil {
+		if err := awaitGenerationSeen(arrived, r.app.Generation); err != nil {
 			cancel()
-			return nil, errors.Join(group.Wait(), err) // a hop that failed ended the watch
+			return nil, errors.Join(group.Wait(), err) // a failed relay canceled the watch
 		}
 		if n > warmUp {
-			took = append(took, time.Since(began))
+			took = append(took, time.Since(start))
 		}
 	}
 	cancel()
@@ -149,30 +149,30 @@ func awaitGenerationSeen(events watch.Interface, generation int64) error {
 	return fmt.Errorf("the watch ended before generation %d arrived", generation)
 }
 
-// startHops starts what reacts to each write, in the order of the way.
-func (w *walk) startHops(ctx context.Context, group *errgroup.Group) error {
+// startRelays starts a relay for each write, in delivery order.
+func (r *replay) startRelays(ctx context.Context, group *errgroup.Group) error {
 	return errors.Join(
-		// The hub's manager sees the edit, writes the work and says so.
-		hop(ctx, group, w.hubClient, &corev1alpha1.ApplicationList{}, namespace, func(app *corev1alpha1.Application) error {
-			return errors.Join(w.writeWork(ctx, app.Generation), w.patchStatus(ctx, w.app, map[string]any{"acceptedGeneration": app.Generation}))
+		// The hub manager sees the edit, and writes the work and the status.
+		relay(ctx, group, r.hubClient, &corev1alpha1.ApplicationList{}, namespace, func(app *corev1alpha1.Application) error {
+			return errors.Join(r.writeWork(ctx, app.Generation), r.patchStatus(ctx, r.app, map[string]any{"acceptedGeneration": app.Generation}))
 		}, generation[*corev1alpha1.Application]),
-		// The work agent sees the work and applies the Component, then says so.
-		hop(ctx, group, w.hubClient, &workv1.ManifestWorkList{}, w.spoke, func(work *workv1.ManifestWork) error {
-			return errors.Join(w.applyComponent(ctx, work.Generation),
-				w.patchStatus(ctx, w.work, map[string]any{"conditions": []any{observed("Applied", work.Generation)}}))
+		// The work agent sees the work, applies the Component and updates the status.
+		relay(ctx, group, r.hubClient, &workv1.ManifestWorkList{}, r.spoke, func(work *workv1.ManifestWork) error {
+			return errors.Join(r.applyComponent(ctx, work.Generation),
+				r.patchStatus(ctx, r.work, map[string]any{"conditions": []any{observed("Applied", work.Generation)}}))
 		}, generation[*workv1.ManifestWork]),
 		// The agent sees the Component, records, applies and reports.
-		hop(ctx, group, w.spokeClient, &corev1alpha1.ComponentList{}, namespace, func(component *corev1alpha1.Component) error {
+		relay(ctx, group, r.spokeClient, &corev1alpha1.ComponentList{}, namespace, func(component *corev1alpha1.Component) error {
 			n := component.Generation
-			return errors.Join(w.record(ctx, n), w.applyConfig(ctx, n), w.patchStatus(ctx, w.component, map[string]any{"observedGeneration": n}))
+			return errors.Join(r.record(ctx, n), r.applyConfig(ctx, n), r.patchStatus(ctx, r.component, map[string]any{"observedGeneration": n}))
 		}, generation[*corev1alpha1.Component]),
 		// The work agent sees the report and feeds it back.
-		hop(ctx, group, w.spokeClient, &corev1alpha1.ComponentList{}, namespace, func(component *corev1alpha1.Component) error {
-			return w.patchStatus(ctx, w.work, map[string]any{"conditions": []any{observed("Available", component.Status.ObservedGeneration)}})
+		relay(ctx, group, r.spokeClient, &corev1alpha1.ComponentList{}, namespace, func(component *corev1alpha1.Component) error {
+			return r.patchStatus(ctx, r.work, map[string]any{"conditions": []any{observed("Available", component.Status.ObservedGeneration)}})
 		}, func(component *corev1alpha1.Component) int64 { return component.Status.ObservedGeneration }),
 		// The hub's manager sees the feedback and writes the Application's status.
-		hop(ctx, group, w.hubClient, &workv1.ManifestWorkList{}, w.spoke, func(work *workv1.ManifestWork) error {
-			return w.patchStatus(ctx, w.app, map[string]any{"observedGeneration": available(work)})
+		relay(ctx, group, r.hubClient, &workv1.ManifestWorkList{}, r.spoke, func(work *workv1.ManifestWork) error {
+			return r.patchStatus(ctx, r.app, map[string]any{"observedGeneration": available(work)})
 		}, available),
 	)
 }
@@ -188,10 +188,10 @@ func available(work *workv1.ManifestWork) int64 {
 	return 0
 }
 
-// hop reacts once to each growth of a number in the objects that a watch shows, but not to what is there at its start.
-func hop[T client.Object](ctx context.Context, group *errgroup.Group, cluster client.WithWatch, list client.ObjectList, in string,
+// relay calls react whenever number increases for the watched object. It ignores the initial state.
+func relay[T client.Object](ctx context.Context, group *errgroup.Group, cluster client.WithWatch, list client.ObjectList, ns string,
 	react func(T) error, number func(T) int64) error {
-	events, err := cluster.Watch(ctx, list, client.InNamespace(in), client.MatchingFields{"metadata.name": "floor"})
+	events, err := cluster.Watch(ctx, list, client.InNamespace(ns), client.MatchingFields{"metadata.name": "floor"})
 	if err != nil {
 		return err
 	}
@@ -218,37 +218,37 @@ func observed(typ string, generation int64) map[string]any {
 		"lastTransitionTime": time.Now().UTC().Format(time.RFC3339)}
 }
 
-// writeWork puts the Component with another property into the work.
-func (w *walk) writeWork(ctx context.Context, n int64) error {
-	component := w.component.DeepCopy()
+// writeWork updates the work with new Component properties.
+func (r *replay) writeWork(ctx context.Context, n int64) error {
+	component := r.component.DeepCopy()
 	component.SetGroupVersionKind(corev1alpha1.GroupVersion.WithKind("Component"))
 	component.Spec.Properties = properties(int(-n))
 	raw, err := json.Marshal(map[string]any{"spec": map[string]any{
-		"workload": map[string]any{"manifests": []any{component}}, "manifestConfigs": w.work.Spec.ManifestConfigs}})
+		"workload": map[string]any{"manifests": []any{component}}, "manifestConfigs": r.work.Spec.ManifestConfigs}})
 	if err != nil {
 		return err
 	}
-	return w.hubClient.Patch(ctx, w.work.DeepCopy(), client.RawPatch(types.MergePatchType, raw))
+	return r.hubClient.Patch(ctx, r.work.DeepCopy(), client.RawPatch(types.MergePatchType, raw))
 }
 
-func (w *walk) applyComponent(ctx context.Context, n int64) error {
-	spec := w.component.Spec.DeepCopy()
+func (r *replay) applyComponent(ctx context.Context, n int64) error {
+	spec := r.component.Spec.DeepCopy()
 	spec.Properties = properties(int(-n))
-	return w.apply(ctx, corev1alpha1.GroupVersion.WithKind("Component"), map[string]any{"spec": spec})
+	return r.apply(ctx, corev1alpha1.GroupVersion.WithKind("Component"), map[string]any{"spec": spec})
 }
 
 // record updates the tracker with a new hash of the rendering.
-func (w *walk) record(ctx context.Context, n int64) error {
-	w.tracker.Spec.RenderHash = fmt.Sprint(n)
-	return w.spokeClient.Update(ctx, w.tracker)
+func (r *replay) record(ctx context.Context, n int64) error {
+	r.tracker.Spec.RenderHash = fmt.Sprint(n)
+	return r.spokeClient.Update(ctx, r.tracker)
 }
 
-func (w *walk) applyConfig(ctx context.Context, n int64) error {
-	return w.apply(ctx, corev1.SchemeGroupVersion.WithKind("ConfigMap"), map[string]any{"data": map[string]any{"n": fmt.Sprint(n)}})
+func (r *replay) applyConfig(ctx context.Context, n int64) error {
+	return r.apply(ctx, corev1.SchemeGroupVersion.WithKind("ConfigMap"), map[string]any{"data": map[string]any{"n": fmt.Sprint(n)}})
 }
 
 // apply is a server-side apply of a spoke's object.
-func (w *walk) apply(ctx context.Context, kind schema.GroupVersionKind, content map[string]any) error {
+func (r *replay) apply(ctx context.Context, kind schema.GroupVersionKind, content map[string]any) error {
 	raw, err := json.Marshal(content)
 	if err != nil {
 		return err
@@ -260,13 +260,13 @@ func (w *walk) apply(ctx context.Context, kind schema.GroupVersionKind, content 
 	object.SetGroupVersionKind(kind)
 	object.SetNamespace(namespace)
 	object.SetName("floor")
-	return w.spokeClient.Patch(ctx, object, client.Apply, client.FieldOwner("floor"), client.ForceOwnership)
+	return r.spokeClient.Patch(ctx, object, client.Apply, client.FieldOwner("floor"), client.ForceOwnership)
 }
 
-func (w *walk) patchStatus(ctx context.Context, object client.Object, status map[string]any) error {
+func (r *replay) patchStatus(ctx context.Context, object client.Object, status map[string]any) error {
 	raw, err := json.Marshal(map[string]any{"status": status})
 	if err != nil {
 		return err
 	}
-	return w.on(object).Status().Patch(ctx, object.DeepCopyObject().(client.Object), client.RawPatch(types.MergePatchType, raw))
+	return r.clientFor(object).Status().Patch(ctx, object.DeepCopyObject().(client.Object), client.RawPatch(types.MergePatchType, raw))
 }

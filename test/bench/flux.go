@@ -21,10 +21,11 @@ import (
 )
 
 var (
-	// A deployment has sampleServices times a Deployment, a Service and a ConfigMap. A commit changes the images of the first ones.
+	// A sample has sampleServices sets of Deployment, Service and ConfigMap. A commit changes the first changedServices
+	// images.
 	sampleServices, changedServices = rounds(30, 3), 3
 	sampleCommits                   = rounds(5, 1)
-	// fluxInterval is when Flux repairs drift. It is also how long idle requests are counted.
+	// fluxInterval is Flux's drift repair interval, and the period over which idle requests are counted.
 	fluxInterval = time.Duration(rounds(60, 5)) * time.Second
 )
 
@@ -57,7 +58,7 @@ func (s sample) files(version int) map[string]string {
 // deliverer is a way to deliver commits.
 type deliverer interface {
 	follow(context.Context, sample) error
-	// fetch makes it look for the commit at once.
+	// fetch triggers an immediate fetch of the commit.
 	fetch(ctx context.Context, s sample, commit string, version int) error
 	awaitHealthy(ctx context.Context, s sample, commit string) error
 }
@@ -82,9 +83,9 @@ type comparedTools struct {
 	git *gitserver.Server
 }
 
-// besideFlux compares Wheelwright with the controllers in $FLUX. Requests are net of those that the workloads' own controllers make,
+// compareWithFlux compares Wheelwright with the controllers in $FLUX. Requests are net of those that the workloads' own controllers make,
 // which a run with plain server-side apply measures.
-func (b *bench) besideFlux(ctx context.Context) (found []record, err error) {
+func (b *bench) compareWithFlux(ctx context.Context) (results []record, err error) {
 	dir, err := os.MkdirTemp("", "wheelwright-flux-")
 	if err != nil {
 		return nil, err
@@ -102,7 +103,7 @@ func (b *bench) besideFlux(ctx context.Context) (found []record, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("with Flux: %w", err)
 	}
-	ours, err := c.measure(ctx, "ours", spaces{b}, true)
+	ours, err := c.measure(ctx, "ours", wheelwrightTool{b}, true)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +113,7 @@ func (b *bench) besideFlux(ctx context.Context) (found []record, err error) {
 	}
 	for i, name := range []string{"flux-folder-", "flux-chart-"} {
 		own, other, workloads := ours.samples[i], peer.samples[i], plain.samples[i]
-		found = append(found,
+		results = append(results,
 			measured(name+"first-write", own.firstWrite, "ms").withBaseline(other.firstWrite, "Flux"),
 			measured(name+"healthy", own.healthy, "ms").withBaseline(other.healthy, "Flux").atMostTimes(0.5).
 				withNote(fmt.Sprintf("a plain apply of the changed objects is healthy after %.0f ms", workloads.healthy)),
@@ -120,14 +121,14 @@ func (b *bench) besideFlux(ctx context.Context) (found []record, err error) {
 				withNote(fmt.Sprintf("less %g of the workloads.\n  Wheelwright: %s\n  Flux: %s", workloads.requests, own.last, other.last)),
 			measured(name+"drift", own.drift, "ms").withBaseline(other.drift, "Flux, with an interval of "+fluxInterval.String()).atMostTimes(0.5))
 	}
-	found = append(found,
+	results = append(results,
 		measured("flux-idle-requests", ours.idle.sum(), "requests").withBaseline(peer.idle.sum(), "Flux").atMostTimes(0.5).
 			withNote(fmt.Sprintf("in %s, and %g without a deployment.\n  Wheelwright: %s\n  Flux: %s", fluxInterval, plain.idle.sum(), ours.idle, peer.idle)),
 		measured("flux-cluster-memory", agentMemory, "MiB").withBaseline(peerMemory, "Flux's three controllers").atMostTimes(1).
 			withNote("the agent and its workers; OCM is simulated, and its agents are not included"),
 		measured("flux-hub-memory", hubMemory, "MiB"))
 	promotion, err := c.promote(ctx)
-	return append(found, measured("flux-three-stages", promotion, "ms").withBaseline(ours.samples[0].healthy, "one stage without a gate")), err
+	return append(results, measured("flux-three-stages", promotion, "ms").withBaseline(ours.samples[0].healthy, "one stage without a gate")), err
 }
 
 func (c *comparedTools) measure(ctx context.Context, name string, tool deliverer, repairs bool) (cost toolCost, err error) {
@@ -187,11 +188,11 @@ func (c *comparedTools) deliverAll(ctx context.Context, s *sample, tool delivere
 // deliver returns the times from the trigger until the first changed Deployment, and until the tool reports the commit healthy.
 func (c *comparedTools) deliver(ctx context.Context, s sample, tool deliverer, commit string, version int) (written, healthy time.Duration, err error) {
 	group, groupCtx := errgroup.WithContext(ctx)
-	began := time.Now()
+	start := time.Now()
 	group.Go(func() error {
 		return awaitAll(groupCtx, c.spokeClient, &appsv1.DeploymentList{}, namespace, func(event watch.Event) bool {
 			deployment, ok := event.Object.(*appsv1.Deployment)
-			written = time.Since(began)
+			written = time.Since(start)
 			return ok && strings.HasPrefix(deployment.Name, s.name) && deployment.Spec.Template.Spec.Containers[0].Image == sampleImage(version)
 		})
 	})
@@ -200,7 +201,7 @@ func (c *comparedTools) deliver(ctx context.Context, s sample, tool deliverer, c
 			return err
 		}
 		err := tool.awaitHealthy(groupCtx, s, commit)
-		healthy = time.Since(began)
+		healthy = time.Since(start)
 		return err
 	})
 	if err := group.Wait(); err != nil {
@@ -227,43 +228,43 @@ func (c *comparedTools) checkDelivered(ctx context.Context, s sample, version in
 // drift edits a ConfigMap, and returns the milliseconds until it is repaired.
 func (c *comparedTools) drift(ctx context.Context, s sample) (float64, error) {
 	edited := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s.object(0)}}
-	began := time.Now()
+	start := time.Now()
 	if err := c.spokeClient.Patch(ctx, edited, client.RawPatch(types.MergePatchType, []byte(`{"data":{"value":"drift"}}`))); err != nil {
 		return 0, err
 	}
 	err := awaitAll(ctx, c.spokeClient, &corev1.ConfigMapList{}, namespace, func(event watch.Event) bool {
-		now, ok := event.Object.(*corev1.ConfigMap)
-		return ok && now.Name == edited.Name && now.Data["value"] == "good"
+		current, ok := event.Object.(*corev1.ConfigMap)
+		return ok && current.Name == edited.Name && current.Data["value"] == "good"
 	})
-	return float64(time.Since(began).Milliseconds()), err
+	return float64(time.Since(start).Milliseconds()), err
 }
 
-// count returns the requests that the cluster serves while something runs.
+// count returns the requests that the cluster serves during run.
 func (c *comparedTools) count(ctx context.Context, run func() error) (requests, error) {
-	isOfResource := func(labels map[string]string) bool { return isRequest(labels) && labels["resource"] != "" }
-	before, err := served(ctx, c.fleet.Spokes()[0].Config, isOfResource)
+	isResourceRequest := func(labels map[string]string) bool { return isRequest(labels) && labels["resource"] != "" }
+	before, err := served(ctx, c.fleet.Spokes()[0].Config, isResourceRequest)
 	if err == nil {
 		err = run()
 	}
 	if err != nil {
 		return nil, err
 	}
-	after, err := served(ctx, c.fleet.Spokes()[0].Config, isOfResource)
+	after, err := served(ctx, c.fleet.Spokes()[0].Config, isResourceRequest)
 	return after.since(before), err
 }
 
 // settle waits until the cluster has had no writes for a second.
 func (c *comparedTools) settle(ctx context.Context) error {
 	for {
-		if writes, err := quiet(ctx, c.fleet.Spokes()[0].Config, time.Second); err != nil || writes == 0 {
+		if writes, err := idleWrites(ctx, c.fleet.Spokes()[0].Config, time.Second); err != nil || writes == 0 {
 			return err
 		}
 	}
 }
 
-func pause(ctx context.Context, while time.Duration) error {
+func pause(ctx context.Context, duration time.Duration) error {
 	select {
-	case <-time.After(while):
+	case <-time.After(duration):
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

@@ -126,7 +126,7 @@ func (f fluxTool) fetch(ctx context.Context, s sample, commit string, _ int) err
 	return annotate(ctx, f.cluster, source, "reconcile.fluxcd.io/requestedAt", commit)
 }
 
-// fluxStatus has what a Kustomization and a HelmRelease say about the commit that they have applied.
+// fluxStatus holds the status fields of a Kustomization or HelmRelease that identify the applied commit.
 type fluxStatus struct {
 	Status struct {
 		Conditions          []metav1.Condition `json:"conditions"`
@@ -145,21 +145,21 @@ func (f fluxTool) awaitHealthy(ctx context.Context, s sample, commit string) err
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(kind.GroupVersionKind())
 	return awaitAll(ctx, f.cluster, list, namespace, func(event watch.Event) bool {
-		var found fluxStatus
+		var decoded fluxStatus
 		object, ok := event.Object.(*unstructured.Unstructured)
-		if !ok || runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &found) != nil {
+		if !ok || runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, &decoded) != nil {
 			return false
 		}
-		applied := found.Status.LastAppliedRevision
-		if s.isChart && len(found.Status.History) > 0 {
-			applied = found.Status.History[0].ChartVersion
+		applied := decoded.Status.LastAppliedRevision
+		if s.isChart && len(decoded.Status.History) > 0 {
+			applied = decoded.Status.History[0].ChartVersion
 		}
-		return strings.Contains(applied, commit[:12]) && meta.IsStatusConditionTrue(found.Status.Conditions, condition.Ready)
+		return strings.Contains(applied, commit[:12]) && meta.IsStatusConditionTrue(decoded.Status.Conditions, condition.Ready)
 	})
 }
 
-// spaces is Wheelwright.
-type spaces struct{ *bench }
+// wheelwrightTool delivers commits with Spaces.
+type wheelwrightTool struct{ *bench }
 
 func newFollower(s sample) *changev1alpha1.Space {
 	return &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s.name}, Spec: changev1alpha1.SpaceSpec{
@@ -168,7 +168,7 @@ func newFollower(s sample) *changev1alpha1.Space {
 	}}
 }
 
-func (w spaces) follow(ctx context.Context, s sample) error {
+func (w wheelwrightTool) follow(ctx context.Context, s sample) error {
 	err := w.hubClient.Create(ctx, &packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "samples"}})
 	if client.IgnoreAlreadyExists(err) != nil {
 		return err
@@ -178,11 +178,11 @@ func (w spaces) follow(ctx context.Context, s sample) error {
 	return w.hubClient.Create(ctx, space)
 }
 
-func (w spaces) fetch(ctx context.Context, s sample, commit string, _ int) error {
+func (w wheelwrightTool) fetch(ctx context.Context, s sample, commit string, _ int) error {
 	return annotate(ctx, w.hubClient, newFollower(s), changev1alpha1.FetchAnnotation, commit)
 }
 
-func (w spaces) awaitHealthy(ctx context.Context, s sample, commit string) error {
+func (w wheelwrightTool) awaitHealthy(ctx context.Context, s sample, commit string) error {
 	return awaitAll(ctx, w.hubClient, &changev1alpha1.SpaceList{}, namespace, func(event watch.Event) bool {
 		space, ok := event.Object.(*changev1alpha1.Space)
 		if !ok || space.Status.Git == nil || space.Status.Release == nil {
@@ -221,11 +221,11 @@ func (c *comparedTools) promote(ctx context.Context) (_ float64, err error) {
 		if err != nil {
 			return 0, err
 		}
-		began := time.Now()
+		start := time.Now()
 		if version == 1 {
 			err = c.hubClient.Create(ctx, space)
 		} else {
-			err = spaces{c.bench}.fetch(ctx, base, commit, version)
+			err = wheelwrightTool{c.bench}.fetch(ctx, base, commit, version)
 		}
 		if err != nil {
 			return 0, err
@@ -234,7 +234,7 @@ func (c *comparedTools) promote(ctx context.Context) (_ float64, err error) {
 			order, ok := event.Object.(*changev1alpha1.ChangeOrder)
 			return ok && order.Name == fmt.Sprint(base.name, "-", version) && order.Status.Phase == changev1alpha1.PhaseComplete
 		})
-		took = append(took, time.Since(began))
+		took = append(took, time.Since(start))
 		if err := errors.Join(err, c.checkDelivered(ctx, sample{name: "prod"}, version), c.settle(ctx)); err != nil {
 			return 0, err
 		}

@@ -28,9 +28,9 @@ const followInterval = 3 * time.Second
 
 var followers, followRounds = rounds(100, 5), rounds(5, 1)
 
-// followGit measures what Spaces that follow one repository cost while nothing changes. The baseline is as many Repositories of type git,
-// each of which polls by itself.
-func (b *bench) followGit(ctx context.Context) (found []record, err error) {
+// followGit measures the idle cost of Spaces that follow one repository. The baseline is the same number of git
+// Repositories, which poll independently.
+func (b *bench) followGit(ctx context.Context) (results []record, err error) {
 	dir, err := os.MkdirTemp("", "wheelwright-git-")
 	if err != nil {
 		return nil, err
@@ -74,11 +74,11 @@ func (b *bench) followGit(ctx context.Context) (found []record, err error) {
 	if err != nil {
 		return nil, err
 	}
-	alone, _, err := idle(&packagev1alpha1.RepositoryList{}, func(string) client.Object {
+	unshared, _, err := idle(&packagev1alpha1.RepositoryList{}, func(string) client.Object {
 		return &packagev1alpha1.Repository{Spec: packagev1alpha1.RepositorySpec{Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: repo, Poll: poll}}}
 	})
 	return []record{
-		measured("follow-100-ref-requests", shared, "per interval").withBaseline(alone, "100 Repositories of type git").atMost(1),
+		measured("follow-100-ref-requests", shared, "per interval").withBaseline(unshared, "100 Repositories of type git").atMost(1),
 		measured("follow-100-idle-writes", writes.sum(), "writes").withNote(writes.String()).atMost(0),
 	}, err
 }
@@ -115,14 +115,14 @@ func (b *bench) createFollowers(ctx context.Context, list client.ObjectList, obj
 	}
 	ready := map[string]bool{}
 	return awaitAll(ctx, b.hubClient, list, namespace, func(event watch.Event) bool {
-		switch one := event.Object.(type) {
+		switch follower := event.Object.(type) {
 		case *changev1alpha1.Space:
-			if meta.IsStatusConditionTrue(one.Status.Conditions, condition.SourceReady) && meta.IsStatusConditionTrue(one.Status.Conditions, condition.Ready) {
-				ready[one.Name] = true
+			if meta.IsStatusConditionTrue(follower.Status.Conditions, condition.SourceReady) && meta.IsStatusConditionTrue(follower.Status.Conditions, condition.Ready) {
+				ready[follower.Name] = true
 			}
 		case *packagev1alpha1.Repository:
-			if one.Labels[followerLabel] != "" && meta.IsStatusConditionTrue(one.Status.Conditions, condition.Ready) {
-				ready[one.Name] = true
+			if follower.Labels[followerLabel] != "" && meta.IsStatusConditionTrue(follower.Status.Conditions, condition.Ready) {
+				ready[follower.Name] = true
 			}
 		}
 		return len(ready) == followers
@@ -131,7 +131,7 @@ func (b *bench) createFollowers(ctx context.Context, list client.ObjectList, obj
 
 // countIdle returns the requests for references per interval, and all writes to the hub's API, over a few intervals.
 func (b *bench) countIdle(ctx context.Context, listings *atomic.Int64) (float64, requests, error) {
-	time.Sleep(2 * followInterval) // for the Events of the start
+	time.Sleep(2 * followInterval) // let the startup Events pass
 	before, err := served(ctx, b.fleet.Hub().Config, isWrite)
 	if err != nil {
 		return 0, nil, err

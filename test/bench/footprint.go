@@ -24,7 +24,7 @@ const (
 	scaleTime = 35 * time.Minute
 )
 
-// footprint is what a hub needs for a number of works.
+// footprint is a hub's resource usage for a number of works.
 type footprint struct {
 	works int
 	// memory of the manager, stored works and etcd's database, in MiB.
@@ -38,29 +38,29 @@ type footprint struct {
 
 // onFreshHubs measures footprints, each version on a hub of its own: first the baseline release. Agents answer in one write,
 // which leaves the same works as three.
-func onFreshHubs(ctx context.Context, taken *results, root string) error {
+func onFreshHubs(ctx context.Context, r *runner, root string) error {
 	scale := slices.Contains(os.Args, "scale")
-	if !asked("footprint") && !scale || ctx.Err() != nil {
+	if !selected("footprint") && !scale || ctx.Err() != nil {
 		return nil
 	}
 	assets, binaries, err := build.All(ctx, os.Stderr)
 	if err != nil {
 		return err
 	}
-	onFreshHub := func(options fleet.Options, binaries, name string, take func(context.Context, *largeHub) ([]record, error)) error {
-		return group{options: options, take: func(ctx context.Context, b *bench, taken *results) error {
+	onFreshHub := func(options fleet.Options, binaries, name string, measure func(context.Context, *largeHub) ([]record, error)) error {
+		return group{options: options, run: func(ctx context.Context, b *bench, r *runner) error {
 			return withAgents(ctx, b, false, func(ctx context.Context, h *largeHub) {
-				taken.take(ctx, []measurement{{"", name, func(ctx context.Context) ([]record, error) {
+				r.run(ctx, []measurement{{"", name, func(ctx context.Context) ([]record, error) {
 					if _, err := h.join(ctx); err != nil {
 						return nil, err
 					}
-					return take(ctx, h)
+					return measure(ctx, h)
 				}}})
 			})
-		}}.onFleet(ctx, bench{assets: assets, binaries: binaries}, taken)
+		}}.onFleet(ctx, bench{assets: assets, binaries: binaries}, r)
 	}
 	var baseline footprint
-	if asked("footprint") {
+	if selected("footprint") {
 		release, err := released.Checkout(ctx, root, baselineRelease())
 		if err != nil {
 			return err
@@ -81,37 +81,37 @@ func onFreshHubs(ctx context.Context, taken *results, root string) error {
 
 // footprints measures the first step of growth. At scale, it continues to ten times the size or until scaleTime is over.
 func (h *largeHub) footprints(ctx context.Context, baseline footprint, scale bool) ([]record, error) {
-	began := time.Now()
+	start := time.Now()
 	first, err := h.firstStep(ctx)
 	if err != nil {
 		return nil, err
 	}
-	found := first.records()
+	results := first.records()
 	if baseline.works > 0 {
-		found = first.comparedWith(baseline)
+		results = first.comparedWith(baseline)
 	}
 	steps := rounds(10, 2)
 	for step, last := 2, !scale; !last; step++ {
-		last = step == steps || time.Since(began) > scaleTime
-		now, err := h.grow(ctx, step, last || step%3 == 0)
+		last = step == steps || time.Since(start) > scaleTime
+		current, err := h.grow(ctx, step, last || step%3 == 0)
 		if err != nil {
-			return found, err
+			return results, err
 		}
-		found = append(found, now.records()...)
+		results = append(results, current.records()...)
 		if last {
-			found = append(found, measured("hub-memory-per-work", (now.memory-first.memory)*(1<<20)/1000/float64(now.works-first.works), "kB").atMost(8))
+			results = append(results, measured("hub-memory-per-work", (current.memory-first.memory)*(1<<20)/1000/float64(current.works-first.works), "kB").atMost(8))
 		}
 	}
-	return found, nil
+	return results, nil
 }
 
 // firstStep also measures the works after an edit: the API server always records managedFields on a create, and only an update can clear them.
 func (h *largeHub) firstStep(ctx context.Context) (footprint, error) {
 	f, err := h.grow(ctx, 1, true)
-	if err != nil || !asked("footprint") {
+	if err != nil || !selected("footprint") {
 		return f, err
 	}
-	app := everywhere("many-1")
+	app := fleetApplication("many-1")
 	if err := h.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 		return f, err
 	}
@@ -122,7 +122,7 @@ func (h *largeHub) firstStep(ctx context.Context) (footprint, error) {
 	if err := h.hubClient.Patch(ctx, app, client.MergeFrom(before)); err != nil {
 		return f, err
 	}
-	if err := h.awaitReady(ctx, app, manyTimeout); err != nil {
+	if err := h.awaitReady(ctx, app, bulkTimeout); err != nil {
 		return f, err
 	}
 	_, f.edited, err = h.etcdSize(ctx)
@@ -132,7 +132,7 @@ func (h *largeHub) firstStep(ctx context.Context) (footprint, error) {
 
 // grow delivers one more Application to all clusters, and measures the hub.
 func (h *largeHub) grow(ctx context.Context, step int, restart bool) (f footprint, err error) {
-	app := everywhere(fmt.Sprintf("many-%d", step))
+	app := fleetApplication(fmt.Sprintf("many-%d", step))
 	for n := 1; n < componentsPerStep; n++ {
 		app.Spec.Components = append(app.Spec.Components,
 			corev1alpha1.ApplicationComponent{Name: fmt.Sprintf("web-%d", n), Type: "webservice", Properties: properties(n)})
@@ -145,7 +145,7 @@ func (h *largeHub) grow(ctx context.Context, step int, restart bool) (f footprin
 	if err := h.deliver(ctx, app); err != nil {
 		return f, err
 	}
-	if err := awaitRest(ctx, h.manager); err != nil {
+	if err := awaitIdle(ctx, h.manager); err != nil {
 		return f, err
 	}
 	f.works = step * componentsPerStep * clusters
@@ -168,56 +168,56 @@ func (h *largeHub) grow(ctx context.Context, step int, restart bool) (f footprin
 
 // oneChange is the median time from an edit of an Application on one cluster until it is healthy.
 func (h *largeHub) oneChange(ctx context.Context) (float64, error) {
-	app := everywhere("single")
+	app := fleetApplication("single")
 	app.Spec.Placement = corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}
 	if err := h.deliver(ctx, app); err != nil {
 		return 0, err
 	}
 	var took []time.Duration
 	for n := range rounds(15, 1) {
-		began := time.Now()
+		start := time.Now()
 		if err := h.edit(ctx, app, n+1); err != nil {
 			return 0, err
 		}
-		took = append(took, time.Since(began))
+		took = append(took, time.Since(start))
 	}
 	if err := h.remove(ctx, app); err != nil {
 		return 0, err
 	}
-	return percentile(took, 50), awaitRest(ctx, h.manager)
+	return percentile(took, 50), awaitIdle(ctx, h.manager)
 }
 
-func (f footprint) name(what string) string { return fmt.Sprintf("%s-%d-works", what, f.works) }
+func (f footprint) name(metric string) string { return fmt.Sprintf("%s-%d-works", metric, f.works) }
 
 func (f footprint) records() []record {
-	found := []record{
+	results := []record{
 		measured(f.name("hub-memory"), f.memory, "MiB"), measured(f.name("stored"), f.stored, "MiB"),
 		measured(f.name("etcd"), f.database, "MiB"), measured(f.name("one-change"), f.change, "ms"),
 	}
 	if f.edited > 0 {
-		found = append(found, measured(f.name("stored-edited"), f.edited, "MiB"))
+		results = append(results, measured(f.name("stored-edited"), f.edited, "MiB"))
 	}
 	if f.restart.seconds == 0 {
-		return found
+		return results
 	}
-	return append(append(found, measured(f.name("restart-cpu"), f.restartCPU, "s")), f.restart.records(f.name("restart"), f.name("restart-writes"))...)
+	return append(append(results, measured(f.name("restart-cpu"), f.restartCPU, "s")), f.restart.records(f.name("restart"), f.name("restart-writes"))...)
 }
 
 func (f footprint) comparedWith(release footprint) []record {
-	found := f.records()
-	for i, then := range release.records() {
-		if found[i].Floor > 0 { // that is its comparison
+	results := f.records()
+	for i, previous := range release.records() {
+		if results[i].Floor > 0 { // it is already compared with a floor
 			continue
 		}
-		found[i] = found[i].withBaseline(then.Value, "release "+baselineRelease())
-		switch found[i].Name {
+		results[i] = results[i].withBaseline(previous.Value, "release "+baselineRelease())
+		switch results[i].Name {
 		case f.name("hub-memory"):
-			found[i] = found[i].atMost(250)
+			results[i] = results[i].atMost(250)
 		case f.name("stored"), f.name("stored-edited"):
-			found[i] = found[i].atMostTimes(0.65)
+			results[i] = results[i].atMostTimes(0.65)
 		case f.name("restart-cpu"):
-			found[i] = found[i].atMostTimes(0.5)
+			results[i] = results[i].atMostTimes(0.5)
 		}
 	}
-	return found
+	return results
 }

@@ -89,11 +89,11 @@ func (b *bench) helmChart(ctx context.Context) ([]record, error) {
 	}
 	took := make([][]time.Duration, len(installs))
 	for n := range rounds(5, 1) * len(installs) {
-		began, i, name := time.Now(), n%len(installs), fmt.Sprintf("r%d", n)
+		start, i, name := time.Now(), n%len(installs), fmt.Sprintf("r%d", n)
 		if err := installs[i](name); err != nil {
 			return nil, err
 		}
-		took[i] = append(took[i], time.Since(began))
+		took[i] = append(took[i], time.Since(start))
 		err := b.awaitDeployments(ctx, 20*(n+1))
 		if err == nil && i == 0 {
 			err = b.awaitHelmComponent(ctx, name, condition.Ready)
@@ -102,7 +102,7 @@ func (b *bench) helmChart(ctx context.Context) ([]record, error) {
 			return nil, err
 		}
 	}
-	if err := awaitRest(ctx, b.fleet.Pods(b.spoke)); err != nil {
+	if err := awaitIdle(ctx, b.fleet.Pods(b.spoke)); err != nil {
 		return nil, err
 	}
 	memory, err := b.residentAgent()
@@ -110,7 +110,7 @@ func (b *bench) helmChart(ctx context.Context) ([]record, error) {
 		return nil, err
 	}
 	config := b.fleet.Spokes()[0].Config
-	idle, err := quiet(ctx, config, 3*restTime())
+	idle, err := idleWrites(ctx, config, 3*idlePeriod())
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +195,7 @@ func (b *bench) installWithSDK(ctx context.Context, server *httptest.Server, cac
 		return err
 	}
 	spoke := b.fleet.Spokes()[0].Config
-	flags := genericclioptions.NewConfigFlags(true).WithDiscoveryQPS(-1).WithWrapConfigFn(func(*rest.Config) *rest.Config { return quick(spoke) })
+	flags := genericclioptions.NewConfigFlags(true).WithDiscoveryQPS(-1).WithWrapConfigFn(func(*rest.Config) *rest.Config { return unthrottled(spoke) })
 	flags.KubeConfig, flags.APIServer, flags.Namespace, flags.CacheDir = ptr.To(os.DevNull), &spoke.Host, ptr.To(helmNamespace), &cacheDir
 	flags.BearerToken = ptr.To("unused") // the wrapper replaces all credentials; without any, client-go would prompt for them
 	config := &action.Configuration{}

@@ -21,11 +21,11 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// whatRunsWhere measures reads, so it stores the statuses that a hub would, instead of waiting for 50,000 ManifestWorks.
-func whatRunsWhere(ctx context.Context, config *rest.Config) ([]record, error) {
-	ctx, cancel := context.WithCancel(ctx) // ends the dashboard's watches
+// measureOverview measures reads, so it stores the statuses that a hub would, instead of waiting for 50,000 ManifestWorks.
+func measureOverview(ctx context.Context, config *rest.Config) ([]record, error) {
+	ctx, cancel := context.WithCancel(ctx) // stops the dashboard's watches
 	defer cancel()
-	admin, err := simulated.NewClient(quick(config))
+	admin, err := simulated.NewClient(unthrottled(config))
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func whatRunsWhere(ctx context.Context, config *rest.Config) ([]record, error) {
 		return nil, err
 	}
 	rounds := rounds(21, 2)
-	list, floor, err := besideLists(ctx, hubClient, rounds, func() error { return listOnce(ctx, hubClient) })
+	list, floor, err := compareWithLists(ctx, hubClient, rounds, func() error { return listOnce(ctx, hubClient) })
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ func whatRunsWhere(ctx context.Context, config *rest.Config) ([]record, error) {
 	if err != nil {
 		return nil, err
 	}
-	matrix, matrixFloor, err := besideLists(ctx, hubClient, rounds, func() error { return matrixOnce(ctx, pages) })
+	matrix, matrixFloor, err := compareWithLists(ctx, hubClient, rounds, func() error { return matrixOnce(ctx, pages) })
 	const description = "listing the Spaces and Applications"
 	return []record{
 		measured("list-all", list, "ms").withFloor(floor, description).atMostTimes(2),
@@ -63,19 +63,20 @@ func whatRunsWhere(ctx context.Context, config *rest.Config) ([]record, error) {
 	}, err
 }
 
-// besideLists returns the median times of a read and of its floor, in milliseconds. They take turns, after one round that is not counted.
-func besideLists(ctx context.Context, hubClient client.Client, rounds int, read func() error) (took, floor float64, err error) {
+// compareWithLists returns the median times of read and of its floor, in milliseconds. They alternate, after one
+// warm-up round.
+func compareWithLists(ctx context.Context, hubClient client.Client, rounds int, read func() error) (took, floor float64, err error) {
 	var reads, lists []time.Duration
 	for range rounds + 1 {
-		began := time.Now()
+		start := time.Now()
 		if err := read(); err != nil {
 			return 0, 0, err
 		}
-		reads, began = append(reads, time.Since(began)), time.Now()
+		reads, start = append(reads, time.Since(start)), time.Now()
 		if err := errors.Join(hubClient.List(ctx, &changev1alpha1.SpaceList{}), hubClient.List(ctx, &corev1alpha1.ApplicationList{})); err != nil {
 			return 0, 0, err
 		}
-		lists = append(lists, time.Since(began))
+		lists = append(lists, time.Since(start))
 	}
 	return percentile(reads[1:], 50), percentile(lists[1:], 50), nil
 }
@@ -99,9 +100,9 @@ func matrixOnce(ctx context.Context, pages http.Handler) error {
 	return checkVersions("the matrix", page.Body.String())
 }
 
-func checkVersions(what, text string) error {
+func checkVersions(view, text string) error {
 	if got, want := strings.Count(text, listedVersion), listedApplications*len(listedStages); got < want {
-		return fmt.Errorf("%s shows %d of %d versions:\n%.2000s", what, got, want, text)
+		return fmt.Errorf("%s shows %d of %d versions:\n%.2000s", view, got, want, text)
 	}
 	return nil
 }

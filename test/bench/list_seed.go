@@ -30,18 +30,18 @@ var (
 
 const (
 	listedVersion = "1.42.0"
-	// finishedOrders is how many the hub keeps of each application.
+	// finishedOrders is the number of orders that the hub retains per application.
 	finishedOrders = 20
 )
 
 // seedDeployments stores applications in five namespaces. Each has a full history of orders, and one whose last stage waits for approval.
 func seedDeployments(ctx context.Context, hubClient client.Client) error {
 	return forEach(ctx, listedApplications, func(ctx context.Context, n int) error {
-		home := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("team-", n%5)}}
-		if err := hubClient.Create(ctx, home); client.IgnoreAlreadyExists(err) != nil {
+		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint("team-", n%5)}}
+		if err := hubClient.Create(ctx, ns); client.IgnoreAlreadyExists(err) != nil {
 			return err
 		}
-		base := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: home.Name, Name: fmt.Sprintf("app-%02d", n)}}
+		base := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: fmt.Sprintf("app-%02d", n)}}
 		base.Spec = changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "default", Name: base.Name}, Workflow: &changev1alpha1.SpaceWorkflow{}}
 		for _, stage := range listedStages {
 			target := &changev1alpha1.StageTarget{ClusterSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"stage": stage.name}}}
@@ -130,7 +130,7 @@ func trueConditions(types ...string) (conditions []metav1.Condition) {
 	return conditions
 }
 
-// createWithStatus gives the object the UID that it got.
+// createWithStatus creates object with its status, and sets its UID.
 func createWithStatus(ctx context.Context, hubClient client.Client, object client.Object) error {
 	created := object.DeepCopyObject().(client.Object)
 	if err := hubClient.Create(ctx, created); err != nil {

@@ -1,6 +1,3 @@
-// Command bench measures Wheelwright on an embedded fleet, compares the figures with their goals, and writes them to
-// bench/results/latest.json. Arguments choose measurements; docs/performance.md lists them. Without arguments, it takes all but scale. With
-// --short, a few rounds of each show that it works, and nothing is written.
 package main
 
 import (
@@ -44,88 +41,88 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	taken := &results{steps: steps, path: filepath.Join(root, "bench", "results", "latest.json")}
-	taken.take(ctx, []measurement{
-		{"render", "rendering, beside CUE alone", rendering},
-		{"tools", "wheel render, beside helm and kustomize", renderBesideTools},
+	r := &runner{steps: steps, path: filepath.Join(root, "bench", "results", "latest.json")}
+	r.run(ctx, []measurement{
+		{"render", "rendering, compared with CUE alone", rendering},
+		{"tools", "wheel render, compared with helm and kustomize", compareRenderWithTools},
 		{"packages", "rendering and merging packages", packageWork},
 		{"vald", "building ValdReleases for 1,000 and 10,000 clusters", valdReleases},
 		{"vald-hub", "a ValdOperatorRelease of many clusters on a hub", onBareHub(valdOnHub)},
-		{"list", "wheel list and the matrix, and listing their objects", onBareHub(whatRunsWhere)},
+		{"list", "wheel list and the matrix, and listing their objects", onBareHub(measureOverview)},
 	})
 	oneSpoke := fleet.Options{Spokes: fleet.DefaultSpokes()[:1], HubFlags: []string{"--insecure-git"}}
 	var withFlux []string
 	if os.Getenv("FLUX") != "" {
 		withFlux = []string{"flux"}
-	} else if asked("flux") {
+	} else if selected("flux") {
 		fmt.Fprintln(os.Stderr, "Skipping the comparison with Flux: FLUX is not set.")
 	}
-	taken.failures = append(taken.failures, onFleets(ctx, taken, []group{
+	r.failures = append(r.failures, onFleets(ctx, r, []group{
 		{withFlux, oneSpoke, onFluxSpoke},
 		{[]string{"memory", "edit", "spoke", "packages", "follow", "manifests", "helm", "monorepo"}, oneSpoke, onSpoke},
 		{[]string{"hub", "values", "peer", "rollout", "change", "changes", "diff", "dashboard", "flap"}, fleet.Options{}, onLargeHub},
-	}), onFreshHubs(ctx, taken, root))
+	}), onFreshHubs(ctx, r, root))
 	if isShort() {
-		return errors.Join(taken.failures...)
+		return errors.Join(r.failures...)
 	}
-	return errors.Join(taken.found.print(os.Stdout), errors.Join(taken.failures...))
+	return errors.Join(r.records.print(os.Stdout), errors.Join(r.failures...))
 }
 
 type measurement struct {
-	// id chooses it by an argument; one without is needed by others.
+	// id is the argument that selects the measurement. Setup steps have none, and always run.
 	id, name string
-	take     func(context.Context) ([]record, error)
+	run      func(context.Context) ([]record, error)
 }
 
-// results are written as soon as there are any: a measurement that fails says why, and takes no other with it.
-type results struct {
+// runner runs measurements and saves the results after each, so that a failure loses no others.
+type runner struct {
 	steps    *terminal.Steps
 	path     string
-	found    records
+	records  records
 	failures []error
 }
 
-// take takes those measurements that the arguments choose.
-func (r *results) take(ctx context.Context, all []measurement) {
-	for _, one := range all {
-		if one.id != "" && !asked(one.id) || ctx.Err() != nil {
+// run runs the selected measurements.
+func (r *runner) run(ctx context.Context, measurements []measurement) {
+	for _, m := range measurements {
+		if m.id != "" && !selected(m.id) || ctx.Err() != nil {
 			continue
 		}
-		err := r.steps.Run(one.name, func() error {
-			ctx, cancel := context.WithTimeoutCause(ctx, longest(), errors.New("it takes too long"))
+		err := r.steps.Run(m.name, func() error {
+			ctx, cancel := context.WithTimeoutCause(ctx, measurementTimeout(), errors.New("timed out"))
 			defer cancel()
-			some, err := one.take(ctx)
+			results, err := m.run(ctx)
 			if err != nil && ctx.Err() != nil {
 				err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 			}
-			r.found = append(r.found, some...)
+			r.records = append(r.records, results...)
 			if isShort() {
 				return err
 			}
-			return errors.Join(err, r.found.write(r.path))
+			return errors.Join(err, r.records.write(r.path))
 		})
 		if err != nil {
-			r.failures = append(r.failures, fmt.Errorf("measuring %s: %w", one.name, err))
+			r.failures = append(r.failures, fmt.Errorf("measuring %s: %w", m.name, err))
 		}
 	}
 }
 
-// asked tells whether the arguments choose a measurement.
-func asked(id string) bool {
+// selected reports whether the arguments select a measurement.
+func selected(id string) bool {
 	ids := slices.DeleteFunc(slices.Clone(os.Args[1:]), func(argument string) bool { return argument == shortFlag || argument == smallFlag })
 	return len(ids) == 0 || slices.Contains(ids, id)
 }
 
-// group is measurements that share a fleet.
+// group is a set of measurements that share a fleet.
 type group struct {
 	ids     []string
 	options fleet.Options
-	take    func(context.Context, *bench, *results) error
+	run     func(context.Context, *bench, *runner) error
 }
 
-// onFleets takes the groups that the arguments choose, with programs that are built if need be.
-func onFleets(ctx context.Context, taken *results, groups []group) error {
-	groups = slices.DeleteFunc(groups, func(one group) bool { return !slices.ContainsFunc(one.ids, asked) })
+// onFleets builds the programs if needed, and runs the selected groups.
+func onFleets(ctx context.Context, r *runner, groups []group) error {
+	groups = slices.DeleteFunc(groups, func(g group) bool { return !slices.ContainsFunc(g.ids, selected) })
 	if len(groups) == 0 || ctx.Err() != nil {
 		return nil
 	}
@@ -134,17 +131,17 @@ func onFleets(ctx context.Context, taken *results, groups []group) error {
 		return err
 	}
 	var failures []error
-	for _, one := range groups {
+	for _, g := range groups {
 		if ctx.Err() == nil {
-			failures = append(failures, one.onFleet(ctx, bench{assets: assets, binaries: binaries}, taken))
+			failures = append(failures, g.onFleet(ctx, bench{assets: assets, binaries: binaries}, r))
 		}
 	}
 	return errors.Join(failures...)
 }
 
-// onFleet starts a fleet and takes the measurements on it, the fleet's own cost being part of none of them.
-func (g group) onFleet(ctx context.Context, b bench, taken *results) (err error) {
-	g.options.Progress = taken.steps.Begin
+// onFleet starts a fleet and runs the group on it. Startup is not measured.
+func (g group) onFleet(ctx context.Context, b bench, r *runner) (err error) {
+	g.options.Progress = r.steps.Begin
 	if g.options.Dir, err = os.MkdirTemp("", "wheelwright-bench-"); err != nil {
 		return err
 	}
@@ -163,22 +160,22 @@ func (g group) onFleet(ctx context.Context, b bench, taken *results) (err error)
 	if err := simulated.PrepareHub(ctx, b.hubClient, namespace); err != nil {
 		return err
 	}
-	return g.take(ctx, &b, taken)
+	return g.run(ctx, &b, r)
 }
 
-// onFluxSpoke has a fleet of its own, so that what other measurements leave counts for neither tool.
-func onFluxSpoke(ctx context.Context, b *bench, taken *results) error {
+// onFluxSpoke uses a separate fleet, so that leftovers of other measurements affect neither tool.
+func onFluxSpoke(ctx context.Context, b *bench, r *runner) error {
 	if err := b.connectSpoke(ctx); err != nil {
 		return err
 	}
-	taken.take(ctx, []measurement{{"flux", "commits, drift and idle cost, beside Flux", b.besideFlux}})
+	r.run(ctx, []measurement{{"flux", "commits, drift and idle cost, compared with Flux", b.compareWithFlux}})
 	return nil
 }
 
 func (b *bench) connectSpoke(ctx context.Context) (err error) {
 	spoke := b.fleet.Spokes()[0]
 	b.spoke = spoke.Name
-	if b.spokeClient, err = simulated.NewClient(quick(spoke.Config)); err != nil {
+	if b.spokeClient, err = simulated.NewClient(unthrottled(spoke.Config)); err != nil {
 		return err
 	}
 	review := &authenticationv1.SelfSubjectReview{}
@@ -190,14 +187,14 @@ func (b *bench) connectSpoke(ctx context.Context) (err error) {
 }
 
 // onSpoke measures a hub with one cluster.
-func onSpoke(ctx context.Context, b *bench, taken *results) error {
+func onSpoke(ctx context.Context, b *bench, r *runner) error {
 	if err := b.connectSpoke(ctx); err != nil {
 		return err
 	}
-	taken.take(ctx, []measurement{
+	r.run(ctx, []measurement{
 		{"memory", "memory, idle and with many components", b.memory},
 		{"edit", "edit to healthy, and its floor", b.editToHealthy},
-		{"spoke", "many components on a spoke, and their objects without", b.manyOnSpoke},
+		{"spoke", "many components on a spoke, and its floor", b.manyOnSpoke},
 		{"packages", "packages from a git repository", b.packagesFromGit},
 		{"packages", "package revisions on the hub", b.packagesOnHub},
 		{"follow", "100 Spaces that follow one git repository", b.followGit},

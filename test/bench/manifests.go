@@ -22,7 +22,7 @@ import (
 )
 
 // largeManifests measures wheel deploy of 5 MiB of manifests until the agent has applied them. The floor reads the same files, under
-// other names, and applies them one after the other. What is deployed stays, so that later measurements of memory include it.
+// other names, and applies them one after the other. The deployment is kept, so that later measurements of memory include it.
 func (b *bench) largeManifests(ctx context.Context) ([]record, error) {
 	floor, err := b.timeFolder(ctx, "direct", b.applyFolder)
 	if err != nil {
@@ -50,7 +50,7 @@ func (b *bench) timeFolder(ctx context.Context, name string, deliver func(ctx co
 			return 0, err
 		}
 	}
-	if err := awaitRest(ctx, b.fleet.Pods(b.spoke)); err != nil {
+	if err := awaitIdle(ctx, b.fleet.Pods(b.spoke)); err != nil {
 		return 0, err
 	}
 	return deliver(ctx, dir)
@@ -101,16 +101,16 @@ func (b *bench) deployFolder(ctx context.Context, dir string) (took time.Duratio
 	return took, err
 }
 
-// addOnManifests have the proportions of kube-prometheus: 4 MiB in ten CRDs, and 1 MiB in 120 other objects.
+// addOnManifests returns manifests sized like kube-prometheus: 4 MiB in ten CRDs, and 1 MiB in 120 other objects.
 func addOnManifests(name string) []string {
 	random := rand.New(rand.NewPCG(1, 2))
 	words := strings.Fields("the name of a key in secret that container must be valid when field is set to default value for each pod volume selector")
 	text := func(size int) string {
-		var made strings.Builder
-		for made.Len() < size {
-			made.WriteString(words[random.IntN(len(words))] + " ")
+		var builder strings.Builder
+		for builder.Len() < size {
+			builder.WriteString(words[random.IntN(len(words))] + " ")
 		}
-		return made.String()
+		return builder.String()
 	}
 	manifests := []string{"apiVersion: v1\nkind: Namespace\nmetadata: {name: " + name + "}\n"}
 	for i := range rounds(10, 4) {

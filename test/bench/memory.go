@@ -9,15 +9,14 @@ import (
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
-// An Application holds at most 100 components, so 500 are five of them.
+// An Application has at most 100 components, so 500 components need five.
 var (
 	applications = rounds(5, 1)
 	components   = rounds(100, 3)
 )
 
-// memory measures the resident memory of the hub manager and of the agent, their worker processes among it, idle and with 500
-// components. The floor is what
-// each needs idle.
+// memory measures the resident memory of the hub manager and the agent, including workers, with 500 components. The
+// baseline is their idle memory.
 func (b *bench) memory(ctx context.Context) ([]record, error) {
 	hubIdle, agentIdle, err := b.resident()
 	if err != nil {
@@ -59,7 +58,7 @@ func (b *bench) resident() (hub, agent float64, err error) {
 	return hub, agent, err
 }
 
-// residentOf is what a process has in memory with its worker processes, in MiB.
+// residentOf returns the resident memory of a process and its workers, in MiB.
 func residentOf(pid int) (float64, error) {
 	bytes, err := resident.WithChildren(pid)
 	return float64(bytes) / (1 << 20), err

@@ -58,16 +58,16 @@ func (b *bench) monorepoCommits(ctx context.Context) (_ []record, err error) {
 	if err != nil {
 		return nil, err
 	}
-	one, err := m.commit(ctx, 3, 1)
+	single, err := m.commit(ctx, 3, 1)
 	if err != nil {
 		return nil, err
 	}
 	none, err := m.commit(ctx, 4, 0)
 	const baseline = "a commit that touches all 50"
 	return []record{
-		measured("monorepo-one-builds", one.builds, "builds").withBaseline(all.builds, baseline).atMost(1),
-		measured("monorepo-one-other-objects-changed", one.changed, "objects").withBaseline(all.changed, baseline).atMost(0),
-		measured("monorepo-one-writes", one.writes.sum(), "writes").withBaseline(all.writes.sum(), baseline).withNote(one.writes.String()),
+		measured("monorepo-one-builds", single.builds, "builds").withBaseline(all.builds, baseline).atMost(1),
+		measured("monorepo-one-other-objects-changed", single.changed, "objects").withBaseline(all.changed, baseline).atMost(0),
+		measured("monorepo-one-writes", single.writes.sum(), "writes").withBaseline(all.writes.sum(), baseline).withNote(single.writes.String()),
 		measured("monorepo-none-builds", none.builds, "builds").atMost(0),
 		measured("monorepo-none-writes", none.writes.sum(), "writes").withNote(none.writes.String()).atMost(0),
 	}, err
@@ -107,7 +107,7 @@ func (m *monorepo) setUp(ctx context.Context) error {
 			return err
 		}
 	}
-	return m.awaitRest(ctx, 1, monorepoApps)
+	return m.awaitIdle(ctx, 1, monorepoApps)
 }
 
 // push commits a version of the README, and of the first applications.
@@ -120,8 +120,8 @@ func (m *monorepo) push(ctx context.Context, version, applications int) error {
 	return err
 }
 
-// awaitRest waits until the first applications have completed the order of a version, and the hub has written nothing for three polls.
-func (m *monorepo) awaitRest(ctx context.Context, version, applications int) error {
+// awaitIdle waits until the first applications have completed the order of a version, and the hub has written nothing for three polls.
+func (m *monorepo) awaitIdle(ctx context.Context, version, applications int) error {
 	complete := map[string]bool{}
 	if applications > 0 {
 		err := awaitAll(ctx, m.hubClient, &changev1alpha1.ChangeOrderList{}, namespace, func(event watch.Event) bool {
@@ -152,7 +152,7 @@ func (m *monorepo) commit(ctx context.Context, version, applications int) (cost 
 	if err := m.push(ctx, version, applications); err != nil {
 		return cost, err
 	}
-	if err := m.awaitRest(ctx, version, applications); err != nil {
+	if err := m.awaitIdle(ctx, version, applications); err != nil {
 		return cost, err
 	}
 	after, err := m.observe(ctx)

@@ -19,18 +19,18 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// noopPasses is how many Components are measured, one after the other.
+// noopPasses is the number of Components that are reconciled, sequentially.
 var noopPasses = rounds(1000, 10)
 
-// noopReconcile measures, in an agent within this process, what a reconcile takes of a Component in which nothing has changed, and
-// the API calls that it makes. The floor reads from the cache what has to be looked at in any case: the Component and its tracker.
+// noopReconcile measures the time and API calls of reconciling an unchanged Component in an in-process agent. The floor
+// reads the Component and its tracker from the cache.
 func (b *bench) noopReconcile(ctx context.Context) ([]record, error) {
 	resume, err := b.pauseAgent(ctx)
 	if err != nil {
 		return nil, err
 	}
-	found, err := b.measureNoop(ctx)
-	return found, errors.Join(err, resume())
+	results, err := b.measureNoop(ctx)
+	return results, errors.Join(err, resume())
 }
 
 func (b *bench) pauseAgent(ctx context.Context) (resume func() error, err error) {
@@ -44,43 +44,43 @@ func (b *bench) pauseAgent(ctx context.Context) (resume func() error, err error)
 	}, nil
 }
 
-func (b *bench) measureNoop(ctx context.Context) (found []record, err error) {
+func (b *bench) measureNoop(ctx context.Context) (results []record, err error) {
 	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	inProcess, err := b.startAgent(ctx, ended)
+	done := make(chan error, 1)
+	inProcess, err := b.startAgent(ctx, done)
 	defer func() {
 		cancel()
-		err = errors.Join(err, <-ended)
+		err = errors.Join(err, <-done)
 	}()
 	if err != nil {
-		ended <- nil
+		done <- nil
 		return nil, err
 	}
-	if err := inProcess.awaitRest(ctx); err != nil {
+	if err := inProcess.awaitIdle(ctx); err != nil {
 		return nil, err
 	}
 	calls := inProcess.calls.Load()
 	var took, floor []time.Duration
 	for n := range noopPasses {
 		key := types.NamespacedName{Namespace: manyNamespace, Name: nameOf(n)}
-		began := time.Now()
+		start := time.Now()
 		if _, err := inProcess.reconciler.Reconcile(ctx, reconcile.Request{NamespacedName: key}); err != nil {
 			return nil, err
 		}
-		took = append(took, time.Since(began))
-		began = time.Now()
+		took = append(took, time.Since(start))
+		start = time.Now()
 		if err := inProcess.read(ctx, key); err != nil {
 			return nil, err
 		}
-		floor = append(floor, time.Since(began))
+		floor = append(floor, time.Since(start))
 	}
-	made := float64(inProcess.calls.Load() - calls)
+	newCalls := float64(inProcess.calls.Load() - calls)
 	return []record{
 		measured("noop-reconcile", 1000*percentile(took, 50), "µs").
 			withFloor(1000*percentile(floor, 50), "reading Component and tracker from the cache").atMost(200),
 		measured("noop-reconcile-p99", 1000*percentile(took, 99), "µs").
 			withFloor(1000*percentile(floor, 99), "reading Component and tracker from the cache"),
-		measured("noop-reconcile-calls", made, "calls").atMost(0),
+		measured("noop-reconcile-calls", newCalls, "calls").atMost(0),
 	}, nil
 }
 
@@ -88,17 +88,17 @@ func (b *bench) measureNoop(ctx context.Context) (found []record, err error) {
 type inProcess struct {
 	cache      client.Client
 	reconciler reconcile.Reconciler
-	// calls and passes are how many API calls and reconciles it has made.
+	// calls and passes count API calls and reconciles.
 	calls, passes atomic.Int64
 }
 
-func (b *bench) startAgent(ctx context.Context, ended chan<- error) (*inProcess, error) {
-	made := &inProcess{}
+func (b *bench) startAgent(ctx context.Context, done chan<- error) (*inProcess, error) {
+	p := &inProcess{}
 	config := rest.CopyConfig(b.fleet.Spokes()[0].Config)
 	config.QPS, config.Burst = 500, 1000
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
-			made.calls.Add(1)
+			p.calls.Add(1)
 			return next.RoundTrip(request)
 		})
 	})
@@ -108,49 +108,49 @@ func (b *bench) startAgent(ctx context.Context, ended chan<- error) (*inProcess,
 	}
 	mgr, err := ctrl.NewManager(config, ctrl.Options{Scheme: scheme, Cache: agent.CacheOptions(), Metrics: metricsserver.Options{BindAddress: "0"}})
 	if err != nil {
-		return nil, fmt.Errorf("making the manager: %w", err)
+		return nil, fmt.Errorf("creating the manager: %w", err)
 	}
-	made.cache = mgr.GetClient()
+	p.cache = mgr.GetClient()
 	err = agent.Setup(ctx, mgr, agent.Options{Wrap: func(inner reconcile.Reconciler) reconcile.Reconciler {
-		made.reconciler = inner
+		p.reconciler = inner
 		return reconcile.Func(func(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
-			defer made.passes.Add(1)
+			defer p.passes.Add(1)
 			return inner.Reconcile(ctx, request)
 		})
 	}})
 	if err != nil {
 		return nil, err
 	}
-	go func() { ended <- mgr.Start(ctx) }()
+	go func() { done <- mgr.Start(ctx) }()
 	if !mgr.GetCache().WaitForCacheSync(ctx) {
-		return made, errors.New("the agent's cache does not sync")
+		return p, errors.New("the agent's cache does not sync")
 	}
-	return made, nil
+	return p, nil
 }
 
 type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(request *http.Request) (*http.Response, error) { return f(request) }
 
-// awaitRest waits until every Component was looked at, and then until no reconcile was made for three seconds.
-func (p *inProcess) awaitRest(ctx context.Context) error {
-	const still, step = 3 * time.Second, 500 * time.Millisecond
+// awaitIdle waits until every Component has been reconciled, and no reconcile has run for three seconds.
+func (p *inProcess) awaitIdle(ctx context.Context) error {
+	const quietPeriod, step = 3 * time.Second, 500 * time.Millisecond
 	ticker := time.NewTicker(step)
 	defer ticker.Stop()
-	last, rested := int64(0), time.Duration(0)
-	for rested < still {
+	last, idle := int64(0), time.Duration(0)
+	for idle < quietPeriod {
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for the agent to come to rest: %w", ctx.Err())
+			return fmt.Errorf("waiting for the agent to become idle: %w", ctx.Err())
 		}
-		now := p.passes.Load()
-		if now >= int64(many) && now == last {
-			rested += step
+		count := p.passes.Load()
+		if count >= int64(spokeComponents) && count == last {
+			idle += step
 		} else {
-			rested = 0
+			idle = 0
 		}
-		last = now
+		last = count
 	}
 	return nil
 }

@@ -10,14 +10,14 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Namespaces of what is on the spoke by itself: Components, and the same objects without.
+// Namespaces of the standalone Components, and of the floor's objects.
 const (
 	manyNamespace  = "many"
 	floorNamespace = "floor"
 )
 
-// oneOfMany is the Component of a number: a web service, applied by hand.
-func oneOfMany(n int) *corev1alpha1.Component {
+// standaloneComponent returns the n-th standalone web service.
+func standaloneComponent(n int) *corev1alpha1.Component {
 	return &corev1alpha1.Component{
 		ObjectMeta: metav1.ObjectMeta{Namespace: manyNamespace, Name: nameOf(n)},
 		Spec:       corev1alpha1.ComponentSpec{Type: "webservice", Properties: properties(n)},
@@ -26,7 +26,7 @@ func oneOfMany(n int) *corev1alpha1.Component {
 
 func nameOf(n int) string { return fmt.Sprintf("web-%04d", n) }
 
-// bareObjects are what the Component of a number renders, as examples/quickstart has it.
+// bareObjects returns the objects that the n-th Component renders with the definition in examples/quickstart.
 func bareObjects(n int) []*unstructured.Unstructured {
 	name := nameOf(n)
 	labels := map[string]any{"app.kubernetes.io/name": name}

@@ -21,13 +21,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// packageCounts are how many package revisions the hub has when it is measured.
+// packageCounts lists the numbers of package revisions to measure at.
 var packageCounts = slices.Clone([]int{200, 2000, 10000}[:rounds(3, 1)])
 
 var packageRounds = rounds(100, 2)
 
-// packagesOnHub measures making, publishing and listing package revisions, while the hub has more and more of them. The floor of a change is
-// the API calls that it takes at least, one after the other.
+// packagesOnHub measures creating, publishing and listing package revisions as their number grows. The floor is the
+// minimal sequence of API calls.
 func (b *bench) packagesOnHub(ctx context.Context) ([]record, error) {
 	repository := &packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "blueprints"}}
 	if err := b.hubClient.Create(ctx, repository); err != nil {
@@ -37,29 +37,29 @@ func (b *bench) packagesOnHub(ctx context.Context) ([]record, error) {
 	if err != nil {
 		return nil, err
 	}
-	var found []record
-	made := 0
+	var results []record
+	created := 0
 	for _, count := range packageCounts {
 		if isShort() {
 			count = 10
 		}
-		if err := b.fillPackages(ctx, made, count); err != nil {
-			return found, err
+		if err := b.fillPackages(ctx, created, count); err != nil {
+			return results, err
 		}
-		made = count
-		some, err := b.measurePackages(ctx, count)
-		found = append(found, some...)
+		created = count
+		batch, err := b.measurePackages(ctx, count)
+		results = append(results, batch...)
 		if err != nil {
-			return found, err
+			return results, err
 		}
 		resident, _, err := b.resident()
 		if err != nil {
-			return found, err
+			return results, err
 		}
-		found = append(found, measured(fmt.Sprintf("package-hub-memory-%d", count), resident, "MiB").
+		results = append(results, measured(fmt.Sprintf("package-hub-memory-%d", count), resident, "MiB").
 			withBaseline(idle, "the hub without packages").atMost(300))
 	}
-	return found, nil
+	return results, nil
 }
 
 func draftOf(name, workspace string) *packagev1alpha1.PackageRevision {
@@ -69,7 +69,7 @@ func draftOf(name, workspace string) *packagev1alpha1.PackageRevision {
 	}
 }
 
-// fillPackages makes drafts, five of each package, until there are as many as asked for.
+// fillPackages creates the drafts numbered from up to to, five per package.
 func (b *bench) fillPackages(ctx context.Context, from, to int) error {
 	group, groupCtx := errgroup.WithContext(ctx)
 	group.SetLimit(16)
@@ -86,23 +86,23 @@ func (b *bench) fillPackages(ctx context.Context, from, to int) error {
 	return err
 }
 
-// changePackage makes a change of a revision, and returns how long it took until the hub was done with it.
+// changePackage calls change, and returns the time until the hub has reconciled the revision.
 func (b *bench) changePackage(ctx context.Context, revision *packagev1alpha1.PackageRevision, change func() error) (time.Duration, error) {
 	events, err := b.hubClient.Watch(ctx, &packagev1alpha1.PackageRevisionList{}, client.InNamespace(namespace), client.MatchingFields{"metadata.name": revision.Name})
 	if err != nil {
 		return 0, err
 	}
 	defer events.Stop()
-	began := time.Now()
+	start := time.Now()
 	if err := change(); err != nil {
 		return 0, err
 	}
 	for event := range events.ResultChan() {
-		now, ok := event.Object.(*packagev1alpha1.PackageRevision)
-		if ok && event.Type != watch.Deleted && now.Status.ObservedGeneration == revision.Generation && now.Status.Lifecycle == now.Spec.Lifecycle &&
-			meta.IsStatusConditionTrue(now.Status.Conditions, condition.Ready) {
-			now.DeepCopyInto(revision)
-			return time.Since(began), nil
+		current, ok := event.Object.(*packagev1alpha1.PackageRevision)
+		if ok && event.Type != watch.Deleted && current.Status.ObservedGeneration == revision.Generation && current.Status.Lifecycle == current.Spec.Lifecycle &&
+			meta.IsStatusConditionTrue(current.Status.Conditions, condition.Ready) {
+			current.DeepCopyInto(revision)
+			return time.Since(start), nil
 		}
 	}
 	return 0, fmt.Errorf("the watch ended before PackageRevision %s was ready", revision.Name)
@@ -133,18 +133,18 @@ func (b *bench) measurePackages(ctx context.Context, count int) ([]record, error
 		floor = append(floor, took)
 	}
 	for range rounds(10, 1) {
-		for _, one := range []struct {
+		for _, query := range []struct {
 			took     *[]time.Duration
 			selector string
 		}{{&listing, ""}, {&selecting, "spec.packageName=many-1"}} {
-			took, err := b.table(ctx, one.selector)
+			took, err := b.table(ctx, query.selector)
 			if err != nil {
 				return nil, err
 			}
-			*one.took = append(*one.took, took)
+			*query.took = append(*query.took, took)
 		}
 	}
-	name := func(what string) string { return fmt.Sprintf("package-%s-%d", what, count) }
+	name := func(metric string) string { return fmt.Sprintf("package-%s-%d", metric, count) }
 	return []record{
 		measured(name("create-p50"), percentile(creating, 50), "ms").withFloor(percentile(floor, 50), "three API writes"),
 		measured(name("create-p99"), percentile(creating, 99), "ms").withFloor(percentile(floor, 99), "three API writes").atMost(200),
@@ -161,25 +161,25 @@ func (b *bench) table(ctx context.Context, selector string) (time.Duration, erro
 	if err != nil {
 		return 0, err
 	}
-	began := time.Now()
+	start := time.Now()
 	err = hub.Get().Namespace(namespace).Resource("packagerevisions").Param("fieldSelector", selector).
 		SetHeader("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io").Do(ctx).Error()
-	return time.Since(began), err
+	return time.Since(start), err
 }
 
-// packageFloor is what a change takes at least: the object that asks for it, the contents, and an answer.
+// packageFloor times the minimal writes of a change: the request object, the contents and the status.
 func (b *bench) packageFloor(ctx context.Context, name string) (time.Duration, error) {
-	asked := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	request := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
 	contents := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name + "-contents"}, Data: map[string]string{"a": strings.Repeat("a", 1000)}}
-	began := time.Now()
-	err := b.hubClient.Create(ctx, asked)
+	start := time.Now()
+	err := b.hubClient.Create(ctx, request)
 	if err == nil {
 		err = b.hubClient.Create(ctx, contents)
 	}
 	if err == nil {
-		asked.Data = map[string]string{"done": "yes"}
-		err = b.hubClient.Update(ctx, asked)
+		request.Data = map[string]string{"done": "yes"}
+		err = b.hubClient.Update(ctx, request)
 	}
-	took := time.Since(began)
-	return took, errors.Join(err, b.hubClient.Delete(ctx, asked), b.hubClient.Delete(ctx, contents))
+	took := time.Since(start)
+	return took, errors.Join(err, b.hubClient.Delete(ctx, request), b.hubClient.Delete(ctx, contents))
 }

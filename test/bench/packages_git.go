@@ -21,7 +21,7 @@ import (
 var packagesInGit = rounds(1000, 5)
 
 // packagesFromGit measures how long the hub takes to read a git repository with many packages. The floor is git's own clone of it.
-func (b *bench) packagesFromGit(ctx context.Context) (found []record, err error) {
+func (b *bench) packagesFromGit(ctx context.Context) (results []record, err error) {
 	dir, err := os.MkdirTemp("", "wheelwright-git-")
 	if err != nil {
 		return nil, err
@@ -39,12 +39,12 @@ func (b *bench) packagesFromGit(ctx context.Context) (found []record, err error)
 	if err := fillGit(ctx, filepath.Join(dir, "many.git"), filepath.Join(dir, "work")); err != nil {
 		return nil, err
 	}
-	began := time.Now()
+	start := time.Now()
 	if out, err := exec.CommandContext(ctx, "git", "clone", "--quiet", url, filepath.Join(dir, "clone")).CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("git clone: %w: %s", err, out)
 	}
-	floor := time.Since(began)
-	began = time.Now()
+	floor := time.Since(start)
+	start = time.Now()
 	repository := &packagev1alpha1.Repository{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "many"}, Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url},
 	}}
@@ -56,13 +56,13 @@ func (b *bench) packagesFromGit(ctx context.Context) (found []record, err error)
 		return int(repository.Status.Revisions) == packagesInGit, err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("%d of %d packages came in: %w", repository.Status.Revisions, packagesInGit, err)
+		return nil, fmt.Errorf("%d of %d packages were imported: %w", repository.Status.Revisions, packagesInGit, err)
 	}
-	return []record{measured("package-from-git", float64(time.Since(began).Milliseconds()), "ms").
+	return []record{measured("package-from-git", float64(time.Since(start).Milliseconds()), "ms").
 		withFloor(float64(floor.Milliseconds()), "git clone")}, nil
 }
 
-// fillGit commits many packages at once, and gives each a tag.
+// fillGit adds all packages in one commit, and tags each.
 func fillGit(ctx context.Context, repository, work string) error {
 	for n := range packagesInGit {
 		folder := filepath.Join(work, fmt.Sprintf("web-%d", n))

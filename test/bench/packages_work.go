@@ -61,21 +61,21 @@ func packageOf(objects int) content.Files {
 // packageWork measures the processor time of rendering and merging packages. The floor is reading and writing the same objects.
 func packageWork(ctx context.Context) ([]record, error) {
 	small, large := packageOf(50), packageOf(1000)
-	rendering, err := processorOf(rounds(20, 1), func() error {
+	rendering, err := meanCPUTime(rounds(20, 1), func() error {
 		_, _, err := render.Render(ctx, small, function.Builtin{})
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	floor, err := processorOf(rounds(20, 1), func() error { return rewrite(small) })
+	floor, err := meanCPUTime(rounds(20, 1), func() error { return rewrite(small) })
 	if err != nil {
 		return nil, err
 	}
-	found := []record{measured("package-render-50", rendering, "ms").withFloor(floor, "reading and writing the objects").atMost(60)}
-	floor, err = processorOf(rounds(3, 1), func() error { return rewrite(large) })
+	results := []record{measured("package-render-50", rendering, "ms").withFloor(floor, "reading and writing the objects").atMost(60)}
+	floor, err = meanCPUTime(rounds(3, 1), func() error { return rewrite(large) })
 	if err != nil {
-		return found, err
+		return results, err
 	}
 	for changed, goal := range map[int]float64{50: 300, 1000: 2000} {
 		sides := merge.Sides{Base: large, Ours: content.Files{}, Theirs: content.Files{}}
@@ -87,7 +87,7 @@ func packageWork(ctx context.Context) ([]record, error) {
 				sides.Theirs[name] = strings.Replace(text, "nginx:1", "nginx:2", 1)
 			}
 		}
-		merging, err := processorOf(rounds(3, 1), func() error {
+		merging, err := meanCPUTime(rounds(3, 1), func() error {
 			_, conflicts, err := merge.Upgrade(sides, merge.Options{})
 			if len(conflicts) > 0 {
 				return fmt.Errorf("there are %d conflicts", len(conflicts))
@@ -95,12 +95,12 @@ func packageWork(ctx context.Context) ([]record, error) {
 			return err
 		})
 		if err != nil {
-			return found, err
+			return results, err
 		}
-		found = append(found, measured(fmt.Sprintf("package-merge-%d", changed), merging, "ms").
+		results = append(results, measured(fmt.Sprintf("package-merge-%d", changed), merging, "ms").
 			withFloor(floor, "reading and writing the objects").atMost(goal))
 	}
-	return found, nil
+	return results, nil
 }
 
 func rewrite(files content.Files) error {
@@ -112,9 +112,9 @@ func rewrite(files content.Files) error {
 	return err
 }
 
-// processorOf returns the processor time of one of several runs, in milliseconds.
-func processorOf(runs int, run func() error) (float64, error) {
-	if err := run(); err != nil { // warm
+// meanCPUTime returns the mean CPU time of run, in milliseconds.
+func meanCPUTime(runs int, run func() error) (float64, error) {
+	if err := run(); err != nil { // warm-up
 		return 0, err
 	}
 	before, err := ownProcessorTime()

@@ -24,21 +24,21 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// cost is what one controller needs for one rollout.
+// cost is a controller's resource usage for one rollout.
 type cost struct {
 	seconds, processor, memory float64
 	requests                   requests
 }
 
-// besidePeer rolls one change out with Wheelwright, and with the ManifestWorkReplicaSet controller of the OCM release in $OCM. The peer
+// compareWithPeer rolls one change out with Wheelwright, and with the ManifestWorkReplicaSet controller of the OCM release in $OCM. The peer
 // delivers the objects that the component renders. Each runs while the other is stopped.
-func (h *largeHub) besidePeer(ctx context.Context) ([]record, error) {
+func (h *largeHub) compareWithPeer(ctx context.Context) ([]record, error) {
 	ocm := os.Getenv("OCM")
 	if ocm == "" {
 		fmt.Fprintln(os.Stderr, "Skipping the comparison with a peer: OCM is not set.")
 		return nil, nil
 	}
-	app := everywhere("beside-peer")
+	app := fleetApplication("beside-peer")
 	app.Spec.Placement.RolloutStrategy = inWaves()
 	if err := h.deliver(ctx, app); err != nil {
 		return nil, err
@@ -67,20 +67,20 @@ func (h *largeHub) besidePeer(ctx context.Context) ([]record, error) {
 
 // costOf measures a controller's process during a rollout. The status writes of the clusters are not its requests.
 func (h *largeHub) costOf(ctx context.Context, pid int, rollOut func() error) (c cost, err error) {
-	ofController := func(labels map[string]string) bool { return isRequest(labels) && !isWorkStatus(labels) }
-	if err := awaitRestOf(ctx, func() int { return pid }); err != nil {
+	isControllerRequest := func(labels map[string]string) bool { return isRequest(labels) && !isWorkStatus(labels) }
+	if err := awaitProcessIdle(ctx, func() int { return pid }); err != nil {
 		return c, err
 	}
-	before, errRequests := served(ctx, h.fleet.Hub().Config, ofController)
-	used, errProcessor := processorTime(pid)
-	began := time.Now()
+	before, errRequests := served(ctx, h.fleet.Hub().Config, isControllerRequest)
+	cpuBefore, errProcessor := processorTime(pid)
+	start := time.Now()
 	if err := errors.Join(errRequests, errProcessor, rollOut()); err != nil {
 		return c, err
 	}
-	c.seconds = time.Since(began).Seconds()
-	after, errRequests := served(ctx, h.fleet.Hub().Config, ofController)
-	now, errProcessor := processorTime(pid)
-	c.requests, c.processor = after.since(before), now-used
+	c.seconds = time.Since(start).Seconds()
+	after, errRequests := served(ctx, h.fleet.Hub().Config, isControllerRequest)
+	cpuAfter, errProcessor := processorTime(pid)
+	c.requests, c.processor = after.since(before), cpuAfter-cpuBefore
 	c.memory, err = residentOf(pid)
 	return c, errors.Join(errRequests, errProcessor, err)
 }
@@ -115,7 +115,7 @@ func (h *largeHub) peerCost(ctx context.Context, program string) (c cost, err er
 	if err := errors.Join(h.hubClient.Delete(ctx, set), h.hubClient.Delete(ctx, placement)); err != nil {
 		return c, err
 	}
-	return c, awaitRestOf(ctx, peer.Pid)
+	return c, awaitProcessIdle(ctx, peer.Pid)
 }
 
 // rollOutByPeer writes the n-th version of the workload, and waits until its rollout has begun and ended.
@@ -139,9 +139,9 @@ func (h *largeHub) rollOutByPeer(ctx context.Context, set *workv1alpha1.Manifest
 	}
 	begun := false
 	for event := range events.ResultChan() {
-		if now, ok := event.Object.(*workv1alpha1.ManifestWorkReplicaSet); ok {
-			done := meta.IsStatusConditionTrue(now.Status.Conditions, workv1alpha1.ManifestWorkReplicaSetConditionPlacementRolledOut)
-			if begun = begun || !done; begun && done && now.Status.Summary.Available == clusters {
+		if current, ok := event.Object.(*workv1alpha1.ManifestWorkReplicaSet); ok {
+			done := meta.IsStatusConditionTrue(current.Status.Conditions, workv1alpha1.ManifestWorkReplicaSetConditionPlacementRolledOut)
+			if begun = begun || !done; begun && done && current.Status.Summary.Available == clusters {
 				return nil
 			}
 		}
@@ -149,7 +149,7 @@ func (h *largeHub) rollOutByPeer(ctx context.Context, set *workv1alpha1.Manifest
 	return errors.Join(errors.New("the watch ended before the peer's rollout did"), ctx.Err())
 }
 
-// renderedWebService is the objects that a cluster renders from the component of everywhere.
+// renderedWebService returns the objects that a cluster renders for fleetApplication.
 func renderedWebService(ctx context.Context, n int) ([]workv1.Manifest, error) {
 	webservice, err := simulated.Definition()
 	if err != nil {

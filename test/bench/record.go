@@ -58,19 +58,19 @@ func (r record) withNote(note string) record {
 
 // atMost bounds the value.
 func (r record) atMost(bound float64) record {
-	return r.judged(fmt.Sprintf("<= %g %s", bound, r.Unit), bound, r.Value <= bound)
+	return r.withGoal(fmt.Sprintf("<= %g %s", bound, r.Unit), bound, r.Value <= bound)
 }
 
 // atMostTimes bounds the ratio. Without a floor or a baseline, the goal is missed.
 func (r record) atMostTimes(bound float64) record {
-	return r.judged(fmt.Sprintf("<= %.3gx", bound), bound, r.Ratio > 0 && r.Ratio <= bound)
+	return r.withGoal(fmt.Sprintf("<= %.3gx", bound), bound, r.Ratio > 0 && r.Ratio <= bound)
 }
 
 func (r record) atLeastTimes(bound float64) record {
-	return r.judged(fmt.Sprintf(">= %.3gx", bound), bound, r.Ratio >= bound)
+	return r.withGoal(fmt.Sprintf(">= %.3gx", bound), bound, r.Ratio >= bound)
 }
 
-func (r record) judged(goal string, bound float64, met bool) record {
+func (r record) withGoal(goal string, bound float64, met bool) record {
 	r.Goal, r.Bound, r.Result = goal, &bound, "missed"
 	if met {
 		r.Result = "met"
@@ -83,13 +83,13 @@ type records []record
 func (r records) print(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 2, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "NAME\tVALUE\tFLOOR\tBASELINE\tRATIO\tGOAL\tRESULT\tCOMPARED WITH")
-	for _, one := range r {
-		fmt.Fprintf(table, "%s\t%.2f %s\t%s\t%s\t%s\t%s\t%s\t%s\n", one.Name, one.Value, one.Unit,
-			optional(one.Floor), optional(one.Baseline), optional(one.Ratio), one.Goal, one.Result, one.ComparedWith)
+	for _, result := range r {
+		fmt.Fprintf(table, "%s\t%.2f %s\t%s\t%s\t%s\t%s\t%s\t%s\n", result.Name, result.Value, result.Unit,
+			optional(result.Floor), optional(result.Baseline), optional(result.Ratio), result.Goal, result.Result, result.ComparedWith)
 	}
-	for _, one := range r {
-		if one.Note != "" {
-			fmt.Fprintf(table, "\n%s: %s", one.Name, one.Note)
+	for _, result := range r {
+		if result.Note != "" {
+			fmt.Fprintf(table, "\n%s: %s", result.Name, result.Note)
 		}
 	}
 	fmt.Fprintln(table)
@@ -114,9 +114,9 @@ func (r records) write(path string) error {
 	return os.WriteFile(path, append(content, '\n'), 0o644)
 }
 
-// percentile of durations, in milliseconds.
-func percentile(of []time.Duration, p float64) float64 {
-	sorted := slices.Sorted(slices.Values(of))
-	at := min(int(float64(len(sorted))*p/100), len(sorted)-1)
-	return float64(sorted[at].Microseconds()) / 1000
+// percentile returns the p-th percentile of durations, in milliseconds.
+func percentile(durations []time.Duration, p float64) float64 {
+	sorted := slices.Sorted(slices.Values(durations))
+	i := min(int(float64(len(sorted))*p/100), len(sorted)-1)
+	return float64(sorted[i].Microseconds()) / 1000
 }

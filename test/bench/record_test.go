@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestAGoalCanBeMissed(t *testing.T) {
+func TestGoalResult(t *testing.T) {
 	took := measured("took", 13.01, "s")
 	for name, c := range map[string]struct {
 		record record

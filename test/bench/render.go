@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/render"
 )
 
-// How many renders are measured: enough that workers and CUE contexts are replaced on the way, as they are in an agent.
+// The render counts are high enough to include the replacement of workers and CUE contexts, as in an agent.
 var (
 	warmRenders     = rounds(3000, 30)
 	coldRenders     = rounds(200, 2)
@@ -23,39 +23,39 @@ var (
 	renderWarmUp    = rounds(200, 10)
 )
 
-// rendering measures what a render costs: beside the bare evaluation of the same by CUE, beside compiling everything afresh,
-// and on one CPU beside two. What passing it to a worker process and back costs is part of it.
+// rendering measures renders, including the round trip to a worker. It compares them with plain CUE evaluation and with
+// cold compilation, and one worker with one per CPU.
 func rendering(ctx context.Context) ([]record, error) {
 	evaluator := evaluate.New(evaluate.Options{Size: 1})
 	defer evaluator.Close()
 	if err := sameAsFloor(ctx, evaluator); err != nil {
 		return nil, err
 	}
-	warm, bare, err := besideFloor(ctx, evaluator)
+	warm, bare, err := timeWarmRenders(ctx, evaluator)
 	if err != nil {
 		return nil, err
 	}
-	afresh, err := compiledAfresh()
+	cold, err := timeColdRenders()
 	if err != nil {
 		return nil, err
 	}
-	one, err := rate(ctx, 1)
+	serial, err := rate(ctx, 1)
 	if err != nil {
 		return nil, err
 	}
-	all, err := rate(ctx, runtime.GOMAXPROCS(0))
+	parallel, err := rate(ctx, runtime.GOMAXPROCS(0))
 	if err != nil {
 		return nil, err
 	}
 	return []record{
 		measured("render-warm", percentile(warm, 50), "ms").withFloor(percentile(bare, 50), "CUE alone").atMostTimes(1.5),
 		measured("render-warm-p99", percentile(warm, 99), "ms").withFloor(percentile(bare, 99), "CUE alone"),
-		measured("render-cold", percentile(afresh, 50), "ms").withBaseline(percentile(warm, 50), "a warm render"),
-		measured("render-parallel", all, "/s").withBaseline(one, "one worker").atLeastTimes(1.5),
+		measured("render-cold", percentile(cold, 50), "ms").withBaseline(percentile(warm, 50), "a warm render"),
+		measured("render-parallel", parallel, "/s").withBaseline(serial, "one worker").atLeastTimes(1.5),
 	}, nil
 }
 
-// sameAsFloor makes sure that the floor evaluates the same.
+// sameAsFloor checks that the floor produces the same objects.
 func sameAsFloor(ctx context.Context, evaluator *evaluate.Evaluator) error {
 	floor, err := newBareCUE()
 	if err != nil {
@@ -82,14 +82,14 @@ func sameAsFloor(ctx context.Context, evaluator *evaluate.Evaluator) error {
 			return err
 		}
 		if !reflect.DeepEqual(got.Objects[i].Object.Object, want) {
-			return fmt.Errorf("the floor evaluates to something else than what is rendered: %s and %v", text, got.Objects[i].Object.Object)
+			return fmt.Errorf("the floor differs from the rendering: %s and %v", text, got.Objects[i].Object.Object)
 		}
 	}
 	return nil
 }
 
-// besideFloor takes both in turns, so that what else the machine does meets both.
-func besideFloor(ctx context.Context, evaluator *evaluate.Evaluator) (warm, bare []time.Duration, err error) {
+// timeWarmRenders alternates renders with the floor, so that other load affects both.
+func timeWarmRenders(ctx context.Context, evaluator *evaluate.Evaluator) (warm, bare []time.Duration, err error) {
 	floor, err := newBareCUE()
 	if err != nil {
 		return nil, nil, err
@@ -102,30 +102,30 @@ func besideFloor(ctx context.Context, evaluator *evaluate.Evaluator) (warm, bare
 		if err := floor.prepare(); err != nil {
 			return nil, nil, err
 		}
-		began := time.Now()
+		start := time.Now()
 		if _, err := evaluator.Render(ctx, work); err != nil {
 			return nil, nil, err
 		}
-		between := time.Now()
+		floorStart := time.Now()
 		if _, _, err := floor.evaluate(n); err != nil {
 			return nil, nil, err
 		}
 		if n >= renderWarmUp {
-			warm, bare = append(warm, between.Sub(began)), append(bare, time.Since(between))
+			warm, bare = append(warm, floorStart.Sub(start)), append(bare, time.Since(floorStart))
 		}
 	}
 	return warm, bare, nil
 }
 
-// compiledAfresh renders with definitions that are compiled for it, in this process.
-func compiledAfresh() ([]time.Duration, error) {
-	var taken []time.Duration
+// timeColdRenders compiles the definitions for each render, in this process.
+func timeColdRenders() ([]time.Duration, error) {
+	var durations []time.Duration
 	for n := range coldRenders {
 		work, err := webservice(n)
 		if err != nil {
 			return nil, err
 		}
-		began := time.Now()
+		start := time.Now()
 		compiler := render.NewCompiler()
 		request := render.Request{Type: work.Type, Properties: work.Properties, Context: work.Context}
 		if request.Component, err = compiler.Component(work.Definition); err != nil {
@@ -141,16 +141,16 @@ func compiledAfresh() ([]time.Duration, error) {
 		if _, err := render.Render(request); err != nil {
 			return nil, err
 		}
-		taken = append(taken, time.Since(began))
+		durations = append(durations, time.Since(start))
 	}
-	return taken, nil
+	return durations, nil
 }
 
-// rate is how many renders a second so many workers do.
+// rate returns the renders per second with the given number of workers.
 func rate(ctx context.Context, workers int) (float64, error) {
 	evaluator := evaluate.New(evaluate.Options{Size: workers})
 	defer evaluator.Close()
-	several := func(renders int) error {
+	renderBatch := func(renders int) error {
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(2 * workers)
 		for n := range renders {
@@ -165,16 +165,16 @@ func rate(ctx context.Context, workers int) (float64, error) {
 		}
 		return group.Wait()
 	}
-	if err := several(renderWarmUp * workers); err != nil {
+	if err := renderBatch(renderWarmUp * workers); err != nil {
 		return 0, err
 	}
-	began := time.Now()
-	if err := several(parallelRenders); err != nil {
+	start := time.Now()
+	if err := renderBatch(parallelRenders); err != nil {
 		return 0, err
 	}
-	took := time.Since(began)
+	took := time.Since(start)
 	if took <= 0 {
-		return 0, errors.New("the clock stands still")
+		return 0, errors.New("the clock did not advance")
 	}
 	return float64(parallelRenders) / took.Seconds(), nil
 }

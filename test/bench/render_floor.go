@@ -13,11 +13,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// floorUses is how often one CUE context is evaluated on, before a new one is compiled outside of what is measured.
+// floorUses is the number of evaluations per CUE context. Recompiling is not measured.
 const floorUses = 256
 
-// bareCUE evaluates the web service with what its two traits make of it, written as one definition, by CUE alone: what was
-// compiled before gets parameters, is checked, and is written as JSON.
+// bareCUE evaluates the web service and its two traits as a single definition with plain CUE. It unifies the
+// precompiled value with the parameters, validates it and encodes it as JSON.
 type bareCUE struct {
 	text    string
 	context *cuelang.Context
@@ -47,7 +47,7 @@ func newBareCUE() (*bareCUE, error) {
 	return &bareCUE{text: strings.Replace(body, closed, open, 1) + "\ncontext: _\n" + string(merged)}, nil
 }
 
-// prepare compiles, where it is time to.
+// prepare recompiles after every floorUses evaluations.
 func (b *bareCUE) prepare() error {
 	if b.context != nil && b.uses%floorUses != 0 {
 		return nil
@@ -57,7 +57,7 @@ func (b *bareCUE) prepare() error {
 	return b.root.Err()
 }
 
-// evaluate evaluates the n-th web service and gives its two objects in JSON.
+// evaluate returns the two objects of the n-th web service as JSON.
 func (b *bareCUE) evaluate(n int) (deployment, service []byte, err error) {
 	b.uses++
 	input := fmt.Sprintf(`{"context":{"name":"web","revision":"r1"},"scaler":%s,"sidecar":%s,"parameter":%s}`, scalerProperties, sidecarProperties, propertiesOf(n))

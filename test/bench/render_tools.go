@@ -70,8 +70,8 @@ func kustomizationComparison(objects int) comparison {
 	return comparison{"render-kustomization", []string{"kustomize", "build"}, objects, files}
 }
 
-// renderBesideTools compares the processor time of wheel render with that of helm and kustomize, if they are on the PATH.
-func renderBesideTools(ctx context.Context) (found []record, err error) {
+// compareRenderWithTools compares the processor time of wheel render with that of helm and kustomize, if they are on the PATH.
+func compareRenderWithTools(ctx context.Context) (results []record, err error) {
 	for _, compared := range []comparison{chartComparison(rounds(10000, 20)), kustomizationComparison(rounds(1000, 20))} {
 		if _, err := exec.LookPath(compared.tool[0]); err != nil {
 			fmt.Fprintf(os.Stderr, "Skipping %s: %s is not on the PATH.\n", compared.name, compared.tool[0])
@@ -79,11 +79,11 @@ func renderBesideTools(ctx context.Context) (found []record, err error) {
 		}
 		result, err := compared.measure(ctx)
 		if err != nil {
-			return found, err
+			return results, err
 		}
-		found = append(found, result)
+		results = append(results, result)
 	}
-	return found, nil
+	return results, nil
 }
 
 func (c comparison) measure(ctx context.Context) (record, error) {
@@ -105,7 +105,7 @@ func (c comparison) measure(ctx context.Context) (record, error) {
 		}
 	}
 	var times [2][]time.Duration
-	for range rounds(3, 1) { // in turns, so that other load affects both
+	for range rounds(3, 1) { // alternate, so that other load affects both
 		for i, command := range [][]string{{filepath.Join(binaries, "wheel"), "render"}, c.tool} {
 			used, err := c.run(exec.CommandContext(ctx, command[0], command[1], dir))
 			if err != nil {

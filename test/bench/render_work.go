@@ -9,12 +9,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// files are a web service and two traits in KubeVela's shape, which is the one that costs more.
+// files holds a web service and two traits in the KubeVela v1 shape, the more expensive one.
 //
 //go:embed definitions/*.cue
 var files embed.FS
 
-// webservice is the n-th of many web services, no two of which are given the same.
+// webservice returns the n-th web service. Each has distinct properties.
 func webservice(n int) (evaluate.Work, error) {
 	work := evaluate.Work{
 		Type: "webservice", Context: cue.Context{Name: "web", Namespace: "shop"}.With(map[string]any{"revision": "r1"}),
@@ -28,11 +28,11 @@ func webservice(n int) (evaluate.Work, error) {
 		return evaluate.Work{}, err
 	}
 	for i, trait := range work.Traits {
-		found, err := definition.FromFile(files, "definitions/"+trait.Type+".cue", trait.Type)
+		def, err := definition.FromFile(files, "definitions/"+trait.Type+".cue", trait.Type)
 		if err != nil {
 			return evaluate.Work{}, err
 		}
-		work.Traits[i].Definition = definition.Trait{Definition: found}
+		work.Traits[i].Definition = definition.Trait{Definition: def}
 	}
 	return work, nil
 }

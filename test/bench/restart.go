@@ -18,47 +18,48 @@ import (
 	"wheelwright.dev/wheelwright/fleet/pods"
 )
 
-// restartWrites restarts the agent and counts the writes until it has come to rest, and those in as much time without a restart.
+// restartWrites counts the writes from an agent restart until it is idle. The baseline is the same period without a
+// restart.
 func (b *bench) restartWrites(ctx context.Context) (record, error) {
 	agent, config := b.fleet.Pods(b.spoke), b.fleet.Spokes()[0].Config
-	if err := awaitRest(ctx, agent); err != nil {
+	if err := awaitIdle(ctx, agent); err != nil {
 		return record{}, err
 	}
-	took, made, err := measureRestart(ctx, agent, config)
+	took, writes, err := measureRestart(ctx, agent, config)
 	if err != nil {
 		return record{}, err
 	}
-	floor, err := quiet(ctx, config, took)
-	return measured("restart-3000-writes", made.sum(), "writes").
-		withBaseline(floor, "the same time without a restart").atMost(0).withNote(made.String()), err
+	floor, err := idleWrites(ctx, config, took)
+	return measured("restart-3000-writes", writes.sum(), "writes").
+		withBaseline(floor, "the same time without a restart").atMost(0).withNote(writes.String()), err
 }
 
-// measureRestart restarts pods. It gives how long it takes until they have come to rest, and the writes that their API server serves meanwhile.
-func measureRestart(ctx context.Context, running *pods.Deployment, config *rest.Config) (took time.Duration, made requests, err error) {
+// measureRestart restarts pods, and returns the time until they are idle and the API writes in that time.
+func measureRestart(ctx context.Context, running *pods.Deployment, config *rest.Config) (took time.Duration, writes requests, err error) {
 	before, err := served(ctx, config, isWrite)
 	if err != nil {
 		return 0, nil, err
 	}
-	began := time.Now()
+	start := time.Now()
 	if err := running.Restart(ctx); err != nil {
 		return 0, nil, err
 	}
-	if err := awaitRest(ctx, running); err != nil {
+	if err := awaitIdle(ctx, running); err != nil {
 		return 0, nil, err
 	}
-	took = time.Since(began)
+	took = time.Since(start)
 	after, err := served(ctx, config, isWrite)
 	return took, after.since(before), err
 }
 
-// quiet is how many writes an API server serves in a while in which nothing is done.
-func quiet(ctx context.Context, config *rest.Config, while time.Duration) (float64, error) {
+// idleWrites counts the writes that an API server serves during period.
+func idleWrites(ctx context.Context, config *rest.Config, period time.Duration) (float64, error) {
 	before, err := served(ctx, config, isWrite)
 	if err != nil {
 		return 0, err
 	}
 	select {
-	case <-time.After(while):
+	case <-time.After(period):
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
@@ -66,17 +67,17 @@ func quiet(ctx context.Context, config *rest.Config, while time.Duration) (float
 	return after.since(before).sum(), err
 }
 
-// requests are how many requests an API server has served, by verb and resource.
+// requests counts API requests by verb and resource.
 type requests map[string]float64
 
 func (r requests) since(before requests) requests {
-	made := requests{}
-	for what, n := range r {
-		if n > before[what] {
-			made[what] = n - before[what]
+	delta := requests{}
+	for key, n := range r {
+		if n > before[key] {
+			delta[key] = n - before[key]
 		}
 	}
-	return made
+	return delta
 }
 
 func (r requests) sum() (sum float64) {
@@ -88,15 +89,15 @@ func (r requests) sum() (sum float64) {
 
 func (r requests) String() string {
 	var parts []string
-	for what, n := range r {
-		parts = append(parts, fmt.Sprintf("%g %s", n, what))
+	for key, n := range r {
+		parts = append(parts, fmt.Sprintf("%g %s", n, key))
 	}
 	slices.Sort(parts)
 	return cmp.Or(strings.Join(parts, ", "), "none")
 }
 
-// served is how many requests an API server has served, of those that count by their labels.
-func served(ctx context.Context, config *rest.Config, counts func(labels map[string]string) bool) (requests, error) {
+// served returns the API server's request counts for the metric labels that match.
+func served(ctx context.Context, config *rest.Config, match func(labels map[string]string) bool) (requests, error) {
 	server, err := kubernetes.NewForConfig(config)
 	if err != nil {
 		return nil, err
@@ -110,26 +111,26 @@ func served(ctx context.Context, config *rest.Config, counts func(labels map[str
 	if err != nil {
 		return nil, fmt.Errorf("reading the API server's metrics: %w", err)
 	}
-	found := requests{}
+	totals := requests{}
 	for _, metric := range families["apiserver_request_total"].GetMetric() {
 		labels := map[string]string{}
 		for _, label := range metric.GetLabel() {
 			labels[label.GetName()] = label.GetValue()
 		}
-		if counts(labels) {
-			found[labels["verb"]+" "+path.Join(labels["resource"], labels["subresource"])] += metric.GetCounter().GetValue()
+		if match(labels) {
+			totals[labels["verb"]+" "+path.Join(labels["resource"], labels["subresource"])] += metric.GetCounter().GetValue()
 		}
 	}
-	return found, nil
+	return totals, nil
 }
 
-// isRequest passes all but those for leases, and watches, which are counted when they end.
+// isRequest matches all requests except for leases, and watches, which are only counted when they end.
 func isRequest(labels map[string]string) bool {
 	return labels["verb"] != "WATCH" && labels["resource"] != "leases"
 }
 
-// isWrite passes all writes but those of leases and of nodes' heartbeats, which never stop, and reviews of tokens and rights, which
-// write nothing.
+// isWrite matches writes. It excludes leases and node heartbeats, which never stop, and token and access reviews, which
+// store nothing.
 func isWrite(labels map[string]string) bool {
 	switch labels["verb"] {
 	case "POST", "PUT", "PATCH", "APPLY", "DELETE", "DELETECOLLECTION":
@@ -143,37 +144,37 @@ func isWrite(labels map[string]string) bool {
 	return labels["subresource"] != "token"
 }
 
-// awaitRest waits until the first of the pods has used next to no processor time for a while.
-func awaitRest(ctx context.Context, running *pods.Deployment) error {
-	return awaitRestOf(ctx, func() int { return running.Pods()[0].Pid })
+// awaitIdle waits until the first pod has used almost no CPU for idlePeriod.
+func awaitIdle(ctx context.Context, running *pods.Deployment) error {
+	return awaitProcessIdle(ctx, func() int { return running.Pods()[0].Pid })
 }
 
-func awaitRestOf(ctx context.Context, pid func() int) error {
+func awaitProcessIdle(ctx context.Context, pid func() int) error {
 	const step = 500 * time.Millisecond
 	ticker := time.NewTicker(step)
 	defer ticker.Stop()
-	last, rested := -1.0, time.Duration(0)
-	for rested < restTime() {
+	last, idle := -1.0, time.Duration(0)
+	for idle < idlePeriod() {
 		select {
 		case <-ticker.C:
 		case <-ctx.Done():
-			return fmt.Errorf("waiting for a pod to come to rest: %w", ctx.Err())
+			return fmt.Errorf("waiting for a pod to become idle: %w", ctx.Err())
 		}
 		used, err := processorTime(pid())
 		if err != nil {
 			return err
 		}
 		if last >= 0 && used-last < 0.05*step.Seconds() {
-			rested += step
+			idle += step
 		} else {
-			rested = 0
+			idle = 0
 		}
 		last = used
 	}
 	return nil
 }
 
-// processorTime of a process, in seconds.
+// processorTime returns the CPU time of a process, in seconds.
 func processorTime(pid int) (float64, error) {
 	content, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -191,6 +192,6 @@ func processorTime(pid int) (float64, error) {
 	if _, err := fmt.Sscan(columns[12], &system); err != nil {
 		return 0, err
 	}
-	const ticksPerSecond = 100 // of Linux, whatever the kernel's own
+	const ticksPerSecond = 100 // USER_HZ, which is independent of the kernel's tick rate
 	return (user + system) / ticksPerSecond, nil
 }

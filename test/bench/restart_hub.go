@@ -25,7 +25,7 @@ import (
 
 // hubRestart is one restart of the hub manager.
 type hubRestart struct {
-	// seconds pass until the manager is at rest. listing is how long it takes to list and decode the objects that it caches.
+	// seconds is the time until the manager is idle. listing is the time to list and decode the objects that it caches.
 	seconds, listing float64
 	writes           requests
 	// written names the objects that the writes have changed.
@@ -52,7 +52,7 @@ func (h *largeHub) restart(ctx context.Context) (r hubRestart, err error) {
 	if err != nil {
 		return r, err
 	}
-	r.seconds, r.writes = (took - restTime()).Seconds(), writes
+	r.seconds, r.writes = (took - idlePeriod()).Seconds(), writes
 	if r.written, err = h.changedSince(ctx, before.ResourceVersion, writes); err != nil {
 		return r, err
 	}
@@ -88,9 +88,9 @@ func (h *largeHub) changedSince(ctx context.Context, version string, writes requ
 	return slices.Compact(names), nil
 }
 
-// listAll lists the kinds at once, from the API server's cache. It returns the seconds that this takes.
+// listAll lists all cached kinds concurrently from the API server's cache, and returns the duration in seconds.
 func (h *largeHub) listAll(ctx context.Context) (float64, error) {
-	began := time.Now()
+	start := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
 	for _, list := range []client.ObjectList{
 		&workv1.ManifestWorkList{}, &clusterv1.ManagedClusterList{}, &addonv1alpha1.ManagedClusterAddOnList{}, &appsv1.ControllerRevisionList{},
@@ -99,5 +99,5 @@ func (h *largeHub) listAll(ctx context.Context) (float64, error) {
 		group.Go(func() error { return h.hubClient.List(ctx, list) })
 	}
 	err := group.Wait()
-	return time.Since(began).Seconds(), err
+	return time.Since(start).Seconds(), err
 }

@@ -23,14 +23,14 @@ import (
 var (
 	// waveSize is how many clusters get a change at a time.
 	waveSize = rounds(100, 10)
-	// rollOuts is how often a change is rolled out, and its works written by hand, in turns.
+	// rollOuts is the number of rounds. Each runs a rollout and then its floor.
 	rollOuts = rounds(3, 1)
 )
 
-// rollOut measures the time from a change of an Application until it is healthy everywhere, wave by wave. The floor writes the same works in
-// the same waves, each as soon as a watch has shown that all clusters of the one before have answered, while the manager is stopped.
+// rollOut measures the time from changing an Application until it is healthy on all clusters. The floor writes the same
+// works in the same waves with the manager stopped, and starts each wave when the previous one has feedback.
 func (h *largeHub) rollOut(ctx context.Context) ([]record, error) {
-	app := everywhere("waves")
+	app := fleetApplication("waves")
 	app.Spec.Placement.RolloutStrategy = inWaves()
 	if err := h.deliver(ctx, app); err != nil {
 		return nil, err
@@ -41,21 +41,21 @@ func (h *largeHub) rollOut(ctx context.Context) ([]record, error) {
 		if err != nil {
 			return nil, err
 		}
-		began := time.Now()
+		start := time.Now()
 		if err := h.edit(ctx, app, n+1); err != nil {
 			return nil, err
 		}
-		took = append(took, time.Since(began))
+		took = append(took, time.Since(start))
 		after, err := h.worksOf(ctx, app)
 		if err != nil {
 			return nil, err
 		}
-		byHand, err := h.timeWaves(ctx, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)},
+		direct, err := h.timeWaves(ctx, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)},
 			slices.Collect(slices.Chunk(before, waveSize)), slices.Collect(slices.Chunk(after, waveSize)))
 		if err != nil {
 			return nil, err
 		}
-		floor = append(floor, byHand...)
+		floor = append(floor, direct...)
 	}
 	return []record{measured("rollout-1000", percentile(took, 50), "ms").
 		withFloor(percentile(floor, 50), "writing the same works in the same waves of 100 clusters").atMostTimes(1.3)}, h.remove(ctx, app)
@@ -72,17 +72,17 @@ func (h *largeHub) deliver(ctx context.Context, app *corev1alpha1.Application) e
 	if err := h.hubClient.Create(ctx, app); err != nil {
 		return err
 	}
-	return h.awaitReady(ctx, app, manyTimeout)
+	return h.awaitReady(ctx, app, bulkTimeout)
 }
 
-// edit gives the first component its n-th properties, and waits until the Application is healthy with them.
+// edit sets the first component's properties to version n, and waits until the Application is healthy.
 func (h *largeHub) edit(ctx context.Context, app *corev1alpha1.Application, n int) error {
 	before := app.DeepCopy()
 	app.Spec.Components[0].Properties = properties(n)
 	if err := h.hubClient.Patch(ctx, app, client.MergeFrom(before)); err != nil {
 		return err
 	}
-	return h.awaitReady(ctx, app, manyTimeout)
+	return h.awaitReady(ctx, app, bulkTimeout)
 }
 
 func (h *largeHub) worksOf(ctx context.Context, app *corev1alpha1.Application) ([]unstructured.Unstructured, error) {
@@ -92,8 +92,8 @@ func (h *largeHub) worksOf(ctx context.Context, app *corev1alpha1.Application) (
 	return works.Items, err
 }
 
-// timeWaves writes works as they were, and then as they are, so that the manager finds them as it left them. Each wave begins when the one before is
-// answered.
+// timeWaves writes each version of the works, wave by wave, waiting for feedback after each wave. Callers pass the
+// current version last, so that the manager finds the works unchanged.
 func (h *largeHub) timeWaves(ctx context.Context, selector client.ListOption, contents ...[][]unstructured.Unstructured) (took []time.Duration, err error) {
 	if err := h.manager.Pause(ctx); err != nil {
 		return nil, err
@@ -105,27 +105,27 @@ func (h *largeHub) timeWaves(ctx context.Context, selector client.ListOption, co
 			return nil, err
 		}
 		defer events.Stop()
-		answers := answersIn(events, clusters)
-		began := time.Now()
+		feedback := worksWithFeedback(events, clusters)
+		start := time.Now()
 		for _, wave := range waves {
-			if err := inTurn(ctx, wave, h.rewrite); err != nil {
+			if err := forEachWork(ctx, wave, h.rewrite); err != nil {
 				return nil, err
 			}
-			open := map[string]int64{}
+			pending := map[string]int64{}
 			for _, work := range wave {
-				open[work.GetNamespace()+"/"+work.GetName()] = work.GetGeneration()
+				pending[work.GetNamespace()+"/"+work.GetName()] = work.GetGeneration()
 			}
-			for len(open) > 0 {
-				work, more := <-answers
+			for len(pending) > 0 {
+				work, more := <-feedback
 				if !more {
 					return nil, errors.Join(errors.New("the watch of works ended before all clusters had answered"), ctx.Err())
 				}
-				if name := work.Namespace + "/" + work.Name; work.Generation == open[name] {
-					delete(open, name)
+				if name := work.Namespace + "/" + work.Name; work.Generation == pending[name] {
+					delete(pending, name)
 				}
 			}
 		}
-		took = append(took, time.Since(began))
+		took = append(took, time.Since(start))
 	}
 	h.manager.Resume()
 	if err := h.manager.AwaitReady(ctx); err != nil {
@@ -134,10 +134,10 @@ func (h *largeHub) timeWaves(ctx context.Context, selector client.ListOption, co
 	return took, h.warm(ctx)
 }
 
-// rewrite gives a work the spec and the notes that it has here, and notes its new generation.
+// rewrite patches the live work to the spec and metadata of work, and updates work with the new generation.
 func (h *largeHub) rewrite(ctx context.Context, work *unstructured.Unstructured) error {
-	made := asCreated(*work)
-	content, err := made.MarshalJSON()
+	desired := asCreated(*work)
+	content, err := desired.MarshalJSON()
 	if err != nil {
 		return err
 	}
@@ -148,23 +148,23 @@ func (h *largeHub) rewrite(ctx context.Context, work *unstructured.Unstructured)
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(work.Object, written); err != nil {
 		return err
 	}
-	if simulated.IsAnswered(written) { // so that nothing was changed, and nobody would answer
+	if simulated.IsAnswered(written) { // the patch was a no-op, so no feedback would follow
 		return fmt.Errorf("work %s/%s has this content already", work.GetNamespace(), work.GetName())
 	}
 	return nil
 }
 
-// answersIn are the works that their clusters have answered at their generation. They are read as they come, also while others are written: a
-// watch that lags behind is ended. Each work is shown a few times.
-func answersIn(events watch.Interface, works int) <-chan *workv1.ManifestWork {
-	answers := make(chan *workv1.ManifestWork, 10*works)
+// worksWithFeedback streams the works that have feedback for their generation. It drains the watch concurrently with
+// the writes, because the API server closes lagging watches. A work can appear several times.
+func worksWithFeedback(events watch.Interface, works int) <-chan *workv1.ManifestWork {
+	feedback := make(chan *workv1.ManifestWork, 10*works)
 	go func() {
-		defer close(answers)
+		defer close(feedback)
 		for event := range events.ResultChan() {
 			if work, ok := event.Object.(*workv1.ManifestWork); ok && simulated.IsAnswered(work) {
-				answers <- work
+				feedback <- work
 			}
 		}
 	}()
-	return answers
+	return feedback
 }

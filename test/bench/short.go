@@ -8,12 +8,12 @@ import (
 	"wheelwright.dev/wheelwright/test/internal/released"
 )
 
-// shortFlag asks for a few rounds of each measurement. They show that it works; the figures mean nothing.
+// shortFlag selects a smoke test with few rounds. Its figures are meaningless.
 const shortFlag = "--short"
 
 func isShort() bool { return slices.Contains(os.Args, shortFlag) }
 
-// rounds is how many of something a measurement takes.
+// rounds returns short in a short run, and full otherwise.
 func rounds(full, short int) int {
 	if isShort() {
 		return short
@@ -21,10 +21,10 @@ func rounds(full, short int) int {
 	return full
 }
 
-// smallFlag asks for a fifth of the clusters, orders and Spaces on a hub, so that each measurement takes less than ten minutes.
+// smallFlag selects a fifth of the clusters, orders and Spaces on a hub, so that each measurement takes less than ten minutes.
 const smallFlag = "--small"
 
-// hubSize is rounds for something that a hub has many of.
+// hubSize is like rounds, but also honors smallFlag.
 func hubSize(full, short int) int {
 	if slices.Contains(os.Args, smallFlag) {
 		full /= 5
@@ -32,16 +32,16 @@ func hubSize(full, short int) int {
 	return rounds(full, short)
 }
 
-// restTime is how long a process must have used next to no processor time to be at rest.
-func restTime() time.Duration {
+// idlePeriod returns how long a process must use almost no CPU to count as idle.
+func idlePeriod() time.Duration {
 	if isShort() {
 		return time.Second
 	}
 	return 3 * time.Second
 }
 
-// longest is how long a measurement can take. One that hangs must not hold up all others.
-func longest() time.Duration {
+// measurementTimeout keeps a hanging measurement from blocking the others.
+func measurementTimeout() time.Duration {
 	if isShort() {
 		return 5 * time.Minute
 	}

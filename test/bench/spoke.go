@@ -22,18 +22,18 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// many Components are on the spoke, each of a Deployment, a Service and a ConfigMap.
-var many = rounds(3000, 20)
+// spokeComponents is the number of Components on the spoke. Each has a Deployment, a Service and a ConfigMap.
+var spokeComponents = rounds(3000, 20)
 
 const (
-	// concurrency is the agent's, and so the floor's.
+	// concurrency matches the agent's.
 	concurrency = 8
-	// manyTimeout bounds each wait for all of them.
-	manyTimeout = 15 * time.Minute
+	// bulkTimeout limits each wait for many objects.
+	bulkTimeout = 15 * time.Minute
 )
 
-// manyOnSpoke measures the agent with 3,000 Components that were applied by hand: how long until all are healthy, what it has in
-// memory then, what a restart writes, and what a reconcile takes that has nothing to do.
+// manyOnSpoke measures the agent with 3,000 standalone Components: time to healthy, memory, writes after a restart, and
+// no-op reconciles.
 func (b *bench) manyOnSpoke(ctx context.Context) ([]record, error) {
 	floor, err := b.bareApply(ctx)
 	if err != nil {
@@ -58,16 +58,16 @@ func (b *bench) manyOnSpoke(ctx context.Context) ([]record, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := []record{
+	results := []record{
 		measured("apply-3000", took.Seconds(), "s").withFloor(floor.Seconds(), "server-side apply of the same objects").atMostTimes(1.5),
 		measured("agent-memory-3000", full, "MiB").withBaseline(idle, "the idle agent").atMost(300),
 		restarted,
 	}
 	noop, err := b.noopReconcile(ctx)
-	return append(found, noop...), err
+	return append(results, noop...), err
 }
 
-// prepareMany gives the Components a namespace, a definition, and an account that may make what they render.
+// prepareMany creates the namespace, the definition and the RoleBinding that the Components need.
 func (b *bench) prepareMany(ctx context.Context) error {
 	definition, err := simulated.Definition()
 	if err != nil {
@@ -93,12 +93,12 @@ func (b *bench) residentAgent() (float64, error) {
 	return residentOf(b.fleet.Pods(b.spoke).Pods()[0].Pid)
 }
 
-// inParallel does something for each number below many.
+// inParallel calls do with the index of each Component.
 func inParallel(ctx context.Context, do func(ctx context.Context, n int) error) error {
-	return forEach(ctx, many, do)
+	return forEach(ctx, spokeComponents, do)
 }
 
-// bareApply applies what the Components render, without Components, on a cluster of its own that has no agent, and waits until all
+// bareApply applies the rendered objects directly to a separate cluster without an agent, and waits until all
 // Deployments are available.
 func (b *bench) bareApply(ctx context.Context) (took time.Duration, err error) {
 	dir, err := os.MkdirTemp("", "wheelwright-bench-")
@@ -115,7 +115,7 @@ func (b *bench) bareApply(ctx context.Context) (took time.Duration, err error) {
 			err = os.RemoveAll(dir)
 		}
 	}()
-	bareClient, err := client.NewWithWatch(quick(bare.RESTConfig()), client.Options{Scheme: b.spokeClient.Scheme()})
+	bareClient, err := client.NewWithWatch(unthrottled(bare.RESTConfig()), client.Options{Scheme: b.spokeClient.Scheme()})
 	if err != nil {
 		return 0, err
 	}
@@ -123,7 +123,7 @@ func (b *bench) bareApply(ctx context.Context) (took time.Duration, err error) {
 		return 0, err
 	}
 	available := map[string]bool{}
-	began := time.Now()
+	start := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		return inParallel(ctx, func(ctx context.Context, n int) error {
@@ -141,20 +141,20 @@ func (b *bench) bareApply(ctx context.Context) (took time.Duration, err error) {
 			if ok && deployment.Status.AvailableReplicas == 1 && deployment.Status.ObservedGeneration == deployment.Generation {
 				available[deployment.Name] = true
 			}
-			return len(available) == many
+			return len(available) == spokeComponents
 		})
 	})
 	err = group.Wait()
-	return time.Since(began), err
+	return time.Since(start), err
 }
 
-// applyMany creates the Components and waits until the agent has said of all that they are healthy.
+// applyMany creates the Components and waits until all are Ready.
 func (b *bench) applyMany(ctx context.Context) (time.Duration, error) {
 	healthy := map[string]bool{}
-	began := time.Now()
+	start := time.Now()
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
-		return inParallel(ctx, func(ctx context.Context, n int) error { return b.spokeClient.Create(ctx, oneOfMany(n)) })
+		return inParallel(ctx, func(ctx context.Context, n int) error { return b.spokeClient.Create(ctx, standaloneComponent(n)) })
 	})
 	group.Go(func() error {
 		return awaitAll(ctx, b.spokeClient, &corev1alpha1.ComponentList{}, manyNamespace, func(event watch.Event) bool {
@@ -162,20 +162,20 @@ func (b *bench) applyMany(ctx context.Context) (time.Duration, error) {
 			if ok && meta.IsStatusConditionTrue(component.Status.Conditions, condition.Ready) {
 				healthy[component.Name] = true
 			}
-			return len(healthy) == many
+			return len(healthy) == spokeComponents
 		})
 	})
 	err := group.Wait()
-	return time.Since(began), err
+	return time.Since(start), err
 }
 
-// awaitAll watches a list until done says that the last event was what is waited for. A watch that the API server ends is begun
-// anew from its start.
-func awaitAll(ctx context.Context, cluster client.WithWatch, list client.ObjectList, in string, done func(watch.Event) bool) error {
-	ctx, cancel := context.WithTimeout(ctx, manyTimeout)
+// awaitAll watches list until done returns true. If the API server closes the watch, it restarts from the initial
+// state.
+func awaitAll(ctx context.Context, cluster client.WithWatch, list client.ObjectList, ns string, done func(watch.Event) bool) error {
+	ctx, cancel := context.WithTimeout(ctx, bulkTimeout)
 	defer cancel()
 	for {
-		events, err := cluster.Watch(ctx, list, client.InNamespace(in))
+		events, err := cluster.Watch(ctx, list, client.InNamespace(ns))
 		if err != nil {
 			return err
 		}
@@ -187,7 +187,7 @@ func awaitAll(ctx context.Context, cluster client.WithWatch, list client.ObjectL
 		}
 		events.Stop()
 		if ctx.Err() != nil {
-			return fmt.Errorf("waiting for %T in %s: %w", list, in, ctx.Err())
+			return fmt.Errorf("waiting for %T in %s: %w", list, ns, ctx.Err())
 		}
 	}
 }

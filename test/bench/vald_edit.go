@@ -19,24 +19,24 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// parallelWriters is how many works are written at a time, by the controller and on foot.
+// parallelWriters is the number of concurrent work writes, in the controller and in the floor.
 const parallelWriters = 16
 
 var (
-	// valdEdits is how often all works are written either way.
+	// valdEdits is the number of times that the controller and the floor each rewrite all works.
 	valdEdits = rounds(5, 1)
-	// valdLooks is how often the controller looks at clusters on which nothing has changed.
-	valdLooks = rounds(20, 2)
+	// valdNoopReconciles is the number of no-op reconciles to measure.
+	valdNoopReconciles = rounds(20, 2)
 )
 
-// Labels of works: those that the controller delivers, and copies of them.
+// Labels of the controller's works, and of the floor's copies.
 var (
-	delivered = client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}
-	onFoot    = client.MatchingLabels{"bench": "floor"}
+	deliveredLabels = client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}
+	floorLabels     = client.MatchingLabels{"bench": "floor"}
 )
 
 func (h *valdHub) measure(ctx context.Context) ([]record, error) {
-	if _, err := h.written(ctx, delivered, func() error { return h.client.Create(ctx, h.vor) }); err != nil {
+	if _, err := h.timeWrites(ctx, deliveredLabels, func() error { return h.client.Create(ctx, h.vor) }); err != nil {
 		return nil, err
 	}
 	copies, err := h.copyWorks(ctx)
@@ -45,23 +45,23 @@ func (h *valdHub) measure(ctx context.Context) ([]record, error) {
 	}
 	var took, floor []time.Duration
 	for n := range valdEdits {
-		if err := h.rest(ctx); err != nil {
+		if err := h.awaitIdle(ctx); err != nil {
 			return nil, err
 		}
-		one, err := h.written(ctx, delivered, func() error { return h.edit(ctx, 100+n) })
+		editTime, err := h.timeWrites(ctx, deliveredLabels, func() error { return h.edit(ctx, 100+n) })
 		if err != nil {
 			return nil, err
 		}
-		if err := h.rest(ctx); err != nil {
+		if err := h.awaitIdle(ctx); err != nil {
 			return nil, err
 		}
-		other, err := h.written(ctx, onFoot, func() error { return h.walk(ctx, copies) })
+		floorTime, err := h.timeWrites(ctx, floorLabels, func() error { return h.rewriteCopies(ctx, copies) })
 		if err != nil {
 			return nil, fmt.Errorf("the floor: %w", err)
 		}
-		took, floor = append(took, one), append(floor, other)
+		took, floor = append(took, editTime), append(floor, floorTime)
 	}
-	writes, each, err := h.look(ctx)
+	writes, durations, err := h.measureNoop(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -69,12 +69,12 @@ func (h *valdHub) measure(ctx context.Context) ([]record, error) {
 		measured("vald-edit-1000", percentile(took, 50), "ms").
 			withFloor(percentile(floor, 50), "writing the same works with the same concurrency").atMostTimes(1.3),
 		measured("vald-noop-writes", float64(writes), "writes").atMost(0),
-		measured("vald-noop-look", percentile(each, 50), "ms"),
+		measured("vald-noop-look", percentile(durations, 50), "ms"),
 	}, nil
 }
 
-// written is how long it takes from a change until the last of all works with these labels has been written.
-func (h *valdHub) written(ctx context.Context, works client.MatchingLabels, change func() error) (time.Duration, error) {
+// timeWrites returns the time from calling change until all works with the given labels have been written.
+func (h *valdHub) timeWrites(ctx context.Context, works client.MatchingLabels, change func() error) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	list := &metav1.PartialObjectMetadataList{}
@@ -84,7 +84,7 @@ func (h *valdHub) written(ctx context.Context, works client.MatchingLabels, chan
 		return 0, err
 	}
 	defer events.Stop()
-	began, seen := time.Now(), map[string]bool{}
+	start, seen := time.Now(), map[string]bool{}
 	changed := make(chan error, 1)
 	go func() { changed <- change() }()
 	for event := range events.ResultChan() {
@@ -92,64 +92,65 @@ func (h *valdHub) written(ctx context.Context, works client.MatchingLabels, chan
 			seen[work.Namespace] = true
 		}
 		if len(seen) == valdClusters {
-			return time.Since(began), <-changed
+			return time.Since(start), <-changed
 		}
 	}
 	return 0, errors.Join(fmt.Errorf("%d of %d works were written: %w", len(seen), valdClusters, context.Cause(ctx)), <-changed)
 }
 
-// edit changes one field, which is in every ValdRelease.
+// edit changes a field that affects every ValdRelease.
 func (h *valdHub) edit(ctx context.Context, dimension int) error {
 	patch := fmt.Appendf(nil, `{"spec":{"vectorEngine":{"vald":{"agent":{"ngt":{"dimension":%d}}}}}}`, dimension)
 	return h.client.Patch(ctx, h.vor.DeepCopy(), client.RawPatch(types.MergePatchType, patch))
 }
 
-// copyWorks makes a copy of each work that the controller does not see.
+// copyWorks creates a copy of each work, labeled so that the controller ignores it.
 func (h *valdHub) copyWorks(ctx context.Context) ([]*workv1.ManifestWork, error) {
 	works := &workv1.ManifestWorkList{}
-	if err := h.client.List(ctx, works, delivered); err != nil {
+	if err := h.client.List(ctx, works, deliveredLabels); err != nil {
 		return nil, err
 	}
 	copies := make([]*workv1.ManifestWork, len(works.Items))
 	for i := range works.Items {
-		one := &works.Items[i]
+		work := &works.Items[i]
 		copies[i] = &workv1.ManifestWork{
-			ObjectMeta: metav1.ObjectMeta{Namespace: one.Namespace, Name: "floor", Labels: onFoot, Annotations: one.Annotations}, Spec: one.Spec,
+			ObjectMeta: metav1.ObjectMeta{Namespace: work.Namespace, Name: "floor", Labels: floorLabels, Annotations: work.Annotations}, Spec: work.Spec,
 		}
 	}
-	return copies, writeAll(copies, func(one *workv1.ManifestWork) error { return h.client.Create(ctx, one) })
+	return copies, writeAll(copies, func(work *workv1.ManifestWork) error { return h.client.Create(ctx, work) })
 }
 
-// walk writes all copies as the controller writes works: whole, at a new revision, on the condition that nobody else has.
-func (h *valdHub) walk(ctx context.Context, copies []*workv1.ManifestWork) error {
-	return writeAll(copies, func(one *workv1.ManifestWork) error {
-		whole, err := json.Marshal(one)
+// rewriteCopies writes all copies the way the controller writes works: in full, at a new revision, with optimistic
+// locking.
+func (h *valdHub) rewriteCopies(ctx context.Context, copies []*workv1.ManifestWork) error {
+	return writeAll(copies, func(work *workv1.ManifestWork) error {
+		encoded, err := json.Marshal(work)
 		if err != nil {
 			return err
 		}
-		former := one.Annotations[dispatch.RevisionAnnotation]
-		next := rand.String(len(former))
-		return h.client.Patch(ctx, one, client.RawPatch(types.MergePatchType, bytes.ReplaceAll(whole, []byte(former), []byte(next))))
+		previous := work.Annotations[dispatch.RevisionAnnotation]
+		next := rand.String(len(previous))
+		return h.client.Patch(ctx, work, client.RawPatch(types.MergePatchType, bytes.ReplaceAll(encoded, []byte(previous), []byte(next))))
 	})
 }
 
 func writeAll(works []*workv1.ManifestWork, write func(*workv1.ManifestWork) error) error {
 	var group errgroup.Group
 	group.SetLimit(parallelWriters)
-	for _, one := range works {
-		group.Go(func() error { return write(one) })
+	for _, work := range works {
+		group.Go(func() error { return write(work) })
 	}
 	return group.Wait()
 }
 
-// rest waits until the controller has looked at nothing for a second.
-func (h *valdHub) rest(ctx context.Context) error {
+// awaitIdle waits until the controller has not reconciled for a second.
+func (h *valdHub) awaitIdle(ctx context.Context) error {
 	for last := -1.0; ; {
-		now, err := reconciles()
-		if err != nil || now == last {
+		count, err := reconciles()
+		if err != nil || count == last {
 			return err
 		}
-		last = now
+		last = count
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():
@@ -158,25 +159,26 @@ func (h *valdHub) rest(ctx context.Context) error {
 	}
 }
 
-// look wakes the controller, which finds every cluster as it should be, and counts what it writes.
-func (h *valdHub) look(ctx context.Context) (writes int64, each []time.Duration, err error) {
-	if err := h.rest(ctx); err != nil {
+// measureNoop triggers reconciles of an up-to-date fleet, and returns the number of writes and the duration of each
+// reconcile.
+func (h *valdHub) measureNoop(ctx context.Context) (writes int64, durations []time.Duration, err error) {
+	if err := h.awaitIdle(ctx); err != nil {
 		return 0, nil, err
 	}
 	before := h.writes.Load()
-	for range valdLooks {
+	for range valdNoopReconciles {
 		done, err := reconciles()
 		if err != nil {
 			return 0, nil, err
 		}
-		began := time.Now()
+		start := time.Now()
 		h.wake <- event.GenericEvent{Object: h.vor}
-		for now := done; now == done; {
-			if now, err = reconciles(); err != nil {
+		for count := done; count == done; {
+			if count, err = reconciles(); err != nil {
 				return 0, nil, err
 			}
 		}
-		each = append(each, time.Since(began))
+		durations = append(durations, time.Since(start))
 	}
-	return h.writes.Load() - before, each, nil
+	return h.writes.Load() - before, durations, nil
 }

@@ -36,35 +36,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// valdClusters is how many clusters one ValdOperatorRelease goes to. They are there for the hub alone.
+// valdClusters is the number of clusters that the ValdOperatorRelease targets. They exist only as objects on the hub.
 var valdClusters = rounds(1000, 20)
 
-// valdHub is a hub with many clusters, and the controller of ValdOperatorReleases within this process. Calls are limited by nothing but
-// the API server.
+// valdHub is a hub with many clusters and an in-process ValdOperatorRelease controller, without client-side rate
+// limits.
 type valdHub struct {
 	client client.WithWatch
 	vor    *valdv1.ValdOperatorRelease
-	// writes are those of the controller.
+	// writes counts the controller's write requests.
 	writes atomic.Int64
 	wake   chan event.GenericEvent
 }
 
 // valdOnHub measures what one ValdOperatorRelease for 1,000 clusters costs a hub.
-func valdOnHub(ctx context.Context, config *rest.Config) (found []record, err error) {
+func valdOnHub(ctx context.Context, config *rest.Config) (results []record, err error) {
 	h := &valdHub{wake: make(chan event.GenericEvent)}
-	if err := h.prepare(ctx, quick(config)); err != nil {
+	if err := h.prepare(ctx, unthrottled(config)); err != nil {
 		return nil, err
 	}
-	ctx, end := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	defer func() { end(); err = errors.Join(err, <-ended) }()
-	if err := h.run(ctx, quick(config), ended); err != nil {
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan error, 1)
+	defer func() { cancel(); err = errors.Join(err, <-done) }()
+	if err := h.run(ctx, unthrottled(config), done); err != nil {
 		return nil, err
 	}
 	return h.measure(ctx)
 }
 
-// prepare makes the clusters, and a ValdOperatorRelease that names all of them but does not exist yet.
+// prepare creates the clusters, and builds a ValdOperatorRelease for all of them without creating it.
 func (h *valdHub) prepare(ctx context.Context, config *rest.Config) (err error) {
 	scheme := runtime.NewScheme()
 	if err := hub.AddToScheme(scheme); err != nil {
@@ -114,17 +114,17 @@ func (h *valdHub) join(ctx context.Context, name string) error {
 	if err := h.create(ctx, cluster, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, addon); err != nil {
 		return err
 	}
-	holds := func(typ string) metav1.Condition {
+	trueCondition := func(typ string) metav1.Condition {
 		return metav1.Condition{Type: typ, Status: metav1.ConditionTrue, Reason: "Measured"}
 	}
-	meta.SetStatusCondition(&cluster.Status.Conditions, holds(clusterv1.ManagedClusterConditionAvailable))
-	meta.SetStatusCondition(&addon.Status.Conditions, holds(addonv1alpha1.ManagedClusterAddOnManifestApplied))
-	meta.SetStatusCondition(&addon.Status.Conditions, holds(addonv1alpha1.ManagedClusterAddOnConditionAvailable))
+	meta.SetStatusCondition(&cluster.Status.Conditions, trueCondition(clusterv1.ManagedClusterConditionAvailable))
+	meta.SetStatusCondition(&addon.Status.Conditions, trueCondition(addonv1alpha1.ManagedClusterAddOnManifestApplied))
+	meta.SetStatusCondition(&addon.Status.Conditions, trueCondition(addonv1alpha1.ManagedClusterAddOnConditionAvailable))
 	return errors.Join(h.client.Status().Update(ctx, cluster), h.client.Status().Update(ctx, addon))
 }
 
-// run starts the controller. That it has ended is sent to ended, also where it never began.
-func (h *valdHub) run(ctx context.Context, config *rest.Config, ended chan<- error) error {
+// run starts the controller. It sends to done when the controller stops or fails to start.
+func (h *valdHub) run(ctx context.Context, config *rest.Config, done chan<- error) error {
 	config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
 			if request.Method != http.MethodGet {
@@ -135,10 +135,10 @@ func (h *valdHub) run(ctx context.Context, config *rest.Config, ended chan<- err
 	})
 	mgr, err := h.manager(ctx, config)
 	if err != nil {
-		ended <- nil
+		done <- nil
 		return err
 	}
-	go func() { ended <- mgr.Start(ctx) }()
+	go func() { done <- mgr.Start(ctx) }()
 	return nil
 }
 
@@ -166,7 +166,7 @@ func (h *valdHub) manager(ctx context.Context, config *rest.Config) (ctrl.Manage
 	})
 }
 
-// reconciles is how many the controller has made.
+// reconciles returns the controller's total number of reconciles.
 func reconciles() (float64, error) {
 	families, err := metrics.Registry.Gather()
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// watchChanges shows what changes from now on in the objects that selector selects. An API server ends watches that lag behind: this one is
-// resumed where it was.
+// watchChanges watches the selected objects from their current state. It resumes if the API server closes the watch for
+// lagging.
 func watchChanges(ctx context.Context, cluster client.WithWatch, list client.ObjectList, selector client.ListOption) (watch.Interface, error) {
 	if err := cluster.List(ctx, list, selector); err != nil {
 		return nil, err
