@@ -1,4 +1,4 @@
-// Package courier has a dispatcher for tests that keeps in memory what it delivers, for fleets of any size.
+// Package courier provides Courier, an in-memory fake of dispatch.Dispatcher for fleets of any size.
 package courier
 
 import (
@@ -16,25 +16,25 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Courier delivers to clusters that have nothing but what it delivered. Objects are healthy there at once, unless they are sick.
+// Courier is a fake dispatcher. Delivered objects are healthy immediately, unless they are listed in Sick.
 type Courier struct {
 	dispatch.Dispatcher
 	mutex sync.Mutex
-	// Works are those of all owners, by cluster and name.
+	// Works holds the works of all owners, by cluster and name.
 	Works map[string]map[string]dispatch.Work
-	// Sick are the names of objects that are not healthy anywhere, and of clusters where nothing is.
+	// Sick holds the names of unhealthy objects, and of clusters on which all objects are unhealthy.
 	Sick map[string]bool
-	// Late: what is sick has been so for longer than the dispatcher's own deadline.
+	// Late makes unhealthy objects exceed the dispatcher's progress deadline.
 	Late bool
-	// Down are clusters that are not heard of, and Mute are those that answer no question.
+	// Down holds the unreachable clusters, and Mute the clusters that answer no queries.
 	Down, Mute map[string]bool
-	// Broken are clusters that cannot be written to.
+	// Broken holds the clusters for which writes fail.
 	Broken map[string]bool
-	// Behind: the cache has not heard of any work yet.
+	// Behind simulates a stale cache that has no works yet.
 	Behind bool
-	// SigningEpoch is what is signed with.
+	// SigningEpoch is the current signing epoch.
 	SigningEpoch string
-	// Reads are how many readings were asked for.
+	// Reads counts the calls of Read.
 	Reads int
 	// Delivered is the last delivery that was written for each cluster.
 	Delivered map[string]dispatch.Delivery
@@ -50,7 +50,7 @@ type Courier struct {
 	log []string
 }
 
-// New makes one that has delivered nothing yet.
+// New returns an empty Courier.
 func New() *Courier {
 	return &Courier{
 		Works: map[string]map[string]dispatch.Work{}, Sick: map[string]bool{}, Down: map[string]bool{}, Mute: map[string]bool{}, Broken: map[string]bool{},
@@ -58,10 +58,10 @@ func New() *Courier {
 	}
 }
 
-// EnsureNamespace has nothing to do.
+// EnsureNamespace is a no-op.
 func (c *Courier) EnsureNamespace(context.Context, string, string) error { return nil }
 
-// Answers tells whether a cluster is not mute.
+// Answers reports whether a cluster is not in Mute.
 func (c *Courier) Answers(_ context.Context, cluster string) (bool, error) {
 	if c.OnAnswers != nil {
 		return c.OnAnswers(cluster), nil
@@ -69,12 +69,13 @@ func (c *Courier) Answers(_ context.Context, cluster string) (bool, error) {
 	return !c.Mute[cluster], nil
 }
 
-// answering accepts every work as the answer to a question. As a method of *Courier, IsAnswer would leave the method set of Courier.
+// answering accepts every work as the answer to a query. It is embedded so that IsAnswer stays in the method set of the
+// value type Courier.
 type answering struct{ dispatch.Dispatcher }
 
 func (answering) IsAnswer(*workv1.ManifestWork) bool { return true }
 
-// Deliver writes a work, unless the former one is still there.
+// Deliver writes a work. It fails if the existing work is terminating.
 func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -90,15 +91,15 @@ func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 		return fmt.Errorf("cluster %s cannot be written to", d.Cluster)
 	}
 	name := d.Content.WorkName()
-	former, there := c.Works[d.Cluster][name]
-	if former.Deleting {
+	existing, exists := c.Works[d.Cluster][name]
+	if existing.Deleting {
 		return dispatch.ErrTerminating
 	}
-	if d.Existing && !there {
+	if d.Existing && !exists {
 		return nil
 	}
 	annotations := map[string]string{}
-	maps.Copy(annotations, former.Annotations) // those that a delivery does not name stay, as in a patch
+	maps.Copy(annotations, existing.Annotations) // merge, like a patch
 	maps.Copy(annotations, d.Annotations)
 	annotations[dispatch.ContentHashAnnotation], annotations["epoch"] = d.Content.Hash(), c.SigningEpoch
 	_, object, _ := strings.Cut(d.Content.Describe(), "/")
@@ -112,16 +113,16 @@ func (c *Courier) Deliver(_ context.Context, d dispatch.Delivery) error {
 	return nil
 }
 
-// Read tells how a delivery stands.
+// Read returns the feedback for a delivery.
 func (c *Courier) Read(_ context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	c.Reads++
-	work, there := c.Works[d.Cluster][d.Content.WorkName()]
+	work, exists := c.Works[d.Cluster][d.Content.WorkName()]
 	switch {
 	case work.Deleting:
 		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonTerminating}, nil
-	case !there || !d.Content.Is(work.Annotations[dispatch.ContentHashAnnotation]) || work.Annotations["epoch"] != c.SigningEpoch:
+	case !exists || !d.Content.Is(work.Annotations[dispatch.ContentHashAnnotation]) || work.Annotations["epoch"] != c.SigningEpoch:
 		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonNotDispatched}, nil
 	case c.Down[d.Cluster]:
 		return dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
@@ -133,12 +134,12 @@ func (c *Courier) Read(_ context.Context, d dispatch.Delivery) (dispatch.Reading
 	return dispatch.Reading{State: dispatch.Healthy, Reason: condition.ReasonHealthy}, nil
 }
 
-// ReadLive is Read.
+// ReadLive is the same as Read.
 func (c *Courier) ReadLive(ctx context.Context, d dispatch.Delivery) (dispatch.Reading, error) {
 	return c.Read(ctx, d)
 }
 
-// Confirm names all clusters that have works: none is asked how they are.
+// Confirm returns all clusters that have works in others, without checking their health.
 func (c *Courier) Confirm(_ context.Context, owner types.UID) (healthy, others []string, err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -154,7 +155,7 @@ func (c *Courier) Confirm(_ context.Context, owner types.UID) (healthy, others [
 	return nil, others, nil
 }
 
-// Owned lists all works that the cache has heard of: there is one owner.
+// Owned lists all cached works. It assumes a single owner.
 func (c *Courier) Owned(_ context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -173,7 +174,7 @@ func (c *Courier) Owned(_ context.Context, owner dispatch.Owner) ([]dispatch.Wor
 	return all, nil
 }
 
-// OwnedOn is Owned for one cluster.
+// OwnedOn is like Owned, for one cluster.
 func (c *Courier) OwnedOn(_ context.Context, _ dispatch.Owner, cluster string) ([]dispatch.Work, error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -190,15 +191,15 @@ func (c *Courier) Withdraw(_ context.Context, work dispatch.Work) error {
 	if c.WithdrawError != nil {
 		return c.WithdrawError
 	}
-	if now, there := c.Works[work.Cluster][work.Name]; there && !now.Deleting {
-		now.Deleting = true
-		c.Works[work.Cluster][work.Name] = now
+	if current, exists := c.Works[work.Cluster][work.Name]; exists && !current.Deleting {
+		current.Deleting = true
+		c.Works[work.Cluster][work.Name] = current
 		c.log = append(c.log, "-"+work.Cluster+"/"+work.Object)
 	}
 	return nil
 }
 
-// Finish ends what is being deleted.
+// Finish completes all pending deletions.
 func (c *Courier) Finish() {
 	for _, works := range c.Works {
 		for name, work := range works {
@@ -209,7 +210,7 @@ func (c *Courier) Finish() {
 	}
 }
 
-// Take gives the log, and begins a new one.
+// Take returns and clears the log.
 func (c *Courier) Take() string {
 	defer func() { c.log = nil }()
 	return strings.Join(c.log, " ")
