@@ -6,16 +6,18 @@ import (
 	"wheelwright.dev/wheelwright/hub/rollout"
 )
 
-// active sorts the clusters that the spec wants Vald on, for the decision to delete it on others. That waits while a selected cluster is
-// unreachable, because its id may be a typo for a cluster that runs Vald. An id that has once named a cluster is no typo.
-type active struct {
-	// selected are all but those that are gone: they were known, and their ManagedCluster is deleted.
+// activeClusters classifies the clusters that should run Vald, to decide on removal from others. Removal waits while a
+// selected cluster is unreachable, because its id may be a typo for a cluster that runs Vald. An id that once resolved
+// is not a typo.
+type activeClusters struct {
+	// selected excludes known clusters whose ManagedCluster was deleted.
 	selected sets.Set[string]
-	// known have been reachable. unreachable are the selected ones that are not reachable now. Both are sorted.
+	// known lists the clusters that were ever reachable, and unreachable the selected clusters that are not now. Both
+	// are sorted.
 	known, unreachable []string
 }
 
-func sortActive(p plan, works rollout.Works) active {
+func classifyActive(p plan, works rollout.Works) activeClusters {
 	before := sets.New(p.vor.Status.KnownClusters...)
 	selected, known, unreachable := sets.New[string](), sets.New[string](), sets.New[string]()
 	for _, release := range p.built.Releases {
@@ -32,5 +34,5 @@ func sortActive(p plan, works rollout.Works) active {
 			unreachable.Insert(cluster)
 		}
 	}
-	return active{selected: selected, known: sets.List(known), unreachable: sets.List(unreachable)}
+	return activeClusters{selected: selected, known: sets.List(known), unreachable: sets.List(unreachable)}
 }

@@ -10,31 +10,30 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// Capability holds the node pools that clusters have for the namespace of a ValdOperatorRelease, by the cluster's id. Those of a
-// cluster that is not in it are not known yet. Where it is nil, every cluster counts as having all pools.
+// Capability maps cluster ids to their node pools for the namespace of a ValdOperatorRelease. The pools of a missing
+// cluster are not known yet. A nil Capability means that every cluster has all pools.
 type Capability map[string]nodepool.Pools
 
-// Built is what is made of a ValdOperatorRelease.
+// Built is the result of Build.
 type Built struct {
-	// Releases are one for each cluster of active infrastructure, in the order of the spec.
+	// Releases has one entry per cluster of active infrastructure, in spec order.
 	Releases []Release
-	// Warnings say what Vald cannot run with, and what was asked for and is not done, each once.
+	// Warnings lists settings that Vald cannot run with or that are ignored, without duplicates.
 	Warnings []string
 }
 
 // Release is the ValdRelease of one cluster.
 type Release struct {
-	// Cluster is the cluster's id, empty as long as it has none.
+	// Cluster is the cluster's id, or empty if it has none yet.
 	Cluster string
-	// Object shares all but its name with the objects of other clusters: it must not be changed.
+	// Object shares everything but its name with the objects of other clusters, and must not be modified.
 	Object *unstructured.Unstructured
-	// Waits says why the object must not be made on the cluster yet, and is empty where it may be. An object that is there already
-	// stays.
+	// Waits, if not empty, explains why the object must not be created yet. An existing object is kept.
 	Waits string
 }
 
-// Build makes the ValdReleases of a ValdOperatorRelease. The error says what in the spec keeps them from being made; what was made
-// before then stays as it is.
+// Build generates the ValdReleases of a ValdOperatorRelease. It returns an error for an invalid spec, in which case
+// existing releases stay unchanged.
 func Build(vor *valdv1.ValdOperatorRelease, config *Config, capability Capability) (*Built, error) {
 	if vor == nil {
 		return nil, errors.New("there is no ValdOperatorRelease")
@@ -55,18 +54,18 @@ func Build(vor *valdv1.ValdOperatorRelease, config *Config, capability Capabilit
 			built.Releases = append(built.Releases, b.releases(fmt.Sprintf("spec.infrastructure[%d]", i), infrastructure)...)
 		}
 	}
-	b.warnOfSharedClusters()
-	built.Warnings = b.sentences
+	b.warnSharedClusters()
+	built.Warnings = b.messages
 	return built, nil
 }
 
-// builder holds what all ValdReleases are made from.
+// builder holds the inputs shared by all ValdReleases.
 type builder struct {
 	vor        *valdv1.ValdOperatorRelease
 	vald       valdv1.Vald
 	config     *Config
 	capability Capability
-	overlay    piece
+	overlay    layer
 	warnings
 }
 
@@ -75,69 +74,70 @@ func (b *builder) readOverlay() (err error) {
 	if overlay == nil || len(overlay.Raw) == 0 {
 		return nil
 	}
-	var strange []string
-	if b.overlay, strange, err = readPiece(overlay.Raw); err != nil {
-		return fmt.Errorf("spec.vectorEngine.vald.overlay does not fit into a ValdRelease: %w", err)
+	var unknownKeys []string
+	if b.overlay, unknownKeys, err = parseLayer(overlay.Raw); err != nil {
+		return fmt.Errorf("spec.vectorEngine.vald.overlay is invalid: %w", err)
 	}
-	for _, key := range strange {
+	for _, key := range unknownKeys {
 		b.warn("spec.vectorEngine.vald.overlay.%s is ignored: put all settings of Vald under spec", key)
 	}
 	return nil
 }
 
-// releases are those of the clusters of one infrastructure. Clusters with the same pools share all but the name.
-func (b *builder) releases(place string, infrastructure valdv1.Infrastructure) []Release {
-	made := map[nodepool.Pools]piece{}
+// releases builds the releases of one infrastructure entry. Clusters with the same pools share everything but the name.
+func (b *builder) releases(fieldPath string, infrastructure valdv1.Infrastructure) []Release {
+	byPools := map[nodepool.Pools]layer{}
 	releases := make([]Release, 0, len(infrastructure.Clusters))
 	for _, cluster := range infrastructure.Clusters {
-		pools, waits := b.look(cluster.ID)
-		if waits == "" && !pools.Agent && infrastructure.NodePools[valdv1.AgentPool].Replicas > 0 {
+		pools, waitMessage := b.poolsOf(cluster.ID)
+		if waitMessage == "" && !pools.Agent && infrastructure.NodePools[valdv1.AgentPool].Replicas > 0 {
 			b.warn("agents on cluster %q are on nodes of type %s, not on those of %s.nodePools.%s: running agents are never moved",
-				cluster.ID, nodepool.General, place, valdv1.AgentPool)
+				cluster.ID, nodepool.General, fieldPath, valdv1.AgentPool)
 		}
-		content, ok := made[pools]
+		content, ok := byPools[pools]
 		if !ok {
-			content = b.content(place, infrastructure, pools)
-			made[pools] = content
+			content = b.content(fieldPath, infrastructure, pools)
+			byPools[pools] = content
 		}
-		releases = append(releases, Release{Cluster: cluster.ID, Object: b.object(cluster, content), Waits: waits})
+		releases = append(releases, Release{Cluster: cluster.ID, Object: b.object(cluster, content), Waits: waitMessage})
 	}
 	return releases
 }
 
-// look gives the pools of a cluster, and why it must wait for its ValdRelease, if it must.
-func (b *builder) look(cluster string) (there nodepool.Pools, waits string) {
+// poolsOf returns the node pools of a cluster, and the reason to defer its ValdRelease, if any.
+func (b *builder) poolsOf(cluster string) (pools nodepool.Pools, waitMessage string) {
 	if b.capability == nil {
 		return nodepool.Pools{General: true, Agent: true}, ""
 	}
-	there, known := b.capability[cluster]
+	pools, known := b.capability[cluster]
 	switch {
 	case !known:
 		return nodepool.Pools{General: true, Agent: true}, fmt.Sprintf("the node pools of cluster %q are not known yet", cluster)
-	case there.Unlisted:
-		return there, fmt.Sprintf("cluster %q has more node pools than it can report, and does not report those of namespace %s: "+
+	case pools.Unlisted:
+		return pools, fmt.Sprintf("cluster %q has more node pools than it can report, and does not report those of namespace %s: "+
 			"remove the label %s from nodes that need none, or set REQUIRE_NODEPOOL_MATCH=false for the hub", cluster, b.vor.Namespace, b.label(nodepool.Namespace))
-	case !there.General:
-		return there, fmt.Sprintf("cluster %q has no node with the labels %s=%s and %s=%s", cluster,
+	case !pools.General:
+		return pools, fmt.Sprintf("cluster %q has no node with the labels %s=%s and %s=%s", cluster,
 			b.label(nodepool.Namespace), b.vor.Namespace, b.label(nodepool.Type), nodepool.General)
 	}
-	return there, ""
+	return pools, ""
 }
 
-// content is all of a ValdRelease but its name: the template, what follows from the spec, and the overlay, each over the one before.
-func (b *builder) content(place string, infrastructure valdv1.Infrastructure, there nodepool.Pools) piece {
-	d := &draft{builder: b, place: place, home: agentHome(infrastructure.NodePools, there)}
-	d.agents = d.home.pool.Replicas * b.config.AgentPodsPerNode
-	d.warnOfPools(infrastructure.NodePools)
-	content := b.config.template.under(piece{labels: d.labels(infrastructure), spec: object{
-		"defaults": object{"logging": d.logging("")}, "agent": d.agent(), "gateway": object{"lb": d.gateway()},
-		"discoverer": d.discoverer(), "manager": object{"index": d.index()},
-	}}).under(b.overlay)
-	d.judge(content.spec)
+// content builds a ValdRelease without its name. It merges the template, the values derived from the spec, and the
+// overlay, in increasing precedence.
+func (b *builder) content(fieldPath string, infrastructure valdv1.Infrastructure, pools nodepool.Pools) layer {
+	s := &specBuilder{builder: b, fieldPath: fieldPath, placement: placeAgents(infrastructure.NodePools, pools)}
+	s.agents = s.placement.pool.Replicas * b.config.AgentPodsPerNode
+	s.warnPools(infrastructure.NodePools)
+	content := b.config.template.mergedWith(layer{labels: s.labels(infrastructure), spec: object{
+		"defaults": object{"logging": s.logging("")}, "agent": s.agent(), "gateway": object{"lb": s.gateway()},
+		"discoverer": s.discoverer(), "manager": object{"index": s.index()},
+	}}).mergedWith(b.overlay)
+	s.validate(content.spec)
 	return content
 }
 
-func (b *builder) object(cluster valdv1.Cluster, content piece) *unstructured.Unstructured {
+func (b *builder) object(cluster valdv1.Cluster, content layer) *unstructured.Unstructured {
 	metadata := object{"namespace": b.vor.Namespace, "name": releaseName(b.vor.Namespace, cluster.Name), "labels": content.labels}
 	if len(content.annotations) > 0 {
 		metadata["annotations"] = content.annotations

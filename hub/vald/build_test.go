@@ -14,15 +14,15 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-var update = flag.Bool("update", false, "rewrite the wanted ValdReleases in testdata")
+var update = flag.Bool("update", false, "rewrite the golden ValdReleases in testdata")
 
-// Whole ValdReleases, of one cluster of each infrastructure.
+// Compares the ValdRelease of one cluster per infrastructure entry with golden files.
 func TestBuild(t *testing.T) {
 	for file, config := range map[string]environment{
-		"green-blue.yaml": withTemplate(), // rows 42, 43 and 46
+		"green-blue.yaml": withTemplate(),
 		"standby.yaml":    {"GATEWAY_INGRESS_ANNOTATIONS", "{a: b}", "NODEPOOL_LABEL_PREFIX", "vald.vdaas.org"},
 	} {
-		built := build(t, vorIn(t, file), config.config(t), nil)
+		built := build(t, loadVOR(t, file), config.config(t), nil)
 		var objects []any
 		for i := 0; i < len(built.Releases); i += 2 {
 			objects = append(objects, built.Releases[i].Object.Object)
@@ -41,14 +41,14 @@ func TestBuild(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if difference := cmp.Diff(string(want), string(got)); difference != "" {
-			t.Errorf("%s (-want +got; -update takes it over):\n%s", golden, difference)
+		if diff := cmp.Diff(string(want), string(got)); diff != "" {
+			t.Errorf("%s (-want +got; rerun with -update to accept):\n%s", golden, diff)
 		}
 	}
 }
 
-func TestEveryClusterHasARelease(t *testing.T) { // row 42
-	built := build(t, vorIn(t, "green-blue.yaml"), withTemplate().config(t), nil)
+func TestBuildReleasePerCluster(t *testing.T) {
+	built := build(t, loadVOR(t, "green-blue.yaml"), withTemplate().config(t), nil)
 	var got []string
 	for _, release := range built.Releases {
 		values{"agent.ngt.dimension": 256}.check(t, release)
@@ -63,9 +63,9 @@ func TestEveryClusterHasARelease(t *testing.T) { // row 42
 	}
 }
 
-// What Vald's own operator makes of the same: row 43.
-func TestBuildIsAsValdsOperatorHasIt(t *testing.T) {
-	release := build(t, vorIn(t, "green-blue.yaml"), withTemplate().config(t), nil).Releases[0]
+// The expected values are the output of Vald's own operator for the same input.
+func TestBuildMatchesUpstreamOperator(t *testing.T) {
+	release := build(t, loadVOR(t, "green-blue.yaml"), withTemplate().config(t), nil).Releases[0]
 	if got := sizes(release); got != "4 agents of 4800m and 10308M, at most 9600m, with 15Gi; 2 to 8 gateways" {
 		t.Errorf("got %s", got)
 	}
@@ -87,7 +87,7 @@ func TestBuildIsAsValdsOperatorHasIt(t *testing.T) {
 	}.check(t, release)
 }
 
-func TestLabels(t *testing.T) { // row 46, and that an overlay may replace any of them
+func TestLabels(t *testing.T) { // an overlay may replace any label
 	vor := overlaid(t, `{"metadata":{"name":"other","labels":{"role":null,"type":"x","more":"y"},"annotations":{"a":"b"}}}`)
 	object := build(t, vor, environment{}.config(t), nil).Releases[0].Object
 	want := map[string]string{
@@ -99,40 +99,40 @@ func TestLabels(t *testing.T) { // row 46, and that an overlay may replace any o
 	}
 }
 
-func TestBuildChangesNothing(t *testing.T) { // row 47
-	vor, config := vorIn(t, "green-blue.yaml"), withTemplate().config(t)
+func TestBuildDoesNotMutateInputs(t *testing.T) {
+	vor, config := loadVOR(t, "green-blue.yaml"), withTemplate().config(t)
 	before, template := vor.DeepCopy(), withTemplate().config(t).template
 	first, second := build(t, vor, config, nil), build(t, vor, config, nil)
-	if difference := cmp.Diff(first, second); difference != "" {
-		t.Errorf("built twice:\n%s", difference)
+	if diff := cmp.Diff(first, second); diff != "" {
+		t.Errorf("built twice:\n%s", diff)
 	}
-	if !cmp.Equal(before, vor) || !cmp.Equal(template, config.template, cmp.AllowUnexported(piece{})) {
+	if !cmp.Equal(before, vor) || !cmp.Equal(template, config.template, cmp.AllowUnexported(layer{})) {
 		t.Error("the ValdOperatorRelease or the template changed")
 	}
 }
 
-func TestBuildRefuses(t *testing.T) {
+func TestBuildErrors(t *testing.T) {
 	type vor = *valdv1.ValdOperatorRelease
 	for name, tc := range map[string]struct {
 		change func(vor)
 		want   string
 	}{
-		"48: no infrastructure": {func(v vor) { v.Spec.Infrastructure = nil }, "spec.infrastructure is empty: list the clusters that run Vald"},
-		"48: no clusters":       {func(v vor) { v.Spec.Infrastructure[1].Clusters = nil }, "spec.infrastructure[1].clusters is empty"},
-		"48: no name":           {func(v vor) { v.Spec.Infrastructure[0].Clusters[1].Name = "" }, `spec.infrastructure[0].clusters[1].name is ""`},
-		"65: no JSON":           {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte("{") }, "overlay does not fit into a ValdRelease: it cannot be read"},
-		"an overlay that is no map": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte("[]") },
-			"overlay does not fit into a ValdRelease: it must be a map, as a ValdRelease is"},
-		"an overlay whose spec is no map": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte(`{"spec":3}`) }, "its spec must be a map"},
-		"an overlay with a number as label": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte(`{"metadata":{"labels":{"a":1}}}`) },
+		"no infrastructure": {func(v vor) { v.Spec.Infrastructure = nil }, "spec.infrastructure is empty: list the clusters that run Vald"},
+		"no clusters":       {func(v vor) { v.Spec.Infrastructure[1].Clusters = nil }, "spec.infrastructure[1].clusters is empty"},
+		"no name":           {func(v vor) { v.Spec.Infrastructure[0].Clusters[1].Name = "" }, `spec.infrastructure[0].clusters[1].name is ""`},
+		"invalid JSON":      {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte("{") }, "overlay is invalid: it cannot be read"},
+		"overlay is not a map": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte("[]") },
+			"overlay is invalid: it must be a map, as a ValdRelease is"},
+		"overlay spec is not a map": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte(`{"spec":3}`) }, "its spec must be a map"},
+		"numeric label in overlay": {func(v vor) { v.Spec.VectorEngine.Vald.Overlay.Raw = []byte(`{"metadata":{"labels":{"a":1}}}`) },
 			`its labels must be strings, but "a" is not: put it in quotes`},
-		"a name that cannot be one": {func(v vor) { v.Spec.Infrastructure[0].Clusters[0].Name = "EU_1" }, `spec.infrastructure[0].clusters[0].name is "EU_1": it is part`},
-		"a name twice": {func(v vor) { v.Spec.Infrastructure[1].Clusters[0].Name = "lpokijhbgaev" },
-			`spec.infrastructure[1].clusters[0].name is "lpokijhbgaev", the same as that of spec.infrastructure[0].clusters[0]`},
-		"fewer than no nodes": {func(v vor) {
+		"invalid name": {func(v vor) { v.Spec.Infrastructure[0].Clusters[0].Name = "EU_1" }, `spec.infrastructure[0].clusters[0].name is "EU_1": it is part`},
+		"duplicate name": {func(v vor) { v.Spec.Infrastructure[1].Clusters[0].Name = "lpokijhbgaev" },
+			`spec.infrastructure[1].clusters[0].name is "lpokijhbgaev", the same as in spec.infrastructure[0].clusters[0]`},
+		"negative replicas": {func(v vor) {
 			v.Spec.Infrastructure[0].NodePools["general"] = valdv1.NodePool{Replicas: -1}
 		}, "spec.infrastructure[0].nodePools.general.replicas is -1: it must be the number of nodes, from 0 to 100000"},
-		"no nodes, by accident": {func(v vor) {
+		"no pool for agents": {func(v vor) {
 			delete(v.Spec.Infrastructure[0].NodePools, "general")
 			v.Spec.Infrastructure[0].NodePools["agent"] = valdv1.NodePool{}
 		},
@@ -142,12 +142,12 @@ func TestBuildRefuses(t *testing.T) {
 			t.Errorf("%s: got %v, %v", name, built, err)
 		}
 	}
-	if built, err := Build(nil, environment{}.config(t), nil); err == nil { // row 48
-		t.Errorf("got %v of nothing", built)
+	if built, err := Build(nil, environment{}.config(t), nil); err == nil {
+		t.Errorf("Build(nil) = %v, want an error", built)
 	}
 }
 
-func TestReleaseName(t *testing.T) { // row 49, but that Helm takes 53 characters and not 63
+func TestReleaseName(t *testing.T) { // Helm's limit is 53 characters, not 63
 	for cluster, want := range map[string]string{
 		strings.Repeat("x", 50):                     "ns-" + strings.Repeat("x", 50),
 		strings.Repeat("x", 51):                     "ns-" + strings.Repeat("x", 41) + "-a0088944",

@@ -9,14 +9,13 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// Bounds that no cluster reaches, and that keep all numbers of pods within what Kubernetes can count.
+// These generous limits keep pod counts within an int32.
 const (
 	maxNodes       = 100_000
 	maxPodsPerNode = 1_000
 )
 
-// checkInfrastructure finds infrastructure that no ValdRelease could be made of. Only what is active counts: the rest may be half
-// written.
+// checkInfrastructure validates spec.infrastructure. Inactive entries may be incomplete, and are skipped.
 func checkInfrastructure(vor *valdv1.ValdOperatorRelease) error {
 	if len(vor.Spec.Infrastructure) == 0 {
 		return errors.New("spec.infrastructure is empty: list the clusters that run Vald")
@@ -35,7 +34,7 @@ func checkInfrastructure(vor *valdv1.ValdOperatorRelease) error {
 	return nil
 }
 
-// checkPools makes sure that there are agents, unless somebody wrote down that there are no nodes.
+// checkPools requires a pool for agents. An explicit general pool with zero nodes is accepted.
 func checkPools(pools map[string]valdv1.NodePool) error {
 	for _, key := range []string{valdv1.GeneralPool, valdv1.AgentPool} {
 		if replicas := pools[key].Replicas; replicas < 0 || replicas > maxNodes {
@@ -48,19 +47,19 @@ func checkPools(pools map[string]valdv1.NodePool) error {
 	return nil
 }
 
-// place is that of a cluster in the spec.
-type place struct{ infrastructure, cluster int }
+// clusterPath is the position of a cluster in the spec.
+type clusterPath struct{ infrastructure, cluster int }
 
-func (p place) String() string {
+func (p clusterPath) String() string {
 	return fmt.Sprintf("spec.infrastructure[%d].clusters[%d]", p.infrastructure, p.cluster)
 }
 
-// checkNames makes sure that every ValdRelease has a name, and one of its own.
+// checkNames verifies that every ValdRelease gets a valid, unique name.
 func checkNames(vor *valdv1.ValdOperatorRelease) error {
 	if vor.Namespace != "" && len(validation.IsDNS1123Label(vor.Namespace)) > 0 {
 		return fmt.Errorf("metadata.namespace is %q: use at most 63 lower-case letters, digits and '-', and start and end with a letter or digit", vor.Namespace)
 	}
-	taken := map[string]place{}
+	taken := map[string]clusterPath{}
 	for i, infrastructure := range vor.Spec.Infrastructure {
 		for j, cluster := range infrastructure.Clusters {
 			if !infrastructure.Active {
@@ -69,12 +68,12 @@ func checkNames(vor *valdv1.ValdOperatorRelease) error {
 			name := releaseName(vor.Namespace, cluster.Name)
 			if len(validation.IsDNS1123Subdomain(name)) > 0 {
 				return fmt.Errorf("%s.name is %q: it is part of the name of a ValdRelease, so use only lower-case letters, digits, '-' and '.', and end with a letter or digit",
-					place{i, j}, cluster.Name)
+					clusterPath{i, j}, cluster.Name)
 			}
-			if other, twice := taken[name]; twice {
-				return fmt.Errorf("%s.name is %q, the same as that of %s: give each cluster a unique name", place{i, j}, cluster.Name, other)
+			if other, duplicate := taken[name]; duplicate {
+				return fmt.Errorf("%s.name is %q, the same as in %s: give each cluster a unique name", clusterPath{i, j}, cluster.Name, other)
 			}
-			taken[name] = place{i, j}
+			taken[name] = clusterPath{i, j}
 		}
 	}
 	return nil

@@ -6,90 +6,91 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// gateway is the load balancer before the agents.
-func (d *draft) gateway() object {
-	asked := d.vald.Gateway
-	least, most := gatewayReplicas(d.agents)
-	return spread(d.placed(object{
-		"logging": d.logging(asked.LogLevel), "minReplicas": least, "maxReplicas": most,
+// gateway returns the values of the load balancer in front of the agents.
+func (s *specBuilder) gateway() object {
+	spec := s.vald.Gateway
+	minReplicas, maxReplicas := gatewayReplicas(s.agents)
+	return spread(s.onNodePool(object{
+		"logging": s.logging(spec.LogLevel), "minReplicas": minReplicas, "maxReplicas": maxReplicas,
 		"hpa":            object{"targetCPUUtilizationPercentage": int64(80)},
-		"gateway_config": object{"index_replica": asked.IndexReplica},
-		"serviceType":    d.gatewayService(), "ingress": d.ingress(),
+		"gateway_config": object{"index_replica": spec.IndexReplica},
+		"serviceType":    s.gatewayService(), "ingress": s.ingress(),
 		"resources": resources("200m", "150Mi", "2", "700Mi"),
 	}, nodepool.General), "gateway-lb")
 }
 
-func (d *draft) gatewayService() string {
-	asked := d.vald.Gateway.ServiceType
+func (s *specBuilder) gatewayService() string {
+	serviceType := s.vald.Gateway.ServiceType
 	switch {
-	case asked == "":
-		return d.config.GatewayServiceType
-	case !slices.Contains(serviceTypes, asked):
-		d.warn("spec.vectorEngine.vald.gateway.serviceType is %q, which is not a Service type: NodePort is used", asked)
+	case serviceType == "":
+		return s.config.GatewayServiceType
+	case !slices.Contains(serviceTypes, serviceType):
+		s.warn("spec.vectorEngine.vald.gateway.serviceType is %q, which is not a Service type: NodePort is used", serviceType)
 		return "NodePort"
 	}
-	return asked
+	return serviceType
 }
 
-func (d *draft) ingress() object {
+func (s *specBuilder) ingress() object {
 	ingress := object{"defaultBackend": object{"enabled": false}, "pathType": "Prefix", "servicePort": "grpc"}
-	if len(d.config.IngressAnnotations) > 0 {
+	if len(s.config.IngressAnnotations) > 0 {
 		annotations := object{}
-		for key, value := range d.config.IngressAnnotations {
+		for key, value := range s.config.IngressAnnotations {
 			annotations[key] = value
 		}
 		ingress["annotations"] = annotations
 	}
-	asked := d.vald.Gateway.Ingress
+	spec := s.vald.Gateway.Ingress
 	switch {
-	case asked == nil || !asked.Enabled:
-	case !d.config.EnableIngress:
-		d.warn("spec.vectorEngine.vald.gateway.ingress is ignored: the hub's ENABLE_INGRESS is false")
+	case spec == nil || !spec.Enabled:
+	case !s.config.EnableIngress:
+		s.warn("spec.vectorEngine.vald.gateway.ingress is ignored: the hub's ENABLE_INGRESS is false")
 	default:
 		ingress["enabled"] = true
-		if asked.Host != "" {
-			ingress["host"] = asked.Host
+		if spec.Host != "" {
+			ingress["host"] = spec.Host
 		}
 	}
 	return ingress
 }
 
-// discoverer has cluster-wide rights, which are named after the namespace: two Vald clusters on one Kubernetes cluster must not
-// share them.
-func (d *draft) discoverer() object {
-	asked := d.vald.Discoverer
+// discoverer returns the discoverer's values. Its ClusterRole and binding are named after the namespace, so that two
+// Vald installations on one cluster do not share them.
+func (s *specBuilder) discoverer() object {
+	spec := s.vald.Discoverer
 	discoverer := omitEmpty(object{
-		"kind": asked.Kind, "logging": d.logging(asked.LogLevel),
-		"clusterRole": object{"name": d.vor.Namespace}, "clusterRoleBinding": object{"name": d.vor.Namespace},
+		"kind": spec.Kind, "logging": s.logging(spec.LogLevel),
+		"clusterRole": object{"name": s.vor.Namespace}, "clusterRoleBinding": object{"name": s.vor.Namespace},
 		"resources": resources("200m", "65Mi", "600m", "200Mi"),
 	})
-	switch asked.Kind {
+	switch spec.Kind {
 	case "DaemonSet":
 		discoverer["serviceType"], discoverer["externalTrafficPolicy"] = "NodePort", "Local"
-		discoverer["rollingUpdate"] = object{"maxSurge": d.config.DiscovererMaxSurge, "maxUnavailable": d.config.DiscovererMaxUnavailable}
+		discoverer["rollingUpdate"] = object{"maxSurge": s.config.DiscovererMaxSurge, "maxUnavailable": s.config.DiscovererMaxUnavailable}
 	case "Deployment":
 		discoverer["serviceType"] = "ClusterIP"
 	}
-	return spread(d.placed(discoverer, nodepool.General), "discoverer")
+	return spread(s.onNodePool(discoverer, nodepool.General), "discoverer")
 }
 
-// index tells agents when to build and save their indexes: a manager that runs all the time, or two CronJobs.
-func (d *draft) index() object {
-	asked := d.vald.Indexer
-	index := d.placed(object{"logging": d.logging(asked.LogLevel), "enabled": asked.Manager}, nodepool.General)
-	if asked.Manager {
+// index returns the values of the component that triggers building and saving indexes: a long-running manager, or two
+// CronJobs.
+func (s *specBuilder) index() object {
+	spec := s.vald.Indexer
+	index := s.onNodePool(object{"logging": s.logging(spec.LogLevel), "enabled": spec.Manager}, nodepool.General)
+	if spec.Manager {
 		index["resources"] = resources("200m", "80Mi", "1", "500Mi")
 		index["indexer"] = omitEmpty(object{
-			"auto_index_duration_limit": "1h", "auto_save_index_duration_limit": "-1h", "concurrency": asked.Concurrency,
-			"auto_index_check_duration": asked.IndexDuration, "auto_save_index_wait_duration": asked.SaveDuration,
+			"auto_index_duration_limit": "1h", "auto_save_index_duration_limit": "-1h", "concurrency": spec.Concurrency,
+			"auto_index_check_duration": spec.IndexDuration, "auto_save_index_wait_duration": spec.SaveDuration,
 		})
 		return spread(index, "manager-index")
 	}
-	index["creator"] = d.placed(omitEmpty(object{
-		"enabled": true, "schedule": asked.IndexSchedule, "suspend": asked.IndexSuspend, "concurrency": asked.Concurrency,
+	index["creator"] = s.onNodePool(omitEmpty(object{
+		"enabled": true, "schedule": spec.IndexSchedule, "suspend": spec.IndexSuspend, "concurrency": spec.Concurrency,
 	}), nodepool.General)
-	index["saver"] = d.placed(omitEmpty(object{
-		"enabled": true, "schedule": asked.SaveSchedule, "suspend": asked.SaveSuspend,
+	index["saver"] = s.onNodePool(omitEmpty(object{
+		"enabled": true, "schedule": spec.SaveSchedule, "suspend": spec.SaveSuspend,
 	}), nodepool.General)
 	return index
 }

@@ -7,62 +7,62 @@ import (
 	"gopkg.in/inf.v0"
 )
 
-// Config is what the hub decides for all ValdOperatorReleases. It is read once and not changed afterwards.
+// Config holds the hub-wide settings for all ValdOperatorReleases. It is immutable once read.
 type Config struct {
-	// template lies below what is built of every ValdRelease.
-	template piece
-	// RequireNodePoolMatch makes ValdReleases only for clusters that have nodes for them.
+	// template is the base layer of every ValdRelease.
+	template layer
+	// RequireNodePoolMatch creates ValdReleases only on clusters with matching nodes.
 	RequireNodePoolMatch bool
-	// NodePoolLabelPrefix stands before the labels of nodes and ValdReleases, with a slash between.
+	// NodePoolLabelPrefix is the key prefix, without the slash, of the labels of nodes and ValdReleases.
 	NodePoolLabelPrefix string
 	// AgentPodsPerNode is how many agents share a node.
 	AgentPodsPerNode int64
-	// StorageClass and AccessMode are those of volumes for which a ValdOperatorRelease names none.
+	// StorageClass and AccessMode are the defaults for volumes.
 	StorageClass, AccessMode string
-	// VolumeRatio times the memory that an agent asks for is the size of its volume, but no less than VolumeMinimum, in bytes.
+	// VolumeRatio is an agent's volume size relative to its memory request. VolumeMinimum is the lower bound in bytes.
 	VolumeRatio   *inf.Dec
 	VolumeMinimum int64
-	// EnableIngress lets a ValdOperatorRelease have an ingress at all.
+	// EnableIngress allows ValdOperatorReleases to request an ingress.
 	EnableIngress bool
-	// IngressAnnotations are on every ingress.
+	// IngressAnnotations are added to every ingress.
 	IngressAnnotations map[string]string
-	// GatewayServiceType is that of gateways for which a ValdOperatorRelease names none.
+	// GatewayServiceType is the default Service type of gateways.
 	GatewayServiceType string
-	// LogLevel is that of components for which a ValdOperatorRelease names none.
+	// LogLevel is the default log level of components.
 	LogLevel string
-	// DiscovererMaxSurge and DiscovererMaxUnavailable bound how a discoverer that is a DaemonSet is replaced.
+	// DiscovererMaxSurge and DiscovererMaxUnavailable configure the rolling update of a discoverer DaemonSet.
 	DiscovererMaxSurge, DiscovererMaxUnavailable string
 }
 
 // setting is an environment variable of the hub.
 type setting struct {
 	name string
-	// fallback is what holds without it.
+	// fallback is the default value.
 	fallback string
 	read     func(value string) error
 }
 
-// settings are all variables, with the names and defaults that they have for Vald's own operator.
+// settings returns all variables. Their names and defaults match Vald's own operator.
 func (c *Config) settings() []setting {
 	return []setting{
 		{"DEFAULT_VRS_PATH", defaultTemplate, c.readTemplate},
-		{"REQUIRE_NODEPOOL_MATCH", "false", truth(&c.RequireNodePoolMatch)},
-		{"NODEPOOL_LABEL_PREFIX", "", text(&c.NodePoolLabelPrefix, labelPrefix)},
-		{"AGENT_PODS_PER_NODE", "2", number(&c.AgentPodsPerNode, maxPodsPerNode)},
-		{"DEFAULT_STORAGE_CLASS", "standard", text(&c.StorageClass, objectName)},
-		{"DEFAULT_ACCESS_MODE", "ReadWriteOnce", text(&c.AccessMode, oneOf("ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany", "ReadOnlyMany"))},
+		{"REQUIRE_NODEPOOL_MATCH", "false", boolSetting(&c.RequireNodePoolMatch)},
+		{"NODEPOOL_LABEL_PREFIX", "", stringSetting(&c.NodePoolLabelPrefix, labelPrefix)},
+		{"AGENT_PODS_PER_NODE", "2", intSetting(&c.AgentPodsPerNode, maxPodsPerNode)},
+		{"DEFAULT_STORAGE_CLASS", "standard", stringSetting(&c.StorageClass, objectName)},
+		{"DEFAULT_ACCESS_MODE", "ReadWriteOnce", stringSetting(&c.AccessMode, oneOf("ReadWriteOnce", "ReadWriteOncePod", "ReadWriteMany", "ReadOnlyMany"))},
 		{"PV_BUFFER_RATIO", "1.5", c.readVolumeRatio},
-		{"PV_MIN_SIZE_BYTES", "1073741824", number(&c.VolumeMinimum, 1<<60)},
-		{"ENABLE_INGRESS", "true", truth(&c.EnableIngress)},
+		{"PV_MIN_SIZE_BYTES", "1073741824", intSetting(&c.VolumeMinimum, 1<<60)},
+		{"ENABLE_INGRESS", "true", boolSetting(&c.EnableIngress)},
 		{"GATEWAY_INGRESS_ANNOTATIONS", "", c.readAnnotations},
-		{"GATEWAY_SERVICE_TYPE", "NodePort", text(&c.GatewayServiceType, oneOf(serviceTypes...))},
-		{"VRS_LOG_LEVEL", "warn", text(&c.LogLevel, oneOf(logLevels...))},
-		{"DISCOVERER_DS_MAX_SURGE", "30%", text(&c.DiscovererMaxSurge, podsOrPercent)},
-		{"DISCOVERER_DS_MAX_UNAVAILABLE", "0%", text(&c.DiscovererMaxUnavailable, podsOrPercent)},
+		{"GATEWAY_SERVICE_TYPE", "NodePort", stringSetting(&c.GatewayServiceType, oneOf(serviceTypes...))},
+		{"VRS_LOG_LEVEL", "warn", stringSetting(&c.LogLevel, oneOf(logLevels...))},
+		{"DISCOVERER_DS_MAX_SURGE", "30%", stringSetting(&c.DiscovererMaxSurge, podsOrPercent)},
+		{"DISCOVERER_DS_MAX_UNAVAILABLE", "0%", stringSetting(&c.DiscovererMaxUnavailable, podsOrPercent)},
 	}
 }
 
-// Variables are the names of all environment variables that ReadConfig reads.
+// Variables returns the names of all environment variables that ReadConfig reads.
 func Variables() []string {
 	var names []string
 	for _, setting := range new(Config).settings() {
@@ -71,22 +71,22 @@ func Variables() []string {
 	return names
 }
 
-// ReadConfig reads the environment, and the template that it names. A variable that is empty is as one that is not set. The error
-// names each variable that cannot be read, and what it should be.
+// ReadConfig reads the environment and the template that it refers to. An empty variable counts as unset. The error
+// lists each invalid variable with the expected format.
 func ReadConfig(getenv func(name string) string) (*Config, error) {
 	config := &Config{}
-	var wrong []error
+	var errs []error
 	for _, setting := range config.settings() {
 		value := getenv(setting.name)
 		if value == "" {
 			value = setting.fallback
 		}
 		if err := setting.read(value); err != nil {
-			wrong = append(wrong, fmt.Errorf("%s is %q: %w", setting.name, value, err))
+			errs = append(errs, fmt.Errorf("%s is %q: %w", setting.name, value, err))
 		}
 	}
-	if len(wrong) > 0 {
-		return nil, errors.Join(wrong...)
+	if len(errs) > 0 {
+		return nil, errors.Join(errs...)
 	}
 	return config, nil
 }

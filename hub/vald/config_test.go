@@ -22,11 +22,11 @@ func TestConfigWithoutVariables(t *testing.T) {
 		EnableIngress: true, GatewayServiceType: "NodePort", LogLevel: "warn", DiscovererMaxSurge: "30%", DiscovererMaxUnavailable: "0%",
 	}
 	config := environment{}.config(t)
-	if difference := compareConfigs(want, config); difference != "" {
-		t.Error(difference)
+	if diff := compareConfigs(want, config); diff != "" {
+		t.Error(diff)
 	}
 	if agent, _ := config.template.spec["agent"].(object); agent["podManagementPolicy"] != "Parallel" {
-		t.Errorf("the built-in template is not taken but %v", config.template)
+		t.Errorf("template = %v, want the built-in one", config.template)
 	}
 }
 
@@ -42,12 +42,12 @@ func TestConfig(t *testing.T) {
 		"GATEWAY_INGRESS_ANNOTATIONS", "example.com/a: yes\nb: 1.10", "GATEWAY_SERVICE_TYPE", "ClusterIP", "VRS_LOG_LEVEL", "debug",
 		"DISCOVERER_DS_MAX_SURGE", "1", "DISCOVERER_DS_MAX_UNAVAILABLE", "50%",
 	}.config(t)
-	if difference := compareConfigs(want, got); difference != "" {
-		t.Error(difference)
+	if diff := compareConfigs(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 
-func TestConfigNamesWhatItCannotRead(t *testing.T) {
+func TestConfigErrors(t *testing.T) {
 	for name, tc := range map[string]struct{ value, want string }{
 		"DEFAULT_VRS_PATH":              {"testdata/none.yaml", "it must name the file of a ValdRelease: open testdata/none.yaml"},
 		"REQUIRE_NODEPOOL_MATCH":        {"yes", "it must be true or false"},

@@ -32,12 +32,12 @@ type Reconciler struct {
 	signer    Signer // may be nil
 	config    *Config
 	recorder  record.EventRecorder
-	memory    owner.Memory[remembered]
+	memory    owner.Memory[buildCache]
 	writer    *owner.Writer[*valdv1.ValdOperatorRelease]
 	now       func() time.Time
 }
 
-// Reconcile brings one ValdOperatorRelease one step further and writes its status.
+// Reconcile rolls out a ValdOperatorRelease and updates its status.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	vor := &valdv1.ValdOperatorRelease{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, vor); err != nil {
@@ -50,46 +50,46 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.writer.Keep(ctx, vor); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	found, failure := r.reconcile(ctx, vor)
-	if found == nil {
+	result, failure := r.reconcile(ctx, vor)
+	if result == nil {
 		return ctrl.Result{}, failure
 	}
 	failure = errors.Join(failure, r.resign(ctx, vor))
-	status := withWarnings(NextStatus(vor.Status, found.Findings), *found)
-	status.KnownClusters, status.UnhealthyClusters = found.known, found.unhealthy
+	status := withWarnings(NextStatus(vor.Status, result.Findings), *result)
+	status.KnownClusters, status.UnhealthyClusters = result.known, result.unhealthy
 	after, err := r.writeStatus(ctx, vor, status)
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	return owner.Requeue(after, found.deadline, r.now()), nil
+	return owner.Requeue(after, result.deadline, r.now()), nil
 }
 
-// findings are what one look found, beside what the phases say.
-type findings struct {
+// reconcileResult extends Findings with the other results of one reconcile.
+type reconcileResult struct {
 	Findings
-	// warnings are nil where nothing was built.
+	// warnings is nil if nothing was built.
 	warnings []string
 	// known is the next status.knownClusters.
 	known []string
 	// unhealthy is the next status.unhealthyClusters.
 	unhealthy []valdv1.UnhealthyCluster
-	// deadline is when the first release that is on its way counts as failed.
+	// deadline is the earliest time at which a reconcile is due, such as a progress deadline.
 	deadline time.Time
 }
 
-// reconcile does the work of a ValdOperatorRelease that is not being deleted. It returns what it found even where some clusters could
-// not be written, and nothing where nothing could be found out.
-func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRelease) (*findings, error) {
-	found := &findings{Findings: Findings{
+// reconcile handles a ValdOperatorRelease that is not being deleted. It returns a result even if some writes failed,
+// and nil if the current state could not be read.
+func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRelease) (*reconcileResult, error) {
+	result := &reconcileResult{Findings: Findings{
 		Generation: vor.Generation, Time: metav1.NewTime(r.now()), Clusters: CheckClusters(vor), Counts: vor.Status.Clusters,
 	}, known: vor.Status.KnownClusters, unhealthy: vor.Status.UnhealthyClusters}
-	found.Counts.Recovering = 0
-	// 1. As long as not every cluster has its name, nothing is delivered and nothing taken away.
-	if found.Clusters.Status != metav1.ConditionTrue {
+	result.Counts.Recovering = 0
+	// 1. Deliver and remove nothing until every cluster is identified.
+	if result.Clusters.Status != metav1.ConditionTrue {
 		r.engine.RestartSettling(vor.UID)
-		return found, nil
+		return result, nil
 	}
-	// 2. What is there: the clusters, and what was delivered.
+	// 2. Read the clusters and the existing works.
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, vor.Namespace)
 	if err != nil {
 		return nil, err
@@ -99,71 +99,71 @@ func (r *Reconciler) reconcile(ctx context.Context, vor *valdv1.ValdOperatorRele
 		return nil, err
 	}
 	running := map[string]Running{}
-	for cluster, there := range works {
-		if work := there[0]; !work.Deleting {
+	for cluster, clusterWorks := range works {
+		if work := clusterWorks[0]; !work.Deleting {
 			running[cluster] = RunningOf(work.Annotations)
 		}
 	}
 	// 3. Build, all or nothing.
-	wanted := plan{remembered: r.memory.Of(vor.UID), vor: vor, config: r.config, fleet: fleet, running: running}
-	if wanted.strategy, err = strategyOf(vor); err == nil {
-		_, err = wanted.build(vor, r.config, capabilityOf(vor, r.config, fleet, running))
+	desired := plan{buildCache: r.memory.Of(vor.UID), vor: vor, config: r.config, fleet: fleet, running: running}
+	if desired.strategy, err = strategyOf(vor); err == nil {
+		_, err = desired.build(vor, r.config, capabilityOf(vor, r.config, fleet, running))
 	}
 	if err != nil {
 		r.engine.RestartSettling(vor.UID)
-		found.Releases = Failed(err)
-		return found, nil
+		result.Releases = Failed(err)
+		return result, nil
 	}
-	// 4. Deliver, and read back.
-	outcomes, progress, failure := r.roll(ctx, wanted, works)
-	found.sumUp(wanted.built, outcomes)
-	found.Counts.Recovering, found.unhealthy = int64(progress.Recovering), unhealthyClusters(progress)
-	found.due(progress.Next)
-	r.warnOfFewerAgents(vor, outcomes)
-	// 5. Take away what is wanted no longer.
-	active := sortActive(wanted, works)
-	left, err := r.remove(ctx, wanted, works, active.selected, progress.Members)
-	found.known = active.known
-	found.tellOf(left, active.unreachable)
-	return found, errors.Join(failure, err)
+	// 4. Deliver, and read the feedback.
+	results, progress, failure := r.roll(ctx, desired, works)
+	result.summarize(desired.built, results)
+	result.Counts.Recovering, result.unhealthy = int64(progress.Recovering), unhealthyClusters(progress)
+	result.requeueAt(progress.Next)
+	r.warnAgentScaleDown(vor, results)
+	// 5. Remove releases that are no longer desired.
+	active := classifyActive(desired, works)
+	left, err := r.remove(ctx, desired, works, active.selected, progress.Members)
+	result.known = active.known
+	result.warnRemovals(left, active.unreachable)
+	return result, errors.Join(failure, err)
 }
 
-// tellOf warns of clusters that have left the spec, and have Vald still.
-func (f *findings) tellOf(left rollout.Left, unreachable []string) {
+// warnRemovals warns about clusters that were dropped from the spec but still run Vald.
+func (r *reconcileResult) warnRemovals(left rollout.Left, unreachable []string) {
 	if left.Retained > 0 && len(unreachable) > 0 {
-		f.warnings = append(f.warnings, fmt.Sprintf(
+		r.warnings = append(r.warnings, fmt.Sprintf(
 			"%s no longer in spec.infrastructure: Vald is kept there while the spec has %s, which this namespace cannot reach: correct or remove the id, or bind its ManagedClusterSet",
 			condition.Count(left.Retained, "cluster"), rollout.Quoted(unreachable)))
 	} else if left.Retained > 0 {
-		f.warnings = append(f.warnings, fmt.Sprintf(
+		r.warnings = append(r.warnings, fmt.Sprintf(
 			"%s no longer in spec.infrastructure: Vald is kept there until the cluster is available and in a ManagedClusterSet that is bound to this namespace, and an active cluster exists", condition.Count(left.Retained, "cluster")))
 	}
-	for _, one := range left.Leaving {
-		f.warnings = append(f.warnings, fmt.Sprintf("cluster %q is no longer in spec.infrastructure: Vald is deleted there at %s or later: %s",
-			one.Cluster, one.At.UTC().Format(time.RFC3339), one.Message))
+	for _, leaving := range left.Leaving {
+		r.warnings = append(r.warnings, fmt.Sprintf("cluster %q is no longer in spec.infrastructure: Vald is deleted there at %s or later: %s",
+			leaving.Cluster, leaving.At.UTC().Format(time.RFC3339), leaving.Message))
 	}
-	f.due(left.Next)
+	r.requeueAt(left.Next)
 }
 
-// due is when to look again by itself; zero is never.
-func (f *findings) due(at time.Time) { f.deadline = rollout.Earlier(f.deadline, at) }
+// requeueAt schedules a reconcile no later than at. It ignores the zero time.
+func (r *reconcileResult) requeueAt(at time.Time) { r.deadline = rollout.Earlier(r.deadline, at) }
 
-func (f *findings) sumUp(built *Built, outcomes []outcome) {
-	f.Counts = valdv1.ClusterCounts{Desired: int64(len(outcomes))}
-	f.warnings = append([]string{}, built.Warnings...)
-	standings := make([]Standing, 0, len(outcomes))
-	for _, one := range outcomes {
-		standings = append(standings, one.Standing)
-		if one.Status == metav1.ConditionTrue {
-			f.Counts.Ready++
+func (r *reconcileResult) summarize(built *Built, results []clusterResult) {
+	r.Counts = valdv1.ClusterCounts{Desired: int64(len(results))}
+	r.warnings = append([]string{}, built.Warnings...)
+	statuses := make([]Standing, 0, len(results))
+	for _, result := range results {
+		statuses = append(statuses, result.Standing)
+		if result.Status == metav1.ConditionTrue {
+			r.Counts.Ready++
 		}
-		f.due(one.deadline)
-		f.warnings = append(f.warnings, one.warnings...)
+		r.requeueAt(result.deadline)
+		r.warnings = append(r.warnings, result.warnings...)
 	}
-	f.Releases = CheckReleases(standings)
+	r.Releases = CheckReleases(statuses)
 }
 
-// reconcileDelete withdraws everything, and lets the ValdOperatorRelease go when all of it is confirmed gone.
+// reconcileDelete withdraws all works, and removes the finalizer once they are confirmed gone.
 func (r *Reconciler) reconcileDelete(ctx context.Context, vor *valdv1.ValdOperatorRelease) (ctrl.Result, error) {
 	if !r.writer.IsKept(vor) {
 		return ctrl.Result{}, nil
@@ -187,7 +187,7 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, vor *valdv1.ValdOperat
 	return owner.RequeueOnConflict(r.writer.Release(ctx, vor))
 }
 
-// writeStatus returns how long to wait for a write that was put off.
+// writeStatus updates the status. If the write was deferred, it returns how long to wait.
 func (r *Reconciler) writeStatus(ctx context.Context, vor *valdv1.ValdOperatorRelease, next valdv1.ValdOperatorReleaseStatus) (time.Duration, error) {
 	if equality.Semantic.DeepEqual(vor.Status, next) {
 		return 0, nil
@@ -196,7 +196,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, vor *valdv1.ValdOperatorRe
 	vor.Status = next
 	wait, err := r.writer.WriteStatus(ctx, before, vor, significant(before.Status, next))
 	if err == nil && wait == 0 {
-		r.announce(before.Status, vor)
+		r.recordEvents(before.Status, vor)
 	}
 	return wait, err
 }

@@ -24,7 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-func newReconciler(t *testing.T, vor *valdv1.ValdOperatorRelease, by dispatch.Dispatcher) *Reconciler {
+func newReconciler(t *testing.T, vor *valdv1.ValdOperatorRelease, dispatcher dispatch.Dispatcher) *Reconciler {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	if err := errors.Join(valdv1.AddToScheme(scheme), clusterv1.Install(scheme), clusterv1beta2.Install(scheme)); err != nil {
@@ -49,38 +49,37 @@ func newReconciler(t *testing.T, vor *valdv1.ValdOperatorRelease, by dispatch.Di
 	hubClient := fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).WithStatusSubresource(&valdv1.ValdOperatorRelease{}).Build()
 	return &Reconciler{
 		hubClient: hubClient, hubReader: hubClient, writer: owner.NewWriter[*valdv1.ValdOperatorRelease](hubClient, ownerKind, finalizer, time.Now),
-		config: withTemplate().config(t), engine: rollout.New(by, rollout.Options{}), recorder: record.NewFakeRecorder(100), now: time.Now,
+		config: withTemplate().config(t), engine: rollout.New(dispatcher, rollout.Options{}), recorder: record.NewFakeRecorder(100), now: time.Now,
 	}
 }
 
-// The rows have options for how often to look again. Here nothing is looked at again but for an event or an error, so that these are
-// what each row comes down to.
-func TestWhatWaitsIsWokenAndWhatFailsIsTriedAgain(t *testing.T) {
+// The controller never polls. It waits for events, and retries only on errors.
+func TestRequeueOnlyOnError(t *testing.T) {
 	refused := errors.New("refused")
 	type vor = *valdv1.ValdOperatorRelease
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		change func(vor)
-		// deliverError and listError are those of the dispatcher.
+		// deliverError and listError are injected into the dispatcher.
 		deliverError, listError error
-		fails                   error
+		wantErr                 error
 		want                    string
 	}{
-		"77, 78: a cluster has no id yet": {change: func(v vor) { v.Spec.Infrastructure[0].Clusters[0].ID = "" }, want: "WaitingClusterCreate Pending"},
-		"79: a mistake in the spec":       {change: func(v vor) { v.Spec.Infrastructure[0].Clusters = nil }, want: "WaitingClusterCreate Failed"},
-		"80: a work is refused":           {deliverError: refused, fails: refused, want: "WaitingCreateVrs Failed"},
-		"86: works cannot be listed":      {listError: refused, fails: refused, want: " "},
+		"a cluster has no id yet": {change: func(v vor) { v.Spec.Infrastructure[0].Clusters[0].ID = "" }, want: "WaitingClusterCreate Pending"},
+		"invalid spec":            {change: func(v vor) { v.Spec.Infrastructure[0].Clusters = nil }, want: "WaitingClusterCreate Failed"},
+		"a work is refused":       {deliverError: refused, wantErr: refused, want: "WaitingCreateVrs Failed"},
+		"works cannot be listed":  {listError: refused, wantErr: refused, want: " "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			object := vorIn(t, "green-blue.yaml")
-			if row.change != nil {
-				row.change(object)
+			object := loadVOR(t, "green-blue.yaml")
+			if tc.change != nil {
+				tc.change(object)
 			}
-			by := courier.New()
-			by.OnDeliver, by.ListError = func(dispatch.Delivery) error { return row.deliverError }, row.listError
-			r := newReconciler(t, object, by)
+			dispatcher := courier.New()
+			dispatcher.OnDeliver, dispatcher.ListError = func(dispatch.Delivery) error { return tc.deliverError }, tc.listError
+			r := newReconciler(t, object, dispatcher)
 			key := client.ObjectKeyFromObject(object)
 			result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
-			if !errors.Is(err, row.fails) || (err == nil) != (row.fails == nil) || result != (ctrl.Result{}) {
+			if !errors.Is(err, tc.wantErr) || (err == nil) != (tc.wantErr == nil) || result != (ctrl.Result{}) {
 				t.Errorf("got %+v, %v", result, err)
 			}
 			if err := r.hubClient.Get(t.Context(), key, object); err != nil {
@@ -90,37 +89,38 @@ func TestWhatWaitsIsWokenAndWhatFailsIsTriedAgain(t *testing.T) {
 			if found := meta.FindStatusCondition(object.Status.Conditions, object.Status.Phase); found != nil {
 				reason = found.Reason
 			}
-			if got := object.Status.Phase + " " + reason; got != row.want {
-				t.Errorf("it stands at %q, want %q", got, row.want)
+			if got := object.Status.Phase + " " + reason; got != tc.want {
+				t.Errorf("phase and reason = %q, want %q", got, tc.want)
 			}
-			if row.want != "WaitingCreateVrs Failed" && len(by.Delivered) > 0 {
-				t.Errorf("%d releases were delivered", len(by.Delivered))
+			if tc.want != "WaitingCreateVrs Failed" && len(dispatcher.Delivered) > 0 {
+				t.Errorf("%d releases were delivered", len(dispatcher.Delivered))
 			}
 		})
 	}
 	r := newReconciler(t, nil, courier.New())
 	result, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "a", Name: "b"}})
 	if err != nil || result != (ctrl.Result{}) {
-		t.Errorf("81: one that is gone gives %+v, %v", result, err)
+		t.Errorf("deleted object: got %+v, %v", result, err)
 	}
 }
 
-func TestWhatIsDeliveredNamesItsOrigin(t *testing.T) { // row 82
+func TestDeliveryRecordsOwner(t *testing.T) {
 	object := changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Generation, vor.UID = 7, "uid-1" })
-	by := courier.New()
-	r := newReconciler(t, object, by)
+	dispatcher := courier.New()
+	r := newReconciler(t, object, dispatcher)
 	if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKeyFromObject(object)}); err != nil {
 		t.Fatal(err)
 	}
-	if len(by.Delivered) != 4 {
-		t.Fatalf("%d releases were delivered", len(by.Delivered))
+	if len(dispatcher.Delivered) != 4 {
+		t.Fatalf("%d releases were delivered", len(dispatcher.Delivered))
 	}
-	for cluster, d := range by.Delivered {
+	for cluster, d := range dispatcher.Delivered {
 		if d.Annotations["managed-generation"] != "7" || d.Owner.UID != "uid-1" || d.Owner.Kind != "ValdOperatorRelease" {
-			t.Errorf("%s: it is noted as %v, of %v", cluster, d.Annotations, d.Owner)
+			t.Errorf("%s: annotations = %v, owner = %v", cluster, d.Annotations, d.Owner)
 		}
 	}
-	// An owner of the hub's, or a generation, would make each edit a new release, or delete it on its cluster.
+	// A generation label would change the release with every edit, and a hub owner reference would get it garbage
+	// collected.
 	for _, release := range build(t, object, r.config, nil).Releases {
 		if release.Object.GetOwnerReferences() != nil || release.Object.GetLabels()["managed-generation"] != "" {
 			t.Errorf("%s carries %v", release.Object.GetName(), release.Object.Object["metadata"])
@@ -128,10 +128,10 @@ func TestWhatIsDeliveredNamesItsOrigin(t *testing.T) { // row 82
 	}
 }
 
-// What runs is not broken by an edit.
-func TestWhatRunsIsFollowed(t *testing.T) {
+// An edit must not break a running release.
+func TestFollow(t *testing.T) {
 	config := withTemplate().config(t)
-	before := build(t, vorIn(t, "green-blue.yaml"), config, nil).Releases[0]
+	before := build(t, loadVOR(t, "green-blue.yaml"), config, nil).Releases[0]
 	running := Running{identity: identityOf(before), agents: agentsOf(before)}
 	machine := func(cpu, memory string) func(*valdv1.ValdOperatorRelease) {
 		return func(vor *valdv1.ValdOperatorRelease) {
@@ -146,8 +146,8 @@ func TestWhatRunsIsFollowed(t *testing.T) {
 		"nothing":        {func(*valdv1.ValdOperatorRelease) {}, "15Gi", false},
 		"more memory":    {machine("16", "64Gi"), "15Gi", false},
 		"less memory":    {machine("16", "8Gi"), "15Gi", false},
-		"no such amount": {machine("16", "lots"), "", true},
-		"no cores":       {machine("many", "32Gi"), "", true},
+		"invalid memory": {machine("16", "lots"), "", true},
+		"invalid CPU":    {machine("many", "32Gi"), "", true},
 		"another name":   {func(vor *valdv1.ValdOperatorRelease) { vor.Spec.Infrastructure[0].Clusters[0].Name = "renamed" }, "15Gi", false},
 		"no volumes":     {func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Agent.PersistentVolume = nil }, "", true},
 	} {
@@ -164,17 +164,17 @@ func TestWhatRunsIsFollowed(t *testing.T) {
 	}
 	without := build(t, changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Agent.PersistentVolume = nil }), config, nil).Releases[0]
 	if _, err := Follow(before, Running{identity: identityOf(without)}); err == nil {
-		t.Error("agents that run are given volumes")
+		t.Error("adding volumes to running agents was accepted")
 	}
 	if _, err := Follow(without, Running{identity: identityOf(without)}); err != nil {
 		t.Errorf("agents without volumes: %v", err)
 	}
 }
 
-func TestSpecWarningsComesAndStays(t *testing.T) {
+func TestSpecWarningsConditionPersists(t *testing.T) {
 	status := valdv1.ValdOperatorReleaseStatus{}
-	look := func(warnings []string) string {
-		status = withWarnings(status, findings{warnings: warnings})
+	apply := func(warnings []string) string {
+		status = withWarnings(status, reconcileResult{warnings: warnings})
 		found := meta.FindStatusCondition(status.Conditions, condition.SpecWarnings)
 		if found == nil {
 			return ""
@@ -187,7 +187,7 @@ func TestSpecWarningsComesAndStays(t *testing.T) {
 	}{
 		{nil, ""}, {[]string{}, ""}, {[]string{"a", "b"}, "True a; b"}, {nil, "True a; b"}, {[]string{}, "False there are no warnings"},
 	} {
-		if got := look(step.warnings); got != step.want {
+		if got := apply(step.warnings); got != step.want {
 			t.Errorf("step %d: got %q, want %q", i, got, step.want)
 		}
 	}

@@ -1,2 +1,6 @@
-// Package vald makes of one ValdOperatorRelease a ValdRelease for each cluster that should run Vald, and tells how far that is.
+// Package vald expands a ValdOperatorRelease into one ValdRelease per cluster, rolls them out, and reports their
+// progress.
+//
+// Start with Reconciler.Reconcile in controller.go. Build generates the ValdReleases, and NextStatus derives the
+// status.
 package vald

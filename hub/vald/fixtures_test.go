@@ -14,8 +14,8 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// vorIn reads a ValdOperatorRelease of testdata.
-func vorIn(t testing.TB, file string) *valdv1.ValdOperatorRelease {
+// loadVOR reads a ValdOperatorRelease from testdata.
+func loadVOR(t testing.TB, file string) *valdv1.ValdOperatorRelease {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join("testdata", file))
 	if err != nil {
@@ -28,7 +28,7 @@ func vorIn(t testing.TB, file string) *valdv1.ValdOperatorRelease {
 	return vor
 }
 
-// environment is pairs of a variable and its value.
+// environment holds alternating variable names and values.
 type environment []string
 
 func (e environment) config(t testing.TB) *Config {
@@ -49,15 +49,15 @@ func (e environment) get(name string) string {
 	return ""
 }
 
-// withTemplate is an environment with the template of testdata.
+// withTemplate returns an environment that uses the template in testdata.
 func withTemplate(more ...string) environment {
 	return append(environment{"DEFAULT_VRS_PATH", "testdata/template.yaml"}, more...)
 }
 
-// changed is the vor of testdata/green-blue.yaml with a change.
+// changed loads testdata/green-blue.yaml and applies a change.
 func changed(t testing.TB, change func(*valdv1.ValdOperatorRelease)) *valdv1.ValdOperatorRelease {
 	t.Helper()
-	vor := vorIn(t, "green-blue.yaml")
+	vor := loadVOR(t, "green-blue.yaml")
 	change(vor)
 	return vor
 }
@@ -78,13 +78,13 @@ func build(t testing.TB, vor *valdv1.ValdOperatorRelease, config *Config, capabi
 	return built
 }
 
-// field of a ValdRelease by its path within the spec, or nil.
+// field returns the value at a path in the release's spec, or nil.
 func field(release Release, path string) any {
 	value, _, _ := unstructured.NestedFieldNoCopy(release.Object.Object, append([]string{"spec"}, strings.Split(path, ".")...)...)
 	return value
 }
 
-// values are fields of a ValdRelease by their paths within the spec, and what they are when printed. What is not there is nil.
+// values maps spec paths to expected values, which are compared as printed. Nil means absent.
 type values map[string]any
 
 func (v values) check(t *testing.T, release Release) {

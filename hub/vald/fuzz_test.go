@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/test/fuzzing"
 )
 
-// Any bytes as overlay. What a ValdRelease is and where it belongs stays, whatever the overlay says.
+// No overlay can change the kind, name or namespace of a ValdRelease.
 func FuzzOverlay(f *testing.F) {
 	for _, seed := range []string{
 		`{"spec":{"agent":{"ngt":{"dimension":256,"distance_type":null},"hpa":{"enabled":false}}}}`,
@@ -45,16 +45,16 @@ func FuzzOverlay(f *testing.F) {
 	})
 }
 
-// checkMerged holds a merged spec against what a JSON merge patch makes of the same.
+// checkMerged compares a merged spec with the result of a JSON merge patch.
 func checkMerged(t *testing.T, before any, overlay []byte, after any) {
 	t.Helper()
-	read := object{}
+	parsed := object{}
 	if len(overlay) > 0 {
-		if err := utiljson.Unmarshal(overlay, &read); err != nil {
+		if err := utiljson.Unmarshal(overlay, &parsed); err != nil {
 			t.Fatalf("%s was taken as an overlay: %v", overlay, err)
 		}
 	}
-	patch := read["spec"]
+	patch := parsed["spec"]
 	if patch == nil {
 		patch = object{}
 	}
@@ -80,7 +80,7 @@ func encoded(t *testing.T, value any) []byte {
 	return content
 }
 
-// Any words as what nodes have, and any numbers of them. What agents ask for fits on their nodes.
+// For any node resources and counts, the agents' requests fit on their nodes.
 func FuzzQuantities(f *testing.F) {
 	for _, seed := range []struct {
 		cpu, memory    string
@@ -91,7 +91,7 @@ func FuzzQuantities(f *testing.F) {
 	} {
 		f.Add(seed.cpu, seed.memory, seed.nodes, seed.perNode)
 	}
-	config, vor := environment{}.config(f), vorIn(f, "green-blue.yaml")
+	config, vor := environment{}.config(f), loadVOR(f, "green-blue.yaml")
 	f.Fuzz(func(t *testing.T, cpu, memory string, nodes, perNode int64) {
 		config.AgentPodsPerNode = 1 + max(0, perNode%maxPodsPerNode)
 		vor.Spec.Infrastructure[0].NodePools = map[string]valdv1.NodePool{valdv1.GeneralPool: pool(nodes, cpu, memory)}
@@ -111,19 +111,19 @@ func checkAmounts(t *testing.T, release Release, perNode, nodes int64) {
 	if agents := field(release, "agent.minReplicas"); agents != nodes*perNode {
 		t.Errorf("%d agents on %d nodes", agents, nodes)
 	}
-	read := map[string]resource.Quantity{}
+	parsed := map[string]resource.Quantity{}
 	for _, path := range amounts {
 		quantity, err := resource.ParseQuantity(fmt.Sprint(field(release, path)))
 		if err != nil || quantity.Sign() < 0 {
 			t.Errorf("spec.%s is %v: %v", path, field(release, path), err)
 		}
-		read[path] = quantity
+		parsed[path] = quantity
 	}
-	request, limit := read["agent.resources.requests.cpu"], read["agent.resources.limits.cpu"]
-	if together := request.MilliValue() * perNode; limit.Cmp(*resource.NewMilliQuantity(together, resource.DecimalSI)) < 0 {
-		t.Errorf("%d agents ask for %s each, and may use %s", perNode, &request, &limit)
+	request, limit := parsed["agent.resources.requests.cpu"], parsed["agent.resources.limits.cpu"]
+	if total := request.MilliValue() * perNode; limit.Cmp(*resource.NewMilliQuantity(total, resource.DecimalSI)) < 0 {
+		t.Errorf("%d agents request %s each, and may use %s", perNode, &request, &limit)
 	}
-	memory, volume := read["agent.resources.requests.memory"], read["agent.persistentVolume.size"]
+	memory, volume := parsed["agent.resources.requests.memory"], parsed["agent.persistentVolume.size"]
 	if volume.Cmp(memory) < 0 {
 		t.Errorf("an agent of %s has a volume of %s", &memory, &volume)
 	}

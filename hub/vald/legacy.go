@@ -9,11 +9,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// warningTypes are the name of the condition that holds warnings, and the name that it had in the first release.
+// warningTypes lists the type of the warnings condition, and its legacy type from the first release.
 var warningTypes = []string{condition.SpecWarnings, condition.Questionable}
 
 func hasWarningCondition(conditions []metav1.Condition) bool {
-	return slices.ContainsFunc(conditions, func(one metav1.Condition) bool { return slices.Contains(warningTypes, one.Type) })
+	return slices.ContainsFunc(conditions, func(c metav1.Condition) bool { return slices.Contains(warningTypes, c.Type) })
 }
 
 func setWarningCondition(conditions *[]metav1.Condition, warning metav1.Condition) {

@@ -2,22 +2,22 @@ package vald
 
 import "maps"
 
-// object is a map of JSON, as unstructured.Unstructured holds it.
+// object is a JSON object, as used by unstructured.Unstructured.
 type object = map[string]any
 
-// merge lays one object over another: maps are merged key by key, null takes a key away, and everything else, a list too, is
-// replaced as a whole. This is a JSON merge patch (RFC 7386), but that nulls within lists go as well: an API server refuses
-// them. Neither argument is changed, and the result shares parts with both.
-func merge(base, over object) object {
-	merged := make(object, len(base)+len(over))
+// merge applies a JSON merge patch (RFC 7386): maps merge by key, null deletes a key, and all other values are
+// replaced. It also drops nulls inside lists, which the API server rejects. It modifies neither argument, and the
+// result shares memory with both.
+func merge(base, patch object) object {
+	merged := make(object, len(base)+len(patch))
 	maps.Copy(merged, base)
-	for key, value := range over {
+	for key, value := range patch {
 		switch value := value.(type) {
 		case nil:
 			delete(merged, key)
 		case object:
-			below, _ := merged[key].(object)
-			merged[key] = merge(below, value)
+			baseValue, _ := merged[key].(object)
+			merged[key] = merge(baseValue, value)
 		case []any:
 			merged[key] = withoutNulls(value)
 		default:

@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// maxName is the longest name that Helm takes for a release: Vald's operator names the release as its ValdRelease.
+// maxName is Helm's limit for release names. Vald's operator names the Helm release after the ValdRelease.
 const maxName = 53
 
-// releaseName is the namespace and the name of a cluster. Where that is too long it is cut, and a hash of all of it keeps it apart
-// from others.
+// releaseName joins the namespace and cluster name. A name that is too long is truncated, with a hash suffix for
+// uniqueness.
 func releaseName(namespace, cluster string) string {
 	const digits = 8
 	name := namespace + "-" + cluster

@@ -10,35 +10,36 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Result is what was found of a phase, as its condition says it. The zero value is that of a phase that was not looked at.
+// Result is the outcome of a phase, as reported in its condition. The zero value means that the phase was not
+// evaluated.
 type Result struct {
 	Status  metav1.ConditionStatus
 	Reason  string
 	Message string
 }
 
-// Progressing: the hub is at it.
+// Progressing returns the result of a phase that the hub is working on.
 func Progressing(message string) Result {
 	return Result{metav1.ConditionUnknown, condition.ReasonProgressing, message}
 }
 
-// Pending: it waits for somebody else.
+// Pending returns the result of a phase that waits for an external event.
 func Pending(message string) Result {
 	return Result{metav1.ConditionUnknown, condition.ReasonPending, message}
 }
 
-// Succeeded: it is done.
+// Succeeded returns the result of a completed phase.
 func Succeeded(message string) Result {
 	return Result{metav1.ConditionTrue, condition.ReasonSucceeded, message}
 }
 
-// Failed: somebody has to change something.
+// Failed returns the result of a phase that needs user intervention.
 func Failed(err error) Result {
 	return Result{metav1.ConditionFalse, condition.ReasonFailed, err.Error()}
 }
 
-// CheckClusters is the result of phase WaitingClusterCreate. A cluster without id or name is still being made by somebody else; no
-// clusters at all are a mistake.
+// CheckClusters evaluates phase WaitingClusterCreate. A cluster without an id or name is still being provisioned
+// externally. Having no clusters is an error.
 func CheckClusters(vor *valdv1.ValdOperatorRelease) Result {
 	if err := checkInfrastructure(vor); err != nil {
 		return Failed(err)
@@ -48,7 +49,7 @@ func CheckClusters(vor *valdv1.ValdOperatorRelease) Result {
 		for j, cluster := range infrastructure.Clusters {
 			if infrastructure.Active && (cluster.ID == "" || cluster.Name == "") {
 				return Pending(fmt.Sprintf("%s has id %q and name %q: it needs both, and whoever creates the cluster sets the id",
-					place{i, j}, cluster.ID, cluster.Name))
+					clusterPath{i, j}, cluster.ID, cluster.Name))
 			}
 		}
 		active = active || infrastructure.Active
@@ -62,31 +63,31 @@ func CheckClusters(vor *valdv1.ValdOperatorRelease) Result {
 	return Succeeded("every cluster has an id and a name")
 }
 
-// Standing is how the ValdRelease of a cluster stands there.
+// Standing is the status of the ValdRelease on one cluster.
 type Standing struct {
 	Cluster string
 	Result
 }
 
-// CheckReleases is the result of phase WaitingCreateVrs: that of the cluster that is worst off. To have no ValdReleases at all is a
-// mistake.
-func CheckReleases(standings []Standing) Result {
-	if len(standings) == 0 {
+// CheckReleases evaluates phase WaitingCreateVrs, which takes the worst result of all clusters. Having no ValdReleases
+// is an error.
+func CheckReleases(statuses []Standing) Result {
+	if len(statuses) == 0 {
 		return Failed(errors.New("there is no ValdRelease to deliver; existing deliveries are kept"))
 	}
-	worst, ready := standings[0], 0
-	for _, standing := range standings {
-		if standing.Status == metav1.ConditionTrue {
+	worst, ready := statuses[0], 0
+	for _, status := range statuses {
+		if status.Status == metav1.ConditionTrue {
 			ready++
 		}
-		if severity(standing.Result) > severity(worst.Result) {
-			worst = standing
+		if severity(status.Result) > severity(worst.Result) {
+			worst = status
 		}
 	}
-	if ready == len(standings) {
+	if ready == len(statuses) {
 		return Succeeded("Vald runs on " + condition.Count(ready, "cluster"))
 	}
-	worst.Message = fmt.Sprintf("Vald runs on %d of %d clusters; on %s: %s", ready, len(standings), worst.Cluster, worst.Message)
+	worst.Message = fmt.Sprintf("Vald runs on %d of %d clusters; on %s: %s", ready, len(statuses), worst.Cluster, worst.Message)
 	return worst.Result
 }
 

@@ -15,79 +15,80 @@ import (
 
 var releaseResource = valdv1.GroupVersion.WithResource("valdreleases")
 
-// remembered is what is kept of a ValdOperatorRelease between two looks at it. What it wants changes with its spec and with what its
-// clusters have alone, and it is looked at for every answer of every cluster.
-type remembered struct {
+// buildCache keeps the built releases of a ValdOperatorRelease across reconciles. They depend only on the spec and the
+// clusters' node pools, while every feedback event triggers a reconcile.
+type buildCache struct {
 	generation int64
 	capability Capability
 	built      *Built
-	// contents are those of the releases that were built, by their index.
+	// contents is parallel to built.Releases.
 	contents []content
 }
 
-// content is a release as it is delivered, and what ran on its cluster when it was made.
+// content is a release ready for delivery, with the identity of the running release that it was prepared for.
 type content struct {
 	*dispatch.Content
 	release Release
 	running identity
 }
 
-// build is Build, where it would not give the same as last time.
-func (r *remembered) build(vor *valdv1.ValdOperatorRelease, config *Config, capability Capability) (*Built, error) {
-	if r.built != nil && r.generation == vor.Generation && maps.Equal(r.capability, capability) {
-		return r.built, nil
+// build calls Build unless the cached result is still valid.
+func (c *buildCache) build(vor *valdv1.ValdOperatorRelease, config *Config, capability Capability) (*Built, error) {
+	if c.built != nil && c.generation == vor.Generation && maps.Equal(c.capability, capability) {
+		return c.built, nil
 	}
 	built, err := Build(vor, config, capability)
 	if err != nil {
 		return nil, err
 	}
-	r.generation, r.capability, r.built, r.contents = vor.Generation, capability, built, make([]content, len(built.Releases))
+	c.generation, c.capability, c.built, c.contents = vor.Generation, capability, built, make([]content, len(built.Releases))
 	return built, nil
 }
 
-// prepare gives what is delivered for a release, to a cluster on which another one may run already. The error says why that one must
-// stay as it is. It may be called for several releases at once.
-func (r *remembered) prepare(index int, running *Running) (content, error) {
-	runs, last := identity{}, &r.contents[index]
+// prepare returns the content to deliver for a release, adapted to the running release if there is one. An error
+// explains why the cluster must stay unchanged. It is safe for concurrent use with distinct indexes.
+func (c *buildCache) prepare(index int, running *Running) (content, error) {
+	current, last := identity{}, &c.contents[index]
 	if running != nil {
-		runs = running.identity
+		current = running.identity
 	}
-	if last.Content != nil && (last.running == runs || identityOf(last.release) == runs) {
+	if last.Content != nil && (last.running == current || identityOf(last.release) == current) {
 		return *last, nil
 	}
-	made := content{release: r.built.Releases[index], running: runs}
-	var held error
+	prepared := content{release: c.built.Releases[index], running: current}
+	var followErr error
 	if running != nil {
-		made.release, held = Follow(made.release, *running)
+		prepared.release, followErr = Follow(prepared.release, *running)
 	}
 	var err error
-	// Vald's chart gives most objects fixed names, so that a namespace of a cluster has room for one.
-	made.Content, err = dispatch.NewObservedContent(made.release.Object, releaseResource, made.release.Object.GetNamespace())
+	// Vald's chart uses fixed names for most objects, so a namespace can hold only one release.
+	prepared.Content, err = dispatch.NewObservedContent(prepared.release.Object, releaseResource, prepared.release.Object.GetNamespace())
 	if err != nil {
 		return content{}, err
 	}
-	if held != nil && !made.Is(running.hash) {
-		return content{}, held
+	if followErr != nil && !prepared.Is(running.hash) {
+		return content{}, followErr
 	}
-	if err := made.CheckSize(); err != nil {
+	if err := prepared.CheckSize(); err != nil {
 		return content{}, err
 	}
-	*last = made
-	return made, nil
+	*last = prepared
+	return prepared, nil
 }
 
-// capabilityOf gives the pools of each cluster that Vald is to use. Those of one that runs Vald are those that it was begun with: agents that
-// move to other nodes lose what they hold in memory. Where the spec has no nodes at all, there will be no agents, and none that has moved.
+// capabilityOf returns the node pools to use on each cluster. A cluster that runs Vald keeps its original pools,
+// because agents lose their in-memory data when they move. A spec with no nodes has no agents, so that does not count
+// as a move.
 func capabilityOf(vor *valdv1.ValdOperatorRelease, config *Config, fleet rollout.Fleet, running map[string]Running) Capability {
 	capability := Capability{}
 	for _, infrastructure := range vor.Spec.Infrastructure {
 		for _, cluster := range infrastructure.Clusters {
-			if _, twice := capability[cluster.ID]; twice || !infrastructure.Active { // of two, the first one is delivered
+			if _, duplicate := capability[cluster.ID]; duplicate || !infrastructure.Active { // only the first duplicate is delivered
 				continue
 			}
 			pools, claim := nodepool.Pools{General: true, Agent: true}, claimOf(fleet.Clusters[cluster.ID])
-			if begun, ok := running[cluster.ID]; ok {
-				pools = begun.Pools
+			if existing, ok := running[cluster.ID]; ok {
+				pools = existing.Pools
 			} else if config.RequireNodePoolMatch && claim == "" {
 				continue
 			} else if config.RequireNodePoolMatch {
@@ -100,7 +101,7 @@ func capabilityOf(vor *valdv1.ValdOperatorRelease, config *Config, fleet rollout
 	return capability
 }
 
-// claimOf is what the agent of a cluster says of its node pools, empty as long as it says nothing.
+// claimOf returns the cluster's node pool claim, or "" if its agent has not reported one.
 func claimOf(cluster *clusterv1.ManagedCluster) string {
 	if cluster == nil {
 		return ""
@@ -113,21 +114,21 @@ func claimOf(cluster *clusterv1.ManagedCluster) string {
 	return ""
 }
 
-// lostPools says which nodes a cluster has no more that its Vald was made for, or "".
+// lostPools returns a warning if the cluster no longer has the nodes that its release targets, or "".
 func lostPools(release Release, config *Config, claim string) string {
 	if !config.RequireNodePoolMatch || claim == "" {
 		return ""
 	}
-	there := nodepool.InClaim(claim, config.NodePoolLabelPrefix, release.Object.GetNamespace())
+	pools := nodepool.InClaim(claim, config.NodePoolLabelPrefix, release.Object.GetNamespace())
 	onAgentNodes, _, _ := unstructured.NestedString(release.Object.Object,
 		"spec", "agent", "nodeSelector", nodepool.Label(config.NodePoolLabelPrefix, nodepool.Type))
 	lost := ""
 	switch {
-	case there.Unlisted:
+	case pools.Unlisted:
 		return ""
-	case !there.General:
+	case !pools.General:
 		lost = nodepool.General
-	case !there.Agent && onAgentNodes == nodepool.Agent:
+	case !pools.Agent && onAgentNodes == nodepool.Agent:
 		lost = nodepool.Agent
 	default:
 		return ""

@@ -13,24 +13,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// amounts of a ValdRelease that follow from its nodes.
+// amounts lists the spec paths that are derived from node pools.
 var amounts = []string{
 	"agent.minReplicas", "agent.maxReplicas", "gateway.lb.minReplicas", "gateway.lb.maxReplicas",
 	"agent.resources.requests.cpu", "agent.resources.requests.memory", "agent.resources.limits.cpu", "agent.persistentVolume.size",
 }
 
 // More nodes, and larger ones, never make anything smaller.
-func TestMoreNodesGiveNoLess(t *testing.T) {
+func TestSizingIsMonotonic(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	vor, config := vorIn(t, "green-blue.yaml"), environment{}.config(t)
+	vor, config := loadVOR(t, "green-blue.yaml"), environment{}.config(t)
 	for range 500 {
 		config.AgentPodsPerNode = 1 + random.Int64N(5)
 		nodes, cpu, memory := random.Int64N(100), random.Int64N(200_000), random.Int64N(1<<41)
-		made := func(nodes, cpu, memory int64) Release {
+		releaseFor := func(nodes, cpu, memory int64) Release {
 			vor.Spec.Infrastructure[0].NodePools = map[string]valdv1.NodePool{"general": pool(nodes, fmt.Sprint(cpu+1, "m"), fmt.Sprint(memory+1))}
 			return build(t, vor, config, nil).Releases[0]
 		}
-		less, more := made(nodes, cpu, memory), made(nodes+random.Int64N(3), cpu+random.Int64N(2000), memory+random.Int64N(1<<30))
+		less, more := releaseFor(nodes, cpu, memory), releaseFor(nodes+random.Int64N(3), cpu+random.Int64N(2000), memory+random.Int64N(1<<30))
 		for _, path := range amounts {
 			before, after := resource.MustParse(fmt.Sprint(field(less, path))), resource.MustParse(fmt.Sprint(field(more, path)))
 			if after.Cmp(before) < 0 {
@@ -40,12 +40,12 @@ func TestMoreNodesGiveNoLess(t *testing.T) {
 	}
 }
 
-// Vald without agents loses all vectors. So it comes out only where the pools that are there have no nodes.
-func TestAgentsNeverGoByAccident(t *testing.T) {
+// Scaling agents to zero loses all vectors, so it requires that all declared pools are empty.
+func TestZeroAgentsRequiresEmptyPools(t *testing.T) {
 	config := environment{}.config(t)
-	for _, general := range []int64{-1, 0, 2} { // -1 is no such pool
+	for _, general := range []int64{-1, 0, 2} { // -1 omits the pool
 		for _, agent := range []int64{-1, 0, 3} {
-			for _, there := range []nodepool.Pools{{}, {General: true}, {Agent: true}, {General: true, Agent: true}} {
+			for _, available := range []nodepool.Pools{{}, {General: true}, {Agent: true}, {General: true, Agent: true}} {
 				vor := changed(t, func(vor *valdv1.ValdOperatorRelease) {
 					pools := map[string]valdv1.NodePool{}
 					for key, nodes := range map[string]int64{"general": general, "agent": agent} {
@@ -55,23 +55,23 @@ func TestAgentsNeverGoByAccident(t *testing.T) {
 					}
 					vor.Spec.Infrastructure[0].NodePools = pools
 				})
-				built, err := Build(vor, config, Capability{"eu-1": there})
+				built, err := Build(vor, config, Capability{"eu-1": available})
 				if err != nil {
 					if general != -1 || agent > 0 {
-						t.Errorf("general %d, agent %d, %+v: %v", general, agent, there, err)
+						t.Errorf("general %d, agent %d, %+v: %v", general, agent, available, err)
 					}
 					continue
 				}
 				if agents := field(built.Releases[0], "agent.minReplicas"); (agents == int64(0)) != (general == 0 && agent <= 0) {
-					t.Errorf("general %d, agent %d, %+v: %d agents", general, agent, there, agents)
+					t.Errorf("general %d, agent %d, %+v: %d agents", general, agent, available, agents)
 				}
 			}
 		}
 	}
 }
 
-// Maps are walked through in another order each time.
-func TestBuildIsTheSameEachTime(t *testing.T) {
+// Map iteration order must not affect the result.
+func TestBuildIsDeterministic(t *testing.T) {
 	vor := changed(t, func(vor *valdv1.ValdOperatorRelease) {
 		for i := range 20 {
 			vor.Spec.Infrastructure[0].NodePools[fmt.Sprint("pool-", i)] = pool(1, "x", "y")

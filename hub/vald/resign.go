@@ -10,14 +10,16 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// Signer signs works again with the content that they have. Package ocm implements it.
+// Signer re-signs works with their existing content. Package ocm implements it.
 type Signer interface {
 	Resign(ctx context.Context, owner dispatch.Owner, contentOf func(*unstructured.Unstructured) (*dispatch.Content, error)) error
 }
 
-// resign signs again what clusters keep because the spec is invalid, the rollout has not reached them, or they have left the spec, so that a key
-// rotation does not wait for it. Earlier specs are not stored, so the ValdRelease comes from its work. That is safe because only its Observation is
-// signed, which asks whether that ValdRelease is deployed and changes nothing.
+// resign re-signs the releases that clusters keep, so that they do not block a key rotation. A cluster keeps its
+// release while the spec is invalid, before the rollout reaches it, and after it leaves the spec.
+//
+// Earlier specs are not stored, so the ValdRelease comes from its work. That is safe because only its Observation is
+// signed, a read-only query for whether the ValdRelease is deployed.
 func (r *Reconciler) resign(ctx context.Context, vor *valdv1.ValdOperatorRelease) error {
 	if r.signer == nil {
 		return nil

@@ -20,15 +20,15 @@ import (
 )
 
 const (
-	// onlyObject is what the one object of each cluster is called in a rollout.
+	// onlyObject is the rollout name of each cluster's single object.
 	onlyObject = "vald"
-	// strategyAnnotation of a ValdOperatorRelease says in which order clusters get a change.
+	// strategyAnnotation holds the rollout strategy of a ValdOperatorRelease.
 	strategyAnnotation = "rollout.wheelwright.dev/strategy"
 )
 
-// plan is what a ValdOperatorRelease wants on its clusters, and what is there.
+// plan holds the desired and observed state of a ValdOperatorRelease.
 type plan struct {
-	*remembered
+	*buildCache
 	vor      *valdv1.ValdOperatorRelease
 	config   *Config
 	fleet    rollout.Fleet
@@ -36,48 +36,48 @@ type plan struct {
 	strategy clusterv1alpha1.RolloutStrategy
 }
 
-// outcome is how one cluster stands after a look at it.
-type outcome struct {
+// clusterResult is the result of a reconcile for one cluster.
+type clusterResult struct {
 	Standing
-	// warnings are about this cluster alone.
+	// warnings apply only to this cluster.
 	warnings []string
-	// deadline is when a release that is on its way counts as failed; zero for all others.
+	// deadline is the progress deadline, or zero if the release is not progressing.
 	deadline time.Time
-	// fewer agents run than before, where this look has made it so.
-	fewer string
+	// scaleDown describes the reduction in agents, if this reconcile delivered one.
+	scaleDown string
 }
 
-// roll brings all releases to their clusters, as far as the rollout strategy allows, and reads how they stand. A cluster that cannot be
-// written does not hold up the others.
-func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]outcome, rollout.Progress, error) {
-	found, made := p.prepareAll()
+// roll delivers the releases as far as the strategy allows, and reads their feedback. A write failure on one cluster
+// does not block the others.
+func (r *Reconciler) roll(ctx context.Context, p plan, works rollout.Works) ([]clusterResult, rollout.Progress, error) {
+	results, prepared := p.prepareAll()
 	wanted := rollout.Plan{Owner: ownerOf(p.vor), Revision: strconv.FormatInt(p.vor.Generation, 10), Strategy: p.strategy, Fleet: p.fleet,
 		Paused: p.isPaused(), LastStatus: lastStatus(&p.vor.Status)}
 	indexes := map[string]int{}
-	for i, one := range made {
-		if one.Content != nil {
+	for i, entry := range prepared {
+		if entry.Content != nil {
 			cluster := p.built.Releases[i].Cluster
 			indexes[cluster] = i
 			wanted.Members = append(wanted.Members, rollout.Member{Cluster: cluster, Objects: []rollout.Object{{
-				Name: onlyObject, Content: one.Content, Annotations: annotationsOf(one.release, p.capability[cluster], p.vor.Generation),
+				Name: onlyObject, Content: entry.Content, Annotations: annotationsOf(entry.release, p.capability[cluster], p.vor.Generation),
 			}}})
 		}
 	}
 	progress, err := r.engine.Roll(ctx, wanted, works)
-	for _, standing := range progress.Standings {
-		i := indexes[standing.Cluster]
-		found[i].Result, found[i].deadline = resultOf(standing, p.vor.Namespace), standing.Reading.Deadline
-		running, runs := p.running[standing.Cluster]
-		if agents := agentsOf(made[i].release); standing.Written && runs && agents < running.agents {
-			found[i].fewer = fmt.Sprintf("from %d to %d", running.agents, agents)
+	for _, status := range progress.Standings {
+		i := indexes[status.Cluster]
+		results[i].Result, results[i].deadline = resultOf(status, p.vor.Namespace), status.Reading.Deadline
+		running, isRunning := p.running[status.Cluster]
+		if agents := agentsOf(prepared[i].release); status.Written && isRunning && agents < running.agents {
+			results[i].scaleDown = fmt.Sprintf("from %d to %d", running.agents, agents)
 		}
 	}
-	return found, progress, err
+	return results, progress, err
 }
 
 func (p plan) isPaused() bool { return p.vor.Annotations[valdv1.PausedAnnotation] == "true" }
 
-// strategyOf reads the rollout strategy from the annotation, since the kind is Vald's and has no place for it.
+// strategyOf reads the rollout strategy from an annotation, because Vald's API has no field for it.
 func strategyOf(vor *valdv1.ValdOperatorRelease) (clusterv1alpha1.RolloutStrategy, error) {
 	strategy := clusterv1alpha1.RolloutStrategy{}
 	if err := yaml.UnmarshalStrict([]byte(vor.Annotations[strategyAnnotation]), &strategy); err != nil {
@@ -89,99 +89,101 @@ func strategyOf(vor *valdv1.ValdOperatorRelease) (clusterv1alpha1.RolloutStrateg
 	return strategy, nil
 }
 
-// prepareAll makes the content for each cluster that may be written, and says how all others stand.
-func (p plan) prepareAll() ([]outcome, []content) {
-	found, made := make([]outcome, len(p.built.Releases)), make([]content, len(p.built.Releases))
+// prepareAll prepares the content for each writable cluster, and a result for each of the others.
+func (p plan) prepareAll() ([]clusterResult, []content) {
+	results, prepared := make([]clusterResult, len(p.built.Releases)), make([]content, len(p.built.Releases))
 	first := map[string]int{}
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, release := range p.built.Releases {
-		if other, twice := first[release.Cluster]; twice {
-			found[i].Standing = Standing{release.Cluster, Failed(fmt.Errorf("it already gets %s, and a namespace of a cluster can have only one Vald",
+		if other, duplicate := first[release.Cluster]; duplicate {
+			results[i].Standing = Standing{release.Cluster, Failed(fmt.Errorf("it already gets %s, and a namespace of a cluster can have only one Vald",
 				p.built.Releases[other].Object.GetName()))}
 			continue
 		}
 		first[release.Cluster] = i
 		group.Go(func() error {
-			found[i], made[i] = p.prepareOne(i)
-			found[i].Cluster = release.Cluster
+			results[i], prepared[i] = p.prepareOne(i)
+			results[i].Cluster = release.Cluster
 			return nil
 		})
 	}
 	_ = group.Wait() // no function fails
-	return found, made
+	return results, prepared
 }
 
-func (p plan) prepareOne(index int) (outcome, content) {
+func (p plan) prepareOne(index int) (clusterResult, content) {
 	release := p.built.Releases[index]
 	switch {
 	case !p.fleet.Joined(release.Cluster):
-		return standing(Pending("there is no ManagedCluster of that name yet")), content{}
+		return newClusterResult(Pending("there is no ManagedCluster of that name yet")), content{}
 	case !p.fleet.Reaches(release.Cluster):
-		return standing(Failed(fmt.Errorf("it is not in a ManagedClusterSet that is bound to namespace %s: create a ManagedClusterSetBinding for its set",
+		return newClusterResult(Failed(fmt.Errorf("it is not in a ManagedClusterSet that is bound to namespace %s: create a ManagedClusterSetBinding for its set",
 			p.vor.Namespace))), content{}
 	case release.Waits != "":
-		return standing(Pending(release.Waits)), content{}
+		return newClusterResult(Pending(release.Waits)), content{}
 	}
-	running, runs := p.running[release.Cluster]
-	before := &running
-	if !runs {
-		before = nil
+	running, isRunning := p.running[release.Cluster]
+	existing := &running
+	if !isRunning {
+		existing = nil
 	}
-	made, err := p.prepare(index, before)
+	prepared, err := p.prepare(index, existing)
 	if err != nil {
-		return standing(Failed(err)), content{}
+		return newClusterResult(Failed(err)), content{}
 	}
-	if !runs {
-		return outcome{}, made
+	if !isRunning {
+		return clusterResult{}, prepared
 	}
-	return outcome{warnings: p.concerns(made, release)}, made
+	return clusterResult{warnings: p.runningWarnings(prepared, release)}, prepared
 }
 
-// concerns are about a Vald that runs, and is not as the spec or its nodes would have it.
-func (p plan) concerns(made content, release Release) []string {
-	var concerns []string
-	if kept, wanted := made.release.Object.GetName(), release.Object.GetName(); kept != wanted {
-		concerns = append(concerns, fmt.Sprintf("the ValdRelease on cluster %q keeps its original name %s, although the spec gives %s",
+// runningWarnings reports how a running release deviates from the spec or its nodes.
+func (p plan) runningWarnings(prepared content, release Release) []string {
+	var messages []string
+	if kept, wanted := prepared.release.Object.GetName(), release.Object.GetName(); kept != wanted {
+		messages = append(messages, fmt.Sprintf("the ValdRelease on cluster %q keeps its original name %s, although the spec requests %s",
 			release.Cluster, kept, wanted))
 	}
-	if kept, wanted := volumeOf(made.release), volumeOf(release); kept != wanted {
-		concerns = append(concerns, fmt.Sprintf("running agents keep their original volumes, %s, although the spec gives %s", kept, wanted))
+	if kept, wanted := volumeOf(prepared.release), volumeOf(release); kept != wanted {
+		messages = append(messages, fmt.Sprintf("running agents keep their original volumes, %s, although the spec requests %s", kept, wanted))
 	}
-	if lost := lostPools(made.release, p.config, claimOf(p.fleet.Clusters[release.Cluster])); lost != "" {
-		concerns = append(concerns, lost)
+	if lost := lostPools(prepared.release, p.config, claimOf(p.fleet.Clusters[release.Cluster])); lost != "" {
+		messages = append(messages, lost)
 	}
-	return concerns
+	return messages
 }
 
-func standing(result Result) outcome { return outcome{Standing: Standing{Result: result}} }
+func newClusterResult(result Result) clusterResult {
+	return clusterResult{Standing: Standing{Result: result}}
+}
 
-// resultOf is what a reading means for a phase.
-func resultOf(standing rollout.Standing, namespace string) Result {
-	reading := standing.Reading
-	switch of := class.Of(reading.Reason); {
-	case of == class.Healthy:
+// resultOf maps feedback to a phase result.
+func resultOf(status rollout.Standing, namespace string) Result {
+	feedback := status.Reading
+	switch reasonClass := class.Of(feedback.Reason); {
+	case reasonClass == class.Healthy:
 		return Succeeded("")
-	case of == class.Conflict:
+	case reasonClass == class.Conflict:
 		return Failed(fmt.Errorf("namespace %s there already has the Vald of %s, and can have only one: delete one of the two, or move it to another namespace",
-			namespace, standing.ClaimedBy))
-	case of.SkipsCluster():
-		return Pending(reading.Message)
-	case of.NeedsAttention():
-		return Failed(errors.New(reading.Message))
-	case reading.Reason == dispatch.ReasonNotProcessed:
+			namespace, status.ClaimedBy))
+	case reasonClass.SkipsCluster():
+		return Pending(feedback.Message)
+	case reasonClass.NeedsAttention():
+		return Failed(errors.New(feedback.Message))
+	case feedback.Reason == dispatch.ReasonNotProcessed:
 		return Progressing(fmt.Sprintf("no feedback yet: check that a Vald operator on the cluster watches namespace %s", namespace))
 	}
-	return Progressing(reading.Message)
+	return Progressing(feedback.Message)
 }
 
-// remove takes Vald away from clusters that are not in the spec any more.
+// remove withdraws Vald from clusters that are no longer in the spec.
 func (r *Reconciler) remove(ctx context.Context, p plan, works rollout.Works, selected sets.Set[string], members []rollout.Member) (rollout.Left, error) {
 	// A namespace of a cluster has one work for Vald, whatever the name of the ValdRelease.
-	there := map[string]string{dispatch.WorkName("ValdRelease", p.vor.Namespace, p.vor.Namespace): onlyObject}
+	workNames := map[string]string{dispatch.WorkName("ValdRelease", p.vor.Namespace, p.vor.Namespace): onlyObject}
 	wanted := map[string]map[string]string{}
 	for cluster := range selected {
-		wanted[cluster] = there
+		wanted[cluster] = workNames
 	}
 	return r.engine.Remove(ctx, rollout.Removal{
 		Owner: p.vor.UID, Works: works, Wanted: wanted, Fleet: p.fleet,

@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// A bad setting reaches one vector search, and no other.
-func TestAChangeGoesFromClusterToCluster(t *testing.T) {
+// A bad setting reaches only one cluster.
+func TestProgressiveRollout(t *testing.T) {
 	vor := changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Generation, vor.UID = 1, "uid-1" })
-	by := courier.New()
-	r := newReconciler(t, vor, by)
+	dispatcher := courier.New()
+	r := newReconciler(t, vor, dispatcher)
 	key := client.ObjectKeyFromObject(vor)
 	roll := func() []string {
 		t.Helper()
@@ -29,10 +29,10 @@ func TestAChangeGoesFromClusterToCluster(t *testing.T) {
 		if err := r.hubClient.Get(t.Context(), key, vor); err != nil {
 			t.Fatal(err)
 		}
-		return strings.Fields(by.Take())
+		return strings.Fields(dispatcher.Take())
 	}
 	if written := roll(); len(written) != 4 {
-		t.Fatalf("without a strategy %q are written at once", written)
+		t.Fatalf("without a strategy: wrote %q, want 4 works", written)
 	}
 	vor.Annotations = map[string]string{strategyAnnotation: "{type: Progressive, progressive: {maxConcurrency: 1}}"}
 	vor.Spec.VectorEngine.Vald.Agent.LogLevel = "debug"
@@ -42,19 +42,19 @@ func TestAChangeGoesFromClusterToCluster(t *testing.T) {
 	}
 	first := roll()
 	if len(first) != 1 {
-		t.Fatalf("%q are written at once", first)
+		t.Fatalf("wrote %q, want 1 work", first)
 	}
-	by.Sick[first[0][1:5]] = true
+	dispatcher.Sick[first[0][1:5]] = true
 	if written := roll(); len(written) != 0 {
-		t.Errorf("the first one is not healthy, and %q are written", written)
+		t.Errorf("wrote %q while the first cluster is unhealthy", written)
 	}
-	by.Sick = map[string]bool{}
+	dispatcher.Sick = map[string]bool{}
 	vor.Annotations[valdv1.PausedAnnotation] = "true"
 	if err := r.hubClient.Update(t.Context(), vor); err != nil {
 		t.Fatal(err)
 	}
 	if written := roll(); len(written) != 0 {
-		t.Errorf("it is paused, and %q are written", written)
+		t.Errorf("wrote %q while paused", written)
 	}
 	delete(vor.Annotations, valdv1.PausedAnnotation)
 	if err := r.hubClient.Update(t.Context(), vor); err != nil {
@@ -62,7 +62,7 @@ func TestAChangeGoesFromClusterToCluster(t *testing.T) {
 	}
 	for range 3 {
 		if written := roll(); len(written) != 1 {
-			t.Errorf("%q are next", written)
+			t.Errorf("wrote %q, want 1 work", written)
 		}
 	}
 
@@ -73,13 +73,13 @@ func TestAChangeGoesFromClusterToCluster(t *testing.T) {
 	roll()
 	found := meta.FindStatusCondition(vor.Status.Conditions, condition.WaitingCreateVrs)
 	if found == nil || !strings.Contains(found.Message, strategyAnnotation) {
-		t.Errorf("a strategy that cannot be read: %+v", found)
+		t.Errorf("invalid strategy: %+v", found)
 	}
 }
 
-// A mistake in the strategy does not let a change go on faster than it says.
-func TestStrategiesWithMistakesAreRefused(t *testing.T) {
-	for text, refusal := range map[string]string{
+// An invalid strategy must not fall back to a faster rollout.
+func TestInvalidStrategyIsRejected(t *testing.T) {
+	for text, wantErr := range map[string]string{
 		"": "",
 		"{type: All, all: {progressDeadline: None}}":                                                      "",
 		"{type: Progressive, progressive: {maxConcurrency: '1', maxFailures: 5%, progressDeadline: 15m}}": "",
@@ -92,20 +92,20 @@ func TestStrategiesWithMistakesAreRefused(t *testing.T) {
 		"{type: ProgressivePerGroup, progressivePerGroup: {maxFailures: -1}}": `maxFailures "-1"`,
 	} {
 		_, err := strategyOf(&valdv1.ValdOperatorRelease{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{strategyAnnotation: text}}})
-		if refusal == "" && err != nil || refusal != "" && (err == nil || !strings.Contains(err.Error(), refusal)) {
-			t.Errorf("%s: got %v, want %q", text, err, refusal)
+		if wantErr == "" && err != nil || wantErr != "" && (err == nil || !strings.Contains(err.Error(), wantErr)) {
+			t.Errorf("%s: got %v, want %q", text, err, wantErr)
 		}
 	}
 }
 
-// A vector search that has no nodes for a while, or none at first, has its agents on the nodes for agents when there are some.
-func TestAgentsComeBackToTheirNodes(t *testing.T) {
-	for _, had := range []int64{2, 0} {
+// After scaling up from zero nodes, agents run on the agent pool.
+func TestAgentPoolSurvivesScaleToZero(t *testing.T) {
+	for _, initial := range []int64{2, 0} {
 		vor := changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Generation, vor.UID = 1, "uid-1" })
-		by := courier.New()
-		r := newReconciler(t, vor, by)
+		dispatcher := courier.New()
+		r := newReconciler(t, vor, dispatcher)
 		key := client.ObjectKeyFromObject(vor)
-		for _, nodes := range []int64{had, 0, 2} {
+		for _, nodes := range []int64{initial, 0, 2} {
 			if err := r.hubClient.Get(t.Context(), key, vor); err != nil {
 				t.Fatal(err)
 			}
@@ -118,9 +118,9 @@ func TestAgentsComeBackToTheirNodes(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		got := by.Works["eu-1"][dispatch.WorkName("ValdRelease", key.Namespace, key.Namespace)].Annotations
+		got := dispatcher.Works["eu-1"][dispatch.WorkName("ValdRelease", key.Namespace, key.Namespace)].Annotations
 		if got[agentPoolAnnotation] != "true" || got[agentsAnnotation] != "4" || !strings.Contains(got[volumeAnnotation], `"15Gi"`) {
-			t.Errorf("from %d nodes over none to 2, it has %v", had, got)
+			t.Errorf("scaling %d -> 0 -> 2 nodes: annotations = %v", initial, got)
 		}
 	}
 }

@@ -11,35 +11,36 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// Annotations of the work of a ValdRelease. They are written with its content, and say what cannot be changed while it runs.
+// Annotations on the work of a ValdRelease. They are written with its content, and record settings that are immutable
+// while it runs.
 const (
-	// generationAnnotation is the generation of the ValdOperatorRelease that the content was built from, under the name that Vald's operator
-	// has for it. It is not in the ValdRelease, where each edit would make a new one of all.
+	// generationAnnotation is the ValdOperatorRelease generation that the content was built from, under the key that
+	// Vald's operator uses. On the ValdRelease itself, it would change every release with each edit.
 	generationAnnotation = "managed-generation"
-	// agentPoolAnnotation tells whether agents run on nodes for agents alone.
+	// agentPoolAnnotation records whether agents run on dedicated nodes.
 	agentPoolAnnotation = "vald.wheelwright.dev/agent-pool"
 	agentsAnnotation    = "vald.wheelwright.dev/agents"
-	// volumeAnnotation is agent.persistentVolume as JSON, null where agents have none.
+	// volumeAnnotation is agent.persistentVolume as JSON, or null if agents have no volumes.
 	volumeAnnotation = "vald.wheelwright.dev/volume"
 	nameAnnotation   = "vald.wheelwright.dev/name"
 )
 
-// Running is what runs on a cluster already.
+// Running describes the release that already runs on a cluster.
 type Running struct {
-	// Pools are those that it was begun with.
+	// Pools are the node pools that it was created with.
 	Pools nodepool.Pools
 
 	identity
 	agents int64
-	// hash of the content that was delivered.
+	// hash identifies the delivered content.
 	hash string
 }
 
-// identity is what a Vald has for as long as it runs. It is empty where nothing runs.
+// identity holds the immutable properties of a running release. It is empty if none is running.
 type identity struct {
-	// name of the ValdRelease, which is that of the Helm release too.
+	// name is the name of the ValdRelease and its Helm release.
 	name string
-	// volume that agents were made with, as in volumeAnnotation.
+	// volume is the agents' original volume, as in volumeAnnotation.
 	volume string
 }
 
@@ -51,7 +52,7 @@ func identityOf(release Release) identity {
 func RunningOf(annotations map[string]string) Running {
 	agents, err := strconv.ParseInt(annotations[agentsAnnotation], 10, 64)
 	if err != nil {
-		agents = 0 // it is only warned by
+		agents = 0 // used only for a warning
 	}
 	return Running{
 		Pools:    nodepool.Pools{General: true, Agent: annotations[agentPoolAnnotation] == "true"},
@@ -60,7 +61,7 @@ func RunningOf(annotations map[string]string) Running {
 	}
 }
 
-// annotationsOf gives those of a ValdRelease that is built for a cluster with these pools.
+// annotationsOf returns the work annotations for a release built for the given pools.
 func annotationsOf(release Release, pools nodepool.Pools, generation int64) map[string]string {
 	return map[string]string{
 		generationAnnotation: strconv.FormatInt(generation, 10), agentPoolAnnotation: strconv.FormatBool(pools.Agent),
@@ -78,22 +79,22 @@ func volumeOf(release Release) string {
 	volume, _, _ := unstructured.NestedFieldNoCopy(release.Object.Object, "spec", "agent", "persistentVolume")
 	encoded, err := json.Marshal(volume)
 	if err != nil {
-		return "null" // never: it comes from JSON
+		return "null" // unreachable: the value was decoded from JSON
 	}
 	return string(encoded)
 }
 
-// Follow is what a release becomes where another one runs. It keeps that one's name, since under another one it would be deleted, with
-// its indexes, to be made anew. And it keeps its volumes: a StatefulSet has those that it was made with, and Helm fails on any other.
-// The error says why the cluster must stay as it is.
+// Follow adapts a release to the one that is already running. It keeps the name, because a rename would recreate the
+// release and lose its indexes. It keeps the volumes, because they are immutable in a StatefulSet and Helm would fail.
+// An error explains why the cluster must stay unchanged.
 func Follow(release Release, running Running) (Release, error) {
 	if running.name != "" && running.name != release.Object.GetName() {
 		release.Object = release.Object.DeepCopy()
 		release.Object.SetName(running.name)
 	}
 	for _, resource := range []string{"cpu", "memory"} {
-		asked, found, _ := unstructured.NestedString(release.Object.Object, "spec", "agent", "resources", "requests", resource)
-		if found && asked == "0" && agentsOf(release) > 0 {
+		request, found, _ := unstructured.NestedString(release.Object.Object, "spec", "agent", "resources", "requests", resource)
+		if found && request == "0" && agentsOf(release) > 0 {
 			return release, fmt.Errorf("running agents would no longer request %s: set the machineResource of their node pool to a quantity such as 16 or 32Gi", resource)
 		}
 	}

@@ -13,28 +13,28 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 )
 
-func truth(into *bool) func(string) error {
+func boolSetting(target *bool) func(string) error {
 	return func(value string) (err error) {
-		if *into, err = strconv.ParseBool(value); err != nil {
+		if *target, err = strconv.ParseBool(value); err != nil {
 			return errors.New("it must be true or false")
 		}
 		return nil
 	}
 }
 
-// number reads a number from 1 on.
-func number(into *int64, most int64) func(string) error {
+// intSetting parses an integer between 1 and maximum.
+func intSetting(target *int64, maximum int64) func(string) error {
 	return func(value string) (err error) {
-		if *into, err = strconv.ParseInt(value, 10, 64); err != nil || *into < 1 || *into > most {
-			return fmt.Errorf("it must be a whole number from 1 to %d", most)
+		if *target, err = strconv.ParseInt(value, 10, 64); err != nil || *target < 1 || *target > maximum {
+			return fmt.Errorf("it must be a whole number from 1 to %d", maximum)
 		}
 		return nil
 	}
 }
 
-func text(into *string, check func(string) error) func(string) error {
+func stringSetting(target *string, check func(string) error) func(string) error {
 	return func(value string) error {
-		*into = value
+		*target = value
 		return check(value)
 	}
 }
@@ -62,27 +62,27 @@ func labelPrefix(value string) error {
 	return nil
 }
 
-var podsOrPercentForm = regexp.MustCompile(`^[0-9]{1,9}%?$`)
+var podsOrPercentPattern = regexp.MustCompile(`^[0-9]{1,9}%?$`)
 
 func podsOrPercent(value string) error {
-	if !podsOrPercentForm.MatchString(value) {
+	if !podsOrPercentPattern.MatchString(value) {
 		return errors.New("it must be a number of pods, such as 1, or a percentage, such as 30%")
 	}
 	return nil
 }
 
-var ratioForm = regexp.MustCompile(`^[0-9]{1,9}(\.[0-9]{1,9})?$`)
+var ratioPattern = regexp.MustCompile(`^[0-9]{1,9}(\.[0-9]{1,9})?$`)
 
 func (c *Config) readVolumeRatio(value string) error {
 	ratio, ok := new(inf.Dec).SetString(value)
-	if !ratioForm.MatchString(value) || !ok || ratio.Sign() <= 0 {
+	if !ratioPattern.MatchString(value) || !ok || ratio.Sign() <= 0 {
 		return errors.New("it must be a number above 0, such as 1.5")
 	}
 	c.VolumeRatio = ratio
 	return nil
 }
 
-// readAnnotations takes values as they are written: yes is a text here, and so is 1.10.
+// readAnnotations parses all values as strings, including yes and 1.10.
 func (c *Config) readAnnotations(value string) error {
 	if err := yaml.Unmarshal([]byte(value), &c.IngressAnnotations); err != nil {
 		return errors.New("it must be a map of strings in YAML, such as {example.com/a: b}")

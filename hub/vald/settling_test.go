@@ -12,12 +12,12 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// The settling time of a cluster that has left the spec is one without interruption. While a spec is refused, nobody knows whom it wants.
-func TestTheSettlingTimeBeginsAnewAfterARefusedSpec(t *testing.T) {
+// The settling time must be uninterrupted. While the spec is invalid, the intended selection is unknown.
+func TestInvalidSpecRestartsSettling(t *testing.T) {
 	vor := changed(t, func(vor *valdv1.ValdOperatorRelease) { vor.Generation, vor.UID = 1, "uid-1" })
-	by, now := courier.New(), time.Unix(1_000_000, 0)
-	r := newReconciler(t, vor, by)
-	r.engine = rollout.New(by, rollout.Options{Settle: time.Minute, Now: func() time.Time { return now }})
+	dispatcher, now := courier.New(), time.Unix(1_000_000, 0)
+	r := newReconciler(t, vor, dispatcher)
+	r.engine = rollout.New(dispatcher, rollout.Options{Settle: time.Minute, Now: func() time.Time { return now }})
 	key := client.ObjectKeyFromObject(vor)
 	edit := func(change func(*valdv1.ValdOperatorRelease)) string {
 		t.Helper()
@@ -32,7 +32,7 @@ func TestTheSettlingTimeBeginsAnewAfterARefusedSpec(t *testing.T) {
 		if _, err := r.Reconcile(t.Context(), ctrl.Request{NamespacedName: key}); err != nil {
 			t.Fatal(err)
 		}
-		return by.Take()
+		return dispatcher.Take()
 	}
 	strategy := func(text string) func(*valdv1.ValdOperatorRelease) {
 		return func(vor *valdv1.ValdOperatorRelease) { vor.Annotations = map[string]string{strategyAnnotation: text} }
@@ -46,10 +46,10 @@ func TestTheSettlingTimeBeginsAnewAfterARefusedSpec(t *testing.T) {
 		t.Fatalf("a cluster that has just left: %q", log)
 	}
 	now = now.Add(50 * time.Second)
-	edit(strategy("none that can be read"))
+	edit(strategy("not a strategy"))
 	now = now.Add(50 * time.Second)
 	if log := edit(strategy("")); log != "" {
-		t.Errorf("it has been out for no time that is known: %q", log)
+		t.Errorf("removed although the settling time restarted: %q", log)
 	}
 	now = now.Add(time.Minute)
 	if log := edit(strategy("")); len(log) == 0 || log[0] != '-' {

@@ -28,21 +28,21 @@ import (
 	"wheelwright.dev/wheelwright/shared/requests"
 )
 
-// How fast what failed is tried again.
+// Bounds of the retry backoff.
 const (
-	firstRetry = time.Second
-	lastRetry  = 5 * time.Minute
+	minBackoff = time.Second
+	maxBackoff = 5 * time.Minute
 )
 
-// Options of Setup.
+// Options configures Setup.
 type Options struct {
 	Engine *rollout.Engine
 	Config *Config
 	// Workers is how many ValdOperatorReleases are reconciled at a time.
 	Workers int
-	// KeyChanges has an event whenever what was dispatched must be signed anew.
+	// KeyChanges receives an event whenever works must be re-signed.
 	KeyChanges <-chan event.GenericEvent
-	// Signer signs again what clusters keep and the spec does not give. If it is nil, that keeps its signature.
+	// Signer re-signs retained releases that cannot be rebuilt from the spec. If it is nil, they keep their signatures.
 	Signer Signer
 }
 
@@ -53,20 +53,20 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		recorder: mgr.GetEventRecorderFor("wheelwright-hub"), now: time.Now,
 		writer: owner.NewWriter[*valdv1.ValdOperatorRelease](mgr.GetClient(), ownerKind, finalizer, time.Now),
 	}
-	all, named := handler.EnqueueRequestsFromMapFunc(r.all), handler.EnqueueRequestsFromMapFunc(r.naming)
+	all, byCluster := handler.EnqueueRequestsFromMapFunc(r.all), handler.EnqueueRequestsFromMapFunc(r.requestsForCluster)
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("vald").
 		For(&valdv1.ValdOperatorRelease{}, controllerbuilder.WithPredicates(predicate.Or(predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ownerOfWork)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.freedByWork), controllerbuilder.WithPredicates(owner.OnlyDeletes())).
-		Watches(&clusterv1.ManagedCluster{}, named, controllerbuilder.WithPredicates(owner.ClusterChanged(claimOf))).
-		Watches(&addonv1alpha1.ManagedClusterAddOn{}, named, controllerbuilder.WithPredicates(owner.AddonChanged())).
+		Watches(&clusterv1.ManagedCluster{}, byCluster, controllerbuilder.WithPredicates(owner.ClusterChanged(claimOf))).
+		Watches(&addonv1alpha1.ManagedClusterAddOn{}, byCluster, controllerbuilder.WithPredicates(owner.AddonChanged())).
 		Watches(&clusterv1beta2.ManagedClusterSet{}, all, controllerbuilder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&clusterv1beta2.ManagedClusterSetBinding{}, handler.EnqueueRequestsFromMapFunc(r.inNamespace), controllerbuilder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(source.Channel(options.KeyChanges, all)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: options.Workers,
-			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](firstRetry, lastRetry),
+			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minBackoff, maxBackoff),
 		}).
 		Complete(r)
 	if err != nil {
@@ -75,7 +75,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	return nil
 }
 
-// ownerOfWork maps a work to the ValdOperatorRelease that it is for, and a cluster's answer to those that wait for one.
+// ownerOfWork maps a work to its owner, and a heartbeat answer to the owners that wait for it.
 func (r *Reconciler) ownerOfWork(_ context.Context, work client.Object) []reconcile.Request {
 	if len(owner.OfWork(dispatch.AddonOwner, work)) > 0 {
 		return r.engine.Awaiting(work)
@@ -83,7 +83,7 @@ func (r *Reconciler) ownerOfWork(_ context.Context, work client.Object) []reconc
 	return owner.OfWork(ownerKind, work)
 }
 
-// freedByWork gives those that may have waited for a work to go: it had their place, or their namespace.
+// freedByWork maps a deleted work to the owners that may have been waiting for its name or namespace.
 func (r *Reconciler) freedByWork(ctx context.Context, work client.Object) []reconcile.Request {
 	return r.list(ctx, nil, client.InNamespace(work.GetLabels()[dispatch.NamespaceLabel]))
 }
@@ -96,8 +96,8 @@ func (r *Reconciler) inNamespace(ctx context.Context, object client.Object) []re
 	return r.list(ctx, nil, client.InNamespace(object.GetNamespace()))
 }
 
-// naming gives those that a cluster concerns: it is in their spec, or has something of theirs still.
-func (r *Reconciler) naming(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForCluster maps a cluster or its addon to the owners that list it in their spec or still have works on it.
+func (r *Reconciler) requestsForCluster(ctx context.Context, object client.Object) []reconcile.Request {
 	cluster := object.GetNamespace()
 	if cluster == "" {
 		cluster = object.GetName()
@@ -106,9 +106,9 @@ func (r *Reconciler) naming(ctx context.Context, object client.Object) []reconci
 	if err := r.hubClient.List(ctx, works, client.InNamespace(cluster), client.UnsafeDisableDeepCopy); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot list the works of a cluster that has changed", "cluster", cluster)
 	}
-	has := map[types.UID]bool{}
+	hasWork := map[types.UID]bool{}
 	for i := range works.Items {
-		has[types.UID(works.Items[i].Labels[dispatch.OwnerUIDLabel])] = true
+		hasWork[types.UID(works.Items[i].Labels[dispatch.OwnerUIDLabel])] = true
 	}
 	return r.list(ctx, func(vor *valdv1.ValdOperatorRelease) bool {
 		for _, infrastructure := range vor.Spec.Infrastructure {
@@ -118,7 +118,7 @@ func (r *Reconciler) naming(ctx context.Context, object client.Object) []reconci
 				}
 			}
 		}
-		return has[vor.UID]
+		return hasWork[vor.UID]
 	})
 }
 

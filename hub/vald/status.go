@@ -8,28 +8,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// phases in their order. The last one is reached when nothing is left to do.
+// phases lists the phases in order. The last one is terminal.
 var phases = []string{condition.WaitingClusterCreate, condition.WaitingCreateVrs, condition.Completed}
 
-// Findings are what one look at a ValdOperatorRelease found.
+// Findings holds the results of one reconcile of a ValdOperatorRelease.
 type Findings struct {
-	// Generation that was looked at, and when.
+	// Generation and Time identify the reconcile.
 	Generation int64
 	Time       metav1.Time
-	// Clusters is what CheckClusters found.
+	// Clusters is the result of CheckClusters.
 	Clusters Result
-	// Releases is what CheckReleases found, or a failure to build or deliver. It counts once Clusters has succeeded.
+	// Releases is the result of CheckReleases, or a build or delivery failure. It is ignored until Clusters has
+	// succeeded.
 	Releases Result
 	Counts   valdv1.ClusterCounts
 }
 
-// NextStatus is the status that follows from the one before and what was found. Conditions are there from the first time that their
-// phase is reached, and are never removed: one that was True and does not hold any more is where work goes on, and those behind it
-// wait for it again.
-func NextStatus(before valdv1.ValdOperatorReleaseStatus, found Findings) valdv1.ValdOperatorReleaseStatus {
-	next := *before.DeepCopy()
-	next.ObservedGeneration, next.Clusters, next.Phase = found.Generation, found.Counts, ""
-	results := []Result{found.Clusters, found.Releases, Succeeded("Vald matches the spec")}
+// NextStatus derives the next status from the previous one and the findings. A condition is added when its phase is
+// first reached, and never removed. If a completed phase regresses, it becomes the current phase, and later phases wait
+// for it again.
+func NextStatus(previous valdv1.ValdOperatorReleaseStatus, findings Findings) valdv1.ValdOperatorReleaseStatus {
+	next := *previous.DeepCopy()
+	next.ObservedGeneration, next.Clusters, next.Phase = findings.Generation, findings.Counts, ""
+	results := []Result{findings.Clusters, findings.Releases, Succeeded("Vald matches the spec")}
 	for i, phase := range phases {
 		result := results[i]
 		switch {
@@ -45,7 +46,7 @@ func NextStatus(before valdv1.ValdOperatorReleaseStatus, found Findings) valdv1.
 		}
 		meta.SetStatusCondition(&next.Conditions, metav1.Condition{
 			Type: phase, Status: result.Status, Reason: result.Reason, Message: condition.Message(result.Message),
-			ObservedGeneration: found.Generation, LastTransitionTime: found.Time,
+			ObservedGeneration: findings.Generation, LastTransitionTime: findings.Time,
 		})
 	}
 	return next

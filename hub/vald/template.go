@@ -16,14 +16,14 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// defaultTemplate is where Vald's operator has its template. Where there is nothing, builtinTemplate is taken.
+// defaultTemplate is the template path of Vald's operator. If the file is missing, builtinTemplate is used.
 const defaultTemplate = "/opt/valdoperatorrelease/config/vrs.yaml"
 
 //go:embed template.yaml
 var builtinTemplate []byte
 
-// notInChart are fields that the template has which Vald's operator is delivered with, but that no ValdRelease has. It drops them
-// when it builds; an API server refuses a server-side apply with any of them.
+// notInChart lists fields that Vald's stock template sets but the ValdRelease schema lacks. Vald's operator drops them
+// too. The API server would reject them in a server-side apply.
 var notInChart = [][]string{
 	{"defaults", "image", "pullPolicy"},
 	{"manager", "image"},
@@ -44,17 +44,17 @@ func (c *Config) readTemplate(path string) error {
 	if err := json.Unmarshal(content, &kind); err != nil || kind.Kind != "ValdRelease" || kind.APIVersion != valdv1.GroupVersion.String() {
 		return fmt.Errorf("the file must contain a ValdRelease of %s", valdv1.GroupVersion)
 	}
-	template, strange, err := readPiece(content)
+	template, unknownKeys, err := parseLayer(content)
 	if err != nil {
 		return fmt.Errorf("the file does not contain a valid ValdRelease: %w", err)
 	}
-	if len(strange) > 0 {
-		return fmt.Errorf("the file has %s next to spec: put all settings under spec", strings.Join(strange, ", "))
+	if len(unknownKeys) > 0 {
+		return fmt.Errorf("the file has %s next to spec: put all settings under spec", strings.Join(unknownKeys, ", "))
 	}
 	for _, field := range notInChart {
 		unstructured.RemoveNestedField(template.spec, field...)
 	}
-	// What is null below everything else says nothing.
-	c.template = piece{}.under(template)
+	// Drop nulls, which have no effect in the base layer.
+	c.template = layer{}.mergedWith(template)
 	return nil
 }

@@ -20,14 +20,14 @@ const maxUnhealthy = 50
 func unhealthyClusters(progress rollout.Progress) []valdv1.UnhealthyCluster {
 	var failed, others, waiting []valdv1.UnhealthyCluster
 	for i, member := range progress.Members {
-		for _, standing := range progress.StandingsOf(i) {
-			reading := standing.Reading
-			entry := valdv1.UnhealthyCluster{Cluster: member.Cluster, Reason: reading.Reason, Revision: reading.Revision, WasHealthy: standing.WasHealthy}
+		for _, status := range progress.StandingsOf(i) {
+			feedback := status.Reading
+			entry := valdv1.UnhealthyCluster{Cluster: member.Cluster, Reason: feedback.Reason, Revision: feedback.Revision, WasHealthy: status.WasHealthy}
 			switch {
-			case reading.State == dispatch.Healthy:
+			case feedback.State == dispatch.Healthy:
 			case member.Phase == rollout.Failed:
 				failed = append(failed, entry)
-			case class.Of(reading.Reason) == class.Waiting:
+			case class.Of(feedback.Reason) == class.Waiting:
 				waiting = append(waiting, entry)
 			default:
 				others = append(others, entry)
@@ -38,7 +38,7 @@ func unhealthyClusters(progress rollout.Progress) []valdv1.UnhealthyCluster {
 	return all[:min(len(all), maxUnhealthy)]
 }
 
-// lastStatus returns what a restarted hub needs to know on which clusters Vald has been healthy.
+// lastStatus extracts the health history that a restarted hub needs from the status.
 func lastStatus(status *valdv1.ValdOperatorReleaseStatus) rollout.LastStatus {
 	releases, listed := meta.FindStatusCondition(status.Conditions, condition.WaitingCreateVrs), status.UnhealthyClusters
 	if releases == nil {

@@ -10,8 +10,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestUnlistedClustersWereHealthyUnlessAFailureMayBeCutOff(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestLastStatusOthersWereHealthy(t *testing.T) {
+	for name, tc := range map[string]struct {
 		reason string
 		listed int
 		want   bool
@@ -23,10 +23,10 @@ func TestUnlistedClustersWereHealthyUnlessAFailureMayBeCutOff(t *testing.T) {
 		"no cluster has failed":       {condition.ReasonProgressing, maxUnhealthy, true},
 	} {
 		last := lastStatus(&valdv1.ValdOperatorReleaseStatus{
-			Conditions:        []metav1.Condition{{Type: condition.WaitingCreateVrs, Reason: row.reason}},
-			UnhealthyClusters: slices.Repeat([]valdv1.UnhealthyCluster{{Reason: condition.ReasonProgressing}}, row.listed),
+			Conditions:        []metav1.Condition{{Type: condition.WaitingCreateVrs, Reason: tc.reason}},
+			UnhealthyClusters: slices.Repeat([]valdv1.UnhealthyCluster{{Reason: condition.ReasonProgressing}}, tc.listed),
 		})
-		if last.OthersWereHealthy != row.want || len(last.Unhealthy) != row.listed {
+		if last.OthersWereHealthy != tc.want || len(last.Unhealthy) != tc.listed {
 			t.Errorf("%s: got %+v", name, last)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// None of these keeps the ValdReleases from being made.
+// Warnings do not prevent building the ValdReleases.
 func TestWarnings(t *testing.T) {
 	type vor = *valdv1.ValdOperatorRelease
 	overlay := func(overlay string) func(vor) {
@@ -26,7 +26,7 @@ func TestWarnings(t *testing.T) {
 		want   []string
 	}{
 		"nothing": {func(vor) {}, nil},
-		"22: no quantities": {machine(valdv1.MachineResource{CPU: "abc", Memory: "-1"}), []string{
+		"invalid quantities": {machine(valdv1.MachineResource{CPU: "abc", Memory: "-1"}), []string{
 			`spec.infrastructure[0].nodePools.general.machineResource.cpu is "abc", which is not a quantity such as 16 or 32Gi: agents request none`,
 			`spec.infrastructure[0].nodePools.general.machineResource.memory is "-1", which is not a quantity such as 16 or 32Gi: agents request none`}},
 		"pools": {func(v vor) { v.Spec.Infrastructure[0].NodePools["gpu"] = valdv1.NodePool{} },
@@ -39,25 +39,25 @@ func TestWarnings(t *testing.T) {
 			[]string{"spec.infrastructure[0].nodePools has no pool general, which runs everything except agents"}},
 		"no nodes": {func(v vor) { v.Spec.Infrastructure[0].NodePools["general"] = pool(0, "1", "1Gi") },
 			[]string{"spec.infrastructure[0].nodePools has no nodes: Vald runs without agents, and stores no vectors"}},
-		"no labels": {func(v vor) { v.Spec.Infrastructure[0].Role = "hot standby" },
+		"invalid label": {func(v vor) { v.Spec.Infrastructure[0].Role = "hot standby" },
 			[]string{`spec.infrastructure[0].role is "hot standby", which is not a valid label value: the ValdReleases do not have the label`}},
-		"a cluster twice": {func(v vor) {
+		"duplicate cluster": {func(v vor) {
 			v.Spec.Infrastructure = append(v.Spec.Infrastructure, v.Spec.Infrastructure[0])
 			v.Spec.Infrastructure[2].Clusters = []valdv1.Cluster{{ID: "eu-1", Name: "again"}}
 			v.Spec.Infrastructure[2].Active = true
 		}, []string{`spec.infrastructure[0].clusters[0] and spec.infrastructure[2].clusters[0] are both cluster "eu-1": two Valds in one namespace of a cluster overwrite each other's objects`}},
 		"too few agents": {func(v vor) { v.Spec.VectorEngine.Vald.Gateway.IndexReplica = 4 },
 			[]string{"each vector is stored on 4 of 10 agents: Vald recommends at most 30% of them"}},
-		"a Service of no type": {func(v vor) { v.Spec.VectorEngine.Vald.Gateway.ServiceType = "nodeport" },
+		"invalid Service type": {func(v vor) { v.Spec.VectorEngine.Vald.Gateway.ServiceType = "nodeport" },
 			[]string{`spec.vectorEngine.vald.gateway.serviceType is "nodeport", which is not a Service type: NodePort is used`}},
-		"words and numbers": {func(v vor) {
+		"invalid enums and numbers": {func(v vor) {
 			vald := &v.Spec.VectorEngine.Vald
 			vald.Agent.NGT.DistanceType, vald.Gateway.IndexReplica, vald.Agent.LogLevel = "l3", 0, "WARN"
 		}, []string{
 			`spec.agent.logging.level of the ValdReleases is "WARN": Vald accepts one of debug, info, warn, error, fatal`,
 			`spec.agent.ngt.distance_type of the ValdReleases is "l3": Vald accepts one of l1, l2, ang, angle, ham, hamming, cos, cosine, poincare, poinc, lorentz, loren, jac, jaccard, spjac, sparsejaccard, norml2, normalizedl2, normang, normalizedangle, normcos, normalizedcosine, dotproduct, innerproduct, dp, ip`,
-			"spec.gateway.lb.gateway_config.index_replica of the ValdReleases is 0: Vald accepts a number from 1 on"}},
-		"an overlay mends it": {func(v vor) {
+			"spec.gateway.lb.gateway_config.index_replica of the ValdReleases is 0: Vald accepts a number of at least 1"}},
+		"an overlay fixes it": {func(v vor) {
 			v.Spec.VectorEngine.Vald.Agent.NGT.DistanceType = "l3"
 			overlay(`{"spec":{"agent":{"ngt":{"distance_type":"l1"}}}}`)(v)
 		}, nil},
@@ -75,7 +75,7 @@ func TestWarnings(t *testing.T) {
 			`spec.manager.index.saver.schedule of the ValdReleases is "TZ=x": Vald accepts a schedule such as 0 2 * * *`}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			vor := vorIn(t, "standby.yaml")
+			vor := loadVOR(t, "standby.yaml")
 			tc.change(vor)
 			built := build(t, vor, environment{}.config(t), nil)
 			if !slices.Equal(built.Warnings, tc.want) || len(built.Releases) == 0 {
@@ -83,7 +83,7 @@ func TestWarnings(t *testing.T) {
 			}
 		})
 	}
-	off := build(t, vorIn(t, "standby.yaml"), environment{"ENABLE_INGRESS", "false"}.config(t), nil).Warnings
+	off := build(t, loadVOR(t, "standby.yaml"), environment{"ENABLE_INGRESS", "false"}.config(t), nil).Warnings
 	if want := []string{"spec.vectorEngine.vald.gateway.ingress is ignored: the hub's ENABLE_INGRESS is false"}; !slices.Equal(off, want) {
 		t.Errorf("got %q", off)
 	}
