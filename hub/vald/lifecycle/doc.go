@@ -1,2 +1,3 @@
-// Package lifecycle tests what becomes of a ValdOperatorRelease on the API server of a hub.
+// Package lifecycle tests the ValdOperatorRelease controller against a real API server. Start with newFleet in
+// main_test.go.
 package lifecycle

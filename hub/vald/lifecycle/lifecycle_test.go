@@ -20,7 +20,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-func contains(text, words string) bool { return strings.Contains(text, words) }
+func contains(text, substring string) bool { return strings.Contains(text, substring) }
 
 func deactivate(entries ...int) func(*valdv1.ValdOperatorRelease) {
 	return func(vor *valdv1.ValdOperatorRelease) {
@@ -30,7 +30,7 @@ func deactivate(entries ...int) func(*valdv1.ValdOperatorRelease) {
 	}
 }
 
-// Phases follow each other, and a phase that does not hold any more is where work goes on.
+// Phases advance in order, and a phase that regresses becomes current again.
 func TestPhases(t *testing.T) {
 	f := newFleet(t, nil)
 	vor := f.vor("search")
@@ -42,48 +42,48 @@ func TestPhases(t *testing.T) {
 		t.Errorf("something is delivered in phase %s", vor.Status.Phase)
 	}
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.Infrastructure[1].Clusters[0].ID = id })
-	f.answer("one", true)
+	f.reportHealth("one", true)
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonProgressing, "1 of 2 clusters")
-	f.answer("two", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 	if got := vor.Status; got.Clusters != (valdv1.ClusterCounts{Desired: 2, Ready: 2}) || got.Phase != condition.Completed || got.Progress.Completed != 2 {
-		t.Errorf("it has completed with %s", pretty(got))
+		t.Errorf("completed status = %s", pretty(got))
 	}
 
-	f.answer("two", false)
+	f.reportHealth("two", false)
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonProgressing, f.cluster("two"))
 	if len(vor.Status.Conditions) != 3 || vor.Status.Phase != condition.WaitingCreateVrs {
-		t.Errorf("it goes back with %s", pretty(vor.Status))
+		t.Errorf("regressed status = %s", pretty(vor.Status))
 	}
-	f.answer("two", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 }
 
-// An edit writes what it changes, and nothing else is ever written.
+// An edit writes only the works that it changes.
 func TestOnlyChangesAreWritten(t *testing.T) {
 	f := newFleet(t, nil)
 	vor := f.vor("search")
 	f.create(vor)
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
-	one, two := f.work("one"), f.work("two")
+	first, second := f.work("one"), f.work("two")
 
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) {
-		vor.Spec.Infrastructure[0].NodePools["agent"] = *more(vor, "agent")
+		vor.Spec.Infrastructure[0].NodePools["agent"] = *withExtraNode(vor, "agent")
 	})
-	testkit.Eventually(f.t, patience, func() string {
-		if f.work("one").Generation == one.Generation {
+	testkit.Eventually(f.t, timeout, func() string {
+		if f.work("one").Generation == first.Generation {
 			return "the edit is not delivered"
 		}
 		return ""
 	})
-	f.answer("one", true)
+	f.reportHealth("one", true)
 	f.awaitCompleted(vor)
-	if got := f.work("two"); got.Generation != two.Generation || got.ResourceVersion != two.ResourceVersion {
-		t.Error("a cluster was written that the edit does not concern")
+	if got := f.work("two"); got.Generation != second.Generation || got.ResourceVersion != second.ResourceVersion {
+		t.Error("an unaffected cluster was written")
 	}
-	// A name that means nothing is an edit too, of which only the status tells.
+	// An edit without effect updates only the status.
 	before := f.writes.Load()
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Name = "other" })
 	f.awaitCompleted(vor)
@@ -92,19 +92,19 @@ func TestOnlyChangesAreWritten(t *testing.T) {
 	}
 }
 
-func more(vor *valdv1.ValdOperatorRelease, name string) *valdv1.NodePool {
+func withExtraNode(vor *valdv1.ValdOperatorRelease, name string) *valdv1.NodePool {
 	pool := vor.Spec.Infrastructure[0].NodePools[name]
 	pool.Replicas++
 	return &pool
 }
 
-// What leaves the list is taken down, once there is something to put in its place. A mistake takes nothing down.
-func TestWhatLeavesIsTakenDown(t *testing.T) {
+// A dropped cluster is emptied only while another one is active. An invalid spec removes nothing.
+func TestDroppedClusterIsEmptied(t *testing.T) {
 	f := newFleet(t, nil)
 	vor := f.vor("search")
 	f.create(vor)
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 
 	f.edit(vor, deactivate(0, 1))
@@ -115,28 +115,28 @@ func TestWhatLeavesIsTakenDown(t *testing.T) {
 	})
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonFailed, "overlay")
 	if f.work("one") == nil || f.work("two") == nil {
-		t.Error("a mistake has taken down what ran")
+		t.Error("an invalid spec removed a running release")
 	}
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) { vor.Spec.VectorEngine.Vald.Overlay = nil })
-	testkit.Eventually(f.t, patience, func() string {
+	testkit.Eventually(f.t, timeout, func() string {
 		if f.work("two") != nil {
-			return "the cluster that left has its Vald still"
+			return "the cluster that left still has Vald"
 		}
 		return ""
 	})
 	if f.work("one") == nil {
-		t.Error("the one that stays has none")
+		t.Error("the remaining cluster has no work")
 	}
 }
 
-// An id that is changed to one out of reach may be a typo, whatever else is in the list. Nothing is taken down for it, until it is corrected.
-func TestAMistypedClusterTakesNothingDown(t *testing.T) {
+// An id that is out of reach may be a typo, so nothing is removed until it is corrected.
+func TestMistypedClusterRemovesNothing(t *testing.T) {
 	f := newFleet(t, nil)
 	f.create(&clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{Name: f.cluster("unbound")}})
 	vor := f.vor("search")
 	f.create(vor)
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 	rename := func(id string) func(*valdv1.ValdOperatorRelease) {
 		return func(vor *valdv1.ValdOperatorRelease) { vor.Spec.Infrastructure[0].Clusters[0].ID = f.cluster(id) }
@@ -155,22 +155,23 @@ func TestAMistypedClusterTakesNothingDown(t *testing.T) {
 		f.edit(vor, rename("one"))
 		f.awaitCompleted(vor)
 		f.edit(vor, deactivate(1))
-		testkit.Eventually(f.t, patience, func() string {
+		testkit.Eventually(f.t, timeout, func() string {
 			if f.work("two") != nil {
-				return "the cluster that left has its Vald still"
+				return "the cluster that left still has Vald"
 			}
 			return ""
 		})
 	}
 }
 
-// A namespace of a cluster has room for one Vald. The second one is told whose, and has its turn later.
-func TestTheSecondOneIsRefused(t *testing.T) {
+// A namespace of a cluster can hold one Vald. A second owner reports the conflict, and proceeds once the first is
+// deleted.
+func TestSecondOwnerWaitsForFirst(t *testing.T) {
 	f := newFleet(t, nil)
 	first, second := f.vor("first"), f.vor("second")
 	f.create(first)
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(first)
 	for i := range second.Spec.Infrastructure {
 		second.Spec.Infrastructure[i].Clusters[0].Name = fmt.Sprintf("other-%d", i)
@@ -179,31 +180,31 @@ func TestTheSecondOneIsRefused(t *testing.T) {
 	f.await(second, condition.WaitingCreateVrs, condition.ReasonFailed, "ValdOperatorRelease "+f.ns+"/first")
 	testkit.Must(t, f.client.Delete(t.Context(), first))
 	for _, cluster := range []string{"one", "two"} {
-		testkit.Eventually(f.t, patience, func() string {
+		testkit.Eventually(f.t, timeout, func() string {
 			if work := f.work(cluster); work == nil || work.Labels[dispatch.OwnerUIDLabel] != string(second.UID) {
-				return "the second one does not have its turn on cluster " + cluster
+				return "the second owner has no work on cluster " + cluster
 			}
 			return ""
 		})
 	}
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(second)
 	if name := f.release("one")["metadata"].(map[string]any)["name"]; name != f.ns+"-other-0" {
 		t.Errorf("cluster one runs %v", name)
 	}
 	if err := f.client.Get(t.Context(), client.ObjectKeyFromObject(first), first); !apierrors.IsNotFound(err) {
-		t.Errorf("the first one is still there: %v", err)
+		t.Errorf("the first owner still exists: %v", err)
 	}
 }
 
-// A hub that is restored from a backup of its objects has others in their place, whose works still belong to the former ones.
-func TestWorksOfAFormerObjectAreTakenOver(t *testing.T) {
+// After a restore from backup, owners have new UIDs while their works still carry the old ones.
+func TestRestoredOwnerAdoptsWorks(t *testing.T) {
 	f := newFleet(t, nil)
 	vor := f.vor("search")
 	f.create(vor)
-	f.answer("one", true)
-	f.answer("two", true)
+	f.reportHealth("one", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 	generation := f.work("one").Generation
 	for _, cluster := range []string{"one", "two"} {
@@ -211,21 +212,21 @@ func TestWorksOfAFormerObjectAreTakenOver(t *testing.T) {
 		testkit.Must(t, f.client.Patch(t.Context(), f.work(cluster), client.RawPatch(types.MergePatchType, []byte(patch))))
 	}
 	f.edit(vor, deactivate(1))
-	testkit.Eventually(f.t, patience, func() string {
-		one, two := f.work("one"), f.work("two")
-		if two != nil || one == nil || one.Labels[dispatch.OwnerUIDLabel] != string(vor.UID) {
-			return "they are still those of the former one" + f.statuses()
+	testkit.Eventually(f.t, timeout, func() string {
+		first, second := f.work("one"), f.work("two")
+		if second != nil || first == nil || first.Labels[dispatch.OwnerUIDLabel] != string(vor.UID) {
+			return "the works still have the previous owner" + f.statuses()
 		}
 		return ""
 	})
 	f.awaitCompleted(vor)
 	if got := f.work("one").Generation; got != generation {
-		t.Errorf("what runs is written anew: generation %d, after %d", got, generation)
+		t.Errorf("the work was rewritten: generation %d, want %d", got, generation)
 	}
 }
 
-// Nodes decide whether a Vald is begun, and never whether one goes on.
-func TestNodePoolsGateTheBeginning(t *testing.T) {
+// Node pools gate the creation of a release, but never affect a running one.
+func TestNodePoolsGateCreation(t *testing.T) {
 	f := newFleet(t, map[string]string{"REQUIRE_NODEPOOL_MATCH": "true"})
 	claim := func(value string) {
 		f.setCluster("one", func(cluster *clusterv1.ManagedCluster) {
@@ -241,7 +242,7 @@ func TestNodePoolsGateTheBeginning(t *testing.T) {
 	claim("/another/general,...")
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonPending, "does not report those of namespace "+f.ns)
 	claim("/" + f.ns + "/agent,/" + f.ns + "/general")
-	f.answer("one", true)
+	f.reportHealth("one", true)
 	f.awaitCompleted(vor)
 	generation := f.work("one").Generation
 	claim("none")
@@ -250,7 +251,7 @@ func TestNodePoolsGateTheBeginning(t *testing.T) {
 	f.await(vor, condition.SpecWarnings, condition.ReasonAccepted, "no warnings")
 	f.awaitCompleted(vor)
 	if f.work("one").Generation != generation {
-		t.Error("a Vald that runs was changed because nodes went")
+		t.Error("losing nodes changed a running release")
 	}
 }
 
@@ -266,13 +267,13 @@ func TestOnlyBoundClustersAreReached(t *testing.T) {
 	f.await(vor, condition.WaitingCreateVrs, condition.ReasonPending, "no ManagedCluster of that name")
 }
 
-// A StatefulSet keeps its volumes: an upgrade that changed them would fail for ever.
-func TestVolumesStayAsTheyAre(t *testing.T) {
+// StatefulSet volumes are immutable, so an upgrade that changed them would fail forever.
+func TestVolumesAreImmutable(t *testing.T) {
 	f := newFleet(t, nil)
 	vor := f.vor("search")
 	deactivate(1)(vor)
 	f.create(vor)
-	f.answer("one", true)
+	f.reportHealth("one", true)
 	f.awaitCompleted(vor)
 	size := func() any {
 		size, _, err := unstructured.NestedString(f.release("one"), "spec", "agent", "persistentVolume", "size")
@@ -286,7 +287,7 @@ func TestVolumesStayAsTheyAre(t *testing.T) {
 		vor.Spec.Infrastructure[0].NodePools["agent"] = pool
 	})
 	f.await(vor, condition.SpecWarnings, condition.ReasonWarned, "keep their original volumes")
-	f.answer("one", true)
+	f.reportHealth("one", true)
 	f.awaitCompleted(vor)
 	if after := size(); after != before {
 		t.Errorf("volumes go from %v to %v", before, after)

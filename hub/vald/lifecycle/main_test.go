@@ -43,8 +43,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// patience is how long a test waits for what it knows must come.
-const patience = 3 * time.Minute
+// timeout bounds each wait for an expected state.
+const timeout = 3 * time.Minute
 
 var hubConfig *rest.Config
 
@@ -61,14 +61,14 @@ type fleet struct {
 	t      *testing.T
 	ns     string
 	client client.Client
-	// writes are how many the controller has made.
+	// writes counts the controller's write requests.
 	writes atomic.Int64
-	// ring signs, and keyChanges tells the controller of a new one.
+	// ring is the signing key ring. keyChanges notifies the controller of a new one.
 	ring       atomic.Pointer[sign.Ring]
 	keyChanges chan event.GenericEvent
 }
 
-// newFleet makes a namespace that may reach its clusters, of which there are one and two, and starts the controller.
+// newFleet creates a namespace bound to the clusters "one" and "two", and starts the controller.
 func newFleet(t *testing.T, environment map[string]string) *fleet {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -120,12 +120,12 @@ func (f *fleet) run(scheme *runtime.Scheme, environment map[string]string) {
 	testkit.Must(f.t, vald.Setup(mgr, vald.Options{
 		Engine: rollout.New(dispatcher, rollout.Options{}), Signer: dispatcher, Config: settings, Workers: 2, KeyChanges: f.keyChanges,
 	}))
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
 	f.t.Cleanup(func() {
 		cancel()
-		if err := <-ended; err != nil {
-			f.t.Errorf("the controller ended: %v", err)
+		if err := <-done; err != nil {
+			f.t.Errorf("the controller failed: %v", err)
 		}
 	})
 }
@@ -136,7 +136,7 @@ func (r roundTripper) RoundTrip(request *http.Request) (*http.Response, error) {
 
 func (f *fleet) cluster(name string) string { return f.ns + "-" + name }
 
-// join makes a cluster that is heard of, with an agent.
+// join creates an available cluster with an agent.
 func (f *fleet) join(name string) {
 	f.t.Helper()
 	cluster := &clusterv1.ManagedCluster{ObjectMeta: metav1.ObjectMeta{
@@ -173,7 +173,7 @@ func (f *fleet) create(object client.Object) {
 	testkit.Must(f.t, f.client.Create(f.t.Context(), object))
 }
 
-// vor makes the example's ValdOperatorRelease, with its clusters on one and two.
+// vor returns the example ValdOperatorRelease, targeting the clusters "one" and "two".
 func (f *fleet) vor(name string) *valdv1.ValdOperatorRelease {
 	f.t.Helper()
 	vor := &valdv1.ValdOperatorRelease{}
@@ -192,16 +192,16 @@ func (f *fleet) edit(vor *valdv1.ValdOperatorRelease, change func(*valdv1.ValdOp
 	testkit.Must(f.t, f.client.Patch(f.t.Context(), vor, client.MergeFrom(before)))
 }
 
-// await waits until a condition of the present generation has this reason and says these words.
-func (f *fleet) await(vor *valdv1.ValdOperatorRelease, typ, reason, words string) {
+// await waits until a condition of the current generation has the reason and contains the message.
+func (f *fleet) await(vor *valdv1.ValdOperatorRelease, typ, reason, message string) {
 	f.t.Helper()
-	testkit.Eventually(f.t, patience, func() string {
+	testkit.Eventually(f.t, timeout, func() string {
 		testkit.Must(f.t, f.client.Get(f.t.Context(), client.ObjectKeyFromObject(vor), vor))
 		found := meta.FindStatusCondition(vor.Status.Conditions, typ)
-		if found != nil && found.Reason == reason && found.ObservedGeneration == vor.Generation && contains(found.Message, words) {
+		if found != nil && found.Reason == reason && found.ObservedGeneration == vor.Generation && contains(found.Message, message) {
 			return ""
 		}
-		return fmt.Sprintf("%s is not %s with %q, but %s", typ, reason, words, pretty(vor.Status))
+		return fmt.Sprintf("%s is not %s with %q, but %s", typ, reason, message, pretty(vor.Status))
 	})
 }
 
@@ -210,7 +210,7 @@ func (f *fleet) awaitCompleted(vor *valdv1.ValdOperatorRelease) {
 	f.await(vor, condition.Completed, condition.ReasonSucceeded, "")
 }
 
-// work is that of the Vald on a cluster, or nil.
+// work returns the Vald work of a cluster, or nil.
 func (f *fleet) work(cluster string) *workv1.ManifestWork {
 	f.t.Helper()
 	work := &workv1.ManifestWork{}
@@ -224,7 +224,7 @@ func (f *fleet) work(cluster string) *workv1.ManifestWork {
 	return work
 }
 
-// release is the ValdRelease that a cluster is given.
+// release returns the ValdRelease in a cluster's work.
 func (f *fleet) release(cluster string) map[string]any {
 	f.t.Helper()
 	release := map[string]any{}
@@ -232,10 +232,10 @@ func (f *fleet) release(cluster string) map[string]any {
 	return release
 }
 
-// answer says for a cluster how the revision stands that it has, as its work agent does. It waits for the work.
-func (f *fleet) answer(cluster string, healthy bool) {
+// reportHealth waits for a cluster's work and sets its feedback, as the work agent would.
+func (f *fleet) reportHealth(cluster string, healthy bool) {
 	f.t.Helper()
-	testkit.Eventually(f.t, patience, func() string {
+	testkit.Eventually(f.t, timeout, func() string {
 		work := f.work(cluster)
 		if work == nil {
 			return "there is no work on cluster " + cluster + f.statuses()
@@ -250,28 +250,28 @@ func (f *fleet) answer(cluster string, healthy bool) {
 }
 
 func report(work *workv1.ManifestWork, healthy bool) {
-	of := func(typ string) metav1.Condition {
+	trueCondition := func(typ string) metav1.Condition {
 		return metav1.Condition{Type: typ, Status: metav1.ConditionTrue, Reason: "Tested", ObservedGeneration: work.Generation, LastTransitionTime: metav1.Now()}
 	}
-	meta.SetStatusCondition(&work.Status.Conditions, of(workv1.WorkApplied))
+	meta.SetStatusCondition(&work.Status.Conditions, trueCondition(workv1.WorkApplied))
 	work.Status.ResourceStatus.Manifests = nil
 	for i, config := range work.Spec.ManifestConfigs {
 		object := &metav1.PartialObjectMetadata{}
-		_ = json.Unmarshal(work.Spec.Workload.Manifests[i].Raw, object) // what the API server has is JSON
+		_ = json.Unmarshal(work.Spec.Workload.Manifests[i].Raw, object) // stored manifests are valid JSON
 		kind := object.GroupVersionKind()
-		one := workv1.ManifestCondition{
+		manifest := workv1.ManifestCondition{
 			ResourceMeta: workv1.ManifestResourceMeta{
 				Ordinal: int32(i), Group: kind.Group, Version: kind.Version, Kind: kind.Kind, Resource: config.ResourceIdentifier.Resource,
 				Namespace: object.Namespace, Name: object.Name,
 			},
-			Conditions: []metav1.Condition{of(workv1.ManifestApplied), of(workv1.ManifestAvailable)},
+			Conditions: []metav1.Condition{trueCondition(workv1.ManifestApplied), trueCondition(workv1.ManifestAvailable)},
 		}
 		for _, rule := range config.FeedbackRules {
-			one.StatusFeedbacks.Values = append(one.StatusFeedbacks.Values, workv1.FeedbackValue{
+			manifest.StatusFeedbacks.Values = append(manifest.StatusFeedbacks.Values, workv1.FeedbackValue{
 				Name: rule.JsonPaths[0].Name, Value: workv1.FieldValue{Type: workv1.Boolean, Boolean: &healthy},
 			})
 		}
-		work.Status.ResourceStatus.Manifests = append(work.Status.ResourceStatus.Manifests, one)
+		work.Status.ResourceStatus.Manifests = append(work.Status.ResourceStatus.Manifests, manifest)
 	}
 }
 
@@ -287,12 +287,12 @@ func errorText(err error) string {
 	return err.Error()
 }
 
-// statuses are how the ValdOperatorReleases of the test stand.
+// statuses formats the statuses of the test's ValdOperatorReleases.
 func (f *fleet) statuses() (all string) {
 	list := &valdv1.ValdOperatorReleaseList{}
 	testkit.Must(f.t, f.client.List(f.t.Context(), list, client.InNamespace(f.ns)))
 	for _, vor := range list.Items {
-		all += "; " + vor.Name + " stands at " + pretty(vor.Status)
+		all += "; " + vor.Name + " has status " + pretty(vor.Status)
 	}
 	return all
 }

@@ -15,7 +15,7 @@ func TestAgentsStayOnTheirNodes(t *testing.T) {
 	vor := f.vor("search")
 	deactivate(0)(vor)
 	f.create(vor)
-	f.answer("two", true)
+	f.reportHealth("two", true)
 	f.awaitCompleted(vor)
 	before := f.release("two")["spec"].(map[string]any)["agent"]
 	f.edit(vor, func(vor *valdv1.ValdOperatorRelease) {
@@ -23,7 +23,7 @@ func TestAgentsStayOnTheirNodes(t *testing.T) {
 	})
 	f.await(vor, condition.SpecWarnings, condition.ReasonWarned, "spec.infrastructure[1].nodePools.agent")
 	f.awaitCompleted(vor)
-	if difference := cmp.Diff(before, f.release("two")["spec"].(map[string]any)["agent"]); difference != "" {
-		t.Errorf("a new pool changes the agents that run (-before +after):\n%s", difference)
+	if diff := cmp.Diff(before, f.release("two")["spec"].(map[string]any)["agent"]); diff != "" {
+		t.Errorf("a new pool changes running agents (-before +after):\n%s", diff)
 	}
 }
