@@ -1,4 +1,5 @@
-// Package classtest has the expected effect of each reason on everything that interprets reasons, in one table.
+// Package classtest holds one table of the expected effect of each reason on every consumer. Each consumer's tests call
+// Check.
 package classtest
 
 import (
@@ -7,11 +8,11 @@ import (
 	"testing"
 )
 
-// table has a dash where a reason cannot reach the reader of that column.
+// table has a dash if a reason cannot reach the consumer in that column.
 //
-// Rollout, severity, ready, vald and dashboard get the reason of a component on a cluster. Stalled, space, tree and monitor get that of
-// an Application's Ready condition, and follow gets that of RolledOut.
-// In the column ready, Pending is False with the reason Progressing.
+// The columns rollout, severity, ready, vald and dashboard take the reason of a component on a cluster. stalled, space,
+// tree and monitor take the reason of an Application's Ready condition, and follow takes the reason of RolledOut. In
+// the ready column, Pending means False with the reason Progressing.
 const table = `
 reason                   rollout     severity ready   vald        dashboard   stalled space       tree       monitor     follow
 Progressing              Progressing 2        Pending Progressing progressing false   Progressing InProgress Progressing wait
