@@ -1,4 +1,3 @@
-// Package assessment decides whether one Kubernetes object is healthy. It is pure: it reads only the object.
 package assessment
 
 import (
@@ -22,7 +21,7 @@ const (
 // Result is the assessment of one object.
 type Result struct {
 	State State
-	// Reason is one word for what is wrong, such as the reason of the condition that decided. It may be empty.
+	// Reason is a one-word cause, such as the reason of the deciding condition. It may be empty.
 	Reason string
 	// Message explains the state, without the object's name and without a final period.
 	Message string

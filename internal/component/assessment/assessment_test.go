@@ -25,7 +25,7 @@ func parseObject(t testing.TB, text string) *unstructured.Unstructured {
 	return object
 }
 
-// example is an object of generation 2, and what its assessment must be.
+// example is an object of generation 2 with its expected assessment.
 type example struct {
 	// fields are top-level fields in YAML's flow style.
 	fields  string

@@ -128,7 +128,7 @@ var builtinExamples = map[string][]example{
 func TestBuiltinRules(t *testing.T) { checkExamples(t, nil, builtinExamples) }
 
 // This also compiles every rule, which is otherwise left until an object needs it.
-func TestEveryBuiltinRuleWaitsForAStatus(t *testing.T) {
+func TestBuiltinRulesWaitForStatus(t *testing.T) {
 	for kind, rule := range builtinRules() {
 		if _, err := rule.compiled(); err != nil || (rule.Ignore || rule.Conventions) == (rule.Current != "") {
 			t.Errorf("the rule for %s needs a valid current, ignore or conventions: %v", kind, err)

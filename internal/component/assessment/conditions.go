@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// summaryTypes are conditions that speak for the whole object. The first that it has is its summary.
+// summaryTypes are the condition types that describe the whole object, in order of precedence.
 var summaryTypes = []string{"Ready", "Available", "Healthy", "Succeeded"}
 
-// essentialTypes are a problem when they are False, whatever the summary says.
+// essentialTypes indicate a problem when False, regardless of the summary.
 var essentialTypes = []string{"Accepted", "Admitted", "Available", "Healthy", "Programmed", "Reconciled", "ResolvedRefs", "Succeeded", "Synced", "Valid"}
 
-// verdictTypes mean a failure when they are False. Other conditions are also False on the way to their goal.
+// verdictTypes indicate a failure when False. Other conditions are also False during normal progress.
 var verdictTypes = []string{"Accepted", "Admitted", "ResolvedRefs", "Succeeded", "Valid"}
 
-// conditionSet is a list of conditions with what is needed to interpret them.
+// conditionSet is a list of conditions with the context to interpret them.
 type conditionSet struct {
 	conditions []condition
 	subject    *subject
@@ -134,7 +134,8 @@ func (set conditionSet) stateOfTrue(c condition, class meaning, partial bool) St
 	return ""
 }
 
-// isSuperseded recognizes an entry of a history, which stays True: the phase is good, and a goal was reached later.
+// isSuperseded reports whether c is a historical entry that stays True: the phase is good, and a later condition
+// reports success.
 func (set conditionSet) isSuperseded(c condition) bool {
 	return (set.phase == achieved || set.phase == operating) && c.transition != "" && slices.ContainsFunc(set.conditions, func(later condition) bool {
 		class, partial := conditionMeaning(later.conditionType)

@@ -19,8 +19,8 @@ func byConventions(s *subject) Result {
 	return healthy("its status shows no problem")
 }
 
-// firstProblem returns the worst problem that the status shows by common conventions, or the zero Result. The more a controller
-// summarizes, the less its details count: it knows better which of them matter.
+// firstProblem returns the worst problem that the status shows by common conventions, or the zero Result. A
+// controller's own summary takes precedence over details, because it knows which of them matter.
 func firstProblem(s *subject) Result {
 	phase, phaseProblem := readPhases(s.status)
 	conditions := newConditionSet(conditionsOf(s.status), s, phase)
@@ -132,7 +132,7 @@ func partProblem(path string, part map[string]any) Result {
 	return problem
 }
 
-// replicaProblem reads the counters of workloads. An absent counter may be zero or unknown to the kind, so it says nothing.
+// replicaProblem reads the counters of workloads. An absent counter may be zero or unknown to the kind, so it is ignored.
 func replicaProblem(s *subject) Result {
 	desired, found := integerAt(s.spec, "replicas")
 	if !found {

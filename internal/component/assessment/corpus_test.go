@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// requiredProjects matches the folders of the projects none of whose objects may be assessed wrongly.
+// requiredProjects matches the folders of projects whose objects must all be assessed correctly.
 var requiredProjects = regexp.MustCompile(`^argoproj\.io/(Rollout|AnalysisRun|Experiment)/|^([^/]*\.)?(` + strings.ReplaceAll(strings.Join([]string{
 	"cert-manager.io", "gateway.networking.k8s.io", "external-secrets.io", "bitnami.com", "crossplane.io", "upbound.io", "cluster.x-k8s.io",
 	"cnpg.io", "strimzi.io", "k8s.elastic.co", "rabbitmq.com", "monitoring.coreos.com", "opentelemetry.io", "keda.sh", "karpenter.sh",
@@ -64,11 +64,11 @@ func TestArgoCDCorpus(t *testing.T) {
 		got, wantHealthy := (*Rules)(nil).Assess(object), fixture.status == "Healthy"
 		all.add(wantHealthy, got)
 		isWrong := wantHealthy != (got.State == Healthy)
-		outcome := fmt.Sprintf("%s is expected to be %s, and is %s: %s", fixture.path, fixture.status, got.State, got.Message)
+		message := fmt.Sprintf("%s is expected to be %s, and is %s: %s", fixture.path, fixture.status, got.State, got.Message)
 		if requiredProjects.MatchString(fixture.path) {
 			required.add(wantHealthy, got)
 			if evidence, excused := contradictions[fixture.path]; isWrong != excused {
-				t.Errorf("%s (listed as a contradiction: %t)", outcome, excused)
+				t.Errorf("%s (listed as a contradiction: %t)", message, excused)
 			} else if excused {
 				t.Logf("%s %s", fixture.path, evidence)
 			}
@@ -76,7 +76,7 @@ func TestArgoCDCorpus(t *testing.T) {
 		}
 		others.add(wantHealthy, got)
 		if isWrong {
-			t.Log(outcome)
+			t.Log(message)
 		}
 		if !isKubernetesGroup(object.GroupVersionKind().Group) {
 			object.SetAPIVersion("example.org/v1") // what a project without a rule can expect

@@ -137,7 +137,7 @@ func withCostGuards(language *cel.Env) (*cel.Env, error) {
 func guard(original *functions.Overload, predict func([]ref.Val) int) functions.FunctionOp {
 	return func(args ...ref.Val) ref.Val {
 		if predict(args) > costLimit*bytesPerUnit {
-			// This is how cel-go ends an evaluation. An error value could be absorbed by || and &&.
+			// This is how cel-go aborts an evaluation. An error value could be absorbed by || and &&.
 			panic(interpreter.EvalCancelledError{Cause: interpreter.CostLimitExceeded, Message: "the result would be too large"})
 		}
 		if original.Binary != nil && len(args) == 2 {

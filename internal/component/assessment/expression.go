@@ -38,7 +38,7 @@ var userEnvironment = sync.OnceValues(func() (*cel.Env, error) {
 // userPrograms maps the source of an expression to its cel.Program.
 var userPrograms = lru.New(maxCachedPrograms)
 
-// compileUserExpression returns a program that takes an object's top-level fields as variables. As in Flux, the program is made from
+// compileUserExpression returns a program that takes an object's top-level fields as variables. As in Flux, the program is built from
 // the unchecked syntax tree, since any name can be such a field.
 func compileUserExpression(source string) (cel.Program, error) {
 	if cached, found := userPrograms.Get(source); found {
@@ -73,8 +73,8 @@ var typeNames = []string{"bool", "bytes", "double", "dyn", "int", "list", "map",
 // mixedTypeOperators accept operands of different types at run time, although the type checker does not.
 var mixedTypeOperators = []string{operators.Equals, operators.NotEquals, operators.In, operators.Conditional}
 
-// checkTypes finds what would fail for every object: an unknown function, wrong arguments, or a result that is not a boolean. It parses
-// its own syntax tree, which it changes.
+// checkTypes detects errors that would occur for every object: an unknown function, wrong arguments, or a non-boolean
+// result. It parses the source again, because it modifies the syntax tree.
 func checkTypes(environment *cel.Env, source string) error {
 	parsed, issues := environment.Parse(source)
 	if issues.Err() != nil {

@@ -24,7 +24,7 @@ func isKubernetesGroup(group string) bool {
 	return !strings.Contains(group, ".") // the group of a CRD has a dot
 }
 
-// isOwnKind reports whether Wheelwright writes the status, which it does for kstatus.
+// isOwnKind reports whether Wheelwright writes the kind's status, which follows kstatus conventions.
 func isOwnKind(kind schema.GroupKind) bool {
 	return strings.HasSuffix(kind.Group, ".wheelwright.dev") || kind == schema.GroupKind{Group: "vald.vdaas.org", Kind: "ValdOperatorRelease"}
 }
@@ -106,7 +106,7 @@ func assessJob(s *subject) Result {
 
 func assessPod(s *subject) Result {
 	if len(listAt(s.spec, "schedulingGates")) > 0 {
-		return healthy("it has scheduling gates") // whoever set them decides when it runs
+		return healthy("it has scheduling gates") // the owner of the gates decides when it runs
 	}
 	if stringAt(s.status, "phase") == string(corev1.PodRunning) && conditionField(s.status, "Ready", "status", 0) == statusTrue {
 		return healthy("it is ready") // saves the conversion below

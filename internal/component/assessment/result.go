@@ -18,7 +18,7 @@ func failed(reason, message string) Result {
 	return Result{State: Failed, Reason: reason, Message: message}
 }
 
-// worse returns the result with the worse state, or the first one of two equals. The zero Result is better than all others.
+// worse returns the result with the worse state, or first on a tie. The zero Result is better than all others.
 func worse(first, second Result) Result {
 	if first.State == "" || first.State == Healthy && second.State != "" || first.State == Progressing && second.State == Failed {
 		return second

@@ -17,7 +17,7 @@ import (
 
 // Rules are a user's compiled rules. Nil is valid, and has none. They are safe for concurrent use.
 type Rules struct {
-	// byKind has kinds in lower case, so that a rule for "certificate" is not silently without effect.
+	// byKind is keyed by lowercase kind, so that a rule for "certificate" is not silently ignored.
 	byKind map[schema.GroupKind]*userRule
 }
 
@@ -43,11 +43,11 @@ func Compile(rules []corev1alpha1.HealthRule) (*Rules, error) {
 
 var (
 	kindPattern = regexp.MustCompile(`^[A-Za-z][-A-Za-z0-9]{0,62}$`)
-	// coreGroupAlias matches what people write for the core group. No object has such a group.
+	// coreGroupAlias matches common mistaken names for the core group. No object has such a group.
 	coreGroupAlias = regexp.MustCompile(`^(core|v[0-9]+)$`)
 )
 
-// validate refuses rules that cannot match any object, or that contradict themselves. An error starts with the field.
+// validate rejects rules that cannot match any object, or that contradict themselves. An error starts with the field.
 func validate(rule corev1alpha1.HealthRule) error {
 	switch {
 	case coreGroupAlias.MatchString(rule.Group):
@@ -82,7 +82,7 @@ type userRule struct {
 	checks checks
 }
 
-// assess follows Flux's healthCheckExprs, which leave an observedGeneration that is text to the expressions.
+// assess follows Flux's healthCheckExprs, which leave a string observedGeneration to the expressions.
 func (r *userRule) assess(s *subject) Result {
 	if r.ignore {
 		return Result{State: Healthy, Exempt: true, Message: "a health rule exempts its kind"}

@@ -29,8 +29,8 @@ func newSubject(object *unstructured.Unstructured) *subject {
 	return s
 }
 
-// staleGeneration returns status.observedGeneration, and whether it names another generation. Text counts only if it is a lower
-// number, because some controllers store a hash there, which may consist of digits.
+// staleGeneration returns status.observedGeneration, and whether it is stale. A string is stale only if it is a lower
+// number, because some controllers store a hash there, which may be all digits.
 func (s *subject) staleGeneration() (int64, bool) {
 	if observed, found := integerAt(s.status, "observedGeneration"); found {
 		return observed, s.generation != 0 && observed != s.generation
@@ -53,7 +53,7 @@ type condition struct {
 	generation int64
 }
 
-// conditionsOf returns the conditions of a status, or of a part of one. Of several with one type, the last counts.
+// conditionsOf returns the conditions of a status or a nested status. If a type repeats, the last entry wins.
 func conditionsOf(holder map[string]any) []condition {
 	entries := listAt(holder, "conditions")
 	entries = entries[max(0, len(entries)-maxConditions):]
@@ -74,7 +74,7 @@ func conditionsOf(holder map[string]any) []condition {
 	return conditions
 }
 
-// maxConditions bounds the work for controllers that append to their conditions without end.
+// maxConditions bounds the work for controllers that append to their conditions indefinitely.
 const maxConditions = 256
 
 // The values of a condition's status.

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// meaning is what a word, a phase or a reason says about health.
+// meaning classifies a word, phase or reason by its implication for health.
 type meaning int
 
 const (
@@ -23,7 +23,7 @@ const (
 )
 
 // vocabulary lists words rather than patterns such as "ends in -ing": a word that is wrongly taken for a problem blocks a release
-// for ever. Paused, Suspended and Stopped are neutral, because a spec asks for them.
+// forever. Paused, Suspended and Stopped are neutral, because a spec asks for them.
 var vocabulary = func() map[string]meaning {
 	words := map[string]meaning{}
 	for class, list := range map[meaning]string{
@@ -101,7 +101,8 @@ func isCompletion(words []string) bool {
 		!slices.Contains([]string{"awaiting", "pending", "wait", "waiting"}, words[0])
 }
 
-// conditionMeaning says what it means that a condition is True, and whether it is only about a part, as DatabaseReady is.
+// conditionMeaning classifies a True condition of the given type, and reports whether it covers only a part of the
+// object, as DatabaseReady does.
 func conditionMeaning(conditionType string) (class meaning, partial bool) {
 	name := conditionType[strings.LastIndexByte(conditionType, '/')+1:]
 	words := appendWords(make([]string, 0, maxWords), name)
@@ -130,7 +131,8 @@ func conditionMeaning(conditionType string) (class meaning, partial bool) {
 	return class, partial
 }
 
-// isAboutSideTask reports whether a condition or a field is about work that goes on next to a running service, such as LastBackupFailed.
+// isAboutSideTask reports whether a condition or field describes background work of a running service, such as
+// LastBackupFailed.
 func isAboutSideTask(name string) bool {
 	return strings.Contains(name, "Backup") || strings.HasPrefix(name, "backup")
 }
