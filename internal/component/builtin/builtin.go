@@ -1,5 +1,5 @@
-// Package builtin has the component and trait definitions that the hub, the agent and wheel provide without installation. Callers look here
-// last, so that a user's definition of the same name wins.
+// Package builtin embeds the component and trait definitions that the hub, the agent and wheel provide without
+// installation. Callers use Find or Get as the last fallback, so that a user's definition of the same name wins.
 package builtin
 
 import (
@@ -19,8 +19,8 @@ import (
 const (
 	Component = "component"
 	Trait     = "trait"
-	// Former are component definitions as an earlier release had them. Their files must never change: standalone Components keep them until
-	// they are edited, because another definition would run their workflow again.
+	// Former holds component definitions from an earlier release. Their files must never change: standalone Components
+	// keep them until they are edited, because a different definition would rerun their workflow.
 	Former = "former"
 )
 
@@ -82,7 +82,7 @@ func Get(name string, into runtime.Object) bool {
 	return false
 }
 
-// Summary is the comment on the first line of a definition's template.cue, or empty.
+// Summary returns the comment on the first line of a definition's template.cue, or empty.
 func Summary(def definition.Definition) string {
 	line, _, _ := strings.Cut(def.Files["template.cue"], "\n")
 	if comment, ok := strings.CutPrefix(line, "//"); ok {

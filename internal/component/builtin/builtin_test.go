@@ -112,7 +112,7 @@ func TestRender(t *testing.T) {
 	}
 }
 
-func TestInputWithoutEffectIsAnError(t *testing.T) {
+func TestIneffectiveInputIsRejected(t *testing.T) {
 	for spec, want := range map[string]string{
 		`type: worker, properties: {image: i, port: 80}`:                                    "unknown parameter",
 		`type: cron-task, properties: {image: i}`:                                           "schedule",
@@ -135,7 +135,7 @@ func TestInputWithoutEffectIsAnError(t *testing.T) {
 	}
 }
 
-func TestTraitsDeclareWhatOlderAgentsLack(t *testing.T) {
+func TestTraitsDeclareCapabilities(t *testing.T) {
 	want := map[string]string{"patch": capability.DataPatches, "autoscaler": capability.IgnoreFields}
 	for _, name := range builtin.Names(builtin.Trait) {
 		trait, _ := builtin.Find(builtin.Trait, name)

@@ -37,7 +37,7 @@ func TestHelmProperties(t *testing.T) {
 	}
 }
 
-func TestHelmRequiresACapability(t *testing.T) {
+func TestHelmRequiresCapability(t *testing.T) {
 	def, _ := builtin.Find(builtin.Component, "helm")
 	spec := &corev1alpha1.ComponentSpec{Type: "helm", DefinitionSnapshot: def.Definition.Snapshot()}
 	if required := requirements.Of(spec); !slices.Contains(required, capability.Helm) {
