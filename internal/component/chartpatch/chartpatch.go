@@ -1,6 +1,3 @@
-// Package chartpatch applies patches in kustomize's format to what a Helm chart renders. Unlike a kustomize build, it takes each object by
-// itself, so it accepts what Helm accepts: duplicate objects and keys, and hooks without a name. A short patch can take all memory, so a
-// server calls it in a worker process.
 package chartpatch
 
 import (
@@ -20,12 +17,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxGrowth bounds what patches add to the documents, in bytes. A record of a release holds 1 MiB after compression.
+// maxGrowth bounds the bytes that patches may add. A Helm release record holds 1 MiB after compression.
 const maxGrowth = 16 << 20
 
-// Result is what patches made of some documents.
+// Result holds the patched documents.
 type Result struct {
-	// Documents correspond to those that were patched. A deleted one is empty, and one that no patch matches is unchanged.
+	// Documents is parallel to the input. A deleted document is empty, and an unmatched one is unchanged.
 	Documents []string
 	// Unmatched names the patches that are not optional, and matched none of the documents.
 	Unmatched []string
@@ -106,7 +103,8 @@ func HookDocuments(hooks []*release.Hook) []string {
 	return documents
 }
 
-// Hooks returns the patched hooks, given those that HookDocuments got. A patch can change their events, weights and policies.
+// Hooks returns the patched hooks. original must be the input of HookDocuments. A patch can change their events,
+// weights and policies.
 func (r Result) Hooks(original []*release.Hook) ([]*release.Hook, error) {
 	var hooks []*release.Hook
 	for i, document := range r.Documents {
@@ -126,7 +124,7 @@ func (r Result) Hooks(original []*release.Hook) ([]*release.Hook, error) {
 type patcher struct {
 	rules     []rule
 	namespace string
-	// matches counts the objects of each rule, and applied those of all.
+	// matches counts the matched objects per rule. applied is the total.
 	matches []int
 	applied int
 }

@@ -57,7 +57,7 @@ func asJSON(t *testing.T, manifest string) string {
 	return strings.Join(objects, "\n")
 }
 
-func TestPatchesGiveTheSameObjectsAsKustomize(t *testing.T) {
+func TestApplyMatchesKustomize(t *testing.T) {
 	for name, patches := range map[string]string{
 		"a merge by name":   `[{patch: "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {template: {spec: {containers: [{name: proxy, image: 'proxy:2'}]}}}}"}]`,
 		"a deleted entry":   `[{patch: "{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: null, template: {spec: {containers: [{name: proxy, $patch: delete}]}}}}"}]`,
@@ -91,7 +91,7 @@ func TestPatchesGiveTheSameObjectsAsKustomize(t *testing.T) {
 	}
 }
 
-func TestWhatOnlyHelmAcceptsIsPatched(t *testing.T) {
+func TestApplyAcceptsHelmOnlyManifests(t *testing.T) {
 	patches := patchesOf(t, `[{target: {kind: ConfigMap, namespace: shop}, patch: "{apiVersion: v1, kind: ConfigMap, metadata: {name: x}, data: {b: new}}"}]`)
 	const patched = `{"apiVersion":"v1","data":{"b":"new"},"kind":"ConfigMap","metadata":{"name":"a"}}`
 	for document, want := range map[string]string{
@@ -110,7 +110,7 @@ func TestWhatOnlyHelmAcceptsIsPatched(t *testing.T) {
 	}
 }
 
-func TestOtherDocumentsStayAsTheyAre(t *testing.T) {
+func TestUnmatchedDocumentsAreUnchanged(t *testing.T) {
 	documents := chartpatch.Split(manifest)
 	result, err := chartpatch.Apply(patchesOf(t, `[{target: {kind: Deployment}, patch: "- {op: remove, path: /spec/replicas}"}]`), "shop", documents)
 	testkit.Must(t, err)
@@ -119,7 +119,7 @@ func TestOtherDocumentsStayAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestMistakesAreReported(t *testing.T) {
+func TestApplyErrors(t *testing.T) {
 	const remove = `patch: "- {op: remove, path: /spec}"`
 	for patches, want := range map[string]string{
 		`[{target: {kind: Ingress}, ` + remove + `}]`:                                           `patches[0] (target {"kind":"Ingress"}) matches no object`,

@@ -64,7 +64,7 @@ func parseOne(patch corev1alpha1.HelmPatch, namespace string) ([]rule, error) {
 	}
 	merges, err := resource.NewFactory(nil).SliceFromBytes([]byte(patch.Patch))
 	switch {
-	case err != nil || len(merges) == 0: // kustomize's error quotes the whole patch, which may be that of a Secret
+	case err != nil || len(merges) == 0: // kustomize's error quotes the whole patch, which may contain Secret data
 		return nil, errors.New("it must be a list of JSON 6902 operations, or a strategic merge patch with apiVersion, kind and metadata.name")
 	case len(merges) > 1 && patch.Target != nil:
 		return nil, errors.New("it has a target and several documents: make an entry for each")
@@ -72,7 +72,7 @@ func parseOne(patch corev1alpha1.HelmPatch, namespace string) ([]rule, error) {
 	var rules []rule
 	options := ptr.Deref(patch.Options, corev1alpha1.HelmPatchOptions{})
 	for _, merge := range merges {
-		parsed, err := selecting(ptr.Deref(patch.Target, namedBy(merge, namespace)))
+		parsed, err := newRule(ptr.Deref(patch.Target, implicitTarget(merge, namespace)))
 		if err != nil {
 			return nil, err
 		}
@@ -111,13 +111,13 @@ func parseOperations(patch corev1alpha1.HelmPatch, encoded []byte) (rule, error)
 			return rule{}, fmt.Errorf("operation %d needs a path, and an op of add, remove, replace, move, copy or test", i)
 		}
 	}
-	parsed, err := selecting(*patch.Target)
+	parsed, err := newRule(*patch.Target)
 	parsed.operations = string(encoded)
 	return parsed, err
 }
 
-// namedBy is the target of a strategic merge patch that has none.
-func namedBy(merge *resource.Resource, namespace string) corev1alpha1.HelmPatchTarget {
+// implicitTarget derives the target of a strategic merge patch from its own kind and name.
+func implicitTarget(merge *resource.Resource, namespace string) corev1alpha1.HelmPatchTarget {
 	kind := merge.GetGvk()
 	return corev1alpha1.HelmPatchTarget{
 		Group: cmp.Or(regexp.QuoteMeta(kind.Group), "^$"), Version: regexp.QuoteMeta(kind.Version), Kind: regexp.QuoteMeta(kind.Kind),
@@ -125,8 +125,8 @@ func namedBy(merge *resource.Resource, namespace string) corev1alpha1.HelmPatchT
 	}
 }
 
-// selecting returns a rule for a target, without a patch.
-func selecting(target corev1alpha1.HelmPatchTarget) (rule, error) {
+// newRule returns a rule for a target, without a patch.
+func newRule(target corev1alpha1.HelmPatchTarget) (rule, error) {
 	described, _ := json.Marshal(target) // it has only strings
 	identity, identityErr := types.NewSelectorRegex(&types.Selector{ResId: resid.ResId{
 		Gvk: resid.Gvk{Group: target.Group, Version: target.Version, Kind: target.Kind}, Name: target.Name, Namespace: target.Namespace,
@@ -139,7 +139,8 @@ func selecting(target corev1alpha1.HelmPatchTarget) (rule, error) {
 	return rule{name: "target " + string(described), identity: identity, labels: byLabels, annotations: byAnnotations}, nil
 }
 
-// selects takes an object without a namespace to be in that of the release, because charts differ in whether they name it.
+// selects reports whether the rule targets an object. A missing namespace defaults to the release's, because not all
+// charts set it.
 func (r rule) selects(head *metav1.PartialObjectMetadata, namespace string) bool {
 	kind := head.GroupVersionKind()
 	return r.identity.MatchGvk(resid.Gvk{Group: kind.Group, Version: kind.Version, Kind: kind.Kind}) &&
