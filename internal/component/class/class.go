@@ -1,5 +1,5 @@
-// Package class sorts the reasons that the hub reports into classes. Rollouts, gates, statuses, the command line and the dashboard all decide
-// by the class, so that they agree on what a failure is.
+// Package class classifies the reasons that the hub reports. Rollouts, gates, statuses, the command line and the
+// dashboard all use Of, so that they agree on what counts as a failure.
 package class
 
 import (
@@ -7,11 +7,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Class is what a reason means for a delivery.
+// Class groups reasons by their effect on a delivery.
 type Class int
 
 const (
-	// Progressing needs only time. It is the class of all reasons that the table does not have.
+	// Progressing needs only time. It is the default for unlisted reasons.
 	Progressing Class = iota
 	// Healthy is the only class that opens a gate.
 	Healthy
@@ -21,7 +21,7 @@ const (
 	Missing
 	// Offline is on a cluster that cannot be reached. It is neither a success nor a failure.
 	Offline
-	// Blocked cannot be written to a cluster for now. That is no verdict on the content, so nothing fails or is rolled back.
+	// Blocked cannot be written to a cluster for now. The content is not at fault, so nothing fails or is rolled back.
 	Blocked
 	// NoAgent is for a cluster whose agent is absent or too old. A rollout continues with other clusters, but the release cannot complete.
 	NoAgent
@@ -31,7 +31,7 @@ const (
 	Error
 	// Failed did not become healthy in time.
 	Failed
-	// Conflict has its place taken by another owner.
+	// Conflict means that another owner has claimed the object.
 	Conflict
 )
 
@@ -82,7 +82,7 @@ var classes = map[string]Class{
 // Of returns the class of the reason of a dispatch.Reading, or of a condition of an Application or a ValdOperatorRelease.
 func Of(reason string) Class { return classes[reason] }
 
-// NeedsAttention reports whether a user should look. Such a reason is shown as a failure.
+// NeedsAttention reports whether a user should investigate. These reasons are shown as failures.
 func (c Class) NeedsAttention() bool { return c == Blocked || c.FailsRelease() }
 
 // FailsRelease reports whether a Space is unhealthy, which stops or rolls back its stage.
