@@ -1,5 +1,3 @@
-// Package deliveries writes and reads status.deliveries of an Application: the summary of its ManifestWorks, which only administrators
-// may read because they are stored in the namespaces of the clusters, with those of all other teams.
 package deliveries
 
 import (
@@ -22,18 +20,18 @@ import (
 // maxBytes bounds a summary, which shares the size limit of an object with the spec.
 const maxBytes = 128 << 10
 
-// Work is what a summary needs of one ManifestWork.
+// Work holds the fields of a ManifestWork that a summary uses.
 type Work struct {
 	Cluster string
 	Source
-	// Hash is that of its content.
+	// Hash is the content hash.
 	Hash    string
 	Healthy bool
 	// Written may be zero.
 	Written time.Time
 }
 
-// Source is what the works of a group have in common. The fields are those of a DeliveredComponent.
+// Source holds the DeliveredComponent fields that the works of a group share.
 type Source struct {
 	FullName                string
 	Revision, ClusterValues int64
@@ -41,7 +39,7 @@ type Source struct {
 	Deleting                bool
 }
 
-// Summarize groups works. The result does not depend on their order, which it changes.
+// Summarize groups works, sorting the slice in place. The result does not depend on the input order.
 func Summarize(works []Work) *corev1alpha1.ApplicationDeliveries {
 	type key struct {
 		Source
@@ -114,7 +112,7 @@ type Group struct {
 	Written time.Time
 }
 
-// Of reads the summary of an Application. The error says why there is none.
+// Of decodes the summary of an Application. If it is unavailable, the error explains why.
 func Of(app *corev1alpha1.Application) ([]Group, error) {
 	summary := app.Status.Deliveries
 	switch {

@@ -27,7 +27,7 @@ func fleetOf(clusters, components int, adjust func(work *Work, cluster int)) (wo
 	return works
 }
 
-func TestASummaryHasEachWorkOnce(t *testing.T) {
+func TestSummaryRoundTrip(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	for range 100 {
 		works := fleetOf(random.IntN(12), 3, func(work *Work, _ int) {
@@ -65,7 +65,7 @@ func TestASummaryHasEachWorkOnce(t *testing.T) {
 	}
 }
 
-func TestTheSizeDoesNotGrowWithEachPair(t *testing.T) {
+func TestSummarySize(t *testing.T) {
 	summary := Summarize(fleetOf(1000, 50, func(work *Work, cluster int) {
 		work.Revision, work.ClusterValues, work.Hash, work.Healthy = int64(1+cluster/500), 1, work.Cluster, cluster%250 != 0
 	}))
@@ -74,7 +74,7 @@ func TestTheSizeDoesNotGrowWithEachPair(t *testing.T) {
 	}
 }
 
-func TestAMissingSummaryIsExplained(t *testing.T) {
+func TestOfErrors(t *testing.T) {
 	indexes := func(ranges string) *corev1alpha1.ApplicationDeliveries {
 		return &corev1alpha1.ApplicationDeliveries{Clusters: []string{"a", "b"}, Components: []corev1alpha1.DeliveredComponent{{Clusters: ranges}}}
 	}
