@@ -1,4 +1,5 @@
-// Package dispatchertrait warns about traits that choose a dispatcher (KEP-2.2). OCM is the only one, so the choice has no effect.
+// Package dispatchertrait warns about traits that choose a dispatcher (KEP-2.2). OCM is the only one, so the choice has
+// no effect. Warnings checks a trait's source, and Warning an evaluated value.
 package dispatchertrait
 
 import (
@@ -27,7 +28,7 @@ func Warning(value []byte) string {
 	return "the dispatcher that a pre trait sets has no effect: " + advice
 }
 
-// Warnings returns the places where a trait can set another dispatcher than OCM. It evaluates nothing.
+// Warnings returns the positions at which a trait may set a dispatcher other than OCM, without evaluating it.
 func Warnings(trait definition.Definition) []cue.Problem {
 	if !slices.ContainsFunc(trait.FileNames(), func(file string) bool { return strings.Contains(trait.Files[file], field) }) {
 		return nil
