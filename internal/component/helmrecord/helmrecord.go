@@ -1,4 +1,3 @@
-// Package helmrecord signs the Secrets in which Helm records releases, and assigns them to Components.
 package helmrecord
 
 import (
@@ -22,7 +21,7 @@ const (
 	CorrectDriftLabel = "workflow.wheelwright.dev/correct-drift"
 	// TestTimeoutLabel is the time limit for the tests of a revision. It is empty if they are not to run.
 	TestTimeoutLabel = "workflow.wheelwright.dev/test-timeout"
-	// TestResultLabel is how the tests of a revision have ended.
+	// TestResultLabel is the result of a revision's tests.
 	TestResultLabel = "workflow.wheelwright.dev/test-result"
 
 	// StorageAnnotation is on the objects of a release whose records are not in its target namespace, and names the namespace that has them.
@@ -41,7 +40,8 @@ type Hasher interface {
 // signedLabels are the labels of a record that Helm and the agent act on.
 var signedLabels = []string{"name", "status", corev1alpha1.ComponentUIDLabel, corev1alpha1.StepLabel, CleanLabel}
 
-// Signature covers the name too, so that no record can replace another one. The first part separates it from other keyed hashes.
+// Signature returns the keyed hash of a record. It covers the name, so that records cannot be swapped, and starts with
+// a domain separator.
 func Signature(hasher Hasher, namespace string, record *corev1.Secret) string {
 	parts := [][]byte{[]byte("record of a Helm release"), []byte(namespace), []byte(record.Name), record.Data["release"]}
 	for _, label := range signedLabels {
@@ -66,7 +66,8 @@ func Sign(hasher Hasher, record *corev1.Secret) {
 	metav1.SetMetaDataAnnotation(&record.ObjectMeta, SignatureAnnotation, Signature(hasher, record.Namespace, record))
 }
 
-// Adopt gives component the records of earlier Components of its name. It renews valid signatures if sign is set, and never adds one.
+// Adopt transfers to component the records of earlier Components with the same name. If sign is set, it renews valid
+// signatures. It never signs an unsigned record.
 func Adopt(ctx context.Context, spokeClient client.Client, hasher Hasher, component *corev1alpha1.Component, sign bool) error {
 	records := &corev1.SecretList{}
 	selector := client.MatchingLabels{"owner": "helm", corev1alpha1.ComponentNameLabel: component.Name}
