@@ -1,5 +1,3 @@
-// Package ignore leaves fields of delivered objects to others: those that a Component lists in ignoreFields, and the replicas of
-// workloads that a HorizontalPodAutoscaler targets.
 package ignore
 
 import (

@@ -14,7 +14,7 @@ import (
 type Paths []string
 
 // Preserve returns a copy of desired in which the ignored fields are as in live. It returns desired itself if there are no paths or
-// live is nil. Omitting the fields would not do: an apply removes or resets a field that its manager owned and no longer sends.
+// live is nil. Omitting the fields would not work: an apply removes or resets a field that its manager owned and no longer sends.
 func (p Paths) Preserve(desired, live *unstructured.Unstructured) *unstructured.Unstructured {
 	if len(p) == 0 || live == nil {
 		return desired
