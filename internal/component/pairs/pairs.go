@@ -1,4 +1,5 @@
-// Package pairs joins what an Application has delivered with the readings in its status, for the command line and the dashboard.
+// Package pairs joins an Application's deliveries with the feedback in its status, for the command line and the
+// dashboard. Start with Join and FromStatus.
 package pairs
 
 import (
@@ -13,7 +14,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Pair is one component on one cluster. It is delivered, has a reading, or both.
+// Pair is one component on one cluster. It is delivered, has feedback, or both.
 type Pair struct {
 	Component, Cluster string
 	// FullName is the name of its Component on the cluster.
@@ -34,10 +35,10 @@ func Join(app *corev1alpha1.Application, works []*workv1.ManifestWork) []Pair {
 		_, name, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], "/")
 		pairs = append(pairs, Pair{Cluster: work.Namespace, FullName: name, Work: work})
 	}
-	return withReadings(app, pairs)
+	return withFeedback(app, pairs)
 }
 
-// FromStatus is Join with the summary of the works in the status. If there is none, it returns the pairs that have readings, and the reason.
+// FromStatus is Join with the summary of the works in the status. If there is none, it returns the pairs that have feedback, and the reason.
 func FromStatus(app *corev1alpha1.Application) ([]Pair, error) {
 	groups, err := deliveries.Of(app)
 	var pairs []Pair
@@ -46,23 +47,23 @@ func FromStatus(app *corev1alpha1.Application) ([]Pair, error) {
 			pairs = append(pairs, Pair{Cluster: cluster, FullName: group.FullName, Healthy: group.Healthy.Has(cluster), Deleting: group.Deleting})
 		}
 	}
-	return withReadings(app, pairs), err
+	return withFeedback(app, pairs), err
 }
 
-// withReadings completes the delivered pairs, and adds those that only have a reading.
-func withReadings(app *corev1alpha1.Application, pairs []Pair) []Pair {
-	readings := make(map[[2]string]*corev1alpha1.ComponentReading, len(app.Status.UnhealthyComponents))
-	for i, reading := range app.Status.UnhealthyComponents {
-		readings[[2]string{reading.Component, reading.Cluster}] = &app.Status.UnhealthyComponents[i]
+// withFeedback adds feedback to the delivered pairs, and appends the pairs that have only feedback.
+func withFeedback(app *corev1alpha1.Application, pairs []Pair) []Pair {
+	byPair := make(map[[2]string]*corev1alpha1.ComponentReading, len(app.Status.UnhealthyComponents))
+	for i, feedback := range app.Status.UnhealthyComponents {
+		byPair[[2]string{feedback.Component, feedback.Cluster}] = &app.Status.UnhealthyComponents[i]
 	}
 	for i := range pairs {
 		pair := &pairs[i]
 		key := [2]string{componentOf(app, pair.FullName), pair.Cluster}
-		pair.Component, pair.Delivered, pair.Reading = key[0], true, readings[key]
-		delete(readings, key)
+		pair.Component, pair.Delivered, pair.Reading = key[0], true, byPair[key]
+		delete(byPair, key)
 	}
-	for key, reading := range readings {
-		pairs = append(pairs, Pair{Component: key[0], Cluster: key[1], FullName: fullNameOf(app, key[0]), Reading: reading})
+	for key, feedback := range byPair {
+		pairs = append(pairs, Pair{Component: key[0], Cluster: key[1], FullName: fullNameOf(app, key[0]), Reading: feedback})
 	}
 	slices.SortStableFunc(pairs, func(a, b Pair) int {
 		return cmp.Or(cmp.Compare(a.Component, b.Component), cmp.Compare(a.Cluster, b.Cluster))

@@ -12,7 +12,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestEachComponentIsListedOnceUnderItsOwnName(t *testing.T) {
+func TestJoin(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 	app.Spec.Components = []corev1alpha1.ApplicationComponent{{Name: "frontend", FullName: "shop-web"}, {Name: "db"}}
 	app.Status.UnhealthyComponents = []corev1alpha1.ComponentReading{{Component: "frontend", Cluster: "a"}, {Component: "db", Cluster: "b"}}
@@ -21,9 +21,9 @@ func TestEachComponentIsListedOnceUnderItsOwnName(t *testing.T) {
 	}
 	var got []string
 	for _, pair := range Join(app, []*workv1.ManifestWork{work("b", "shop-web"), work("a", "shop-web"), work("a", "shop-db")}) {
-		got = append(got, fmt.Sprintf("%s/%s work=%t reading=%t", pair.Component, pair.Cluster, pair.Work != nil, pair.Reading != nil))
+		got = append(got, fmt.Sprintf("%s/%s work=%t feedback=%t", pair.Component, pair.Cluster, pair.Work != nil, pair.Reading != nil))
 	}
-	want := []string{"db/a work=true reading=false", "db/b work=false reading=true", "frontend/a work=true reading=true", "frontend/b work=true reading=false"}
+	want := []string{"db/a work=true feedback=false", "db/b work=false feedback=true", "frontend/a work=true feedback=true", "frontend/b work=true feedback=false"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
