@@ -1,5 +1,5 @@
-// Package permission recognizes RBAC denials in messages and says how to fix them. It works on text, because Helm and the stored state
-// of workflow steps do not keep the API server's errors.
+// Package permission recognizes RBAC denials in messages and suggests fixes. It works on text, because Helm and the
+// stored state of workflow steps do not preserve API errors. Start with Parse and Denial.Fix.
 package permission
 
 import (
@@ -28,7 +28,7 @@ var (
 	unwatched = regexp.MustCompile(`the agent is not allowed to list and watch [-\w.]+(?: \(([-a-z0-9.]{1,253})\))?`)
 )
 
-// Unwatched says that the agent cannot watch a kind. The resource may be empty.
+// Unwatched returns the message for a kind that the agent may not watch. The resource may be empty.
 func Unwatched(kind schema.GroupKind, resource string) string {
 	message := "the agent is not allowed to list and watch " + kind.String()
 	if resource != "" {
@@ -37,7 +37,7 @@ func Unwatched(kind schema.GroupKind, resource string) string {
 	return message
 }
 
-// Denial is what a message says about missing permissions.
+// Denial describes the missing permissions found in a message.
 type Denial struct {
 	// Agent is true if the agent itself lacks a permission.
 	Agent bool
@@ -71,8 +71,8 @@ func (d *Denial) addAgent(resource string) {
 	}
 }
 
-// Fix says how to grant what a Component lacks, or is empty. Account is the Component's ServiceAccount, if it has one. Denials to other
-// accounts are a workload's own, such as in the termination message of a pod.
+// Fix explains how to grant the permissions that a Component lacks, or returns "". account is the Component's
+// ServiceAccount, if any. Denials to other accounts come from the workload itself, as in a pod's termination message.
 func (d Denial) Fix(account types.NamespacedName) string {
 	switch {
 	case slices.Contains(d.Accounts, account):
@@ -84,7 +84,8 @@ func (d Denial) Fix(account types.NamespacedName) string {
 	return ""
 }
 
-// AgentFix names the broad and the narrow way to grant the agent what it lacks. It needs only read access where others write the objects.
+// AgentFix describes a broad and a narrow way to grant the agent its missing permissions. Set readOnly if another
+// account writes the objects.
 func (d Denial) AgentFix(readOnly bool) string {
 	const broad = "set " + ClusterAdminValue + "=true in the hub chart, or "
 	if len(d.Resources) == 0 {
