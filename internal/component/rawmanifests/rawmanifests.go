@@ -1,4 +1,3 @@
-// Package rawmanifests encodes and reads components that consist of unchanged Kubernetes objects. They need no CUE evaluation.
 package rawmanifests
 
 import (

@@ -23,7 +23,7 @@ func TestSkippingCUEChangesNothing(t *testing.T) {
 		t.Fatal("the built-in type has changed: update builtinOutputs and builtinObjectsHash in shared/cue")
 	}
 	builtIn := definition.Definition{Name: "built-in", APIVersion: "v1", Files: objects.Files}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		def     definition.Definition
 		objects string
 		valid   bool
@@ -38,17 +38,17 @@ func TestSkippingCUEChangesNothing(t *testing.T) {
 		"a placeholder only": {wrapper, `{"stored":3}`, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			properties := []byte(`{"objects":` + row.objects + `}`)
-			compiled, err := render.NewCompiler().Component(row.def)
+			properties := []byte(`{"objects":` + tc.objects + `}`)
+			compiled, err := render.NewCompiler().Component(tc.def)
 			if err != nil {
 				t.Fatal(err)
 			}
 			want, cueErr := render.Render(render.Request{Component: compiled, Properties: properties, Context: cue.Context{Name: "web", Namespace: "shop"}})
-			got, err := cue.PlainRendererOf(row.def)(properties, "shop")
-			if (err == nil) != row.valid || (cueErr == nil) != row.valid {
+			got, err := cue.PlainRendererOf(tc.def)(properties, "shop")
+			if (err == nil) != tc.valid || (cueErr == nil) != tc.valid {
 				t.Fatalf("without CUE: %v; with CUE: %v", err, cueErr)
 			}
-			if row.valid && (want.HasHealth() || !cmp.Equal(want.Objects, got)) {
+			if tc.valid && (want.HasHealth() || !cmp.Equal(want.Objects, got)) {
 				t.Errorf("health expression: %v; outputs: %s", want.HasHealth(), cmp.Diff(want.Objects, got))
 			}
 		})
