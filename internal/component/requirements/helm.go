@@ -20,7 +20,8 @@ var (
 	helmParameter = regexp.MustCompile(`\bcorrectDrift:`)
 )
 
-// helmPropertiesMarker is in a definition that passes its properties on to a Helm step. In another one, they can mean anything.
+// helmPropertiesMarker marks a definition that forwards its properties to a Helm step. In other definitions, the same
+// names can mean anything.
 const helmPropertiesMarker = "// +wheelwright:helm-properties"
 
 var helmProperties = map[string]string{
@@ -38,7 +39,7 @@ func requiredByHelmProperties(spec *corev1alpha1.ComponentSpec) []string {
 		return nil
 	}
 	var properties map[string]json.RawMessage
-	_ = json.Unmarshal(corev1alpha1.Raw(spec.Properties), &properties) // the definition rejects what is no object
+	_ = json.Unmarshal(corev1alpha1.Raw(spec.Properties), &properties) // the definition rejects non-objects
 	required := sets.New[string]()
 	for name := range properties {
 		if needed, ok := helmProperties[name]; ok {

@@ -1,4 +1,3 @@
-// Package requirements finds the capabilities that a Component requires of an agent.
 package requirements
 
 import (
