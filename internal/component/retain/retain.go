@@ -1,4 +1,5 @@
-// Package retain recognizes the objects that must not be deleted, by Wheelwright's annotation or by that of another tool.
+// Package retain recognizes objects that must not be deleted, from the annotations of Wheelwright and other tools.
+// Start with Why.
 package retain
 
 import (
@@ -16,10 +17,10 @@ const (
 	helmPolicy  = "helm.sh/resource-policy"
 )
 
-// argoKeeps are the options with which Argo CD deletes nothing by itself.
+// argoKeeps lists the sync options that stop Argo CD from deleting an object automatically.
 var argoKeeps = []string{"Prune=false", "Delete=false", "Prune=confirm", "Delete=confirm"}
 
-// Why names what retains an object, such as "the annotation helm.sh/resource-policy: keep", or returns "". Wheelwright's own annotation
+// Why returns the reason to retain an object, such as "the annotation helm.sh/resource-policy: keep", or "". Wheelwright's own annotation
 // overrides the others.
 func Why(object metav1.Object) string {
 	annotations := object.GetAnnotations()

@@ -8,7 +8,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestTheAnnotationsOfOtherToolsRetain(t *testing.T) {
+func TestRetainAnnotations(t *testing.T) {
 	type marks = map[string]string
 	for _, test := range []struct {
 		annotations, labels marks
