@@ -12,8 +12,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Packages are KubeVela's packages that a step can import, each with the definitions that work. A test of the engine compares them with
-// its own; programs that only check steps do not link it.
+// Packages maps the KubeVela packages that a step can import to their supported definitions. It duplicates the workflow
+// engine's list, so that programs that only check steps need not link the engine. An engine test keeps the two in sync.
 var Packages = map[string][]string{
 	"vela/builtin": {"#Break", "#ConditionalWait", "#DoVar", "#Fail", "#Message", "#Steps", "#Suspend"},
 	"vela/email":   {"#SendEmail"},

@@ -1,4 +1,3 @@
-// Package steptype finds the custom workflow steps that a definition uses, without evaluating it.
 package steptype
 
 import (
@@ -14,14 +13,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// BuiltIn are the types that the agent runs without a definition. It ignores a WorkflowStepDefinition of such a name.
+// BuiltIn are the types that the agent runs without a definition. It ignores a WorkflowStepDefinition with one of these names.
 var BuiltIn = sets.New("dispatch", "dispatch-delete", "wait-healthy", "set-workflow-state", "run-job", "suspend", "step-group")
 
-// withoutSteps are fields whose content has types of other things, such as Secrets or nested components.
+// withoutSteps lists fields in which "type" refers to something else, such as a Secret or a nested component.
 var withoutSteps = sets.New("properties", "output", "outputs", "parameter", "parameters")
 
 // Used returns the sorted step types that a definition with a workflow writes as string literals. It also looks outside the workflow
-// field, which can refer to steps elsewhere, so it may return a type that is no step. It cannot find a computed type.
+// field, which can refer to steps elsewhere, so it may return a type that is not a step. It cannot find a computed type.
 func Used(def definition.Definition) []string {
 	if !slices.ContainsFunc(def.FileNames(), func(file string) bool { return strings.Contains(def.Files[file], "workflow") }) {
 		return nil

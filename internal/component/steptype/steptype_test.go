@@ -55,7 +55,7 @@ func TestHashSuffixCoversOnlyUsedSteps(t *testing.T) {
 		snapshot.Steps = []corev1alpha1.StepSnapshot{{Type: typ, DefinitionContent: withSource(source).Content()}}
 		return HashSuffix(snapshot)
 	}
-	if one, two, other := suffix("a", "v: 1"), suffix("a", "v: 2"), suffix("b", "v: 1"); one == "" || one == two || other != "" || HashSuffix(nil) != "" {
-		t.Errorf("got %q and %q for two versions, and %q for another step", one, two, other)
+	if first, second, other := suffix("a", "v: 1"), suffix("a", "v: 2"), suffix("b", "v: 1"); first == "" || first == second || other != "" || HashSuffix(nil) != "" {
+		t.Errorf("got %q and %q for two versions, and %q for another step", first, second, other)
 	}
 }
