@@ -24,7 +24,7 @@ func (o Owner) selects(_ *unstructured.Unstructured, entry metav1.ManagedFieldsE
 	return entry.Manager == o.Manager && entry.Operation == o.Operation && entry.Subresource == ""
 }
 
-// Transfer returns the managed fields of live, with the selected entries merged into that of an owner. Unlike client-go's csaupgrade, it
+// Transfer returns the managed fields of live, with the selected entries merged into the owner's entry. Unlike client-go's csaupgrade, it
 // also covers server-side apply.
 func Transfer(live *unstructured.Unstructured, from Selector, to Owner) ([]metav1.ManagedFieldsEntry, error) {
 	entries := live.GetManagedFields()
@@ -71,8 +71,8 @@ func Unshare(live *unstructured.Unstructured, from Selector, with Owner) ([]meta
 
 // WithoutUnrendered returns a copy of live without the fields that only the selected entries own and that rendered lacks. That is what
 // server-side apply removes after a Transfer. It needs no schema, so it also works for the manifests that only Helm accepts.
-func WithoutUnrendered(live, rendered *unstructured.Unstructured, of Selector) (*unstructured.Unstructured, error) {
-	taken, others, err := split(live, of)
+func WithoutUnrendered(live, rendered *unstructured.Unstructured, selector Selector) (*unstructured.Unstructured, error) {
+	taken, others, err := split(live, selector)
 	if err != nil {
 		return nil, err
 	}
@@ -104,8 +104,9 @@ func LastApplied(live *unstructured.Unstructured) *unstructured.Unstructured {
 	return last
 }
 
-// withoutDefaults returns those fields of a client-side apply that it has set itself. It also owns the defaults of the day on which it
-// created the object. Removing these could change a pod template: imagePullPolicy, for example, follows from the image of that day.
+// withoutDefaults returns the fields that a client-side apply set explicitly. Its manager also owns the defaults from
+// creation time. Removing those could change a pod template: imagePullPolicy, for example, was defaulted from the
+// original image.
 func withoutDefaults(owned *fieldpath.Set, live *unstructured.Unstructured) *fieldpath.Set {
 	last := LastApplied(live)
 	if last == nil {
@@ -115,8 +116,8 @@ func withoutDefaults(owned *fieldpath.Set, live *unstructured.Unstructured) *fie
 	manifest, written := storedKeys(last), &fieldpath.Set{}
 	owned.Iterate(func(path fieldpath.Path) {
 		var field any = manifest
-		for _, at := range path {
-			field = itemOf(field, at)
+		for _, element := range path {
+			field = itemOf(field, element)
 		}
 		if field != nil {
 			written.Insert(path.Copy())
@@ -131,23 +132,23 @@ func prune(live, rendered any, taken, others *fieldpath.Set) any {
 	case map[string]any:
 		wanted, _ := rendered.(map[string]any)
 		for name, field := range live {
-			at := fieldpath.PathElement{FieldName: &name}
-			if !touches(taken, at) {
+			element := fieldpath.PathElement{FieldName: &name}
+			if !touches(taken, element) {
 				continue
 			}
-			live[name] = prune(field, wanted[name], taken.WithPrefix(at), others.WithPrefix(at))
-			if wanted[name] == nil && !touches(others, at) && (taken.Members.Has(at) || isEmpty(live[name])) {
+			live[name] = prune(field, wanted[name], taken.WithPrefix(element), others.WithPrefix(element))
+			if wanted[name] == nil && !touches(others, element) && (taken.Members.Has(element) || isEmpty(live[name])) {
 				delete(live, name)
 			}
 		}
 	case []any:
-		for _, at := range elementsOf(taken) {
-			i := indexOf(live, at)
+		for _, element := range elementsOf(taken) {
+			i := indexOf(live, element)
 			if i < 0 {
 				continue
 			}
-			if wanted := itemOf(rendered, at); wanted != nil || touches(others, at) {
-				live[i] = prune(live[i], wanted, taken.WithPrefix(at), others.WithPrefix(at))
+			if wanted := itemOf(rendered, element); wanted != nil || touches(others, element) {
+				live[i] = prune(live[i], wanted, taken.WithPrefix(element), others.WithPrefix(element))
 			} else {
 				live = slices.Delete(live, i, i+1)
 			}
@@ -175,12 +176,12 @@ func Contender(live, rendered *unstructured.Unstructured) (*metav1.ManagedFields
 }
 
 func contests(live, rendered any, owned *fieldpath.Set) bool {
-	return slices.ContainsFunc(elementsOf(owned), func(at fieldpath.PathElement) bool {
-		has, wanted, below := itemOf(live, at), itemOf(rendered, at), owned.WithPrefix(at)
+	return slices.ContainsFunc(elementsOf(owned), func(element fieldpath.PathElement) bool {
+		actual, wanted, below := itemOf(live, element), itemOf(rendered, element), owned.WithPrefix(element)
 		if below.Empty() {
-			return !covers(has, wanted)
+			return !covers(actual, wanted)
 		}
-		return contests(has, wanted, below)
+		return contests(actual, wanted, below)
 	})
 }
 
@@ -190,22 +191,22 @@ func covers(live, rendered any) bool {
 	case nil:
 		return true
 	case map[string]any:
-		has, _ := live.(map[string]any)
+		actual, _ := live.(map[string]any)
 		for name, field := range rendered {
-			if !covers(has[name], field) {
+			if !covers(actual[name], field) {
 				return false
 			}
 		}
 		return true
 	case []any:
-		has, _ := live.([]any)
-		return slices.EqualFunc(has, rendered, covers)
+		actual, _ := live.([]any)
+		return slices.EqualFunc(actual, rendered, covers)
 	}
 	return value.Equals(value.NewValueInterface(live), value.NewValueInterface(rendered))
 }
 
 // split returns the fields of the selected entries, and those of all others.
-func split(live *unstructured.Unstructured, by Selector) (selected, others *fieldpath.Set, err error) {
+func split(live *unstructured.Unstructured, selector Selector) (selected, others *fieldpath.Set, err error) {
 	selected, others = &fieldpath.Set{}, &fieldpath.Set{}
 	for _, entry := range live.GetManagedFields() {
 		fields, err := fieldsOf(entry)
@@ -213,7 +214,7 @@ func split(live *unstructured.Unstructured, by Selector) (selected, others *fiel
 			return nil, nil, err
 		}
 		switch {
-		case !by(live, entry):
+		case !selector(live, entry):
 			others = others.Union(fields)
 		case entry.Operation == metav1.ManagedFieldsOperationUpdate && ByToolWithoutHelm(live, entry):
 			selected = selected.Union(withoutDefaults(fields, live))
@@ -236,45 +237,45 @@ func fieldsOf(entry metav1.ManagedFieldsEntry) (*fieldpath.Set, error) {
 }
 
 // touches reports whether a set has an element, or anything below it.
-func touches(fields *fieldpath.Set, at fieldpath.PathElement) bool {
-	return fields.Members.Has(at) || !fields.WithPrefix(at).Empty()
+func touches(fields *fieldpath.Set, element fieldpath.PathElement) bool {
+	return fields.Members.Has(element) || !fields.WithPrefix(element).Empty()
 }
 
 // elementsOf returns the first level of a set.
 func elementsOf(fields *fieldpath.Set) (elements []fieldpath.PathElement) {
-	fields.Members.Iterate(func(at fieldpath.PathElement) { elements = append(elements, at) })
-	fields.Children.Iterate(func(at fieldpath.PathElement) {
-		if !fields.Members.Has(at) {
-			elements = append(elements, at)
+	fields.Members.Iterate(func(element fieldpath.PathElement) { elements = append(elements, element) })
+	fields.Children.Iterate(func(element fieldpath.PathElement) {
+		if !fields.Members.Has(element) {
+			elements = append(elements, element)
 		}
 	})
 	return elements
 }
 
 // itemOf returns a field of a map or an item of a list, or nil.
-func itemOf(parent any, at fieldpath.PathElement) any {
-	if fields, ok := parent.(map[string]any); ok && at.FieldName != nil {
-		return fields[*at.FieldName]
+func itemOf(parent any, element fieldpath.PathElement) any {
+	if fields, ok := parent.(map[string]any); ok && element.FieldName != nil {
+		return fields[*element.FieldName]
 	}
 	items, _ := parent.([]any)
-	if i := indexOf(items, at); i >= 0 {
+	if i := indexOf(items, element); i >= 0 {
 		return items[i]
 	}
 	return nil
 }
 
-func indexOf(items []any, at fieldpath.PathElement) int {
+func indexOf(items []any, element fieldpath.PathElement) int {
 	return slices.IndexFunc(items, func(item any) bool {
-		if at.Value != nil {
-			return value.Equals(*at.Value, value.NewValueInterface(item))
+		if element.Value != nil {
+			return value.Equals(*element.Value, value.NewValueInterface(item))
 		}
 		fields, isMap := item.(map[string]any)
-		return isMap && at.Key != nil && !slices.ContainsFunc(*at.Key, func(key value.Field) bool {
-			has := fields[key.Name]
-			if has == nil && key.Name == "protocol" {
-				has = "TCP"
+		return isMap && element.Key != nil && !slices.ContainsFunc(*element.Key, func(key value.Field) bool {
+			actual := fields[key.Name]
+			if actual == nil && key.Name == "protocol" {
+				actual = "TCP"
 			}
-			return has != nil && !value.Equals(key.Value, value.NewValueInterface(has)) // a manifest may leave a key to its default
+			return actual != nil && !value.Equals(key.Value, value.NewValueInterface(actual)) // a manifest may leave a key to its default
 		})
 	})
 }

@@ -26,7 +26,7 @@ var (
 	bundleDeployment = schema.GroupKind{Group: "fleet.cattle.io", Kind: "BundleDeployment"}
 )
 
-// Source is the object that makes a tool deliver others, such as a Flux Kustomization.
+// Source is the object from which a tool reconciles other objects, such as a Flux Kustomization.
 type Source struct {
 	Tool Tool
 	// Object has its kind, name and resource version.
@@ -44,7 +44,7 @@ func (s *Source) String() string {
 	return fmt.Sprintf("%s %s %s", s.Tool, s.Object.GetKind(), client.ObjectKeyFromObject(s.Object))
 }
 
-// Remedy says how to make it stop.
+// Remedy explains how to stop the source from reconciling.
 func (s *Source) Remedy() string {
 	switch s.Tool {
 	case Flux:
@@ -55,7 +55,7 @@ func (s *Source) Remedy() string {
 	return "set keepResources, and then paused, in its GitRepo"
 }
 
-// reference is what a mark says of a source. An empty namespace stands for any.
+// reference identifies a source, as named by a tracking label or annotation. An empty namespace matches any.
 type reference struct {
 	tool            Tool
 	kind            schema.GroupKind
@@ -78,8 +78,8 @@ func referencesOf(object *unstructured.Unstructured) (found []reference) {
 	if bundle, ok := strings.CutPrefix(annotations[fleetID], "default-"); ok {
 		found = append(found, reference{Fleet, bundleDeployment, "", strings.TrimSuffix(bundle, "-cattle-fleet-local-system")})
 	}
-	return slices.DeleteFunc(found, func(to reference) bool {
-		return len(validation.IsDNS1123Subdomain(to.name)) > 0 || to.namespace != "" && len(validation.IsDNS1123Label(to.namespace)) > 0
+	return slices.DeleteFunc(found, func(ref reference) bool {
+		return len(validation.IsDNS1123Subdomain(ref.name)) > 0 || ref.namespace != "" && len(validation.IsDNS1123Label(ref.namespace)) > 0
 	})
 }
 
@@ -98,7 +98,7 @@ func applicationOf(object *unstructured.Unstructured) string {
 	return object.GetLabels()[argoInstance]
 }
 
-// sourceFields are the fields that matter of all four kinds.
+// sourceFields is the union of the relevant fields of all four source kinds.
 type sourceFields struct {
 	Spec struct {
 		Suspend, Paused  bool
@@ -188,8 +188,8 @@ func (f *Finder) CheckReleased(ctx context.Context, object *unstructured.Unstruc
 
 // check is CheckReleased, and also reports whether the object has any source on this cluster.
 func (f *Finder) check(ctx context.Context, object *unstructured.Unstructured) (hasSource bool, err error) {
-	for _, to := range referencesOf(object) {
-		sources, err := f.find(ctx, to)
+	for _, ref := range referencesOf(object) {
+		sources, err := f.find(ctx, ref)
 		if err != nil {
 			return false, err
 		}
@@ -205,45 +205,45 @@ func (f *Finder) check(ctx context.Context, object *unstructured.Unstructured) (
 // StorageNamespace returns where Flux keeps the records of the release that an object belongs to, or "" if Flux did not install it. Once the
 // HelmRelease is deleted, that is a guess.
 func (f *Finder) StorageNamespace(ctx context.Context, object *unstructured.Unstructured) (string, error) {
-	for _, to := range referencesOf(object) {
-		if to.kind != helmRelease {
+	for _, ref := range referencesOf(object) {
+		if ref.kind != helmRelease {
 			continue
 		}
-		sources, err := f.find(ctx, to)
+		sources, err := f.find(ctx, ref)
 		if err != nil || len(sources) == 0 {
-			return to.namespace, err
+			return ref.namespace, err
 		}
 		return sources[0].storage, nil
 	}
 	return "", nil
 }
 
-func (f *Finder) find(ctx context.Context, to reference) ([]*Source, error) {
+func (f *Finder) find(ctx context.Context, ref reference) ([]*Source, error) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	if sources, known := f.found[to]; known {
+	if sources, known := f.found[ref]; known {
 		return sources, nil
 	}
-	sources, err := f.read(ctx, to)
+	sources, err := f.read(ctx, ref)
 	if err != nil && !meta.IsNoMatchError(err) && !apierrors.IsNotFound(err) {
-		return nil, fmt.Errorf("checking whether %s %s %s still reconciles it: %w", to.tool, to.kind.Kind, to.name, err)
+		return nil, fmt.Errorf("checking whether %s %s %s still reconciles it: %w", ref.tool, ref.kind.Kind, ref.name, err)
 	}
-	f.found[to] = sources
+	f.found[ref] = sources
 	return sources, nil
 }
 
-func (f *Finder) read(ctx context.Context, to reference) (sources []*Source, err error) {
-	mapping, err := f.mapper.RESTMapping(to.kind)
+func (f *Finder) read(ctx context.Context, ref reference) (sources []*Source, err error) {
+	mapping, err := f.mapper.RESTMapping(ref.kind)
 	if err != nil {
 		return nil, err
 	}
 	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(mapping.GroupVersionKind.GroupVersion().WithKind(to.kind.Kind + "List"))
-	if err := f.reader.List(ctx, list, client.InNamespace(to.namespace), client.MatchingFields{metav1.ObjectNameField: to.name}); err != nil {
+	list.SetGroupVersionKind(mapping.GroupVersionKind.GroupVersion().WithKind(ref.kind.Kind + "List"))
+	if err := f.reader.List(ctx, list, client.InNamespace(ref.namespace), client.MatchingFields{metav1.ObjectNameField: ref.name}); err != nil {
 		return nil, err
 	}
 	for i := range list.Items {
-		source, err := newSource(to.tool, mapping.Resource, &list.Items[i])
+		source, err := newSource(ref.tool, mapping.Resource, &list.Items[i])
 		if err != nil {
 			return nil, err
 		}

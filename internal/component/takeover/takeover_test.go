@@ -47,7 +47,7 @@ spec:
   ports: [{name: tcp, port: 53, protocol: TCP}, {name: udp, port: 53, protocol: UDP, appProtocol: dns}, {name: http, port: 80, protocol: TCP}]
 `
 
-func TestOnlyUnrenderedFieldsOfTheToolGo(t *testing.T) {
+func TestWithoutUnrendered(t *testing.T) {
 	got, err := WithoutUnrendered(decode(t, dns), decode(t, `spec: {ports: [{name: tcp, port: 53}, {name: udp, port: 53, protocol: UDP, appProtocol: dns}]}`), ByTool)
 	testkit.Must(t, err)
 	got.SetManagedFields(nil)
@@ -58,7 +58,7 @@ spec: {replicas: 2, clusterIP: unowned, ports: [{name: tcp, port: 53}, {name: ud
 	}
 }
 
-func TestTheDefaultsOfAClientSideApplyStay(t *testing.T) {
+func TestClientSideApplyDefaultsAreKept(t *testing.T) {
 	live := decode(t, dns)
 	live.SetAnnotations(map[string]string{corev1.LastAppliedConfigAnnotation: `{"kind":"Service","spec":{"ports":[{"name":"http","port":80}]}}`})
 	got, err := WithoutUnrendered(live, decode(t, `spec: {}`), ByTool)
@@ -73,7 +73,7 @@ func TestTheDefaultsOfAClientSideApplyStay(t *testing.T) {
 	}
 }
 
-func TestAToolContendsOnlyForItsOwnFields(t *testing.T) {
+func TestContender(t *testing.T) {
 	for rendered, want := range map[string]bool{
 		`spec: {type: ClusterIP}`:                  true,
 		`spec: {ports: [{name: other, port: 80}]}`: true,
@@ -86,7 +86,7 @@ func TestAToolContendsOnlyForItsOwnFields(t *testing.T) {
 	}
 }
 
-func TestAToolKeepsWhatItUpdatesOnItsOwnKinds(t *testing.T) {
+func TestTransferSkipsToolsOwnKinds(t *testing.T) {
 	release := decode(t, `{apiVersion: helm.toolkit.fluxcd.io/v2, kind: HelmRelease, metadata: {managedFields: [
 {manager: kustomize-controller, operation: Apply, fieldsV1: {f:spec: {}}}, {manager: helm-controller, operation: Update, fieldsV1: {f:metadata: {f:finalizers: {}}}}]}}`)
 	entries, err := Transfer(release, ByToolOrCommand, Owner{"agent", metav1.ManagedFieldsOperationApply})
@@ -95,7 +95,7 @@ func TestAToolKeepsWhatItUpdatesOnItsOwnKinds(t *testing.T) {
 	}
 }
 
-func TestMarksNameTheirSources(t *testing.T) {
+func TestReferencesOf(t *testing.T) {
 	for metadata, want := range map[string]string{
 		`labels: {helm.toolkit.fluxcd.io/name: a, helm.toolkit.fluxcd.io/namespace: b}`:                "HelmRelease b/a",
 		`labels: {kustomize.toolkit.fluxcd.io/namespace: b}`:                                           "",
@@ -108,8 +108,8 @@ func TestMarksNameTheirSources(t *testing.T) {
 		`annotations: {objectset.rio.cattle.io/id: "default-a,b=c"}`:                                   "",
 	} {
 		var got []string
-		for _, to := range referencesOf(decode(t, `{kind: Role, metadata: {name: "system:r", `+metadata+`}}`)) {
-			got = append(got, to.kind.Kind+" "+to.namespace+"/"+to.name)
+		for _, ref := range referencesOf(decode(t, `{kind: Role, metadata: {name: "system:r", `+metadata+`}}`)) {
+			got = append(got, ref.kind.Kind+" "+ref.namespace+"/"+ref.name)
 		}
 		if strings.Join(got, ", ") != want {
 			t.Errorf("%s: got %q, want %q", metadata, got, want)
@@ -117,7 +117,7 @@ func TestMarksNameTheirSources(t *testing.T) {
 	}
 }
 
-func TestWhenASourceReconcilesAnObject(t *testing.T) {
+func TestSourceReconciles(t *testing.T) {
 	const ready, automated = "conditions: [{type: Ready, status: 'True'}]", "spec: {syncPolicy: {automated: {}}}"
 	role := decode(t, `{apiVersion: rbac.authorization.k8s.io/v1, kind: Role, metadata: {namespace: x, name: "system:r"}}`)
 	for _, test := range []struct {
@@ -152,10 +152,10 @@ func TestWhenASourceReconcilesAnObject(t *testing.T) {
 	}
 }
 
-func TestThePauseDoublesWithEachRevert(t *testing.T) {
+func TestRevertBackoff(t *testing.T) {
 	reverts, start := NewReverts(), time.Now()
 	for _, step := range []struct{ written, now, want time.Duration }{
-		{0, 0, firstPause}, {0, firstPause, 0}, {time.Minute, time.Minute, 2 * firstPause}, {3 * time.Hour, 3 * time.Hour, firstPause},
+		{0, 0, minBackoff}, {0, minBackoff, 0}, {time.Minute, time.Minute, 2 * minBackoff}, {3 * time.Hour, 3 * time.Hour, minBackoff},
 	} {
 		if got := reverts.remaining("uid", &metav1.Time{Time: start.Add(step.written)}, start.Add(step.now)); got != step.want {
 			t.Errorf("%+v: got %s", step, got)

@@ -1,5 +1,3 @@
-// Package takeover knows how Flux, Argo CD, Rancher Fleet and Helm mark and own objects, and whether they still reconcile one. The agent
-// adopts by these rules, and wheel diff predicts by them.
 package takeover
 
 import (
@@ -36,9 +34,10 @@ const (
 // manager describes the field manager of a tool.
 type manager struct {
 	tool Tool
-	// usesHelm is set if a release record has what it applied.
+	// usesHelm is set if the tool applies objects through Helm releases.
 	usesHelm bool
-	// group ends the API groups of the tool's own kinds, whose finalizers and status it updates under the same name.
+	// group is the API group suffix of the tool's own kinds, whose finalizers and status it updates with the same
+	// manager.
 	group string
 }
 
@@ -51,13 +50,14 @@ var managers = map[string]manager{
 	"fleet-agent":                   {Fleet, true, "fleet.cattle.io"},
 }
 
-// commands write whole objects, as the tools do. The last one owns what existed before fields were tracked.
+// commands lists the managers that write whole objects, as the tools do. The last one owns fields that predate field
+// tracking.
 var commands = []string{"kubectl-client-side-apply", "kubectl-create", "kubectl-replace", "kubectl-edit", "helm", "before-first-apply"}
 
 // Selector selects entries of an object's managed fields.
 type Selector func(*unstructured.Unstructured, metav1.ManagedFieldsEntry) bool
 
-// ByTool selects what a tool has delivered.
+// ByTool selects the fields that a tool applied.
 func ByTool(object *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
 	known, found := managers[entry.Manager]
 	if !found || entry.Subresource != "" {
@@ -68,17 +68,17 @@ func ByTool(object *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) 
 	return !isOwnKind || entry.Operation == metav1.ManagedFieldsOperationApply
 }
 
-// ByToolWithoutHelm selects what a tool has delivered without a Helm release.
+// ByToolWithoutHelm selects the fields that a tool applied without a Helm release.
 func ByToolWithoutHelm(object *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
 	return ByTool(object, entry) && !managers[entry.Manager].usesHelm
 }
 
-// ByToolOrHelm selects what a tool or the Helm CLI has delivered.
+// ByToolOrHelm selects the fields that a tool or the Helm CLI applied.
 func ByToolOrHelm(object *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
 	return ByTool(object, entry) || entry.Manager == "helm" && entry.Subresource == ""
 }
 
-// ByToolOrCommand selects what a tool, kubectl or the Helm CLI has written.
+// ByToolOrCommand selects the fields that a tool, kubectl or the Helm CLI wrote.
 func ByToolOrCommand(object *unstructured.Unstructured, entry metav1.ManagedFieldsEntry) bool {
 	return ByTool(object, entry) || slices.Contains(commands, entry.Manager) && entry.Subresource == ""
 }

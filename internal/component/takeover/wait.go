@@ -12,20 +12,22 @@ import (
 )
 
 const (
-	// sourceRecheck covers what a watch of the source does not show, such as an edit of the object's marks.
+	// sourceRecheck is the polling interval for changes that a watch on the source misses, such as edited tracking
+	// labels.
 	sourceRecheck = 30 * time.Second
-	// The pause after a tool has reverted an object doubles from firstPause to lastPause. It starts anew after forgetAfter without a revert.
-	firstPause, lastPause = 30 * time.Second, 16 * time.Minute
-	forgetAfter           = time.Hour
-	maxReverted           = 4096
+	// The backoff after a tool reverts an object doubles from minBackoff to maxBackoff. It resets after forgetAfter
+	// without a revert.
+	minBackoff, maxBackoff = 30 * time.Second, 16 * time.Minute
+	forgetAfter            = time.Hour
+	maxReverted            = 4096
 )
 
-// ActiveError says that another tool still reconciles an object. Nothing was written to the object.
+// ActiveError reports that another tool still reconciles an object. Nothing was written to the object.
 type ActiveError struct {
 	// Source is nil if the tool is known only by its field manager.
 	Source  *Source
 	manager string
-	// RecheckAfter is when to check again though nothing has changed.
+	// RecheckAfter is the delay before checking again if no event arrives.
 	RecheckAfter time.Duration
 }
 
@@ -44,10 +46,10 @@ type Reverts struct{ objects *lru.Cache }
 func NewReverts() *Reverts { return &Reverts{lru.New(maxReverted)} }
 
 type revert struct {
-	// written is by the clock of the API server, and seen by ours.
+	// written uses the API server's clock, and seen the local clock.
 	written *metav1.Time
 	seen    time.Time
-	pause   time.Duration
+	backoff time.Duration
 }
 
 // CheckRepair returns an *ActiveError if restoring the rendered values of live would fight a tool. isContested reports whether a tool has
@@ -66,17 +68,17 @@ func (r *Reverts) CheckRepair(ctx context.Context, sources *Finder, live, render
 	return true, nil
 }
 
-// remaining returns what is left of the pause that follows a write.
+// remaining returns the remaining backoff after a write.
 func (r *Reverts) remaining(object types.UID, written *metav1.Time, now time.Time) time.Duration {
-	remembered, _ := r.objects.Get(object)
-	last, known := remembered.(revert)
+	cached, _ := r.objects.Get(object)
+	last, known := cached.(revert)
 	if !known || !last.written.Equal(written) {
-		next := revert{written: written, seen: now, pause: firstPause}
+		next := revert{written: written, seen: now, backoff: minBackoff}
 		if known && now.Sub(last.seen) < forgetAfter {
-			next.pause = min(2*last.pause, lastPause)
+			next.backoff = min(2*last.backoff, maxBackoff)
 		}
 		last = next
 		r.objects.Add(object, last)
 	}
-	return last.seen.Add(last.pause).Sub(now)
+	return last.seen.Add(last.backoff).Sub(now)
 }
