@@ -1,4 +1,4 @@
-// Package teardown decides in which order works leave a cluster: dependents first.
+// Package teardown orders the deletion of a cluster's works, dependents first. Start with Some.
 package teardown
 
 import (
@@ -10,12 +10,12 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// DependsOnAnnotation has the names of those works that a work must leave its cluster before, separated by commas. What leaves a spec takes its
-// dependencies out of it, too.
+// DependsOnAnnotation lists, separated by commas, the works that must outlive a work. They are recorded on the work
+// because a component that is removed from the spec takes its dependsOn with it.
 const DependsOnAnnotation = "rollout.wheelwright.dev/depends-on"
 
-// Dependencies are the names of the works that a work depends on. Those of one that was written before there were such annotations are taken
-// from the spec.
+// Dependencies returns the names of the works that a work depends on. It falls back to the spec for works that predate
+// the annotation.
 func Dependencies(work dispatch.Work, inSpec map[string][]string) []string {
 	names, known := work.Annotations[DependsOnAnnotation]
 	switch {
@@ -27,30 +27,30 @@ func Dependencies(work dispatch.Work, inSpec map[string][]string) []string {
 	return strings.Split(names, ",")
 }
 
-// All picks from works that are all to leave one cluster those that go now, which are those that none of the others depends on.
+// All returns the works to delete next when emptying a cluster: the works that no other work depends on.
 func All(works []dispatch.Work, inSpec map[string][]string) []dispatch.Work {
 	return Some(works, inSpec, func(dispatch.Work) bool { return true }, func(dispatch.Work) bool { return false })
 }
 
-// Some picks from the works of a cluster those that go now, which are those that nothing there depends on. One that stays does not
-// depend on one that leaves as soon as it is healthy without it.
+// Some returns the leaving works of a cluster that can be deleted now, because nothing there depends on them. A
+// remaining work stops depending on a leaving one once it is healthy.
 func Some(works []dispatch.Work, inSpec map[string][]string, leaves, healthy func(dispatch.Work) bool) []dispatch.Work {
 	var leaving []dispatch.Work
-	byLeaving, byStaying := sets.New[string](), sets.New[string]()
+	neededByLeaving, neededByStaying := sets.New[string](), sets.New[string]()
 	for _, work := range works {
 		switch {
 		case leaves(work):
 			leaving = append(leaving, work)
-			byLeaving.Insert(Dependencies(work, inSpec)...)
+			neededByLeaving.Insert(Dependencies(work, inSpec)...)
 		case !healthy(work):
-			byStaying.Insert(Dependencies(work, inSpec)...)
+			neededByStaying.Insert(Dependencies(work, inSpec)...)
 		}
 	}
-	free := func(needed sets.Set[string]) []dispatch.Work {
+	deletable := func(needed sets.Set[string]) []dispatch.Work {
 		return slices.DeleteFunc(slices.Clone(leaving), func(work dispatch.Work) bool { return needed.Has(work.Name) })
 	}
-	if len(free(byLeaving)) == 0 {
-		return free(byStaying) // dependencies that go round in a circle, over several specs, give no order
+	if len(deletable(neededByLeaving)) == 0 {
+		return deletable(neededByStaying) // works from different specs can form a cycle, which defines no order
 	}
-	return free(byLeaving.Union(byStaying))
+	return deletable(neededByLeaving.Union(neededByStaying))
 }
