@@ -1,4 +1,3 @@
-// Package secrets decrypts the EncryptedSecrets that the hub delivers, and keeps the Secrets of the same names as they say.
 package secrets
 
 import (
@@ -32,7 +31,7 @@ import (
 
 const kind = "EncryptedSecret"
 
-// recheck is how soon a reconcile is repeated whose obstacle, such as a missing permission, ends without an event.
+// recheck is the requeue delay for problems that clear without a watch event, such as a missing permission.
 const recheck = 10 * time.Second
 
 type reconciler struct {
@@ -69,17 +68,17 @@ func Setup(mgr ctrl.Manager, seed []byte, accounts *identity.Accounts, hub *trus
 	return nil
 }
 
-// outcome is what a reconcile found.
-type outcome struct {
+// syncResult is the state that a reconcile reports in the status.
+type syncResult struct {
 	reason, message string
 	// usable is set if Components can use the Secret, and current if it also has the delivered value.
 	usable, current bool
-	// retry is set if the obstacle can end without an event.
+	// retry is set if the problem can clear without a watch event.
 	retry bool
 }
 
-// delivered is what the hub signed.
-type delivered struct {
+// verifiedSpec is the spec that the hub signed.
+type verifiedSpec struct {
 	corev1alpha1.EncryptedSecretSpec
 	target encryption.Target
 }
@@ -94,32 +93,32 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if !encrypted.DeletionTimestamp.IsZero() {
 		process = r.remove
 	}
-	found, err := process(ctx, encrypted)
-	if err == nil && found != nil {
-		err = r.writeStatus(ctx, encrypted, *found)
+	result, err := process(ctx, encrypted)
+	if err == nil && result != nil {
+		err = r.writeStatus(ctx, encrypted, *result)
 	}
 	superseded := apierrors.IsConflict(err) || apierrors.IsNotFound(err) || errors.Is(err, trust.ErrUnowned) // an event usually comes first
-	if superseded || err == nil && found != nil && found.retry {
+	if superseded || err == nil && result != nil && result.retry {
 		return reconcile.Result{RequeueAfter: recheck}, nil
 	}
 	return reconcile.Result{}, err
 }
 
-func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (*outcome, error) {
+func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (*syncResult, error) {
 	spec, err := r.verify(ctx, encrypted)
 	if refusal := (*trust.Refusal)(nil); errors.As(err, &refusal) {
-		return r.keep(ctx, encrypted, refusal.Reason, "Refused: "+refusal.Message)
+		return r.keepExisting(ctx, encrypted, refusal.Reason, "Refused: "+refusal.Message)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if spec.Recipient != r.key.Public() {
-		return r.keep(ctx, encrypted, condition.ReasonEncryptionKeyMissing,
+		return r.keepExisting(ctx, encrypted, condition.ReasonEncryptionKeyMissing,
 			"It is encrypted for a former key of the agent: the hub sends it again when it sees the new one in ClusterClaim "+encryption.ClaimName)
 	}
 	content, err := r.key.Decrypt(spec.Ciphertext, spec.target)
 	if err != nil {
-		return r.keep(ctx, encrypted, condition.ReasonSecretInvalid, "It cannot be read: "+err.Error())
+		return r.keepExisting(ctx, encrypted, condition.ReasonSecretInvalid, "It cannot be read: "+err.Error())
 	}
 	if err := r.patchFinalizer(ctx, encrypted, controllerutil.AddFinalizer); err != nil {
 		return nil, err
@@ -128,42 +127,42 @@ func (r *reconciler) sync(ctx context.Context, encrypted *corev1alpha1.Encrypted
 	if _, renderer, err := r.ownSecret(ctx, key, ""); err != nil {
 		return nil, err
 	} else if renderer != "" {
-		return rendered(key, renderer), nil
+		return renderConflict(key, renderer), nil
 	}
 	err = r.asAccount(key.Namespace, spec.ServiceAccountNames, func(accountClient client.Client) error {
 		return write(ctx, accountClient, key, content, spec.RestartWorkloads)
 	})
 	if err != nil {
-		return failed(key, content, err)
+		return failureResult(key, content, err)
 	}
-	obstacle, err := r.syncCopies(ctx, encrypted, spec, content)
-	if obstacle != nil { // a Component may have to create the namespace, or the permissions there
-		obstacle.usable = true
+	blocked, err := r.syncCopies(ctx, encrypted, spec, content)
+	if blocked != nil { // a Component may have to create the namespace, or the permissions there
+		blocked.usable = true
 	}
-	if obstacle != nil || err != nil {
-		return obstacle, err
+	if blocked != nil || err != nil {
+		return blocked, err
 	}
-	return &outcome{reason: condition.ReasonSecretsWritten, message: "The Secret has the value from the hub", usable: true, current: true}, nil
+	return &syncResult{reason: condition.ReasonSecretsWritten, message: "The Secret has the value from the hub", usable: true, current: true}, nil
 }
 
-func rendered(key types.NamespacedName, renderer string) *outcome {
-	return &outcome{reason: condition.ReasonSecretConflict, retry: true, message: fmt.Sprintf(
+func renderConflict(key types.NamespacedName, renderer string) *syncResult {
+	return &syncResult{reason: condition.ReasonSecretConflict, retry: true, message: fmt.Sprintf(
 		"Component %s renders Secret %s too: remove it from that component, or from spec.secrets", renderer, key)}
 }
 
-// keep is the outcome for content that cannot be used. Components continue with a Secret that was written before.
-func (r *reconciler) keep(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, reason, message string) (*outcome, error) {
+// keepExisting returns the result for unusable content. Components keep using a previously written Secret.
+func (r *reconciler) keepExisting(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, reason, message string) (*syncResult, error) {
 	secret, _, err := r.ownSecret(ctx, client.ObjectKeyFromObject(encrypted), "")
-	return &outcome{reason: reason, message: message, usable: secret != nil}, err
+	return &syncResult{reason: reason, message: message, usable: secret != nil}, err
 }
 
-// remove deletes the Secret and releases the EncryptedSecret. There is an outcome only if something prevents that.
-func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (*outcome, error) {
+// remove deletes the Secret and removes the EncryptedSecret's finalizer. It returns a result only if it is blocked.
+func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (*syncResult, error) {
 	if !controllerutil.ContainsFinalizer(encrypted, corev1alpha1.EncryptedSecretFinalizer) {
 		return nil, nil
 	}
-	if obstacle, err := r.pruneCopies(ctx, encrypted, nil); obstacle != nil || err != nil {
-		return obstacle, err
+	if blocked, err := r.pruneCopies(ctx, encrypted, nil); blocked != nil || err != nil {
+		return blocked, err
 	}
 	key := client.ObjectKeyFromObject(encrypted)
 	secret, _, err := r.ownSecret(ctx, key, "")
@@ -172,8 +171,8 @@ func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.Encrypt
 	}
 	if secret != nil {
 		spec, err := r.verify(ctx, encrypted)
-		if refusal := (*trust.Refusal)(nil); errors.As(err, &refusal) { // without a signed account, nobody may delete it
-			return &outcome{reason: refusal.Reason, message: fmt.Sprintf("Refused: %s; delete Secret %s to complete the deletion", refusal.Message, key)}, nil
+		if refusal := (*trust.Refusal)(nil); errors.As(err, &refusal) { // the deletion requires a signed account
+			return &syncResult{reason: refusal.Reason, message: fmt.Sprintf("Refused: %s; delete Secret %s to complete the deletion", refusal.Message, key)}, nil
 		}
 		if err != nil {
 			return nil, err
@@ -182,14 +181,14 @@ func (r *reconciler) remove(ctx context.Context, encrypted *corev1alpha1.Encrypt
 			return client.IgnoreNotFound(accountClient.Delete(ctx, secret, client.Preconditions{UID: &secret.UID, ResourceVersion: &secret.ResourceVersion}))
 		})
 		if err != nil {
-			return failed(key, encryption.Content{}, err)
+			return failureResult(key, encryption.Content{}, err)
 		}
 	}
 	return nil, r.patchFinalizer(ctx, encrypted, controllerutil.RemoveFinalizer)
 }
 
-// verify returns what the hub signed. The error may be a *trust.Refusal or trust.ErrUnowned.
-func (r *reconciler) verify(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (delivered, error) {
+// verify returns the signed spec. The error may be a *trust.Refusal or trust.ErrUnowned.
+func (r *reconciler) verify(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret) (verifiedSpec, error) {
 	var statement *sign.Statement
 	var err error
 	switch signed := encrypted.Spec.Signed; {
@@ -201,18 +200,18 @@ func (r *reconciler) verify(ctx context.Context, encrypted *corev1alpha1.Encrypt
 		statement, err = r.trust.Accept(ctx, trust.Claim{Kind: kind, Object: encrypted, Revision: encrypted.Spec.Revision, Signed: signed})
 	}
 	if err != nil {
-		return delivered{}, err
+		return verifiedSpec{}, err
 	}
-	spec := delivered{target: encryption.Target{Cluster: statement.Cluster, Secret: client.ObjectKeyFromObject(encrypted)}}
+	spec := verifiedSpec{target: encryption.Target{Cluster: statement.Cluster, Secret: client.ObjectKeyFromObject(encrypted)}}
 	if err := statement.DecodeSpec(&spec.EncryptedSecretSpec); err != nil {
-		return delivered{}, &trust.Refusal{Reason: condition.ReasonUntrusted, Message: err.Error()}
+		return verifiedSpec{}, &trust.Refusal{Reason: condition.ReasonUntrusted, Message: err.Error()}
 	}
 	return spec, nil
 }
 
 // ownSecret returns the metadata of a Secret that came from the hub, or nil. Once a Component has applied it, it belongs to that
 // Component, which is returned instead: otherwise the two would overwrite each other, and the removal would delete what it renders.
-// The origin is that of writeFrom.
+// See writeFrom for origin.
 func (r *reconciler) ownSecret(ctx context.Context, key types.NamespacedName, origin string) (secret *metav1.PartialObjectMetadata, renderer string, err error) {
 	secret = &metav1.PartialObjectMetadata{}
 	secret.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Secret"))
@@ -263,14 +262,14 @@ func (r *reconciler) patchFinalizer(ctx context.Context, encrypted *corev1alpha1
 	return nil
 }
 
-func (r *reconciler) writeStatus(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, found outcome) error {
+func (r *reconciler) writeStatus(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, result syncResult) error {
 	before := encrypted.DeepCopy()
 	encrypted.Status.ObservedGeneration = encrypted.Generation
-	encrypted.Status.Health = []corev1alpha1.RevisionHealth{{Revision: encrypted.Spec.Revision, IsHealthy: found.current}}
+	encrypted.Status.Health = []corev1alpha1.RevisionHealth{{Revision: encrypted.Spec.Revision, IsHealthy: result.current}}
 	ready := metav1.Condition{
-		Type: condition.Ready, Status: metav1.ConditionFalse, Reason: found.reason, Message: condition.Message(found.message + "."), ObservedGeneration: encrypted.Generation,
+		Type: condition.Ready, Status: metav1.ConditionFalse, Reason: result.reason, Message: condition.Message(result.message + "."), ObservedGeneration: encrypted.Generation,
 	}
-	if found.usable {
+	if result.usable {
 		ready.Status = metav1.ConditionTrue
 	}
 	meta.SetStatusCondition(&encrypted.Status.Conditions, ready)

@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/requests"
 )
 
-// copyOfLabel on a copy has the namespace of its EncryptedSecret. Secrets of one name from two namespaces of the hub would otherwise
-// overwrite each other.
+// copyOfLabel records the namespace of a copy's EncryptedSecret. Without it, Secrets with the same name from two hub
+// namespaces would overwrite each other.
 const copyOfLabel = "core.wheelwright.dev/copy-of"
 
 // byCopy finds EncryptedSecrets by the keys of their copies.
@@ -36,11 +36,12 @@ func (r *reconciler) originsOf(ctx context.Context, secret client.Object) []reco
 		client.MatchingFields{byCopy: client.ObjectKeyFromObject(secret).String()})
 }
 
-// syncCopies writes the copies of a spec, and deletes the others. It returns the first obstacle, which does not keep the other copies.
-func (r *reconciler) syncCopies(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, spec delivered, content encryption.Content) (*outcome, error) {
+// syncCopies writes the copies in spec and prunes the others. It continues past blocked copies, and returns the result
+// of the first.
+func (r *reconciler) syncCopies(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, spec verifiedSpec, content encryption.Content) (*syncResult, error) {
 	wanted := sets.New[string]()
-	for _, to := range spec.Copies {
-		wanted.Insert(to.Namespace)
+	for _, target := range spec.Copies {
+		wanted.Insert(target.Namespace)
 	}
 	if err := r.recordCopies(ctx, encrypted, wanted.Union(sets.New(encrypted.Status.Copies...))); err != nil {
 		return nil, err
@@ -49,41 +50,42 @@ func (r *reconciler) syncCopies(ctx context.Context, encrypted *corev1alpha1.Enc
 	if err != nil {
 		return nil, err
 	}
-	for _, to := range spec.Copies {
-		obstacle, err := r.writeCopy(ctx, encrypted, to, content)
+	for _, target := range spec.Copies {
+		blocked, err := r.writeCopy(ctx, encrypted, target, content)
 		if err != nil {
 			return nil, err
 		}
 		if first == nil {
-			first = obstacle
+			first = blocked
 		}
 	}
 	return first, nil
 }
 
-func (r *reconciler) writeCopy(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, to corev1alpha1.SecretCopy, content encryption.Content) (*outcome, error) {
-	key := types.NamespacedName{Namespace: to.Namespace, Name: encrypted.Name}
+func (r *reconciler) writeCopy(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, target corev1alpha1.SecretCopy, content encryption.Content) (*syncResult, error) {
+	key := types.NamespacedName{Namespace: target.Namespace, Name: encrypted.Name}
 	if _, renderer, err := r.ownSecret(ctx, key, encrypted.Namespace); err != nil {
 		return nil, err
 	} else if renderer != "" {
-		return rendered(key, renderer), nil
+		return renderConflict(key, renderer), nil
 	}
-	err := r.asAccount(encrypted.Namespace, to.ServiceAccountNames, func(accountClient client.Client) error {
-		return writeFrom(ctx, accountClient, key, encrypted.Namespace, content, to.RestartWorkloads)
+	err := r.asAccount(encrypted.Namespace, target.ServiceAccountNames, func(accountClient client.Client) error {
+		return writeFrom(ctx, accountClient, key, encrypted.Namespace, content, target.RestartWorkloads)
 	})
 	switch {
 	case err == nil:
 		return nil, nil
 	case apierrors.IsNotFound(err): // the agent may not watch namespaces
-		return &outcome{reason: condition.ReasonWaitingForSecret, retry: true, message: fmt.Sprintf("Secret %s waits for its namespace to be created", key)}, nil
+		return &syncResult{reason: condition.ReasonWaitingForSecret, retry: true, message: fmt.Sprintf("Secret %s waits for its namespace to be created", key)}, nil
 	}
-	return failed(key, content, err)
+	return failureResult(key, content, err)
 }
 
-// pruneCopies deletes the recorded copies that are not wanted, and forgets those that are gone. The agent deletes them itself: the
-// Application that asked for one may have left with its account, and the labels prove that the agent wrote it.
-func (r *reconciler) pruneCopies(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, wanted sets.Set[string]) (first *outcome, err error) {
-	left := wanted.Clone()
+// pruneCopies deletes the recorded copies that are no longer wanted, and removes them from the status. It uses the
+// agent's own identity: the Application and its account may be gone, and the labels prove that the agent wrote the
+// copy.
+func (r *reconciler) pruneCopies(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, wanted sets.Set[string]) (first *syncResult, err error) {
+	remaining := wanted.Clone()
 	for _, namespace := range encrypted.Status.Copies {
 		if wanted.Has(namespace) {
 			continue
@@ -100,16 +102,16 @@ func (r *reconciler) pruneCopies(ctx context.Context, encrypted *corev1alpha1.En
 		if client.IgnoreNotFound(err) == nil {
 			continue
 		}
-		if left.Insert(namespace); first == nil {
-			if first, err = failed(key, encryption.Content{}, err); err != nil {
+		if remaining.Insert(namespace); first == nil {
+			if first, err = failureResult(key, encryption.Content{}, err); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return first, r.recordCopies(ctx, encrypted, left)
+	return first, r.recordCopies(ctx, encrypted, remaining)
 }
 
-// recordCopies must precede a write, so that no crash leaves a copy behind that nothing would delete.
+// recordCopies must precede a write, so that a crash cannot leak an untracked copy.
 func (r *reconciler) recordCopies(ctx context.Context, encrypted *corev1alpha1.EncryptedSecret, namespaces sets.Set[string]) error {
 	before := encrypted.DeepCopy()
 	if slices.Equal(before.Status.Copies, sets.List(namespaces)) {

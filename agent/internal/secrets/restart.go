@@ -45,7 +45,7 @@ func restartWorkloads(ctx context.Context, accountClient client.Client, secret t
 	return nil
 }
 
-// uses tells whether a pod reads a Secret. Pull secrets do not count: running containers do not need them.
+// uses reports whether a pod reads a Secret. Pull secrets do not count: running containers do not need them.
 func uses(pod corev1.PodSpec, secret string) bool {
 	for _, volume := range pod.Volumes {
 		if volume.Secret != nil && volume.Secret.SecretName == secret {

@@ -37,7 +37,7 @@ var (
 
 func isFromHub(secret metav1.Object) bool { return secret.GetLabels()[fromHubLabel] == "true" }
 
-// write makes a Secret have the content. It keeps the metadata that others have added.
+// write creates or updates a Secret with content. It preserves metadata added by other writers.
 func write(ctx context.Context, accountClient client.Client, key types.NamespacedName, content encryption.Content, restart bool) error {
 	return writeFrom(ctx, accountClient, key, "", content, restart)
 }
@@ -89,33 +89,33 @@ func writeFrom(ctx context.Context, accountClient client.Client, key types.Names
 
 // replace deletes a Secret that cannot be updated, and creates it again. A dry run makes sure first that the new one is admitted.
 func replace(ctx context.Context, accountClient client.Client, secret *corev1.Secret) error {
-	same := client.Preconditions{UID: new(secret.UID), ResourceVersion: new(secret.ResourceVersion)}
+	preconditions := client.Preconditions{UID: new(secret.UID), ResourceVersion: new(secret.ResourceVersion)}
 	secret.ObjectMeta = metav1.ObjectMeta{Namespace: secret.Namespace, Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations}
 	if err := accountClient.Create(ctx, secret.DeepCopy(), client.DryRunAll); client.IgnoreAlreadyExists(err) != nil {
 		return err
 	}
-	if err := accountClient.Delete(ctx, secret, same); err != nil {
+	if err := accountClient.Delete(ctx, secret, preconditions); err != nil {
 		return err
 	}
 	return accountClient.Create(ctx, secret)
 }
 
-// failed returns the outcome of a failed write or deletion, or the error if another writer only came first.
-func failed(key types.NamespacedName, content encryption.Content, err error) (*outcome, error) {
+// failureResult converts a failed write or deletion into a result. Conflicts are returned as errors.
+func failureResult(key types.NamespacedName, content encryption.Content, err error) (*syncResult, error) {
 	switch {
 	case apierrors.IsConflict(err):
 		return nil, err
 	case errors.Is(err, errForeign):
-		return &outcome{reason: condition.ReasonSecretConflict, message: fmt.Sprintf("Secret %s exists and did not come from the hub: delete it, or let the "+
+		return &syncResult{reason: condition.ReasonSecretConflict, message: fmt.Sprintf("Secret %s exists and did not come from the hub: delete it, or let the "+
 			"hub overwrite and later delete it with kubectl label secret %s -n %s %s=true", key, key.Name, key.Namespace, fromHubLabel)}, nil
 	case errors.Is(err, errOtherOrigin):
-		return &outcome{reason: condition.ReasonSecretConflict, message: fmt.Sprintf(
+		return &syncResult{reason: condition.ReasonSecretConflict, message: fmt.Sprintf(
 			"Secret %s exists and did not come from this namespace of the hub: delete it, or stop delivering one of the two", key)}, nil
 	case apierrors.IsForbidden(err):
-		return &outcome{reason: condition.ReasonSecretForbidden, retry: true, message: fmt.Sprintf(
+		return &syncResult{reason: condition.ReasonSecretForbidden, retry: true, message: fmt.Sprintf(
 			"Secret %s: %s; grant the Application's ServiceAccount the permission", key, redact(err.Error(), content))}, nil
 	}
-	return &outcome{reason: condition.ReasonSecretInvalid, retry: true, message: fmt.Sprintf("Secret %s cannot be written: %s", key, redact(err.Error(), content))}, nil
+	return &syncResult{reason: condition.ReasonSecretInvalid, retry: true, message: fmt.Sprintf("Secret %s cannot be written: %s", key, redact(err.Error(), content))}, nil
 }
 
 // minRedacted is the length below which a value would match words of any message.

@@ -10,15 +10,15 @@ import (
 	"wheelwright.dev/wheelwright/internal/protocol/encryption"
 )
 
-func TestARefusalDoesNotQuoteValues(t *testing.T) {
+func TestFailureRedactsValues(t *testing.T) {
 	content := encryption.Content{Data: map[string][]byte{"a": []byte("hunter2"), "b": []byte("hunter2\nmore"), "c": []byte("e")}}
-	found, err := failed(types.NamespacedName{Namespace: "a", Name: "b"}, content, errors.New(`denied: aHVudGVyMg==, "hunter2\nmore", hunter2`))
-	if want := `Secret a/b cannot be written: denied: [redacted], "[redacted]", [redacted]`; err != nil || found.message != want {
-		t.Errorf("got %+v, %v", found, err)
+	result, err := failureResult(types.NamespacedName{Namespace: "a", Name: "b"}, content, errors.New(`denied: aHVudGVyMg==, "hunter2\nmore", hunter2`))
+	if want := `Secret a/b cannot be written: denied: [redacted], "[redacted]", [redacted]`; err != nil || result.message != want {
+		t.Errorf("got %+v, %v", result, err)
 	}
 }
 
-func TestWhichPodsUseASecret(t *testing.T) {
+func TestPodUsesSecret(t *testing.T) {
 	db := corev1.LocalObjectReference{Name: "db"}
 	volume := func(source corev1.VolumeSource) corev1.PodSpec {
 		return corev1.PodSpec{Volumes: []corev1.Volume{{VolumeSource: source}}}
