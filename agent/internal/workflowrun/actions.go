@@ -24,12 +24,12 @@ type actions struct{ spokeClient client.Client }
 
 // Apply applies objects, which outlive the run. It does not force, so it cannot take fields from a Component or anyone else.
 func (a actions) Apply(ctx context.Context, _ string, objects []*unstructured.Unstructured) (workflow.Progress, error) {
-	for _, one := range objects {
-		for _, field := range []string{"managedFields", "resourceVersion", "uid"} { // of an object that the step has read
-			unstructured.RemoveNestedField(one.Object, "metadata", field)
+	for _, obj := range objects {
+		for _, field := range []string{"managedFields", "resourceVersion", "uid"} { // set if the step read the object
+			unstructured.RemoveNestedField(obj.Object, "metadata", field)
 		}
-		key := object.KeyOf(one)
-		err := a.spokeClient.Patch(ctx, one, client.Apply, client.FieldOwner(fieldManager))
+		key := object.KeyOf(obj)
+		err := a.spokeClient.Patch(ctx, obj, client.Apply, client.FieldOwner(fieldManager))
 		switch {
 		case apierrors.IsConflict(err):
 			return workflow.Progress{}, &workflow.FailureError{Err: fmt.Errorf("applying %s: %w; to change fields that others own, use kube.#Patch", key, err)}

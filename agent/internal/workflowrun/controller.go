@@ -1,5 +1,3 @@
-// Package workflowrun runs WorkflowRuns on the engine of Component workflows. Every call of a step to the cluster is made as the run's
-// ServiceAccount, whoever created or delivered the run.
 package workflowrun
 
 import (
@@ -29,7 +27,7 @@ import (
 const (
 	// changeID is the same for all runs: the spec is immutable, and the identity of a step includes the UID of its run.
 	changeID = "run"
-	// leftoverRecheck is when to try again to release the Job of a step that was given up.
+	// leftoverRecheck is the retry interval for releasing the Job of an abandoned step.
 	leftoverRecheck = 30 * time.Second
 )
 
@@ -38,7 +36,7 @@ type reconciler struct {
 	accounts    *identity.Accounts
 	engine      *engine.Engine
 	clusterName string
-	// cancel ends the background operations of a run.
+	// cancel stops the background operations of a run.
 	cancel   func(types.UID)
 	recorder record.EventRecorder
 	clock    clock.PassiveClock
@@ -60,14 +58,14 @@ func (r *reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 		return reconcile.Result{}, reconcile.TerminalError(err)
 	}
 	// 2. Handle a request, and store its effect before any step runs under it.
-	asked := object.Annotations[corev1alpha1.WorkflowRequestAnnotation]
-	if asked != "" && asked != object.Status.WorkflowRequest {
-		run = r.act(object, run, asked)
-		if err := r.writeStatus(ctx, object, run, asked); err != nil {
+	requested := object.Annotations[corev1alpha1.WorkflowRequestAnnotation]
+	if requested != "" && requested != object.Status.WorkflowRequest {
+		run = r.applyRequest(object, run, requested)
+		if err := r.writeStatus(ctx, object, run, requested); err != nil {
 			return reconcile.Result{}, err
 		}
 	}
-	// 3. Run, and store how far the steps have come, also after an error.
+	// 3. Run the steps and store their progress, even after an error.
 	save := func(ctx context.Context, run workflow.Run) error {
 		return r.writeStatus(ctx, object, run, object.Status.WorkflowRequest)
 	}
@@ -96,10 +94,10 @@ func (r *reconciler) runOf(object *corev1alpha1.WorkflowRun) (workflow.Run, erro
 	return run, nil
 }
 
-func (r *reconciler) act(object *corev1alpha1.WorkflowRun, run workflow.Run, asked string) workflow.Run {
-	next, err := workflow.Act(run, asked, metav1.NewTime(r.clock.Now()))
+func (r *reconciler) applyRequest(object *corev1alpha1.WorkflowRun, run workflow.Run, requested string) workflow.Run {
+	next, err := workflow.Act(run, requested, metav1.NewTime(r.clock.Now()))
 	if err != nil {
-		r.recorder.Eventf(object, corev1.EventTypeWarning, "WorkflowRequest", "Request %q cannot be applied: %v.", asked, err)
+		r.recorder.Eventf(object, corev1.EventTypeWarning, "WorkflowRequest", "Request %q cannot be applied: %v.", requested, err)
 	} else if next.Phase == workflow.PhaseTerminated {
 		r.cancel(object.UID)
 	}
@@ -113,13 +111,13 @@ func (r *reconciler) runSteps(
 	if err != nil {
 		return engine.Result{}, err
 	}
-	var known workflow.Context
+	var stepContext workflow.Context
 	if r.clusterName != "" {
-		known.Values = map[string]any{"cluster": r.clusterName}
+		stepContext.Values = map[string]any{"cluster": r.clusterName}
 	}
 	return r.engine.Run(ctx, engine.Change{
 		Component: workflow.Component{Namespace: object.Namespace, Name: object.Name, UID: object.UID},
-		ID:        changeID, Kind: workflow.Standalone, Steps: object.Spec.Steps, Run: &run, Context: known,
+		ID:        changeID, Kind: workflow.Standalone, Steps: object.Spec.Steps, Run: &run, Context: stepContext,
 		Actions: actions{actor.Client}, Loader: steps.Installed{Reader: r.spokeClient},
 		Client: actor.Client, Config: actor.Config, Save: save,
 	})

@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestStepsSeeTheNameOfTheCluster(t *testing.T) {
+func TestStepContextHasClusterName(t *testing.T) {
 	accounts, err := identity.New(&rest.Config{}, runtime.NewScheme(), meta.NewDefaultRESTMapper(nil)) // the step makes no request
 	if err != nil {
 		t.Fatal(err)

@@ -94,7 +94,7 @@ func hasEnded(status corev1alpha1.WorkflowRunStatus) bool {
 	return meta.IsStatusConditionTrue(status.Conditions, condition.Ready) || meta.IsStatusConditionTrue(status.Conditions, condition.Stalled)
 }
 
-// canonical is a status as JSON with sorted keys, which is how the API server returns status.run.
+// canonical encodes status as JSON with sorted keys, matching how the API server returns status.run.
 func canonical(status corev1alpha1.WorkflowRunStatus) string {
 	var fields map[string]any
 	encoded, _ := json.Marshal(status) // a status always encodes, and then decodes
