@@ -1,5 +1,5 @@
-// Package keyedhash tells values apart by hashes that may be shown. They are keyed: of a short Secret, anyone could find the value by
-// trying otherwise.
+// Package keyedhash computes HMACs that are safe to publish. An unkeyed hash of a short Secret could be brute-forced.
+// Start at New and Hasher.Hash.
 package keyedhash
 
 import (
@@ -11,14 +11,14 @@ import (
 	"strings"
 )
 
-// Hasher makes hashes with one key. It is made by New.
+// Hasher computes hashes with one key. Use New to create it.
 type Hasher struct {
 	key []byte
-	// id starts every hash.
+	// id identifies the key and prefixes every hash.
 	id string
 }
 
-// New makes a Hasher. Without a key it makes one that is lost when the process ends.
+// New returns a Hasher for key. If key is empty, it generates an ephemeral one.
 func New(key []byte) Hasher {
 	if len(key) == 0 {
 		key = make([]byte, sha256.Size)
@@ -28,15 +28,15 @@ func New(key []byte) Hasher {
 	return Hasher{key: key, id: hex.EncodeToString(sum[:4]) + "-"}
 }
 
-// Hash tells lists of parts apart. No two lists feed the same bytes.
+// Hash returns the keyed hash of parts. The encoding preserves the boundaries between parts.
 func (h Hasher) Hash(parts ...[]byte) string {
 	sum := hmac.New(sha256.New, h.key)
 	encoder := json.NewEncoder(sum)
-	_ = encoder.Encode(parts) // neither bytes nor a hash can fail
+	_ = encoder.Encode(parts) // encoding bytes into a hash cannot fail
 	return h.id + hex.EncodeToString(sum.Sum(nil)[:16])
 }
 
-// Rehash is the keyed hash of a hash that may not be shown, and "" for none.
+// Rehash returns the keyed hash of a hash that must not be published, or "" if hash is empty.
 func (h Hasher) Rehash(hash string) string {
 	if hash == "" {
 		return ""
@@ -44,7 +44,7 @@ func (h Hasher) Rehash(hash string) string {
 	return h.Hash([]byte(hash))
 }
 
-// SameKey tells whether two hashes can be compared: those of different keys say nothing about each other.
+// SameKey reports whether two hashes were computed with the same key, and so are comparable.
 func SameKey(a, b string) bool {
 	first, _, _ := strings.Cut(a, "-")
 	second, _, _ := strings.Cut(b, "-")
