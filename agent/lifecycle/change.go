@@ -1,4 +1,3 @@
-// Package lifecycle tells what about a Component is a create or an upgrade (KEP-2.2), and what definitions see of it. It is pure.
 package lifecycle
 
 import (
@@ -11,24 +10,24 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Wanted is what a Component is to become, and by which of its generations.
+// Wanted is the desired state of a Component at one generation.
 type Wanted struct {
 	Component  types.UID
 	Generation int64
 	Inputs     corev1alpha1.ProcessedInputs
-	// Dispatched is set where the Component is of the hub's making.
+	// Dispatched is set if the Component came from the hub.
 	Dispatched bool
 	// Cluster is the name of the cluster, if the agent knows it.
 	Cluster string
-	// Ended is set where the last change came to its end without success.
+	// Ended is set if the last change finished unsuccessfully.
 	Ended bool
 }
 
-// Next is the change that a Component is in: the last one as long as nothing else is wanted, and else a new one.
+// Next returns the Component's current change: last if the inputs are unchanged, and otherwise a new one.
 //
-// A revision that asks for what a change is about already is part of that change. Only a change that ended without success is tried anew
-// by it. A change that was not completed has left something half done, so what follows it is a change even where it leads back to what
-// was completed before; its flags are kept up for the same reason.
+// A new generation with the same inputs joins the last change, or retries it if it finished unsuccessfully. An
+// incomplete change may be partly applied, so even a return to the last completed inputs starts a new change, which
+// inherits its flags.
 func Next(last *corev1alpha1.LifecycleChange, wanted Wanted) *corev1alpha1.LifecycleChange {
 	if last == nil {
 		return begin(nil, wanted)
@@ -54,7 +53,7 @@ func begin(last *corev1alpha1.LifecycleChange, wanted Wanted) *corev1alpha1.Life
 	lastID := ""
 	if last != nil {
 		lastID = last.ID
-		if last.Cluster == "" && sameAsWritten(last.Target, wanted.Inputs) { // a rotated Secret is no rollout
+		if last.Cluster == "" && sameAsWritten(last.Target, wanted.Inputs) { // a Secret rotation is not a rollout
 			change.Cluster = ""
 		}
 	}
@@ -76,9 +75,10 @@ func begin(last *corev1alpha1.LifecycleChange, wanted Wanted) *corev1alpha1.Life
 	return change
 }
 
-// ID of a change follows from what is known before the change is written down, so that a pass that is repeated gives the same.
+// ID derives a change ID from values known before the change is stored, so that a repeated reconcile computes the same
+// ID.
 func ID(parts ...any) string {
 	sum := sha256.New()
-	_ = json.NewEncoder(sum).Encode(parts) // neither the parts nor a hash can fail
+	_ = json.NewEncoder(sum).Encode(parts) // encoding these parts into a hash cannot fail
 	return hex.EncodeToString(sum.Sum(nil)[:8])
 }

@@ -6,7 +6,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/keyedhash"
 )
 
-func TestAnExistingComponentGetsTheClusterNameWithItsNextEdit(t *testing.T) {
+func TestClusterNameIsSetOnNextEdit(t *testing.T) {
 	h := &history{t: t, hasher: keyedhash.New([]byte("key"))}
 	if created := Next(nil, Wanted{Inputs: h.inputs("a@v1"), Cluster: "eu"}); created.Cluster != "eu" {
 		t.Errorf("a new Component has cluster %q", created.Cluster)
@@ -16,7 +16,7 @@ func TestAnExistingComponentGetsTheClusterNameWithItsNextEdit(t *testing.T) {
 	rotated := h.inputs("a@v1")
 	rotated.PropertiesHash = h.inputs("other@v1").PropertiesHash
 	for _, step := range []struct {
-		what   string
+		name   string
 		wanted Wanted
 		want   string
 	}{
@@ -25,7 +25,7 @@ func TestAnExistingComponentGetsTheClusterNameWithItsNextEdit(t *testing.T) {
 		{"an edit", Wanted{Generation: 3, Inputs: h.inputs("b@v1"), Cluster: "eu"}, "eu"},
 	} {
 		if last = Next(last, step.wanted); last.Cluster != step.want {
-			t.Errorf("after %s, the cluster is %q, want %q", step.what, last.Cluster, step.want)
+			t.Errorf("after %s, the cluster is %q, want %q", step.name, last.Cluster, step.want)
 		}
 	}
 }

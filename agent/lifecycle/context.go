@@ -9,9 +9,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Context is what the KEP's context table offers of a change from former properties to target ones, to workflows and to templates alike.
-// Between changes it is that of the last one, so that no rendering changes merely because a change is over. A create has no former
-// properties.
+// Context returns the KEP-2.2 context of a change from former to target properties, for both workflows and templates.
+// It remains in effect until the next change, so that completing a change does not alter the rendered output. A create
+// has no former properties.
 func Context(change *corev1alpha1.LifecycleChange, former, target map[string]any) workflow.Context {
 	context := workflow.Context{
 		ParamsChanged: change.ParamsChanged, DefinitionChanged: change.DefinitionChanged, TraitsChanged: change.TraitsChanged,
@@ -24,7 +24,7 @@ func Context(change *corev1alpha1.LifecycleChange, former, target map[string]any
 	return context
 }
 
-// TemplateValues are the fields of context in the templates of definitions. State is context.workflow.
+// TemplateValues returns the context fields for definition templates. state becomes context.workflow.
 func TemplateValues(changeType string, context workflow.Context, state map[string]any) map[string]any {
 	return map[string]any{
 		"event":         changeType,
@@ -36,7 +36,7 @@ func TemplateValues(changeType string, context workflow.Context, state map[strin
 	}
 }
 
-// Decode reads a JSON object as Kubernetes objects are made of. One that is absent is empty.
+// Decode decodes a JSON object into unstructured content. Empty or null input yields an empty map.
 func Decode(raw []byte) (map[string]any, error) {
 	decoded := map[string]any{}
 	if len(raw) == 0 || string(raw) == "null" {

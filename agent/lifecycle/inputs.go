@@ -15,15 +15,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/gzipped"
 )
 
-// What is kept in status of properties, for the next change, in bytes.
+// Size limits, in bytes, of the properties stored in the status for the next change.
 const (
-	// maxPlain is up to where people can read them. Larger ones are compressed.
+	// maxPlain is the limit for readable properties. Larger ones are compressed.
 	maxPlain = 64 << 10
-	// maxCompressed lets those of two changes fit, in base64, beside a spec of 1 MiB into the 1.5 MiB that an API server stores.
+	// maxCompressed lets the base64 properties of two changes and a 1 MiB spec fit into the API server's limit of 1.5
+	// MiB.
 	maxCompressed = 160 << 10
 )
 
-// InputsOf are what the rendering of a Component follows from. The properties in work are resolved; written are those of the spec.
+// InputsOf returns the inputs that determine a Component's rendered output. work has the resolved properties, and
+// written the unresolved ones from the spec.
 func InputsOf(component types.UID, work evaluate.Work, written []byte, hasher keyedhash.Hasher) corev1alpha1.ProcessedInputs {
 	owner := []byte(component)
 	inputs := corev1alpha1.ProcessedInputs{
@@ -42,7 +44,7 @@ func InputsOf(component types.UID, work evaluate.Work, written []byte, hasher ke
 	return inputs
 }
 
-// keepProperties keeps properties as they were written, unless they are too large.
+// keepProperties stores the unresolved properties in inputs, unless they are too large.
 func keepProperties(inputs *corev1alpha1.ProcessedInputs, written []byte) {
 	if len(written) == 0 {
 		return
@@ -56,23 +58,23 @@ func keepProperties(inputs *corev1alpha1.ProcessedInputs, written []byte) {
 	}
 }
 
-// KeptProperties are properties as they were written, or nil where they are not kept.
+// KeptProperties returns the unresolved properties, or nil if they were not stored.
 func KeptProperties(inputs corev1alpha1.ProcessedInputs) []byte {
 	if len(inputs.CompressedProperties) == 0 {
 		return corev1alpha1.Raw(inputs.Properties)
 	}
-	written, _ := gzipped.Decode(inputs.CompressedProperties, cue.MaxPropertiesBytes) // what is damaged is not kept
+	written, _ := gzipped.Decode(inputs.CompressedProperties, cue.MaxPropertiesBytes) // treat corrupt data as absent
 	return written
 }
 
-// canonical is JSON with its keys in order, so that nothing but content tells values apart.
+// canonical returns raw with sorted keys, so that equal values compare equal.
 func canonical(raw []byte) []byte {
 	var value any
 	if len(raw) == 0 || exact.Decode(raw, &value) != nil {
 		return raw
 	}
 	if fields, ok := value.(map[string]any); ok && len(fields) == 0 {
-		return nil // no properties are the same as none
+		return nil // an empty object equals absent properties
 	}
 	encoded, err := json.Marshal(value)
 	if err != nil {
@@ -81,7 +83,7 @@ func canonical(raw []byte) []byte {
 	return encoded
 }
 
-// sameProperties compares resolved properties, or those that were written where the hashes have different keys.
+// sameProperties compares the resolved properties, or the unresolved ones if the hashes have different keys.
 func sameProperties(a, b corev1alpha1.ProcessedInputs) bool {
 	if a.ContentHash != b.ContentHash {
 		return false
@@ -99,7 +101,7 @@ func sameAsWritten(a, b corev1alpha1.ProcessedInputs) bool {
 		(len(written) > 0 || sameProperties(a, b)) && bytes.Equal(written, canonical(KeptProperties(b)))
 }
 
-// sameTraits takes hashes of different keys for equal: a key that was lost must not upgrade everything.
+// sameTraits treats hashes with different keys as equal, so that a lost key does not upgrade every Component.
 func sameTraits(a, b corev1alpha1.ProcessedInputs) bool {
 	if a.TraitsHash == "" || b.TraitsHash == "" || keyedhash.SameKey(a.TraitsHash, b.TraitsHash) {
 		return a.TraitsHash == b.TraitsHash

@@ -10,9 +10,10 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// An event needs the properties of the one before. Two of them must fit beside the spec into what an API server stores.
-func TestPropertiesAreKeptForTheNextEvent(t *testing.T) {
-	const stored = 1536<<10 - 64<<10 // without what else a Component has
+// A change needs the properties of its predecessor. Both sets and the spec must fit into the API server's object size
+// limit.
+func TestKeepProperties(t *testing.T) {
+	const stored = 1536<<10 - 64<<10 // minus room for the Component's other fields
 	text := func(content []byte) []byte { return fmt.Appendf(nil, "{%q:%q}", "text", content) }
 	random := func(size int) []byte {
 		bits := make([]byte, size)
