@@ -23,8 +23,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// Claims keeps the ClusterClaims by which OCM tells the hub which pools of nodes this cluster has, and this agent's version and capabilities. The
-// claim of pools says "none" where there are none, so that a cluster without pools is told from one that has not said anything.
+// Claims maintains the ClusterClaims that report the cluster's node pools and the agent's version and capabilities to
+// the hub. A cluster without pools claims "none", which distinguishes it from one that has not reported yet.
 type Claims struct {
 	spokeClient client.Client // reads from the manager's cache
 	spokeReader client.Reader // reads live
@@ -32,9 +32,9 @@ type Claims struct {
 }
 
 const (
-	// none is the claim of a cluster that has no pools: OCM refuses an empty one.
+	// none is the claim of a cluster without pools. OCM rejects an empty value.
 	none = "none"
-	// ownerRole is the ClusterRole that claims go with.
+	// ownerRole is the ClusterRole that owns the claims.
 	ownerRole = "wheelwright-agent-membership"
 )
 
@@ -68,7 +68,7 @@ func SetupClaimsWithKey(mgr ctrl.Manager, publicKey string) error {
 	return nil
 }
 
-// Reconcile writes a claim where it does not say what is so.
+// Reconcile creates or updates one ClusterClaim.
 func (c *Claims) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	switch request.Name {
 	case version.ClaimName:
@@ -82,14 +82,14 @@ func (c *Claims) Reconcile(ctx context.Context, request reconcile.Request) (reco
 	if err := c.spokeClient.List(ctx, nodes, client.UnsafeDisableDeepCopy); err != nil {
 		return reconcile.Result{}, fmt.Errorf("listing the nodes: %w", err)
 	}
-	value, whole := nodepool.Claim(func(yield func(map[string]string) bool) {
+	value, complete := nodepool.Claim(func(yield func(map[string]string) bool) {
 		for i := range nodes.Items {
 			if !yield(nodes.Items[i].Labels) {
 				return
 			}
 		}
 	})
-	if !whole {
+	if !complete {
 		ctrl.LoggerFrom(ctx).Info("There are more node pools than fit into a ClusterClaim, so the hub does not see the last ones")
 	}
 	if value == "" {
@@ -98,7 +98,8 @@ func (c *Claims) Reconcile(ctx context.Context, request reconcile.Request) (reco
 	return reconcile.Result{}, c.write(ctx, request.Name, value)
 }
 
-// write makes the claim say a value, and go with the agent: what a former agent has claimed says nothing of the cluster as it is now.
+// write sets a claim's value and owner. Claims are garbage collected with the agent, because they would go stale
+// without it.
 func (c *Claims) write(ctx context.Context, name, value string) error {
 	claim := &clusterv1alpha1.ClusterClaim{}
 	err := c.spokeClient.Get(ctx, types.NamespacedName{Name: name}, claim)
@@ -123,8 +124,9 @@ func (c *Claims) write(ctx context.Context, name, value string) error {
 	return nil
 }
 
-// owner is the role that allows the agent to write claims. It is installed with the agent and, as a claim needs of its owner, in no namespace.
-// It is read for each write: one that was replaced has another UID, and nothing is to be claimed when it is gone.
+// owner returns a reference to the ClusterRole that lets the agent write claims. It is installed with the agent, and
+// cluster-scoped like the claims. It is read for each write, because a recreated role has a new UID and no claim may be
+// written once it is gone.
 func (c *Claims) owner(ctx context.Context) ([]metav1.OwnerReference, error) {
 	role := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "rbac.authorization.k8s.io/v1", Kind: "ClusterRole"}}
 	if err := c.spokeReader.Get(ctx, types.NamespacedName{Name: ownerRole}, role); err != nil {

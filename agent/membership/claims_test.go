@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// newClaims are those of a cluster on which the agent is installed.
+// newClaims returns Claims for a fake cluster with the agent installed.
 func newClaims(t *testing.T, objects ...client.Object) *Claims {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -31,13 +31,12 @@ func newClaims(t *testing.T, objects ...client.Object) *Claims {
 	return &Claims{spokeClient: spokeClient, spokeReader: spokeClient}
 }
 
-// A claim that outlived its agent would speak for the next one, of nodes that have changed since. One that was made before claims had an owner
-// gets one.
-func TestClaimsGoWithTheAgent(t *testing.T) {
+// A claim that outlived its agent would go stale. Existing claims without an owner get one.
+func TestClaimsAreOwnedByAgentRole(t *testing.T) {
 	for _, name := range []string{version.ClaimName, nodepool.ClaimName, capability.ClaimName} {
 		value := map[string]string{version.ClaimName: version.Version, nodepool.ClaimName: none, capability.ClaimName: capability.Claim()}[name]
 		before := &clusterv1alpha1.ClusterClaim{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: clusterv1alpha1.ClusterClaimSpec{Value: value}}
-		for what, claims := range map[string]*Claims{"a new one": newClaims(t), "one from before": newClaims(t, before)} {
+		for scenario, claims := range map[string]*Claims{"new": newClaims(t), "existing": newClaims(t, before)} {
 			if _, err := claims.Reconcile(t.Context(), reconcile.Request{NamespacedName: types.NamespacedName{Name: name}}); err != nil {
 				t.Fatal(err)
 			}
@@ -46,14 +45,14 @@ func TestClaimsGoWithTheAgent(t *testing.T) {
 				t.Fatal(err)
 			}
 			if owners := claim.OwnerReferences; claim.Spec.Value != value || len(owners) != 1 || owners[0].Kind != "ClusterRole" || owners[0].UID != "installed" {
-				t.Errorf("%s of %s: it says %q, and belongs to %+v", name, what, claim.Spec.Value, owners)
+				t.Errorf("%s (%s): got value %q, owners %+v", name, scenario, claim.Spec.Value, owners)
 			}
 		}
 	}
 }
 
-// An agent that takes the place of another one corrects its claim.
-func TestTheHubLearnsTheVersion(t *testing.T) {
+// An upgraded agent updates the claim.
+func TestVersionClaim(t *testing.T) {
 	claims := newClaims(t)
 	name := types.NamespacedName{Name: version.ClaimName}
 	before := version.Version

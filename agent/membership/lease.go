@@ -1,5 +1,3 @@
-// Package membership is what the agent does for being a member of a fleet: it says that it is alive, of which
-// version, and which pools of nodes its cluster has.
 package membership
 
 import (
@@ -16,28 +14,28 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// OCM takes an addon for dead whose lease was not renewed for five minutes.
+// OCM considers an addon unavailable if its lease was not renewed for five minutes.
 const (
 	renewInterval = time.Minute
 	renewJitter   = 0.25
 	retryInterval = 5 * time.Second
 )
 
-// Lease renews the lease by which OCM knows that the addon lives on this cluster. It runs on the leader, whose caches are filled, so
-// that a renewal means that Components are worked on. (addon-framework's own updater goes on after its context has ended.)
+// Lease renews the addon's liveness lease. It runs on the leader after the caches have synced, so a renewal implies
+// that Components are being reconciled. addon-framework's updater is not used because it outlives its context.
 type Lease struct {
 	// SpokeClient reads live and writes.
 	SpokeClient client.Client
-	// Name is the addon's; Namespace is where OCM looks.
+	// Name is the addon's name, in the namespace where OCM expects the lease.
 	Name types.NamespacedName
-	// Owner is what the lease goes with.
+	// Owner holds the owner references of the lease.
 	Owner []metav1.OwnerReference
 }
 
 // NeedLeaderElection implements manager.LeaderElectionRunnable.
 func (*Lease) NeedLeaderElection() bool { return true }
 
-// Start renews until ctx ends.
+// Start renews the lease until ctx is done.
 func (l *Lease) Start(ctx context.Context) error {
 	for {
 		pause := wait.Jitter(renewInterval, renewJitter)
