@@ -1,7 +1,3 @@
-// Package notify is the workflow action notify: it tells an HTTP endpoint what happens to a Component.
-//
-// Delivery is at least once. A request whose answer is lost is sent again, with the same Idempotency-Key, by which a receiver
-// can tell that it has it already.
 package notify
 
 import (
@@ -21,45 +17,45 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// Name is what `#do` calls the action.
+// Name is the action's name in `#do`.
 const Name = "notify"
 
-// IdempotencyKey is the header that is the same in every try at one step.
+// IdempotencyKey is the header whose value is the same for all attempts of a step.
 const IdempotencyKey = "Idempotency-Key"
 
 const (
 	maxBody     = 64 << 10
 	maxResponse = 4 << 10
 	timeout     = 10 * time.Second
-	// keyOfURL is the key of the Secret that urlSecretRef names, unless it says another.
-	keyOfURL = "url"
+	// defaultURLKey is the Secret key used if urlSecretRef specifies none.
+	defaultURLKey = "url"
 )
 
-// Options are what the agent's operator decides.
+// Options are set by the agent's operator.
 type Options struct {
-	// DefaultURL is told where a step names no URL. Without it, such a step does nothing but succeed.
+	// DefaultURL is used if a step has no URL. Without it, such a step succeeds without sending anything.
 	DefaultURL string
 	// AllowLinkLocal lets steps reach link-local addresses, such as those of cloud metadata services.
 	AllowLinkLocal bool
 }
 
-// Notifier gives the action.
+// Notifier implements the notify action.
 type Notifier struct {
 	options Options
 	pool    *background.Pool
 }
 
-// New makes a Notifier that sends on the pool's goroutines.
+// New returns a Notifier that sends on the pool's goroutines.
 func New(pool *background.Pool, options Options) *Notifier {
 	return &Notifier{options: options, pool: pool}
 }
 
-// Actions are those that engine.Options takes.
+// Actions returns the actions to register in engine.Options.
 func (n *Notifier) Actions() map[string]workflow.Action {
 	return map[string]workflow.Action{Name: n.notify}
 }
 
-// notify sends once for each try at the step; the workflow bounds the tries and spaces them.
+// notify sends one request per attempt. The workflow engine handles retries and backoff.
 func (n *Notifier) notify(ctx context.Context, request workflow.Request) (workflow.Outcome, error) {
 	parameters, err := decode(request.Parameters)
 	if err != nil {
@@ -87,12 +83,12 @@ func (n *Notifier) notify(ctx context.Context, request workflow.Request) (workfl
 	})
 }
 
-// send makes one request. Its errors never hold the address, which may be a secret.
+// send makes one request. Its errors never include the URL, which may be secret.
 func (n *Notifier) send(
 	ctx context.Context, identity workflow.Identity, target string, headers map[string]string, body []byte,
 ) (map[string]any, error) {
-	bounds := outbound.Options{PlainHTTP: anyHost, LinkLocal: n.options.AllowLinkLocal}
-	client, err := outbound.NewClient(bounds)
+	policy := outbound.Options{PlainHTTP: anyHost, LinkLocal: n.options.AllowLinkLocal}
+	client, err := outbound.NewClient(policy)
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +98,7 @@ func (n *Notifier) send(
 	if err != nil {
 		return nil, &workflow.FailureError{Err: errors.New("the URL is invalid: use one such as https://host/path")}
 	}
-	if err := bounds.CheckURL(request.URL); err != nil {
+	if err := policy.CheckURL(request.URL); err != nil {
 		return nil, &workflow.FailureError{Err: fmt.Errorf("the URL cannot be used: %w", err)}
 	}
 	request.Header.Set("Content-Type", "application/json")
@@ -115,27 +111,27 @@ func (n *Notifier) send(
 		return nil, fmt.Errorf("the receiver cannot be reached: %w", withoutURL(err))
 	}
 	defer response.Body.Close()
-	answer, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
+	responseBody, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	if err != nil {
 		return nil, fmt.Errorf("the receiver's response was truncated: %w", withoutURL(err))
 	}
-	return verdict(response.StatusCode, string(answer))
+	return classifyResponse(response.StatusCode, string(responseBody))
 }
 
 func anyHost(string) bool { return true }
 
-// verdict tells what another try may change from what it cannot.
-func verdict(status int, answer string) (map[string]any, error) {
+// classifyResponse converts a response into a result, a retryable error or a terminal failure.
+func classifyResponse(status int, responseBody string) (map[string]any, error) {
 	switch {
 	case status >= 200 && status < 300:
-		return map[string]any{"delivered": true, "status": status, "response": answer}, nil
+		return map[string]any{"delivered": true, "status": status, "response": responseBody}, nil
 	case status >= 500, status == http.StatusRequestTimeout, status == http.StatusTooEarly, status == http.StatusTooManyRequests:
 		return nil, fmt.Errorf("the receiver answered %d %s", status, http.StatusText(status))
 	}
 	return nil, &workflow.FailureError{Err: fmt.Errorf("the receiver answered %d %s", status, http.StatusText(status))}
 }
 
-// withoutURL is the cause of a failed request. What is around it holds the address.
+// withoutURL strips the url.Error wrappers, which include the URL.
 func withoutURL(err error) error {
 	for wrapped := (*url.Error)(nil); errors.As(err, &wrapped); {
 		err = wrapped.Err
@@ -143,7 +139,7 @@ func withoutURL(err error) error {
 	return err
 }
 
-// body is what the receiver gets: what is known of the step, under what the step adds.
+// body returns the request body: the standard fields, overridden by the step's own.
 func (p *parameters) body(identity workflow.Identity) ([]byte, error) {
 	content := map[string]any{
 		"component": identity.Component.Name, "namespace": identity.Component.Namespace, "event": p.Event,

@@ -23,10 +23,9 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// patience is how long a test waits for what it knows must come.
-const patience = 30 * time.Second
+const waitTimeout = 30 * time.Second
 
-// step is a notify step, and a receiver that answers it.
+// step is a notify step with a test receiver.
 type step struct {
 	t        *testing.T
 	options  notify.Options
@@ -34,8 +33,8 @@ type step struct {
 	pool     *background.Pool
 	server   *httptest.Server
 	received chan received
-	// answer is how the receiver answers its nth request.
-	answer func(n int32, w http.ResponseWriter, request *http.Request)
+	// respond handles the receiver's nth request.
+	respond func(n int32, w http.ResponseWriter, request *http.Request)
 }
 
 type received struct {
@@ -50,68 +49,68 @@ var identity = workflow.Identity{
 func newStep(t *testing.T) *step {
 	t.Helper()
 	s := &step{t: t, pool: background.New(2), received: make(chan received, 100)}
-	s.answer = func(_ int32, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "thanks") }
-	var asked atomic.Int32
+	s.respond = func(_ int32, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "thanks") }
+	var calls atomic.Int32
 	s.server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		one := received{header: request.Header}
+		got := received{header: request.Header}
 		if content, err := io.ReadAll(request.Body); err == nil {
-			_ = json.Unmarshal(content, &one.body)
+			_ = json.Unmarshal(content, &got.body)
 		}
-		s.received <- one
-		s.answer(asked.Add(1), w, request)
+		s.received <- got
+		s.respond(calls.Add(1), w, request)
 	}))
 	t.Cleanup(s.server.Close)
 	t.Cleanup(s.pool.Close)
 	return s
 }
 
-func (s *step) ask(parameters map[string]any) (workflow.Outcome, error) {
+func (s *step) call(parameters map[string]any) (workflow.Outcome, error) {
 	objects := fake.NewClientBuilder().WithObjects(s.objects...).Build()
 	return notify.New(s.pool, s.options).Actions()[notify.Name](s.t.Context(), workflow.Request{
 		Identity: identity, Parameters: parameters, Client: objects,
 	})
 }
 
-// finish asks until the step is done or a try at it has failed.
+// finish polls until the step is done or an attempt fails.
 func (s *step) finish(parameters map[string]any) (workflow.Outcome, error) {
 	s.t.Helper()
-	deadline := time.After(patience)
+	deadline := time.After(waitTimeout)
 	ticker := time.NewTicker(time.Millisecond)
 	defer ticker.Stop()
 	for {
-		outcome, err := s.ask(parameters)
+		outcome, err := s.call(parameters)
 		if outcome.Done || err != nil {
 			return outcome, err
 		}
 		select {
 		case <-ticker.C:
 		case <-deadline:
-			s.t.Fatalf("waited %s: %+v", patience, outcome)
+			s.t.Fatalf("waited %s: %+v", waitTimeout, outcome)
 		}
 	}
 }
 
-// wantError says whether another try could change it.
-func wantError(t *testing.T, err error, final bool, words string) {
+// wantError checks the error's text and whether it is terminal.
+func wantError(t *testing.T, err error, terminal bool, substring string) {
 	t.Helper()
 	failure := (*workflow.FailureError)(nil)
-	if err == nil || errors.As(err, &failure) != final || !strings.Contains(err.Error(), words) {
-		t.Errorf("the error is %v, want one with %q that is final: %v", err, words, final)
+	if err == nil || errors.As(err, &failure) != terminal || !strings.Contains(err.Error(), substring) {
+		t.Errorf("the error is %v, want one with %q that is final: %v", err, substring, terminal)
 	}
 }
 
-func TestTheReceiverIsTold(t *testing.T) {
+func TestNotifySendsRequest(t *testing.T) {
 	s := newStep(t)
 	outcome, err := s.finish(map[string]any{
 		"url": s.server.URL, "event": "upgrade", "message": "done", "headers": map[string]any{"X-Team": "shop"},
 		"body": map[string]any{"size": int64(12345678901), "event": "renamed"},
 	})
 	if err != nil || fmt.Sprint(outcome.Returns) != "map[delivered:true response:thanks status:200]" {
-		t.Fatalf("it gives %+v, %v", outcome, err)
+		t.Fatalf("got %+v, %v", outcome, err)
 	}
 	got := <-s.received
 	at, err := time.Parse(time.RFC3339, fmt.Sprint(got.body["time"]))
-	if err != nil || time.Since(at) > patience {
+	if err != nil || time.Since(at) > waitTimeout {
 		t.Errorf("the time is %v", got.body["time"])
 	}
 	delete(got.body, "time")
@@ -131,9 +130,9 @@ func TestTheReceiverIsTold(t *testing.T) {
 	}
 }
 
-func TestAnAnswerThatMayChangeIsAskedForAgainUnderTheSameKey(t *testing.T) {
+func TestRetryKeepsIdempotencyKey(t *testing.T) {
 	s := newStep(t)
-	s.answer = func(n int32, w http.ResponseWriter, _ *http.Request) {
+	s.respond = func(n int32, w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader([]int{http.StatusInternalServerError, http.StatusTooManyRequests, http.StatusNoContent}[n-1])
 	}
 	for _, want := range []string{"500", "429"} {
@@ -150,38 +149,38 @@ func TestAnAnswerThatMayChangeIsAskedForAgainUnderTheSameKey(t *testing.T) {
 	}
 }
 
-func TestAnAnswerThatStaysIsFinal(t *testing.T) {
+func TestClientErrorIsTerminal(t *testing.T) {
 	s := newStep(t)
-	s.answer = func(_ int32, w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNotFound) }
+	s.respond = func(_ int32, w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNotFound) }
 	_, err := s.finish(map[string]any{"url": s.server.URL})
 	wantError(t, err, true, "404")
 }
 
-func TestASlowReceiverBlocksNobody(t *testing.T) {
-	s, free := newStep(t), make(chan struct{})
-	s.answer = func(int32, http.ResponseWriter, *http.Request) { <-free }
+func TestSlowReceiverDoesNotBlock(t *testing.T) {
+	s, unblock := newStep(t), make(chan struct{})
+	s.respond = func(int32, http.ResponseWriter, *http.Request) { <-unblock }
 	for range 3 {
-		if outcome, err := s.ask(map[string]any{"url": s.server.URL}); err != nil || outcome.Done || outcome.RecheckAfter <= 0 {
-			t.Fatalf("a pass gives %+v, %v", outcome, err)
+		if outcome, err := s.call(map[string]any{"url": s.server.URL}); err != nil || outcome.Done || outcome.RecheckAfter <= 0 {
+			t.Fatalf("got %+v, %v", outcome, err)
 		}
 	}
 	<-s.received
-	close(free)
+	close(unblock)
 	if _, err := s.finish(map[string]any{"url": s.server.URL}); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestOnlyTheBeginningOfAnAnswerIsRead(t *testing.T) {
+func TestResponseIsTruncated(t *testing.T) {
 	s := newStep(t)
-	s.answer = func(_ int32, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, strings.Repeat("x", 100<<10)) }
+	s.respond = func(_ int32, w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, strings.Repeat("x", 100<<10)) }
 	outcome, err := s.finish(map[string]any{"url": s.server.URL})
 	if err != nil || len(outcome.Returns["response"].(string)) != 4<<10 {
 		t.Errorf("%d bytes are returned: %v", len(outcome.Returns["response"].(string)), err)
 	}
 }
 
-func TestAnAddressThatIsSecretIsNeverTold(t *testing.T) {
+func TestSecretURLIsNotLeaked(t *testing.T) {
 	s := newStep(t)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "hook"}, Data: map[string][]byte{
 		"url": []byte(s.server.URL + "/t0ken\n"), "closed": []byte("http://127.0.0.1:1/t0ken"), "broken": []byte("http://[::t0ken"),
@@ -193,25 +192,25 @@ func TestAnAddressThatIsSecretIsNeverTold(t *testing.T) {
 	}
 	outcome, err := s.finish(map[string]any{"urlSecretRef": map[string]any{"name": "hook"}})
 	if err != nil || strings.Contains(fmt.Sprintf("%+v", outcome), "t0ken") {
-		t.Errorf("it gives %+v, %v", outcome, err)
+		t.Errorf("got %+v, %v", outcome, err)
 	}
-	for key, final := range map[string]bool{"closed": false, "broken": true, "metadata": true, "file": true, "absent": false} {
+	for key, terminal := range map[string]bool{"closed": false, "broken": true, "metadata": true, "file": true, "absent": false} {
 		_, err := s.finish(reference(key))
-		wantError(t, err, final, "")
+		wantError(t, err, terminal, "")
 		if err != nil && (strings.Contains(err.Error(), "t0ken") || strings.Contains(err.Error(), "127.0.0.1:1/")) {
-			t.Errorf("%s: the error tells the address: %v", key, err)
+			t.Errorf("%s: the error leaks the URL: %v", key, err)
 		}
 	}
-	s.answer = func(_ int32, w http.ResponseWriter, request *http.Request) {
+	s.respond = func(_ int32, w http.ResponseWriter, request *http.Request) {
 		http.Redirect(w, request, "ftp://elsewhere/t0ken", http.StatusTemporaryRedirect)
 	}
 	_, err = s.finish(reference("url"))
 	if wantError(t, err, false, "scheme"); err != nil && strings.Contains(err.Error(), "t0ken") {
-		t.Errorf("a redirect: the error tells the address: %v", err)
+		t.Errorf("a redirect: the error leaks the URL: %v", err)
 	}
 }
 
-func TestAddressesOfTheMachineItselfAreRefusedUnlessTheyAreAllowed(t *testing.T) {
+func TestLinkLocalAddressesAreRejected(t *testing.T) {
 	s := newStep(t)
 	for _, url := range []string{
 		"http://169.254.169.254/latest", "http://[fe80::1%25eth0]/", "http://[::ffff:169.254.169.254]/", "http://[fd00:ec2::254]/",
@@ -219,27 +218,27 @@ func TestAddressesOfTheMachineItselfAreRefusedUnlessTheyAreAllowed(t *testing.T)
 		_, err := s.finish(map[string]any{"url": url})
 		wantError(t, err, true, "link-local")
 	}
-	s.answer = func(_ int32, w http.ResponseWriter, request *http.Request) {
+	s.respond = func(_ int32, w http.ResponseWriter, request *http.Request) {
 		http.Redirect(w, request, "http://169.254.169.254/latest", http.StatusTemporaryRedirect)
 	}
 	_, err := s.finish(map[string]any{"url": s.server.URL})
 	wantError(t, err, false, "link-local")
 }
 
-func TestAStepWithoutAnAddressUsesTheAgents(t *testing.T) {
+func TestDefaultURL(t *testing.T) {
 	s := newStep(t)
-	outcome, err := s.ask(map[string]any{"message": "teardown complete"})
+	outcome, err := s.call(map[string]any{"message": "teardown complete"})
 	if err != nil || !outcome.Done || outcome.Returns["delivered"] != false || !strings.Contains(outcome.Message, "no notification was sent") {
-		t.Errorf("without any it gives %+v, %v", outcome, err)
+		t.Errorf("without a URL: got %+v, %v", outcome, err)
 	}
 	s.options.DefaultURL = s.server.URL
 	outcome, err = s.finish(map[string]any{"message": "teardown complete"})
 	if err != nil || outcome.Returns["delivered"] != true {
-		t.Errorf("it gives %+v, %v", outcome, err)
+		t.Errorf("got %+v, %v", outcome, err)
 	}
 }
 
-func TestParametersThatCannotBeAreRefused(t *testing.T) {
+func TestInvalidParameters(t *testing.T) {
 	s := newStep(t)
 	for want, parameters := range map[string]map[string]any{
 		"unknown field":      {"uri": "x"},
@@ -255,18 +254,18 @@ func TestParametersThatCannotBeAreRefused(t *testing.T) {
 		wantError(t, err, true, want)
 	}
 	if len(s.received) > 0 {
-		t.Error("the receiver was asked")
+		t.Error("the receiver was called")
 	}
 }
 
-func TestAnAgentThatEndsEndsItsRequests(t *testing.T) {
+func TestShutdownCancelsRequests(t *testing.T) {
 	s := newStep(t)
 	ended := make(chan struct{})
-	s.answer = func(_ int32, _ http.ResponseWriter, request *http.Request) {
+	s.respond = func(_ int32, _ http.ResponseWriter, request *http.Request) {
 		<-request.Context().Done()
 		close(ended)
 	}
-	if _, err := s.ask(map[string]any{"url": s.server.URL}); err != nil {
+	if _, err := s.call(map[string]any{"url": s.server.URL}); err != nil {
 		t.Fatal(err)
 	}
 	<-s.received

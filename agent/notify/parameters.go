@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// parameters are the fields beside #do.
+// parameters are the sibling fields of #do.
 type parameters struct {
 	// Event is context.event.
 	Event   string `json:"event"`
@@ -22,9 +22,9 @@ type parameters struct {
 	URL     string `json:"url"`
 	// URLSecretRef names a Secret of the Component's namespace that holds the URL.
 	URLSecretRef *secretReference `json:"urlSecretRef"`
-	// Headers are sent beside the agent's own.
+	// Headers are added to the standard headers.
 	Headers map[string]string `json:"headers"`
-	// Body has fields to be sent beside the agent's own, or in their place.
+	// Body adds to or overrides the standard fields.
 	Body map[string]any `json:"body"`
 }
 
@@ -41,38 +41,38 @@ func decode(fields map[string]any) (*parameters, error) {
 	decoder := json.NewDecoder(bytes.NewReader(encoded))
 	decoder.DisallowUnknownFields()
 	decoder.UseNumber()
-	read := &parameters{}
-	if err := decoder.Decode(read); err != nil {
+	params := &parameters{}
+	if err := decoder.Decode(params); err != nil {
 		return nil, fmt.Errorf("its parameters are wrong: %s", strings.TrimPrefix(err.Error(), "json: "))
 	}
 	switch {
-	case read.URL != "" && read.URLSecretRef != nil:
+	case params.URL != "" && params.URLSecretRef != nil:
 		return nil, errors.New("it has both url and urlSecretRef: remove one of them")
-	case read.URLSecretRef != nil && read.URLSecretRef.Name == "":
+	case params.URLSecretRef != nil && params.URLSecretRef.Name == "":
 		return nil, errors.New("urlSecretRef has no name: set it to that of a Secret")
 	}
-	return read, nil
+	return params, nil
 }
 
-// target is the address. A Secret that is not there may still come, so its absence is no failure for good.
-func (n *Notifier) target(ctx context.Context, request workflow.Request, read *parameters) (string, error) {
-	if read.URLSecretRef == nil {
-		if read.URL != "" {
-			return read.URL, nil
+// target returns the URL to post to. A missing Secret is retryable, because it may be created later.
+func (n *Notifier) target(ctx context.Context, request workflow.Request, params *parameters) (string, error) {
+	if params.URLSecretRef == nil {
+		if params.URL != "" {
+			return params.URL, nil
 		}
 		return n.options.DefaultURL, nil
 	}
 	if request.Client == nil {
 		return "", &workflow.FailureError{Err: errors.New("no client was given to read urlSecretRef with")}
 	}
-	key := client.ObjectKey{Namespace: request.Identity.Component.Namespace, Name: read.URLSecretRef.Name}
+	key := client.ObjectKey{Namespace: request.Identity.Component.Namespace, Name: params.URLSecretRef.Name}
 	secret := &corev1.Secret{}
 	if err := request.Client.Get(ctx, key, secret); err != nil {
 		return "", fmt.Errorf("reading urlSecretRef: %w", err)
 	}
-	field := read.URLSecretRef.Key
+	field := params.URLSecretRef.Key
 	if field == "" {
-		field = keyOfURL
+		field = defaultURLKey
 	}
 	target := strings.TrimSpace(string(secret.Data[field]))
 	if target == "" {
