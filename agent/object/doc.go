@@ -1,3 +1,3 @@
-// Package object says of the objects that a Component renders which they are, whose they are, in which order they are
-// applied, and whether their content changed. It is pure.
+// Package object provides pure helpers for the objects that a Component renders: their identity (Key), ownership
+// (OwnerOf), apply order (Rank) and content hash (Hash).
 package object

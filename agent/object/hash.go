@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// hashVersion starts every hash: a later way of hashing is then seen as a change of content, never as agreement.
+// hashVersion prefixes every hash, so that a new algorithm shows up as changed content, never as a false match.
 const hashVersion = "r1-"
 
-// Hash tells contents of an object apart.
+// Hash returns a hash of the object's content.
 func Hash(object *unstructured.Unstructured) (string, error) {
 	sum := sha256.New()
 	if err := write(sum, object); err != nil {
@@ -22,7 +22,7 @@ func Hash(object *unstructured.Unstructured) (string, error) {
 	return finish(sum), nil
 }
 
-// HashAll tells renderings apart: the same objects in the same order.
+// HashAll returns an order-sensitive hash of objects.
 func HashAll(objects []*unstructured.Unstructured) (string, error) {
 	sum := sha256.New()
 	for _, object := range objects {
@@ -34,7 +34,7 @@ func HashAll(objects []*unstructured.Unstructured) (string, error) {
 }
 
 func write(sum hash.Hash, object *unstructured.Unstructured) error {
-	// Keys are sorted by the encoder, and the line break that it adds ends each object.
+	// The encoder sorts keys and terminates each object with a newline.
 	if err := json.NewEncoder(sum).Encode(object.Object); err != nil {
 		return fmt.Errorf("hashing %s: %w", KeyOf(object), err)
 	}

@@ -12,18 +12,18 @@ type Key struct {
 	Group, Kind, Namespace, Name string
 }
 
-// KeyOf is the identity of an object.
+// KeyOf returns the key of an object.
 func KeyOf(object *unstructured.Unstructured) Key {
 	kind := object.GroupVersionKind()
 	return Key{Group: kind.Group, Kind: kind.Kind, Namespace: object.GetNamespace(), Name: object.GetName()}
 }
 
-// KeyOfTracked is the identity of an object that a tracker recorded.
+// KeyOfTracked returns the key of a tracker entry.
 func KeyOfTracked(resource corev1alpha1.TrackedResource) Key {
 	return Key{Group: resource.Group, Kind: resource.Kind, Namespace: resource.Namespace, Name: resource.Name}
 }
 
-// Tracked is the record of an object in a tracker.
+// Tracked returns the tracker entry for an object.
 func Tracked(object *unstructured.Unstructured) corev1alpha1.TrackedResource {
 	kind := object.GroupVersionKind()
 	return corev1alpha1.TrackedResource{
@@ -33,12 +33,12 @@ func Tracked(object *unstructured.Unstructured) corev1alpha1.TrackedResource {
 	}
 }
 
-// KindOfTracked is the kind of an object that a tracker recorded, at the version that it was applied with.
+// KindOfTracked returns the kind of a tracker entry, at the version that was applied.
 func KindOfTracked(resource corev1alpha1.TrackedResource) schema.GroupVersionKind {
 	return schema.GroupVersionKind{Group: resource.Group, Version: resource.Version, Kind: resource.Kind}
 }
 
-// String names the object as people do: Deployment shop/web, ClusterRole reader, Certificate.cert-manager.io shop/web.
+// String formats the key for messages: Deployment shop/web, ClusterRole reader, Certificate.cert-manager.io shop/web.
 func (k Key) String() string {
 	name := k.Name
 	if k.Namespace != "" {
@@ -47,7 +47,7 @@ func (k Key) String() string {
 	return schema.GroupKind{Group: shortGroup(k.Group), Kind: k.Kind}.String() + " " + name
 }
 
-// shortGroup leaves out the groups that Kubernetes itself serves, whose kinds everyone knows.
+// shortGroup omits well-known built-in groups.
 func shortGroup(group string) string {
 	switch group {
 	case "apps", "batch", "autoscaling", "policy", "apiextensions.k8s.io", "networking.k8s.io", "rbac.authorization.k8s.io":

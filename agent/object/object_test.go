@@ -9,12 +9,12 @@ import (
 )
 
 func newObject(apiVersion, kind, namespace, name string) *unstructured.Unstructured {
-	made := &unstructured.Unstructured{Object: map[string]any{}}
-	made.SetAPIVersion(apiVersion)
-	made.SetKind(kind)
-	made.SetNamespace(namespace)
-	made.SetName(name)
-	return made
+	obj := &unstructured.Unstructured{Object: map[string]any{}}
+	obj.SetAPIVersion(apiVersion)
+	obj.SetKind(kind)
+	obj.SetNamespace(namespace)
+	obj.SetName(name)
+	return obj
 }
 
 func TestKey(t *testing.T) {
@@ -47,7 +47,7 @@ func TestRank(t *testing.T) {
 		newObject("v1", "ConfigMap", "a", "a"),
 		newObject("v1", "Service", "a", "a"),
 		newObject("apps/v1", "Deployment", "a", "a"),
-		newObject("example.com/v1", "Deployment", "a", "a"), // no kind of Kubernetes' own, whatever its name
+		newObject("example.com/v1", "Deployment", "a", "a"), // a custom kind, despite its name
 	}
 	for i, object := range order {
 		kind := object.GroupVersionKind()
@@ -94,7 +94,7 @@ func TestHash(t *testing.T) {
 			t.Errorf("%s has the same hash", name)
 		}
 	}
-	// Integers that floats cannot tell apart are told apart.
+	// These integers are equal as float64.
 	first, second := a.DeepCopy(), a.DeepCopy()
 	first.Object["n"], second.Object["n"] = int64(9007199254740992), int64(9007199254740993)
 	if hash(first) == hash(second) {

@@ -2,8 +2,8 @@ package object
 
 import "k8s.io/apimachinery/pkg/runtime/schema"
 
-// ranks order kinds so that what others need comes first: what they live in and are made of, what they run as, what they
-// read, what reaches them, then they themselves. Kinds that are not here, custom resources above all, come last.
+// ranks puts dependencies first: namespaces and cluster-wide definitions, then RBAC, configuration and storage,
+// networking, and workloads. Unlisted kinds, such as custom resources, come last.
 var ranks = map[schema.GroupKind]int{
 	{Kind: "Namespace"}: 0,
 	{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}: 0,
@@ -37,10 +37,10 @@ var ranks = map[schema.GroupKind]int{
 	{Group: "policy", Kind: "PodDisruptionBudget"}: 4,
 }
 
-// lastRank is that of every kind that ranks does not have.
+// lastRank is the rank of unlisted kinds.
 const lastRank = 5
 
-// Rank is the place of a kind in the order of applying: lower ranks come first, and are removed last.
+// Rank returns a kind's position in the apply order. Lower ranks are applied first and deleted last.
 func Rank(group, kind string) int {
 	if rank, ok := ranks[schema.GroupKind{Group: group, Kind: kind}]; ok {
 		return rank

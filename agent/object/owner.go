@@ -12,12 +12,12 @@ import (
 // Owner is the Component that an object belongs to.
 type Owner = corev1alpha1.TrackedOwner
 
-// OwnerFor is component as an owner.
+// OwnerFor returns the Owner that identifies component.
 func OwnerFor(component *corev1alpha1.Component) Owner {
 	return Owner{Namespace: component.Namespace, Name: component.Name, UID: component.UID}
 }
 
-// OwnerOf reads the owner from the labels that SetOwner put on an object. It is false for an object of nobody.
+// OwnerOf reads the owner from the labels written by SetOwner. It returns false for an unowned object.
 func OwnerOf(labels map[string]string) (Owner, bool) {
 	uid := labels[corev1alpha1.ComponentUIDLabel]
 	return Owner{
@@ -27,7 +27,7 @@ func OwnerOf(labels map[string]string) (Owner, bool) {
 	}, uid != ""
 }
 
-// SetOwner labels object as owner's, rendered by output, or by none where that is empty.
+// SetOwner labels object with its owner and, unless it is empty, the name of its output.
 func SetOwner(object *unstructured.Unstructured, owner Owner, output string) {
 	labels := maps.Clone(object.GetLabels())
 	if labels == nil {

@@ -10,8 +10,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Sharers reads the Components that share an object with its owner from its annotations. What is no Component's name is left
-// out: anybody may write annotations.
+// Sharers returns the Components that share an object with its owner. Annotations are user-writable, so it skips
+// malformed entries.
 func Sharers(annotations map[string]string) []Owner {
 	var sharers []Owner
 	for _, entry := range strings.Split(annotations[corev1alpha1.SharedByAnnotation], ",") {
@@ -22,20 +22,20 @@ func Sharers(annotations map[string]string) []Owner {
 	return sharers
 }
 
-// SharersText is the annotation that Sharers reads. It is always the same for the same Components.
+// SharersText returns the annotation value that Sharers parses, sorted and deduplicated.
 func SharersText(sharers []Owner) string {
 	sharers = slices.Clone(sharers)
 	slices.SortFunc(sharers, func(a, b Owner) int {
 		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name), cmp.Compare(a.UID, b.UID))
 	})
 	entries := make([]string, 0, len(sharers))
-	for _, one := range slices.Compact(sharers) {
-		entries = append(entries, one.Namespace+"/"+one.Name+"/"+string(one.UID))
+	for _, sharer := range slices.Compact(sharers) {
+		entries = append(entries, sharer.Namespace+"/"+sharer.Name+"/"+string(sharer.UID))
 	}
 	return strings.Join(entries, ",")
 }
 
-// IsOwnedBy tells whether labels name owner.
+// IsOwnedBy reports whether labels name owner.
 func IsOwnedBy(labels map[string]string, owner Owner) bool {
 	return labels[corev1alpha1.ComponentUIDLabel] == string(owner.UID)
 }

@@ -14,11 +14,11 @@ func TestSharers(t *testing.T) {
 		text string
 		want []Owner
 	}{
-		"nobody":                    {"", nil},
-		"one":                       {"shop/a/1", []Owner{a}},
-		"two":                       {"shop/a/1,shop/b/2", []Owner{a, b}},
-		"what names no Component":   {"shop/a,,/b/2,shop/b/2,shop/c/3/4", []Owner{b}},
-		"an entry without its name": {"shop//1", nil},
+		"empty":             {"", nil},
+		"one":               {"shop/a/1", []Owner{a}},
+		"two":               {"shop/a/1,shop/b/2", []Owner{a, b}},
+		"malformed entries": {"shop/a,,/b/2,shop/b/2,shop/c/3/4", []Owner{b}},
+		"missing name":      {"shop//1", nil},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

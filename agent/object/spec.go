@@ -12,20 +12,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// SpecHash tells specs of Components apart by what they say, whatever the order in which it is written.
+// SpecHash returns a hash of a Component spec that is independent of key order.
 func SpecHash(spec corev1alpha1.ComponentSpec) string {
 	encoded, err := json.Marshal(spec)
 	if err != nil {
-		return "" // it holds JSON that is none, and so is no spec that was ever on a cluster
+		return "" // invalid embedded JSON, which no stored spec has
 	}
 	var value any
-	_ = exact.Decode(encoded, &value) // what was just encoded
+	_ = exact.Decode(encoded, &value) // just encoded, so it is valid
 	ordered, _ := json.Marshal(value)
 	sum := sha256.Sum256(ordered)
 	return hashVersion + hex.EncodeToString(sum[:16])
 }
 
-// SpecHashOf is SpecHash of an object that is a Component, rendered or live, and "" for all others.
+// SpecHashOf returns the SpecHash of a desired or live Component, or "" for any other kind.
 func SpecHashOf(component *unstructured.Unstructured) string {
 	kind := component.GroupVersionKind()
 	if kind.Group != corev1alpha1.GroupVersion.Group || kind.Kind != "Component" {
@@ -34,7 +34,7 @@ func SpecHashOf(component *unstructured.Unstructured) string {
 	content, _, _ := unstructured.NestedMap(component.Object, "spec")
 	spec := corev1alpha1.ComponentSpec{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &spec); err != nil {
-		return "" // the API server refuses it
+		return "" // the API server would reject it
 	}
 	return SpecHash(spec)
 }
