@@ -35,32 +35,33 @@ const (
 	maxPods     = 20
 )
 
-// cause says why a revision of a Component is not healthy. There is no answer while the cluster has another revision.
-func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName, asked *corev1alpha1.ObservedComponent) (verdict, error) {
-	if asked == nil {
-		return verdict{}, errors.New("it names no Component")
+// cause explains why a revision of a Component is unhealthy. There is no answer while the cluster runs another
+// revision.
+func (r *Reconciler) cause(ctx context.Context, observation types.NamespacedName, query *corev1alpha1.ObservedComponent) (queryResult, error) {
+	if query == nil {
+		return queryResult{}, errors.New("it names no Component")
 	}
-	component, err := r.follow(ctx, observation, types.NamespacedName{Namespace: asked.Namespace, Name: asked.Name})
-	if err != nil || component.Spec.Revision != asked.Revision {
-		return verdict{}, client.IgnoreNotFound(err)
+	component, err := r.getAndWatchComponent(ctx, observation, types.NamespacedName{Namespace: query.Namespace, Name: query.Name})
+	if err != nil || component.Spec.Revision != query.Revision {
+		return queryResult{}, client.IgnoreNotFound(err)
 	}
 	message := whyNotReady(component)
 	for range maxNesting {
 		child, err := r.blamedChild(ctx, observation, component)
 		if client.IgnoreNotFound(err) != nil {
-			return verdict{}, err
+			return queryResult{}, err
 		}
 		if child == nil || whyNotReady(child) == "" {
 			break
 		}
 		component, message = child, fmt.Sprintf("Nested Component %s: %s", child.Name, whyNotReady(child))
 	}
-	found := verdict{cannotApply: cannotApply(component), awaitedAction: hubrequest.Reason(component)}
+	result := queryResult{cannotApply: cannotApply(component), awaitedAction: hubrequest.Reason(component)}
 	if job := blamedJob(component); job.Name != "" {
-		message, found.recheck = message+" "+r.explainJob(ctx, job.Namespace, job.Name), podsRecheck
+		message, result.recheck = message+" "+r.explainJob(ctx, job.Namespace, job.Name), podsRecheck
 	}
-	found.cause = diagnosis.Bound(diagnosis.Redact(message))
-	return found, nil
+	result.cause = diagnosis.Bound(diagnosis.Redact(message))
+	return result, nil
 }
 
 // cannotApply reports whether the last attempt to render or apply a Component has failed. That includes the steps of its workflow, such as
@@ -78,7 +79,8 @@ func cannotApply(component *corev1alpha1.Component) bool {
 	return slices.ContainsFunc(blamedSteps(component), func(step workflow.StepStatus) bool { return step.Failures > 0 })
 }
 
-// explainJob names a pod of a Job that does not run, or is empty. It omits the pod's message, which may have values from Secrets.
+// explainJob describes a pod of the Job that is not running, or returns "". It omits the pod's message, which may
+// contain Secret values.
 func (r *Reconciler) explainJob(ctx context.Context, namespace, job string) string {
 	pods := &corev1.PodList{}
 	if err := r.spokeReader.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{batchv1.JobNameLabel: job}, client.Limit(maxPods)); err != nil {
@@ -92,8 +94,8 @@ func (r *Reconciler) explainJob(ctx context.Context, namespace, job string) stri
 	return ""
 }
 
-// follow reads a Component, whose changes wake the Observation from then on.
-func (r *Reconciler) follow(ctx context.Context, observation, key types.NamespacedName) (*corev1alpha1.Component, error) {
+// getAndWatchComponent reads a Component and enqueues the Observation on later changes to it.
+func (r *Reconciler) getAndWatchComponent(ctx context.Context, observation, key types.NamespacedName) (*corev1alpha1.Component, error) {
 	if err := r.watches.add(observation, reference{kind: versions.Component, key: key}); err != nil {
 		return nil, err
 	}
@@ -104,9 +106,9 @@ func (r *Reconciler) follow(ctx context.Context, observation, key types.Namespac
 // blamedSteps returns the steps that have not succeeded, if the workflow is why a Component is not ready.
 func blamedSteps(component *corev1alpha1.Component) []workflow.StepStatus {
 	ready := meta.FindStatusCondition(component.Status.Conditions, condition.Ready)
-	ofWorkflow := meta.FindStatusCondition(component.Status.Conditions, condition.Workflow)
-	if whyNotReady(component) == "" || ofWorkflow == nil || ofWorkflow.Status == metav1.ConditionTrue ||
-		ofWorkflow.Reason != ready.Reason && component.Status.DeletionStage != corev1alpha1.DeletionWorkflow {
+	workflowCondition := meta.FindStatusCondition(component.Status.Conditions, condition.Workflow)
+	if whyNotReady(component) == "" || workflowCondition == nil || workflowCondition.Status == metav1.ConditionTrue ||
+		workflowCondition.Reason != ready.Reason && component.Status.DeletionStage != corev1alpha1.DeletionWorkflow {
 		return nil
 	}
 	var run workflow.Run
@@ -143,8 +145,8 @@ func waitsForOutputs(component *corev1alpha1.Component) bool {
 	}) || component.Status.DeletionStage == corev1alpha1.DeletionObjects
 }
 
-// blamedChild returns a nested Component that keeps its parent from being ready, or nil. One that is unhealthy comes before one that
-// only waits, perhaps for the former.
+// blamedChild returns a nested Component that keeps its parent from being ready, or nil. It prefers an unhealthy child
+// to a waiting one, which may depend on it.
 func (r *Reconciler) blamedChild(ctx context.Context, observation types.NamespacedName, parent *corev1alpha1.Component) (*corev1alpha1.Component, error) {
 	if !waitsForOutputs(parent) {
 		return nil, nil
@@ -165,7 +167,7 @@ func (r *Reconciler) blamedChild(ctx context.Context, observation types.Namespac
 	}
 	for _, keys := range [][]types.NamespacedName{unhealthy, waiting} {
 		if len(keys) > 0 {
-			return r.follow(ctx, observation, slices.MinFunc(keys, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) }))
+			return r.getAndWatchComponent(ctx, observation, slices.MinFunc(keys, func(a, b types.NamespacedName) int { return strings.Compare(a.String(), b.String()) }))
 		}
 	}
 	return nil, nil

@@ -1,5 +1,3 @@
-// Package observation answers what the hub asks about its cluster, under the same contract as a Component: a revision, and one boolean.
-// A diagnostic query gets one message instead, and a request its result.
 package observation
 
 import (
@@ -36,33 +34,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Checker tells whether what claims to come from the hub does.
+// Checker verifies that an object comes from the hub.
 type Checker interface {
 	Check(claim trust.Claim) (*sign.Statement, error)
 }
 
-// concurrency keeps a question whether anybody is there from waiting for one about a large release.
+// concurrency keeps heartbeats from waiting behind a query about a large release.
 const concurrency = 4
 
-// soon is when an answer is looked for again that is about to change without an event.
-const soon = time.Second
+// shortRecheck is the requeue delay for an answer that is about to change without a watch event.
+const shortRecheck = time.Second
 
-// later is when a record is read again that took too much, since the machine may have been the cause.
-const later = 5 * time.Minute
+// limitRecheck is the retry delay for a Helm record that exceeded the worker's limits, possibly due to load on the
+// node.
+const limitRecheck = 5 * time.Minute
 
 // Reconciler answers Observations.
 type Reconciler struct {
 	spokeClient client.Client
 	spokeReader client.Reader // reads live
 	mapper      meta.RESTMapper
-	checker     Checker // nil where whatever is asked is answered
+	checker     Checker // nil disables verification
 	written     resourceversion.Written
 	watches     *watches
 	releases    *releases
 	inspector   *health.Inspector
 }
 
-// Setup adds the controller to mgr. Processes read records of Helm. Keys has an event for each time that other keys are trusted.
+// Setup adds the controller to mgr. processes decode Helm release records. keys receives an event whenever the trusted
+// keys change.
 func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <-chan event.GenericEvent) error {
 	reconciler := &Reconciler{
 		spokeClient: mgr.GetClient(), spokeReader: mgr.GetAPIReader(), mapper: mgr.GetRESTMapper(), checker: checker,
@@ -78,11 +78,11 @@ func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <
 	}
 	builder := ctrl.NewControllerManagedBy(mgr).Named("observation").For(&corev1alpha1.Observation{}).
 		Watches(&corev1alpha1.Component{}, handler.EnqueueRequestsFromMapFunc(func(_ context.Context, changed client.Object) []reconcile.Request {
-			return reconciler.watches.of(versions.Component, changed)
+			return reconciler.watches.requestsFor(versions.Component, changed)
 		})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency})
 	if keys != nil {
-		builder.WatchesRawSource(source.Channel(keys, handler.EnqueueRequestsFromMapFunc(reconciler.all)))
+		builder.WatchesRawSource(source.Channel(keys, handler.EnqueueRequestsFromMapFunc(reconciler.requestsForAll)))
 	}
 	var err error
 	if reconciler.watches.controller, err = builder.Build(reconciler); err != nil {
@@ -91,11 +91,11 @@ func Setup(mgr ctrl.Manager, checker Checker, processes reader.Processes, keys <
 	return nil
 }
 
-func (r *Reconciler) all(ctx context.Context, _ client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForAll(ctx context.Context, _ client.Object) []reconcile.Request {
 	return requests.ForList[*corev1alpha1.Observation](ctx, r.spokeClient, &corev1alpha1.ObservationList{}, nil)
 }
 
-// Reconcile answers one Observation, where its hub asked.
+// Reconcile verifies and answers one Observation.
 func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	observation := &corev1alpha1.Observation{}
 	err := r.spokeClient.Get(ctx, request.NamespacedName, observation)
@@ -108,53 +108,53 @@ func (r *Reconciler) Reconcile(ctx context.Context, request reconcile.Request) (
 	if !observation.DeletionTimestamp.IsZero() || r.written.AheadOf(observation) {
 		return reconcile.Result{}, nil
 	}
-	asked, err := r.check(observation)
+	query, err := r.verify(observation)
 	refusal := (*trust.Refusal)(nil)
 	if errors.As(err, &refusal) {
-		return reconcile.Result{}, r.writeStatus(ctx, observation, refused(observation, refusal))
+		return reconcile.Result{}, r.writeStatus(ctx, observation, refusedStatus(observation, refusal))
 	}
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	found, err := r.answer(ctx, observation, asked)
+	result, err := r.answer(ctx, observation, query)
 	if errors.Is(err, worker.ErrBusy) {
-		return reconcile.Result{RequeueAfter: soon}, nil
+		return reconcile.Result{RequeueAfter: shortRecheck}, nil
 	}
-	if err != nil { // the last answer may not be true any more
-		found = verdict{reason: condition.ReasonUnknown, message: "the question cannot be answered: " + err.Error()}
-		if apierrors.IsForbidden(err) { // it is tried again, as everything is, but only a person can change it
-			found.message = fmt.Sprintf("the agent lacks a permission: %v; %s", err, permission.Parse(err.Error()).AgentFix(true))
+	if err != nil { // the previous answer may be stale
+		result = queryResult{reason: condition.ReasonUnknown, message: "the question cannot be answered: " + err.Error()}
+		if apierrors.IsForbidden(err) { // retried too, but only an administrator can fix it
+			result.message = fmt.Sprintf("the agent lacks a permission: %v; %s", err, permission.Parse(err.Error()).AgentFix(true))
 		}
-		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, observation, answered(observation, found)))
+		return reconcile.Result{}, errors.Join(err, r.writeStatus(ctx, observation, answeredStatus(observation, result)))
 	}
-	return reconcile.Result{RequeueAfter: found.recheck}, r.writeStatus(ctx, observation, answered(observation, found))
+	return reconcile.Result{RequeueAfter: result.recheck}, r.writeStatus(ctx, observation, answeredStatus(observation, result))
 }
 
-// answer is the one boolean that the hub gets, if it gets any.
-func (r *Reconciler) answer(ctx context.Context, question *corev1alpha1.Observation, asked *corev1alpha1.ObservationSpec) (verdict, error) {
-	observation := client.ObjectKeyFromObject(question)
-	switch asked.Question {
+// answer evaluates the query of an Observation.
+func (r *Reconciler) answer(ctx context.Context, obj *corev1alpha1.Observation, query *corev1alpha1.ObservationSpec) (queryResult, error) {
+	observation := client.ObjectKeyFromObject(obj)
+	switch query.Question {
 	case corev1alpha1.QuestionRequest:
-		return r.request(ctx, question, asked)
+		return r.request(ctx, obj, query)
 	case corev1alpha1.QuestionDeployed:
-		return r.isDeployed(ctx, observation, asked.Object)
+		return r.isDeployed(ctx, observation, query.Object)
 	case corev1alpha1.QuestionCause:
-		return r.cause(ctx, observation, asked.Component)
+		return r.cause(ctx, observation, query.Component)
 	case corev1alpha1.QuestionUnused:
 		components := &corev1alpha1.ComponentList{}
 		if err := r.spokeClient.List(ctx, components, client.UnsafeDisableDeepCopy); err != nil {
-			return verdict{}, fmt.Errorf("listing the Components of this cluster: %w", err)
+			return queryResult{}, fmt.Errorf("listing the Components of this cluster: %w", err)
 		}
 		unused := len(components.Items) == 0
-		return verdict{answer: &unused}, nil
+		return queryResult{answer: &unused}, nil
 	}
 	alive := true
-	return verdict{answer: &alive}, nil
+	return queryResult{answer: &alive}, nil
 }
 
-// check gives what the hub asks, which is what it signed. It may be an older question: that has a revision of its own, and its answer
-// opens nothing.
-func (r *Reconciler) check(observation *corev1alpha1.Observation) (*corev1alpha1.ObservationSpec, error) {
+// verify returns the signed query. A replayed older query is harmless: it has its own revision, so its answer opens no
+// gate.
+func (r *Reconciler) verify(observation *corev1alpha1.Observation) (*corev1alpha1.ObservationSpec, error) {
 	if r.checker == nil {
 		return &observation.Spec, nil
 	}
@@ -164,44 +164,44 @@ func (r *Reconciler) check(observation *corev1alpha1.Observation) (*corev1alpha1
 	if err != nil {
 		return nil, err
 	}
-	asked := &corev1alpha1.ObservationSpec{}
-	return asked, statement.DecodeSpec(asked)
+	query := &corev1alpha1.ObservationSpec{}
+	return query, statement.DecodeSpec(query)
 }
 
-// answered is the status with the answer, or with the reason why there is none.
-func answered(observation *corev1alpha1.Observation, found verdict) corev1alpha1.ObservationStatus {
+// answeredStatus returns the status with the answer, or with the reason why there is none.
+func answeredStatus(observation *corev1alpha1.Observation, result queryResult) corev1alpha1.ObservationStatus {
 	status := *observation.Status.DeepCopy()
 	status.ObservedGeneration, status.Health, status.Causes = observation.Generation, nil, nil
 	meta.SetStatusCondition(&status.Conditions, metav1.Condition{
 		Type: condition.Verified, Status: metav1.ConditionTrue, Reason: condition.ReasonFromHub, Message: "The hub sent it.",
 		ObservedGeneration: observation.Generation,
 	})
-	if found.cause != "" {
-		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: found.cause, CannotApply: found.cannotApply}}
-		status.Causes[0].AwaitedAction = found.awaitedAction
+	if result.cause != "" {
+		status.Causes = []corev1alpha1.RevisionCause{{Revision: observation.Spec.Revision, Message: result.cause, CannotApply: result.cannotApply}}
+		status.Causes[0].AwaitedAction = result.awaitedAction
 	}
-	if found.request.Result != "" { // an earlier answer stays, since its revision says which question it is for
-		status.Requests = []corev1alpha1.RequestAnswer{found.request}
+	if result.request.Result != "" { // otherwise keep the earlier answer, whose revision identifies its query
+		status.Requests = []corev1alpha1.RequestAnswer{result.request}
 	}
 	value := metav1.ConditionUnknown
-	if found.answer != nil {
-		status.Health = []corev1alpha1.RevisionHealth{{Revision: observation.Spec.Revision, IsHealthy: *found.answer}}
+	if result.answer != nil {
+		status.Health = []corev1alpha1.RevisionHealth{{Revision: observation.Spec.Revision, IsHealthy: *result.answer}}
 		value = metav1.ConditionFalse
-		if *found.answer {
+		if *result.answer {
 			value = metav1.ConditionTrue
 		}
 	}
-	if found.reason != "" {
+	if result.reason != "" {
 		meta.SetStatusCondition(&status.Conditions, metav1.Condition{
-			Type: condition.Healthy, Status: value, Reason: found.reason, Message: condition.Message(sentence(found.message)),
+			Type: condition.Healthy, Status: value, Reason: result.reason, Message: condition.Message(sentence(result.message)),
 			ObservedGeneration: observation.Generation,
 		})
 	}
 	return status
 }
 
-// refused is the status that says why nothing is answered.
-func refused(observation *corev1alpha1.Observation, refusal *trust.Refusal) corev1alpha1.ObservationStatus {
+// refusedStatus returns the status of an Observation that failed verification.
+func refusedStatus(observation *corev1alpha1.Observation, refusal *trust.Refusal) corev1alpha1.ObservationStatus {
 	status := *observation.Status.DeepCopy()
 	status.ObservedGeneration, status.Health, status.Causes = observation.Generation, nil, nil
 	meta.RemoveStatusCondition(&status.Conditions, condition.Healthy)
@@ -212,7 +212,7 @@ func refused(observation *corev1alpha1.Observation, refusal *trust.Refusal) core
 	return status
 }
 
-// sentence begins in upper case and ends with a full stop.
+// sentence capitalizes text and appends a period.
 func sentence(text string) string {
 	return strings.ToUpper(text[:1]) + text[1:] + "."
 }
@@ -225,7 +225,7 @@ func (r *Reconciler) writeStatus(ctx context.Context, observation *corev1alpha1.
 	observation.Status = status
 	err := r.spokeClient.Status().Patch(ctx, observation, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-		return nil // whoever wrote or deleted it made an event
+		return nil // the concurrent write or deletion triggers another reconcile
 	}
 	if err != nil {
 		return fmt.Errorf("answering Observation %s/%s: %w", observation.Namespace, observation.Name, err)

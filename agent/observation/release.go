@@ -20,22 +20,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/spechash"
 )
 
-// recordPrefix begins the names of the Secrets in which Helm records releases.
+// recordPrefix is the name prefix of Helm's release Secrets.
 const recordPrefix = "sh.helm.release.v1."
 
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
 
-// release is the newest revision of a Helm release, as far as an answer rests on it.
+// release holds the parts of the newest Helm release revision that an answer depends on.
 type release struct {
-	// record is the UID and the resource version of the Secret that it was read from, and spec the hash that it was held against.
+	// record is the UID and resource version of the release Secret. spec is the hash of the spec that it was compared
+	// with.
 	record, spec string
 	status       helmrelease.Status
-	// carries tells whether it was made from that spec.
-	carries bool
-	objects []*unstructured.Unstructured
+	// matchesSpec reports whether the release was created from that spec.
+	matchesSpec bool
+	objects     []*unstructured.Unstructured
 }
 
-// releases reads Helm releases. A record holds the whole chart and may have a MiB, so that it is read once for each change of it.
+// releases reads and caches Helm releases. A record contains the whole chart and can reach 1 MiB, so it is decoded once
+// per change.
 type releases struct {
 	spokeReader client.Reader // reads live
 	workers     reader.Workers
@@ -45,7 +47,7 @@ type releases struct {
 	last  map[types.NamespacedName]*release
 }
 
-// find gives the newest revision of a release, held against a spec, or nil where there is none.
+// find returns the newest revision of a release, compared with spec, or nil if there is none.
 func (r *releases) find(ctx context.Context, name types.NamespacedName, spec map[string]any) (*release, error) {
 	records := &metav1.PartialObjectMetadataList{}
 	records.SetGroupVersionKind(secretKind)
@@ -64,10 +66,10 @@ func (r *releases) find(ctx context.Context, name types.NamespacedName, spec map
 	}
 	record := string(newest.UID) + "/" + newest.ResourceVersion
 	r.mutex.Lock()
-	known := r.last[name]
+	cached := r.last[name]
 	r.mutex.Unlock()
-	if known != nil && known.record == record && known.spec == hash {
-		return known, nil
+	if cached != nil && cached.record == record && cached.spec == hash {
+		return cached, nil
 	}
 	found, err := r.read(ctx, client.ObjectKeyFromObject(&newest), spec, hash)
 	if err != nil {
@@ -89,7 +91,7 @@ func (r *releases) forget(name types.NamespacedName) {
 func versionOf(record metav1.PartialObjectMetadata) int {
 	version, err := strconv.Atoi(record.Labels["version"])
 	if err != nil {
-		return 0 // no record of Helm's
+		return 0 // not a Helm record
 	}
 	return version
 }
@@ -103,7 +105,7 @@ func (r *releases) read(ctx context.Context, name client.ObjectKey, spec map[str
 	if err != nil {
 		return nil, fmt.Errorf("reading the record of a Helm release in Secret %s: %w", name, err)
 	}
-	found := &release{spec: hash, status: record.Status, carries: record.Carries}
+	found := &release{spec: hash, status: record.Status, matchesSpec: record.Carries}
 	for _, encoded := range record.Objects {
 		object := &unstructured.Unstructured{}
 		if err := json.Unmarshal(encoded, &object.Object); err != nil {

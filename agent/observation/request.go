@@ -17,33 +17,33 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxFamily bounds the nested Components that a request looks at.
+// maxFamily limits the number of nested Components that a request inspects.
 const maxFamily = 256
 
-// request reports on a WorkflowRequest. The controller of Components applies it.
-func (r *Reconciler) request(ctx context.Context, observation *corev1alpha1.Observation, asked *corev1alpha1.ObservationSpec) (verdict, error) {
-	if asked.Component == nil || asked.Request == nil {
-		return verdict{}, errors.New("it names no Component, or no action")
+// request reports on a WorkflowRequest. The Component controller applies it.
+func (r *Reconciler) request(ctx context.Context, observation *corev1alpha1.Observation, spec *corev1alpha1.ObservationSpec) (queryResult, error) {
+	if spec.Component == nil || spec.Request == nil {
+		return queryResult{}, errors.New("it names no Component, or no action")
 	}
 	if err := r.watches.add(client.ObjectKeyFromObject(observation), reference{kind: versions.Component}); err != nil {
-		return verdict{}, err
+		return queryResult{}, err
 	}
-	family, err := r.family(ctx, types.NamespacedName{Namespace: asked.Component.Namespace, Name: asked.Component.Name})
+	family, err := r.family(ctx, types.NamespacedName{Namespace: spec.Component.Namespace, Name: spec.Component.Name})
 	if err != nil {
-		return verdict{}, err
+		return queryResult{}, err
 	}
-	question := hubrequest.Question{Request: *asked.Request, Revision: asked.Component.Revision, Family: family, Now: time.Now()}
+	query := hubrequest.Question{Request: *spec.Request, Revision: spec.Component.Revision, Family: family, Now: time.Now()}
 	if last := observation.Status.Requests; len(last) > 0 && last[0].Revision == observation.Spec.Revision {
-		question.Last = last[0]
+		query.Last = last[0]
 	}
-	found := question.Answer()
-	if found != question.Last {
-		found.Revision, found.Message = observation.Spec.Revision, diagnosis.Bound(diagnosis.Redact(found.Message))
+	answer := query.Answer()
+	if answer != query.Last {
+		answer.Revision, answer.Message = observation.Spec.Revision, diagnosis.Bound(diagnosis.Redact(answer.Message))
 	}
-	return verdict{request: found}, nil
+	return queryResult{request: answer}, nil
 }
 
-// family returns a Component and those that are nested in it, parents first. It is empty if there is no such Component.
+// family returns a Component and its descendants, parents first. It is empty if the Component does not exist.
 func (r *Reconciler) family(ctx context.Context, key types.NamespacedName) ([]*corev1alpha1.Component, error) {
 	family := []*corev1alpha1.Component{{}}
 	if err := r.spokeClient.Get(ctx, key, family[0]); err != nil {
@@ -57,7 +57,7 @@ func (r *Reconciler) family(ctx context.Context, key types.NamespacedName) ([]*c
 		}
 		slices.SortFunc(children.Items, func(a, b corev1alpha1.Component) int { return strings.Compare(a.Name, b.Name) })
 		for j := range children.Items {
-			// Anyone can set the label. Only what descends from the hub's Component counts, which also ends cycles.
+			// Anyone can set the label. Accepting only descendants of the hub's Component also breaks cycles.
 			child := &children.Items[j]
 			if change := child.Status.Lifecycle; child.Spec.Revision == "" && (change == nil || change.Dispatched) {
 				family = append(family, child)

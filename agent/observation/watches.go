@@ -17,14 +17,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 )
 
-// reference is an object that an answer rests on. One without a name stands for all of its kind.
+// reference identifies an object that an answer depends on. An empty name matches all objects of the kind.
 type reference struct {
 	kind schema.GroupVersionKind
 	key  types.NamespacedName
 }
 
-// watches wake Observations when something changes that their answers rest on. They hold the names of objects alone: what is judged is
-// read live, so that no answer is ever about what was before.
+// watches enqueues Observations when their dependencies change. It caches only metadata: objects are read live, so
+// answers are never stale.
 type watches struct {
 	cache      cache.Cache
 	controller controller.Controller
@@ -34,31 +34,32 @@ type watches struct {
 	users map[reference]map[types.NamespacedName]bool
 }
 
-// add must come before the object is read, so that no change is missed. A kind that is watched once is watched until the agent ends.
-func (w *watches) add(observation types.NamespacedName, on reference) error {
+// add must be called before the object is read, so that no change is missed. A kind stays watched until the agent
+// exits.
+func (w *watches) add(observation types.NamespacedName, ref reference) error {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if w.users[on] == nil {
-		w.users[on] = map[types.NamespacedName]bool{}
+	if w.users[ref] == nil {
+		w.users[ref] = map[types.NamespacedName]bool{}
 	}
-	w.users[on][observation] = true
-	if w.kinds[on.kind] {
+	w.users[ref][observation] = true
+	if w.kinds[ref.kind] {
 		return nil
 	}
-	names := &metav1.PartialObjectMetadata{}
-	names.SetGroupVersionKind(on.kind)
+	metadata := &metav1.PartialObjectMetadata{}
+	metadata.SetGroupVersionKind(ref.kind)
 	wake := handler.EnqueueRequestsFromMapFunc(func(_ context.Context, changed client.Object) []reconcile.Request {
-		return w.of(on.kind, changed)
+		return w.requestsFor(ref.kind, changed)
 	})
-	if err := w.controller.Watch(source.Kind[client.Object](w.cache, names, wake)); err != nil {
-		return fmt.Errorf("watching objects of kind %s: %w", on.kind.Kind, err)
+	if err := w.controller.Watch(source.Kind[client.Object](w.cache, metadata, wake)); err != nil {
+		return fmt.Errorf("watching objects of kind %s: %w", ref.kind.Kind, err)
 	}
-	w.kinds[on.kind] = true
+	w.kinds[ref.kind] = true
 	return nil
 }
 
-// of gives the Observations whose answers rest on an object.
-func (w *watches) of(kind schema.GroupVersionKind, changed client.Object) []reconcile.Request {
+// requestsFor returns the Observations whose answers depend on an object.
+func (w *watches) requestsFor(kind schema.GroupVersionKind, changed client.Object) []reconcile.Request {
 	name := changed.GetName()
 	if kind == secretKind {
 		name = recordsOf(name)
@@ -66,28 +67,27 @@ func (w *watches) of(kind schema.GroupVersionKind, changed client.Object) []reco
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	var requests []reconcile.Request
-	for _, on := range []reference{{kind, types.NamespacedName{Namespace: changed.GetNamespace(), Name: name}}, {kind: kind}} {
-		for observation := range w.users[on] {
+	for _, ref := range []reference{{kind, types.NamespacedName{Namespace: changed.GetNamespace(), Name: name}}, {kind: kind}} {
+		for observation := range w.users[ref] {
 			requests = append(requests, reconcile.Request{NamespacedName: observation})
 		}
 	}
 	return requests
 }
 
-// forget an Observation that is gone.
+// forget removes a deleted Observation.
 func (w *watches) forget(observation types.NamespacedName) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	for on, users := range w.users {
+	for ref, users := range w.users {
 		delete(users, observation)
 		if len(users) == 0 {
-			delete(w.users, on)
+			delete(w.users, ref)
 		}
 	}
 }
 
-// recordsOf is the name that all records of one Helm release share: each revision of it is a Secret of its own. Names of other Secrets
-// stay as they are.
+// recordsOf strips the revision suffix from the name of a Helm release Secret. Other names are returned unchanged.
 func recordsOf(secret string) string {
 	if end := strings.LastIndex(secret, ".v"); end > 0 && strings.HasPrefix(secret, recordPrefix) {
 		return secret[:end]
