@@ -1,5 +1,5 @@
-// Package outbound makes the HTTP requests that a workflow asks the agent for. Their addresses come from whoever writes a
-// Component, so they are bounded in where they go and in what they bring back.
+// Package outbound provides the HTTP client for workflow steps. Component authors control the URLs, so destinations and
+// response sizes are restricted. Start at NewClient.
 package outbound
 
 import (
@@ -9,14 +9,14 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/outbound"
 )
 
-// ErrTooLarge says that an answer has more bytes than are allowed.
+// ErrTooLarge is returned if a response exceeds the size limit.
 var ErrTooLarge = outbound.ErrTooLarge
 
-// Options of a client.
+// Options configures a client.
 type Options = outbound.Options
 
-// NewClient makes a client that keeps no connections open. An error says that CA holds no certificate.
+// NewClient returns a client without keep-alives. It fails if CA contains no certificate.
 func NewClient(options Options) (*http.Client, error) { return outbound.NewClient(options) }
 
-// ReadAll reads at most limit bytes; ErrTooLarge says that there are more.
+// ReadAll reads at most limit bytes, and returns ErrTooLarge if there are more.
 func ReadAll(body io.Reader, limit int64) ([]byte, error) { return outbound.ReadAll(body, limit) }
