@@ -1,6 +1,3 @@
-// Package owned watches what Components own: one informer for each kind in use, restricted to objects that carry an owner's
-// label; and what they only read, each such object by itself. It shows the live objects and wakes their Component when one of
-// them changes, so that nobody has to poll.
 package owned
 
 import (
@@ -31,22 +28,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 )
 
-// syncTimeout bounds how long reconciles wait for the first list of a kind. Longer than that means that the list is refused or
-// the API server is gone, and the reconcile is tried again later.
+// syncTimeout limits how long reconciles wait for an informer's initial list. After that, the list is probably denied
+// or the API server down, and the reconcile is retried.
 const syncTimeout = 10 * time.Second
 
 // syncCheckInterval is how often an informer is checked, since it has no signal for its first list. The 100 ms of WaitForCacheSync would
 // delay every delivery that starts a watch.
 const syncCheckInterval = 5 * time.Millisecond
 
-// Objects is the watch over owned objects. It is a manager's Runnable, and safe for concurrent use.
+// Objects is the informer cache of owned objects. It implements manager.Runnable and is safe for concurrent use.
 type Objects struct {
 	cache    cache.Cache
 	wake     *waker
 	observed *observed
 
 	mutex sync.Mutex
-	// kinds are the watches that are started, and uses the kinds that each Component needs.
+	// kinds holds the running watches, and uses the kinds that each Component needs.
 	kinds map[schema.GroupVersionKind]*watch
 	uses  map[types.NamespacedName][]schema.GroupVersionKind
 }
@@ -55,14 +52,14 @@ type Objects struct {
 type watch struct {
 	informer cache.Informer
 	handler  toolscache.ResourceEventHandlerRegistration
-	// deadline is when nobody waits for the first list any more: one kind that cannot be listed must not hold up the workers
-	// time and again.
+	// deadline ends the wait for the initial list, so that an unlistable kind does not block the workers repeatedly.
 	deadline time.Time
 	refusals refusals
 	users    map[types.NamespacedName]bool
 }
 
-// New makes the watch. Nothing is watched until a Component uses a kind. The options must have an HTTP client and a mapper.
+// New returns an Objects that watches nothing until a Component uses a kind. options must have an HTTP client and a
+// mapper.
 func New(config *rest.Config, options cache.Options) (*Objects, error) {
 	owned, err := labels.NewRequirement(corev1alpha1.ComponentUIDLabel, selection.Exists, nil)
 	if err != nil {
@@ -79,7 +76,7 @@ func New(config *rest.Config, options cache.Options) (*Objects, error) {
 	options.DefaultTransform = trim
 	options.DefaultUnsafeDisableDeepCopy = &shared
 	options.ReaderFailOnMissingInformer = true
-	made, err := cache.New(config, options)
+	informers, err := cache.New(config, options)
 	if err != nil {
 		return nil, fmt.Errorf("making the cache of owned objects: %w", err)
 	}
@@ -87,11 +84,11 @@ func New(config *rest.Config, options cache.Options) (*Objects, error) {
 	if err != nil {
 		return nil, fmt.Errorf("making the client of single objects: %w", err)
 	}
-	objects.cache, objects.observed = made, newObserved(client, options.Mapper, objects.wake)
+	objects.cache, objects.observed = informers, newObserved(client, options.Mapper, objects.wake)
 	return objects, nil
 }
 
-// Start runs the watch until ctx ends.
+// Start runs the informers until ctx is done.
 func (o *Objects) Start(ctx context.Context) error {
 	defer o.observed.close()
 	return o.cache.Start(ctx)
@@ -100,9 +97,8 @@ func (o *Objects) Start(ctx context.Context) error {
 // GetCache makes a manager start the watch with its caches, before any controller.
 func (o *Objects) GetCache() cache.Cache { return o.cache }
 
-// Use makes sure that the kinds are watched for as long as component uses them, and that their objects are listed. Kinds that
-// it used before and does not name are given up. It returns the kinds that cannot be watched, each with an *UnwatchedError: their
-// objects cannot be seen, and the others can.
+// Use ensures that kinds are watched and synced for component, and releases the other kinds that it used before. It
+// returns an *UnwatchedError for each kind that cannot be watched. The remaining kinds are usable.
 func (o *Objects) Use(ctx context.Context, component types.NamespacedName, kinds []schema.GroupVersionKind) map[schema.GroupVersionKind]error {
 	kinds = sets.New(kinds...).UnsortedList()
 	watches, unwatched := o.use(ctx, component, kinds)
@@ -114,7 +110,7 @@ func (o *Objects) Use(ctx context.Context, component types.NamespacedName, kinds
 	return unwatched
 }
 
-// awaitList waits for the first list of a watch until the deadline, or until it is refused. The error is why there is none.
+// awaitList waits for a watch's initial list. It fails at the deadline, or once the list is denied.
 func awaitList(ctx context.Context, handler toolscache.ResourceEventHandlerRegistration, deadline time.Time, refused *refusals) error {
 	if handler.HasSynced() {
 		return nil
@@ -133,17 +129,17 @@ func awaitList(ctx context.Context, handler toolscache.ResourceEventHandlerRegis
 	return fmt.Errorf("no list within %s", syncTimeout)
 }
 
-// Forget gives up what component used. It is gone, and those who waited for an object of it are woken.
+// Forget releases the watches of a deleted Component, and enqueues the Components that wait for its objects.
 func (o *Objects) Forget(ctx context.Context, component types.NamespacedName) {
 	o.wake.forget(component)
-	o.observed.only(component, nil)
+	o.observed.retainOnly(component, nil)
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	o.release(ctx, component, o.uses[component])
 	delete(o.uses, component)
 }
 
-// Get gives the live object of a kind in use, or nil. It must not be changed.
+// Get returns a cached object of a kind in use, or nil. The result must not be modified.
 func (o *Objects) Get(ctx context.Context, kind schema.GroupVersionKind, key object.Key) (*unstructured.Unstructured, error) {
 	live := &unstructured.Unstructured{}
 	live.SetGroupVersionKind(kind)
@@ -157,25 +153,25 @@ func (o *Objects) Get(ctx context.Context, kind schema.GroupVersionKind, key obj
 	return live, nil
 }
 
-// Observe gives an object that component reads and does not own, whoever owns it, or nil. It must not be changed. It is
-// watched from then on, until ObserveOnly does not name it.
+// Observe returns an object that component reads but does not own, or nil. The result must not be modified. The object
+// stays watched until a call to ObserveOnly omits it.
 func (o *Objects) Observe(
 	ctx context.Context, component types.NamespacedName, kind schema.GroupVersionKind, key object.Key,
 ) (*unstructured.Unstructured, error) {
 	return o.observed.get(ctx, component, reference{kind: kind, key: key})
 }
 
-// ObserveOnly gives up all that component observed but these.
+// ObserveOnly releases all objects that component observes, except rendered.
 func (o *Objects) ObserveOnly(component types.NamespacedName, rendered []*unstructured.Unstructured) {
 	wanted := make([]reference, 0, len(rendered))
-	for _, one := range rendered {
-		wanted = append(wanted, reference{kind: one.GroupVersionKind(), key: object.KeyOf(one)})
+	for _, obj := range rendered {
+		wanted = append(wanted, reference{kind: obj.GroupVersionKind(), key: object.KeyOf(obj)})
 	}
-	o.observed.only(component, wanted)
+	o.observed.retainOnly(component, wanted)
 }
 
-// OwnedBy gives all objects of owner that are watched, and watches kinds for it beside what it uses. It looks at every object
-// that there is. Objects of kinds that cannot be watched are not among them.
+// OwnedBy adds kinds to the owner's watches and returns all of its cached objects. It scans the whole cache, and omits
+// kinds that cannot be watched.
 func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schema.GroupVersionKind) ([]*unstructured.Unstructured, error) {
 	component := types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}
 	o.mutex.Lock()
@@ -187,7 +183,7 @@ func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schem
 	o.mutex.Unlock()
 	var found []*unstructured.Unstructured
 	for kind, watch := range watched {
-		// Listing waits for the first sync without a limit, and that never comes for a kind that cannot be listed.
+		// List would block forever on the initial sync of an unlistable kind.
 		if awaitList(ctx, watch.handler, watch.deadline, &watch.refusals) != nil {
 			continue
 		}
@@ -195,7 +191,7 @@ func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schem
 		list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List")) // the cache cuts one "List" off the kind
 		err := o.cache.List(ctx, list, client.MatchingLabels{corev1alpha1.ComponentUIDLabel: string(owner.UID)}, client.UnsafeDisableDeepCopy)
 		if errors.As(err, new(*cache.ErrResourceNotCached)) {
-			continue // its last user has ended the watch meanwhile
+			continue // its last user has just released the watch
 		}
 		if err != nil {
 			return nil, fmt.Errorf("listing objects of kind %s from the watch: %w", kind.Kind, err)
@@ -207,7 +203,7 @@ func (o *Objects) OwnedBy(ctx context.Context, owner object.Owner, kinds []schem
 	return found, ctx.Err()
 }
 
-// Behind tells whether the watch of kind has not come to resourceVersion yet.
+// Behind reports whether the watch of kind has yet to reach resourceVersion.
 func (o *Objects) Behind(kind schema.GroupVersionKind, resourceVersion string) bool {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
@@ -220,7 +216,7 @@ func (o *Objects) Behind(kind schema.GroupVersionKind, resourceVersion string) b
 	return ok && resourceversion.Older(informer.LastSyncResourceVersion(), resourceVersion)
 }
 
-// use notes the use and starts what is not started. The second map has the kinds for which that fails.
+// use registers component as a user of kinds and starts missing watches. The second map holds the start errors.
 func (o *Objects) use(
 	ctx context.Context, component types.NamespacedName, kinds []schema.GroupVersionKind,
 ) (map[schema.GroupVersionKind]*watch, map[schema.GroupVersionKind]error) {
@@ -236,11 +232,11 @@ func (o *Objects) use(
 		watch.users[component] = true
 		watches[kind] = watch
 	}
-	given := slices.DeleteFunc(slices.Clone(o.uses[component]), func(kind schema.GroupVersionKind) bool {
+	unused := slices.DeleteFunc(slices.Clone(o.uses[component]), func(kind schema.GroupVersionKind) bool {
 		return slices.Contains(kinds, kind)
 	})
 	o.uses[component] = kinds
-	o.release(ctx, component, given)
+	o.release(ctx, component, unused)
 	return watches, failed
 }
 
@@ -248,7 +244,7 @@ func (o *Objects) start(ctx context.Context, kind schema.GroupVersionKind) (*wat
 	if found, ok := o.kinds[kind]; ok {
 		return found, nil
 	}
-	informer, err := o.cache.GetInformer(ctx, exampleOf(kind), cache.BlockUntilSynced(false))
+	informer, err := o.cache.GetInformer(ctx, emptyObject(kind), cache.BlockUntilSynced(false))
 	if err != nil {
 		return nil, err
 	}
@@ -266,7 +262,7 @@ func (o *Objects) start(ctx context.Context, kind schema.GroupVersionKind) (*wat
 	return started, nil
 }
 
-// release ends the watches that component was the last to use.
+// release stops the watches whose last user was component.
 func (o *Objects) release(ctx context.Context, component types.NamespacedName, kinds []schema.GroupVersionKind) {
 	for _, kind := range kinds {
 		watch, ok := o.kinds[kind]
@@ -277,19 +273,19 @@ func (o *Objects) release(ctx context.Context, component types.NamespacedName, k
 		if len(watch.users) > 0 {
 			continue
 		}
-		o.end(ctx, kind)
+		o.stopWatch(ctx, kind)
 	}
 }
 
-// end needs the mutex.
-func (o *Objects) end(ctx context.Context, kind schema.GroupVersionKind) {
+// stopWatch removes the informer of kind. The caller must hold the mutex.
+func (o *Objects) stopWatch(ctx context.Context, kind schema.GroupVersionKind) {
 	delete(o.kinds, kind)
-	// It fails only for a kind that no object can be made of, and this one had an informer.
-	_ = o.cache.RemoveInformer(ctx, exampleOf(kind))
+	// RemoveInformer fails only for an invalid kind, and this kind had an informer.
+	_ = o.cache.RemoveInformer(ctx, emptyObject(kind))
 }
 
-func exampleOf(kind schema.GroupVersionKind) *unstructured.Unstructured {
-	example := &unstructured.Unstructured{}
-	example.SetGroupVersionKind(kind)
-	return example
+func emptyObject(kind schema.GroupVersionKind) *unstructured.Unstructured {
+	obj := &unstructured.Unstructured{}
+	obj.SetGroupVersionKind(kind)
+	return obj
 }

@@ -22,8 +22,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/object"
 )
 
-// observed watches single objects that Components read and do not own, each by itself: whoever reads one ConfigMap should not
-// have the agent hold all of them.
+// observed watches objects that Components read but do not own. Each has its own watch, so that reading one ConfigMap
+// does not cache all of them.
 type observed struct {
 	client dynamic.Interface
 	mapper meta.RESTMapper
@@ -35,13 +35,13 @@ type observed struct {
 	running sync.WaitGroup
 }
 
-// reference is an object at the version that it is read at.
+// reference identifies an object at a specific API version.
 type reference struct {
 	kind schema.GroupVersionKind
 	key  object.Key
 }
 
-// observation is the watch over one object.
+// observation is the watch of a single object.
 type observation struct {
 	informer toolscache.SharedIndexInformer
 	handler  toolscache.ResourceEventHandlerRegistration
@@ -55,7 +55,7 @@ func newObserved(client dynamic.Interface, mapper meta.RESTMapper, wake *waker) 
 	return &observed{client: client, mapper: mapper, wake: wake, watches: map[reference]*observation{}}
 }
 
-// get gives the object as its watch shows it, which starts with the first that asks, or nil.
+// get returns the cached object, or nil. The first call starts its watch.
 func (o *observed) get(ctx context.Context, component types.NamespacedName, wanted reference) (*unstructured.Unstructured, error) {
 	watch, err := o.use(component, wanted)
 	if err != nil {
@@ -87,7 +87,7 @@ func (o *observed) use(component types.NamespacedName, wanted reference) (*obser
 	return watch, nil
 }
 
-// start needs the mutex.
+// start starts the watch of one object. The caller must hold the mutex.
 func (o *observed) start(wanted reference) (*observation, error) {
 	if o.closed {
 		return nil, errors.New("the agent is stopping")
@@ -96,10 +96,10 @@ func (o *observed) start(wanted reference) (*observation, error) {
 	if err != nil {
 		return nil, err
 	}
-	onlyIt := func(options *metav1.ListOptions) {
+	selectByName := func(options *metav1.ListOptions) {
 		options.FieldSelector = fields.OneTermEqualSelector(metav1.ObjectNameField, wanted.key.Name).String()
 	}
-	informer := dynamicinformer.NewFilteredDynamicInformer(o.client, mapping.Resource, wanted.key.Namespace, 0, nil, onlyIt).Informer()
+	informer := dynamicinformer.NewFilteredDynamicInformer(o.client, mapping.Resource, wanted.key.Namespace, 0, nil, selectByName).Informer()
 	if err := informer.SetTransform(cache.TransformStripManagedFields()); err != nil {
 		return nil, err
 	}
@@ -118,39 +118,39 @@ func (o *observed) start(wanted reference) (*observation, error) {
 	}, nil
 }
 
-// only ends what component does not read any more, which is all but wanted.
-func (o *observed) only(component types.NamespacedName, wanted []reference) {
+// retainOnly releases all watches of component except wanted.
+func (o *observed) retainOnly(component types.NamespacedName, wanted []reference) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	for read, watch := range o.watches {
-		if slices.Contains(wanted, read) {
+	for ref, watch := range o.watches {
+		if slices.Contains(wanted, ref) {
 			continue
 		}
 		delete(watch.users, component)
 		if len(watch.users) == 0 {
-			o.end(read)
+			o.stopWatch(ref)
 		}
 	}
 }
 
-// end needs the mutex.
-func (o *observed) end(watched reference) {
+// stopWatch stops the watch of one object. The caller must hold the mutex.
+func (o *observed) stopWatch(watched reference) {
 	close(o.watches[watched].stop)
 	delete(o.watches, watched)
 }
 
-// close ends all watches, and comes back when they have ended.
+// close stops all watches and waits for them to exit.
 func (o *observed) close() {
 	o.mutex.Lock()
 	o.closed = true
-	for read := range o.watches {
-		o.end(read)
+	for ref := range o.watches {
+		o.stopWatch(ref)
 	}
 	o.mutex.Unlock()
 	o.running.Wait()
 }
 
-// observer wakes those who read an object when it changes.
+// observer enqueues the readers of an object when it changes.
 type observer struct {
 	observed *observed
 	wanted   reference

@@ -27,7 +27,7 @@ var (
 	second   = types.NamespacedName{Namespace: "shop", Name: "second"}
 )
 
-// newTestObserved watches a cluster that has nothing, and collects whom it wakes.
+// newTestObserved returns an observed for an empty fake cluster, with a work queue.
 func newTestObserved(t *testing.T) (*observed, dynamic.ResourceInterface) {
 	t.Helper()
 	scheme := runtime.NewScheme()
@@ -40,27 +40,27 @@ func newTestObserved(t *testing.T) (*observed, dynamic.ResourceInterface) {
 	wake := newWaker()
 	wake.queue = workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[reconcile.Request]())
 	t.Cleanup(wake.queue.ShutDown)
-	made := newObserved(client, mapper, wake)
-	t.Cleanup(made.close)
-	return made, client.Resource(corev1.SchemeGroupVersion.WithResource("configmaps")).Namespace("shop")
+	watch := newObserved(client, mapper, wake)
+	t.Cleanup(watch.close)
+	return watch, client.Resource(corev1.SchemeGroupVersion.WithResource("configmaps")).Namespace("shop")
 }
 
 func config(version string) *unstructured.Unstructured {
-	made := owned("nobody", version)
-	made.SetName("settings")
-	made.SetLabels(nil)
-	return made
+	obj := owned("none", version)
+	obj.SetName("settings")
+	obj.SetLabels(nil)
+	return obj
 }
 
-// woken is the next Component that is woken. It waits for one.
-func (o *observed) woken(t *testing.T) types.NamespacedName {
+// nextEnqueued blocks until a Component is enqueued, and returns it.
+func (o *observed) nextEnqueued(t *testing.T) types.NamespacedName {
 	t.Helper()
 	request, _ := o.wake.queue.Get()
 	o.wake.queue.Done(request)
 	return request.NamespacedName
 }
 
-func TestObservedObjectWakesThoseWhoReadIt(t *testing.T) {
+func TestObservedObjectEnqueuesReaders(t *testing.T) {
 	watch, configs := newTestObserved(t)
 	if live, err := watch.get(t.Context(), first, settings); live != nil || err != nil {
 		t.Fatalf("got %v, %v, want nothing", live, err)
@@ -68,7 +68,7 @@ func TestObservedObjectWakesThoseWhoReadIt(t *testing.T) {
 	if _, err := configs.Create(t.Context(), config("1"), metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if got := watch.woken(t); got != first {
+	if got := watch.nextEnqueued(t); got != first {
 		t.Errorf("woke %s, want %s", got, first)
 	}
 	live, err := watch.get(t.Context(), second, settings)
@@ -79,11 +79,11 @@ func TestObservedObjectWakesThoseWhoReadIt(t *testing.T) {
 		t.Errorf("one object is watched by %d watches", len(watch.watches))
 	}
 
-	watch.only(first, nil)
+	watch.retainOnly(first, nil)
 	if err := configs.Delete(t.Context(), "settings", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if got := watch.woken(t); got != second {
+	if got := watch.nextEnqueued(t); got != second {
 		t.Errorf("woke %s, which does not read it any more", got)
 	}
 	if live, err := watch.get(t.Context(), second, settings); live != nil || err != nil {
@@ -91,7 +91,7 @@ func TestObservedObjectWakesThoseWhoReadIt(t *testing.T) {
 	}
 }
 
-func TestObservationEndsWithItsLastReader(t *testing.T) {
+func TestObservationStopsWithLastReader(t *testing.T) {
 	watch, _ := newTestObserved(t)
 	for _, component := range []types.NamespacedName{first, second} {
 		if _, err := watch.get(t.Context(), component, settings); err != nil {
@@ -99,29 +99,29 @@ func TestObservationEndsWithItsLastReader(t *testing.T) {
 		}
 	}
 	started := watch.watches[settings]
-	watch.only(first, []reference{settings})
-	watch.only(second, nil)
+	watch.retainOnly(first, []reference{settings})
+	watch.retainOnly(second, nil)
 	if watch.watches[settings] != started {
 		t.Fatal("the watch ended while it is used")
 	}
-	watch.only(first, nil)
+	watch.retainOnly(first, nil)
 	if len(watch.watches) != 0 {
-		t.Error("the watch is kept though nobody uses it")
+		t.Error("an unused watch was kept")
 	}
-	watch.running.Wait() // it comes back only when the watch has really ended
+	watch.running.Wait() // returns only once the informer has stopped
 	watch.close()
 	if _, err := watch.get(t.Context(), first, settings); err == nil {
-		t.Error("a watch was started after the end")
+		t.Error("a watch was started after close")
 	}
 }
 
-func TestAMissingRightIsNotWaitedFor(t *testing.T) {
+func TestObserveReportsForbidden(t *testing.T) {
 	watch, _ := newTestObserved(t)
 	watch.client.(*dynamicfake.FakeDynamicClient).PrependReactor("list", "*", func(clienttesting.Action) (bool, runtime.Object, error) {
 		return true, nil, apierrors.NewForbidden(schema.GroupResource{Resource: "configmaps"}, "", nil)
 	})
 	_, err := watch.get(t.Context(), first, settings)
 	if unwatched := (*UnwatchedError)(nil); !errors.As(err, &unwatched) || !apierrors.IsForbidden(unwatched.Err) {
-		t.Errorf("got %v, want what names the right", err)
+		t.Errorf("got %v, want a Forbidden UnwatchedError", err)
 	}
 }

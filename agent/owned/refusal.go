@@ -15,13 +15,14 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/permission"
 )
 
-// UnwatchedError says that the agent cannot watch a kind, so that it cannot keep objects of that kind as they are rendered.
+// UnwatchedError indicates that the agent cannot watch a kind, and so cannot correct drift of its objects.
 type UnwatchedError struct {
 	Kind schema.GroupVersionKind
 	Err  error
 }
 
-// Error leaves out what the API server says of a missing right: the sentence names the right, and who is to get it.
+// Error replaces the API server's Forbidden message with one that names the missing permission and the account that
+// needs it.
 func (e *UnwatchedError) Error() string {
 	kind := e.Kind.GroupKind()
 	switch {
@@ -37,20 +38,21 @@ func (e *UnwatchedError) Error() string {
 	return fmt.Sprintf("%s cannot be watched: %v", kind, e.Err)
 }
 
-// enoughRefusals in a row are believed. An API server that has just started refuses requests that it allows a moment later.
-const enoughRefusals = 3
+// refusalThreshold is the number of consecutive refusals that count as persistent. An API server that has just started
+// briefly denies authorized requests.
+const refusalThreshold = 3
 
-// refusals are those in a row of the list or watch of a kind, or of an object. They are safe for concurrent use.
+// refusals counts consecutive denied list or watch requests of one informer. It is safe for concurrent use.
 type refusals struct {
 	mutex sync.Mutex
 	count int
 	last  error
-	// seen is how far the watch had come. Where it comes further, it was allowed in between.
+	// seen is the last synced resource version. If it advances, a request has succeeded in between.
 	seen string
 }
 
-// note takes in why a list or watch ended that had come to the resource version seen.
-func (r *refusals) note(err error, seen string) {
+// record registers a list or watch error at resource version seen.
+func (r *refusals) record(err error, seen string) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	// The mapper remembers kinds whose CRD was deleted. Waiting for their first list would delay applying that CRD again.
@@ -65,18 +67,18 @@ func (r *refusals) note(err error, seen string) {
 	}
 }
 
-// err is why watching is not allowed, or nil while that is not certain.
+// err returns the last refusal once the threshold is reached, and otherwise nil.
 func (r *refusals) err() error {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if r.count < enoughRefusals {
+	if r.count < refusalThreshold {
 		return nil
 	}
 	return r.last
 }
 
-// watchFailed notes that a list or watch of a kind has failed. One that is not allowed any more shows for ever what it saw last, so that it
-// is given up: the next pass over each Component that uses it begins another one, and is told what is missing.
+// watchFailed records a failed list or watch. A synced informer that lost its permission would serve stale data
+// forever, so it is stopped. The next reconcile of each user restarts it and reports the missing permission.
 func (o *Objects) watchFailed(ctx context.Context, reflector *toolscache.Reflector, err error) {
 	toolscache.DefaultWatchErrorHandler(ctx, reflector, err)
 	o.mutex.Lock()
@@ -85,15 +87,15 @@ func (o *Objects) watchFailed(ctx context.Context, reflector *toolscache.Reflect
 		if kind.String() != reflector.TypeDescription() {
 			continue
 		}
-		watch.refusals.note(err, reflector.LastSyncResourceVersion())
+		watch.refusals.record(err, reflector.LastSyncResourceVersion())
 		if watch.refusals.err() != nil && watch.handler.HasSynced() {
-			o.end(ctx, kind)
+			o.stopWatch(ctx, kind)
 			o.wake.enqueue(slices.Collect(maps.Keys(watch.users))...)
 		}
 	}
 }
 
-// watchFailed is that of Objects, for the watch over one object.
+// watchFailed is the equivalent of Objects.watchFailed for a single object.
 func (o *observed) watchFailed(watched reference) toolscache.WatchErrorHandlerWithContext {
 	return func(ctx context.Context, reflector *toolscache.Reflector, err error) {
 		toolscache.DefaultWatchErrorHandler(ctx, reflector, err)
@@ -103,9 +105,9 @@ func (o *observed) watchFailed(watched reference) toolscache.WatchErrorHandlerWi
 		if !ok {
 			return
 		}
-		watch.refusals.note(err, reflector.LastSyncResourceVersion())
+		watch.refusals.record(err, reflector.LastSyncResourceVersion())
 		if watch.refusals.err() != nil && watch.handler.HasSynced() {
-			o.end(watched)
+			o.stopWatch(watched)
 			o.wake.enqueue(slices.Collect(maps.Keys(watch.users))...)
 		}
 	}

@@ -8,16 +8,16 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// An API server that has just started refuses for a moment what it allows. That must not add up over its restarts.
-func TestOnlyRefusalsInARowAreBelieved(t *testing.T) {
+// An API server that has just started briefly denies authorized requests. These must not accumulate across restarts.
+func TestOnlyConsecutiveRefusalsCount(t *testing.T) {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "gadgets"}, "", nil)
 	type failure struct {
 		err  error
 		seen string
 	}
 	for name, test := range map[string]struct {
-		failures []failure
-		believed bool
+		failures   []failure
+		persistent bool
 	}{
 		"before the first list":      {[]failure{{forbidden, ""}, {forbidden, ""}, {forbidden, ""}}, true},
 		"after it":                   {[]failure{{forbidden, "7"}, {forbidden, "7"}, {forbidden, "7"}}, true},
@@ -26,12 +26,12 @@ func TestOnlyRefusalsInARowAreBelieved(t *testing.T) {
 		"with an outage in between":  {[]failure{{forbidden, "7"}, {forbidden, "7"}, {errors.New("no route"), "7"}, {forbidden, "7"}}, false},
 		"allowed again, and refused": {[]failure{{forbidden, "7"}, {forbidden, "8"}, {forbidden, "8"}, {forbidden, "8"}}, true},
 	} {
-		var noted refusals
-		for _, one := range test.failures {
-			noted.note(one.err, one.seen)
+		var counter refusals
+		for _, f := range test.failures {
+			counter.record(f.err, f.seen)
 		}
-		if believed := noted.err() != nil; believed != test.believed {
-			t.Errorf("%s: believed is %v", name, believed)
+		if persistent := counter.err() != nil; persistent != test.persistent {
+			t.Errorf("%s: persistent is %v", name, persistent)
 		}
 	}
 }

@@ -6,31 +6,31 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// trim drops what nobody reads on the way into the cache, and makes equal names of fields share their memory: decoding gives each
-// object a copy of all of them.
+// trim is a cache transform that drops managed fields and interns field names, which decoding allocates for every
+// object.
 func trim(cached any) (any, error) {
 	if object, ok := cached.(*unstructured.Unstructured); ok {
 		object.SetManagedFields(nil)
-		object.Object = shareNames(object.Object)
+		object.Object = internKeys(object.Object)
 	}
-	return cached, nil // or it is a tombstone, which the cache handles itself
+	return cached, nil // tombstones pass through unchanged
 }
 
-func shareNames(fields map[string]any) map[string]any {
-	shared := make(map[string]any, len(fields))
+func internKeys(fields map[string]any) map[string]any {
+	interned := make(map[string]any, len(fields))
 	for name, value := range fields {
-		shared[unique.Make(name).Value()] = shareWithin(value)
+		interned[unique.Make(name).Value()] = internNestedKeys(value)
 	}
-	return shared
+	return interned
 }
 
-func shareWithin(value any) any {
+func internNestedKeys(value any) any {
 	switch value := value.(type) {
 	case map[string]any:
-		return shareNames(value)
+		return internKeys(value)
 	case []any:
 		for i := range value {
-			value[i] = shareWithin(value[i])
+			value[i] = internNestedKeys(value[i])
 		}
 	}
 	return value

@@ -12,11 +12,11 @@ import (
 func TestTrim(t *testing.T) {
 	const text = `{"kind":"Deployment","metadata":{"name":"web","managedFields":[{"manager":"kubectl"}]},"spec":{"containers":[{"name":"main","ports":[]}],"none":null}}`
 	decode := func() *unstructured.Unstructured {
-		made := &unstructured.Unstructured{}
-		if err := yaml.Unmarshal([]byte(text), &made.Object); err != nil {
+		obj := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte(text), &obj.Object); err != nil {
 			t.Fatal(err)
 		}
-		return made
+		return obj
 	}
 	trimmed := func() map[string]any {
 		got, err := trim(decode())
@@ -31,13 +31,13 @@ func TestTrim(t *testing.T) {
 	if diff := cmp.Diff(want.Object, first); diff != "" {
 		t.Errorf("content (-want +got):\n%s", diff)
 	}
-	if nameAt(first) != nameAt(second) {
-		t.Error("two objects have a copy each of the name of a field")
+	if portsKeyAddress(first) != portsKeyAddress(second) {
+		t.Error("field names are not interned")
 	}
 }
 
-// nameAt is where the name of the only field of containers called ports lies.
-func nameAt(object map[string]any) *byte {
+// portsKeyAddress returns the address of the first container's "ports" key.
+func portsKeyAddress(object map[string]any) *byte {
 	container := object["spec"].(map[string]any)["containers"].([]any)[0].(map[string]any)
 	for name := range container {
 		if name == "ports" {

@@ -18,7 +18,8 @@ import (
 type waker struct {
 	mutex sync.Mutex
 	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
-	// waiting are Components that wait for an object of another one to change hands or go, each with that other one.
+	// waiting maps an object to the Components that wait for its handover or deletion, and each of them to the current
+	// owner.
 	waiting map[object.Key]map[types.NamespacedName]types.NamespacedName
 }
 
@@ -26,7 +27,7 @@ func newWaker() *waker {
 	return &waker{waiting: map[object.Key]map[types.NamespacedName]types.NamespacedName{}}
 }
 
-// Source is what a controller watches to be woken.
+// Source returns the event source that enqueues Components.
 func (o *Objects) Source() source.Source {
 	return source.Func(func(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		o.wake.mutex.Lock()
@@ -36,12 +37,12 @@ func (o *Objects) Source() source.Source {
 	})
 }
 
-// Await wakes component at the next change of an object that it saw to be another's, or when that other Component is gone.
+// Await enqueues component when seen, an object of another Component, next changes, or when its owner is deleted.
 func (o *Objects) Await(ctx context.Context, component types.NamespacedName, seen *unstructured.Unstructured) {
 	key := object.KeyOf(seen)
 	owner, _ := object.OwnerOf(seen.GetLabels())
 	o.wake.await(key, component, types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name})
-	// It may have changed since it was seen, and before it was waited for.
+	// The object may have changed before the wait was registered.
 	live, err := o.Get(ctx, seen.GroupVersionKind(), key)
 	if err != nil || live == nil || live.GetResourceVersion() != seen.GetResourceVersion() {
 		o.wake.enqueue(component)
@@ -57,7 +58,7 @@ func (w *waker) await(key object.Key, component, owner types.NamespacedName) {
 	w.waiting[key][component] = owner
 }
 
-// forget wakes those who wait for an object of gone, and waits no more on its own behalf.
+// forget enqueues the Components that wait for an object of gone, and drops gone's own waits.
 func (w *waker) forget(gone types.NamespacedName) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -83,27 +84,27 @@ func (w *waker) enqueue(components ...types.NamespacedName) {
 	}
 }
 
-// add needs the mutex.
+// add enqueues component. The caller must hold the mutex.
 func (w *waker) add(component types.NamespacedName) {
 	if w.queue != nil {
 		w.queue.Add(reconcile.Request{NamespacedName: component})
 	}
 }
 
-// OnAdd wakes the owner, and those who share the object with it, as all of these do.
+// OnAdd enqueues the owner and, like the other handlers, the sharers.
 func (w *waker) OnAdd(added any, _ bool) { w.notify(added) }
 
-// OnUpdate wakes the owner, and the one before when the object changed hands.
+// OnUpdate enqueues the previous and the current owner.
 func (w *waker) OnUpdate(before, after any) {
 	old, okOld := before.(*unstructured.Unstructured)
 	now, okNow := after.(*unstructured.Unstructured)
 	if okOld && okNow && old.GetResourceVersion() == now.GetResourceVersion() {
-		return // a resync, which says nothing new
+		return // a resync
 	}
 	w.notify(before, after)
 }
 
-// OnDelete wakes the owner.
+// OnDelete enqueues the owner.
 func (w *waker) OnDelete(deleted any) {
 	if unknown, ok := deleted.(toolscache.DeletedFinalStateUnknown); ok {
 		deleted = unknown.Obj
