@@ -1,4 +1,3 @@
-// Package properties finds the values that the properties of a Component take from elsewhere on its cluster.
 package properties
 
 import (
@@ -16,35 +15,35 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// Resolver reads what the from* directives of one Component name, in its own namespace only. It lives as long as one pass.
+// Resolver resolves the from* directives of one Component, within its own namespace. It is valid for one reconcile.
 type Resolver struct {
 	Component *corev1alpha1.Component
 	// SpokeClient reads Components and versions from the manager's cache.
 	SpokeClient client.Client
-	// Reader has the Component's rights, and reads past every cache: the agent keeps no Secrets.
+	// Reader reads live with the Component's permissions. The agent does not cache Secret data.
 	Reader client.Reader
-	// Read takes the versions of all that is read.
+	// Read collects the resource versions of all objects that are read.
 	Read versions.Read
 }
 
-// Resolve puts values in the place of all directives in properties. The errors are those of directive.Resolve.
+// Resolve replaces all directives in properties with their values. See directive.Resolve for the errors.
 func (r Resolver) Resolve(ctx context.Context, properties []byte) (*directive.Resolved, error) {
 	return directive.Resolve(properties, lookup{ctx, r})
 }
 
-// lookup is a Resolver as package directive asks it.
+// lookup adapts a Resolver for directive.Resolve.
 type lookup struct {
-	ctx context.Context // of the one call that the lookup is made for
+	ctx context.Context // scoped to one Resolve call
 	Resolver
 }
 
-// Parameter finds nothing: parameters are the Application's, and the hub puts their values in before it dispatches.
+// Parameter never finds a value: the hub substitutes Application parameters before it dispatches.
 func (l lookup) Parameter(string) (any, bool, error) { return nil, false, nil }
 
-// Source reads with the rights of the Component.
+// Source reads a ConfigMap or Secret with the Component's permissions.
 func (l lookup) Source(kind, name string) (map[string]any, bool, error) {
 	key := types.NamespacedName{Namespace: l.Component.Namespace, Name: name}
-	// Noted before it is read: what comes in between is then news.
+	// Record the version first, so that a concurrent write is detected as a change.
 	version, err := versions.Cached(l.ctx, l.SpokeClient, corev1.SchemeGroupVersion.WithKind(kind), key)
 	if err != nil {
 		return nil, false, fmt.Errorf("reading the version of %s %s: %w", kind, key, err)
@@ -78,7 +77,7 @@ func (l lookup) data(kind string, key types.NamespacedName) (map[string]any, err
 	return data, err
 }
 
-// Dependency reads what a Component of the same namespace exports while it is healthy.
+// Dependency returns the exports of a healthy Component in the same namespace.
 func (l lookup) Dependency(name string) (map[string]any, bool, error) {
 	upstream := &corev1alpha1.Component{}
 	key := client.ObjectKey{Namespace: l.Component.Namespace, Name: directive.ComponentOf(l.Component, name)}

@@ -16,18 +16,18 @@ import (
 // source is a ConfigMap, Secret or Component that a Component of the same namespace takes values from.
 type source struct{ kind, name string }
 
-// Users remembers what each Component takes values from. The cache cannot tell: what the hub signed is not all shown, and what is shown
-// need not be what it signed. The zero value is ready for use, and safe for concurrent use.
+// Users indexes Components by the objects that they take values from. A cache index would not work, because the visible
+// spec may be incomplete or differ from the signed one. The zero value is ready for use, and safe for concurrent use.
 type Users struct {
 	mutex   sync.Mutex
 	sources map[types.NamespacedName][]source
 }
 
-// Note remembers what the properties of component and of its traits name. It must come before they are resolved, so that no change is
-// missed.
+// Note records the sources that the properties of component and its traits refer to. Call it before resolving them, so
+// that no change is missed.
 func (u *Users) Note(component *corev1alpha1.Component) {
-	named := sourcesOf(component)
-	if len(named) == 0 {
+	sources := sourcesOf(component)
+	if len(sources) == 0 {
 		u.Forget(client.ObjectKeyFromObject(component))
 		return
 	}
@@ -36,7 +36,7 @@ func (u *Users) Note(component *corev1alpha1.Component) {
 	if u.sources == nil {
 		u.sources = map[types.NamespacedName][]source{}
 	}
-	u.sources[client.ObjectKeyFromObject(component)] = named
+	u.sources[client.ObjectKeyFromObject(component)] = sources
 }
 
 // Forget drops a Component that is gone.
@@ -46,13 +46,13 @@ func (u *Users) Forget(component types.NamespacedName) {
 	delete(u.sources, component)
 }
 
-// Of are the Components that take values from an object.
+// Of returns the Components that take values from an object.
 func (u *Users) Of(kind string, key types.NamespacedName) []types.NamespacedName {
 	u.mutex.Lock()
 	defer u.mutex.Unlock()
 	var users []types.NamespacedName
-	for component, named := range u.sources {
-		if component.Namespace == key.Namespace && slices.Contains(named, source{kind, key.Name}) {
+	for component, sources := range u.sources {
+		if component.Namespace == key.Namespace && slices.Contains(sources, source{kind, key.Name}) {
 			users = append(users, component)
 		}
 	}
@@ -69,8 +69,8 @@ func sourcesOf(component *corev1alpha1.Component) []source {
 		found = append(found, source{versions.EncryptedSecret.Kind, name})
 	}
 	for _, properties := range all {
-		for _, one := range directive.Sources(properties) {
-			found = append(found, source{one.Kind, one.Name})
+		for _, ref := range directive.Sources(properties) {
+			found = append(found, source{ref.Kind, ref.Name})
 		}
 		for _, name := range directive.Dependencies(properties) {
 			found = append(found, source{versions.Component.Kind, directive.ComponentOf(component, name)})
