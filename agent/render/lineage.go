@@ -10,23 +10,23 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// maxDepth bounds the Components that lie one within the other. A definition that leads to itself would else fill the cluster.
+// maxDepth limits the nesting of Components, so that a recursive definition cannot fill the cluster.
 const maxDepth = 8
 
-// lineage are the types of a Component and of those that it is part of, the outermost first.
+// lineage lists the types of a Component and its ancestors, outermost first.
 type lineage []string
 
-// CompositionError says why a Component cannot be part of another one.
+// CompositionError indicates that a Component cannot be nested in another.
 type CompositionError struct {
-	// Name of the Component that was not made.
+	// Name is the name of the rejected Component.
 	Name string
-	// Types leads to it, the outermost first.
+	// Types is its lineage, outermost first.
 	Types []string
-	// Recursive is set where its type is among those above it, and else there are too many.
+	// Recursive is set if an ancestor has the same type. Otherwise, the nesting is too deep.
 	Recursive bool
 }
 
-// Error names the Components that lead to the one that is refused.
+// Error describes the chain that leads to the rejected Component.
 func (e *CompositionError) Error() string {
 	chain := strings.Join(e.Types, " > ")
 	if e.Recursive {
@@ -38,14 +38,14 @@ func (e *CompositionError) Error() string {
 }
 
 func lineageOf(component *corev1alpha1.Component) lineage {
-	var above lineage
+	var ancestors lineage
 	if types := component.Annotations[corev1alpha1.ComposedByAnnotation]; types != "" {
-		above = strings.Split(types, ",")
+		ancestors = strings.Split(types, ",")
 	}
-	return append(above, component.Spec.Type)
+	return append(ancestors, component.Spec.Type)
 }
 
-// mark puts the lineage on a Component that is made by this one, unless that would go too far.
+// mark annotates child with the lineage. It fails if the nesting is recursive or too deep.
 func (l lineage) mark(child *unstructured.Unstructured) error {
 	typ, _, _ := unstructured.NestedString(child.Object, "spec", "type")
 	refused := &CompositionError{Name: child.GetName(), Types: append(slices.Clone(l), typ)}

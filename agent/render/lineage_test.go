@@ -12,21 +12,21 @@ import (
 
 func TestLineage(t *testing.T) {
 	for name, tc := range map[string]struct {
-		above, own, child string
-		// want is the annotation of the child, or refused a part of the error.
+		ancestors, own, child string
+		// want is the child's annotation, and refused a substring of the error.
 		want, refused string
 	}{
-		"the outermost":        {"", "stack", "web", "stack", ""},
-		"below others":         {"a,b", "c", "d", "a,b,c", ""},
-		"the last one allowed": {"a,b,c,d,e,f", "g", "h", "a,b,c,d,e,f,g", ""},
-		"one too many":         {"a,b,c,d,e,f,g", "h", "i", "", "number 9 in a chain of nested Components, and at most 8 are allowed: a > b > c > d > e > f > g > h > i"},
-		"itself":               {"", "a", "a", "", "would be part of itself: a > a"},
-		"by way of others":     {"a,b", "c", "b", "", "would be part of itself: a > b > c > b"},
+		"root":               {"", "stack", "web", "stack", ""},
+		"nested":             {"a,b", "c", "d", "a,b,c", ""},
+		"maximum depth":      {"a,b,c,d,e,f", "g", "h", "a,b,c,d,e,f,g", ""},
+		"one too many":       {"a,b,c,d,e,f,g", "h", "i", "", "number 9 in a chain of nested Components, and at most 8 are allowed: a > b > c > d > e > f > g > h > i"},
+		"direct recursion":   {"", "a", "a", "", "would be part of itself: a > a"},
+		"indirect recursion": {"a,b", "c", "b", "", "would be part of itself: a > b > c > b"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			parent := &corev1alpha1.Component{Spec: corev1alpha1.ComponentSpec{Type: tc.own}}
-			if tc.above != "" {
-				parent.Annotations = map[string]string{corev1alpha1.ComposedByAnnotation: tc.above}
+			if tc.ancestors != "" {
+				parent.Annotations = map[string]string{corev1alpha1.ComposedByAnnotation: tc.ancestors}
 			}
 			child := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"type": tc.child}}}
 			child.SetAnnotations(map[string]string{"other": "stays"})

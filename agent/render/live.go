@@ -11,14 +11,14 @@ import (
 	"wheelwright.dev/wheelwright/agent/health"
 )
 
-// Live finds the live object that a rendered one was applied as. It is nil when there is none, or it is not the Component's.
+// Live returns the live counterpart of a rendered object, or nil if it does not exist or belongs to another owner.
 type Live func(ctx context.Context, rendered *unstructured.Unstructured) (*unstructured.Unstructured, error)
 
-// maxPasses bounds the length of a chain of outputs of which each reads the one before.
+// maxPasses limits the length of a dependency chain between outputs.
 const maxPasses = 16
 
-// evaluate renders, and renders again over what is live, for as long as that makes more outputs readable. Outputs see what is
-// live of those only that are rendered: so what they need of each other is found in its order, whatever was there before.
+// evaluate re-renders with live objects until no more outputs become readable. Only the live objects of already
+// rendered outputs are visible, so dependencies resolve in order regardless of what exists on the cluster.
 func (r *Rendering) evaluate(ctx context.Context, live Live) error {
 	var err error
 	if r.rendered, err = r.evaluator.Render(ctx, r.work); err != nil {
@@ -41,19 +41,20 @@ func (r *Rendering) evaluate(ctx context.Context, live Live) error {
 	return nil
 }
 
-// readable are the outputs that are rendered, live, and read by others. What was found before stays as it was found.
+// readable adds to before the rendered outputs that exist on the cluster and that other outputs read. Existing entries
+// are not refreshed.
 func (r *Rendering) readable(ctx context.Context, live Live, before map[string]health.Object) (map[string]health.Object, error) {
 	found := maps.Clone(before)
-	for _, one := range r.rendered.Objects {
-		if _, known := before[one.Name]; known || !r.rendered.Reads.Has(one.Name) {
+	for _, output := range r.rendered.Objects {
+		if _, known := before[output.Name]; known || !r.rendered.Reads.Has(output.Name) {
 			continue
 		}
-		object, err := live(ctx, one.Object)
+		object, err := live(ctx, output.Object)
 		if err != nil {
-			return nil, fmt.Errorf("reading the live object of output %s: %w", one.Name, err)
+			return nil, fmt.Errorf("reading the live object of output %s: %w", output.Name, err)
 		}
 		if object != nil {
-			found[one.Name] = health.Object{Output: one, Live: object}
+			found[output.Name] = health.Object{Output: output, Live: object}
 		}
 	}
 	return found, nil
@@ -61,13 +62,13 @@ func (r *Rendering) readable(ctx context.Context, live Live, before map[string]h
 
 func versionsOf(objects map[string]health.Object) map[string]string {
 	versions := make(map[string]string, len(objects))
-	for name, one := range objects {
-		versions[name] = one.Live.GetResourceVersion()
+	for name, output := range objects {
+		versions[name] = output.Live.GetResourceVersion()
 	}
 	return versions
 }
 
-// Outdated tells whether other outputs were rendered over another version of an output's live object than this one.
+// Outdated reports whether the readers of output were rendered from a different version of its live object.
 func (r *Rendering) Outdated(output string, live *unstructured.Unstructured) bool {
 	return live != nil && r.rendered.Reads.Has(output) && r.seen[output] != live.GetResourceVersion()
 }

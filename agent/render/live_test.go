@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// chained is a chain of three, whose second link is shown by its statusPaths alone.
+// chained has three dependent outputs. The second is read only through its statusPaths.
 const chained = `
 parameters: {text: string}
 outputs: [
@@ -24,7 +24,7 @@ outputs: [
 	{name: "first", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "first"}},
 ]`
 
-func TestRenderOverWhatIsLive(t *testing.T) {
+func TestRenderWithLiveObjects(t *testing.T) {
 	evaluator := evaluate.New(evaluate.Options{})
 	defer evaluator.Close()
 	cluster := map[string]*unstructured.Unstructured{}
@@ -61,7 +61,7 @@ func TestRenderOverWhatIsLive(t *testing.T) {
 		{"", "first (third) (second)"},
 		{"first", "second first (third)"},
 		{"first second", "third second first"},
-		{"second third", "first (third) (second)"}, // what is live of an output that waits counts for nothing
+		{"second third", "first (third) (second)"}, // the live object of a pending output is ignored
 	} {
 		rendering := rendered(chained, func(_ context.Context, object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 			if strings.Contains(tc.live, object.GetName()) {
@@ -81,13 +81,13 @@ func TestRenderOverWhatIsLive(t *testing.T) {
 		newer := cluster["first"].DeepCopy()
 		newer.SetResourceVersion("8")
 		if rendering.Outdated("first", cluster["first"]) || !rendering.Outdated("first", newer) || rendering.Outdated("third", newer) || rendering.Outdated("first", nil) {
-			t.Error("outdated is not what it was rendered over")
+			t.Error("Outdated does not match the versions used for rendering")
 		}
 	}
 
-	t.Log("what reads nothing asks for nothing")
+	t.Log("independent outputs need no live objects")
 	rendered(source, func(context.Context, *unstructured.Unstructured) (*unstructured.Unstructured, error) {
-		t.Error("asked for what is live")
-		return nil, errors.New("nobody should ask")
+		t.Error("live was called")
+		return nil, errors.New("unexpected call")
 	})
 }

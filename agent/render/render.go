@@ -1,4 +1,3 @@
-// Package render turns a Component and its definition into the objects that should be on the cluster. It is pure.
 package render
 
 import (
@@ -30,29 +29,27 @@ type Evaluator interface {
 	After(ctx context.Context, work evaluate.Work, rendering *evaluate.Rendering) ([]cue.Output, error)
 }
 
-// Rendering is what a Component renders to at one generation.
+// Rendering is the result of rendering one generation of a Component.
 type Rendering struct {
 	evaluator Evaluator
 	work      evaluate.Work
 	component *corev1alpha1.Component
-	// rendered is what the definitions made of it, before it was put in order and owned.
+	// rendered is the evaluator's result, before sorting and owner labels.
 	rendered *evaluate.Rendering
-	// seen has the resource version of what was live of each output that others read.
+	// seen maps each output that others read to the resource version of its live object.
 	seen map[string]string
 
-	// Outputs in the order in which they are applied. Their objects carry the owner's labels; those of namespaced kinds may
-	// still lack a namespace.
+	// Outputs are in apply order and carry the owner's labels. Namespaced objects may still lack a namespace.
 	Outputs []cue.Output
-	// Hash tells renderings apart.
+	// Hash is the content hash of the outputs.
 	Hash string
 }
 
-// Render renders work for component, over what is live of it where outputs read that of others. The error is a
-// *CompositionError or one of package evaluate, or is or wraps a *cue.Error, unless something is wrong with the program itself, or
-// live fails.
+// Render renders work for component, and calls live for outputs that other outputs read. Apart from internal errors and
+// errors from live, it returns a *CompositionError, an error of package evaluate, or a possibly wrapped *cue.Error.
 func Render(ctx context.Context, evaluator Evaluator, work evaluate.Work, component *corev1alpha1.Component, live Live) (_ *Rendering, err error) {
-	defer func(began time.Time) {
-		metrics.RenderDuration.Observe(time.Since(began).Seconds())
+	defer func(start time.Time) {
+		metrics.RenderDuration.Observe(time.Since(start).Seconds())
 		if err != nil && ctx.Err() == nil {
 			metrics.RenderFailures.Inc()
 		}
@@ -74,16 +71,17 @@ func Render(ctx context.Context, evaluator Evaluator, work evaluate.Work, compon
 	return rendering, nil
 }
 
-// Own puts outputs in the order of applying and makes them parts of component. Of an object that is there more than once the last counts.
+// Own sorts outputs into apply order and labels them as owned by component. If an object is rendered more than once,
+// the last wins.
 func Own(component *corev1alpha1.Component, rendered []cue.Output) ([]cue.Output, error) {
-	outputs := slices.DeleteFunc(slices.Clone(rendered), func(one cue.Output) bool { return one.Replaced })
-	for _, one := range outputs {
-		object.SetOwner(one.Object, object.OwnerFor(component), one.Name)
-		if cue.IsComponent(one.Object) {
-			if err := lineageOf(component).mark(one.Object); err != nil {
+	outputs := slices.DeleteFunc(slices.Clone(rendered), func(output cue.Output) bool { return output.Replaced })
+	for _, output := range outputs {
+		object.SetOwner(output.Object, object.OwnerFor(component), output.Name)
+		if cue.IsComponent(output.Object) {
+			if err := lineageOf(component).mark(output.Object); err != nil {
 				return nil, err
 			}
-			if err := handOn(component.Spec, one.Object); err != nil {
+			if err := inherit(component.Spec, output.Object); err != nil {
 				return nil, err
 			}
 		}
@@ -92,19 +90,19 @@ func Own(component *corev1alpha1.Component, rendered []cue.Output) ([]cue.Output
 	return outputs, nil
 }
 
-// HasHealth tells whether the definition says itself when it is healthy.
+// HasHealth reports whether the definition has its own health check.
 func (r *Rendering) HasHealth() bool { return r.rendered.HasHealth }
 
-// ReadsOutputs tells whether Judge needs context.Outputs.
+// ReadsOutputs reports whether Judge needs context.Outputs.
 func (r *Rendering) ReadsOutputs() bool { return r.rendered.ReadsOutputs }
 
-// Pending are the outputs that wait for what is live of others.
+// Pending returns the outputs that wait for the live objects of others.
 func (r *Rendering) Pending() []cue.Output { return r.rendered.Pending }
 
-// Warnings are parameters that are accepted and do nothing, in words.
+// Warnings describes parameters that are accepted but have no effect.
 func (r *Rendering) Warnings() []string { return r.rendered.Warnings }
 
-// Dispatcher is the dispatcher that a pre trait set, as JSON, or nil.
+// Dispatcher returns the dispatcher that a pre trait set, as JSON, or nil.
 func (r *Rendering) Dispatcher() []byte {
 	if r.rendered == nil {
 		return nil
@@ -112,18 +110,18 @@ func (r *Rendering) Dispatcher() []byte {
 	return r.rendered.Dispatcher
 }
 
-// Judge judges what is live, by the definition and those traits that have an opinion.
+// Judge evaluates the health checks of the definition and its traits against the live objects.
 func (r *Rendering) Judge(ctx context.Context, seen cue.Context) (cue.Judgement, error) {
 	work := r.work
 	work.Context = seen
 	return r.evaluator.Judge(ctx, work, r.rendered)
 }
 
-// HasAfter tells whether traits add objects once the Component is healthy.
+// HasAfter reports whether traits add objects once the Component is healthy.
 func (r *Rendering) HasAfter() bool { return r.rendered.HasAfter }
 
-// After are the objects that traits add to a Component that is healthy, as Outputs are. The context is the one that it was
-// judged by.
+// After returns the objects that traits add to a healthy Component, sorted and labeled like Outputs. Pass the same
+// context as to Judge.
 func (r *Rendering) After(ctx context.Context, seen cue.Context) ([]cue.Output, error) {
 	work := r.work
 	work.Context = seen
@@ -134,7 +132,7 @@ func (r *Rendering) After(ctx context.Context, seen cue.Context) ([]cue.Output, 
 	return Own(r.component, objects)
 }
 
-// Context is what definitions see of component.
+// Context returns the context that definitions see for component.
 func Context(component *corev1alpha1.Component, cluster Cluster) cue.Context {
 	context := cue.Context{
 		Name: component.Name, Namespace: component.Namespace,
@@ -154,13 +152,13 @@ func WithClusterName(context cue.Context, change *corev1alpha1.LifecycleChange) 
 	return context.With(map[string]any{"cluster": change.Cluster})
 }
 
-// contentHash changes with what a person wrote, and with nothing else: definitions of KubeVela v1 put the revision on pods,
-// which must not roll for a revision that the hub minted.
+// contentHash covers only user-written fields. KubeVela v1 definitions put the revision on pods, which must not restart
+// just because the hub created a new revision.
 func contentHash(component *corev1alpha1.Component) string {
 	sum := sha256.New()
 	encoder := json.NewEncoder(sum)
 	for _, part := range []any{component.Spec.Type, component.Spec.Properties, component.Spec.Traits} {
-		_ = encoder.Encode(part) // neither the types nor a hash can fail
+		_ = encoder.Encode(part) // encoding these types into a hash cannot fail
 	}
 	return hex.EncodeToString(sum.Sum(nil)[:5])
 }
@@ -173,7 +171,7 @@ type Cluster struct {
 	Platform   string `json:"platform"`
 }
 
-// DefaultVersion is the Kubernetes version that previews assume if they do not know a cluster's. It is that of this module's libraries.
+// DefaultVersion is the Kubernetes version that previews assume if they do not know a cluster's. It matches this module's libraries.
 const DefaultVersion = "v1.33.0"
 
 // ClusterAt describes a cluster of which only a version such as v1.33.0 is known.

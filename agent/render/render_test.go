@@ -44,27 +44,27 @@ func TestRender(t *testing.T) {
 			Type: "sample", Definition: def, Properties: component(text).Spec.Properties.Raw, Context: Context(component(text), Cluster{}),
 		}, component(text), nil)
 	}
-	one, err := rendered("x")
+	first, err := rendered("x")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, output := range one.Outputs {
+	for _, output := range first.Outputs {
 		got = append(got, output.Name)
 		if owner, ok := object.OwnerOf(output.Object.GetLabels()); !ok || owner != object.OwnerFor(component("x")) {
 			t.Errorf("output %s has owner %v", output.Name, owner)
 		}
 	}
-	// In the order of applying; within one rank, in the order of the definition.
+	// Sorted by rank, and then in definition order.
 	if diff := cmp.Diff([]string{"space", "second", "first", "widget"}, got); diff != "" {
 		t.Errorf("outputs (-want +got):\n%s", diff)
 	}
 	same, err := rendered("x")
-	if err != nil || same.Hash != one.Hash {
+	if err != nil || same.Hash != first.Hash {
 		t.Errorf("the same input renders to another hash: %v", err)
 	}
 	other, err := rendered("y")
-	if err != nil || other.Hash == one.Hash {
+	if err != nil || other.Hash == first.Hash {
 		t.Errorf("other input renders to the same hash: %v", err)
 	}
 }

@@ -9,26 +9,26 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// handOn gives a Component that another one makes the account of that one, unless its definition names another, the definitions that
-// came along for it, and those for what it makes itself. A type that is not among them is looked up on the cluster.
-func handOn(from corev1alpha1.ComponentSpec, child *unstructured.Unstructured) error {
-	named, _, _ := unstructured.NestedString(child.Object, "spec", "serviceAccountName")
-	if named == "" && from.ServiceAccountName != "" {
-		if err := unstructured.SetNestedField(child.Object, from.ServiceAccountName, "spec", "serviceAccountName"); err != nil {
+// inherit passes the parent's ServiceAccount (unless the child sets one), rules and definition snapshots to a nested
+// Component. A type that is not in the snapshot is looked up on the cluster.
+func inherit(parent corev1alpha1.ComponentSpec, child *unstructured.Unstructured) error {
+	account, _, _ := unstructured.NestedString(child.Object, "spec", "serviceAccountName")
+	if account == "" && parent.ServiceAccountName != "" {
+		if err := unstructured.SetNestedField(child.Object, parent.ServiceAccountName, "spec", "serviceAccountName"); err != nil {
 			return fmt.Errorf("naming the account of Component %s: %w", child.GetName(), err)
 		}
 	}
-	if err := handOnRules(from.IgnoreFields, "ignoreFields", child); err != nil {
+	if err := inheritRules(parent.IgnoreFields, "ignoreFields", child); err != nil {
 		return fmt.Errorf("setting the ignoreFields of Component %s: %w", child.GetName(), err)
 	}
-	if err := handOnRules(from.HealthRules, "healthRules", child); err != nil {
+	if err := inheritRules(parent.HealthRules, "healthRules", child); err != nil {
 		return fmt.Errorf("setting the healthRules of Component %s: %w", child.GetName(), err)
 	}
-	return handOnDefinitions(from.DefinitionSnapshot, child)
+	return inheritDefinitions(parent.DefinitionSnapshot, child)
 }
 
-// handOnRules makes the rules of a Component apply to the objects of its nested Components.
-func handOnRules[Rule corev1alpha1.IgnoreRule | corev1alpha1.HealthRule](rules []Rule, field string, child *unstructured.Unstructured) error {
+// inheritRules appends the parent's rules to a field of a nested Component.
+func inheritRules[Rule corev1alpha1.IgnoreRule | corev1alpha1.HealthRule](rules []Rule, field string, child *unstructured.Unstructured) error {
 	if len(rules) == 0 {
 		return nil
 	}
@@ -46,20 +46,20 @@ func handOnRules[Rule corev1alpha1.IgnoreRule | corev1alpha1.HealthRule](rules [
 	return unstructured.SetNestedSlice(child.Object, all, "spec", field)
 }
 
-func handOnDefinitions(sent *corev1alpha1.DefinitionSnapshot, child *unstructured.Unstructured) error {
-	if sent == nil {
+func inheritDefinitions(parent *corev1alpha1.DefinitionSnapshot, child *unstructured.Unstructured) error {
+	if parent == nil {
 		return nil
 	}
 	typ, _, err := unstructured.NestedString(child.Object, "spec", "type")
 	if err != nil {
 		return fmt.Errorf("reading the type of Component %s: %w", child.GetName(), err)
 	}
-	for _, one := range sent.Components {
-		if one.Type != typ {
+	for _, def := range parent.Components {
+		if def.Type != typ {
 			continue
 		}
 		snapshot := &corev1alpha1.DefinitionSnapshot{
-			Name: one.Name, DefinitionContent: one.DefinitionContent, Traits: sent.Traits, Components: sent.Components, Steps: sent.Steps,
+			Name: def.Name, DefinitionContent: def.DefinitionContent, Traits: parent.Traits, Components: parent.Components, Steps: parent.Steps,
 		}
 		content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(snapshot)
 		if err != nil {
