@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Installed loads step definitions from a cluster, and otherwise from those that come with the agent.
+// Installed loads step definitions from a cluster, and falls back to the built-in ones.
 type Installed struct{ Reader client.Reader }
 
 // LoadStep returns the definition of a step type.

@@ -1,5 +1,3 @@
-// Package steps has the step definitions that come with the agent. They need not be installed on a cluster; a WorkflowStepDefinition
-// of the same name there takes the place of one.
 package steps
 
 import (
@@ -12,7 +10,7 @@ import (
 //go:embed */*.cue
 var files embed.FS
 
-// Find gives a definition by its name, and tells whether there is one.
+// Find returns the built-in definition with the given name, and whether it exists.
 func Find(name string) (definition.Definition, bool) {
 	if _, err := fs.Stat(files, name); err != nil {
 		return definition.Definition{}, false

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestEachFolderIsAStep(t *testing.T) {
+func TestFind(t *testing.T) {
 	folders, err := fs.ReadDir(files, ".")
 	if err != nil || len(folders) == 0 {
 		t.Fatalf("%v: there are %d steps", err, len(folders))
