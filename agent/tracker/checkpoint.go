@@ -37,7 +37,8 @@ func (s *Store) SaveCheckpoint(ctx context.Context, ledger *Ledger, checkpoint *
 	return s.put(ctx, &next, &corev1alpha1.ResourceTracker{Spec: *spec.DeepCopy()})
 }
 
-// ifFits returns nil for a checkpoint that has no room beside the list. Without one, a Component that loses its status waits for a user.
+// ifFits returns a copy of checkpoint, or nil if it would exceed the size limit. Without a checkpoint, a Component that
+// loses its status waits for a user.
 func ifFits(checkpoint *corev1alpha1.Checkpoint, spec corev1alpha1.ResourceTrackerSpec) *corev1alpha1.Checkpoint {
 	if encoded, err := json.Marshal(checkpoint); err != nil || len(encoded)+usedBytes(spec) > maxCompressed {
 		return nil

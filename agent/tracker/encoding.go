@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// maxPlain is how many resources people can read in the object. More are compressed.
+	// maxPlain is the longest list that is stored uncompressed.
 	maxPlain = 100
-	// maxCompressed is what one object holds. It grows by a third on its way into etcd, as base64; etcd takes 1.5 MiB.
+	// maxCompressed is the size limit of one tracker. Base64 adds a third, and etcd allows 1.5 MiB.
 	maxCompressed = 1 << 20
-	// maxDecoded bounds what is decompressed, whoever wrote it.
+	// maxDecoded limits the decompressed size, even of a tampered tracker.
 	maxDecoded = 16 << 20
 )
 
-// encode puts resources into spec. Some 20,000 fit.
+// encode stores resources in spec. About 20,000 fit.
 func encode(spec *corev1alpha1.ResourceTrackerSpec, resources []corev1alpha1.TrackedResource) error {
 	spec.Count = int32(len(resources))
 	if len(resources) <= maxPlain {
@@ -38,7 +38,7 @@ func encode(spec *corev1alpha1.ResourceTrackerSpec, resources []corev1alpha1.Tra
 	return nil
 }
 
-// decode gives the resources that spec holds. It takes no more memory than what the Store writes needs, whatever it is given.
+// decode returns the resources in spec. No input makes it use more memory than a valid tracker would.
 func decode(spec *corev1alpha1.ResourceTrackerSpec) ([]corev1alpha1.TrackedResource, error) {
 	if len(spec.Compressed) == 0 {
 		return spec.Resources, nil
@@ -54,7 +54,8 @@ func decode(spec *corev1alpha1.ResourceTrackerSpec) ([]corev1alpha1.TrackedResou
 	return resources, nil
 }
 
-// decodeList ends at the first entry that names nothing: a list of a million empty ones is short, and would take much memory.
+// decodeList fails at the first incomplete entry, because a million empty entries are small as JSON but large in
+// memory.
 func decodeList(decoder *json.Decoder) ([]corev1alpha1.TrackedResource, error) {
 	if first, err := decoder.Token(); err != nil || first != json.Delim('[') {
 		return nil, errors.Join(errors.New("it does not begin with ["), err)

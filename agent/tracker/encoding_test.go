@@ -12,8 +12,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// manyOf are resources with names of that length, which are hard to compress.
-func manyOf(count, length int) []corev1alpha1.TrackedResource {
+// randomResources returns resources with poorly compressible names of the given length.
+func randomResources(count, length int) []corev1alpha1.TrackedResource {
 	random := rand.New(rand.NewPCG(1, 2))
 	resources := make([]corev1alpha1.TrackedResource, count)
 	for i := range resources {
@@ -39,13 +39,13 @@ func compressed(t *testing.T, text string) []byte {
 	return buffer.Bytes()
 }
 
-func TestEncodingIsPlainForPeopleAndCompressedAbove(t *testing.T) {
+func TestEncodeCompressesLongLists(t *testing.T) {
 	for _, tc := range []struct {
 		count      int
 		compressed bool
 	}{{0, false}, {3, false}, {100, false}, {200, true}, {2000, true}} {
 		var spec corev1alpha1.ResourceTrackerSpec
-		resources := manyOf(tc.count, 20)
+		resources := randomResources(tc.count, 20)
 		if err := encode(&spec, resources); err != nil {
 			t.Fatal(err)
 		}
@@ -62,20 +62,20 @@ func TestEncodingIsPlainForPeopleAndCompressedAbove(t *testing.T) {
 	}
 }
 
-func TestDamagedContentIsNamed(t *testing.T) {
-	sound := compressed(t, `[{"version":"v1","kind":"ConfigMap","name":"a"}]`)
+func TestDecodeRejectsCorruptContent(t *testing.T) {
+	valid := compressed(t, `[{"version":"v1","kind":"ConfigMap","name":"a"}]`)
 	for name, tc := range map[string]struct {
 		content []byte
 		want    string
 	}{
-		"not compressed":      {[]byte("hello"), "not gzip"},
-		"cut off":             {sound[:len(sound)-4], "cannot be decompressed"},
-		"flipped":             {append(bytes.Clone(sound[:len(sound)-6]), 0, 0, 0, 0, 0, 0), "cannot be decompressed"},
-		"a bomb":              {compressed(t, strings.Repeat(" ", maxDecoded+1)), "has more than"},
-		"another value":       {compressed(t, `{"version":"v1"}`), "begin with ["},
-		"an entry of nothing": {compressed(t, `[{},{}]`), "entry 0 lacks"},
-		"another type":        {compressed(t, `[{"version":"v1","kind":"ConfigMap","name":1}]`), "entry 0"},
-		"an end too early":    {compressed(t, `[{"version":"v1","kind":"ConfigMap","name":"a"}`), "list of resources"},
+		"not compressed":   {[]byte("hello"), "not gzip"},
+		"truncated gzip":   {valid[:len(valid)-4], "cannot be decompressed"},
+		"flipped":          {append(bytes.Clone(valid[:len(valid)-6]), 0, 0, 0, 0, 0, 0), "cannot be decompressed"},
+		"gzip bomb":        {compressed(t, strings.Repeat(" ", maxDecoded+1)), "has more than"},
+		"not a list":       {compressed(t, `{"version":"v1"}`), "begin with ["},
+		"empty entry":      {compressed(t, `[{},{}]`), "entry 0 lacks"},
+		"wrong field type": {compressed(t, `[{"version":"v1","kind":"ConfigMap","name":1}]`), "entry 0"},
+		"truncated JSON":   {compressed(t, `[{"version":"v1","kind":"ConfigMap","name":"a"}`), "list of resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := decode(&corev1alpha1.ResourceTrackerSpec{Compressed: tc.content})
@@ -86,10 +86,10 @@ func TestDamagedContentIsNamed(t *testing.T) {
 	}
 }
 
-func TestManyResourcesFitIntoEtcdOrAreRefused(t *testing.T) {
+func TestEncodeSizeLimit(t *testing.T) {
 	for length, fits := range map[int]bool{30: true, 253: false} {
 		var spec corev1alpha1.ResourceTrackerSpec
-		err := encode(&spec, manyOf(8000, length))
+		err := encode(&spec, randomResources(8000, length))
 		if (err == nil) != fits {
 			t.Errorf("8000 resources with random names of %d letters take %d bytes: %v", length, len(spec.Compressed), err)
 		}

@@ -63,7 +63,7 @@ func (s *Store) SaveJobs(ctx context.Context, owner object.Owner, ledger *Ledger
 	return saved, err
 }
 
-// usedBytes is the size of what a checkpoint has to fit beside.
+// usedBytes returns the size of the fields that share the limit with the checkpoint.
 func usedBytes(spec corev1alpha1.ResourceTrackerSpec) int {
 	if len(spec.Jobs) == 0 {
 		return len(spec.Compressed)

@@ -19,7 +19,6 @@ func deployment(version, name string) corev1alpha1.TrackedResource {
 	return corev1alpha1.TrackedResource{Group: "apps", Version: version, Kind: "Deployment", Namespace: "shop", Name: name}
 }
 
-// inWave is resource as one that was recorded later.
 func inWave(wave int32, resource corev1alpha1.TrackedResource) corev1alpha1.TrackedResource {
 	resource.Wave = wave
 	return resource
@@ -33,9 +32,9 @@ func TestRecorded(t *testing.T) {
 	cases := map[string]struct {
 		before, wanted, want []corev1alpha1.TrackedResource
 	}{
-		"what was recorded before stays": {listOf(config("a"), config("b")), listOf(config("c")), listOf(config("a"), config("b"), inWave(1, config("c")))},
-		"it is in the order of applying": {nil, listOf(deployment("v1", "web"), config("a")), listOf(config("a"), deployment("v1", "web"))},
-		"nothing is there twice":         {listOf(config("a")), listOf(config("a")), listOf(config("a"))},
+		"keeps earlier entries":  {listOf(config("a"), config("b")), listOf(config("c")), listOf(config("a"), config("b"), inWave(1, config("c")))},
+		"sorts into apply order": {nil, listOf(deployment("v1", "web"), config("a")), listOf(config("a"), deployment("v1", "web"))},
+		"deduplicates":           {listOf(config("a")), listOf(config("a")), listOf(config("a"))},
 		"each keeps its wave": {listOf(config("b"), inWave(3, config("a"))), listOf(config("a"), config("b"), config("0")),
 			listOf(config("b"), inWave(3, config("a")), inWave(4, config("0")))},
 		"one object at a new version": {listOf(deployment("v1beta1", "web")), listOf(deployment("v1", "web")), listOf(deployment("v1", "web"))},
@@ -60,39 +59,39 @@ func TestLeftover(t *testing.T) {
 		t.Errorf("leftover (-want +got):\n%s", diff)
 	}
 	if len(before.Resources) != 3 {
-		t.Error("the ledger that was asked was changed")
+		t.Error("Leftover modified the ledger")
 	}
 }
 
-func TestFormerSpecsCountUntilTheNewOneIsApplied(t *testing.T) {
+func TestFormerSpecHashes(t *testing.T) {
 	child := func(spec, former string) corev1alpha1.TrackedResource {
 		return corev1alpha1.TrackedResource{Version: "v1alpha1", Kind: "Component", Name: "web-db", SpecHash: spec, FormerSpecHashes: former}
 	}
 	key := object.KeyOfTracked(child("", ""))
 	for name, tc := range map[string]struct {
-		held, want corev1alpha1.TrackedResource
-		applied    bool
+		tracked, want corev1alpha1.TrackedResource
+		applied       bool
 	}{
-		"before it is applied":           {child("a", ""), child("b", "a"), false},
-		"and as long":                    {child("b", "a"), child("b", "a"), false},
-		"and no longer":                  {child("b", "a"), child("b", ""), true},
-		"the one that was applied stays": {child("f", "e,d,c,a"), child("b", "f,e,d,a"), false},
-		"when it is rendered once more":  {child("d", "c,b"), child("b", "d,c,b"), false},
-		"and when that is not applied":   {child("a", "d,c,a"), child("b", "d,c,a"), false},
+		"before it is applied":             {child("a", ""), child("b", "a"), false},
+		"still not applied":                {child("b", "a"), child("b", "a"), false},
+		"applied":                          {child("b", "a"), child("b", ""), true},
+		"applied hash survives truncation": {child("f", "e,d,c,a"), child("b", "f,e,d,a"), false},
+		"revert to applied spec":           {child("d", "c,b"), child("b", "d,c,b"), false},
+		"change after unapplied revert":    {child("a", "d,c,a"), child("b", "d,c,a"), false},
 	} {
 		wanted := Wanted{Resources: listOf(child(tc.want.SpecHash, "")), Applied: map[object.Key]bool{key: tc.applied}}
-		if diff := cmp.Diff(listOf(tc.want), recorded(&Ledger{Resources: listOf(tc.held)}, wanted)); diff != "" {
+		if diff := cmp.Diff(listOf(tc.want), recorded(&Ledger{Resources: listOf(tc.tracked)}, wanted)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 }
 
-func TestNamesAreOfOneComponentAlone(t *testing.T) {
+func TestNameIsUnique(t *testing.T) {
 	seen := map[string]object.Owner{}
-	for _, one := range []object.Owner{{Namespace: "a", Name: "b.c"}, {Namespace: "a-b", Name: "c"}, {Namespace: "a", Name: "b-c"}, {Namespace: "a", Name: "b"}} {
-		if other, taken := seen[Name(one)]; taken {
-			t.Errorf("Components %v and %v share the tracker %s", one, other, Name(one))
+	for _, component := range []object.Owner{{Namespace: "a", Name: "b.c"}, {Namespace: "a-b", Name: "c"}, {Namespace: "a", Name: "b-c"}, {Namespace: "a", Name: "b"}} {
+		if other, taken := seen[Name(component)]; taken {
+			t.Errorf("Components %v and %v share the tracker %s", component, other, Name(component))
 		}
-		seen[Name(one)] = one
+		seen[Name(component)] = component
 	}
 }

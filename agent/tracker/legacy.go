@@ -26,7 +26,7 @@ func (l *Ledger) mergeParts(ctx context.Context, reader client.Reader) error {
 			return err
 		}
 		if part := newLedger(l.Owner, stored); part != nil {
-			l.Resources, l.fault, l.parts = union(l.Resources, part.Resources), errors.Join(l.fault, part.fault), append(l.parts, part)
+			l.Resources, l.decodeErr, l.parts = union(l.Resources, part.Resources), errors.Join(l.decodeErr, part.decodeErr), append(l.parts, part)
 		}
 	}
 }

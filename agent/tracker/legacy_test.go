@@ -10,7 +10,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestASplitLedgerIsMerged(t *testing.T) {
+func TestSplitLedgerIsMerged(t *testing.T) {
 	for name, c := range map[string]struct {
 		parts   int32
 		indexes []int

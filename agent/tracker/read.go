@@ -11,8 +11,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Read gives the ledger of owner, of which the namespace and name suffice, or nil when it has none. One that cannot be decoded is no
-// error: see Damage. An error is the API server's.
+// Read returns the ledger of owner, or nil if there is none. Only the owner's namespace and name are needed. It returns
+// API errors only; see Damage for decoding errors.
 func Read(ctx context.Context, reader client.Reader, owner object.Owner) (*Ledger, error) {
 	stored, err := get(ctx, reader, Name(owner))
 	ledger := newLedger(owner, stored)
@@ -22,7 +22,7 @@ func Read(ctx context.Context, reader client.Reader, owner object.Owner) (*Ledge
 	return ledger, err
 }
 
-// get gives the ResourceTracker of that name, or nil.
+// get returns the ResourceTracker of that name, or nil.
 func get(ctx context.Context, reader client.Reader, name string) (*corev1alpha1.ResourceTracker, error) {
 	found := &corev1alpha1.ResourceTracker{}
 	err := reader.Get(ctx, client.ObjectKey{Name: name}, found)
@@ -42,9 +42,9 @@ func newLedger(owner object.Owner, stored *corev1alpha1.ResourceTracker) *Ledger
 	ledger := &Ledger{Owner: owner, RenderHash: stored.Spec.RenderHash, stored: stored}
 	resources, err := decode(&stored.Spec)
 	if err != nil {
-		ledger.fault = fmt.Errorf("ResourceTracker %s: %w", stored.Name, err)
+		ledger.decodeErr = fmt.Errorf("ResourceTracker %s: %w", stored.Name, err)
 		return ledger
 	}
-	ledger.Resources = union(resources, nil) // somebody may have edited the order
+	ledger.Resources = union(resources, nil) // the stored order may have been edited
 	return ledger
 }

@@ -11,28 +11,28 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Wanted is what a Component renders to now.
+// Wanted lists the objects that a Component currently renders.
 type Wanted struct {
-	// Hash of the rendering, or empty when not all of it could be named.
+	// Hash is the hash of the rendering, or empty if Resources is incomplete.
 	Hash      string
 	Resources []corev1alpha1.TrackedResource
-	// Applied are those of Resources that are on the cluster as they are here: nothing that they were before counts any more.
+	// Applied marks the Resources whose current spec is on the cluster. Their former spec hashes are dropped.
 	Applied map[object.Key]bool
 }
 
-// Store reads and writes ledgers. It is the only writer but for people, and safe for concurrent use; two calls for one Component
-// must not overlap.
+// Store reads and writes ledgers. Apart from manual edits, it is their only writer. It is safe for concurrent use, but
+// calls for the same Component must not overlap.
 type Store struct {
 	spokeClient client.Client
 	written     writes
 }
 
-// NewStore makes a Store over spokeClient.
+// NewStore returns a Store that uses spokeClient.
 func NewStore(spokeClient client.Client) *Store {
-	return &Store{spokeClient: spokeClient, written: writes{last: map[string]write{}, underWay: map[string]string{}}}
+	return &Store{spokeClient: spokeClient, written: writes{last: map[string]write{}, inFlight: map[string]string{}}}
 }
 
-// Load gives the ledger of owner, or nil when it has none.
+// Load returns the ledger of owner, or nil when it has none.
 func (s *Store) Load(ctx context.Context, owner object.Owner) (*Ledger, error) {
 	stored, err := s.get(ctx, owner)
 	if stored == nil {
@@ -42,7 +42,7 @@ func (s *Store) Load(ctx context.Context, owner object.Owner) (*Ledger, error) {
 	return ledger, ledger.mergeParts(ctx, s.spokeClient)
 }
 
-// Version tells states of the ledger of owner apart, without decoding it. It is "" when there is none.
+// Version returns the resource version of owner's ledger without decoding it, or "" if there is none.
 func (s *Store) Version(ctx context.Context, owner object.Owner) (string, error) {
 	stored, err := s.get(ctx, owner)
 	if stored == nil {
@@ -59,8 +59,8 @@ func (s *Store) get(ctx context.Context, owner object.Owner) (*corev1alpha1.Reso
 	return s.written.newest(Name(owner), cached), nil
 }
 
-// Record makes sure that everything in wanted is on the ledger, beside what is there, and says that the ledger was written
-// for this rendering. It writes only what is not so already. It must succeed before anything of wanted is applied.
+// Record adds wanted to the ledger and stores its render hash. It writes only if something changed. It must succeed
+// before any wanted object is applied.
 func (s *Store) Record(ctx context.Context, owner object.Owner, ledger *Ledger, wanted Wanted) (*Ledger, error) {
 	next := &Ledger{Owner: owner, RenderHash: wanted.Hash, Resources: recorded(ledger, wanted)}
 	if ledger != nil {
@@ -86,14 +86,14 @@ func (s *Store) Drop(ctx context.Context, ledger *Ledger, resources []corev1alph
 	return s.write(ctx, &Ledger{Owner: ledger.Owner, RenderHash: ledger.RenderHash, Resources: kept, stored: ledger.stored})
 }
 
-// Delete removes the ledger. Nothing that it names may be left.
+// Delete removes the ledger. None of its resources may remain.
 func (s *Store) Delete(ctx context.Context, ledger *Ledger) error {
 	if err := s.deleteParts(ctx, ledger); err != nil {
 		return err
 	}
 	gone := &corev1alpha1.ResourceTracker{}
 	gone.Name, gone.UID = ledger.stored.Name, ledger.stored.UID
-	s.written.noteDeletion(gone)
+	s.written.beginDeletion(gone)
 	err := s.spokeClient.Delete(ctx, gone, client.Preconditions{UID: &gone.UID})
 	if err != nil {
 		s.written.forget(gone.Name)
@@ -104,8 +104,7 @@ func (s *Store) Delete(ctx context.Context, ledger *Ledger) error {
 	return nil
 }
 
-// write creates or updates the object of next, under the resource version that was read, so that a stale read costs a retry and nothing
-// else.
+// write creates or updates the tracker of next. It uses optimistic locking, so a stale read only costs a retry.
 func (s *Store) write(ctx context.Context, next *Ledger) (*Ledger, error) {
 	tracker := &corev1alpha1.ResourceTracker{Spec: corev1alpha1.ResourceTrackerSpec{Component: next.Owner, RenderHash: next.RenderHash}}
 	if err := encode(&tracker.Spec, next.Resources); err != nil {
@@ -130,7 +129,7 @@ func (s *Store) put(ctx context.Context, next *Ledger, tracker *corev1alpha1.Res
 		s.written.forget(tracker.Name)
 		return nil, fmt.Errorf("writing ResourceTracker %s: %w", tracker.Name, err)
 	}
-	if s.written.note(tracker) {
+	if s.written.finish(tracker) {
 		return nil, fmt.Errorf("writing ResourceTracker %s: it was changed meanwhile", tracker.Name)
 	}
 	next.stored = tracker

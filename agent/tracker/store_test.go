@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// laggingClient reads what it read first, as a cache does that has not caught up, until refreshed.
+// laggingClient simulates a stale cache by serving reads from stale.
 type laggingClient struct {
 	client.WithWatch
 	stale  map[client.ObjectKey]*corev1alpha1.ResourceTracker
@@ -94,12 +94,12 @@ func TestStoreReadsItsOwnWrites(t *testing.T) {
 	if _, err := store.Load(t.Context(), owner); err != nil {
 		t.Fatal(err)
 	}
-	if store.written.last["shop.web"].answer != nil {
+	if store.written.last["shop.web"].response != nil {
 		t.Error("the object is still remembered after the cache has caught up")
 	}
 }
 
-func TestStoreForgetsAFailedWrite(t *testing.T) {
+func TestStoreForgetsFailedWrite(t *testing.T) {
 	lagging := newLaggingClient(t)
 	store := NewStore(lagging)
 	first, err := store.Record(t.Context(), owner, nil, Wanted{Hash: "h1", Resources: listOf(config("a"))})
@@ -131,12 +131,12 @@ func TestStoreWithoutTracker(t *testing.T) {
 		}
 	}
 	if len(store.written.last) != 0 {
-		t.Errorf("of a tracker that is gone, %v is remembered", store.written.last)
+		t.Errorf("state of a deleted tracker remains: %v", store.written.last)
 	}
 }
 
-// What the watch shows of the Store's own writes wakes nobody; what others do does.
-func TestStoreTellsItsOwnWritesFromOthers(t *testing.T) {
+// Only writes by others should trigger a reconcile.
+func TestStoreDetectsForeignWrites(t *testing.T) {
 	lagging := newLaggingClient(t)
 	store := NewStore(lagging)
 	first, err := store.Record(t.Context(), owner, nil, Wanted{Hash: "h1", Resources: listOf(config("a"))})
@@ -149,10 +149,10 @@ func TestStoreTellsItsOwnWritesFromOthers(t *testing.T) {
 	}
 	for _, own := range []*Ledger{first, second} {
 		if store.Seen(own.stored) {
-			t.Errorf("the write with hash %s is taken for somebody else's", own.RenderHash)
+			t.Errorf("the write with hash %s was reported as foreign", own.RenderHash)
 		}
 	}
-	if store.written.last["shop.web"].answer != nil {
+	if store.written.last["shop.web"].response != nil {
 		t.Error("the object is still remembered after the watch has shown it")
 	}
 	edited := second.stored.DeepCopy()
@@ -161,17 +161,17 @@ func TestStoreTellsItsOwnWritesFromOthers(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !store.Seen(edited) || !NewStore(lagging).Seen(edited) {
-		t.Error("somebody else's edit is taken for the Store's own")
+		t.Error("a foreign edit was not detected")
 	}
 	if err := store.Delete(t.Context(), second); err != nil {
 		t.Fatal(err)
 	}
 	if store.SeenGone(edited) || !store.SeenGone(edited) {
-		t.Error("a deletion is the Store's own once, and then somebody else's")
+		t.Error("only the first deletion event should count as the Store's own")
 	}
 }
 
-func TestStoreBelievesItsDeletionBeforeTheCacheDoes(t *testing.T) {
+func TestStoreHidesDeletedTrackerInStaleCache(t *testing.T) {
 	lagging := newLaggingClient(t)
 	store := NewStore(lagging)
 	recorded, err := store.Record(t.Context(), owner, nil, Wanted{Resources: listOf(config("a"))})
@@ -187,14 +187,14 @@ func TestStoreBelievesItsDeletionBeforeTheCacheDoes(t *testing.T) {
 	}
 }
 
-// What the watch shows while a write is under way is the write's own event, unless it is newer than the write's answer.
-func TestStoreTellsOthersFromAWriteUnderWay(t *testing.T) {
+// An event during an in-flight write is the Store's own, unless it is newer than the response.
+func TestStoreDetectsForeignWritesInFlight(t *testing.T) {
 	seen := func(version string) *corev1alpha1.ResourceTracker {
 		return &corev1alpha1.ResourceTracker{ObjectMeta: metav1.ObjectMeta{Name: "shop.web", UID: "u", ResourceVersion: version}}
 	}
 	for name, tc := range map[string]struct {
-		meanwhile string
-		overtaken bool
+		seenVersion string
+		superseded  bool
 	}{
 		"nothing is seen":       {"", false},
 		"its own event is seen": {"7", false},
@@ -204,14 +204,14 @@ func TestStoreTellsOthersFromAWriteUnderWay(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			store := NewStore(nil)
 			store.written.begin("shop.web")
-			if tc.meanwhile != "" && store.Seen(seen(tc.meanwhile)) {
+			if tc.seenVersion != "" && store.Seen(seen(tc.seenVersion)) {
 				t.Error("the Component is woken while its write is under way")
 			}
-			if got := store.written.note(seen("7")); got != tc.overtaken {
-				t.Errorf("overtaken is %v, want %v", got, tc.overtaken)
+			if got := store.written.finish(seen("7")); got != tc.superseded {
+				t.Errorf("superseded is %v, want %v", got, tc.superseded)
 			}
 			if store.Seen(seen("7")) || !store.Seen(seen("9")) {
-				t.Error("afterwards, own and others' writes are not told apart")
+				t.Error("afterwards, own and others' writes are not distinguished")
 			}
 		})
 	}

@@ -10,49 +10,49 @@ import (
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 )
 
-// Seen takes note of a ResourceTracker as the watch behind the cache shows it, and tells whether that is none of the Store's own
-// writes. Of what is seen while a write of that object is under way, the write itself finds out.
-func (s *Store) Seen(changed client.Object) (byOthers bool) { return !s.written.reached(changed) }
+// Seen records a watch event for a ResourceTracker, and reports whether another writer caused it. Events during an
+// in-flight write are checked when that write returns.
+func (s *Store) Seen(changed client.Object) (byOthers bool) { return !s.written.observeChange(changed) }
 
-// SeenGone lets go of what is remembered of a ResourceTracker, and tells whether it was not the Store that deleted it.
-func (s *Store) SeenGone(gone client.Object) (byOthers bool) { return !s.written.ended(gone) }
+// SeenGone records the deletion of a ResourceTracker, and reports whether another writer deleted it.
+func (s *Store) SeenGone(gone client.Object) (byOthers bool) { return !s.written.observeDeletion(gone) }
 
-// writes are the Store's own last writes of its objects, by name. Reads come from a cache that may not show them yet, and
-// others may write too: both are told by them.
+// writes holds the Store's last write of each tracker, by name. It is used to detect a stale cache and writes by
+// others.
 type writes struct {
 	mutex sync.Mutex
 	last  map[string]write
-	// underWay are the objects of which a write has begun and no answer has come, with the newest version that was seen meanwhile.
-	underWay map[string]string
+	// inFlight maps trackers with a write in flight to the newest resource version seen since it began.
+	inFlight map[string]string
 }
 
 type write struct {
 	uid     types.UID
 	version string
-	// answer is the object as it was written, until the cache shows that.
-	answer  *corev1alpha1.ResourceTracker
-	deleted bool
+	// response is the written object. It is kept until the cache has caught up.
+	response *corev1alpha1.ResourceTracker
+	deleted  bool
 }
 
-// begin must come before a write, whose event may be faster than its answer. Then comes note or forget.
+// begin must precede a write, because the watch event may arrive before the response. Follow it with finish or forget.
 func (w *writes) begin(name string) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	w.underWay[name] = ""
+	w.inFlight[name] = ""
 }
 
-// note takes the answer of a write, and tells whether somebody else has written since.
-func (w *writes) note(answer *corev1alpha1.ResourceTracker) (overtaken bool) {
+// finish records the response to a write, and reports whether another writer has written since.
+func (w *writes) finish(response *corev1alpha1.ResourceTracker) (superseded bool) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	seen := w.underWay[answer.Name]
-	delete(w.underWay, answer.Name)
-	w.last[answer.Name] = write{uid: answer.UID, version: answer.ResourceVersion, answer: answer}
-	return seen != "" && resourceversion.Older(answer.ResourceVersion, seen)
+	seen := w.inFlight[response.Name]
+	delete(w.inFlight, response.Name)
+	w.last[response.Name] = write{uid: response.UID, version: response.ResourceVersion, response: response}
+	return seen != "" && resourceversion.Older(response.ResourceVersion, seen)
 }
 
-// noteDeletion must come before the deletion, whose event may be faster than its answer.
-func (w *writes) noteDeletion(gone *corev1alpha1.ResourceTracker) {
+// beginDeletion must precede a deletion, because the watch event may arrive before the response.
+func (w *writes) beginDeletion(gone *corev1alpha1.ResourceTracker) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	w.last[gone.Name] = write{uid: gone.UID, deleted: true}
@@ -62,10 +62,10 @@ func (w *writes) forget(name string) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	delete(w.last, name)
-	delete(w.underWay, name)
+	delete(w.inFlight, name)
 }
 
-// newest is the object as the Store last wrote it, until the cache has caught up with that.
+// newest returns the Store's last write if the cache is stale, and otherwise cached.
 func (w *writes) newest(name string, cached *corev1alpha1.ResourceTracker) *corev1alpha1.ResourceTracker {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -73,23 +73,23 @@ func (w *writes) newest(name string, cached *corev1alpha1.ResourceTracker) *core
 	switch {
 	case last.deleted && cached != nil && cached.UID == last.uid && cached.DeletionTimestamp.IsZero():
 		return nil
-	case last.answer == nil:
+	case last.response == nil:
 		return cached
 	case cached == nil || resourceversion.Older(cached.ResourceVersion, last.version):
-		return last.answer
+		return last.response
 	}
-	last.answer = nil
+	last.response = nil
 	w.last[name] = last
 	return cached
 }
 
-// reached tells whether the cache, which shows changed, has come no further than the Store's last write of it. What was newer
-// would have made that write fail.
-func (w *writes) reached(changed client.Object) bool {
+// observeChange reports whether changed is no newer than the Store's last write. An unseen earlier change would have
+// made that write conflict.
+func (w *writes) observeChange(changed client.Object) bool {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
-	if _, ok := w.underWay[changed.GetName()]; ok {
-		w.underWay[changed.GetName()] = changed.GetResourceVersion()
+	if _, ok := w.inFlight[changed.GetName()]; ok {
+		w.inFlight[changed.GetName()] = changed.GetResourceVersion()
 		return true
 	}
 	last, ok := w.last[changed.GetName()]
@@ -99,13 +99,13 @@ func (w *writes) reached(changed client.Object) bool {
 	case last.deleted || resourceversion.Older(changed.GetResourceVersion(), last.version):
 		return true
 	}
-	last.answer = nil
+	last.response = nil
 	w.last[changed.GetName()] = last
 	return changed.GetResourceVersion() == last.version
 }
 
-// ended tells whether the Store deleted what is gone.
-func (w *writes) ended(gone client.Object) bool {
+// observeDeletion forgets gone, and reports whether the Store deleted it.
+func (w *writes) observeDeletion(gone client.Object) bool {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	last, ok := w.last[gone.GetName()]
