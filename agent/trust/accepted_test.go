@@ -44,7 +44,7 @@ func newSpoke(t *testing.T) (*spoke, *Trust) {
 	return s, New(Options{Cluster: "dev-eu", Namespace: "agent", SpokeClient: s.Client})
 }
 
-// claim is a Component that OCM has brought.
+// claim returns the Claim of a Component delivered by OCM.
 func (s *spoke) claim(t *testing.T, name string, uid types.UID) Claim {
 	t.Helper()
 	work := &workv1.AppliedManifestWork{ObjectMeta: metav1.ObjectMeta{Name: "0a1b-" + dispatch.WorkName("Component", "shop", name), UID: "of-" + types.UID(name)}}
@@ -57,11 +57,10 @@ func (s *spoke) claim(t *testing.T, name string, uid types.UID) Claim {
 	}}
 }
 
-// What cannot be written down is not accepted, since it would be forgotten.
-func TestNothingIsAcceptedThatIsNotRemembered(t *testing.T) {
+func TestAcceptRequiresPersistence(t *testing.T) {
 	s, trust := newSpoke(t)
 	web := s.claim(t, "web", "first")
-	s.failure = errors.New("the API server is away")
+	s.failure = errors.New("the API server is down")
 	if err := trust.accept(t.Context(), web, 5); !errors.Is(err, s.failure) {
 		t.Fatalf("got %v", err)
 	}
@@ -74,40 +73,40 @@ func TestNothingIsAcceptedThatIsNotRemembered(t *testing.T) {
 			t.Errorf("%d: %v", sequence, err)
 		}
 	}
-	again := New(trust.options)
-	if refusal := (*Refusal)(nil); !errors.As(again.accept(t.Context(), web, 5), &refusal) {
-		t.Error("another agent accepts what is older")
+	restarted := New(trust.options)
+	if refusal := (*Refusal)(nil); !errors.As(restarted.accept(t.Context(), web, 5), &refusal) {
+		t.Error("a restarted agent accepted an older statement")
 	}
-	if accepted, err := again.HasAccepted(t.Context(), web.Kind, web.Object); !accepted || err != nil {
-		t.Errorf("another agent does not know what was accepted: %v, %v", accepted, err)
+	if accepted, err := restarted.HasAccepted(t.Context(), web.Kind, web.Object); !accepted || err != nil {
+		t.Errorf("a restarted agent lost the accepted statement: %v, %v", accepted, err)
 	}
 }
 
-// OCM notes in a second call whose an object is.
-func TestWhatIsYoungIsWaitedFor(t *testing.T) {
+// OCM sets the owner reference in a second call.
+func TestOwnerGracePeriod(t *testing.T) {
 	s, trust := newSpoke(t)
 	web := s.claim(t, "web", "first")
-	noted := web.Object.GetOwnerReferences()
+	owners := web.Object.GetOwnerReferences()
 	web.Object.SetOwnerReferences(nil)
 	web.Object.SetCreationTimestamp(metav1.Now())
 	if err := trust.accept(t.Context(), web, 5); !errors.Is(err, ErrUnowned) {
-		t.Errorf("a Component that was just made: %v", err)
+		t.Errorf("new Component: %v", err)
 	}
 	web.Object.SetCreationTimestamp(metav1.NewTime(time.Now().Add(-ownerGracePeriod)))
 	if refusal := (*Refusal)(nil); !errors.As(trust.accept(t.Context(), web, 5), &refusal) {
-		t.Error("nobody owns it, and it is accepted")
+		t.Error("an unowned Component was accepted")
 	}
-	web.Object.SetOwnerReferences(noted)
+	web.Object.SetOwnerReferences(owners)
 	if err := trust.accept(t.Context(), web, 5); err != nil {
 		t.Error(err)
 	}
 }
 
-// A ConfigMap that is full forgets what is oldest, and never what is accepted just then.
-func TestWhatIsOldestIsForgotten(t *testing.T) {
+// A full shard evicts its oldest entries, but never the new one.
+func TestShardEviction(t *testing.T) {
 	s, trust := newSpoke(t)
 	web := s.claim(t, "web", "first")
-	shard, err := trust.open(t.Context(), web.key())
+	shard, err := trust.lockShard(t.Context(), web.key())
 	if err != nil {
 		t.Fatal(err)
 	}

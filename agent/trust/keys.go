@@ -26,52 +26,52 @@ import (
 )
 
 const (
-	// DeliveredKeys is the ConfigMap in which the hub's addon brings its keys.
+	// DeliveredKeys is the ConfigMap in which the addon delivers the hub's keys.
 	DeliveredKeys = "wheelwright-trusted-keys"
-	// AcceptedKeys is the ConfigMap in which the agent keeps those that it trusts. Whoever deletes it makes the agent trust the
-	// next ones that it is brought.
+	// AcceptedKeys is the ConfigMap in which the agent stores the keys that it trusts. If it is deleted, the agent
+	// trusts the next delivered keys.
 	AcceptedKeys = "wheelwright-agent-trust"
-	// KeysEntry is the entry of both that holds an envelope as JSON.
+	// KeysEntry is the data key, in both ConfigMaps, of the JSON envelope.
 	KeysEntry = "keys.json"
 )
 
-// refusedRecheck is how soon keys that were refused are looked at again: only the delivered ones are watched.
+// refusedRecheck is the requeue delay for rejected keys. AcceptedKeys is not watched.
 const refusedRecheck = 10 * time.Second
 
-// Keyring keeps a Trust's keys up to date with what the hub brings.
+// Keyring keeps a Trust's keys in sync with the delivered ones.
 type Keyring struct {
 	trust    *Trust
 	recorder record.EventRecorder
 }
 
-// SetupKeys loads the hub's keys, and adds the controller that takes over later ones, on every replica: one that becomes the leader must
-// not refuse what is signed by keys that came meanwhile.
+// SetupKeys loads the hub's keys and adds the controller that follows rotations. It runs on every replica, so that a
+// new leader already has the current keys.
 func SetupKeys(ctx context.Context, mgr ctrl.Manager, trust *Trust) error {
 	if trust.options.Namespace == "" {
-		return nil // there is nowhere to look, and nothing from a hub is believed
+		return nil // without keys, nothing from a hub is trusted
 	}
 	name := types.NamespacedName{Namespace: trust.options.Namespace, Name: DeliveredKeys}
-	// The manager's own cache would hold all ConfigMaps of the cluster, of which it has only the metadata.
+	// The manager caches only the metadata of ConfigMaps. Using its cache would load all of them in full.
 	delivered, err := objectcache.NewCache(mgr, &corev1.ConfigMap{}, name)
 	if err != nil {
 		return err
 	}
-	everywhere := false
+	needLeaderElection := false
 	keyring := &Keyring{trust: trust, recorder: mgr.GetEventRecorderFor("wheelwright-agent")}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("keys").
 		WatchesRawSource(source.Kind(delivered, &corev1.ConfigMap{}, &handler.TypedEnqueueRequestForObject[*corev1.ConfigMap]{})).
-		WithOptions(controller.Options{NeedLeaderElection: &everywhere}).
+		WithOptions(controller.Options{NeedLeaderElection: &needLeaderElection}).
 		Complete(keyring)
 	if err != nil {
 		return fmt.Errorf("setting up the controller of the hub's keys: %w", err)
 	}
-	// Without them, every Component would be refused at first.
+	// Load the keys now, or every Component would be rejected at startup.
 	_, err = keyring.Reconcile(ctx, reconcile.Request{NamespacedName: name})
 	return err
 }
 
-// Reconcile trusts the keys that the hub brought, if it may, and else goes on with those that are trusted.
+// Reconcile trusts the delivered keys if they are acceptable, and otherwise keeps the current ones.
 func (k *Keyring) Reconcile(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	delivered, err := k.read(ctx, request.NamespacedName)
 	if err != nil {
@@ -86,26 +86,26 @@ func (k *Keyring) Reconcile(ctx context.Context, request reconcile.Request) (rec
 		metrics.RejectedSignatures.Inc()
 		k.recorder.Eventf(cmp.Or(delivered, accepted), corev1.EventTypeWarning, condition.ReasonUntrusted, "These keys are not trusted: %v. If the hub lost its "+
 			"keys, delete ConfigMap %s on this cluster to trust these.", refusal, AcceptedKeys)
-		k.trust.use(trusted)
+		k.trust.setKeys(trusted)
 		return reconcile.Result{RequeueAfter: refusedRecheck}, nil
 	}
 	if next != trusted {
-		if err := k.keep(ctx, accepted, delivered); err != nil {
+		if err := k.persist(ctx, accepted, delivered); err != nil {
 			return reconcile.Result{}, err
 		}
 		trusted = next
 	}
-	k.trust.use(trusted)
+	k.trust.setKeys(trusted)
 	return reconcile.Result{}, nil
 }
 
-// choose gives the keys that are trusted, and those that are to be from now on, or why these are not. The first ones are taken at their
-// word: they came by the way that the agent itself came. Either ConfigMap may be nil.
+// choose returns the currently trusted keys, and their successors or the reason to reject these. The first keys are
+// trusted on first use, since they arrive the same way as the agent. Either ConfigMap may be nil.
 func choose(accepted, delivered *corev1.ConfigMap) (trusted, next *sign.KeySet, refusal error) {
 	if accepted != nil {
-		held, err := envelopeIn(accepted)
+		stored, err := envelopeIn(accepted)
 		if err == nil {
-			trusted, err = sign.FirstKeySet(held)
+			trusted, err = sign.FirstKeySet(stored)
 		}
 		if err != nil {
 			return nil, nil, fmt.Errorf("the content of ConfigMap %s is invalid: %w", AcceptedKeys, err)
@@ -114,13 +114,13 @@ func choose(accepted, delivered *corev1.ConfigMap) (trusted, next *sign.KeySet, 
 	if delivered == nil {
 		return trusted, trusted, nil
 	}
-	brought, err := envelopeIn(delivered)
+	envelope, err := envelopeIn(delivered)
 	switch {
 	case err != nil:
 	case trusted == nil:
-		next, err = sign.FirstKeySet(brought)
+		next, err = sign.FirstKeySet(envelope)
 	default:
-		next, err = trusted.Next(brought)
+		next, err = trusted.Next(envelope)
 	}
 	return trusted, next, err
 }
@@ -133,7 +133,7 @@ func envelopeIn(config *corev1.ConfigMap) (*corev1alpha1.Envelope, error) {
 	return envelope, nil
 }
 
-// read gives a ConfigMap, or nil where there is none.
+// read returns a ConfigMap, or nil if it does not exist.
 func (k *Keyring) read(ctx context.Context, name types.NamespacedName) (*corev1.ConfigMap, error) {
 	config := &corev1.ConfigMap{}
 	err := k.trust.options.SpokeClient.Get(ctx, name, config)
@@ -146,11 +146,11 @@ func (k *Keyring) read(ctx context.Context, name types.NamespacedName) (*corev1.
 	return config, nil
 }
 
-// keep remembers which keys are trusted, where they have changed.
-func (k *Keyring) keep(ctx context.Context, accepted, delivered *corev1.ConfigMap) error {
+// persist stores the delivered keys as accepted, if they changed.
+func (k *Keyring) persist(ctx context.Context, accepted, delivered *corev1.ConfigMap) error {
 	data := map[string]string{KeysEntry: delivered.Data[KeysEntry]}
 	if accepted == nil {
-		accepted = &corev1.ConfigMap{ObjectMeta: k.trust.record(AcceptedKeys), Data: data}
+		accepted = &corev1.ConfigMap{ObjectMeta: k.trust.objectMeta(AcceptedKeys), Data: data}
 		return client.IgnoreAlreadyExists(k.trust.options.SpokeClient.Create(ctx, accepted))
 	}
 	if accepted.Data[KeysEntry] == data[KeysEntry] {

@@ -1,6 +1,3 @@
-// Package trust decides whether what claims to come from the hub does: signed by its keys, for this cluster and this very object, brought
-// by OCM, and newer than all that was accepted under its name before. docs/security.md has the threats that this answers, and those
-// that it does not.
 package trust
 
 import (
@@ -20,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Trust knows the hub's keys, and what was accepted.
+// Trust holds the hub's keys and the record of accepted statements.
 type Trust struct {
 	options  Options
 	keys     atomic.Pointer[sign.KeySet]
@@ -28,13 +25,13 @@ type Trust struct {
 	accepted [shards]shard // by the hash of their keys
 }
 
-// Options of New.
+// Options configures New.
 type Options struct {
 	// Cluster is the name that the hub knows this cluster by.
 	Cluster string
-	// Namespace is the agent's own, where it keeps what it must remember.
+	// Namespace is the agent's namespace, where it stores its state.
 	Namespace string
-	// Owner is what these records go with.
+	// Owner holds the owner references of the state ConfigMaps.
 	Owner []metav1.OwnerReference
 	// SpokeClient reads live and writes.
 	SpokeClient client.Client
@@ -42,7 +39,7 @@ type Options struct {
 	Now func() time.Time
 }
 
-// New makes a Trust that knows no keys yet.
+// New returns a Trust without keys.
 func New(options Options) *Trust {
 	if options.Now == nil {
 		options.Now = time.Now
@@ -50,23 +47,24 @@ func New(options Options) *Trust {
 	return &Trust{options: options}
 }
 
-// Cluster is the name that the hub knows this cluster by.
+// Cluster returns this cluster's name on the hub.
 func (t *Trust) Cluster() string { return t.options.Cluster }
 
-// record is the head of a ConfigMap that the agent keeps.
-func (t *Trust) record(name string) metav1.ObjectMeta {
+// objectMeta returns the metadata of a state ConfigMap.
+func (t *Trust) objectMeta(name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{Namespace: t.options.Namespace, Name: name, OwnerReferences: t.options.Owner}
 }
 
-// Changes has an event for each time that other keys are trusted. It must be called before SetupKeys.
+// Changes returns a channel that receives an event whenever the trusted keys change. It must be called before
+// SetupKeys.
 func (t *Trust) Changes() <-chan event.GenericEvent {
 	changes := make(chan event.GenericEvent, 1)
 	t.changes = append(t.changes, changes)
 	return changes
 }
 
-// use trusts these keys from now on.
-func (t *Trust) use(keys *sign.KeySet) {
+// setKeys replaces the trusted keys.
+func (t *Trust) setKeys(keys *sign.KeySet) {
 	last := t.keys.Swap(keys)
 	if keys == nil || last != nil && last.Version == keys.Version {
 		return
@@ -74,12 +72,12 @@ func (t *Trust) use(keys *sign.KeySet) {
 	for _, changes := range t.changes {
 		select {
 		case changes <- event.GenericEvent{Object: &corev1.ConfigMap{}}:
-		default: // the one before is still to be handled
+		default: // an event is already pending
 		}
 	}
 }
 
-// Claim is an object that says that the hub sent it.
+// Claim is an object that claims to come from the hub.
 type Claim struct {
 	Kind     string
 	Object   metav1.Object
@@ -87,25 +85,25 @@ type Claim struct {
 	Signed   *corev1alpha1.Envelope
 }
 
-// Refusal is why a claim is not believed. Trying again does not help; other keys, or another spec, may.
+// Refusal explains why a claim was rejected. A retry helps only after the keys or the spec change.
 type Refusal struct {
-	// Reason is one of package condition.
+	// Reason is a reason from package condition.
 	Reason string
-	// Message is a sentence without its full stop.
+	// Message is a sentence without the final period.
 	Message string
-	// Waits is set where no key is known yet, so that nothing can be said.
+	// Waits is set if no keys are known yet, so the claim cannot be checked.
 	Waits bool
 }
 
 func (r *Refusal) Error() string { return r.Message }
 
-// refuse also counts the refusal.
+// refuse returns a Refusal and counts it in the metrics.
 func refuse(reason, format string, args ...any) *Refusal {
 	metrics.RejectedSignatures.Inc()
 	return &Refusal{Reason: reason, Message: fmt.Sprintf(format, args...)}
 }
 
-// Check gives what the hub stated about an object, or a *Refusal. That it is the newest statement is not checked: see Accept.
+// Check returns the hub's signed statement about an object, or a *Refusal. It does not detect replays; see Accept.
 func (t *Trust) Check(claim Claim) (*sign.Statement, error) {
 	keys := t.keys.Load()
 	switch {
@@ -128,10 +126,11 @@ func (t *Trust) Check(claim Claim) (*sign.Statement, error) {
 	return statement, nil
 }
 
-// Accept is Check for an object that is acted upon. It must be what the hub wants there now, and is remembered, so that nothing older
-// is accepted in its place. The error may also be ErrUnowned, and any other one is worth another try.
+// Accept is Check with replay protection, for objects that the agent acts on. It records the statement, so that older
+// ones are rejected. It may also return ErrUnowned. Other errors are retryable.
 //
-// An object is deleted as it was accepted, whichever keys have been dropped since: nobody signs it again.
+// A terminating object keeps its accepted statement even if the key has been dropped, because the hub does not sign it
+// again.
 func (t *Trust) Accept(ctx context.Context, claim Claim) (*sign.Statement, error) {
 	if claim.Signed != nil && !claim.Object.GetDeletionTimestamp().IsZero() {
 		last, err := t.last(ctx, claim.key())

@@ -17,19 +17,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// AppliedWork is the kind by which OCM's work agent owns what a ManifestWork brought.
+// AppliedWork is the kind that OCM's work agent sets as the owner of delivered objects.
 const AppliedWork = "AppliedManifestWork"
 
-// ownerGracePeriod is how long OCM may take to note which work an object came by. It does so in a second call: some milliseconds later, or
-// some seconds when it has much to do.
+// ownerGracePeriod is how long OCM may take to set the owner reference. It does so in a second call, milliseconds
+// later, or seconds under load.
 const ownerGracePeriod = 30 * time.Second
 
-// ErrUnowned says that OCM has yet to note which work brought an object that was just made. Its note is an event.
+// ErrUnowned indicates that OCM has not set the owner reference of a new object yet. A watch event follows when it
+// does.
 var ErrUnowned = errors.New("OCM has not recorded yet which ManifestWork delivered it")
 
-// checkWork refuses an object whose own ManifestWork is not there. Owner references prove nothing by themselves, since anyone may set
-// them; but only OCM makes what they refer to, and the work of an object has a name that no other object's has. While the object is
-// being deleted, its work may be too.
+// checkWork rejects an object whose ManifestWork does not exist. Anyone can set owner references, but only OCM creates
+// AppliedManifestWorks, and each object's work has a unique name. The work may be terminating if the object is.
 func (t *Trust) checkWork(ctx context.Context, kind string, object metav1.Object) error {
 	deleting := !object.GetDeletionTimestamp().IsZero()
 	name := dispatch.WorkName(kind, object.GetNamespace(), object.GetName())

@@ -21,25 +21,25 @@ import (
 )
 
 const (
-	// shards is how many ConfigMaps share what was accepted, so that each stays small to write.
+	// shards is the number of ConfigMaps that store accepted statements. Sharding keeps writes small.
 	shards = 16
-	// maxEntries bounds each: at most some 200 bytes an entry, of the 1 MiB that a ConfigMap may have.
+	// maxEntries keeps a shard below the 1 MiB limit of a ConfigMap, at up to about 200 bytes per entry.
 	maxEntries = 4000
 )
 
-// shard is a ConfigMap of what was accepted, by the names of objects. What is gone stays remembered: a name may be used again. The agent
-// alone writes it, and so reads it once.
+// shard is a ConfigMap of accepted statements, keyed by object name. Entries outlive their objects, because names can
+// be reused. The agent is its only writer, and so reads it once.
 type shard struct {
 	mutex   sync.Mutex
 	name    string
-	entries map[string]string // nil until they were read
+	entries map[string]string // nil until loaded
 }
 
-// entry is the newest statement about a name that was accepted, and the object that it was accepted for.
+// entry identifies the newest accepted statement for a name, and its object.
 type entry struct {
 	sequence int64
 	uid      types.UID
-	// digest is that of the bytes that were signed.
+	// digest is the hash of the signed payload.
 	digest string
 }
 
@@ -51,14 +51,14 @@ func digestOf(signed *corev1alpha1.Envelope) string {
 func parseEntry(text string) entry {
 	first, rest, _ := strings.Cut(text, " ")
 	uid, digest, _ := strings.Cut(rest, " ")
-	sequence, _ := strconv.ParseInt(first, 10, 64) // what is no number was never written, and counts as nothing
+	sequence, _ := strconv.ParseInt(first, 10, 64) // treat a malformed number as 0
 	return entry{sequence: sequence, uid: types.UID(uid), digest: digest}
 }
 
 func (e entry) String() string { return fmt.Sprintf("%d %s %s", e.sequence, e.uid, e.digest) }
 
-// open gives the shard of a key, read and locked.
-func (t *Trust) open(ctx context.Context, key string) (*shard, error) {
+// lockShard returns the shard for key, loaded and locked.
+func (t *Trust) lockShard(ctx context.Context, key string) (*shard, error) {
 	hash := fnv.New32a()
 	_, _ = hash.Write([]byte(key)) // never fails
 	index := hash.Sum32() % shards
@@ -68,8 +68,8 @@ func (t *Trust) open(ctx context.Context, key string) (*shard, error) {
 		return shard, nil
 	}
 	shard.name = fmt.Sprintf("wheelwright-agent-accepted-%x", index)
-	stored := &corev1.ConfigMap{ObjectMeta: t.record(shard.name)}
-	if stored.Namespace != "" { // without one, there are no keys to accept anything by
+	stored := &corev1.ConfigMap{ObjectMeta: t.objectMeta(shard.name)}
+	if stored.Namespace != "" { // without a namespace there are no keys, so nothing was accepted
 		err := t.options.SpokeClient.Get(ctx, types.NamespacedName{Namespace: stored.Namespace, Name: stored.Name}, stored)
 		if err != nil && !apierrors.IsNotFound(err) {
 			shard.mutex.Unlock()
@@ -81,14 +81,14 @@ func (t *Trust) open(ctx context.Context, key string) (*shard, error) {
 	return shard, nil
 }
 
-// remember writes an entry beside those that are there, and then knows it.
-func (t *Trust) remember(ctx context.Context, shard *shard, key string, now entry) error {
+// persist writes an entry to the ConfigMap, and only then to the in-memory copy.
+func (t *Trust) persist(ctx context.Context, shard *shard, key string, current entry) error {
 	entries := maps.Clone(shard.entries)
-	for _, old := range surplus(entries) {
+	for _, old := range entriesToEvict(entries) {
 		delete(entries, old)
 	}
-	entries[key] = now.String()
-	stored := &corev1.ConfigMap{ObjectMeta: t.record(shard.name), Data: entries}
+	entries[key] = current.String()
+	stored := &corev1.ConfigMap{ObjectMeta: t.objectMeta(shard.name), Data: entries}
 	err := t.options.SpokeClient.Update(ctx, stored)
 	if apierrors.IsNotFound(err) {
 		err = t.options.SpokeClient.Create(ctx, stored)
@@ -100,9 +100,9 @@ func (t *Trust) remember(ctx context.Context, shard *shard, key string, now entr
 	return nil
 }
 
-// surplus are the entries that are forgotten, the oldest ones: where there are too many, every fourth goes. An object that is there
-// still is accepted anew, as long as its work is there.
-func surplus(entries map[string]string) []string {
+// entriesToEvict returns the oldest quarter of a full shard. An evicted object is accepted again as long as its work
+// exists.
+func entriesToEvict(entries map[string]string) []string {
 	if len(entries) < maxEntries {
 		return nil
 	}
