@@ -1,4 +1,5 @@
-// Package versions remembers which versions of which objects led to a result, so that the same is not worked out again from the same.
+// Package versions records the resource versions that a result was computed from, so that it is not recomputed from
+// unchanged inputs. Start at Read and Memory.
 package versions
 
 import (
@@ -14,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Kinds of Wheelwright's own that a result about a Component follows from.
+// Wheelwright kinds that a Component's result depends on.
 var (
 	Component = corev1alpha1.GroupVersion.WithKind("Component")
 	Tracker   = corev1alpha1.GroupVersion.WithKind("ResourceTracker")
@@ -22,43 +23,43 @@ var (
 	EncryptedSecret = corev1alpha1.GroupVersion.WithKind("EncryptedSecret")
 )
 
-// Source is what shows an object.
+// Source identifies the cache that an object was read from.
 type Source int
 
 const (
-	// Cache is the manager's.
+	// Cache is the manager's cache.
 	Cache Source = iota
-	// Owned is the watch over the objects that Components own.
+	// Owned is the cache of objects that Components own.
 	Owned
-	// Observed is the watch over those that they only read.
+	// Observed is the cache of objects that Components only read.
 	Observed
 )
 
-// Object is one that was read.
+// Object identifies an object that was read.
 type Object struct {
 	Kind   schema.GroupVersionKind
 	Key    types.NamespacedName
 	Source Source
 }
 
-// Read are the resource versions of all objects that were read for a result, "" for one that was not there.
+// Read maps the inputs of a result to their resource versions, or to "" if they did not exist.
 type Read map[Object]string
 
-// Note adds an object that the manager's cache showed.
+// Note records an object read from the manager's cache.
 func (r Read) Note(kind schema.GroupVersionKind, key types.NamespacedName, version string) {
 	r[Object{Kind: kind, Key: key}] = version
 }
 
-// Cached is the version of an object in the manager's cache, or "": by type where it is of Wheelwright's own group, and by the metadata of
-// all else.
+// Cached returns an object's resource version from the manager's cache, or "" if it does not exist. It uses the typed
+// cache for Wheelwright's core group, and the metadata cache otherwise.
 func Cached(ctx context.Context, spokeClient client.Client, kind schema.GroupVersionKind, key types.NamespacedName) (string, error) {
 	var cached client.Object = &metav1.PartialObjectMetadata{}
 	if kind.Group == corev1alpha1.GroupVersion.Group {
-		made, err := spokeClient.Scheme().New(kind)
+		typed, err := spokeClient.Scheme().New(kind)
 		if err != nil {
 			return "", err
 		}
-		cached, _ = made.(client.Object) // as all kinds of the group are
+		cached, _ = typed.(client.Object) // holds for all kinds of the group
 	}
 	cached.GetObjectKind().SetGroupVersionKind(kind)
 	err := spokeClient.Get(ctx, key, cached)
@@ -68,20 +69,21 @@ func Cached(ctx context.Context, spokeClient client.Client, kind schema.GroupVer
 	return cached.GetResourceVersion(), err
 }
 
-// Memory remembers what was read for the last result about each Component. The zero value is ready for use, and safe for concurrent use.
+// Memory stores the inputs of each Component's last result. The zero value is ready for use, and safe for concurrent
+// use.
 type Memory struct {
 	mutex sync.Mutex
 	read  map[types.NamespacedName]Read
 }
 
-// Of is what is remembered of a Component, or nil.
+// Of returns the stored inputs of a Component, or nil.
 func (m *Memory) Of(component types.NamespacedName) Read {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	return m.read[component]
 }
 
-// Keep remembers read, which must not be changed afterwards. Nil forgets what was remembered.
+// Keep stores read, which must not be modified afterwards. A nil read deletes the entry.
 func (m *Memory) Keep(component types.NamespacedName, read Read) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
