@@ -10,23 +10,23 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/ignore"
 )
 
-// Progress is how far an action has come.
+// Progress is the completion state of an action.
 type Progress struct {
 	Done bool
-	// Message says what it waits for.
+	// Message describes what the action is waiting for.
 	Message string
-	// RecheckAfter is when to ask again though nothing happens. 0 means that a watch will tell.
+	// RecheckAfter is the polling interval. 0 means that a watch event will follow.
 	RecheckAfter time.Duration
 }
 
-// Request is what an Action is asked for.
+// Request is the input of an Action.
 type Request struct {
 	Identity Identity
-	// Parameters are the fields beside #do in the step's template.
+	// Parameters are the sibling fields of #do in the step's template.
 	Parameters map[string]any
-	// Client acts with the rights that the workflow has.
+	// Client has the workflow's permissions.
 	Client client.Client
-	// Config makes clients of other kinds, with the same rights. It may be nil, and must not be changed.
+	// Config is for building other clients with the same permissions. It may be nil, and must not be modified.
 	Config *rest.Config
 	// Chart returns the chart archive that was delivered with the Component. It is nil if there is none.
 	Chart func(context.Context) ([]byte, error)
@@ -38,21 +38,21 @@ type Request struct {
 	HasRetryLimit bool
 }
 
-// Outcome is what an Action has come to.
+// Outcome is the result of an Action.
 type Outcome struct {
 	Progress
-	// Returns is what later steps find in context.steps, once it is done.
+	// Returns is exposed to later steps in context.steps, once the action is done.
 	Returns map[string]any
 }
 
-// Action is what `#do: "name"` without a #provider does. It must not block: what is not done yet is asked for again, with the
-// same Identity, and so is what was done just before the process ended. An error is tried again after a while, unless it is
-// a *FailureError. It counts toward the step's retries, unless it is a *RetryError.
+// Action implements `#do: "name"` without a #provider. It must not block. It is called again with the same Identity
+// until it is done, and may be repeated after a crash. An error is retried with backoff unless it is a *FailureError,
+// and counts toward the step's retries unless it is a *RetryError.
 type Action func(ctx context.Context, request Request) (Outcome, error)
 
-// FailureError ends a step for good: trying again would not help.
+// FailureError fails a step permanently, without retries.
 type FailureError struct {
-	// Reason is one of the reasons of steps. Empty means ReasonAction.
+	// Reason is a step reason. Empty means ReasonAction.
 	Reason string
 	Err    error
 }
@@ -61,11 +61,11 @@ func (e *FailureError) Error() string { return e.Err.Error() }
 
 func (e *FailureError) Unwrap() error { return e.Err }
 
-// RetryError is a failure that is retried without a limit. The action sets the pace: it is asked again in each pass, and returns the
-// error until its next try is due.
+// RetryError is a failure that is retried without a limit. The action does its own backoff: it is called in each pass,
+// and returns the error until its next attempt is due.
 type RetryError struct {
 	Err error
-	// After is when to ask again though nothing happens. It must be positive.
+	// After is the requeue delay. It must be positive.
 	After time.Duration
 }
 

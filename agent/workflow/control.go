@@ -8,10 +8,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// What people do to a run. Each function takes a run and gives the one to be stored in its place; the next pass acts on it.
-// The stored run must be replaced as a whole: a patch that leaves out what is absent would keep steps that are gone.
+// User operations on a run. Each function returns the run to store, and the next pass acts on it. Replace the stored
+// run as a whole, because a merge patch would keep removed steps.
 
-// Suspend holds a run. What is under way on the cluster goes on, but no step is tried. The error says that the run has
+// Suspend pauses a run. Work in progress on the cluster continues, but no step is attempted. It fails if the run has
 // finished.
 func Suspend(run Run) (Run, error) {
 	if run.Finished() {
@@ -23,8 +23,7 @@ func Suspend(run Run) (Run, error) {
 	return next, nil
 }
 
-// Resume lets a run go on: one that a person holds, and the steps that suspended it. The error says that nothing is
-// suspended.
+// Resume continues a run that a user or a step has suspended. It fails if nothing is suspended.
 func Resume(run Run, now metav1.Time) (Run, error) {
 	next := run.Copy()
 	resumed := next.Suspended
@@ -47,7 +46,7 @@ func AwaitsResume(step StepStatus) bool {
 	return step.Phase == StepSuspending && step.Type != TypeStepGroup && !step.Timed && step.Notes[step.ID+".resumeTimeStamp"] == ""
 }
 
-// resume ends a step that does nothing but suspend, and lets one go on whose template suspended it.
+// resume completes a suspend step, or continues a step that its template suspended.
 func (s *StepStatus) resume(now metav1.Time) {
 	s.Reason, s.Message = "", ""
 	if s.Type == TypeSuspend {
@@ -56,22 +55,22 @@ func (s *StepStatus) resume(now metav1.Time) {
 	}
 	s.Phase = StepRunning
 	for key := range s.Notes {
-		if key == s.ID+".resumeTimeStamp" { // else the engine would wait for that time all the same
+		if key == s.ID+".resumeTimeStamp" { // otherwise the engine would still wait until then
 			s.Notes[key] = now.UTC().Format("2006-01-02T15:04:05Z07:00")
 		}
 	}
 }
 
-// Restart begins a run anew, from its first step. Its steps get new identities, so what earlier ones made is not taken for
-// theirs. The definition may be another one than before.
+// Restart starts a run again from its first step. Steps get new identities, so they do not reuse objects of the earlier
+// attempt. The definition may have changed.
 func Restart(run Run, now metav1.Time) Run {
 	next := Begin(&run, run.ChangeID, run.Kind, now)
 	next.Attempt = run.Attempt + 1
 	return next
 }
 
-// RestartFrom begins a run anew from one of its steps. The steps before it keep what they returned. The error says that
-// there is no such step, or that it is in a group, which can only be restarted as a whole.
+// RestartFrom restarts a run at the named step. Earlier steps keep their results. It fails if the step has not started
+// or is in a group, which can only be restarted as a whole.
 func RestartFrom(run Run, name string) (Run, error) {
 	next := run.Copy()
 	index := slices.IndexFunc(next.Steps, func(step StepStatus) bool { return step.Name == name })
@@ -84,7 +83,7 @@ func RestartFrom(run Run, name string) (Run, error) {
 	return restartedAt(next, index), nil
 }
 
-// Retry continues a run that has failed or was terminated, at the first step that failed. The error says that it has not.
+// Retry continues a failed or terminated run at its first failed step. It returns an error for any other run.
 func Retry(run Run) (Run, error) {
 	if run.Phase != PhaseFailed && run.Phase != PhaseTerminated {
 		return run, fmt.Errorf("the workflow is %s: there is nothing to retry", run.Phase)
@@ -123,7 +122,8 @@ func restartedAt(next Run, index int) Run {
 	return next
 }
 
-// Terminate ends a run for good. What is under way on the cluster is left as it is. The error says that the run has finished.
+// Terminate stops a run permanently, and leaves work in progress on the cluster untouched. It fails if the run has
+// finished.
 func Terminate(run Run, now metav1.Time) (Run, error) {
 	if run.Finished() {
 		return run, fmt.Errorf("the workflow has %s already", run.Phase)

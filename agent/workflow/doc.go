@@ -1,6 +1,6 @@
-// Package workflow has what is known of the lifecycle workflow of a component definition (KEP-2.2), and what actions of its steps take
-// and return. Package engine runs it; the command line, which only reads and controls it, does not need the engine.
+// Package workflow defines the state of a lifecycle workflow (KEP-2.2) and the interface of step actions. Package
+// engine executes workflows. It is separate so that the command line can inspect and control them without it.
 //
-//   - run.go is the state of a workflow, which the Component's status keeps, and control.go what people do to it
-//   - change.go is what it runs for, action.go what `#do` calls, and identity.go tells its steps from those of all others
+// Start at Run, the state stored in a Component's status. control.go has the user operations, action.go the contract of
+// `#do`, and identity.go the identity of steps.
 package workflow

@@ -10,10 +10,10 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 )
 
-// Phase is how far the workflow of a change has come.
+// Phase is the state of a Run.
 type Phase string
 
-// Phases of a Run. The last three are final: nothing runs any more.
+// Phases of a Run. The last three are final.
 const (
 	PhaseRunning    Phase = "running"
 	PhaseSuspended  Phase = "suspended"
@@ -22,7 +22,7 @@ const (
 	PhaseTerminated Phase = "terminated"
 )
 
-// StepPhase is how far a step has come, in the words that kubevela/workflow has for it.
+// StepPhase is the state of a step. The values match kubevela/workflow.
 type StepPhase string
 
 // Phases of a step. The last three are final.
@@ -35,7 +35,7 @@ const (
 	StepSkipped    StepPhase = "skipped"
 )
 
-// Reasons why a step failed or does not run, in the words that kubevela/workflow has for them.
+// Reasons why a step failed or is not running. The values match kubevela/workflow.
 const (
 	ReasonAction             = "Action"
 	ReasonExecute            = "Execute"
@@ -61,63 +61,63 @@ const (
 	TypeStepGroup        = "step-group"
 )
 
-// StepAnnotation on a Job tells which step it belongs to.
+// StepAnnotation names the step that a Job belongs to.
 const StepAnnotation = "workflow.wheelwright.dev/step"
 
-// Run is all that is known of the workflow of one change. It is kept in the Component's status between passes.
+// Run is the complete workflow state of one change. It is stored in the Component's status between passes.
 type Run struct {
-	// ChangeID tells the change that the run belongs to.
+	// ChangeID identifies the change that the run belongs to.
 	ChangeID string `json:"changeID"`
 	// Kind is create, upgrade or delete.
 	Kind Kind `json:"kind"`
-	// Definition is the hash of the definition that the run began with. It holds for the whole change.
+	// Definition is the hash of the definition, pinned for the whole change.
 	Definition string `json:"definition"`
 	// Attempt counts the restarts. It is part of the identity of the steps that begin after one.
 	Attempt int32 `json:"attempt,omitempty"`
-	// Phase says whether the run goes on.
+	// Phase is the state of the run.
 	Phase Phase `json:"phase"`
-	// Message says, for people, what the run waits for or why it ended.
+	// Message explains to users what the run is waiting for, or why it ended.
 	Message string `json:"message,omitempty"`
-	// Suspended is set while a person holds the run. No step runs then.
+	// Suspended is set while a user has paused the run.
 	Suspended bool `json:"suspended,omitempty"`
 	// AwaitsConfirmation is set while the agent holds a delete workflow that could destroy the data of another Component.
 	AwaitsConfirmation bool `json:"awaitsConfirmation,omitempty"`
-	// StartedAt is when the first pass was made.
+	// StartedAt is the time of the first pass.
 	StartedAt metav1.Time `json:"startedAt"`
-	// FinishedAt is when the run came to a final phase.
+	// FinishedAt is when the run reached a final phase.
 	FinishedAt *metav1.Time `json:"finishedAt,omitempty"`
-	// Element is the index of the element of the list that the run has come to.
+	// Element is the index of the current list element.
 	Element int32 `json:"element,omitempty"`
-	// Steps are those that have begun or were skipped, in order. The steps of a group come right after it.
+	// Steps lists the started and skipped steps in order. Sub-steps directly follow their group.
 	Steps []StepStatus `json:"steps,omitempty"`
 	// Workflow holds the keys that set-workflow-state steps of this change set.
 	Workflow map[string]apiextensionsv1.JSON `json:"workflow,omitempty"`
-	// Leftover are the IDs of steps that were given up while their Job ran. The Jobs are to be removed after their end.
+	// Leftover lists the Job IDs of abandoned steps. These Jobs are cleaned up once they finish.
 	Leftover []string `json:"leftover,omitempty"`
 	// Variables are the outputs of steps by name, for the inputs of later ones.
 	Variables map[string]apiextensionsv1.JSON `json:"variables,omitempty"`
 }
 
-// StepStatus is all that is known of one step.
+// StepStatus is the state of one step.
 type StepStatus struct {
 	// Name of the step, unique in its change.
 	Name string `json:"name"`
 	Type string `json:"type"`
 	// Group is the step-group that the step is in.
 	Group string `json:"group,omitempty"`
-	// Element is the index of the element of the list that gave the step.
+	// Element is the index of the list element that produced the step.
 	Element int32 `json:"element"`
-	// ID is the hash of the step's identity. Things that the step makes are named after it.
+	// ID is the hash of the step's identity. Objects that the step creates are named after it.
 	ID string `json:"id"`
 	// JobNamespace is the namespace of the step's Job, if it is not the Component's.
 	JobNamespace string `json:"jobNamespace,omitempty"`
-	// Phase says how far the step has come; Reason and Message say why.
+	// Phase is the state of the step. Reason and Message explain it.
 	Phase   StepPhase `json:"phase"`
 	Reason  string    `json:"reason,omitempty"`
 	Message string    `json:"message,omitempty"`
-	// Failures counts the tries that failed in a row and may yet succeed.
+	// Failures counts consecutive retryable failures.
 	Failures int32 `json:"failures,omitempty"`
-	// LastError is the error of the last failed try, while the step is retried.
+	// LastError is the error of the last failed attempt, while the step is retried.
 	LastError string `json:"lastError,omitempty"`
 	// FailingSince is when the step first failed with an error that is retried without a limit.
 	FailingSince *metav1.Time `json:"failingSince,omitempty"`
@@ -127,31 +127,31 @@ type StepStatus struct {
 	StartedAt *metav1.Time `json:"startedAt,omitempty"`
 	// RetryAt is when a step that failed is tried again.
 	RetryAt *metav1.Time `json:"retryAt,omitempty"`
-	// FinishedAt is when the step came to a final phase.
+	// FinishedAt is when the step reached a final phase.
 	FinishedAt *metav1.Time `json:"finishedAt,omitempty"`
-	// Returns is what later steps find in context.steps under the step's name.
+	// Returns is exposed to later steps in context.steps, under the step's name.
 	Returns map[string]apiextensionsv1.JSON `json:"returns,omitempty"`
 	// Outputs are the names of the variables that the step set.
 	Outputs []string `json:"outputs,omitempty"`
-	// Notes are what the engine keeps of a step from try to try. They go when the step has finished.
+	// Notes holds engine state between attempts. It is cleared when the step finishes.
 	Notes map[string]string `json:"notes,omitempty"`
 }
 
-// Begin is the run of a change before its first step. It takes over the Jobs that last, the run before it, leaves behind. last may be nil.
+// Begin returns a new run for a change. It inherits the leftover Jobs of the previous run, last, which may be nil.
 func Begin(last *Run, changeID string, kind Kind, now metav1.Time) Run {
-	begun := Run{ChangeID: changeID, Kind: kind, Phase: PhaseRunning, StartedAt: now}
+	run := Run{ChangeID: changeID, Kind: kind, Phase: PhaseRunning, StartedAt: now}
 	if last != nil {
-		begun.Leftover = append(slices.Clone(last.Leftover), GivenUp(last.Steps)...)
+		run.Leftover = append(slices.Clone(last.Leftover), GivenUp(last.Steps)...)
 	}
-	return begun
+	return run
 }
 
-// Finished tells whether the run came to its end, a good one or not.
+// Finished reports whether the run is in a final phase.
 func (r *Run) Finished() bool {
 	return r.Phase == PhaseSucceeded || r.Phase == PhaseFailed || r.Phase == PhaseTerminated
 }
 
-// Dispatched tells whether the change's dispatch step has succeeded.
+// Dispatched reports whether the dispatch step has succeeded.
 func (r *Run) Dispatched() bool {
 	for i := range r.Steps {
 		if r.Steps[i].Type == TypeDispatch {
@@ -161,7 +161,7 @@ func (r *Run) Dispatched() bool {
 	return false
 }
 
-// Finished tells whether the step came to its end, a good one or not.
+// Finished reports whether the step is in a final phase.
 func (s *StepStatus) Finished() bool {
 	return s.Phase == StepSucceeded || s.Phase == StepFailed || s.Phase == StepSkipped
 }
@@ -169,7 +169,7 @@ func (s *StepStatus) Finished() bool {
 // JobID identifies the Job of a step: by the step's ID, or by NAMESPACE/ID in another namespace.
 func (s *StepStatus) JobID() string { return path.Join(s.JobNamespace, s.ID) }
 
-// GivenUp are the IDs of the steps among steps whose Job may still run though nobody waits for it any more.
+// GivenUp returns the Job IDs of abandoned steps whose Job may still be running.
 func GivenUp(steps []StepStatus) []string {
 	var ids []string
 	for i := range steps {
@@ -182,7 +182,7 @@ func GivenUp(steps []StepStatus) []string {
 	return ids
 }
 
-// Step finds a step by name, or gives nil. The pointer holds until the next step begins.
+// Step returns the named step, or nil. The pointer is valid until the next step starts.
 func (r *Run) Step(name string) *StepStatus {
 	for i := range r.Steps {
 		if r.Steps[i].Name == name {
@@ -192,7 +192,7 @@ func (r *Run) Step(name string) *StepStatus {
 	return nil
 }
 
-// Copy shares no memory with r that a pass writes to.
+// Copy returns a copy that a pass can modify without affecting r.
 func (r *Run) Copy() Run {
 	copied := *r
 	copied.Steps = make([]StepStatus, len(r.Steps))
@@ -205,7 +205,7 @@ func (r *Run) Copy() Run {
 	return copied
 }
 
-// Redact rewrites every message, so that what must not be shown can be taken out of them.
+// Redact applies rewrite to every message, to remove sensitive values.
 func (r *Run) Redact(rewrite func(message string) string) {
 	r.Message = rewrite(r.Message)
 	for i := range r.Steps {
@@ -214,7 +214,7 @@ func (r *Run) Redact(rewrite func(message string) string) {
 	}
 }
 
-// Over is state, which is context.workflow as earlier changes left it, with the keys that the run has set.
+// Over returns state, the context.workflow of earlier changes, overlaid with the keys that this run has set.
 func (r *Run) Over(state map[string]any) map[string]any {
 	merged := maps.Clone(state)
 	if merged == nil {
@@ -222,7 +222,7 @@ func (r *Run) Over(state map[string]any) map[string]any {
 	}
 	for key, value := range r.Workflow {
 		var decoded any
-		_ = utiljson.Unmarshal(value.Raw, &decoded) // what is kept in a Run is always valid JSON
+		_ = utiljson.Unmarshal(value.Raw, &decoded) // a Run holds only valid JSON
 		merged[key] = decoded
 	}
 	return merged
