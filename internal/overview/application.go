@@ -36,7 +36,7 @@ func rolloutOf(app *corev1alpha1.Application) corev1alpha1.ApplicationRollout {
 	return ptr.Deref(app.Status.Rollout, corev1alpha1.ApplicationRollout{})
 }
 
-// intendedRevision is the revision that the hub brings to the clusters of an Application.
+// intendedRevision returns the revision that the hub is rolling out.
 func intendedRevision(app *corev1alpha1.Application) int64 {
 	if rollback := app.Status.Rollback; rollback != nil {
 		return rollback.ToRevision
@@ -74,24 +74,24 @@ func applicationHealth(app *corev1alpha1.Application) Status {
 	case app.Status.ObservedGeneration < app.Generation || ready.Status == "":
 		return unprocessed
 	case app.Spec.Retirement != nil:
-		return from(Deleting, ready)
+		return fromCondition(Deleting, ready)
 	case find(app.Status.Conditions, condition.Accepted).Status == metav1.ConditionFalse:
-		return from(Blocked, ready)
+		return fromCondition(Blocked, ready)
 	case app.Status.Rollback != nil:
-		return from(Failed, ready)
+		return fromCondition(Failed, ready)
 	case ready.Status == metav1.ConditionTrue:
 		return Status{State: Healthy}
 	}
-	status := from(Progressing, ready)
+	status := fromCondition(Progressing, ready)
 	if len(app.Status.UnhealthyComponents) > 0 && class.Of(ready.Reason) != class.Invalid {
-		worst := worstReading(app.Status.UnhealthyComponents)
-		status = readingStatus(worst)
+		worst := worstFeedback(app.Status.UnhealthyComponents)
+		status = feedbackStatus(worst)
 		status.Message = fmt.Sprintf("%s on %s: %s", worst.Component, worst.Cluster, status.Message)
 	} else if class.Of(ready.Reason).NeedsAttention() {
 		status.State = Blocked
 	}
-	if class.Of(rolledOut.Reason) == class.Failed && status.State != Failed { // the failed clusters are not among the 50 readings
-		return from(Failed, rolledOut)
+	if class.Of(rolledOut.Reason) == class.Failed && status.State != Failed { // the failed clusters are not among the 50 listed entries
+		return fromCondition(Failed, rolledOut)
 	}
 	if status.State == Waiting || status.State == Offline && rolloutOf(app).Healthy+rolloutOf(app).Offline < app.Status.Counts.Clusters {
 		status.State = Progressing
@@ -99,32 +99,33 @@ func applicationHealth(app *corev1alpha1.Application) Status {
 	return status
 }
 
-// worstReading prefers one with the agent's explanation, since the hub asks only a few clusters.
-func worstReading(readings []corev1alpha1.ComponentReading) corev1alpha1.ComponentReading {
-	rank := func(reading corev1alpha1.ComponentReading) int {
-		return slices.Index([]State{Failed, Blocked, Progressing, Offline, Waiting}, readingStatus(reading).State)
+// worstFeedback returns the most severe entry. It prefers entries with a cause, since the hub queries only a few
+// agents.
+func worstFeedback(entries []corev1alpha1.ComponentReading) corev1alpha1.ComponentReading {
+	rank := func(feedback corev1alpha1.ComponentReading) int {
+		return slices.Index([]State{Failed, Blocked, Progressing, Offline, Waiting}, feedbackStatus(feedback).State)
 	}
-	return slices.MinFunc(readings, func(a, b corev1alpha1.ComponentReading) int {
+	return slices.MinFunc(entries, func(a, b corev1alpha1.ComponentReading) int {
 		return cmp.Or(rank(a)-rank(b), min(len(b.Cause), 1)-min(len(a.Cause), 1))
 	})
 }
 
-func readingStatus(reading corev1alpha1.ComponentReading) Status {
-	status := Status{Progressing, reading.Reason, cmp.Or(reading.Cause, reading.Message, reading.Reason)}
-	switch of := class.Of(reading.Reason); {
-	case reading.CannotApply || of.FailsCluster():
+func feedbackStatus(feedback corev1alpha1.ComponentReading) Status {
+	status := Status{Progressing, feedback.Reason, cmp.Or(feedback.Cause, feedback.Message, feedback.Reason)}
+	switch reasonClass := class.Of(feedback.Reason); {
+	case feedback.CannotApply || reasonClass.FailsCluster():
 		status.State = Failed
-	case of.NeedsAttention():
+	case reasonClass.NeedsAttention():
 		status.State = Blocked
-	case of == class.Offline:
+	case reasonClass == class.Offline:
 		status.State = Offline
-	case of == class.Waiting:
+	case reasonClass == class.Waiting:
 		status.State = Waiting
 	}
 	return status
 }
 
-// applicationVersion reads the charts and images of a revision from the spec, if that has it.
+// applicationVersion reads the charts and images of a revision from the spec, if the spec is still at that revision.
 func applicationVersion(app *corev1alpha1.Application, revision int64) Version {
 	version := Version{Revision: revision}
 	if revision == 0 {

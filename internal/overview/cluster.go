@@ -13,7 +13,8 @@ import (
 // Cluster is the cluster that OnCluster describes.
 type Cluster struct {
 	Name string
-	// Unreachable is true if it is known to be. An Application names only some of its unreachable clusters.
+	// Unreachable is set if the caller knows that the cluster is unreachable. An Application lists only some of its
+	// unreachable clusters.
 	Unreachable bool
 }
 
@@ -43,15 +44,15 @@ func OnCluster(objects Objects, cluster Cluster) (rows []Row, warnings []string)
 				presences[app], health = found, append(health, found.health)
 			}
 			if own := combine(health...); own.State != "" {
-				rows = append(rows, x.narrowed(row, deployment, space, apps, presences, own))
+				rows = append(rows, x.rowOnCluster(row, deployment, space, apps, presences, own))
 			}
 		}
 	}
 	return rows, warnings
 }
 
-// narrowed returns a row as it is on one cluster. The Space is nil for an Application.
-func (x *index) narrowed(
+// rowOnCluster narrows a row to one cluster. space is nil for a standalone Application.
+func (x *index) rowOnCluster(
 	row Row, deployment Deployment, space *changev1alpha1.Space, apps []*corev1alpha1.Application, presences map[*corev1alpha1.Application]presence, health Status,
 ) Row {
 	row.Clusters = countOne(health.State)
@@ -71,21 +72,21 @@ func (x *index) narrowed(
 	}
 	row.Behind = row.Revision > 0 && row.Revision < deployment.Latest
 	ready, healthy := find(space.Status.Conditions, condition.Ready), find(space.Status.Conditions, condition.Healthy)
-	all := []Status{health, newestRevision(space, ready, healthy), promotion}
+	all := []Status{health, releaseBlocker(space, ready, healthy), promotion}
 	for _, app := range apps {
 		all = append(all, rejection(app))
 	}
-	row.Status = withCircumstances(member{Space: space, upstreams: x.upstreamsOf(space)}, combine(all...))
+	row.Status = withSpaceStatus(member{Space: space, upstreams: x.upstreamsOf(space)}, combine(all...))
 	return row
 }
 
-// rejection is what keeps the newest spec of an Application from all clusters.
+// rejection returns why an Application's newest spec is delivered to no cluster, or the zero Status.
 func rejection(app *corev1alpha1.Application) Status {
 	if rollback := app.Status.Rollback; rollback != nil {
 		return Status{Blocked, condition.ReasonRolledBack, "the newest revision was rolled back: " + rollback.Message}
 	}
 	if app.Status.ObservedGeneration == app.Generation && app.Status.AcceptedGeneration != app.Generation {
-		return from(Blocked, find(app.Status.Conditions, condition.Ready))
+		return fromCondition(Blocked, find(app.Status.Conditions, condition.Ready))
 	}
 	return Status{}
 }
@@ -107,47 +108,47 @@ func countOne(state State) Clusters {
 	return counts
 }
 
-// presence is what a cluster has of an Application.
+// presence is the state of an Application on one cluster.
 type presence struct {
 	// revision is 0 if nothing is delivered yet.
 	revision int64
-	// health is empty if the cluster has nothing, and is not about to.
+	// health is empty if nothing is delivered or pending there.
 	health Status
 }
 
 func presenceOf(app *corev1alpha1.Application, groups []deliveries.Group, cluster Cluster) presence {
 	var found presence
-	var readings []corev1alpha1.ComponentReading
-	for _, reading := range app.Status.UnhealthyComponents {
-		if reading.Cluster == cluster.Name {
-			readings = append(readings, reading)
+	var entries []corev1alpha1.ComponentReading
+	for _, feedback := range app.Status.UnhealthyComponents {
+		if feedback.Cluster == cluster.Name {
+			entries = append(entries, feedback)
 		}
 	}
-	isThere, isHealthy := false, true
+	isDelivered, isHealthy := false, true
 	for _, group := range groups {
 		if _, has := slices.BinarySearch(group.Clusters, cluster.Name); has {
-			if isThere = true; !group.Deleting {
+			if isDelivered = true; !group.Deleting {
 				found.revision, isHealthy = max(found.revision, group.Revision), isHealthy && group.Healthy.Has(cluster.Name)
 			}
 		}
 	}
 	// A work keeps its revision while its content stays the same, so the counts must tell whether the cluster is up to date.
 	counts, rollout := app.Status.Counts, rolloutOf(app)
-	namesAll := int(counts.Desired-counts.Healthy) <= len(app.Status.UnhealthyComponents)
+	listsAll := int(counts.Desired-counts.Healthy) <= len(app.Status.UnhealthyComponents)
 	leaving := slices.IndexFunc(app.Status.Leaving, func(leaving corev1alpha1.LeavingCluster) bool { return leaving.Cluster == cluster.Name })
-	isUpdated := found.revision == intendedRevision(app) || rollout.Updated == counts.Clusters || namesAll && len(readings) == 0
+	isUpdated := found.revision == intendedRevision(app) || rollout.Updated == counts.Clusters || listsAll && len(entries) == 0
 	if found.revision > 0 && isUpdated && leaving < 0 {
 		found.revision = intendedRevision(app)
 	}
 	switch {
-	case !isThere && len(readings) == 0:
+	case !isDelivered && len(entries) == 0:
 	case leaving >= 0:
 		found.health = Status{Deleting, app.Status.Leaving[leaving].Reason, app.Status.Leaving[leaving].Message}
 	case app.DeletionTimestamp != nil:
 		found.health = deletion(find(app.Status.Conditions, condition.Ready))
-	case len(readings) > 0:
-		worst := worstReading(readings)
-		found.health = readingStatus(worst)
+	case len(entries) > 0:
+		worst := worstFeedback(entries)
+		found.health = feedbackStatus(worst)
 		found.health.Message = worst.Component + ": " + found.health.Message
 	case cluster.Unreachable:
 		found.health = Status{Offline, condition.ReasonClustersOffline, "the cluster is unreachable"}
@@ -163,8 +164,8 @@ func presenceOf(app *corev1alpha1.Application, groups []deliveries.Group, cluste
 	return found
 }
 
-// Revisions returns the revision of a Version for each cluster that has something of an Application, or 0 if that is unknown. The Space is
-// the one that released the Application, or nil.
+// Revisions returns Version.Revision for each cluster that an Application is on, or 0 if it is unknown. space is the
+// Space that released the Application, or nil.
 func Revisions(space *changev1alpha1.Space, app *corev1alpha1.Application) map[string]int64 {
 	groups, err := deliveries.Of(app)
 	if err != nil || len(groups) == 0 {

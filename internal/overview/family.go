@@ -41,7 +41,7 @@ func (x *index) families() map[*changev1alpha1.Space][]member {
 	return families
 }
 
-// upstreamsOf ends at a Space whose upstream is missing. A Space whose upstreams lead into a cycle has none.
+// upstreamsOf follows the upstream chain until an upstream is missing. It returns nil if the chain has a cycle.
 func (x *index) upstreamsOf(space *changev1alpha1.Space) (upstreams []*changev1alpha1.Space) {
 	for {
 		if space = x.spaces[key(space.Namespace, space.Spec.Upstream)]; space == nil {
@@ -65,7 +65,7 @@ func stageOf(space, base *changev1alpha1.Space) string {
 	return strings.TrimPrefix(space.Name, base.Name+"-")
 }
 
-// position is the place of a member's stage in the base's workflow. A base without a stage is first, and other Spaces without one are last.
+// position returns the index of a member's stage in the base's workflow. A base without a stage is first, and other Spaces without one are last.
 func position(base *changev1alpha1.Space, m member) int {
 	var stages []changev1alpha1.WorkflowStage
 	if base.Spec.Workflow != nil {

@@ -8,7 +8,7 @@ import (
 // Load counts the Applications on one cluster.
 type Load struct{ Healthy, Total int }
 
-// Loads returns the load of each cluster that has or is about to get one of the Applications. The warnings name those that are left out.
+// Loads returns the load of each cluster that has or is about to get one of the Applications. The warnings name skipped Applications.
 func Loads(apps []*corev1alpha1.Application) (loads map[string]Load, warnings []string) {
 	loads = map[string]Load{}
 	for _, app := range apps {
@@ -16,19 +16,19 @@ func Loads(apps []*corev1alpha1.Application) (loads map[string]Load, warnings []
 		if err != nil {
 			warnings = append(warnings, unknownClusters(app, err))
 		}
-		isSick := map[string]bool{}
+		isUnhealthy := map[string]bool{}
 		for _, group := range groups {
 			for _, cluster := range group.Clusters {
-				isSick[cluster] = isSick[cluster] || !group.Deleting && !group.Healthy.Has(cluster)
+				isUnhealthy[cluster] = isUnhealthy[cluster] || !group.Deleting && !group.Healthy.Has(cluster)
 			}
 		}
-		for _, reading := range app.Status.UnhealthyComponents {
-			_, isDelivered := isSick[reading.Cluster]
-			isSick[reading.Cluster] = isSick[reading.Cluster] || !isDelivered || readingStatus(reading).State != Waiting
+		for _, feedback := range app.Status.UnhealthyComponents {
+			_, isDelivered := isUnhealthy[feedback.Cluster]
+			isUnhealthy[feedback.Cluster] = isUnhealthy[feedback.Cluster] || !isDelivered || feedbackStatus(feedback).State != Waiting
 		}
-		for cluster, sick := range isSick {
+		for cluster, unhealthy := range isUnhealthy {
 			load := loads[cluster]
-			if load.Total++; !sick {
+			if load.Total++; !unhealthy {
 				load.Healthy++
 			}
 			loads[cluster] = load

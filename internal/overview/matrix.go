@@ -2,7 +2,7 @@ package overview
 
 import "slices"
 
-// Matrix has deployments by stages.
+// Matrix is a table of deployments by stage.
 type Matrix struct {
 	// Stages head the columns, in the order of promotion. The first is "" if there are rows without a stage.
 	Stages []string

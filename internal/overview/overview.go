@@ -1,5 +1,3 @@
-// Package overview derives what runs where from Spaces, Applications and ChangeOrders. It is pure, and needs no ManifestWork and no package,
-// so its results are the same for every user who may read a namespace. wheel list and the dashboard show them.
 package overview
 
 import (
@@ -21,11 +19,11 @@ const (
 	KindApplication = "Application"
 )
 
-// Objects are what a user can read of a hub. They are not modified, and results share memory with them.
+// Objects holds the hub objects that a user can read. They are not modified, and results share memory with them.
 type Objects struct {
 	Spaces       []*changev1alpha1.Space
 	Applications []*corev1alpha1.Application
-	// Orders explain why a stage lacks a revision. Those that are complete or superseded may be left out.
+	// Orders explain why a stage lacks a revision. Completed and superseded orders may be omitted.
 	Orders []*changev1alpha1.ChangeOrder
 }
 
@@ -41,7 +39,7 @@ type Deployment struct {
 // Row is one stage of a deployment, or all of a deployment that has none. Its JSON is the output of wheel list.
 type Row struct {
 	Namespace string `json:"namespace"`
-	// Name is that of the deployment.
+	// Name is the deployment's name.
 	Name  string `json:"name"`
 	Kind  string `json:"kind"`
 	Stage string `json:"stage,omitempty"`
@@ -71,9 +69,10 @@ type Clusters struct {
 	Offline     int32 `json:"offline"`
 }
 
-// Version is what a row runs. All of it is empty if nothing is released, or if the hub has no record of it.
+// Version describes the content that a row runs. It is empty if nothing is released, or if the hub has no record of it.
 type Version struct {
-	// Revision is the number that wheel deploy printed: that of the base Space, also for a stage. For an Application, it is its own.
+	// Revision is the base Space's revision, as printed by wheel deploy, even for a stage. A standalone Application
+	// uses its own.
 	Revision int64                         `json:"revision,omitempty"`
 	Charts   []changev1alpha1.ChartVersion `json:"charts,omitempty"`
 	Commit   string                        `json:"commit,omitempty"`
@@ -117,14 +116,14 @@ func Rows(deployments []Deployment) []Row {
 	return rows
 }
 
-// index has objects by their relations.
+// index provides lookups of related objects.
 type index struct {
 	Objects
 	spaces map[types.NamespacedName]*changev1alpha1.Space
 	// released has the Applications of each of the Spaces, and plain the others.
 	released map[types.UID][]*corev1alpha1.Application
 	plain    []*corev1alpha1.Application
-	// orders are those of each base.
+	// orders is keyed by base Space.
 	orders map[types.NamespacedName][]*changev1alpha1.ChangeOrder
 }
 

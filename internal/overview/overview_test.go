@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func is(typ string, status metav1.ConditionStatus, reason, message string) metav1.Condition {
+func newCondition(typ string, status metav1.ConditionStatus, reason, message string) metav1.Condition {
 	return metav1.Condition{Type: typ, Status: status, Reason: reason, Message: message}
 }
 
@@ -27,7 +27,7 @@ func healthyApplication(name string) *corev1alpha1.Application {
 	app.Status = corev1alpha1.ApplicationStatus{
 		ObservedGeneration: 1, AcceptedGeneration: 1, Counts: corev1alpha1.ApplicationCounts{Clusters: 2, Desired: 2, Healthy: 2},
 		Rollout:    &corev1alpha1.ApplicationRollout{Revision: 7, StableRevision: 7, Updated: 2, Healthy: 2},
-		Conditions: []metav1.Condition{is(condition.Ready, "True", condition.ReasonReady, "all is well")},
+		Conditions: []metav1.Condition{newCondition(condition.Ready, "True", condition.ReasonReady, "all is well")},
 		Deliveries: &corev1alpha1.ApplicationDeliveries{
 			Clusters: []string{"a", "b"}, Components: []corev1alpha1.DeliveredComponent{{FullName: name, Clusters: "0-1", Healthy: "0-1", Revision: 7}},
 		},
@@ -42,24 +42,24 @@ func version(base int64, app string, revision int64) changev1alpha1.ReleaseVersi
 	}
 }
 
-// world is the base shop, whose stages dev and prod are healthy at revision 2.
-type world struct {
+// fixture is the base shop, whose stages dev and prod are healthy at revision 2.
+type fixture struct {
 	base, dev, prod *changev1alpha1.Space
 	app             *corev1alpha1.Application // of prod
 	Objects
 }
 
-func newWorld() *world {
-	w := &world{base: &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "shop", UID: "shop"}}}
-	w.base.Spec.Workflow = &changev1alpha1.SpaceWorkflow{Stages: []changev1alpha1.WorkflowStage{{Name: "dev"}, {Name: "prod"}}}
-	w.base.Status.Conditions = []metav1.Condition{is(condition.Ready, "True", condition.ReasonNoTarget, "no target")}
-	w.prod, w.app = w.addStage("prod")
-	w.dev, _ = w.addStage("dev")
-	w.Spaces = append(w.Spaces, w.base)
-	return w
+func newFixture() *fixture {
+	f := &fixture{base: &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "shop", UID: "shop"}}}
+	f.base.Spec.Workflow = &changev1alpha1.SpaceWorkflow{Stages: []changev1alpha1.WorkflowStage{{Name: "dev"}, {Name: "prod"}}}
+	f.base.Status.Conditions = []metav1.Condition{newCondition(condition.Ready, "True", condition.ReasonNoTarget, "no target")}
+	f.prod, f.app = f.addStage("prod")
+	f.dev, _ = f.addStage("dev")
+	f.Spaces = append(f.Spaces, f.base)
+	return f
 }
 
-func (w *world) addStage(stage string) (*changev1alpha1.Space, *corev1alpha1.Application) {
+func (f *fixture) addStage(stage string) (*changev1alpha1.Space, *corev1alpha1.Application) {
 	name := "shop-" + stage
 	app := healthyApplication(name)
 	app.Labels = map[string]string{changev1alpha1.SpaceUIDLabel: name}
@@ -73,36 +73,37 @@ func (w *world) addStage(stage string) (*changev1alpha1.Space, *corev1alpha1.App
 		},
 	}
 	setHealth(space, "True", condition.ReasonHealthy, "healthy on 2 clusters")
-	w.Spaces, w.Applications = append(w.Spaces, space), append(w.Applications, app)
+	f.Spaces, f.Applications = append(f.Spaces, space), append(f.Applications, app)
 	return space, app
 }
 
 func setHealth(space *changev1alpha1.Space, status metav1.ConditionStatus, reason, message string) {
-	space.Status.Conditions = []metav1.Condition{is(condition.Ready, status, reason, message), is(condition.Healthy, status, reason, message)}
+	space.Status.Conditions = []metav1.Condition{newCondition(condition.Ready, status, reason, message), newCondition(condition.Healthy, status, reason, message)}
 }
 
-// addOrder adds one for revision 3 that is about to enter prod.
-func (w *world) addOrder(phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
+// addOrder adds an order for revision 3 that is about to enter prod.
+func (f *fixture) addOrder(phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
 	order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: "demo", Name: "shop-3"}, Spec: changev1alpha1.ChangeOrderSpec{Space: "shop"}}
 	order.Status = changev1alpha1.ChangeOrderStatus{
-		Phase: phase, RevisionNumber: 3, Next: "prod", Conditions: []metav1.Condition{is(condition.Ready, "False", string(phase), message)},
+		Phase: phase, RevisionNumber: 3, Next: "prod", Conditions: []metav1.Condition{newCondition(condition.Ready, "False", string(phase), message)},
 		Stages: []changev1alpha1.StageStatus{{Name: "dev", Spaces: []string{"shop-dev"}}, {Name: "prod", Spaces: []string{"shop-prod"}}},
 	}
-	w.Orders = append(w.Orders, order)
-	w.dev.Status.Versions[0].BaseRevision = 3
+	f.Orders = append(f.Orders, order)
+	f.dev.Status.Versions[0].BaseRevision = 3
 	return order
 }
 
-// rollOut has cluster b of prod still at the previous revision, and cluster a report something about the new one.
-func (w *world) rollOut(onA ...corev1alpha1.ComponentReading) {
-	status := &w.app.Status
+// rollOut starts a rollout in prod. Cluster b stays at the previous revision, and cluster a reports onA for the new
+// one.
+func (f *fixture) rollOut(onA ...corev1alpha1.ComponentReading) {
+	status := &f.app.Status
 	status.Rollout = &corev1alpha1.ApplicationRollout{Revision: 7, StableRevision: 6, Updated: 1, Healthy: int32(1 - len(onA)), Waiting: 1}
 	status.Counts.Healthy = status.Rollout.Healthy
 	status.Deliveries.Components = []corev1alpha1.DeliveredComponent{{Clusters: "0", Healthy: "0", Revision: 7}, {Clusters: "1", Healthy: "1", Revision: 6}}
 	status.UnhealthyComponents = append(onA, corev1alpha1.ComponentReading{Component: "chart", Cluster: "b", Reason: condition.ReasonWaitingForRollout, Message: "it is not its turn"})
-	status.Conditions = []metav1.Condition{is(condition.Ready, "False", condition.ReasonProgressing, "0 of 2 healthy")}
-	w.prod.Status.Clusters.Healthy = status.Rollout.Healthy
-	setHealth(w.prod, "False", condition.ReasonProgressing, "Application shop-prod: 0 of 2 healthy")
+	status.Conditions = []metav1.Condition{newCondition(condition.Ready, "False", condition.ReasonProgressing, "0 of 2 healthy")}
+	f.prod.Status.Clusters.Healthy = status.Rollout.Healthy
+	setHealth(f.prod, "False", condition.ReasonProgressing, "Application shop-prod: 0 of 2 healthy")
 }
 
 var rejected = corev1alpha1.ComponentReading{
@@ -125,63 +126,63 @@ const (
 
 func TestRowsOfStages(t *testing.T) {
 	for name, tc := range map[string]struct {
-		change func(*world)
+		change func(*fixture)
 		want   []string
 	}{
-		"healthy": {func(*world) {}, []string{dev2 + "Healthy", prod2 + "Healthy"}},
-		"an invalid commit shows in every stage": {func(w *world) {
-			w.base.Status.Conditions = append(w.base.Status.Conditions, is(condition.SourceReady, "False", condition.ReasonInvalidSource, "commit 3333333: oops.yaml"))
+		"healthy": {func(*fixture) {}, []string{dev2 + "Healthy", prod2 + "Healthy"}},
+		"an invalid commit shows in every stage": {func(f *fixture) {
+			f.base.Status.Conditions = append(f.base.Status.Conditions, newCondition(condition.SourceReady, "False", condition.ReasonInvalidSource, "commit 3333333: oops.yaml"))
 		}, []string{dev2 + "Blocked commit 3333333: oops.yaml", prod2 + "Blocked commit 3333333: oops.yaml"}},
-		"a failure comes before an invalid commit": {func(w *world) {
-			w.base.Status.Conditions = append(w.base.Status.Conditions, is(condition.SourceReady, "False", condition.ReasonGitFailed, "no access"))
-			w.rollOut(rejected)
+		"a failure comes before an invalid commit": {func(f *fixture) {
+			f.base.Status.Conditions = append(f.base.Status.Conditions, newCondition(condition.SourceReady, "False", condition.ReasonGitFailed, "no access"))
+			f.rollOut(rejected)
 		}, []string{dev2 + "Blocked no access", "shop prod 2 shop-1.2.0 2222222 0/2 Failed chart on a: the label is invalid; no access"}},
-		"a rollout in batches is progress": {func(w *world) { w.rollOut() },
+		"a rollout in batches is progress": {func(f *fixture) { f.rollOut() },
 			[]string{dev2 + "Healthy", "shop prod 2 shop-1.2.0 2222222 1/2 Progressing chart on b: it is not its turn"}},
-		"an automatic rollback shows what runs": {func(w *world) {
-			w.app.Status.Rollback = &corev1alpha1.ApplicationRollback{FromRevision: 7, ToRevision: 6, Message: "it failed on a"}
-			setHealth(w.prod, "False", condition.ReasonUnhealthy, "revision 7 is rolled back to revision 6")
+		"an automatic rollback shows what runs": {func(f *fixture) {
+			f.app.Status.Rollback = &corev1alpha1.ApplicationRollback{FromRevision: 7, ToRevision: 6, Message: "it failed on a"}
+			setHealth(f.prod, "False", condition.ReasonUnhealthy, "revision 7 is rolled back to revision 6")
 		}, []string{dev2 + "Healthy", "shop prod 1 shop-1.1.0 1111111 2/2 Failed the newest revision was rolled back: it failed on a"}},
-		"an approval": {func(w *world) { w.addOrder(changev1alpha1.PhaseWaiting, "prod needs 1 approval") },
+		"an approval": {func(f *fixture) { f.addOrder(changev1alpha1.PhaseWaiting, "prod needs 1 approval") },
 			[]string{dev3, prod2 + "Waiting revision 3, ChangeOrder shop-3: prod needs 1 approval"}},
-		"a conflict": {func(w *world) {
-			status := &w.addOrder(changev1alpha1.PhaseWaiting, "it is held").Status
+		"a conflict": {func(f *fixture) {
+			status := &f.addOrder(changev1alpha1.PhaseWaiting, "it is held").Status
 			status.Stages[1].Failed, status.Held = 1, []changev1alpha1.HeldSpace{{Space: "shop-prod", Reason: condition.ReasonConflicts, Message: "1 conflict"}}
 		}, []string{dev3, prod2 + "Blocked revision 3, ChangeOrder shop-3: 1 conflict"}},
-		"an order in an earlier stage": {func(w *world) { w.addOrder(changev1alpha1.PhasePromoting, "dev takes it").Status.Next = "dev" },
+		"an order in an earlier stage": {func(f *fixture) { f.addOrder(changev1alpha1.PhasePromoting, "dev takes it").Status.Next = "dev" },
 			[]string{dev3, prod2 + "Healthy revision 3 is not promoted to this stage"}},
-		"a change that was rolled back everywhere": {func(w *world) {
-			w.addOrder(changev1alpha1.PhaseAborted, "dev failed")
-			w.dev.Status.Versions[0].BaseRevision = 2
+		"a change that was rolled back everywhere": {func(f *fixture) {
+			f.addOrder(changev1alpha1.PhaseAborted, "dev failed")
+			f.dev.Status.Versions[0].BaseRevision = 2
 		}, []string{dev2 + "Blocked revision 3, ChangeOrder shop-3: dev failed", prod2 + "Blocked revision 3, ChangeOrder shop-3: dev failed"}},
-		"an aborted order of an earlier revision": {func(w *world) {
-			w.addOrder(changev1alpha1.PhaseAborted, "dev failed")
-			w.dev.Status.Versions[0].BaseRevision, w.prod.Status.Versions[0].BaseRevision = 4, 4
+		"an aborted order of an earlier revision": {func(f *fixture) {
+			f.addOrder(changev1alpha1.PhaseAborted, "dev failed")
+			f.dev.Status.Versions[0].BaseRevision, f.prod.Status.Versions[0].BaseRevision = 4, 4
 		}, []string{"shop dev 4 shop-1.2.0 2222222 2/2 Healthy", "shop prod 4 shop-1.2.0 2222222 2/2 Healthy"}},
-		"contents that get no order again": {func(w *world) {
-			w.dev.Status.Versions[0].BaseRevision = 3
-			w.base.Status.AutomaticOrders = &changev1alpha1.AutomaticOrdersStatus{Contents: "c", FailedContents: []string{"c"}, Message: "publish a fix"}
+		"failed contents are not retried": {func(f *fixture) {
+			f.dev.Status.Versions[0].BaseRevision = 3
+			f.base.Status.AutomaticOrders = &changev1alpha1.AutomaticOrdersStatus{Contents: "c", FailedContents: []string{"c"}, Message: "publish a fix"}
 		}, []string{dev3, prod2 + "Blocked publish a fix"}},
-		"a paused base": {func(w *world) { w.base.Spec.Paused = true }, []string{dev2 + "Paused Space shop is paused", prod2 + "Paused Space shop is paused"}},
-		"a refused release": {func(w *world) {
-			w.prod.Status.Conditions[0] = is(condition.Ready, "False", condition.ReasonReleaseRefused, "it is too large")
+		"a paused base": {func(f *fixture) { f.base.Spec.Paused = true }, []string{dev2 + "Paused Space shop is paused", prod2 + "Paused Space shop is paused"}},
+		"a refused release": {func(f *fixture) {
+			f.prod.Status.Conditions[0] = newCondition(condition.Ready, "False", condition.ReasonReleaseRefused, "it is too large")
 		}, []string{dev2 + "Healthy", prod2 + "Blocked it is too large"}},
-		"an invalid stage gives the base a row": {func(w *world) {
-			w.base.Status.Conditions = append(w.base.Status.Conditions, is(condition.VariantsReady, "False", condition.ReasonInvalidStage, "stage qa is invalid"))
+		"an invalid stage gives the base a row": {func(f *fixture) {
+			f.base.Status.Conditions = append(f.base.Status.Conditions, newCondition(condition.VariantsReady, "False", condition.ReasonInvalidStage, "stage qa is invalid"))
 		}, []string{"shop 0 0/0 Blocked stage qa is invalid; no target", dev2 + "Healthy", prod2 + "Healthy"}},
-		"the number of a variant is never shown": {func(w *world) { w.prod.Status.Versions = nil }, []string{dev2 + "Healthy", "shop prod 0 2/2 Healthy"}},
-		"an edit":                                {func(w *world) { w.prod.Generation++ }, []string{dev2 + "Healthy", prod2 + "Progressing " + unprocessed.Message}},
-		"a deletion":                             {func(w *world) { w.prod.DeletionTimestamp = &metav1.Time{} }, []string{dev2 + "Healthy", prod2 + "Deleting"}},
-		"upstreams in a cycle": {func(w *world) {
-			w.Spaces, w.dev.Spec.Upstream, w.prod.Spec.Upstream = w.Spaces[:2], "shop-prod", "shop-dev"
+		"the number of a variant is never shown": {func(f *fixture) { f.prod.Status.Versions = nil }, []string{dev2 + "Healthy", "shop prod 0 2/2 Healthy"}},
+		"an edit":                                {func(f *fixture) { f.prod.Generation++ }, []string{dev2 + "Healthy", prod2 + "Progressing " + unprocessed.Message}},
+		"a deletion":                             {func(f *fixture) { f.prod.DeletionTimestamp = &metav1.Time{} }, []string{dev2 + "Healthy", prod2 + "Deleting"}},
+		"upstreams in a cycle": {func(f *fixture) {
+			f.Spaces, f.dev.Spec.Upstream, f.prod.Spec.Upstream = f.Spaces[:2], "shop-prod", "shop-dev"
 		},
 			[]string{"shop-dev dev 2 shop-1.2.0 2222222 2/2 Healthy", "shop-prod prod 2 shop-1.2.0 2222222 2/2 Healthy"}},
-		"Applications of Spaces that the user cannot read": {func(w *world) { w.Spaces = nil }, []string{"shop-dev 7 2/2 Healthy", "shop-prod 7 2/2 Healthy"}},
+		"Applications of Spaces that the user cannot read": {func(f *fixture) { f.Spaces = nil }, []string{"shop-dev 7 2/2 Healthy", "shop-prod 7 2/2 Healthy"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld()
-			tc.change(w)
-			if diff := cmp.Diff(tc.want, lines(Rows(Deployments(w.Objects)))); diff != "" {
+			f := newFixture()
+			tc.change(f)
+			if diff := cmp.Diff(tc.want, lines(Rows(Deployments(f.Objects)))); diff != "" {
 				t.Error(diff)
 			}
 		})
@@ -193,16 +194,16 @@ func TestRowsOfOneSpace(t *testing.T) {
 		change func(*changev1alpha1.Space)
 		want   string
 	}{
-		"of an older hub": {func(s *changev1alpha1.Space) { s.Status.Versions = nil }, "shop-prod 12 2/2 Healthy"},
-		"undone":          {func(s *changev1alpha1.Space) { s.Status.Release.Restores = 1 }, "shop-prod 2 shop-1.2.0 2222222 2/2 Healthy restores revision 1"},
-		"of a tag":        {func(s *changev1alpha1.Space) { s.Status.Versions[0].Ref = "refs/tags/v2" }, "shop-prod 2 shop-1.2.0 v2@2222222 2/2 Healthy"},
+		"older hub": {func(s *changev1alpha1.Space) { s.Status.Versions = nil }, "shop-prod 12 2/2 Healthy"},
+		"undone":    {func(s *changev1alpha1.Space) { s.Status.Release.Restores = 1 }, "shop-prod 2 shop-1.2.0 2222222 2/2 Healthy restores revision 1"},
+		"tag":       {func(s *changev1alpha1.Space) { s.Status.Versions[0].Ref = "refs/tags/v2" }, "shop-prod 2 shop-1.2.0 v2@2222222 2/2 Healthy"},
 		"paused with a newer revision": {func(s *changev1alpha1.Space) {
 			s.Spec.Paused, s.Status.Pause, s.Status.PendingRevision = true, &changev1alpha1.SpacePause{}, 3
-			s.Status.Conditions[0] = is(condition.Ready, "False", condition.ReasonPaused, "spec.paused holds it")
+			s.Status.Conditions[0] = newCondition(condition.Ready, "False", condition.ReasonPaused, "spec.paused holds it")
 		}, "shop-prod 2 shop-1.2.0 2222222 2/2 Paused Space shop-prod is paused, and revision 3 waits"},
-		"whose first commit is invalid": {func(s *changev1alpha1.Space) {
+		"invalid first commit": {func(s *changev1alpha1.Space) {
 			s.Spec.Git, s.Status = &changev1alpha1.GitSource{}, changev1alpha1.SpaceStatus{Conditions: []metav1.Condition{
-				is(condition.Ready, "False", condition.ReasonNotPublished, "see SourceReady"), is(condition.SourceReady, "False", condition.ReasonInvalidSource, "oops.yaml"),
+				newCondition(condition.Ready, "False", condition.ReasonNotPublished, "see SourceReady"), newCondition(condition.SourceReady, "False", condition.ReasonInvalidSource, "oops.yaml"),
 			}}
 		}, "shop-prod 0 0/0 Blocked oops.yaml"},
 		"on the hub, applied in part": {func(s *changev1alpha1.Space) {
@@ -210,16 +211,16 @@ func TestRowsOfOneSpace(t *testing.T) {
 			setHealth(s, "False", condition.ReasonApplyFailed, "a Secret is forbidden")
 		}, "shop-prod 2 shop-1.2.0 2222222 0/0 Failed a Secret is forbidden"},
 	} {
-		w := newWorld()
-		w.prod.Spec.Upstream, w.prod.Labels = "", nil
-		tc.change(w.prod)
-		if got := lines(Rows(Deployments(Objects{Spaces: w.Spaces[:1], Applications: w.Applications[:1]}))); !slices.Equal(got, []string{tc.want}) {
+		f := newFixture()
+		f.prod.Spec.Upstream, f.prod.Labels = "", nil
+		tc.change(f.prod)
+		if got := lines(Rows(Deployments(Objects{Spaces: f.Spaces[:1], Applications: f.Applications[:1]}))); !slices.Equal(got, []string{tc.want}) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
 		}
 	}
 }
 
-func TestVersionOfAnApplication(t *testing.T) {
+func TestApplicationVersion(t *testing.T) {
 	raw := func(text string) *runtime.RawExtension { return &runtime.RawExtension{Raw: []byte(text)} }
 	app := healthyApplication("web")
 	app.Spec = corev1alpha1.ApplicationSpec{
@@ -237,7 +238,7 @@ func TestVersionOfAnApplication(t *testing.T) {
 		t.Errorf("got %+v", got.Version)
 	}
 	app.Generation, app.Status.ObservedGeneration = 2, 2
-	app.Status.Conditions = []metav1.Condition{is(condition.Accepted, "False", "", ""), is(condition.Ready, "False", condition.ReasonInvalidProperties, "port is missing")}
+	app.Status.Conditions = []metav1.Condition{newCondition(condition.Accepted, "False", "", ""), newCondition(condition.Ready, "False", condition.ReasonInvalidProperties, "port is missing")}
 	if got := applicationRow(app); got.Revision != 7 || got.Images != nil || got.State != Blocked || got.Message != "port is missing" {
 		t.Errorf("a rejected spec must not be shown as what runs: %+v", got)
 	}
@@ -246,38 +247,38 @@ func TestVersionOfAnApplication(t *testing.T) {
 func TestOnCluster(t *testing.T) {
 	for name, tc := range map[string]struct {
 		cluster Cluster
-		change  func(*world)
+		change  func(*fixture)
 		want    []string
 		warning string
 	}{
-		"that has nothing": {cluster: Cluster{Name: "c"}, change: func(*world) {}},
-		"that waits": {cluster: Cluster{Name: "b"}, change: func(w *world) { w.rollOut(rejected) },
+		"nothing delivered": {cluster: Cluster{Name: "c"}, change: func(*fixture) {}},
+		"waiting": {cluster: Cluster{Name: "b"}, change: func(f *fixture) { f.rollOut(rejected) },
 			want: []string{"shop prod 1 shop-1.1.0 1111111 0/1 Waiting chart: it is not its turn"}},
-		"that failed": {cluster: Cluster{Name: "a"}, change: func(w *world) { w.rollOut(rejected) },
+		"failed": {cluster: Cluster{Name: "a"}, change: func(f *fixture) { f.rollOut(rejected) },
 			want: []string{"shop prod 2 shop-1.2.0 2222222 0/1 Failed chart: the label is invalid"}},
-		"that is updated": {cluster: Cluster{Name: "a"}, change: func(w *world) { w.rollOut() }, want: []string{"shop prod 2 shop-1.2.0 2222222 1/1 Healthy"}},
-		"whose content did not change": {cluster: Cluster{Name: "a"}, change: func(w *world) { w.app.Status.Deliveries.Components[0].Revision = 3 },
+		"updated": {cluster: Cluster{Name: "a"}, change: func(f *fixture) { f.rollOut() }, want: []string{"shop prod 2 shop-1.2.0 2222222 1/1 Healthy"}},
+		"unchanged content": {cluster: Cluster{Name: "a"}, change: func(f *fixture) { f.app.Status.Deliveries.Components[0].Revision = 3 },
 			want: []string{"shop prod 2 shop-1.2.0 2222222 1/1 Healthy"}},
-		"that is beyond the readings": {cluster: Cluster{Name: "b"}, change: func(w *world) { w.rollOut(); w.app.Status.UnhealthyComponents = nil },
+		"truncated feedback list": {cluster: Cluster{Name: "b"}, change: func(f *fixture) { f.rollOut(); f.app.Status.UnhealthyComponents = nil },
 			want: []string{"shop prod 1 shop-1.1.0 1111111 0/1 Waiting the rollout may not have reached the cluster yet"}},
-		"whose version is forgotten": {cluster: Cluster{Name: "b"}, change: func(w *world) { w.rollOut(); w.prod.Status.Versions = w.prod.Status.Versions[:1] },
+		"unrecorded version": {cluster: Cluster{Name: "b"}, change: func(f *fixture) { f.rollOut(); f.prod.Status.Versions = f.prod.Status.Versions[:1] },
 			want: []string{"shop prod 0 0/1 Waiting chart: it is not its turn"}},
-		"that is unreachable": {cluster: Cluster{Name: "a", Unreachable: true}, change: func(*world) {},
+		"unreachable": {cluster: Cluster{Name: "a", Unreachable: true}, change: func(*fixture) {},
 			want: []string{"shop prod 2 shop-1.2.0 2222222 0/1 Offline the cluster is unreachable"}},
-		"that has no agent yet": {cluster: Cluster{Name: "c"}, change: func(w *world) {
-			w.app.Status.UnhealthyComponents = []corev1alpha1.ComponentReading{{Component: "chart", Cluster: "c", Reason: dispatch.ReasonAddonNotEnabled, Message: "no agent"}}
+		"no agent yet": {cluster: Cluster{Name: "c"}, change: func(f *fixture) {
+			f.app.Status.UnhealthyComponents = []corev1alpha1.ComponentReading{{Component: "chart", Cluster: "c", Reason: dispatch.ReasonAddonNotEnabled, Message: "no agent"}}
 		}, want: []string{"shop prod 0 0/1 Blocked chart: no agent"}},
-		"of a plain Application": {cluster: Cluster{Name: "b"}, change: func(w *world) { w.rollOut(); w.Spaces = nil },
+		"standalone Application": {cluster: Cluster{Name: "b"}, change: func(f *fixture) { f.rollOut(); f.Spaces = nil },
 			want: []string{"shop-prod 6 0/1 Waiting chart: it is not its turn"}},
 		"without a summary": {cluster: Cluster{Name: "a"}, warning: "split the Application",
-			change: func(w *world) { w.app.Status.Deliveries = &corev1alpha1.ApplicationDeliveries{TooLarge: true} }},
-		"without access": {cluster: Cluster{Name: "a"}, change: func(w *world) { w.Applications = nil }, warning: "cannot read"},
+			change: func(f *fixture) { f.app.Status.Deliveries = &corev1alpha1.ApplicationDeliveries{TooLarge: true} }},
+		"without access": {cluster: Cluster{Name: "a"}, change: func(f *fixture) { f.Applications = nil }, warning: "cannot read"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newWorld()
-			w.Spaces, w.Applications = []*changev1alpha1.Space{w.base, w.prod}, w.Applications[:1]
-			tc.change(w)
-			rows, warnings := OnCluster(w.Objects, tc.cluster)
+			f := newFixture()
+			f.Spaces, f.Applications = []*changev1alpha1.Space{f.base, f.prod}, f.Applications[:1]
+			tc.change(f)
+			rows, warnings := OnCluster(f.Objects, tc.cluster)
 			if diff := cmp.Diff(tc.want, lines(rows)); diff != "" {
 				t.Error(diff)
 			}
@@ -288,7 +289,7 @@ func TestOnCluster(t *testing.T) {
 	}
 }
 
-func TestMatrixKeepsTheOrderOfPromotion(t *testing.T) {
+func TestMatrixStageOrder(t *testing.T) {
 	var deployments []Deployment
 	for _, stages := range [][]string{{"dev", "prod"}, {""}, {"dev", "qa", "staging", "prod", "prod"}, {"prod", "archive"}} {
 		deployment := Deployment{}
@@ -310,16 +311,16 @@ func TestMatrixKeepsTheOrderOfPromotion(t *testing.T) {
 	}
 }
 
-func TestRevisionsAndLoadsDuringARollout(t *testing.T) {
-	w := newWorld()
-	w.rollOut(rejected)
-	if diff := cmp.Diff(map[string]int64{"a": 2, "b": 1}, Revisions(w.prod, w.app)); diff != "" {
+func TestRevisionsAndLoadsDuringRollout(t *testing.T) {
+	f := newFixture()
+	f.rollOut(rejected)
+	if diff := cmp.Diff(map[string]int64{"a": 2, "b": 1}, Revisions(f.prod, f.app)); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff(map[string]int64{"a": 7, "b": 6}, Revisions(nil, w.app)); diff != "" {
+	if diff := cmp.Diff(map[string]int64{"a": 7, "b": 6}, Revisions(nil, f.app)); diff != "" {
 		t.Error(diff)
 	}
-	loads, _ := Loads(w.Applications)
+	loads, _ := Loads(f.Applications)
 	if diff := cmp.Diff(map[string]Load{"a": {Healthy: 1, Total: 2}, "b": {Healthy: 2, Total: 2}}, loads); diff != "" {
 		t.Error(diff)
 	}

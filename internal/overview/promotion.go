@@ -9,23 +9,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// promotion says why the row of a variant lacks the latest revision of its base, or nothing if it has it.
+// promotion explains why a variant's row lacks the latest base revision. It returns the zero Status if the row is up to
+// date.
 func (x *index) promotion(row Row, latest int64) Status {
 	space := x.spaces[key(row.Namespace, row.Space)]
 	released := space.ReleasedVersion()
 	if released == nil || released.BaseRevision == 0 || released.BaseRevision >= latest || space.Spec.Upstream == "" || row.State == Deleting {
 		return Status{}
 	}
-	if space.Status.PendingRevision > 0 { // it has been promoted, and its own status says what holds it
+	if space.Status.PendingRevision > 0 { // already promoted; the Space's own status has the cause
 		return Status{}
 	}
-	row.Revision = released.BaseRevision // its clusters may have gone back
+	row.Revision = released.BaseRevision // its clusters may have rolled back
 	base, order := x.spaces[key(row.Namespace, row.Name)], orderFor(row, latest, x.orders[key(row.Namespace, row.Name)])
 	if order == nil {
 		return withoutOrder(base.Status.AutomaticOrders, space.Status.Release, latest)
 	}
 	ready := find(order.Status.Conditions, condition.Ready)
-	status, stage := from(Blocked, ready), stageIn(order, row.Space)
+	status, stage := fromCondition(Blocked, ready), stageIn(order, row.Space)
 	held := slices.IndexFunc(order.Status.Held, func(held changev1alpha1.HeldSpace) bool { return held.Space == row.Space })
 	switch phase := order.Status.Phase; {
 	case phase == changev1alpha1.PhaseAborted, phase == changev1alpha1.PhaseRefused:
@@ -35,7 +36,7 @@ func (x *index) promotion(row Row, latest int64) Status {
 			status.State = Waiting
 		}
 	case stage.Name != order.Status.Next:
-		return lacks(latest)
+		return notPromoted(latest)
 	case phase == changev1alpha1.PhasePromoting:
 		status.State = Progressing
 	default:
@@ -45,28 +46,31 @@ func (x *index) promotion(row Row, latest int64) Status {
 	return status
 }
 
-// withoutOrder says why no order brings the latest revision. The status of automatic orders may be nil.
+// withoutOrder explains why no order promotes the latest revision. automatic may be nil.
 func withoutOrder(automatic *changev1alpha1.AutomaticOrdersStatus, release *changev1alpha1.Release, latest int64) Status {
 	switch hasMessage := automatic != nil && automatic.Message != ""; {
 	case hasMessage && automatic.Pending == "" && slices.Contains(automatic.FailedContents, automatic.Contents):
 		return Status{Blocked, condition.ReasonRolledBack, automatic.Message}
 	case hasMessage:
 		return Status{Waiting, condition.ReasonWaiting, automatic.Message}
-	case release.RolledBack: // its row says so
+	case release.RolledBack: // the row already reports the rollback
 		return Status{}
 	}
-	return lacks(latest)
+	return notPromoted(latest)
 }
 
-func lacks(latest int64) Status { return note("revision %d is not promoted to this stage", latest) }
+func notPromoted(latest int64) Status {
+	return infof("revision %d is not promoted to this stage", latest)
+}
 
-// orderFor returns the open order that brings a row its next revision, or else the one that failed to bring the latest, or nil.
+// orderFor returns the open order that promotes the row's next revision, or else the aborted order for the latest
+// revision, or nil.
 func orderFor(row Row, latest int64, orders []*changev1alpha1.ChangeOrder) *changev1alpha1.ChangeOrder {
 	var open, aborted []*changev1alpha1.ChangeOrder
 	for _, order := range orders {
-		isMeant := stageIn(order, row.Space).Name != "" || order.Status.Phase == changev1alpha1.PhaseRefused
+		isRelevant := stageIn(order, row.Space).Name != "" || order.Status.Phase == changev1alpha1.PhaseRefused
 		switch number := order.Status.RevisionNumber; {
-		case order.Spec.Reverts != "" || number <= row.Revision || !isMeant:
+		case order.Spec.Reverts != "" || number <= row.Revision || !isRelevant:
 		case !order.Status.Phase.HasEnded():
 			open = append(open, order)
 		case order.Status.Phase == changev1alpha1.PhaseAborted && number == latest:

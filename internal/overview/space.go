@@ -31,7 +31,7 @@ func (x *index) deploymentOf(family []member) Deployment {
 		deployment.Latest = max(deployment.Latest, protection.Recorded.Revision)
 	}
 	for _, m := range family {
-		// The rows of its variants say all about a Space that only passes changes on.
+		// A Space that only feeds its variants needs no row.
 		isIdle := m.Spec.Target == nil && m.Status.Release == nil && m.DeletionTimestamp == nil
 		if isIdle && upstreams[m.Name] && stagesProblem(m.Space).State != Blocked {
 			continue
@@ -47,7 +47,7 @@ func (x *index) deploymentOf(family []member) Deployment {
 	return deployment
 }
 
-// pendingRevision is that of a base. The numbers of a variant are its own.
+// pendingRevision returns the pending revision of a base. It returns 0 for a variant, which has its own numbering.
 func pendingRevision(m member) int64 {
 	if m.Spec.Upstream != "" {
 		return 0
@@ -60,7 +60,7 @@ func (x *index) spaceRow(m member) Row {
 	row := Row{
 		Namespace: space.Namespace, Name: m.base().Name, Kind: KindSpace, Stage: m.stage, Space: space.Name, Hub: space.TargetsHub(),
 		Clusters: Clusters(space.Status.Clusters), Version: runningVersion(space, apps, heldAt),
-		Status: withCircumstances(m, spaceHealth(space, apps)),
+		Status: withSpaceStatus(m, spaceHealth(space, apps)),
 	}
 	for _, object := range space.Status.Objects {
 		if object.Kind == KindApplication {
@@ -81,7 +81,7 @@ func heldAt(app *corev1alpha1.Application) int64 {
 	return intendedRevision(app)
 }
 
-// applicationsOf returns those of the release that the user can read.
+// applicationsOf returns the Space's released Applications that the user can read.
 func (x *index) applicationsOf(space *changev1alpha1.Space) (apps []*corev1alpha1.Application) {
 	for _, object := range space.Status.Objects {
 		for _, app := range x.released[space.UID] {
@@ -93,8 +93,8 @@ func (x *index) applicationsOf(space *changev1alpha1.Space) (apps []*corev1alpha
 	return apps
 }
 
-// runningVersion returns the oldest version that one of the Applications of a Space has, given the revision that each is at. That is 0 for
-// one that does not count.
+// runningVersion returns the oldest version among a Space's Applications. revisionOf returns the revision of each, or 0
+// to skip it.
 func runningVersion(space *changev1alpha1.Space, apps []*corev1alpha1.Application, revisionOf func(*corev1alpha1.Application) int64) Version {
 	release, versions := space.Status.Release, space.Status.Versions
 	if release == nil {
@@ -113,7 +113,7 @@ func runningVersion(space *changev1alpha1.Space, apps []*corev1alpha1.Applicatio
 		at := slices.IndexFunc(versions, func(version changev1alpha1.ReleaseVersion) bool { return version.Applications[app.Name] == revision })
 		switch {
 		case revision == 0:
-		case at < 0 && revision == rolloutOf(app).Revision: // the Space has yet to note it
+		case at < 0 && revision == rolloutOf(app).Revision: // the Space has not recorded it yet
 		case at < 0:
 			return Version{Incomplete: "it runs an earlier revision, of which the hub has no record"}
 		default:
@@ -126,7 +126,7 @@ func runningVersion(space *changev1alpha1.Space, apps []*corev1alpha1.Applicatio
 	}
 }
 
-// spaceHealth is the condition Ready, with the cause that the agents of its Applications have reported.
+// spaceHealth derives a status from the Space's conditions, with the cause that the agents have reported.
 func spaceHealth(space *changev1alpha1.Space, apps []*corev1alpha1.Application) Status {
 	ready, healthy := find(space.Status.Conditions, condition.Ready), find(space.Status.Conditions, condition.Healthy)
 	if space.Status.ObservedGeneration < space.Generation || ready.Status == "" {
@@ -141,31 +141,31 @@ func spaceHealth(space *changev1alpha1.Space, apps []*corev1alpha1.Application) 
 	case healthy.Status == metav1.ConditionTrue:
 		release = Status{State: Healthy}
 	case healthy.Status == metav1.ConditionUnknown:
-		release = from(Offline, healthy)
+		release = fromCondition(Offline, healthy)
 	case healthy.Reason == condition.ReasonProgressing && !space.Status.CannotApply:
-		release = withCause(from(Progressing, healthy), apps)
+		release = withCause(fromCondition(Progressing, healthy), apps)
 	default:
-		release = withCause(from(Failed, healthy), apps)
+		release = withCause(fromCondition(Failed, healthy), apps)
 	}
-	return combine(release, newestRevision(space, ready, healthy))
+	return combine(release, releaseBlocker(space, ready, healthy))
 }
 
-// withCause replaces the message of a Space by that of its least healthy Application.
+// withCause replaces a Space's message with the message of its least healthy Application.
 func withCause(status Status, apps []*corev1alpha1.Application) Status {
-	worst, of := Status{State: Healthy}, (*corev1alpha1.Application)(nil)
+	worst, worstApp := Status{State: Healthy}, (*corev1alpha1.Application)(nil)
 	for _, app := range apps {
 		if health := applicationHealth(app); health != unprocessed && health.State.Compare(worst.State) < 0 {
-			worst, of = health, app
+			worst, worstApp = health, app
 		}
 	}
-	if of == nil {
+	if worstApp == nil {
 		return status
 	}
-	if rollback := of.Status.Rollback; rollback != nil { // its message has the Application's own revision numbers
+	if rollback := worstApp.Status.Rollback; rollback != nil { // its message has the Application's own revision numbers
 		worst.Message = "the newest revision was rolled back: " + rollback.Message
 	}
 	if len(apps) > 1 {
-		worst.Message = fmt.Sprintf("Application %s: %s", of.Name, worst.Message)
+		worst.Message = fmt.Sprintf("Application %s: %s", worstApp.Name, worst.Message)
 	}
 	if status.State.Compare(worst.State) < 0 {
 		worst.State = status.State
@@ -173,11 +173,11 @@ func withCause(status Status, apps []*corev1alpha1.Application) Status {
 	return worst
 }
 
-// newestRevision says what keeps a Space from releasing its newest revision, if anything does.
-func newestRevision(space *changev1alpha1.Space, ready, healthy metav1.Condition) Status {
+// releaseBlocker explains why a Space has not released its newest revision, or returns the zero Status.
+func releaseBlocker(space *changev1alpha1.Space, ready, healthy metav1.Condition) Status {
 	switch {
 	case ready.Reason == condition.ReasonNoTarget:
-		return from(NoTarget, ready)
+		return fromCondition(NoTarget, ready)
 	case ready.Status == metav1.ConditionTrue, ready.Reason == healthy.Reason && ready.Message == healthy.Message:
 		return Status{}
 	case ready.Reason == healthy.Reason && space.TargetsHub() && ready.Reason != condition.ReasonProgressing:
@@ -187,15 +187,15 @@ func newestRevision(space *changev1alpha1.Space, ready, healthy metav1.Condition
 	case ready.Reason == condition.ReasonNotPublished && (space.Spec.Git != nil || space.Spec.CloneUpstream):
 		return Status{State: Waiting, Reason: ready.Reason} // see Source
 	case ready.Reason == condition.ReasonPaused, ready.Reason == condition.ReasonNotPublished:
-		return from(Waiting, ready)
+		return fromCondition(Waiting, ready)
 	case ready.Reason == condition.ReasonProgressing:
-		return from(Progressing, ready)
+		return fromCondition(Progressing, ready)
 	}
-	return from(Blocked, ready)
+	return fromCondition(Blocked, ready)
 }
 
-// withCircumstances adds to the health of a Space what concerns all of its clusters.
-func withCircumstances(m member, health Status) Status {
+// withSpaceStatus combines health with the Space-wide states, such as source errors and pauses.
+func withSpaceStatus(m member, health Status) Status {
 	if m.DeletionTimestamp != nil {
 		return deletion(find(m.Status.Conditions, condition.Ready))
 	}
@@ -207,23 +207,23 @@ func withCircumstances(m member, health Status) Status {
 	return combine(all...)
 }
 
-// Source says why the newest commit of a Space, or the clone of its upstream, is not published. It is empty if there is no such problem.
+// Source explains why the newest commit of a Space, or the clone of its upstream, is not published. It is empty if there is no such problem.
 func Source(space *changev1alpha1.Space) Status {
 	switch source := find(space.Status.Conditions, condition.SourceReady); {
 	case source.Status == "" || source.Status == metav1.ConditionTrue:
 		return Status{}
 	case source.Reason == condition.ReasonProgressing:
-		return from(Progressing, source)
+		return fromCondition(Progressing, source)
 	case source.Reason == condition.ReasonWaiting, source.Reason == condition.ReasonApprovalRequired:
-		return from(Waiting, source)
+		return fromCondition(Waiting, source)
 	default:
-		return from(Blocked, source)
+		return fromCondition(Blocked, source)
 	}
 }
 
 func stagesProblem(base *changev1alpha1.Space) Status {
 	if variants := find(base.Status.Conditions, condition.VariantsReady); variants.Status == metav1.ConditionFalse && variants.Reason != condition.ReasonProgressing {
-		return from(Blocked, variants)
+		return fromCondition(Blocked, variants)
 	}
 	return Status{}
 }
@@ -245,9 +245,9 @@ func undo(space *changev1alpha1.Space) Status {
 	switch release := space.Status.Release; {
 	case release == nil:
 	case release.Restores > 0 && space.Spec.Upstream == "":
-		return note("restores revision %d", release.Restores)
+		return infof("restores revision %d", release.Restores)
 	case release.Restores > 0, release.RolledBack:
-		return note("rolled back")
+		return infof("rolled back")
 	}
 	return Status{}
 }

@@ -14,28 +14,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// State sums a row up in one word. Scripts depend on the values.
+// State summarizes a row in one word. Scripts depend on the values.
 type State string
 
 // The states.
 const (
 	Deleting State = "Deleting"
-	// Failed: clusters are not healthy with what they were given, or cannot apply it.
+	// Failed means that clusters are unhealthy with the delivered content, or cannot apply it.
 	Failed State = "Failed"
-	// Blocked: the newest change cannot be delivered until a user acts. What runs may be healthy.
+	// Blocked means that the newest change needs user action before it can be delivered. The running version may be
+	// healthy.
 	Blocked State = "Blocked"
 	Paused  State = "Paused"
-	// Offline: all clusters that can be reached are healthy.
+	// Offline means that some clusters are unreachable, and all others are healthy.
 	Offline     State = "Offline"
 	Progressing State = "Progressing"
-	// Waiting: the newest change waits for an approval, a gate or a window.
+	// Waiting means that the newest change waits for an approval, a gate or a window.
 	Waiting State = "Waiting"
-	// NoTarget: a Space delivers nothing.
+	// NoTarget means that the Space delivers nothing.
 	NoTarget State = "NoTarget"
 	Healthy  State = "Healthy"
 )
 
-// precedence has the state that a user should learn of first at the start.
+// precedence lists the states from most to least important.
 var precedence = []State{Deleting, Failed, Blocked, Paused, Offline, Progressing, Waiting, NoTarget, Healthy}
 
 // Compare is negative if a state takes precedence over another.
@@ -46,9 +47,10 @@ func (s State) Compare(other State) int {
 // Status is a state with its cause.
 type Status struct {
 	State State `json:"state"`
-	// Reason is that of the condition that decides the state.
+	// Reason comes from the condition that determines the state.
 	Reason string `json:"reason,omitempty"`
-	// Message has all causes, that of the state first. A healthy row can have one too, such as that it lacks a revision.
+	// Message joins all causes, most important first. A healthy row can have one too, for example if it lacks a
+	// revision.
 	Message string `json:"message,omitempty"`
 }
 
@@ -68,12 +70,12 @@ func combine(all ...Status) Status {
 	return Status{all[0].State, all[0].Reason, strings.Join(messages, "; ")}
 }
 
-func from(state State, cause metav1.Condition) Status {
+func fromCondition(state State, cause metav1.Condition) Status {
 	return Status{state, cause.Reason, cause.Message}
 }
 
-// note is worth saying about a row that may be healthy.
-func note(format string, args ...any) Status {
+// infof returns a Healthy status with an informational message.
+func infof(format string, args ...any) Status {
 	return Status{State: Healthy, Message: fmt.Sprintf(format, args...)}
 }
 
@@ -84,10 +86,10 @@ func find(conditions []metav1.Condition, typ string) metav1.Condition {
 
 var unprocessed = Status{Progressing, condition.ReasonProgressing, "the hub has not processed the newest spec yet"}
 
-// deletion has the message of Ready only if that is about the deletion.
+// deletion returns the Deleting status. It uses Ready's message only if that concerns the deletion.
 func deletion(ready metav1.Condition) Status {
 	if ready.Status == metav1.ConditionFalse && (ready.Reason == condition.ReasonDeleting || ready.Reason == condition.ReasonWaitingForDependents) {
-		return from(Deleting, ready)
+		return fromCondition(Deleting, ready)
 	}
 	return Status{State: Deleting, Reason: condition.ReasonDeleting}
 }
@@ -98,9 +100,9 @@ func removal(conditions []metav1.Condition) Status {
 	case removing.Status != metav1.ConditionTrue:
 		return Status{}
 	case removing.Reason == condition.ReasonConfirmationRequired:
-		return from(Blocked, removing)
+		return fromCondition(Blocked, removing)
 	default:
-		return note("%s", removing.Message)
+		return infof("%s", removing.Message)
 	}
 }
 
@@ -108,5 +110,5 @@ func driftPause(pause *corev1alpha1.DriftPause) Status {
 	if pause == nil {
 		return Status{}
 	}
-	return note("%s paused drift repair on %s until %s", pause.By, condition.Count(int(pause.Count), "cluster"), pause.Until.UTC().Format(time.RFC3339))
+	return infof("%s paused drift repair on %s until %s", pause.By, condition.Count(int(pause.Count), "cluster"), pause.Until.UTC().Format(time.RFC3339))
 }
