@@ -1,5 +1,5 @@
-// Package approval withdraws the approval of a package revision that is not published yet. An approval that stayed would publish the
-// revision whenever the obstacle goes away, long after the approver was told that it had failed.
+// Package approval withdraws the approval of an unpublished package revision. A lingering approval would publish the
+// revision whenever the obstacle clears, long after the approver saw it fail. Start with Withdraw.
 package approval
 
 import (
@@ -39,7 +39,8 @@ func Withdrawn(revision *v1alpha1.PackageRevision, reason string) *v1alpha1.Pack
 	return next
 }
 
-// Withdraw makes a pending revision proposed again. It returns a conflict if the revision has changed, as it does when it is published.
+// Withdraw resets a pending revision to Proposed. It returns a conflict if the revision has changed, for example by
+// being published.
 func Withdraw(ctx context.Context, hubClient client.Client, revision *v1alpha1.PackageRevision, reason string) error {
 	err := hubClient.Patch(ctx, Withdrawn(revision, reason), client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{}))
 	if client.IgnoreNotFound(err) != nil {
