@@ -1,4 +1,4 @@
-// Package contentstore maps the files of a package to PackageRevisionResources and back.
+// Package contentstore maps the files of a package to PackageRevisionResources and back. Start with Split and Read.
 //
 // Contents that are too large for one object consist of a head, which revisions name, and chunks. The head is created last, so contents
 // that exist are complete.
@@ -43,7 +43,7 @@ type Contents struct {
 	Unordered bool
 }
 
-// CorruptError says that stored contents cannot be decoded, so that reading them again does not help.
+// CorruptError reports stored contents that cannot be decoded. Retrying does not help.
 type CorruptError struct{ error }
 
 // Split stores the files in head, which must have a name, and in chunks if necessary. It returns the objects to create, in order.

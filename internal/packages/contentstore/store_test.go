@@ -18,13 +18,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-type memory struct {
+type fakeStore struct {
 	client.Reader
 	objects []*v1alpha1.PackageRevisionResources
 }
 
-func (m memory) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
-	for _, object := range m.objects {
+func (s fakeStore) Get(_ context.Context, key client.ObjectKey, into client.Object, _ ...client.GetOption) error {
+	for _, object := range s.objects {
 		if object.Name == key.Name {
 			object.DeepCopyInto(into.(*v1alpha1.PackageRevisionResources))
 			return nil
@@ -33,19 +33,19 @@ func (m memory) Get(_ context.Context, key client.ObjectKey, into client.Object,
 	return errors.New("not found")
 }
 
-func (m memory) head() *v1alpha1.PackageRevisionResources { return m.objects[len(m.objects)-1] }
+func (s fakeStore) head() *v1alpha1.PackageRevisionResources { return s.objects[len(s.objects)-1] }
 
-func (m memory) read(t *testing.T) (Contents, error) {
-	return Read(t.Context(), m, client.ObjectKeyFromObject(m.head()))
+func (s fakeStore) read(t *testing.T) (Contents, error) {
+	return Read(t.Context(), s, client.ObjectKeyFromObject(s.head()))
 }
 
-func store(t *testing.T, files content.Files) memory {
+func store(t *testing.T, files content.Files) fakeStore {
 	t.Helper()
 	objects, err := Split(&v1alpha1.PackageRevisionResources{ObjectMeta: metav1.ObjectMeta{Name: "r.web.v1"}}, files)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return memory{objects: objects}
+	return fakeStore{objects: objects}
 }
 
 func random(size int) content.Files {
@@ -99,19 +99,19 @@ func TestOversizedContentsAreRefused(t *testing.T) {
 }
 
 func TestDamagedContentsAreNeverRead(t *testing.T) {
-	for name, damage := range map[string]func(memory){
-		"a missing chunk":      func(m memory) { m.objects[1].Name = "other" },
-		"a changed chunk":      func(m memory) { m.objects[0].Spec.Archive[1000]++ },
-		"a shortened list":     func(m memory) { m.head().Spec.Chunks.Digests = m.head().Spec.Chunks.Digests[:1] },
-		"an empty list":        func(m memory) { m.head().Spec.Chunks.Digests = nil },
-		"no list":              func(m memory) { m.head().Spec.Chunks = nil },
-		"the chunks of others": func(m memory) { m.head().Name = "r.other.v1" },
-		"a bomb": func(m memory) {
+	for name, damage := range map[string]func(fakeStore){
+		"a missing chunk":      func(s fakeStore) { s.objects[1].Name = "other" },
+		"a changed chunk":      func(s fakeStore) { s.objects[0].Spec.Archive[1000]++ },
+		"a shortened list":     func(s fakeStore) { s.head().Spec.Chunks.Digests = s.head().Spec.Chunks.Digests[:1] },
+		"an empty list":        func(s fakeStore) { s.head().Spec.Chunks.Digests = nil },
+		"no list":              func(s fakeStore) { s.head().Spec.Chunks = nil },
+		"the chunks of others": func(s fakeStore) { s.head().Name = "r.other.v1" },
+		"a bomb": func(s fakeStore) {
 			archive, err := content.Pack(content.Files{"a": strings.Repeat("\x00", content.MaxSize+1)})
 			if err != nil {
 				t.Fatal(err)
 			}
-			m.head().Spec = v1alpha1.PackageRevisionResourcesSpec{Archive: archive}
+			s.head().Spec = v1alpha1.PackageRevisionResourcesSpec{Archive: archive}
 		},
 	} {
 		stored := store(t, random(content.MaxArchive))
