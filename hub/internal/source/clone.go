@@ -14,13 +14,13 @@ import (
 )
 
 // clone takes the next step to publish a clone of the upstream as the first revision of the Space's package.
-func (r *Reconciler) clone(ctx context.Context, f *facts) (outcome, error) {
+func (r *Reconciler) clone(ctx context.Context, f *facts) (readiness, error) {
 	if newest(f.revisions, nil) != nil {
-		return outcomef(condition.ReasonPublished, "package %s is published", f.space.Spec.Package.Name), r.deleteSuperseded(ctx, f, "", true)
+		return readinessf(condition.ReasonPublished, "package %s is published", f.space.Spec.Package.Name), r.deleteSuperseded(ctx, f, "", true)
 	}
 	for i := range f.revisions {
 		if other := &f.revisions[i]; !isFromSource(other) {
-			return outcomef(condition.ReasonWaiting, "package %s has the unpublished PackageRevision %s: publish or delete it", other.Spec.PackageName, other.Name), nil
+			return readinessf(condition.ReasonWaiting, "package %s has the unpublished PackageRevision %s: publish or delete it", other.Spec.PackageName, other.Name), nil
 		}
 	}
 	// chain has the revisions of each upstream, up to the base.
@@ -29,27 +29,27 @@ func (r *Reconciler) clone(ctx context.Context, f *facts) (outcome, error) {
 	for base.Spec.Upstream != "" {
 		upstream := f.spaces[base.Spec.Upstream]
 		if upstream == nil {
-			return outcomef(condition.ReasonWaiting, "there is no Space %s to clone", base.Spec.Upstream), nil
+			return readinessf(condition.ReasonWaiting, "there is no Space %s to clone", base.Spec.Upstream), nil
 		}
 		if len(chain) == len(f.spaces) {
-			return outcomef(condition.ReasonInvalidSource, "the upstreams of Space %s form a cycle", f.space.Name), nil
+			return readinessf(condition.ReasonInvalidSource, "the upstreams of Space %s form a cycle", f.space.Name), nil
 		}
 		revisions, err := r.revisionsOf(ctx, upstream)
 		if err != nil {
-			return outcome{}, err
+			return readiness{}, err
 		}
 		chain, base = append(chain, revisions), upstream
 	}
 	if len(chain) > 0 && f.awaitsParts(base, chain[len(chain)-1]) {
-		return outcomef(condition.ReasonWaiting, "Space %s has not published the paths and values files of its variants yet", base.Name), nil
+		return readinessf(condition.ReasonWaiting, "Space %s has not published the paths and values files of its variants yet", base.Name), nil
 	}
 	orders, err := r.ordersOf(ctx, base)
 	if err != nil {
-		return outcome{}, err
+		return readiness{}, err
 	}
 	from := chooseOriginal(chain, provenNumber(orders))
 	if from == nil {
-		return outcomef(condition.ReasonWaiting, "Space %s has no published revision to clone yet", f.space.Spec.Upstream), nil
+		return readinessf(condition.ReasonWaiting, "Space %s has no published revision to clone yet", f.space.Spec.Upstream), nil
 	}
 	return r.publish(ctx, f, newRevision(f.space, fmt.Sprintf("clone-%d-%.8s", from.Status.Revision, from.UID), packagev1alpha1.Task{
 		Type:  packagev1alpha1.TaskTypeClone,
@@ -72,8 +72,8 @@ func (r *Reconciler) ordersOf(ctx context.Context, spaces ...*changev1alpha1.Spa
 	return orders, nil
 }
 
-// provenNumber returns the highest revision of the base that a new variant may start with: a change that has no order yet, is on its way,
-// has failed or was rolled back must not reach it past the gates.
+// provenNumber returns the highest base revision that a new variant may start with. A change that has no order yet, is
+// in progress, has failed or was rolled back must not bypass the gates this way.
 func provenNumber(orders []*changev1alpha1.ChangeOrder) int64 {
 	reverted := map[string]bool{}
 	for _, order := range orders {
@@ -110,7 +110,7 @@ func chooseOriginal(chain [][]packagev1alpha1.PackageRevision, limit int64) *pac
 		}
 		for _, revisions := range chain[1:] {
 			name := revision.Status.Upstream
-			if revision = newest(revisions, func(one *packagev1alpha1.PackageRevision) bool { return one.Name == name }); revision == nil {
+			if revision = newest(revisions, func(candidate *packagev1alpha1.PackageRevision) bool { return candidate.Name == name }); revision == nil {
 				return limit == math.MaxInt64
 			}
 		}

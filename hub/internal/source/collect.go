@@ -16,7 +16,7 @@ const defaultHistoryLimit = 20
 // collect deletes old revisions of a Space that follows git, and of its variants, whose old revisions would otherwise keep those of the base
 // as their upstreams.
 func (r *Reconciler) collect(ctx context.Context, f *facts) error {
-	if f.space.Spec.Git == nil || f.rival() != "" {
+	if f.space.Spec.Git == nil || f.conflictingSpace() != "" {
 		return nil
 	}
 	limit := int(cmp.Or(f.space.Spec.Git.RevisionHistoryLimit, defaultHistoryLimit))
@@ -28,7 +28,7 @@ func (r *Reconciler) collect(ctx context.Context, f *facts) error {
 			return err
 		}
 		if latest := newest(revisions, nil); latest == nil || space != f.space && !known[latest.Status.Upstream] {
-			continue // anybody can name an upstream, which must not get another component's revisions deleted
+			continue // any Space can name an upstream, so do not delete the revisions of an unrelated component
 		}
 		for i := range revisions {
 			known[revisions[i].Name] = true
@@ -64,11 +64,12 @@ func byNumber(revisions []packagev1alpha1.PackageRevision) []*packagev1alpha1.Pa
 	return published
 }
 
-// expired returns the revisions that the hub made and that nothing needs. Each history is that of one package, the oldest first.
+// expired returns the revisions that the hub created and that nothing needs. Each history lists the revisions of one
+// package, oldest first.
 func expired(
 	histories [][]*packagev1alpha1.PackageRevision, limit int, spaces map[string]*changev1alpha1.Space, orders []*changev1alpha1.ChangeOrder,
 ) []*packagev1alpha1.PackageRevision {
-	open := map[string]bool{}    // orders that can still be carried out, and those that they roll back
+	open := map[string]bool{}    // unfinished orders, and the orders that they roll back
 	stopped := map[string]bool{} // their revisions get the StoppedLabel only when the order is deleted
 	for _, order := range orders {
 		stopped[order.Name] = gate.Stopped(order) != ""
@@ -104,7 +105,7 @@ func expired(
 		}
 		for i, revision := range history {
 			order, isRecent := revision.Labels[changev1alpha1.OrderLabel], i >= len(history)-limit
-			// A rollback needs what a revision was made from. For the base, only an open order can come to that.
+			// A rollback needs a revision's inputs. For the base, only an open order can need them.
 			if inUse[revision.Name] && !isRecent || open[order] || isRecent && order != "" {
 				needed = append(needed, packagerevision.NamedBy(revision.Spec.Tasks)...)
 			}

@@ -24,13 +24,14 @@ import (
 )
 
 const (
-	// retryBusy is the delay after which a Space tries again if others occupy the git server or the worker processes.
+	// retryBusy is the requeue delay while the git server or the workers are busy.
 	retryBusy = 5 * time.Second
-	// retryWaiting is the delay for obstacles whose end causes no event here, such as a ChangeOrder or another Space.
+	// retryWaiting is the requeue delay for blockers that trigger no watch event here, such as a ChangeOrder or another
+	// Space.
 	retryWaiting = 30 * time.Second
 )
 
-// errBusy says nothing about the source, so the status stays as it is.
+// errBusy is not a problem of the source, so it leaves the status unchanged.
 var errBusy = errors.New("the hub is busy")
 
 // Reconciler reconciles the sources of Spaces.
@@ -39,28 +40,28 @@ type Reconciler struct {
 	hubReader client.Reader // reads live
 	spaces    spaceindex.Index
 	remotes   *git.Remotes
-	// hosts are those that dependencies may come from.
+	// hosts is the allowlist for dependency downloads.
 	hosts     *dependency.Hosts
 	downloads *dependency.Cache
-	memories  memories
+	states    stateStore
 	waker     waker
 }
 
-// facts are a Space and what surrounds it. All but the Space belong to the cache.
+// facts holds a Space and its related objects. All but the Space belong to the cache.
 type facts struct {
 	space *changev1alpha1.Space
-	// spaces are those of its namespace, by name.
+	// spaces holds all Spaces in the namespace, by name.
 	spaces map[string]*changev1alpha1.Space
-	// revisions are those of its package.
+	// revisions are the revisions of the Space's package.
 	revisions []packagev1alpha1.PackageRevision
-	memory    *memory
+	state     *spaceState
 }
 
-// outcome becomes the condition SourceReady.
-type outcome struct{ reason, message string }
+// readiness is the reason and message of the SourceReady condition.
+type readiness struct{ reason, message string }
 
-func outcomef(reason, format string, args ...any) outcome {
-	return outcome{reason, fmt.Sprintf(format, args...)}
+func readinessf(reason, format string, args ...any) readiness {
+	return readiness{reason, fmt.Sprintf(format, args...)}
 }
 
 // Reconcile takes the next step from the source of a Space to a published revision.
@@ -69,7 +70,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.hubClient.Get(ctx, request.NamespacedName, space); client.IgnoreNotFound(err) != nil {
 		return ctrl.Result{}, err
 	} else if err != nil || !space.DeletionTimestamp.IsZero() {
-		r.memories.forget(request.NamespacedName)
+		r.states.forget(request.NamespacedName)
 		return ctrl.Result{}, nil
 	}
 	next := space.DeepCopy()
@@ -77,7 +78,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		next.Status.Git = nil
 	}
 	if !hasSource(space) {
-		r.memories.forget(request.NamespacedName)
+		r.states.forget(request.NamespacedName)
 		meta.RemoveStatusCondition(&next.Status.Conditions, condition.SourceReady)
 		return owner.RequeueOnConflict(r.writeStatus(ctx, space, next))
 	}
@@ -87,10 +88,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, err
 	}
 	// 2. Take one step.
-	wanted := f.memory.turn.wantedSince()
+	wanted := f.state.cursor.wantedSince()
 	result, wait, failure := r.advance(ctx, f)
 	if failure == nil {
-		r.waker.wake(f.memory.turn.take(later(wanted, f.memory.listed))...)
+		r.waker.wake(f.state.cursor.markProcessed(later(wanted, f.state.listed))...)
 	}
 	switch {
 	case errors.Is(failure, errBusy):
@@ -98,10 +99,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	case apierrors.IsConflict(failure), ctx.Err() != nil:
 		return owner.RequeueOnConflict(failure)
 	case failure != nil:
-		result = outcomef(condition.ReasonWaiting, "retrying after an error: %v", failure)
+		result = readinessf(condition.ReasonWaiting, "retrying after an error: %v", failure)
 	}
 	// 3. Write the status.
-	if setCondition(next, result); isOnlyNewCommit(space, next, f.memory.read) {
+	if setCondition(next, result); isOnlyNewCommit(space, next, f.state.build) {
 		space.Status.DeepCopyInto(&next.Status)
 	}
 	if err := errors.Join(failure, r.writeStatus(ctx, space, next)); err != nil {
@@ -116,7 +117,7 @@ func (r *Reconciler) gather(ctx context.Context, space *changev1alpha1.Space) (*
 	if err := r.hubClient.List(ctx, spaces, client.InNamespace(space.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("listing Spaces: %w", err)
 	}
-	f := &facts{space: space, spaces: make(map[string]*changev1alpha1.Space, len(spaces.Items)), memory: r.memories.of(space)}
+	f := &facts{space: space, spaces: make(map[string]*changev1alpha1.Space, len(spaces.Items)), state: r.states.get(space)}
 	for i := range spaces.Items {
 		f.spaces[spaces.Items[i].Name] = &spaces.Items[i]
 	}
@@ -129,14 +130,14 @@ func (r *Reconciler) revisionsOf(ctx context.Context, space *changev1alpha1.Spac
 	return packages.Revisions(ctx, r.hubClient, space.Namespace, space.Spec.Package.Repository, space.Spec.Package.Name)
 }
 
-// advance returns how the source stands, and when to look again.
-func (r *Reconciler) advance(ctx context.Context, f *facts) (outcome, time.Duration, error) {
-	if other := f.rival(); other != "" {
-		return outcomef(condition.ReasonWaiting, "Space %s already publishes package %s from its source: use another package", other, f.space.Spec.Package.Name), retryWaiting, nil
+// advance takes one step, and returns the source's readiness and the requeue delay.
+func (r *Reconciler) advance(ctx context.Context, f *facts) (readiness, time.Duration, error) {
+	if other := f.conflictingSpace(); other != "" {
+		return readinessf(condition.ReasonWaiting, "Space %s already publishes package %s from its source: use another package", other, f.space.Spec.Package.Name), retryWaiting, nil
 	}
 	if f.space.Spec.Git != nil {
 		result, err := r.follow(ctx, f)
-		wait := f.memory.untilPoll(Interval(f.space.Spec.Git))
+		wait := f.state.untilPoll(Interval(f.space.Spec.Git))
 		if result.reason == condition.ReasonDependencyFailed {
 			wait = min(wait, 2*retryWaiting)
 		}
@@ -149,8 +150,9 @@ func (r *Reconciler) advance(ctx context.Context, f *facts) (outcome, time.Durat
 	return result, retryWaiting, err
 }
 
-// rival returns the oldest Space that has a source for the same package, unless that is this one. Two would overwrite each other.
-func (f *facts) rival() string {
+// conflictingSpace returns the oldest Space with a source for the same package, or "" if that is this Space. Two
+// sources would overwrite each other.
+func (f *facts) conflictingSpace() string {
 	first := f.space
 	for _, other := range f.spaces {
 		isOlder := other.CreationTimestamp.Before(&first.CreationTimestamp) || other.CreationTimestamp.Equal(&first.CreationTimestamp) && other.Name < first.Name
@@ -164,7 +166,7 @@ func (f *facts) rival() string {
 	return first.Name
 }
 
-func setCondition(space *changev1alpha1.Space, result outcome) {
+func setCondition(space *changev1alpha1.Space, result readiness) {
 	status := metav1.ConditionFalse
 	if result.reason == condition.ReasonPublished {
 		status = metav1.ConditionTrue

@@ -19,13 +19,13 @@ func TestChooseReference(t *testing.T) {
 	for tag := range strings.FieldsSeq("v1.9.0 v1.10.0 v1.10.0^{} 1.2.0 v2.0.0-rc.1 20240101 v7 8.1 latest web/v4.0.0") {
 		listing.References[tags+tag] = "a"
 	}
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		spec       changev1alpha1.GitSource
 		last, want string
 	}{
 		{want: branches + "trunk"},
 		{spec: changev1alpha1.GitSource{Branch: "main"}, want: "no branch main (its default branch is trunk)"},
-		{spec: changev1alpha1.GitSource{Semver: "*"}, want: tags + "v1.10.0"}, // not as text, and no dates, branches or prereleases
+		{spec: changev1alpha1.GitSource{Semver: "*"}, want: tags + "v1.10.0"}, // sorted by version, ignoring dates, branches and prereleases
 		{spec: changev1alpha1.GitSource{Semver: ">=1.0.0-0"}, want: tags + "v2.0.0-rc.1"},
 		{spec: changev1alpha1.GitSource{Semver: "<1.9"}, want: tags + "1.2.0"},
 		{spec: changev1alpha1.GitSource{Semver: "*", TagPrefix: "web/"}, want: tags + "web/v4.0.0"},
@@ -34,16 +34,16 @@ func TestChooseReference(t *testing.T) {
 		{spec: changev1alpha1.GitSource{Semver: "1.x"}, last: "v1.11.0", want: "the published tag v1.11.0 is gone"},
 		{spec: changev1alpha1.GitSource{Semver: "<1.11"}, last: "v1.11.0", want: tags + "v1.10.0"},
 	} {
-		got, err := chooseReference(&row.spec, listing, &packagev1alpha1.Commit{Ref: tags + row.last})
-		if err == nil && got != row.want || err != nil && !strings.Contains(err.Error(), row.want) {
-			t.Errorf("%+v: got %q, %v; want %s", row.spec, got, err, row.want)
+		got, err := chooseReference(&tc.spec, listing, &packagev1alpha1.Commit{Ref: tags + tc.last})
+		if err == nil && got != tc.want || err != nil && !strings.Contains(err.Error(), tc.want) {
+			t.Errorf("%+v: got %q, %v; want %s", tc.spec, got, err, tc.want)
 		}
 	}
 }
 
-func TestTheHubDoesNotFollowItsOwnCommits(t *testing.T) {
+func TestWritesInto(t *testing.T) {
 	output := &packagev1alpha1.GitRepository{Repo: "git@git.example.com:team/Shop.git", Branch: "main", Directory: "out"}
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		repo, ref, directory string
 		want                 bool
 	}{
@@ -53,13 +53,13 @@ func TestTheHubDoesNotFollowItsOwnCommits(t *testing.T) {
 		{"https://git.example.com/team/shop", "next", "", false},
 		{"https://git.example.com/team/other", "main", "", false},
 	} {
-		if got := writesInto(output, "shop-dev", &changev1alpha1.GitSource{Repo: row.repo, Directory: row.directory}, branches+row.ref); got != row.want {
-			t.Errorf("%+v: got %t", row, got)
+		if got := writesInto(output, "shop-dev", &changev1alpha1.GitSource{Repo: tc.repo, Directory: tc.directory}, branches+tc.ref); got != tc.want {
+			t.Errorf("%+v: got %t", tc, got)
 		}
 	}
 }
 
-// history returns published revisions that are named after the package and their number, and that the hub made.
+// history returns published, hub-created revisions that are named after the package and their number.
 func history(name string, count int) []packagev1alpha1.PackageRevision {
 	revisions := make([]packagev1alpha1.PackageRevision, count)
 	for i := range revisions {
@@ -78,10 +78,10 @@ func orderOf(number int64, phase changev1alpha1.ChangeOrderPhase, reverts string
 
 func TestOnlyUnneededRevisionsExpire(t *testing.T) {
 	base, prod := history("base", 10), history("prod", 6)
-	base[1].Labels = nil // a person's
+	base[1].Labels = nil // created by a user
 	base[2].Status.Downstreams = 1
 	base[5].Spec.Tasks = []packagev1alpha1.Task{{Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "base5"}}}}
-	for i := 3; i < 6; i++ { // failed changes, which prod3 came before
+	for i := 3; i < 6; i++ { // failed changes after prod3
 		prod[i].Labels = map[string]string{changev1alpha1.OrderLabel: "failed", changev1alpha1.StoppedLabel: "true"}
 	}
 	spaces := map[string]*changev1alpha1.Space{"prod": {Status: changev1alpha1.SpaceStatus{Release: &changev1alpha1.Release{PackageRevision: "prod2"}}}}
@@ -95,7 +95,7 @@ func TestOnlyUnneededRevisionsExpire(t *testing.T) {
 	}
 }
 
-func TestWhatARollbackReturnsToOutlastsAbortedOrders(t *testing.T) {
+func TestRollbackTargetOutlastsAbortedOrders(t *testing.T) {
 	staging := history("staging", 10)
 	var orders []*changev1alpha1.ChangeOrder
 	for _, number := range []int64{3, 4, 6, 7, 8, 9, 10} {
@@ -111,13 +111,13 @@ func TestWhatARollbackReturnsToOutlastsAbortedOrders(t *testing.T) {
 	}
 }
 
-func TestANewVariantStartsWithAProvenRevision(t *testing.T) {
+func TestNewVariantClonesProvenRevision(t *testing.T) {
 	const complete, waiting = changev1alpha1.PhaseComplete, changev1alpha1.PhaseWaiting
 	base, dev := history("base", 5), history("dev", 3)
 	for i, upstream := range []string{"base1", "base2", "base5"} {
 		dev[i].Status.Upstream = upstream
 	}
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		orders []*changev1alpha1.ChangeOrder
 		want   string
 	}{
@@ -128,27 +128,27 @@ func TestANewVariantStartsWithAProvenRevision(t *testing.T) {
 		{[]*changev1alpha1.ChangeOrder{orderOf(2, complete, ""), orderOf(5, complete, ""), orderOf(5, complete, "order5")}, "base2 dev2"},
 		{[]*changev1alpha1.ChangeOrder{orderOf(2, waiting, "")}, "base1 dev1"},
 	} {
-		limit := provenNumber(row.orders)
+		limit := provenNumber(tc.orders)
 		got := chooseOriginal([][]packagev1alpha1.PackageRevision{base}, limit).Name + " " + chooseOriginal([][]packagev1alpha1.PackageRevision{dev, base}, limit).Name
-		if got != row.want {
-			t.Errorf("with %d orders and the limit %d: got %s, want %s", len(row.orders), limit, got, row.want)
+		if got != tc.want {
+			t.Errorf("with %d orders and the limit %d: got %s, want %s", len(tc.orders), limit, got, tc.want)
 		}
 	}
 	if got := chooseOriginal([][]packagev1alpha1.PackageRevision{nil}, math.MaxInt64); got != nil {
-		t.Errorf("an upstream without revisions gives %s", got.Name)
+		t.Errorf("an upstream without revisions: got %s", got.Name)
 	}
 }
 
-func TestARestartTrustsWhatIsPublished(t *testing.T) {
+func TestBuildFromStatus(t *testing.T) {
 	followed := &history("base", 1)[0]
 	followed.Spec.Commit = &packagev1alpha1.Commit{ID: "first", ContentHash: "hash"}
 	space := &changev1alpha1.Space{Status: changev1alpha1.SpaceStatus{Git: &changev1alpha1.GitSourceStatus{Commit: "unrelated", PackageRevision: followed.Name}}}
-	setCondition(space, outcome{reason: condition.ReasonPublished})
-	if read := readingInStatus(space, followed); read == nil || read.commit.ID != "unrelated" || read.commit.ContentHash != "hash" {
+	setCondition(space, readiness{reason: condition.ReasonPublished})
+	if read := buildFromStatus(space, followed); read == nil || read.commit.ID != "unrelated" || read.commit.ContentHash != "hash" {
 		t.Errorf("got %+v", read)
 	}
-	setCondition(space, outcome{reason: condition.ReasonInvalidSource})
-	if read := readingInStatus(space, followed); read != nil {
+	setCondition(space, readiness{reason: condition.ReasonInvalidSource})
+	if read := buildFromStatus(space, followed); read != nil {
 		t.Errorf("an invalid commit is taken for %+v", read)
 	}
 }

@@ -17,11 +17,11 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// fetcher returns what downloads the dependencies of a Space. Its lists of versions and branches are as recent as the last poll.
+// fetcher returns the dependency fetcher for a Space. Its version and branch listings are as recent as the last poll.
 func (r *Reconciler) fetcher(f *facts) *dependency.Fetcher {
 	return &dependency.Fetcher{
 		Access: &access{r: r, namespace: f.space.Namespace, spec: f.space.Spec.Git, secrets: map[string]git.Credentials{}},
-		Cache:  r.downloads, Since: f.memory.listed, Published: ptr.Deref(f.space.Status.Git, changev1alpha1.GitSourceStatus{}).Dependencies,
+		Cache:  r.downloads, Since: f.state.listed, Published: ptr.Deref(f.space.Status.Git, changev1alpha1.GitSourceStatus{}).Dependencies,
 	}
 }
 
@@ -58,8 +58,8 @@ func (a *access) Repository(name string) (string, error) {
 	return gitsource.ChartRepository(a.spec, name)
 }
 
-// secretFor returns the name of the Secret for an address, or "". That of the followed repository serves no other: whoever can commit
-// could otherwise read everything that its token can.
+// secretFor returns the name of the Secret for an address, or "". The followed repository's Secret is used for no other
+// repository, or any committer could read everything that its token can.
 func (a *access) secretFor(address *url.URL) string {
 	var prefixes, names []string
 	for _, credentials := range a.settings().Credentials {

@@ -27,19 +27,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// downloading is a hub that follows one repository, and may download from some servers.
-type downloading struct {
+// downloadFixture is a hub that follows one repository, and may download from some servers.
+type downloadFixture struct {
 	*Reconciler
-	t  *testing.T
-	at head
+	t   *testing.T
+	tip head
 }
 
-func newDownloading(t *testing.T, files []content.Files, servers ...string) *downloading {
+func newDownloadFixture(t *testing.T, files []content.Files, servers ...string) *downloadFixture {
 	all := content.Files{}
-	for _, some := range files {
-		maps.Copy(all, some)
+	for _, group := range files {
+		maps.Copy(all, group)
 	}
-	r, at := serve(t, all)
+	r, tip := serve(t, all)
 	r.hosts, r.downloads = &dependency.Hosts{}, dependency.NewCache()
 	for _, server := range servers {
 		testkit.Must(t, r.hosts.Set(server))
@@ -51,22 +51,22 @@ func newDownloading(t *testing.T, files []content.Files, servers ...string) *dow
 		&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "login"}, Data: map[string][]byte{"username": []byte("ann"), "password": []byte("s3cret")}},
 	).Build()
 	r.hubReader = r.hubClient
-	return &downloading{r, t, at}
+	return &downloadFixture{r, t, tip}
 }
 
-// try reads a directory as after a new poll. The error is also that of an invalid commit.
-func (d *downloading) try(f *facts) (content.Files, error) {
-	f.memory.listed, f.memory.read = time.Now(), nil
-	files, err := d.read(d.t.Context(), f, d.at)
+// build builds a directory as after a new poll. It also returns an invalid commit as an error.
+func (d *downloadFixture) build(f *facts) (content.Files, error) {
+	f.state.listed, f.state.build = time.Now(), nil
+	files, err := d.read(d.t.Context(), f, d.tip)
 	if err == nil {
-		err = f.memory.read.invalid
+		err = f.state.build.invalid
 	}
 	return files, err
 }
 
-func (d *downloading) files(directory string) content.Files {
+func (d *downloadFixture) files(directory string) content.Files {
 	d.t.Helper()
-	files, err := d.try(following(changev1alpha1.GitSource{Directory: directory}))
+	files, err := d.build(gitFacts(changev1alpha1.GitSource{Directory: directory}))
 	testkit.Must(d.t, err)
 	return files
 }
@@ -106,22 +106,22 @@ func configMap(name string) string {
 	return "{apiVersion: v1, kind: ConfigMap, metadata: {name: " + name + "}}"
 }
 
-func TestChartsGetTheirDependenciesRecursivelyAndOnce(t *testing.T) {
+func TestRecursiveChartDependencies(t *testing.T) {
 	charts, registry := newSite(t), newRegistry(t, "1.0.0", "1.4.0", "2.0.0")
-	on := func(name, version, more string) string {
+	dependsOn := func(name, version, more string) string {
 		return fmt.Sprintf("- {name: %s, version: '%s', repository: '%s', %s}\n", name, version, charts.URL, more)
 	}
 	charts.publish(t, "db", "1.0.0", chart("db", "1.0.0", ""))
 	charts.publish(t, "db", "1.1.0", chart("db", "1.1.0", ""))
-	charts.publish(t, "queue", "3.0.0", chart("queue", "3.0.0", "dependencies:\n"+on("db", "1.0.0", "alias: nested"))) // packed without it
-	d := newDownloading(t, []content.Files{
-		below("lib", chart("lib", "0.1.0", "dependencies:\n"+on("queue", "3.0.0", ""))),
-		below("web", chart("web", "1.0.0", "dependencies:\n"+on("db", "1.x", "alias: one")+on("db", "1.x", "alias: two")+
+	charts.publish(t, "queue", "3.0.0", chart("queue", "3.0.0", "dependencies:\n"+dependsOn("db", "1.0.0", "alias: nested"))) // packed without it
+	d := newDownloadFixture(t, []content.Files{
+		inDir("lib", chart("lib", "0.1.0", "dependencies:\n"+dependsOn("queue", "3.0.0", ""))),
+		inDir("web", chart("web", "1.0.0", "dependencies:\n"+dependsOn("db", "1.x", "alias: one")+dependsOn("db", "1.x", "alias: two")+
 			"- {name: lib, version: 0.1.0, repository: 'file://../lib'}\n- {name: cache, version: ^1, repository: 'oci://"+registry+"/charts'}")),
-		below("locked", chart("locked", "1.0.0", "dependencies: [{name: db, version: 1.x, repository: '@stable'}]")),
-		{"locked/Chart.lock": "dependencies:\n" + on("db", "1.0.0", "")},
-		below("vendored", chart("vendored", "1.0.0", "dependencies: [{name: lib, version: 0.1.0}]")),
-		below("vendored/charts/lib", chart("lib", "0.1.0", "dependencies:\n"+on("db", "1.0.0", ""))),
+		inDir("locked", chart("locked", "1.0.0", "dependencies: [{name: db, version: 1.x, repository: '@stable'}]")),
+		{"locked/Chart.lock": "dependencies:\n" + dependsOn("db", "1.0.0", "")},
+		inDir("vendored", chart("vendored", "1.0.0", "dependencies: [{name: lib, version: 0.1.0}]")),
+		inDir("vendored/charts/lib", chart("lib", "0.1.0", "dependencies:\n"+dependsOn("db", "1.0.0", ""))),
 	}, charts.URL, "http://"+registry)
 
 	const want = "cache-1.4.0-default lib-0.1.0-default nested-1.0.0-default one-1.1.0-default queue-3.0.0-default two-1.1.0-default web-1.0.0-default"
@@ -133,16 +133,16 @@ func TestChartsGetTheirDependenciesRecursivelyAndOnce(t *testing.T) {
 		t.Errorf("web records %s", got)
 	}
 	if d.files("web").Hash() != web.Hash() {
-		t.Error("a second reading differs")
+		t.Error("a second build differs")
 	}
-	staged := following(changev1alpha1.GitSource{})
+	staged := gitFacts(changev1alpha1.GitSource{})
 	staged.space.Spec.Path = "web"
-	files, err := d.try(staged)
+	files, err := d.build(staged)
 	testkit.Must(t, err)
 	if got := delivered(t, files, manifestset.Part{Path: "web"}); got != want {
 		t.Errorf("as a part, web delivers %s", got)
 	}
-	files, err = d.try(following(changev1alpha1.GitSource{
+	files, err = d.build(gitFacts(changev1alpha1.GitSource{
 		Directory: "locked", Dependencies: &changev1alpha1.DependencyAccess{Repositories: map[string]string{"stable": charts.URL}},
 	}))
 	testkit.Must(t, err)
@@ -175,7 +175,7 @@ func newBases(t *testing.T, files content.Files) (server *gitserver.Server, url,
 
 func hostOf(url string) string { return url[:strings.LastIndex(url, "/")] }
 
-func TestKustomizationsGetTheirRemoteBasesAndFiles(t *testing.T) {
+func TestKustomizeRemoteBasesAndFiles(t *testing.T) {
 	web := newSite(t)
 	web.put("a.yaml", configMap("file"))
 	web.put("download/latest/all", configMap("bare"))
@@ -191,7 +191,7 @@ func TestKustomizationsGetTheirRemoteBasesAndFiles(t *testing.T) {
 		"base/kustomization.yaml": "resources: [a.yaml]", "base/a.yaml": configMap("new"),
 	})
 	testkit.Must(t, err)
-	d := newDownloading(t, []content.Files{{
+	d := newDownloadFixture(t, []content.Files{{
 		"app/dev/kustomization.yaml": "resources: ['" + url + "/base']",
 		"app/prod/kustomization.yaml": fmt.Sprintf(`
 resources: ['%[1]s//base?ref=v1', '%[1]s/nested?ref=%[2]s', '%[3]s/a.yaml']
@@ -212,11 +212,11 @@ configMapGenerator: [{name: data, files: ['a=%[3]s/data.txt'], options: {disable
 	if slices.ContainsFunc(prod.Paths(), func(name string) bool { return strings.HasSuffix(name, "unused.txt") }) {
 		t.Errorf("the package has a file that no build reads: %v", prod.Paths())
 	}
-	staged := following(changev1alpha1.GitSource{Directory: "app"})
+	staged := gitFacts(changev1alpha1.GitSource{Directory: "app"})
 	staged.space.Spec.Workflow = &changev1alpha1.SpaceWorkflow{Stages: []changev1alpha1.WorkflowStage{
 		{Name: "dev", Path: "dev", Target: &changev1alpha1.StageTarget{}}, {Name: "prod", Path: "prod", Target: &changev1alpha1.StageTarget{}},
 	}}
-	both, err := d.try(staged)
+	both, err := d.build(staged)
 	testkit.Must(t, err)
 	if got := delivered(t, both, manifestset.Part{Path: "dev"}) + ", " + delivered(t, both, manifestset.Part{Path: "prod"}); got != "new, "+want {
 		t.Errorf("the stages deliver %s", got)
@@ -224,31 +224,31 @@ configMapGenerator: [{name: data, files: ['a=%[3]s/data.txt'], options: {disable
 	if got := resolved(both); !strings.Contains(got, " ="+second+" true") || web.count("a.yaml") != 1 {
 		t.Errorf("the stages record %s, after %d downloads of a file", got, web.count("a.yaml"))
 	}
-	if _, err := d.try(following(changev1alpha1.GitSource{Directory: "escape"})); !strings.Contains(fmt.Sprint(err), "outside the repository") {
-		t.Errorf("a remote base that leaves its repository gives %v", err)
+	if _, err := d.build(gitFacts(changev1alpha1.GitSource{Directory: "escape"})); !strings.Contains(fmt.Sprint(err), "outside the repository") {
+		t.Errorf("a remote base that leaves its repository returns %v", err)
 	}
 
 	// A branch is followed. A commit that changes nothing of the base changes no content.
 	for _, name := range []string{"unrelated", "newer"} {
-		before := staged.memory.read
+		before := staged.state.build
 		files := content.Files{"base/kustomization.yaml": "resources: [a.yaml]", "base/a.yaml": configMap("new"), "README.md": name}
 		if name == "newer" {
 			files["base/a.yaml"] = configMap(name)
 		}
 		_, err = server.Commit(t.Context(), "bases", name, files)
 		testkit.Must(t, err)
-		staged.memory.listed = time.Now()
+		staged.state.listed = time.Now()
 		hasMoved, err := d.fetcher(staged).HasMoved(t.Context(), before.dependencies)
 		testkit.Must(t, err)
-		_, err = d.try(staged)
+		_, err = d.build(staged)
 		testkit.Must(t, err)
-		if isChanged := staged.memory.read.commit.ContentHash != before.commit.ContentHash; !hasMoved || isChanged != (name == "newer") {
+		if isChanged := staged.state.build.commit.ContentHash != before.commit.ContentHash; !hasMoved || isChanged != (name == "newer") {
 			t.Errorf("after the commit %s, the branch has moved: %t, and the content has changed: %t", name, hasMoved, isChanged)
 		}
 	}
 }
 
-func TestKustomizationsRenderTheirChartsOnce(t *testing.T) {
+func TestKustomizeRendersChartsOnce(t *testing.T) {
 	charts := newSite(t)
 	db := chart("db", "1.0.0", "")
 	maps.Copy(db, content.Files{
@@ -261,9 +261,9 @@ func TestKustomizationsRenderTheirChartsOnce(t *testing.T) {
 	charts.publish(t, "db", "1.0.0", db)
 	remote := "name: db, version: 1.0.0, skipTests: true, repo: '" + charts.URL + "', "
 	generator := "{apiVersion: builtin, kind: HelmChartInflationGenerator, metadata: {name: a}, " + remote + "releaseName: gen, valuesFile: values.yaml}"
-	d := newDownloading(t, []content.Files{
-		below("charts/lib", chart("lib", "0.1.0", "")),
-		below("charts/own", chart("own", "1.0.0", "dependencies: [{name: lib, version: 0.1.0, repository: 'file://../lib'}]")),
+	d := newDownloadFixture(t, []content.Files{
+		inDir("charts/lib", chart("lib", "0.1.0", "")),
+		inDir("charts/own", chart("own", "1.0.0", "dependencies: [{name: lib, version: 0.1.0, repository: 'file://../lib'}]")),
 		{
 			"fields/kustomization.yaml": "namePrefix: p-\nhelmCharts:\n" +
 				"- {" + remote + "releaseName: a, namespace: shop, includeCRDs: true, kubeVersion: '1.29', valuesInline: {note: inline}}\n" +
@@ -287,8 +287,8 @@ func TestKustomizationsRenderTheirChartsOnce(t *testing.T) {
 		}
 	}
 
-	if _, err := d.try(following(changev1alpha1.GitSource{Directory: "env"})); !strings.Contains(fmt.Sprint(err), `"env" not defined`) {
-		t.Errorf("a nameTemplate that reads the hub's environment gives %v", err)
+	if _, err := d.build(gitFacts(changev1alpha1.GitSource{Directory: "env"})); !strings.Contains(fmt.Sprint(err), `"env" not defined`) {
+		t.Errorf("a nameTemplate that reads the hub's environment returns %v", err)
 	}
 
 	first, second := d.files("file"), d.files("file")
@@ -305,7 +305,7 @@ func TestKustomizationsRenderTheirChartsOnce(t *testing.T) {
 	}
 	first["values.yaml"] = "note: edited"
 	if _, err := manifestset.Of(t.Context(), first); !strings.Contains(fmt.Sprint(err), "not complete") {
-		t.Errorf("after an edit of the values, the build gives %v", err)
+		t.Errorf("after an edit of the values, the build returns %v", err)
 	}
 }
 
@@ -318,9 +318,9 @@ func TestDownloadsAreGuarded(t *testing.T) {
 	mirror.put("moved.git/info/refs", "->"+unlisted.URL+"/moved.git/info/refs")
 	mirror.put("limited.yaml", "<html>kind: rate limit</html>")
 	needs := func(dir, dependency string) content.Files {
-		return below(dir, chart(dir, "1.0.0", "dependencies: [{"+dependency+"}]"))
+		return inDir(dir, chart(dir, "1.0.0", "dependencies: [{"+dependency+"}]"))
 	}
-	d := newDownloading(t, []content.Files{
+	d := newDownloadFixture(t, []content.Files{
 		needs("private", "name: db, version: 1.0.0, repository: '"+private.URL+"'"),
 		needs("unlisted", "name: db, version: 1.0.0, repository: '"+unlisted.URL+"'"),
 		needs("alias", "name: db, version: 1.0.0, repository: '@stable'"),
@@ -328,7 +328,7 @@ func TestDownloadsAreGuarded(t *testing.T) {
 		needs("stale", "name: db, version: 2.x, repository: '"+private.URL+"'"),
 		needs("cycle", "name: cycle, version: 1.0.0, repository: 'file://.'"),
 		needs("outside", "name: db, version: 1.0.0, repository: 'file://../../db'"),
-		needs("mismatch", "name: lib, version: 2.0.0, repository: 'file://../lib'"), below("lib", chart("lib", "1.0.0", "")),
+		needs("mismatch", "name: lib, version: 2.0.0, repository: 'file://../lib'"), inDir("lib", chart("lib", "1.0.0", "")),
 		{
 			"stale/Chart.lock":           "dependencies: [{name: db, version: 1.0.0, repository: '" + private.URL + "'}]",
 			"file/kustomization.yaml":    "resources: ['" + mirror.URL + "/moved.yaml']",
@@ -337,7 +337,7 @@ func TestDownloadsAreGuarded(t *testing.T) {
 		},
 	}, private.URL, mirror.URL)
 
-	_, err := d.try(following(changev1alpha1.GitSource{Directory: "private", Dependencies: &changev1alpha1.DependencyAccess{
+	_, err := d.build(gitFacts(changev1alpha1.GitSource{Directory: "private", Dependencies: &changev1alpha1.DependencyAccess{
 		Credentials: []changev1alpha1.DependencyCredentials{{URL: private.URL, SecretRef: packagev1alpha1.SecretRef{Name: "login"}}},
 	}}))
 	testkit.Must(t, err)
@@ -352,7 +352,7 @@ func TestDownloadsAreGuarded(t *testing.T) {
 		"stale": {"helm dependency update", false}, "cycle": {"depend on each other", false},
 		"outside": {"outside the repository", false}, "mismatch": {"does not match 2.0.0", false},
 	} {
-		_, err := d.try(following(changev1alpha1.GitSource{Directory: directory}))
+		_, err := d.build(gitFacts(changev1alpha1.GitSource{Directory: directory}))
 		if got := fmt.Sprint(err); !strings.Contains(got, want.message) || errors.As(err, new(*dependency.Error)) != want.isRetried ||
 			strings.Contains(got, "s3cret") || strings.Contains(got, "checkout-") {
 			t.Errorf("%s: got %v, want %+v", directory, err, want)
@@ -371,15 +371,15 @@ func TestDownloadsAreGuarded(t *testing.T) {
 	}
 }
 
-func TestARemoteChartWithoutADirectoryReadsOnlyItsValuesFiles(t *testing.T) {
+func TestRemoteChartReadsOnlyValuesFiles(t *testing.T) {
 	_, url, _ := newBases(t, content.Files{"env/prod.yaml": "note: a", "other/values.yaml": "note: b"})
-	d := newDownloading(t, []content.Files{{"a": ""}})
+	d := newDownloadFixture(t, []content.Files{{"a": ""}})
 	for _, names := range [][]string{nil, {"env/prod.yaml"}} {
-		f := following(changev1alpha1.GitSource{Repo: url, Helm: &changev1alpha1.GitHelm{Chart: "db", Repository: "https://charts.example.com", Version: "1.0.0", ValuesFiles: names}})
+		f := gitFacts(changev1alpha1.GitSource{Repo: url, Helm: &changev1alpha1.GitHelm{Chart: "db", Repository: "https://charts.example.com", Version: "1.0.0", ValuesFiles: names}})
 		var err error
-		d.at, err = d.findHead(t.Context(), f, nil)
+		d.tip, err = d.findHead(t.Context(), f, nil)
 		testkit.Must(t, err)
-		files, err := d.try(f)
+		files, err := d.build(f)
 		testkit.Must(t, err)
 		if settings := files[".wheel-helm/application.yaml"]; len(files) != 2 || !strings.Contains(settings, "chart: db") || strings.Contains(settings, "note: a") != (names != nil) {
 			t.Errorf("with %v, the package has %v and\n%s", names, files.Paths(), settings)
@@ -387,25 +387,25 @@ func TestARemoteChartWithoutADirectoryReadsOnlyItsValuesFiles(t *testing.T) {
 	}
 }
 
-func TestARangeIsFollowedLikeABranch(t *testing.T) {
+func TestVersionRangeIsFollowed(t *testing.T) {
 	charts := newSite(t)
 	charts.publish(t, "db", "1.0.0", chart("db", "1.0.0", ""))
 	_, url, _ := newBases(t, content.Files{"values/values.yaml": "note: a", "app/app.yaml": `{apiVersion: core.wheelwright.dev/v1alpha1, kind: Application,
   metadata: {name: db}, spec: {components: [{name: db, type: helm, properties: {chart: db, version: '>=1.0.0 <2.0.0', repository: '` + charts.URL + `'}}],
   overrides: [{components: [{name: db, properties: {version: 1.0.x}}]}]}}`})
-	d := newDownloading(t, []content.Files{{"a": ""}}, charts.URL)
-	f := following(changev1alpha1.GitSource{Repo: url, Directory: "values", Helm: &changev1alpha1.GitHelm{Chart: "db", Repository: charts.URL, Version: "1.x"}})
+	d := newDownloadFixture(t, []content.Files{{"a": ""}}, charts.URL)
+	f := gitFacts(changev1alpha1.GitSource{Repo: url, Directory: "values", Helm: &changev1alpha1.GitHelm{Chart: "db", Repository: charts.URL, Version: "1.x"}})
 	poll := func(reason, version string) {
 		t.Helper()
-		f.space.Annotations = map[string]string{changev1alpha1.FetchAnnotation: f.memory.handled + "+"}
+		f.space.Annotations = map[string]string{changev1alpha1.FetchAnnotation: f.state.handled + "+"}
 		result, err := d.follow(t.Context(), f)
 		testkit.Must(t, err)
 		setCondition(f.space, result)
 		if got := f.space.Status.Git.Dependencies; result.reason != reason || len(got) != 1 || got[0].Resolved != version {
 			t.Fatalf("got %+v with %+v, want %s with version %s", result, got, reason, version)
 		}
-		if reason == condition.ReasonProgressing { // as the controller of packages would publish it
-			revision := revisionFor(f.space, f.memory.read.commit, newest(f.revisions, nil))
+		if reason == condition.ReasonProgressing { // publish it as the package controller would
+			revision := revisionFor(f.space, f.state.build.commit, newest(f.revisions, nil))
 			revision.Spec.Lifecycle, revision.Status.Revision, revision.Status.PublishTimestamp = packagev1alpha1.Published, int64(len(f.revisions)+1), ptr.To(metav1.Now())
 			f.revisions = append(f.revisions, *revision)
 		}
@@ -418,7 +418,7 @@ func TestARangeIsFollowedLikeABranch(t *testing.T) {
 	charts.put("index.yaml", older)
 	poll(condition.ReasonPublished, "1.0.0")
 
-	f.memory = &memory{handled: f.memory.handled} // the hub restarts
+	f.state = &spaceState{handled: f.state.handled} // the hub restarts
 	charts.publish(t, "db", "1.1.0", chart("db", "1.1.0", ""))
 	poll(condition.ReasonProgressing, "1.1.0")
 	poll(condition.ReasonPublished, "1.1.0")
@@ -426,11 +426,11 @@ func TestARangeIsFollowedLikeABranch(t *testing.T) {
 	poll(condition.ReasonDependencyFailed, "1.1.0")
 	charts.put("index.yaml", newer)
 
-	for space, want := range map[*facts][]string{f: {`"version":"1.1.0"`}, following(changev1alpha1.GitSource{Repo: url, Directory: "app"}): {`"version":"1.1.0"`, `"version":"1.0.0"`}} {
+	for space, want := range map[*facts][]string{f: {`"version":"1.1.0"`}, gitFacts(changev1alpha1.GitSource{Repo: url, Directory: "app"}): {`"version":"1.1.0"`, `"version":"1.0.0"`}} {
 		var err error
-		d.at, err = d.findHead(t.Context(), space, nil)
+		d.tip, err = d.findHead(t.Context(), space, nil)
 		testkit.Must(t, err)
-		files, err := d.try(space)
+		files, err := d.build(space)
 		testkit.Must(t, err)
 		selected, err := manifestset.Select(t.Context(), files, manifestset.Part{})
 		testkit.Must(t, err)

@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Interval is the time between two checks for new commits.
+// Interval returns the poll interval of a git source.
 func Interval(spec *changev1alpha1.GitSource) time.Duration {
 	if spec == nil || spec.Poll == nil {
 		return time.Minute
@@ -29,8 +29,8 @@ func Interval(spec *changev1alpha1.GitSource) time.Duration {
 	return max(spec.Poll.Duration, time.Second)
 }
 
-// reading is what a commit is as a package, with one generation of the Space.
-type reading struct {
+// buildResult is the result of building a commit into a package, for one generation of the Space.
+type buildResult struct {
 	generation int64
 	// parts is the hash of what the variants selected.
 	parts   string
@@ -38,7 +38,7 @@ type reading struct {
 	skipped []string
 	// dependencies are the downloads that it needed.
 	dependencies []dependency.Record
-	// invalid is why it is no package.
+	// invalid is the reason why the commit is not a valid package.
 	invalid error
 	// inputs is the hash of the files that it was built from, if this process knows them. isRepeated is set if an earlier commit had them too.
 	inputs     string
@@ -56,47 +56,47 @@ func (h head) String() string {
 }
 
 // follow takes the next step to publish the newest commit, and fills in status.git.
-func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
+func (r *Reconciler) follow(ctx context.Context, f *facts) (readiness, error) {
 	before := ptr.Deref(f.space.Status.Git, changev1alpha1.GitSourceStatus{})
 	status := before.DeepCopy()
 	f.space.Status.Git, status.FailedCommit = status, ""
 	latest, followed := newest(f.revisions, nil), newest(f.revisions, isFromCommit)
 
-	// 1. Find the commit, and read it unless that is done.
-	at, err := r.findHead(ctx, f, followed)
-	status.LastHandledFetch = f.memory.handled
+	// 1. Find the commit, and build it unless the last build still applies.
+	tip, err := r.findHead(ctx, f, followed)
+	status.LastHandledFetch = f.state.handled
 	var files content.Files
-	var read *reading
+	var build *buildResult
 	if err == nil {
-		read, err = r.lastReading(ctx, f, at, cmp.Or(f.memory.read, readingInStatus(f.space, followed)))
+		build, err = r.reusableBuild(ctx, f, tip, cmp.Or(f.state.build, buildFromStatus(f.space, followed)))
 	}
-	if err == nil && read == nil {
-		files, err = r.read(ctx, f, at)
-		if read = f.memory.read; err != nil && at.commit != before.Commit {
-			status.FailedCommit = at.commit
+	if err == nil && build == nil {
+		files, err = r.read(ctx, f, tip)
+		if build = f.state.build; err != nil && tip.commit != before.Commit {
+			status.FailedCommit = tip.commit
 		}
 	}
 	if err != nil {
-		return failedFetch(err, at, latest)
+		return failedFetch(err, tip, latest)
 	}
-	f.memory.fetched.Store(ptr.To(f.memory.listed))
-	status.Ref, status.Commit, status.PackageRevision, status.Skipped = at.ref, at.commit, "", read.skipped
-	status.Parts = read.parts
-	loop, err := r.findLoop(ctx, f, at.ref)
+	f.state.fetched.Store(ptr.To(f.state.listed))
+	status.Ref, status.Commit, status.PackageRevision, status.Skipped = tip.ref, tip.commit, "", build.skipped
+	status.Parts = build.parts
+	loop, err := r.findLoop(ctx, f, tip.ref)
 	if err != nil {
-		return outcome{}, err
+		return readiness{}, err
 	}
-	if invalid := cmp.Or(loop, read.invalid); invalid != nil {
-		return outcomef(condition.ReasonInvalidSource, "%s: %v%s", at, invalid, stays(latest)), nil
+	if invalid := cmp.Or(loop, build.invalid); invalid != nil {
+		return readinessf(condition.ReasonInvalidSource, "%s: %v%s", tip, invalid, keptRevisionSuffix(latest)), nil
 	}
-	status.Dependencies = read.dependencies
+	status.Dependencies = build.dependencies
 
 	// 2. Stop if its content is published.
-	wanted := revisionFor(f.space, read.commit, latest)
-	wanted.Spec.Commit.Ref = at.ref
+	wanted := revisionFor(f.space, build.commit, latest)
+	wanted.Spec.Commit.Ref = tip.ref
 	if isDone(wanted, latest, followed, before) {
 		status.PackageRevision = followed.Name
-		result := outcomef(condition.ReasonPublished, "%s is published as revision %d", at, followed.Status.Revision)
+		result := readinessf(condition.ReasonPublished, "%s is published as revision %d", tip, followed.Status.Revision)
 		if followed != latest {
 			result.message += fmt.Sprintf("; revision %d is not from git, and stays until a commit changes the content", latest.Status.Revision)
 		}
@@ -108,39 +108,39 @@ func (r *Reconciler) follow(ctx context.Context, f *facts) (outcome, error) {
 	result, err := r.publish(ctx, f, wanted, func() (content.Files, error) {
 		if files == nil {
 			var err error
-			if files, err = r.read(ctx, f, at); err != nil || f.memory.read.invalid != nil {
-				return nil, cmp.Or(err, f.memory.read.invalid)
+			if files, err = r.read(ctx, f, tip); err != nil || f.state.build.invalid != nil {
+				return nil, cmp.Or(err, f.state.build.invalid)
 			}
-			if f.memory.read.commit.ContentHash != read.commit.ContentHash { // a dependency has moved since the first reading
+			if f.state.build.commit.ContentHash != build.commit.ContentHash { // a dependency has moved since the first build
 				return nil, errBusy
 			}
 		}
 		return files, r.keepRendered(ctx, files, followed)
 	})
 	if errors.As(err, new(*dependency.Error)) {
-		status.FailedCommit = at.commit
-		return failedFetch(err, at, latest)
+		status.FailedCommit = tip.commit
+		return failedFetch(err, tip, latest)
 	}
-	if result.message = fmt.Sprintf("%s: %s", at, result.message); result.reason == condition.ReasonInvalidSource {
-		result.message += stays(latest)
+	if result.message = fmt.Sprintf("%s: %s", tip, result.message); result.reason == condition.ReasonInvalidSource {
+		result.message += keptRevisionSuffix(latest)
 	}
 	return result, err
 }
 
-// readingInStatus returns what an earlier process has read and published, or nil. A restart thus builds nothing, and an upgrade cannot read
-// an old commit differently and publish that.
-func readingInStatus(space *changev1alpha1.Space, followed *packagev1alpha1.PackageRevision) *reading {
+// buildFromStatus restores the build that an earlier process published, or returns nil. A restart thus builds nothing,
+// and an upgraded hub cannot build an old commit differently and publish the result.
+func buildFromStatus(space *changev1alpha1.Space, followed *packagev1alpha1.PackageRevision) *buildResult {
 	ready := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady)
 	if !isReady(space) || followed == nil || followed.Name != space.Status.Git.PackageRevision {
 		return nil
 	}
-	read := &reading{generation: ready.ObservedGeneration, parts: space.Status.Git.Parts, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
-	read.commit.ID, read.dependencies = space.Status.Git.Commit, space.Status.Git.Dependencies
-	return read
+	build := &buildResult{generation: ready.ObservedGeneration, parts: space.Status.Git.Parts, commit: *followed.Spec.Commit, skipped: space.Status.Git.Skipped}
+	build.commit.ID, build.dependencies = space.Status.Git.Commit, space.Status.Git.Dependencies
+	return build
 }
 
-// isDone reports whether the content of wanted needs no new revision. What somebody published after it, such as a rollback, is not undone
-// by the same content, unless the Space has only just begun to follow git.
+// isDone reports whether the content of wanted needs no new revision. Unchanged content does not override a later
+// manual revision, such as a rollback, unless the Space has only just started to follow git.
 func isDone(wanted, latest, followed *packagev1alpha1.PackageRevision, before changev1alpha1.GitSourceStatus) bool {
 	if followed == nil || followed.Spec.Commit.ContentHash != wanted.Spec.Commit.ContentHash {
 		return false
@@ -148,46 +148,46 @@ func isDone(wanted, latest, followed *packagev1alpha1.PackageRevision, before ch
 	return followed == latest || before.Commit != "" && before.PackageRevision != wanted.Name
 }
 
-func failedFetch(err error, at head, latest *packagev1alpha1.PackageRevision) (outcome, error) {
+func failedFetch(err error, tip head, latest *packagev1alpha1.PackageRevision) (readiness, error) {
 	if errors.Is(err, git.ErrBusy) || errors.Is(err, errBusy) || errors.Is(err, worker.ErrBusy) {
-		return outcome{}, errBusy
+		return readiness{}, errBusy
 	}
 	if errors.As(err, new(*dependency.Error)) {
-		return outcomef(condition.ReasonDependencyFailed, "%s: %v%s", at, err, stays(latest)), nil
+		return readinessf(condition.ReasonDependencyFailed, "%s: %v%s", tip, err, keptRevisionSuffix(latest)), nil
 	}
-	return outcomef(condition.ReasonGitFailed, "%v%s", err, stays(latest)), nil
+	return readinessf(condition.ReasonGitFailed, "%v%s", err, keptRevisionSuffix(latest)), nil
 }
 
-func stays(latest *packagev1alpha1.PackageRevision) string {
+func keptRevisionSuffix(latest *packagev1alpha1.PackageRevision) string {
 	if latest == nil {
 		return ""
 	}
 	return fmt.Sprintf("; revision %d stays", latest.Status.Revision)
 }
 
-// findHead asks the server for its references, unless any Space has done so within the interval. A change of the spec or of
-// the fetch annotation asks at once.
+// findHead lists the server's references, unless any Space has done so within the interval. A change to the spec or the
+// fetch annotation forces a new listing.
 func (r *Reconciler) findHead(ctx context.Context, f *facts, followed *packagev1alpha1.PackageRevision) (head, error) {
 	spec, requested := f.space.Spec.Git, f.space.Annotations[changev1alpha1.FetchAnnotation]
 	since := time.Now()
 	ready := meta.FindStatusCondition(f.space.Status.Conditions, condition.SourceReady)
-	if isNew := ready == nil || ready.ObservedGeneration != f.space.Generation; !isNew && requested == f.memory.handled {
+	if isNew := ready == nil || ready.ObservedGeneration != f.space.Generation; !isNew && requested == f.state.handled {
 		since = since.Add(-Interval(spec))
 	}
-	if since.Before(f.memory.listed) { // other credentials have a listing of their own, which must not take the Space back in time
-		since = f.memory.listed
+	if since.Before(f.state.listed) { // changed credentials have a separate cached listing, which may be older
+		since = f.state.listed
 	}
-	since = later(since, f.memory.turn.wantedSince())
+	since = later(since, f.state.cursor.wantedSince())
 	remote, err := packages.OpenRemote(ctx, r.hubReader, r.remotes, f.space.Namespace, spec.Repo, spec.SecretRef)
 	if err != nil {
-		f.memory.listed, f.memory.handled = time.Now(), requested
+		f.state.listed, f.state.handled = time.Now(), requested
 		return head{}, err
 	}
 	listing := remote.ListSince(ctx, since)
 	if errors.Is(listing.Err, git.ErrBusy) {
 		return head{}, listing.Err
 	}
-	f.memory.listed, f.memory.handled = listing.Time, requested
+	f.state.listed, f.state.handled = listing.Time, requested
 	if listing.Err != nil {
 		return head{}, listing.Err
 	}

@@ -9,7 +9,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestVariantsDoNotChooseWhatIsAppliedToTheHub(t *testing.T) {
+func TestHubTargetIgnoresVariantParts(t *testing.T) {
 	for _, targetsHub := range []bool{false, true} {
 		base := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Name: "fleet"}, Spec: changev1alpha1.SpaceSpec{Target: &corev1alpha1.ApplicationPlacement{Hub: targetsHub}}}
 		variant := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Name: "other"}, Spec: changev1alpha1.SpaceSpec{

@@ -41,5 +41,5 @@ func writesInto(output *packagev1alpha1.GitRepository, packageName string, input
 	return strings.HasPrefix(written, followed) || strings.HasPrefix(followed, written)
 }
 
-// family returns the Space and all that take changes from it, directly or not.
+// family returns the Space and its transitive variants.
 func (f *facts) family() []*changev1alpha1.Space { return gitsource.Family(f.space, f.spaces) }

@@ -18,48 +18,49 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// A rollout learns from the revisions of two Spaces that one commit changes both. So a dependent proposes its draft only after its dependencies
-// have had their turn with that commit. Drafts themselves wait for nothing, so a cycle cannot block this.
+// A rollout learns from the revisions of two Spaces that one commit changes both. A dependent therefore proposes its
+// draft only after its dependencies have processed that commit. Creating a draft never waits, so a cycle cannot
+// deadlock.
 
-// turn is how far the reconciles of a Space have looked at its repository. Other Spaces use it concurrently.
-type turn struct {
+// pollCursor tracks how far a Space has processed its repository. Other Spaces use it concurrently.
+type pollCursor struct {
 	mutex sync.Mutex
-	// wanted is the time of the last push, or of the newest listing that a dependent has used. taken is that of the newest listing that this
-	// Space has processed.
-	wanted, taken time.Time
-	waiting       sets.Set[types.NamespacedName]
+	// wanted is the time of the last push, or of the newest listing that a dependent has used. processed is the time of
+	// the newest listing that this Space has processed.
+	wanted, processed time.Time
+	waiting           sets.Set[types.NamespacedName]
 }
 
-func (t *turn) wantedSince() time.Time {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	return t.wanted
+func (c *pollCursor) wantedSince() time.Time {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.wanted
 }
 
 // want makes the next reconcile use a listing that is no older than since.
-func (t *turn) want(since time.Time) {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	t.wanted = later(t.wanted, since)
+func (c *pollCursor) want(since time.Time) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	c.wanted = later(c.wanted, since)
 }
 
 // await reports whether a dependent has to wait until the Space has processed a listing that is no older than its own.
-func (t *turn) await(dependent types.NamespacedName, listed time.Time) bool {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	if !t.taken.Before(listed) {
+func (c *pollCursor) await(dependent types.NamespacedName, listed time.Time) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if !c.processed.Before(listed) {
 		return false
 	}
-	t.wanted, t.waiting = later(t.wanted, listed), t.waiting.Union(sets.New(dependent))
+	c.wanted, c.waiting = later(c.wanted, listed), c.waiting.Union(sets.New(dependent))
 	return true
 }
 
-// take records that a listing is processed, and returns the dependents to reconcile.
-func (t *turn) take(listed time.Time) []types.NamespacedName {
-	t.mutex.Lock()
-	defer t.mutex.Unlock()
-	waiting := t.waiting.UnsortedList()
-	t.taken, t.waiting = later(t.taken, listed), nil
+// markProcessed records that a listing is processed, and returns the dependents to reconcile.
+func (c *pollCursor) markProcessed(listed time.Time) []types.NamespacedName {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	waiting := c.waiting.UnsortedList()
+	c.processed, c.waiting = later(c.processed, listed), nil
 	return waiting
 }
 
@@ -87,11 +88,11 @@ func (w *waker) wake(spaces ...types.NamespacedName) {
 	}
 }
 
-// awaitedDependency names a dependency that follows the same repository and has yet to look at it, or returns "". It wakes all of them, and
-// each wakes the dependent in turn.
+// awaitedDependency returns a dependency that follows the same repository and has yet to poll it, or "". It enqueues
+// all such dependencies, and each enqueues the dependent in turn.
 func (r *Reconciler) awaitedDependency(ctx context.Context, f *facts, draft types.UID) (awaited string, err error) {
-	if f.memory.draft != draft { // later listings do not count, or a slow dependency might never catch up
-		f.memory.draft, f.memory.drafted = draft, f.memory.listed
+	if f.state.draft != draft { // later listings do not count, or a slow dependency might never catch up
+		f.state.draft, f.state.drafted = draft, f.state.listed
 	}
 	for _, entry := range release.DependenciesOf(f.space) {
 		key, other := types.NamespacedName{Namespace: entry.Namespace, Name: entry.Name}, &changev1alpha1.Space{}
@@ -104,7 +105,7 @@ func (r *Reconciler) awaitedDependency(ctx context.Context, f *facts, draft type
 		if f.space.Spec.Git == nil || other.Spec.Git == nil || other.DeletionTimestamp != nil || gitsource.Location(other.Spec.Git.Repo) != gitsource.Location(f.space.Spec.Git.Repo) {
 			continue
 		}
-		if r.memories.of(other).turn.await(client.ObjectKeyFromObject(f.space), f.memory.drafted) {
+		if r.states.get(other).cursor.await(client.ObjectKeyFromObject(f.space), f.state.drafted) {
 			r.waker.wake(key)
 			awaited = key.String()
 		}

@@ -38,11 +38,12 @@ func (f *facts) awaitsParts(base *changev1alpha1.Space, revisions []packagev1alp
 	isRead := func(revision packagev1alpha1.PackageRevision) bool {
 		return revision.Name == status.PackageRevision && isPublished(&revision)
 	}
-	return isReady(base) && !slices.ContainsFunc(revisions, isRead) // the cache is behind
+	return isReady(base) && !slices.ContainsFunc(revisions, isRead) // stale cache
 }
 
-// ofVariant returns the base of a variant if that follows git, since it reads what its variants select.
-func (r *Reconciler) ofVariant(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForVariant maps a variant to its base if the base follows git, since the base reads the paths that its
+// variants select.
+func (r *Reconciler) requestsForVariant(ctx context.Context, object client.Object) []reconcile.Request {
 	space, seen := object.(*changev1alpha1.Space), sets.New[string]()
 	for space.Spec.Upstream != "" && !seen.Has(space.Name) {
 		seen.Insert(space.Name)
@@ -64,8 +65,8 @@ func (r *Reconciler) waitingClones(ctx context.Context, object client.Object) []
 		client.InNamespace(object.GetNamespace()), client.MatchingFields{waitingIndex: "true"})
 }
 
-// readingChanged passes the updates of a base that can end awaitsParts.
-func readingChanged() predicate.Predicate {
+// buildChanged passes the updates of a base that can end awaitsParts.
+func buildChanged() predicate.Predicate {
 	state := func(object client.Object) string {
 		space := object.(*changev1alpha1.Space)
 		ready := meta.FindStatusCondition(space.Status.Conditions, condition.SourceReady)

@@ -25,16 +25,16 @@ import (
 // hubUser proposes and approves if the Space names no user.
 const hubUser = "wheelwright-hub"
 
-// newRevision returns a draft of a Space's package. Its label keeps users from changing it, so the hub can approve it unseen.
+// newRevision returns a draft of a Space's package. Its label keeps users from changing it, so the hub can approve it without review.
 func newRevision(space *changev1alpha1.Space, workspace string, first packagev1alpha1.Task) *packagev1alpha1.PackageRevision {
-	of := space.Spec.Package
+	pkg := space.Spec.Package
 	return &packagev1alpha1.PackageRevision{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: space.Namespace, Name: of.Repository + "." + strings.ReplaceAll(of.Name, "/", ".") + "." + workspace,
+			Namespace: space.Namespace, Name: pkg.Repository + "." + strings.ReplaceAll(pkg.Name, "/", ".") + "." + workspace,
 			Labels: map[string]string{changev1alpha1.SourceLabel: space.Name},
 		},
 		Spec: packagev1alpha1.PackageRevisionSpec{
-			Repository: of.Repository, PackageName: of.Name, WorkspaceName: workspace, Lifecycle: packagev1alpha1.Draft, Tasks: []packagev1alpha1.Task{first},
+			Repository: pkg.Repository, PackageName: pkg.Name, WorkspaceName: workspace, Lifecycle: packagev1alpha1.Draft, Tasks: []packagev1alpha1.Task{first},
 		},
 	}
 }
@@ -50,43 +50,43 @@ func isFromSource(revision *packagev1alpha1.PackageRevision) bool {
 // newest returns the published revision with the highest number among those that keep accepts, or among all if it is nil.
 func newest(revisions []packagev1alpha1.PackageRevision, keep func(*packagev1alpha1.PackageRevision) bool) (found *packagev1alpha1.PackageRevision) {
 	for i := range revisions {
-		if one := &revisions[i]; isPublished(one) && (keep == nil || keep(one)) && (found == nil || one.Status.Revision > found.Status.Revision) {
-			found = one
+		if candidate := &revisions[i]; isPublished(candidate) && (keep == nil || keep(candidate)) && (found == nil || candidate.Status.Revision > found.Status.Revision) {
+			found = candidate
 		}
 	}
 	return found
 }
 
-// publish takes a revision one step further: it is created, proposed and approved. The event of each write leads to the next step.
-// files returns the content of a new revision, and is nil if its task makes that.
-func (r *Reconciler) publish(ctx context.Context, f *facts, wanted *packagev1alpha1.PackageRevision, files func() (content.Files, error)) (outcome, error) {
+// publish advances a revision by one step: it creates, proposes or approves it. The watch event of each write triggers
+// the next step. files returns the content of a new revision, and is nil if the revision's task produces it.
+func (r *Reconciler) publish(ctx context.Context, f *facts, wanted *packagev1alpha1.PackageRevision, files func() (content.Files, error)) (readiness, error) {
 	repository := &packagev1alpha1.Repository{}
 	err := r.hubClient.Get(ctx, client.ObjectKey{Namespace: wanted.Namespace, Name: wanted.Spec.Repository}, repository)
 	if apierrors.IsNotFound(err) {
-		return outcomef(condition.ReasonWaiting, "there is no Repository %s in namespace %s: create it", wanted.Spec.Repository, wanted.Namespace), nil
+		return readinessf(condition.ReasonWaiting, "there is no Repository %s in namespace %s: create it", wanted.Spec.Repository, wanted.Namespace), nil
 	} else if err != nil {
-		return outcome{}, fmt.Errorf("reading Repository %s: %w", wanted.Spec.Repository, err)
+		return readiness{}, fmt.Errorf("reading Repository %s: %w", wanted.Spec.Repository, err)
 	}
-	i := slices.IndexFunc(f.revisions, func(one packagev1alpha1.PackageRevision) bool { return one.Name == wanted.Name })
+	i := slices.IndexFunc(f.revisions, func(candidate packagev1alpha1.PackageRevision) bool { return candidate.Name == wanted.Name })
 	if i < 0 {
 		return inProgress(wanted), r.create(ctx, wanted, files)
 	}
 	revision := &f.revisions[i]
-	lifecycle, result := decide(revision, repository.Spec.ApprovalPolicy, time.Since(f.memory.approved) >= retryWaiting)
+	lifecycle, result := decide(revision, repository.Spec.ApprovalPolicy, time.Since(f.state.approved) >= retryWaiting)
 	// A valid proposal of an earlier commit stays until there is a better one.
 	if err := r.deleteSuperseded(ctx, f, revision.Name, revision.Spec.Lifecycle != packagev1alpha1.Draft); err != nil || lifecycle == "" {
 		return result, err
 	}
 	if lifecycle == packagev1alpha1.Proposed {
 		if awaited, err := r.awaitedDependency(ctx, f, revision.UID); awaited != "" || err != nil {
-			return outcomef(condition.ReasonProgressing, "waiting for the dependency %s to read it too", awaited), err
+			return readinessf(condition.ReasonProgressing, "waiting for the dependency %s to read it too", awaited), err
 		}
 	}
 	next, user := revision.DeepCopy(), cmp.Or(f.space.Spec.ProposedBy, hubUser)
 	if next.Spec.Lifecycle = lifecycle; lifecycle == packagev1alpha1.Proposed {
 		next.Spec.ProposedBy = user
 	} else {
-		next.Spec.Approval, f.memory.approved = &packagev1alpha1.Approval{By: user, Resources: revision.Status.Resources}, time.Now()
+		next.Spec.Approval, f.state.approved = &packagev1alpha1.Approval{By: user, Resources: revision.Status.Resources}, time.Now()
 	}
 	if err := r.hubClient.Patch(ctx, next, client.MergeFromWithOptions(revision, client.MergeFromWithOptimisticLock{})); client.IgnoreNotFound(err) != nil {
 		return result, fmt.Errorf("publishing PackageRevision %s: %w", revision.Name, err)
@@ -94,13 +94,13 @@ func (r *Reconciler) publish(ctx context.Context, f *facts, wanted *packagev1alp
 	return result, nil
 }
 
-func inProgress(revision *packagev1alpha1.PackageRevision) outcome {
-	return outcomef(condition.ReasonProgressing, "publishing PackageRevision %s", revision.Name)
+func inProgress(revision *packagev1alpha1.PackageRevision) readiness {
+	return readinessf(condition.ReasonProgressing, "publishing PackageRevision %s", revision.Name)
 }
 
-// decide returns the lifecycle that an unpublished revision moves to now, or "", and how it stands. mayRetry allows approving again after
+// decide returns the lifecycle that an unpublished revision moves to now, or "", and its readiness. mayRetry allows approving again after
 // an approval was withdrawn.
-func decide(revision *packagev1alpha1.PackageRevision, policy packagev1alpha1.ApprovalPolicy, mayRetry bool) (packagev1alpha1.Lifecycle, outcome) {
+func decide(revision *packagev1alpha1.PackageRevision, policy packagev1alpha1.ApprovalPolicy, mayRetry bool) (packagev1alpha1.Lifecycle, readiness) {
 	ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 	command := func(verb string) string {
 		return fmt.Sprintf("wheel pkg %s %s -n %s", verb, revision.Name, revision.Namespace)
@@ -108,23 +108,23 @@ func decide(revision *packagev1alpha1.PackageRevision, policy packagev1alpha1.Ap
 	isProposed := revision.Spec.Lifecycle == packagev1alpha1.Proposed
 	switch {
 	case !isFromSource(revision):
-		return "", outcomef(condition.ReasonWaiting, "another user has created a PackageRevision with the name that the hub needs: %s", command("delete"))
+		return "", readinessf(condition.ReasonWaiting, "another user has created a PackageRevision with the name that the hub needs: %s", command("delete"))
 	case ready == nil || revision.Status.ObservedGeneration != revision.Generation || ready.Reason == condition.ReasonProgressing:
 		return "", inProgress(revision)
 	case isProposed && approval.Reason(revision) != "" && policy != packagev1alpha1.ApprovalSecondPerson && mayRetry:
-		return packagev1alpha1.Published, outcome{condition.ReasonWaiting, approval.Reason(revision)}
+		return packagev1alpha1.Published, readiness{condition.ReasonWaiting, approval.Reason(revision)}
 	case approval.Reason(revision) != "":
-		return "", outcome{condition.ReasonWaiting, approval.Reason(revision)}
+		return "", readiness{condition.ReasonWaiting, approval.Reason(revision)}
 	case ready.Reason == condition.ReasonWaiting:
-		return "", outcome{condition.ReasonWaiting, ready.Message}
+		return "", readiness{condition.ReasonWaiting, ready.Message}
 	case ready.Status != metav1.ConditionTrue:
-		return "", outcome{condition.ReasonInvalidSource, ready.Message}
+		return "", readiness{condition.ReasonInvalidSource, ready.Message}
 	case revision.Spec.Lifecycle == packagev1alpha1.Draft && revision.Spec.ProposedBy != "":
-		return "", outcomef(condition.ReasonApprovalRequired, "the proposal was rejected: change the source, or run %s", command("propose"))
+		return "", readinessf(condition.ReasonApprovalRequired, "the proposal was rejected: change the source, or run %s", command("propose"))
 	case revision.Spec.Lifecycle == packagev1alpha1.Draft:
 		return packagev1alpha1.Proposed, inProgress(revision)
 	case isProposed && policy == packagev1alpha1.ApprovalSecondPerson:
-		return "", outcomef(condition.ReasonApprovalRequired, "it is proposed and waits for approval: %s", command("approve"))
+		return "", readinessf(condition.ReasonApprovalRequired, "it is proposed and waits for approval: %s", command("approve"))
 	case isProposed:
 		return packagev1alpha1.Published, inProgress(revision)
 	}
@@ -133,7 +133,7 @@ func decide(revision *packagev1alpha1.PackageRevision, policy packagev1alpha1.Ap
 
 func (r *Reconciler) create(ctx context.Context, revision *packagev1alpha1.PackageRevision, files func() (content.Files, error)) error {
 	err := r.hubReader.Get(ctx, client.ObjectKeyFromObject(revision), &packagev1alpha1.PackageRevision{})
-	if !apierrors.IsNotFound(err) { // without an error, the cache is behind
+	if !apierrors.IsNotFound(err) { // a nil error means that the cache is stale
 		return err
 	}
 	if files != nil {
@@ -147,7 +147,7 @@ func (r *Reconciler) create(ctx context.Context, revision *packagev1alpha1.Packa
 	return nil
 }
 
-// store saves the files for a revision, under a name with a dot, which only the hub can write. The controller of packages deletes them.
+// store saves the files for a revision, under a name with a dot, which only the hub can write. The package controller deletes them.
 func (r *Reconciler) store(ctx context.Context, revision *packagev1alpha1.PackageRevision, read func() (content.Files, error)) (string, error) {
 	files, err := read()
 	if err != nil {

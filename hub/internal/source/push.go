@@ -23,19 +23,20 @@ func repoOf(object client.Object) []string {
 	return nil
 }
 
-// onPush brings the next poll of a repository forward when the webhook receiver of any replica has marked one of its Spaces. All share one
-// listing, because they want the same time. A new leader polls anyway, so it needs no earlier marks.
+// onPush polls a repository early when the webhook receiver of any replica has marked one of its Spaces. All of its
+// Spaces share one listing, because they request the same time. A new leader polls anyway, so it can ignore earlier
+// marks.
 func (r *Reconciler) onPush(ctx context.Context, e event.UpdateEvent, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) {
 	before, marked := e.ObjectOld.(*changev1alpha1.Space), e.ObjectNew.(*changev1alpha1.Space)
 	if marked.Spec.Git == nil || marked.Status.LastPushTime.Equal(before.Status.LastPushTime) {
 		return
 	}
-	spaces, now := &changev1alpha1.SpaceList{}, time.Now() // the mark is by another replica's clock
+	spaces, now := &changev1alpha1.SpaceList{}, time.Now() // the mark's time comes from another replica's clock
 	if err := r.hubClient.List(ctx, spaces, client.MatchingFields{repoIndex: marked.Spec.Git.Repo}, client.UnsafeDisableDeepCopy); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot list the Spaces of a repository", "space", client.ObjectKeyFromObject(marked))
 	}
 	for i := range spaces.Items {
-		r.memories.of(&spaces.Items[i]).turn.want(now)
+		r.states.get(&spaces.Items[i]).cursor.want(now)
 		queue.Add(reconcile.Request{NamespacedName: client.ObjectKeyFromObject(&spaces.Items[i])})
 	}
 }

@@ -24,16 +24,17 @@ import (
 // maxLine bounds the author and the subject of a commit, in bytes.
 const maxLine = 256
 
-// read turns a commit into the files of a package, and remembers the result. An invalid commit is such a result, and no error.
-func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files, error) {
-	ctrl.LoggerFrom(ctx).Info("building commit", "commit", at.commit)
-	read := &reading{generation: f.space.Generation, parts: manifestset.HashParts(f.parts()), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: at.commit}}
+// read builds a commit into the files of a package, and caches the result. An invalid commit is recorded in the result,
+// not returned as an error.
+func (r *Reconciler) read(ctx context.Context, f *facts, tip head) (content.Files, error) {
+	ctrl.LoggerFrom(ctx).Info("building commit", "commit", tip.commit)
+	read := &buildResult{generation: f.space.Generation, parts: manifestset.HashParts(f.parts()), commit: packagev1alpha1.Commit{Repo: f.space.Spec.Git.Repo, ID: tip.commit}}
 	var folder *manifestset.Folder
 	fetcher := r.fetcher(f)
-	snapshot, err := at.remote.Snapshot(ctx, at.commit, f.selection())
+	snapshot, err := tip.remote.Snapshot(ctx, tip.commit, f.selection())
 	if err == nil {
 		read.inputs = snapshot.Files.Hash()
-		read.describe(at.commit, snapshot)
+		read.setCommit(tip.commit, snapshot)
 		folder, err = r.packageOf(ctx, fetcher, f, snapshot.Files)
 	}
 	read.dependencies = fetcher.Records()
@@ -41,7 +42,7 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	case errors.As(err, new(*dependency.Error)):
 		return nil, err
 	case errors.As(err, new(git.ContentError)), errors.As(err, new(gitsource.InvalidError)):
-		f.memory.read, read.invalid = read, err
+		f.state.build, read.invalid = read, err
 		return nil, nil
 	case err != nil:
 		return nil, err
@@ -50,18 +51,18 @@ func (r *Reconciler) read(ctx context.Context, f *facts, at head) (content.Files
 	for _, line := range manifestset.Summary(folder.Notices) {
 		read.skipped = append(read.skipped, diagnosis.Bound(line))
 	}
-	f.memory.read = read
+	f.state.build = read
 	return folder.Files, nil
 }
 
-func (r *reading) describe(commit string, snapshot *git.Snapshot) {
-	r.commit.ID, r.commit.Author, r.commit.Subject, r.commit.Time = commit, oneLine(snapshot.Author), oneLine(snapshot.Subject), nil
-	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git takes any number, and the API does not
-		r.commit.Time = &metav1.Time{Time: snapshot.Time}
+func (b *buildResult) setCommit(commit string, snapshot *git.Snapshot) {
+	b.commit.ID, b.commit.Author, b.commit.Subject, b.commit.Time = commit, oneLine(snapshot.Author), oneLine(snapshot.Subject), nil
+	if year := snapshot.Time.UTC().Year(); year > 1970 && year <= 9999 { // git accepts any timestamp, but the API does not
+		b.commit.Time = &metav1.Time{Time: snapshot.Time}
 	}
 }
 
-// selection names all that the package is built from.
+// selection returns the repository paths that the package is built from.
 func (f *facts) selection() git.Selection {
 	return git.Selection(gitsource.Of(f.space, f.spaces).Selection())
 }

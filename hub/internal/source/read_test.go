@@ -32,7 +32,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// serve returns the head of a repository with one commit. A file that begins with "->" is a link, and one that is "submodule" is that.
+// serve returns the head of a repository with one commit. Content that starts with "->" becomes a symlink, and
+// "submodule" becomes a submodule.
 func serve(t *testing.T, files content.Files) (*Reconciler, head) {
 	t.Helper()
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
@@ -67,8 +68,8 @@ func serve(t *testing.T, files content.Files) (*Reconciler, head) {
 	return &Reconciler{remotes: remotes}, head{remote: remote, ref: branches + "main", commit: listing.References[branches+"main"]}
 }
 
-func following(spec changev1alpha1.GitSource) *facts {
-	return &facts{memory: &memory{}, space: &changev1alpha1.Space{
+func gitFacts(spec changev1alpha1.GitSource) *facts {
+	return &facts{state: &spaceState{}, space: &changev1alpha1.Space{
 		ObjectMeta: metav1.ObjectMeta{Name: "shop"},
 		Spec:       changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "default", Name: "shop"}, Git: &spec},
 	}}
@@ -76,23 +77,23 @@ func following(spec changev1alpha1.GitSource) *facts {
 
 const settings = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n"
 
-func TestALongListOfSkippedFilesKeepsItsCountAndReason(t *testing.T) {
+func TestSkippedFilesSummaryIsBounded(t *testing.T) {
 	files := content.Files{"kustomization.yaml": "resources: [settings.yaml]", "settings.yaml": settings}
 	for n := range 25 {
 		files[fmt.Sprintf("%s-%d.txt", strings.Repeat("ü", 110), n)] = "unused"
 	}
-	r, at := serve(t, files)
-	f := following(changev1alpha1.GitSource{})
-	_, err := r.read(t.Context(), f, at)
-	testkit.Must(t, errors.Join(err, f.memory.read.invalid))
-	got := strings.Join(f.memory.read.skipped, "; ")
+	r, tip := serve(t, files)
+	f := gitFacts(changev1alpha1.GitSource{})
+	_, err := r.read(t.Context(), f, tip)
+	testkit.Must(t, errors.Join(err, f.state.build.invalid))
+	got := strings.Join(f.state.build.skipped, "; ")
 	if len(got) > 1024 || !strings.Contains(got, " … ") || !strings.HasSuffix(got, " and 5 more (not referenced by the kustomization)") {
 		t.Errorf("the skipped files are %q", got)
 	}
 }
 
-func TestADirectoryBecomesAPackage(t *testing.T) {
-	r, at := serve(t, content.Files{
+func TestReadDirectory(t *testing.T) {
+	r, tip := serve(t, content.Files{
 		"plain/settings.yaml": "->../shared/settings.yaml", "plain/README.md": "text", "shared/settings.yaml": settings, "current": "->plain",
 		"base/kustomization.yaml": "resources: [settings.yaml]", "base/settings.yaml": settings, "base/notes.txt": "unused",
 		"envs/prod/kustomization.yaml": "resources: [../../base]\nnamePrefix: prod-",
@@ -102,7 +103,7 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 		"elsewhere/module": "submodule", "elsewhere/link": "->/nowhere",
 	})
 	helm := &changev1alpha1.GitHelm{ValuesFiles: []string{"values/a.yaml", "/values/b.yaml"}, Values: &runtime.RawExtension{Raw: []byte(`{"replicas": 3}`)}}
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		spec          changev1alpha1.GitSource
 		want, skipped string
 	}{
@@ -112,27 +113,27 @@ func TestADirectoryBecomesAPackage(t *testing.T) {
 		{changev1alpha1.GitSource{Directory: "envs/prod"}, "Kptfile base/kustomization.yaml base/settings.yaml envs/prod/kustomization.yaml", ""},
 		{changev1alpha1.GitSource{Directory: "chart", Helm: helm}, "Kptfile application.yaml chart/Chart.yaml chart/templates/settings.yaml", "old.yaml (excluded by Helm's ignore rules)"},
 	} {
-		f := following(row.spec)
-		files, err := r.read(t.Context(), f, at)
+		f := gitFacts(tc.spec)
+		files, err := r.read(t.Context(), f, tip)
 		testkit.Must(t, err)
-		testkit.Must(t, f.memory.read.invalid)
-		if got := strings.Join(files.Paths(), " "); got != row.want {
-			t.Errorf("%s has the files %s, want %s", row.spec.Directory, got, row.want)
+		testkit.Must(t, f.state.build.invalid)
+		if got := strings.Join(files.Paths(), " "); got != tc.want {
+			t.Errorf("%s has the files %s, want %s", tc.spec.Directory, got, tc.want)
 		}
-		if got := strings.Join(f.memory.read.skipped, "; "); got != row.skipped {
-			t.Errorf("%s skips %q, want %q", row.spec.Directory, got, row.skipped)
+		if got := strings.Join(f.state.build.skipped, "; "); got != tc.skipped {
+			t.Errorf("%s skips %q, want %q", tc.spec.Directory, got, tc.skipped)
 		}
-		if commit := f.memory.read.commit; commit.Author != "Ann <ann@example.com>" || commit.Subject != "Add  [2Jthe shop" || commit.ID != at.commit {
+		if commit := f.state.build.commit; commit.Author != "Ann <ann@example.com>" || commit.Subject != "Add  [2Jthe shop" || commit.ID != tip.commit {
 			t.Errorf("the commit is recorded as %+v", commit)
 		}
 		const values = "values: gone: null image: name: shop tag: b replicas: 3"
-		if got := strings.Join(strings.Fields(files["application.yaml"]), " "); row.spec.Helm != nil && !strings.Contains(got, values) {
+		if got := strings.Join(strings.Fields(files["application.yaml"]), " "); tc.spec.Helm != nil && !strings.Contains(got, values) {
 			t.Errorf("the Application is %s, want %s", got, values)
 		}
 	}
 }
 
-func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
+func TestCommitCannotEscapeRepository(t *testing.T) {
 	private := t.TempDir()
 	testkit.Must(t, os.WriteFile(filepath.Join(private, "kustomization.yaml"), []byte("resources: [settings.yaml]"), 0o600))
 	testkit.Must(t, os.WriteFile(filepath.Join(private, "settings.yaml"), []byte(settings), 0o600))
@@ -140,7 +141,7 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { requests.Add(1) }))
 	defer other.Close()
 	upwards := strings.Repeat("../", 20) + private[1:]
-	rows := map[string]struct{ file, data, want string }{
+	cases := map[string]struct{ file, data, want string }{
 		"absolute-link": {"a.yaml", "->" + private + "/settings.yaml", "outside the repository"},
 		"relative-link": {"a.yaml", "->" + upwards + "/settings.yaml", "outside the repository"},
 		"dangling-link": {"a.yaml", "->b.yaml", "not found"},
@@ -157,21 +158,21 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 		upwards:         {"", "", "outside the repository"},
 	}
 	files := content.Files{}
-	for directory, row := range rows {
-		if row.file != "" {
-			files[directory+"/"+row.file] = row.data
+	for directory, tc := range cases {
+		if tc.file != "" {
+			files[directory+"/"+tc.file] = tc.data
 		}
 	}
-	r, at := serve(t, files)
-	for _, directory := range slices.Sorted(maps.Keys(rows)) {
-		f := following(changev1alpha1.GitSource{Directory: directory})
-		_, err := r.read(t.Context(), f, at)
+	r, tip := serve(t, files)
+	for _, directory := range slices.Sorted(maps.Keys(cases)) {
+		f := gitFacts(changev1alpha1.GitSource{Directory: directory})
+		_, err := r.read(t.Context(), f, tip)
 		if !errors.As(err, new(*dependency.Error)) {
 			testkit.Must(t, err)
-			err = f.memory.read.invalid
+			err = f.state.build.invalid
 		}
-		if got := fmt.Sprint(err); !strings.Contains(got, rows[directory].want) || strings.Contains(got, "checkout-") {
-			t.Errorf("%s: got %s, want %q and no temporary path", directory, got, rows[directory].want)
+		if got := fmt.Sprint(err); !strings.Contains(got, cases[directory].want) || strings.Contains(got, "checkout-") {
+			t.Errorf("%s: got %s, want %q and no temporary path", directory, got, cases[directory].want)
 		}
 	}
 	if requests.Load() > 0 {
@@ -179,21 +180,21 @@ func TestACommitReachesNothingOutsideItsRepository(t *testing.T) {
 	}
 }
 
-func TestLinksCannotMultiplyFilesWithoutBound(t *testing.T) {
+func TestSymlinkExpansionIsBounded(t *testing.T) {
 	files := content.Files{"big/data": strings.Repeat("x", 1<<20)}
 	for i := range 70 {
 		files[fmt.Sprint("many/", i)] = "->../big/data"
 	}
-	r, at := serve(t, files)
-	f := following(changev1alpha1.GitSource{Directory: "many"})
-	_, err := r.read(t.Context(), f, at)
+	r, tip := serve(t, files)
+	f := gitFacts(changev1alpha1.GitSource{Directory: "many"})
+	_, err := r.read(t.Context(), f, tip)
 	testkit.Must(t, err)
-	if got := fmt.Sprint(f.memory.read.invalid); !strings.Contains(got, "more than 64 MiB") {
+	if got := fmt.Sprint(f.state.build.invalid); !strings.Contains(got, "more than 64 MiB") {
 		t.Errorf("got %s", got)
 	}
 }
 
-func TestFollowersShareAListingAlsoIfItFails(t *testing.T) {
+func TestFailedListingIsShared(t *testing.T) {
 	var requests atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		requests.Add(1)

@@ -30,7 +30,7 @@ func chart(name, version, more string) content.Files {
 	}
 }
 
-func below(dir string, files content.Files) content.Files {
+func inDir(dir string, files content.Files) content.Files {
 	moved := content.Files{}
 	for name, data := range files {
 		moved[dir+"/"+name] = data
@@ -80,14 +80,14 @@ func (s *site) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	}
 }
 
-// locked changes or reads the site.
+// locked calls do with the mutex held.
 func (s *site) locked(do func()) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	do()
 }
 
-// put replaces a file, and returns what it was.
+// put replaces a file and returns its old content.
 func (s *site) put(name, data string) (before string) {
 	s.locked(func() { before, s.files[name] = s.files[name], data })
 	return before
@@ -115,7 +115,7 @@ func (s *site) publish(t *testing.T, name, version string, files content.Files) 
 
 // newRegistry returns the host of a real OCI registry, with some versions of the chart charts/cache.
 func newRegistry(t *testing.T, versions ...string) string {
-	logrus.SetOutput(io.Discard) // the registry's
+	logrus.SetOutput(io.Discard) // silence the registry
 	config := &configuration.Configuration{Storage: configuration.Storage{"inmemory": configuration.Parameters{}}}
 	config.Log.AccessLog.Disabled = true
 	app := handlers.NewApp(t.Context(), config)

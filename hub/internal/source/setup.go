@@ -1,7 +1,3 @@
-// Package source publishes the package of a Space from its source: the commits of a directory in git, or a clone of its upstream.
-//
-// It is a controller of its own, so that a slow git server delays no release. Of a Space's status it writes only git and the condition
-// SourceReady.
 package source
 
 import (
@@ -27,7 +23,7 @@ import (
 // waitingIndex finds the Spaces that clone their upstream and are not ready.
 const waitingIndex = "waitsForUpstream"
 
-// Setup adds the controller to the hub's manager, which must have that of packages too.
+// Setup adds the controller to the hub's manager, which must also run the package controller.
 func Setup(mgr ctrl.Manager, remotes *git.Remotes, hosts *dependency.Hosts, workers int) (*Reconciler, error) {
 	spaces, err := spaceindex.New(mgr.GetFieldIndexer(), mgr.GetClient(), "source")
 	if err != nil {
@@ -44,11 +40,11 @@ func Setup(mgr ctrl.Manager, remotes *git.Remotes, hosts *dependency.Hosts, work
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("source").
 		For(&changev1alpha1.Space{}, edited).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofVariant), edited).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.waitingClones), builder.WithPredicates(readingChanged())).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForVariant), edited).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.waitingClones), builder.WithPredicates(buildChanged())).
 		Watches(&changev1alpha1.Space{}, handler.Funcs{UpdateFunc: r.onPush}).
-		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.ofRevision)).
-		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.ofRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&packagev1alpha1.PackageRevision{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRevision)).
+		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(&r.waker).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
@@ -69,8 +65,8 @@ func waitsForUpstream(object client.Object) []string {
 	return nil
 }
 
-// ofRevision returns the Spaces of a revision's package. A published revision can also be what a clone waits for.
-func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForRevision returns the Spaces of a revision's package. A published revision can also be what a clone waits for.
+func (r *Reconciler) requestsForRevision(ctx context.Context, object client.Object) []reconcile.Request {
 	revision := object.(*packagev1alpha1.PackageRevision)
 	var found []reconcile.Request
 	if isPublished(revision) {
@@ -84,6 +80,6 @@ func (r *Reconciler) ofRevision(ctx context.Context, object client.Object) []rec
 	return found
 }
 
-func (r *Reconciler) ofRepository(ctx context.Context, repository client.Object) []reconcile.Request {
+func (r *Reconciler) requestsForRepository(ctx context.Context, repository client.Object) []reconcile.Request {
 	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, hasSource, client.InNamespace(repository.GetNamespace()))
 }

@@ -14,27 +14,27 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// lastReading returns the last reading if it holds for a commit, or nil if the commit must be built. In a repository with many
-// applications, most commits touch none of the files that one of them is built from.
-func (r *Reconciler) lastReading(ctx context.Context, f *facts, at head, last *reading) (*reading, error) {
+// reusableBuild returns the last build if it is valid for a commit, or nil if the commit must be built. In a repository
+// with many applications, most commits touch none of a given application's inputs.
+func (r *Reconciler) reusableBuild(ctx context.Context, f *facts, tip head, last *buildResult) (*buildResult, error) {
 	if last == nil || last.generation != f.space.Generation || last.parts != manifestset.HashParts(f.parts()) {
 		return nil, nil
 	}
 	if hasMoved, err := r.fetcher(f).HasMoved(ctx, last.dependencies); err != nil || hasMoved {
 		return nil, err
 	}
-	if last.commit.ID == at.commit {
+	if last.commit.ID == tip.commit {
 		return last, nil
 	}
-	snapshot, err := at.remote.Snapshot(ctx, at.commit, f.selection())
-	if errors.As(err, new(git.ContentError)) { // reading it reports that
+	snapshot, err := tip.remote.Snapshot(ctx, tip.commit, f.selection())
+	if errors.As(err, new(git.ContentError)) { // the build reports this error
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
 	next := *last
-	if next.inputs == "" { // an earlier process has read it
-		earlier, err := at.remote.Snapshot(ctx, last.commit.ID, f.selection())
+	if next.inputs == "" { // restored from the status
+		earlier, err := tip.remote.Snapshot(ctx, last.commit.ID, f.selection())
 		if errors.Is(err, git.ErrBusy) {
 			return nil, err
 		} else if err != nil { // a force push may have removed it
@@ -45,16 +45,16 @@ func (r *Reconciler) lastReading(ctx context.Context, f *facts, at head, last *r
 	if next.inputs != snapshot.Files.Hash() {
 		return nil, nil
 	}
-	next.describe(at.commit, snapshot)
-	next.isRepeated, f.memory.read = true, &next
+	next.setCommit(tip.commit, snapshot)
+	next.isRepeated, f.state.build = true, &next
 	return &next, nil
 }
 
 // isOnlyNewCommit reports whether a status differs from the stored one only in naming a commit that delivers nothing new. Writing it would
 // cost a write and an Event for every Space and every commit of a repository. A fetch that a user has requested is always reported.
-func isOnlyNewCommit(stored, next *changev1alpha1.Space, read *reading) bool {
+func isOnlyNewCommit(stored, next *changev1alpha1.Space, build *buildResult) bool {
 	before, after := stored.Status.Git, next.Status.Git
-	if before == nil || after == nil || read == nil || before.Commit == after.Commit || !read.isRepeated && !isReady(next) {
+	if before == nil || after == nil || build == nil || before.Commit == after.Commit || !build.isRepeated && !isReady(next) {
 		return false
 	}
 	status := next.Status.DeepCopy()

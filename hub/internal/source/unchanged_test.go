@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestOnlyACommitThatTouchesTheInputsIsBuilt(t *testing.T) {
+func TestBuildsOnlyOnInputChange(t *testing.T) {
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, server.Stop()) })
@@ -24,7 +24,7 @@ func TestOnlyACommitThatTouchesTheInputsIsBuilt(t *testing.T) {
 	testkit.Must(t, err)
 	remote, err := remotes.Get(url, git.Credentials{})
 	testkit.Must(t, err)
-	r, f := &Reconciler{remotes: remotes}, following(changev1alpha1.GitSource{Directory: "shop"})
+	r, f := &Reconciler{remotes: remotes}, gitFacts(changev1alpha1.GitSource{Directory: "shop"})
 	files := content.Files{}
 	for _, step := range []struct {
 		subject   string
@@ -44,56 +44,56 @@ func TestOnlyACommitThatTouchesTheInputsIsBuilt(t *testing.T) {
 		commit, err := server.Commit(t.Context(), "all", step.subject, files)
 		testkit.Must(t, err, remote.ListSince(t.Context(), time.Now()).Err)
 		if step.restarted {
-			f.memory.read.inputs = ""
+			f.state.build.inputs = ""
 		}
-		at := head{remote: remote, ref: branches + "main", commit: commit}
-		read, err := r.lastReading(t.Context(), f, at, f.memory.read)
-		if testkit.Must(t, err); (read == nil) != step.isBuilt {
-			t.Fatalf("%s: got %+v, want it built: %t", step.subject, read, step.isBuilt)
+		tip := head{remote: remote, ref: branches + "main", commit: commit}
+		build, err := r.reusableBuild(t.Context(), f, tip, f.state.build)
+		if testkit.Must(t, err); (build == nil) != step.isBuilt {
+			t.Fatalf("%s: got %+v, want it built: %t", step.subject, build, step.isBuilt)
 		}
-		if read == nil {
-			_, err = r.read(t.Context(), f, at)
+		if build == nil {
+			_, err = r.read(t.Context(), f, tip)
 			testkit.Must(t, err)
 		}
-		if got := f.memory.read.commit; got.ID != commit || got.Subject != step.subject {
-			t.Errorf("%s: the reading is of %+v", step.subject, got)
+		if got := f.state.build.commit; got.ID != commit || got.Subject != step.subject {
+			t.Errorf("%s: last build is for %+v", step.subject, got)
 		}
 	}
 }
 
-func TestAFileThatIsNotDeliveredDoesNotChangeThePackage(t *testing.T) {
+func TestUndeliveredFileDoesNotChangePackage(t *testing.T) {
 	files := content.Files{"shop/a.yaml": configMap("a"), "shop/README.md": "text"}
-	r, at := serve(t, files)
-	f := following(changev1alpha1.GitSource{Directory: "shop"})
-	trimmed, err := r.read(t.Context(), f, at)
-	if _, isKept := trimmed["README.md"]; err != nil || isKept || len(f.memory.read.skipped) != 1 {
-		t.Fatalf("the package has %v and skips %v (%v)", trimmed.Paths(), f.memory.read.skipped, err)
+	r, tip := serve(t, files)
+	f := gitFacts(changev1alpha1.GitSource{Directory: "shop"})
+	trimmed, err := r.read(t.Context(), f, tip)
+	if _, isKept := trimmed["README.md"]; err != nil || isKept || len(f.state.build.skipped) != 1 {
+		t.Fatalf("the package has %v and skips %v (%v)", trimmed.Paths(), f.state.build.skipped, err)
 	}
 
 	// Earlier releases published the whole directory, and an upgrade must not publish the same commit again.
 	trimmed["README.md"] = files["shop/README.md"]
 	published := packagev1alpha1.PackageRevision{}
-	published.Spec.Commit, published.Status.PublishTimestamp = &packagev1alpha1.Commit{ContentHash: trimmed.Hash()}, f.memory.read.commit.Time
+	published.Spec.Commit, published.Status.PublishTimestamp = &packagev1alpha1.Commit{ContentHash: trimmed.Hash()}, f.state.build.commit.Time
 	f.revisions = append(f.revisions, published)
-	_, err = r.read(t.Context(), f, at)
-	if testkit.Must(t, err); f.memory.read.commit.ContentHash != published.Spec.Commit.ContentHash {
+	_, err = r.read(t.Context(), f, tip)
+	if testkit.Must(t, err); f.state.build.commit.ContentHash != published.Spec.Commit.ContentHash {
 		t.Error("the content differs from the published one")
 	}
 }
 
-func TestACommitThatDeliversNothingNewIsNotWritten(t *testing.T) {
+func TestIsOnlyNewCommit(t *testing.T) {
 	at := func(commit, reason, rest string, edit func(*changev1alpha1.GitSourceStatus)) *changev1alpha1.Space {
 		space := &changev1alpha1.Space{}
 		space.Status.Git = &changev1alpha1.GitSourceStatus{Ref: branches + "main", Commit: commit, PackageRevision: "first"}
 		if edit != nil {
 			edit(space.Status.Git)
 		}
-		setCondition(space, outcomef(reason, "%s%s", head{ref: branches + "main", commit: commit}, rest))
+		setCondition(space, readinessf(reason, "%s%s", head{ref: branches + "main", commit: commit}, rest))
 		space.Status.Conditions[0].LastTransitionTime.Reset()
 		return space
 	}
 	const published, invalid = condition.ReasonPublished, condition.ReasonInvalidSource
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		stored, next     *changev1alpha1.Space
 		isRepeated, want bool
 	}{
@@ -104,7 +104,7 @@ func TestACommitThatDeliversNothingNewIsNotWritten(t *testing.T) {
 		"still invalid":        {at("a", invalid, ": why", nil), at("b", invalid, ": why", nil), true, true},
 		"an attempt to fix it": {at("a", invalid, ": why", nil), at("b", invalid, ": why", nil), false, false},
 	} {
-		if got := isOnlyNewCommit(row.stored, row.next, &reading{isRepeated: row.isRepeated}); got != row.want {
+		if got := isOnlyNewCommit(tc.stored, tc.next, &buildResult{isRepeated: tc.isRepeated}); got != tc.want {
 			t.Errorf("%s: got %t", name, got)
 		}
 	}

@@ -11,67 +11,68 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// memory saves work between the reconciles of one Space. Losing it costs one fetch. Only fetched and turn are used outside the reconcile.
-type memory struct {
+// spaceState is kept between reconciles of one Space. Losing it costs one fetch. Only fetched and cursor are used
+// outside the reconcile.
+type spaceState struct {
 	uid types.UID
 	// listed is the time of the last listing that was used, and handled the value of the fetch annotation at that time.
 	listed  time.Time
 	handled string
 	fetched atomic.Pointer[time.Time]
-	// read is the last commit that was read.
-	read *reading
+	// build is the result of the last build.
+	build *buildResult
 	// approved is when the hub last approved a revision.
 	approved time.Time
 	// draft is the last revision that was ready to be proposed, and drafted the value of listed at that time.
 	draft   types.UID
 	drafted time.Time
-	turn    turn
+	cursor  pollCursor
 }
 
 // untilPoll is the delay until the last listing expires, so that Spaces which share a repository wake together.
-func (m *memory) untilPoll(interval time.Duration) time.Duration {
-	if wait := time.Until(m.listed.Add(interval)); wait > 0 {
+func (s *spaceState) untilPoll(interval time.Duration) time.Duration {
+	if wait := time.Until(s.listed.Add(interval)); wait > 0 {
 		return wait
 	}
 	return min(interval, retryBusy)
 }
 
-type memories struct {
+type stateStore struct {
 	mutex   sync.Mutex
-	bySpace map[types.NamespacedName]*memory
+	bySpace map[types.NamespacedName]*spaceState
 }
 
-func (m *memories) of(space *changev1alpha1.Space) *memory {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
+func (s *stateStore) get(space *changev1alpha1.Space) *spaceState {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	key := client.ObjectKeyFromObject(space)
-	if found := m.bySpace[key]; found != nil && found.uid == space.UID {
+	if found := s.bySpace[key]; found != nil && found.uid == space.UID {
 		return found
 	}
-	if m.bySpace == nil {
-		m.bySpace = map[types.NamespacedName]*memory{}
+	if s.bySpace == nil {
+		s.bySpace = map[types.NamespacedName]*spaceState{}
 	}
-	made, now := &memory{uid: space.UID}, time.Now()
-	made.fetched.Store(&now)
+	state, now := &spaceState{uid: space.UID}, time.Now()
+	state.fetched.Store(&now)
 	if space.Status.Git != nil {
-		made.handled = space.Status.Git.LastHandledFetch
+		state.handled = space.Status.Git.LastHandledFetch
 	}
-	m.bySpace[key] = made
-	return made
+	s.bySpace[key] = state
+	return state
 }
 
-func (m *memories) forget(key types.NamespacedName) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	delete(m.bySpace, key)
+func (s *stateStore) forget(key types.NamespacedName) {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	delete(s.bySpace, key)
 }
 
 // LastFetch returns when this process last read the repository of a Space that follows git. Before the first success it is the time of the
 // first attempt, so that the age of a source that never works grows too.
 func (r *Reconciler) LastFetch(space types.NamespacedName) (time.Time, bool) {
-	r.memories.mutex.Lock()
-	defer r.memories.mutex.Unlock()
-	found := r.memories.bySpace[space]
+	r.states.mutex.Lock()
+	defer r.states.mutex.Unlock()
+	found := r.states.bySpace[space]
 	if found == nil {
 		return time.Time{}, false
 	}
