@@ -1,7 +1,3 @@
-// Package stages creates and owns the variants that the stages of a base Space describe.
-//
-// The admission policies have checked the editor of the base as if they had edited these variants. Of a base's status, it writes only the
-// condition VariantsReady.
 package stages
 
 import (
@@ -36,7 +32,8 @@ import (
 const (
 	// defaultRepository is the only Repository that the hub creates.
 	defaultRepository = "default"
-	// retryProblem is the delay for problems whose end may cause no event here, such as a quota or a Space with the same package.
+	// retryProblem is the requeue delay for problems whose fix may trigger no watch event, such as a quota or a Space
+	// with the same package.
 	retryProblem = 30 * time.Second
 )
 
@@ -52,8 +49,8 @@ func Setup(mgr ctrl.Manager, workers int) error {
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("stages").
 		For(&changev1alpha1.Space{}, builder.WithPredicates(edited)).
-		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.ofVariant), builder.WithPredicates(edited, startup.SkipInitialList())).
-		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.ofRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&changev1alpha1.Space{}, handler.EnqueueRequestsFromMapFunc(r.requestsForVariant), builder.WithPredicates(edited, startup.SkipInitialList())).
+		Watches(&packagev1alpha1.Repository{}, handler.EnqueueRequestsFromMapFunc(r.requestsForRepository), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
@@ -62,36 +59,36 @@ func Setup(mgr ctrl.Manager, workers int) error {
 	return nil
 }
 
-// ofVariant returns the base that owns a Space, and those whose stages need its name.
-func (r *reconciler) ofVariant(ctx context.Context, object client.Object) []reconcile.Request {
+// requestsForVariant maps a Space to the base that owns it, and to bases whose stages need its name.
+func (r *reconciler) requestsForVariant(ctx context.Context, object client.Object) []reconcile.Request {
 	variant := object.(*changev1alpha1.Space)
 	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, func(base *changev1alpha1.Space) bool {
-		needsIt := func(stage changev1alpha1.WorkflowStage) bool { return base.VariantName(stage.Name) == variant.Name }
-		return variant.Owner() == base.Name || slices.ContainsFunc(base.TargetedStages(), needsIt)
+		needsName := func(stage changev1alpha1.WorkflowStage) bool { return base.VariantName(stage.Name) == variant.Name }
+		return variant.Owner() == base.Name || slices.ContainsFunc(base.TargetedStages(), needsName)
 	}, client.InNamespace(variant.Namespace))
 }
 
-// ofRepository returns the bases that may need the default Repository once another one is gone.
-func (r *reconciler) ofRepository(ctx context.Context, repository client.Object) []reconcile.Request {
+// requestsForRepository returns the bases that may need the default Repository once another one is gone.
+func (r *reconciler) requestsForRepository(ctx context.Context, repository client.Object) []reconcile.Request {
 	return requests.ForList(ctx, r.hubClient, &changev1alpha1.SpaceList{}, func(base *changev1alpha1.Space) bool {
 		return len(base.TargetedStages()) > 0
 	}, client.InNamespace(repository.GetNamespace()))
 }
 
-// Reconcile brings the variants of a base to its stages.
+// Reconcile syncs the variants of a base with its stages.
 func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	base := &changev1alpha1.Space{}
 	if err := r.hubClient.Get(ctx, request.NamespacedName, base); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	hasStages, isKept := len(base.TargetedStages()) > 0, controllerutil.ContainsFinalizer(base, changev1alpha1.VariantsFinalizer)
+	hasStages, hasFinalizer := len(base.TargetedStages()) > 0, controllerutil.ContainsFinalizer(base, changev1alpha1.VariantsFinalizer)
 	switch isDeleted := !base.DeletionTimestamp.IsZero(); {
-	case !isKept && (!hasStages || isDeleted):
+	case !hasFinalizer && (!hasStages || isDeleted):
 		return ctrl.Result{}, nil
 	case isDeleted:
 		return owner.RequeueOnConflict(r.deleteVariants(ctx, base))
 	}
-	// 1. Decide. Before it lets go of a base, it must know of the variants that it has just created.
+	// 1. Decide. Read live before removing the finalizer, since the cache may lack newly created variants.
 	reader := client.Reader(r.hubClient)
 	if !hasStages {
 		reader = r.hubReader
@@ -126,7 +123,7 @@ func planFor(ctx context.Context, reader client.Reader, base *changev1alpha1.Spa
 	return decide(base, spaces.Items), nil
 }
 
-// write adds what the API server refuses to the problems of the plan.
+// write creates and updates the planned variants, and adds API server rejections to the plan's problems.
 func (r *reconciler) write(ctx context.Context, next *plan) error {
 	var failures []error
 	for _, variant := range next.write {
@@ -138,7 +135,7 @@ func (r *reconciler) write(ctx context.Context, next *plan) error {
 		}
 		switch {
 		case err == nil:
-		case apierrors.IsAlreadyExists(err), apierrors.IsNotFound(err): // the cache is behind, and its event is on the way
+		case apierrors.IsAlreadyExists(err), apierrors.IsNotFound(err): // stale cache; a watch event follows
 			next.report(condition.ReasonProgressing, "Space %s has just changed", variant.Name)
 		case apierror.IsRefusal(err):
 			next.report(condition.ReasonInvalidStage, "stage %s: %v", variant.Labels[changev1alpha1.StageLabel], err)
@@ -171,7 +168,8 @@ func (r *reconciler) createRepository(ctx context.Context, base *changev1alpha1.
 	return nil
 }
 
-// deleteVariants deletes the variants of a deleted base, and lets it go when they are gone. Their end is an event.
+// deleteVariants deletes the variants of a deleted base, and removes its finalizer once they are gone. Their deletion
+// triggers a reconcile.
 func (r *reconciler) deleteVariants(ctx context.Context, base *changev1alpha1.Space) error {
 	last, err := planFor(ctx, r.hubReader, base)
 	if err != nil {
@@ -181,7 +179,7 @@ func (r *reconciler) deleteVariants(ctx context.Context, base *changev1alpha1.Sp
 		if !variant.DeletionTimestamp.IsZero() {
 			continue
 		}
-		if err = r.hubClient.Update(ctx, signed(variant, base)); err == nil { // the version proves that it is still owned
+		if err = r.hubClient.Update(ctx, withEditor(variant, base)); err == nil { // the version proves that it is still owned
 			err = r.hubClient.Delete(ctx, variant, client.Preconditions{UID: &variant.UID, ResourceVersion: &variant.ResourceVersion})
 		}
 		if client.IgnoreNotFound(err) != nil {
@@ -194,7 +192,7 @@ func (r *reconciler) deleteVariants(ctx context.Context, base *changev1alpha1.Sp
 	return client.IgnoreNotFound(r.editFinalizers(ctx, base, controllerutil.RemoveFinalizer))
 }
 
-// release removes the marks from a base that has no stages with targets, and no variants.
+// release removes the condition and the finalizer from a base that has no targeted stages and no variants.
 func (r *reconciler) release(ctx context.Context, base *changev1alpha1.Space) error {
 	if err := r.editConditions(ctx, base, func(conditions *[]metav1.Condition) { meta.RemoveStatusCondition(conditions, condition.VariantsReady) }); err != nil {
 		return err

@@ -12,11 +12,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// plan is what brings the variants of a base to its stages. It never deletes one.
+// plan holds the writes that sync the variants of a base with its stages. It never deletes a variant.
 type plan struct {
 	// write are the variants to create, which have no resource version, and those to update.
 	write []*changev1alpha1.Space
-	// owned are all that the base owns now.
+	// owned are the Spaces that the base currently owns.
 	owned    []*changev1alpha1.Space
 	problems []problem
 }
@@ -56,26 +56,26 @@ func decide(base *changev1alpha1.Space, spaces []changev1alpha1.Space) (p plan) 
 }
 
 func (p *plan) addStage(base *changev1alpha1.Space, stage changev1alpha1.WorkflowStage, existing *changev1alpha1.Space, spaces []changev1alpha1.Space) {
-	wanted, err := created(base, stage)
+	wanted, err := newVariant(base, stage)
 	if err != nil {
 		p.report(condition.ReasonInvalidStage, "stage %s: %v", stage.Name, err)
 		return
 	}
-	switch why := conflict(wanted, existing, spaces); {
+	switch message := conflict(wanted, existing, spaces); {
 	case existing != nil && !existing.DeletionTimestamp.IsZero():
 		p.report(condition.ReasonProgressing, "Space %s is being deleted, and is then created again", existing.Name)
-	case why != "":
-		p.report(condition.ReasonOwnedByAnother, "stage %s: %s", stage.Name, why)
+	case message != "":
+		p.report(condition.ReasonOwnedByAnother, "stage %s: %s", stage.Name, message)
 	case existing == nil:
-		p.write = append(p.write, signed(wanted, base))
+		p.write = append(p.write, withEditor(wanted, base))
 	default:
-		if next := updated(existing, wanted); !equality.Semantic.DeepEqual(next, existing) {
-			p.write = append(p.write, signed(next, base))
+		if next := updatedVariant(existing, wanted); !equality.Semantic.DeepEqual(next, existing) {
+			p.write = append(p.write, withEditor(next, base))
 		}
 	}
 }
 
-// condition sums a plan up, after it was carried out.
+// condition returns the VariantsReady condition for an executed plan.
 func (p *plan) condition(base *changev1alpha1.Space) metav1.Condition {
 	ready := metav1.Condition{Type: condition.VariantsReady, Status: metav1.ConditionTrue, Reason: condition.ReasonReady, ObservedGeneration: base.Generation}
 	var messages []string

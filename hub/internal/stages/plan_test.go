@@ -55,16 +55,16 @@ spec:
   valuesFiles: [common.yaml, prod.yaml]
   overrides: [{components: [{name: a}]}, {components: [{name: b}]}]` + inherited
 
-func TestAStageBecomesAVariantWithTheSettingsOfItsBase(t *testing.T) {
+func TestVariantInheritsBaseSettings(t *testing.T) {
 	if diff := cmp.Diff([]*changev1alpha1.Space{space(t, variant)}, decide(space(t, base), nil).write); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestAnUpdateKeepsWhatOthersOwn(t *testing.T) {
+func TestUpdatePreservesForeignFields(t *testing.T) {
 	want := space(t, strings.Replace(variant, "team: a,", "team: a, example.com/cost: a,", 1)+"\n  confirmedRemovals: [{id: a}]")
 	if got := decide(space(t, base), []changev1alpha1.Space{*want}); len(got.write)+len(got.problems) > 0 {
-		t.Errorf("a current variant gives %+v", got)
+		t.Errorf("up-to-date variant: got %+v", got)
 	}
 	edited := want.DeepCopy()
 	edited.Spec.Path, edited.Labels["frozen"], edited.Annotations[changev1alpha1.AllowValdAnnotation] = "other", "no", "true"
@@ -73,9 +73,9 @@ func TestAnUpdateKeepsWhatOthersOwn(t *testing.T) {
 	}
 }
 
-func TestOtherSpacesAreLeftAsTheyAre(t *testing.T) {
+func TestConflictingSpacesAreUntouched(t *testing.T) {
 	unowned := strings.Replace(variant, "owned-by: shop", "other: a", 1)
-	for _, row := range []struct{ base, existing, reason, message string }{
+	for _, tc := range []struct{ base, existing, reason, message string }{
 		{base, unowned, condition.ReasonOwnedByAnother, "kubectl annotate space shop-prod -n team change.wheelwright.dev/owned-by=shop"},
 		{base, strings.Replace(unowned, "store", "elsewhere", 1), condition.ReasonOwnedByAnother, "another upstream, package or target namespace"},
 		{base, strings.Replace(variant, "web-prod", "mine", 1), condition.ReasonOwnedByAnother, "another upstream, package or target namespace"},
@@ -83,10 +83,10 @@ func TestOtherSpacesAreLeftAsTheyAre(t *testing.T) {
 		{"{metadata: {name: shop}}", variant, condition.ReasonConfirmationRequired, "kubectl delete space shop-prod -n team"},
 		{strings.Replace(base, "type: All", "typ: All", 1), variant, condition.ReasonInvalidStage, `unknown field "typ"`},
 	} {
-		of := space(t, row.base)
-		got := decide(of, []changev1alpha1.Space{*space(t, row.existing)})
-		if ready := got.condition(of); len(got.write) > 0 || ready.Reason != row.reason || !strings.Contains(ready.Message, row.message) {
-			t.Errorf("got %d writes and %+v, want %s: %s", len(got.write), ready, row.reason, row.message)
+		baseSpace := space(t, tc.base)
+		got := decide(baseSpace, []changev1alpha1.Space{*space(t, tc.existing)})
+		if ready := got.condition(baseSpace); len(got.write) > 0 || ready.Reason != tc.reason || !strings.Contains(ready.Message, tc.message) {
+			t.Errorf("got %d writes and %+v, want %s: %s", len(got.write), ready, tc.reason, tc.message)
 		}
 	}
 }

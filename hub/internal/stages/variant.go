@@ -13,8 +13,9 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// updated returns an existing variant as its stage describes it. Its confirmations and its pause stay, and so do the labels and annotations of others.
-func updated(existing, wanted *changev1alpha1.Space) *changev1alpha1.Space {
+// updatedVariant returns an existing variant as its stage describes it. It preserves confirmations, the pause, and
+// foreign labels and annotations.
+func updatedVariant(existing, wanted *changev1alpha1.Space) *changev1alpha1.Space {
 	next := existing.DeepCopy()
 	next.Spec = wanted.Spec
 	next.Spec.ConfirmedRemovals, next.Spec.ProposedBy, next.Spec.Paused = existing.Spec.ConfirmedRemovals, existing.Spec.ProposedBy, existing.Spec.Paused
@@ -26,8 +27,8 @@ func updated(existing, wanted *changev1alpha1.Space) *changev1alpha1.Space {
 	return next
 }
 
-// created returns a new variant for a stage.
-func created(base *changev1alpha1.Space, stage changev1alpha1.WorkflowStage) (*changev1alpha1.Space, error) {
+// newVariant returns a new variant for a stage.
+func newVariant(base *changev1alpha1.Space, stage changev1alpha1.WorkflowStage) (*changev1alpha1.Space, error) {
 	variant, err := workflow.Variant(base, stage)
 	if err == nil {
 		variant.Annotations[release.SuffixAnnotation] = "-" + stage.Name
@@ -35,8 +36,8 @@ func created(base *changev1alpha1.Space, stage changev1alpha1.WorkflowStage) (*c
 	return variant, err
 }
 
-// signed names the last editor of the base on a variant, so that the ChangeRecord of the hub's edit has that user.
-func signed(variant, base *changev1alpha1.Space) *changev1alpha1.Space {
+// withEditor copies the base's last editor to a variant, so that the ChangeRecord of the hub's edit names that user.
+func withEditor(variant, base *changev1alpha1.Space) *changev1alpha1.Space {
 	for _, key := range []string{changev1alpha1.ChangedByAnnotation, changev1alpha1.ChangedAtAnnotation} {
 		if delete(variant.Annotations, key); base.Annotations[key] != "" {
 			metav1.SetMetaDataAnnotation(&variant.ObjectMeta, key, base.Annotations[key])
@@ -45,7 +46,7 @@ func signed(variant, base *changev1alpha1.Space) *changev1alpha1.Space {
 	return variant
 }
 
-// conflict says why a stage cannot have the variant that it describes, or returns "". existing may be nil.
+// conflict describes why a stage cannot have the variant that it describes, or returns "". existing may be nil.
 func conflict(wanted, existing *changev1alpha1.Space, spaces []changev1alpha1.Space) string {
 	base := wanted.Spec.Upstream
 	if existing == nil {
