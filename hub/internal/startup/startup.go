@@ -1,4 +1,4 @@
-// Package startup filters the events that a controller receives when it starts.
+// Package startup provides SkipInitialList, a predicate for the events that a controller receives when it starts.
 package startup
 
 import (
