@@ -20,7 +20,7 @@ func OfApplication(app *corev1alpha1.Application) Summary {
 	}
 	switch summary.Name {
 	case Deleting: // it has no subject
-	case Ready, Blocked: // the verdict on each edit
+	case Ready, Blocked: // announced for each edit
 		summary.Subject = fmt.Sprint(status.ObservedGeneration, "/", rollout.Revision)
 	default: // an edit such as a pause does not repeat a failure
 		summary.Subject = summary.Change
@@ -44,23 +44,23 @@ func applicationState(app *corev1alpha1.Application, rollout corev1alpha1.Applic
 	case app.Spec.Retirement != nil: // condition Removing announces it
 		return State{Name: Deleting}
 	case find(app.Status.Conditions, condition.Accepted).Status == metav1.ConditionFalse:
-		return from(Blocked, ready)
+		return fromCondition(Blocked, ready)
 	case app.Status.Rollback != nil:
 		return State{Name: RolledBack, Reason: condition.ReasonRolledBack, Message: rolledOut.Message}
 	case class.Of(rolledOut.Reason) == class.Failed:
-		return from(failed, rolledOut)
+		return fromCondition(failed, rolledOut)
 	case class.Of(ready.Reason) == class.Failed:
-		return from(failed, ready)
+		return fromCondition(failed, ready)
 	case ready.Status == metav1.ConditionTrue:
-		return from(Ready, ready)
+		return fromCondition(Ready, ready)
 	case ready.Status == metav1.ConditionUnknown:
-		return from(Unknown, ready)
+		return fromCondition(Unknown, ready)
 	case ready.Reason != condition.ReasonProgressing:
-		return from(Blocked, ready)
+		return fromCondition(Blocked, ready)
 	case rolledOut.Reason == condition.ReasonPaused:
-		return from(Paused, rolledOut)
+		return fromCondition(Paused, rolledOut)
 	case len(app.Status.UnhealthyComponents) > 0 && app.Status.UnhealthyComponents[0].WasHealthy:
-		return from(Progressing, ready)
+		return fromCondition(Progressing, ready)
 	}
 	return State{Name: Progressing, Reason: condition.ReasonProgressing, Message: fmt.Sprintf(
 		"rolling out revision %d to %s", rollout.Revision, condition.Count(int(app.Status.Counts.Clusters), "cluster"))}

@@ -30,25 +30,25 @@ func orderState(order *changev1alpha1.ChangeOrder) State {
 	case phase == "":
 		return State{Name: Pending}
 	case phase == changev1alpha1.PhaseComplete, phase == changev1alpha1.PhaseUnverified:
-		return from(Complete, ready)
+		return fromCondition(Complete, ready)
 	case ready.Reason == condition.ReasonRolledBack:
-		return from(RolledBack, ready)
+		return fromCondition(RolledBack, ready)
 	case phase.HasEnded():
-		return from(string(phase), ready)
+		return fromCondition(string(phase), ready)
 	case ready.Reason == condition.ReasonPlanRefused:
-		return from(Blocked, ready)
+		return fromCondition(Blocked, ready)
 	case ready.Reason == condition.ReasonTooManyFailures, ready.Reason == condition.ReasonCheckFailed:
-		return from(Failed, ready)
+		return fromCondition(Failed, ready)
 	case failure != nil:
 		return State{Name: Failed, Reason: condition.ReasonFailed, Message: fmt.Sprintf("Space %s of stage %s failed: %s", failure.Space, failure.Stage, failure.Message)}
 	case ready.Reason == condition.ReasonCheckInconclusive:
-		return from(Unknown, ready)
+		return fromCondition(Unknown, ready)
 	case ready.Reason == condition.ReasonPaused:
-		return from(Paused, ready)
+		return fromCondition(Paused, ready)
 	case phase == changev1alpha1.PhaseWaiting:
-		return from(Waiting, ready)
+		return fromCondition(Waiting, ready)
 	}
-	return from(Progressing, ready)
+	return fromCondition(Progressing, ready)
 }
 
 // failedSpace returns a Space that blocks the order in a stage with failures. Failed Spaces are listed first.

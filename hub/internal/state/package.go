@@ -16,7 +16,7 @@ func OfPackageRevision(revision *packagev1alpha1.PackageRevision) Summary {
 	case revision.DeletionTimestamp != nil:
 		return Summary{State: deleting("PackageRevision")}
 	case ready.Status == metav1.ConditionFalse && isPackageFailure(ready.Reason):
-		return Summary{State: from(Blocked, ready)}
+		return Summary{State: fromCondition(Blocked, ready)}
 	}
 	lifecycle := string(status.Lifecycle)
 	message := fmt.Sprintf("workspace %s of package %s is in lifecycle %s", spec.WorkspaceName, spec.PackageName, lifecycle)
@@ -41,5 +41,5 @@ func isPackageFailure(reason string) bool {
 // OfRepository summarizes a Repository.
 func OfRepository(repository *packagev1alpha1.Repository) Summary {
 	ready := find(repository.Status.Conditions, condition.Ready)
-	return Summary{State: from(ready.Reason, ready)}
+	return Summary{State: fromCondition(ready.Reason, ready)}
 }

@@ -31,29 +31,29 @@ func spaceState(space *changev1alpha1.Space) State {
 	case space.DeletionTimestamp != nil:
 		return deleting("Space")
 	case ready.Status == metav1.ConditionTrue:
-		return from(Ready, ready)
+		return fromCondition(Ready, ready)
 	case ready.Status == metav1.ConditionUnknown:
-		return from(Unknown, ready)
+		return fromCondition(Unknown, ready)
 	case ready.Reason == "", ready.Reason == condition.ReasonNotPublished:
-		return from(Pending, ready)
+		return fromCondition(Pending, ready)
 	case ready.Reason == condition.ReasonPaused:
-		return from(Paused, ready)
+		return fromCondition(Paused, ready)
 	case ready.Reason == condition.ReasonProgressing && release != nil && space.Status.HealthGaps == nil:
 		return State{Name: Progressing, Reason: ready.Reason, Message: fmt.Sprintf("releasing revision %d", release.Revision)}
 	case ready.Reason == condition.ReasonProgressing:
-		return from(Progressing, ready)
+		return fromCondition(Progressing, ready)
 	case ready.Reason != condition.ReasonUnhealthy:
-		return from(Blocked, ready)
+		return fromCondition(Blocked, ready)
 	case find(space.Status.Conditions, condition.Succeeded).Status == metav1.ConditionTrue:
-		return from(Degraded, ready)
+		return fromCondition(Degraded, ready)
 	}
-	return from(Failed, ready)
+	return fromCondition(Failed, ready)
 }
 
 // source is named after the reason of SourceReady. A commit that leaves the content as it is changes no state.
 func source(status changev1alpha1.SpaceStatus) State {
 	ready := find(status.Conditions, condition.SourceReady)
-	found := from(ready.Reason, ready)
+	found := fromCondition(ready.Reason, ready)
 	if status.Git != nil {
 		found.Subject = status.Git.PackageRevision
 	}

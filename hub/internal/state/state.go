@@ -1,4 +1,3 @@
-// Package state summarizes the statuses of the hub's objects. Events, logs and metrics all come from these summaries, so that they agree.
 package state
 
 import (
@@ -19,14 +18,14 @@ const (
 	Ready       = "Ready"
 	Complete    = "Complete"
 	Deleting    = "Deleting"
-	// Blocked: nothing is delivered until a user fixes the spec or what it refers to.
+	// Blocked means that nothing is delivered until a user fixes the spec or what it refers to.
 	Blocked = "Blocked"
-	// Failed: a change did not become healthy.
+	// Failed means that a change did not become healthy.
 	Failed     = "Failed"
 	RolledBack = "RolledBack"
-	// Degraded: a revision that was healthy no longer is.
+	// Degraded means that a revision that was healthy no longer is.
 	Degraded = "Degraded"
-	// Unknown: the health cannot be read, which is not a failure.
+	// Unknown means that the health cannot be read, which is not a failure.
 	Unknown = "Unknown"
 )
 
@@ -34,7 +33,7 @@ const (
 type State struct {
 	Name            string
 	Reason, Message string
-	// Subject tells apart states of one name that concern different generations, revisions or stages.
+	// Subject distinguishes states of the same name that concern different generations, revisions or stages.
 	Subject string
 }
 
@@ -68,9 +67,9 @@ func Changes(before, after Summary) []State {
 	}
 	var entered []State
 	for _, pair := range [][2]State{{before.Source, after.Source}, {before.State, after.State}, {before.Removal, after.Removal}} {
-		old, now := pair[0], pair[1]
-		if now.Reason != "" && (now.Name != old.Name || now.Reason != old.Reason || now.Subject != old.Subject) {
-			entered = append(entered, now)
+		old, next := pair[0], pair[1]
+		if next.Reason != "" && (next.Name != old.Name || next.Reason != old.Reason || next.Subject != old.Subject) {
+			entered = append(entered, next)
 		}
 	}
 	return entered
@@ -84,7 +83,7 @@ func find(conditions []metav1.Condition, typ string) metav1.Condition {
 	return metav1.Condition{}
 }
 
-func from(name string, cause metav1.Condition) State {
+func fromCondition(name string, cause metav1.Condition) State {
 	return State{Name: name, Reason: cause.Reason, Message: cause.Message}
 }
 
