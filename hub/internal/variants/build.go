@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Labels of a dispatched Component, for people on the spoke.
+// Labels of a dispatched Component, for users on the spoke.
 const (
 	applicationLabel = corev1alpha1.ApplicationLabel
 	componentLabel   = corev1alpha1.ApplicationComponentLabel
@@ -23,16 +23,16 @@ const (
 
 var ComponentResource = corev1alpha1.GroupVersion.WithResource("components")
 
-// maxShown bounds the properties of a component, and those of its traits, that people can read in the Component on its cluster, in bytes.
-// What is larger travels once, in what is signed, where it is compressed.
+// maxShown is the size limit, in bytes, for component or trait properties that appear in readable form in the
+// Component. Larger properties travel only in the compressed, signed payload.
 const maxShown = 64 << 10
 
-// Contents builds what each component is on every cluster: a Component with the definition that it renders with. The same
-// content goes to all clusters, so it is built and hashed once.
-func Contents(app *corev1alpha1.Application, found map[string]Definitions) (map[string]*dispatch.Content, error) {
+// Contents builds each component into a Component with its definitions. All clusters get the same content, so it is
+// built and hashed once.
+func Contents(app *corev1alpha1.Application, defs map[string]Definitions) (map[string]*dispatch.Content, error) {
 	built := make(map[string]*dispatch.Content, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
-		content, err := ContentOf(app, component, found[component.Name])
+		content, err := ContentOf(app, component, defs[component.Name])
 		if err != nil {
 			return nil, err
 		}
@@ -42,9 +42,9 @@ func Contents(app *corev1alpha1.Application, found map[string]Definitions) (map[
 }
 
 // ContentOf builds the content of one component.
-func ContentOf(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found Definitions) (*dispatch.Content, error) {
-	snapshot := found.Snapshot(component)
-	component.HealthRules = slices.Concat(component.HealthRules, found.HealthRules)
+func ContentOf(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, defs Definitions) (*dispatch.Content, error) {
+	snapshot := defs.Snapshot(component)
+	component.HealthRules = slices.Concat(component.HealthRules, defs.HealthRules)
 	object, err := BuildComponent(app, component, snapshot)
 	if err != nil {
 		return nil, fmt.Errorf("building component %q: %w", component.Name, err)
@@ -60,26 +60,26 @@ func ContentOf(app *corev1alpha1.Application, component corev1alpha1.Application
 	return content.Requiring(requirements.Of(&NewComponent(app, component, snapshot).Spec)...), nil
 }
 
-// bulkyFields are the fields of a Component's spec that are not shown beside what is signed.
+// bulkyFields returns the spec fields that appear only in the signed payload.
 func bulkyFields(component corev1alpha1.ApplicationComponent) []string {
 	fields := []string{"definitionSnapshot"}
 	if len(RawProperties(component.Properties)) > maxShown {
 		fields = append(fields, "properties")
 	}
-	ofTraits := 0
+	traitBytes := 0
 	for _, trait := range component.Traits {
-		ofTraits += len(RawProperties(trait.Properties))
+		traitBytes += len(RawProperties(trait.Properties))
 	}
-	if ofTraits > maxShown {
+	if traitBytes > maxShown {
 		fields = append(fields, "traits")
 	}
 	return fields
 }
 
-// NewComponent is a component as its clusters get it.
+// NewComponent returns the Component that clusters receive for a component.
 func NewComponent(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, snapshot *corev1alpha1.DefinitionSnapshot) *corev1alpha1.Component {
 	component = WithShortNames(app, component)
-	made := &corev1alpha1.Component{
+	object := &corev1alpha1.Component{
 		TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Component"},
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: app.Namespace, Name: ComponentName(app, component.Name),
@@ -93,12 +93,13 @@ func NewComponent(app *corev1alpha1.Application, component corev1alpha1.Applicat
 		},
 	}
 	for _, dependency := range component.DependsOn {
-		made.Spec.DependsOn = append(made.Spec.DependsOn, corev1alpha1.Dependency{Name: ComponentName(app, dependency.Name)})
+		object.Spec.DependsOn = append(object.Spec.DependsOn, corev1alpha1.Dependency{Name: ComponentName(app, dependency.Name)})
 	}
-	return made
+	return object
 }
 
-// SecretNames is the form in which spec.secrets is part of a revision and of each Component. The values are part of neither.
+// SecretNames returns the sorted names in spec.secrets. Revisions and Components contain only the names, never the
+// values.
 func SecretNames(app *corev1alpha1.Application) []string {
 	var names []string
 	for _, secret := range app.Spec.Secrets {
@@ -114,7 +115,7 @@ func BuildComponent(app *corev1alpha1.Application, component corev1alpha1.Applic
 		return nil, err
 	}
 	delete(content, "status")
-	// A null in metadata would make server-side apply see a change for ever.
+	// A null in metadata would make server-side apply see a change on every apply.
 	unstructured.RemoveNestedField(content, "metadata", "creationTimestamp")
 	return &unstructured.Unstructured{Object: content}, nil
 }

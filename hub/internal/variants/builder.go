@@ -26,8 +26,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// maxPieces bounds the distinct components that are cached for one revision.
-const maxPieces = 1024
+// maxCachedComponents bounds the distinct components that are cached for one revision.
+const maxCachedComponents = 1024
 
 // A validation that exceeded a limit is repeated after a delay that doubles: the hub may only have been overloaded.
 const FirstRetry, longestRetry = 30 * time.Second, 30 * time.Minute
@@ -35,18 +35,18 @@ const FirstRetry, longestRetry = 30 * time.Second, 30 * time.Minute
 // Builder validates and builds the variants of one revision. Variants share the components in which they do not differ.
 type Builder struct {
 	*variants
-	Found   map[string]Definitions
-	checker Checker
-	now     func() time.Time
-	pieces  *lru.Cache
+	Found      map[string]Definitions
+	checker    Checker
+	now        func() time.Time
+	components *lru.Cache
 	// Built are the variants of the selected clusters, by the key of their inputs.
 	Built map[string]*Variant
 }
 
-// piece is one distinct component: its content, or what is wrong with it.
-type piece struct {
+// componentBuild is the result of building one distinct component: its content or a problem.
+type componentBuild struct {
 	content *dispatch.Content
-	wrong   *Problem
+	problem *Problem
 	// retry is when it is validated again, after delay. It is zero if the result is final.
 	retry time.Time
 	delay time.Duration
@@ -56,18 +56,18 @@ type piece struct {
 type Variant struct {
 	Objects []rollout.Object
 	Blocked *Problem
-	// retry is that of the piece that blocks it.
+	// retry is the retry time of the component that blocks the variant.
 	retry time.Time
 }
 
 // NewBuilder returns a builder for an Application whose definitions are loaded.
-func NewBuilder(of *variants, found map[string]Definitions, checker Checker, now func() time.Time) *Builder {
-	if of != nil {
-		of.overrides.KeepsNullValues = func(component corev1alpha1.ApplicationComponent) bool {
-			return override.KeepsNullValues(found[component.Name].Components[component.Type])
+func NewBuilder(resolver *variants, defs map[string]Definitions, checker Checker, now func() time.Time) *Builder {
+	if resolver != nil {
+		resolver.overrides.KeepsNullValues = func(component corev1alpha1.ApplicationComponent) bool {
+			return override.KeepsNullValues(defs[component.Name].Components[component.Type])
 		}
 	}
-	return &Builder{variants: of, Found: found, checker: checker, now: now, pieces: lru.New(maxPieces)}
+	return &Builder{variants: resolver, Found: defs, checker: checker, now: now, components: lru.New(maxCachedComponents)}
 }
 
 func (b *Builder) isDue(retry time.Time) bool {
@@ -76,61 +76,61 @@ func (b *Builder) isDue(retry time.Time) bool {
 
 // Variant validates and builds what the clusters with these inputs get.
 func (b *Builder) Variant(ctx context.Context, in Inputs) (*Variant, error) {
-	app, wrong := b.Resolve(in)
-	if wrong != nil {
-		return b.blocked(in, wrong), nil
+	app, problem := b.Resolve(in)
+	if problem != nil {
+		return b.blocked(in, problem), nil
 	}
 	built := make(map[string]*dispatch.Content, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
-		made, err := b.piece(ctx, app, component)
+		result, err := b.buildComponent(ctx, app, component)
 		if err != nil {
 			return nil, err
 		}
-		if made.wrong != nil {
-			blocked := b.blocked(in, made.wrong)
-			blocked.retry = made.retry
+		if result.problem != nil {
+			blocked := b.blocked(in, result.problem)
+			blocked.retry = result.retry
 			return blocked, nil
 		}
-		built[component.Name] = made.content
+		built[component.Name] = result.content
 	}
 	ordered, _ := rollout.Order(Objects(app, built))
 	return &Variant{Objects: ordered}, nil
 }
 
-func (b *Builder) blocked(in Inputs, wrong *Problem) *Variant {
+func (b *Builder) blocked(in Inputs, problem *Problem) *Variant {
 	app := b.shapeOf(in.Overrides).app
 	if app == nil {
 		app = b.App
 	}
-	return &Variant{Objects: Objects(app, nil), Blocked: wrong}
+	return &Variant{Objects: Objects(app, nil), Blocked: problem}
 }
 
-func (b *Builder) piece(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) (piece, error) {
+func (b *Builder) buildComponent(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) (componentBuild, error) {
 	key := digestOf(component)
-	known, found := b.pieces.Get(key)
-	last, _ := known.(piece)
+	cached, found := b.components.Get(key)
+	last, _ := cached.(componentBuild)
 	if found && !b.isDue(last.retry) {
 		return last, nil
 	}
-	wrong, err := b.validate(ctx, app, component, b.checker)
+	problem, err := b.validate(ctx, app, component, b.checker)
 	if err != nil {
-		return piece{}, err
+		return componentBuild{}, err
 	}
-	made := piece{wrong: wrong}
-	if wrong != nil && wrong.Reason == condition.ReasonEvaluationExceeded {
-		made.delay = min(max(2*last.delay, FirstRetry), longestRetry)
-		made.retry = b.now().Add(made.delay)
+	result := componentBuild{problem: problem}
+	if problem != nil && problem.Reason == condition.ReasonEvaluationExceeded {
+		result.delay = min(max(2*last.delay, FirstRetry), longestRetry)
+		result.retry = b.now().Add(result.delay)
 	}
-	if wrong == nil {
-		if made.content, err = ContentOf(app, component, b.Found[component.Name]); err != nil {
-			return piece{}, err
+	if problem == nil {
+		if result.content, err = ContentOf(app, component, b.Found[component.Name]); err != nil {
+			return componentBuild{}, err
 		}
-		if err := made.content.CheckSize(); err != nil {
-			made.wrong = &Problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)}
+		if err := result.content.CheckSize(); err != nil {
+			result.problem = &Problem{condition.ReasonTooLarge, fmt.Sprintf("component %q: %s", component.Name, err)}
 		}
 	}
-	b.pieces.Add(key, made)
-	return made, nil
+	b.components.Add(key, result)
+	return result, nil
 }
 
 func digestOf(component corev1alpha1.ApplicationComponent) [sha256.Size]byte {
@@ -140,14 +140,14 @@ func digestOf(component corev1alpha1.ApplicationComponent) [sha256.Size]byte {
 
 func (b *Builder) validate(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, checker Checker) (*Problem, error) {
 	broken := map[string]Problem{}
-	wrong, err := sortProblems(component, checkComponent(ctx, app, component, b.Found[component.Name], checker), broken)
+	problems, err := classifyError(component, checkComponent(ctx, app, component, b.Found[component.Name], checker), broken)
 	for _, name := range slices.Sorted(maps.Keys(broken)) {
-		wrong = append(wrong, broken[name])
+		problems = append(problems, broken[name])
 	}
-	if err != nil || len(wrong) == 0 {
+	if err != nil || len(problems) == 0 {
 		return nil, err
 	}
-	all := Summarize(wrong)
+	all := Summarize(problems)
 	return &all, nil
 }
 
@@ -166,10 +166,10 @@ func (b *Builder) Check(ctx context.Context, clusters []*clusterv1.ManagedCluste
 	if err != nil || len(problems) > 0 || len(always) == len(b.App.Spec.Overrides) {
 		return problems, err
 	}
-	report := func(where string, overrides []int, complete bool) error {
-		wrong, err := b.checkShape(ctx, b.shapeOf(overrides), common, complete)
-		if wrong != nil && !slices.ContainsFunc(problems, func(one Problem) bool { return strings.HasSuffix(one.Message, wrong.Message) }) {
-			problems = append(problems, Problem{wrong.Reason, where + ": " + wrong.Message})
+	report := func(location string, overrides []int, complete bool) error {
+		problem, err := b.checkShape(ctx, b.shapeOf(overrides), common, complete)
+		if problem != nil && !slices.ContainsFunc(problems, func(other Problem) bool { return strings.HasSuffix(other.Message, problem.Message) }) {
+			problems = append(problems, Problem{problem.Reason, location + ": " + problem.Message})
 		}
 		return err
 	}
@@ -195,14 +195,15 @@ func (b *Builder) Check(ctx context.Context, clusters []*clusterv1.ManagedCluste
 	return problems, nil
 }
 
-// applicable returns overrides with which one more can be tried. Its patch may need what an earlier one adds.
-func (b *Builder) applicable(always []int, one int) []int {
-	for earlier := one; earlier >= 0; earlier-- {
-		if overrides := sets.List(sets.New(always...).Insert(earlier, one)); b.shapeOf(overrides).err == nil {
+// applicable returns a set of overrides with which the override at index can be validated. Its patch may need a field
+// that an earlier override adds.
+func (b *Builder) applicable(always []int, index int) []int {
+	for earlier := index; earlier >= 0; earlier-- {
+		if overrides := sets.List(sets.New(always...).Insert(earlier, index)); b.shapeOf(overrides).err == nil {
 			return overrides
 		}
 	}
-	return sets.List(sets.New(always...).Insert(one))
+	return sets.List(sets.New(always...).Insert(index))
 }
 
 // checkShape returns the first problem of a shape. Unless it is complete, other overrides may still add required properties.
@@ -211,34 +212,34 @@ func (b *Builder) checkShape(ctx context.Context, shaped, common shape, complete
 		return &Problem{condition.ReasonInvalidProperties, shaped.err.Error()}, nil
 	}
 	for _, component := range shaped.app.Spec.Components {
-		isChecked := func(one corev1alpha1.ApplicationComponent) bool {
-			return one.Name == component.Name && digestOf(one) == digestOf(component)
+		isChecked := func(other corev1alpha1.ApplicationComponent) bool {
+			return other.Name == component.Name && digestOf(other) == digestOf(component)
 		}
-		var made piece
+		var result componentBuild
 		var err error
 		if complete {
-			made, err = b.piece(ctx, shaped.app, component)
+			result, err = b.buildComponent(ctx, shaped.app, component)
 		} else if !slices.ContainsFunc(common.app.Spec.Components, isChecked) {
-			made.wrong, err = b.validate(ctx, shaped.app, component, partial{b.checker})
+			result.problem, err = b.validate(ctx, shaped.app, component, partial{b.checker})
 		}
-		if err != nil || made.wrong != nil {
-			return made.wrong, err
+		if err != nil || result.problem != nil {
+			return result.problem, err
 		}
 	}
 	return nil, nil
 }
 
-// partial is a Checker that does not miss required properties.
+// partial is a Checker that ignores missing required properties.
 type partial struct{ Checker }
 
 func (p partial) Check(ctx context.Context, work evaluate.Work) error {
 	err := p.Checker.Check(ctx, work)
-	given := (*evaluate.PropertiesError)(nil)
-	if !errors.As(err, &given) {
+	propertiesErr := (*evaluate.PropertiesError)(nil)
+	if !errors.As(err, &propertiesErr) {
 		return err
 	}
-	if left := (&openProperties{open: []string{""}}).withoutOpen(given.Err); left != nil {
-		return &evaluate.PropertiesError{Err: left}
+	if remaining := (&openProperties{open: []string{""}}).withoutOpen(propertiesErr.Err); remaining != nil {
+		return &evaluate.PropertiesError{Err: remaining}
 	}
 	return nil
 }
@@ -247,8 +248,8 @@ func (p partial) Check(ctx context.Context, work evaluate.Work) error {
 func (b *Builder) BuildAll(ctx context.Context, wanted map[string]Inputs) error {
 	built, missing := make(map[string]*Variant, len(b.Built)), map[string]Inputs{}
 	for key, in := range wanted {
-		if known := b.Built[key]; known != nil && !b.isDue(known.retry) {
-			built[key] = known
+		if cached := b.Built[key]; cached != nil && !b.isDue(cached.retry) {
+			built[key] = cached
 		} else {
 			missing[key] = in
 		}
@@ -258,10 +259,10 @@ func (b *Builder) BuildAll(ctx context.Context, wanted map[string]Inputs) error 
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for _, key := range slices.Sorted(maps.Keys(missing)) {
 		group.Go(func() error {
-			made, err := b.Variant(ctx, missing[key])
+			result, err := b.Variant(ctx, missing[key])
 			mutex.Lock()
 			defer mutex.Unlock()
-			built[key] = made
+			built[key] = result
 			return err
 		})
 	}
@@ -269,7 +270,7 @@ func (b *Builder) BuildAll(ctx context.Context, wanted map[string]Inputs) error 
 	return group.Wait()
 }
 
-// NextRetry is when one of the built variants is to be validated again, or zero.
+// NextRetry returns the earliest time at which a built variant must be validated again, or zero.
 func (b *Builder) NextRetry() (next time.Time) {
 	for _, built := range b.Built {
 		next = rollout.Earlier(next, built.retry)

@@ -13,16 +13,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// Checker finds what a spoke would refuse of a component whatever the cluster. Its errors are those of evaluate.Evaluator.Check.
+// Checker runs the cluster-independent validation of a component. It returns the same errors as
+// evaluate.Evaluator.Check.
 type Checker interface {
 	Check(ctx context.Context, work evaluate.Work) error
 }
 
 // checkComponent checks a component with the same evaluation that the spokes render with, so that what the hub accepts a
 // spoke accepts too.
-func checkComponent(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, found Definitions, checker Checker) error {
+func checkComponent(ctx context.Context, app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent, defs Definitions, checker Checker) error {
 	open := &openProperties{}
-	work := evaluate.Work{Type: component.Type, Definition: found.Components[component.Type]}
+	work := evaluate.Work{Type: component.Type, Definition: defs.Components[component.Type]}
 	work.Context.Namespace, work.Context.Name = app.Namespace, ComponentName(app, component.Name)
 	inline, err := inlineProperties(component, work.Definition)
 	if err != nil {
@@ -36,11 +37,11 @@ func checkComponent(ctx context.Context, app *corev1alpha1.Application, componen
 		if err != nil {
 			return err
 		}
-		work.Traits = append(work.Traits, evaluate.Trait{Type: trait.Type, Definition: found.Traits[trait.Type], Properties: properties})
+		work.Traits = append(work.Traits, evaluate.Trait{Type: trait.Type, Definition: defs.Traits[trait.Type], Properties: properties})
 	}
 	err = checker.Check(ctx, work)
-	if given := (*evaluate.PropertiesError)(nil); errors.As(err, &given) {
-		return open.withoutOpen(given.Err)
+	if propertiesErr := (*evaluate.PropertiesError)(nil); errors.As(err, &propertiesErr) {
+		return open.withoutOpen(propertiesErr.Err)
 	}
 	return err
 }

@@ -13,17 +13,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// ComponentName is the name of the Component on the spoke for a component of an Application.
+// ComponentName returns the name of the Component on the spoke for a component of an Application.
 func ComponentName(app *corev1alpha1.Application, component string) string {
 	fullName := ""
-	if at := slices.IndexFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return one.Name == component }); at >= 0 {
+	if at := slices.IndexFunc(app.Spec.Components, func(c corev1alpha1.ApplicationComponent) bool { return c.Name == component }); at >= 0 {
 		fullName = app.Spec.Components[at].FullName
 	}
 	return cmp.Or(fullName, app.Name+"-"+component)
 }
 
-// shortName is what the spoke calls a component, as in context.componentName. It follows from the Component's name, so that a rename
-// which keeps fullName changes nothing that is delivered.
+// shortName returns a component's name on the spoke, as in context.componentName. It is derived from the Component's
+// name, so that a rename that keeps fullName changes nothing that is delivered.
 func shortName(app *corev1alpha1.Application, component string) string {
 	return strings.TrimPrefix(ComponentName(app, component), app.Name+"-")
 }
@@ -49,8 +49,8 @@ func WithShortNames(app *corev1alpha1.Application, component corev1alpha1.Applic
 	return component
 }
 
-// takenFrom returns the components whose exports a component reads.
-func takenFrom(component corev1alpha1.ApplicationComponent) []string {
+// exportSources returns the components whose exports a component reads.
+func exportSources(component corev1alpha1.ApplicationComponent) []string {
 	names := directive.Dependencies(RawProperties(component.Properties))
 	for _, trait := range component.Traits {
 		names = append(names, directive.Dependencies(RawProperties(trait.Properties))...)
@@ -61,10 +61,10 @@ func takenFrom(component corev1alpha1.ApplicationComponent) []string {
 // readsUnprefixed returns the components whose exports a component reads, and whose fullName lacks the name of the Application. The
 // agent finds these through dependsOn.
 func readsUnprefixed(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) []string {
-	if !slices.ContainsFunc(app.Spec.Components, func(one corev1alpha1.ApplicationComponent) bool { return one.FullName != "" }) {
+	if !slices.ContainsFunc(app.Spec.Components, func(c corev1alpha1.ApplicationComponent) bool { return c.FullName != "" }) {
 		return nil
 	}
-	return slices.DeleteFunc(takenFrom(component), func(name string) bool { return shortName(app, name) != ComponentName(app, name) })
+	return slices.DeleteFunc(exportSources(component), func(name string) bool { return shortName(app, name) != ComponentName(app, name) })
 }
 
 // CheckNames refuses components that the spoke could not tell apart, or could not find.

@@ -11,7 +11,7 @@ import (
 )
 
 func TestFullNamesAreFoundByDependents(t *testing.T) {
-	for _, one := range []struct {
+	for _, tc := range []struct {
 		fullName  string
 		dependsOn []corev1alpha1.Dependency
 		isRefused bool
@@ -24,16 +24,16 @@ func TestFullNamesAreFoundByDependents(t *testing.T) {
 		properties := `{"hosts":[{"fromDependency":"database.host"}],"port":{"fromDependency":{"component":"database","path":"port"}}}`
 		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}
 		app.Spec.Components = []corev1alpha1.ApplicationComponent{
-			{Name: "database", FullName: one.fullName},
-			{Name: "web", DependsOn: one.dependsOn, Properties: &runtime.RawExtension{Raw: []byte(properties)}},
+			{Name: "database", FullName: tc.fullName},
+			{Name: "web", DependsOn: tc.dependsOn, Properties: &runtime.RawExtension{Raw: []byte(properties)}},
 		}
-		if problems := CheckNames(app); len(problems) > 0 != one.isRefused {
-			t.Errorf("fullName %s: the problems are %v", one.fullName, problems)
+		if problems := CheckNames(app); len(problems) > 0 != tc.isRefused {
+			t.Errorf("fullName %s: the problems are %v", tc.fullName, problems)
 		}
 		web := NewComponent(app, app.Spec.Components[1], nil)
 		names := directive.Dependencies(web.Spec.Properties.Raw)
-		if !one.isRefused && (len(names) != 1 || directive.ComponentOf(web, names[0]) != one.fullName) {
-			t.Errorf("fullName %s: the agent would look for %q", one.fullName, names)
+		if !tc.isRefused && (len(names) != 1 || directive.ComponentOf(web, names[0]) != tc.fullName) {
+			t.Errorf("fullName %s: the agent would look for %q", tc.fullName, names)
 		}
 	}
 }

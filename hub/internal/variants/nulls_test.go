@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-func TestNullsInOverridesReachHelmUnlessAnEarlierDefinitionIsLocked(t *testing.T) {
+func TestNullValuesDependOnLockedDefinition(t *testing.T) {
 	app := &corev1alpha1.Application{}
 	app.Name = "shop"
 	if err := yaml.UnmarshalStrict([]byte(`

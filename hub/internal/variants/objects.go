@@ -17,9 +17,9 @@ func IsProtected(app *corev1alpha1.Application) bool {
 	return ptr.Deref(app.Spec.DeletionProtection, false)
 }
 
-// Objects are the components, without content where nothing is built.
+// Objects returns the components as rollout objects. Components that are missing from built have no content.
 func Objects(app *corev1alpha1.Application, built map[string]*dispatch.Content) []rollout.Object {
-	made := make([]rollout.Object, 0, len(app.Spec.Components))
+	objects := make([]rollout.Object, 0, len(app.Spec.Components))
 	for _, component := range app.Spec.Components {
 		object := rollout.Object{Name: component.Name, Content: built[component.Name]}
 		if IsProtected(app) {
@@ -28,7 +28,7 @@ func Objects(app *corev1alpha1.Application, built map[string]*dispatch.Content) 
 		for _, dependency := range component.DependsOn {
 			object.DependsOn = append(object.DependsOn, dependency.Name)
 		}
-		made = append(made, object)
+		objects = append(objects, object)
 	}
-	return made
+	return objects
 }

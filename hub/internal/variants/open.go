@@ -9,32 +9,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/directive"
 )
 
-// openProperties are properties of which some take their values from elsewhere, on the spoke: what those will be is not
-// known here, so that they are neither checked nor missed.
+// openProperties tracks the open properties: those that directives resolve on the spoke. Their values are unknown here,
+// so they are neither validated nor reported as missing.
 type openProperties struct {
 	open []string
 }
 
-// strip takes the directives out of properties.
+// strip removes the directives from properties and records their paths.
 func (o *openProperties) strip(properties []byte) ([]byte, error) {
 	stripped, open, err := directive.Strip(properties)
 	o.open = append(o.open, open...)
 	return stripped, err
 }
 
-// withoutOpen is err without complaints that something is missing which is open, or that has something open below it.
+// withoutOpen returns err without the missing-parameter problems at or below an open path.
 func (o *openProperties) withoutOpen(err error) error {
-	fault := (*cue.Error)(nil)
-	if len(o.open) == 0 || !errors.As(err, &fault) {
+	cueErr := (*cue.Error)(nil)
+	if len(o.open) == 0 || !errors.As(err, &cueErr) {
 		return err
 	}
-	var left []cue.Problem
-	for _, problem := range fault.Problems {
+	var remaining []cue.Problem
+	for _, problem := range cueErr.Problems {
 		if !o.isOpen(problem) {
-			left = append(left, problem)
+			remaining = append(remaining, problem)
 		}
 	}
-	return cue.NewError(left)
+	return cue.NewError(remaining)
 }
 
 // missingPath returns the parameter that a problem reports as missing.

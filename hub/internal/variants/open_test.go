@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// What a directive will bring is not missed, and nothing else is passed over.
+// Parameters that a directive provides are not reported as missing, but all other problems remain.
 func TestWithoutOpen(t *testing.T) {
 	required := []string{"a", "b", "c.d", `""`}
 	for properties, want := range map[string][]string{
@@ -33,20 +33,20 @@ func TestWithoutOpen(t *testing.T) {
 		for _, path := range required {
 			problems = append(problems, cue.Problem{Path: path, Message: "missing required parameter " + strconv.Quote(path) + " (string)"})
 		}
-		left := (*cue.Error)(nil)
-		if !errors.As(open.withoutOpen(cue.NewError(problems)), &left) || !slices.Contains(left.Problems, unknown) {
-			t.Errorf("%s: an unknown parameter is passed over: %v", properties, left)
+		remaining := (*cue.Error)(nil)
+		if !errors.As(open.withoutOpen(cue.NewError(problems)), &remaining) || !slices.Contains(remaining.Problems, unknown) {
+			t.Errorf("%s: an unknown parameter is not reported: %v", properties, remaining)
 			continue
 		}
-		var missed []string
-		for _, problem := range left.Problems {
+		var missing []string
+		for _, problem := range remaining.Problems {
 			if problem != unknown {
-				missed = append(missed, problem.Path)
+				missing = append(missing, problem.Path)
 			}
 		}
-		slices.Sort(missed)
+		slices.Sort(missing)
 		slices.Sort(want)
-		if diff := cmp.Diff(want, missed); diff != "" {
+		if diff := cmp.Diff(want, missing); diff != "" {
 			t.Errorf("%s: missed (-want +got):\n%s", properties, diff)
 		}
 	}

@@ -12,8 +12,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/exact"
 )
 
-// WithParameters is the Application with its parameters in the place of the fromParameter directives in its properties. One
-// that uses none is given back as it is. Other directives stay: their values are known on the spoke.
+// WithParameters returns a copy of the Application with its fromParameter directives resolved. Other directives are
+// left in place.
 func WithParameters(app *corev1alpha1.Application) (*corev1alpha1.Application, []Problem) {
 	parameters := map[string]any{}
 	if raw := RawProperties(app.Spec.Parameters); raw != nil {
@@ -23,10 +23,10 @@ func WithParameters(app *corev1alpha1.Application) (*corev1alpha1.Application, [
 	}
 	resolved := app.DeepCopy()
 	var problems []Problem
-	resolve := func(where string, properties **runtime.RawExtension) {
+	resolve := func(location string, properties **runtime.RawExtension) {
 		raw, err := directive.ResolveParameters(RawProperties(*properties), parameters)
 		if err != nil {
-			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf("%s: %v", where, err)})
+			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf("%s: %v", location, err)})
 			return
 		}
 		if *properties != nil && !bytes.Equal(raw, (*properties).Raw) {
@@ -42,12 +42,12 @@ func WithParameters(app *corev1alpha1.Application) (*corev1alpha1.Application, [
 	}
 	for i := range resolved.Spec.Overrides {
 		eachEdit(&resolved.Spec.Overrides[i], func(merge **runtime.RawExtension, patch []corev1alpha1.PatchOperation) {
-			where := fmt.Sprintf("overrides[%d]", i)
-			resolve(where, merge)
+			location := fmt.Sprintf("overrides[%d]", i)
+			resolve(location, merge)
 			for n := range patch {
 				if value := patch[n].Value; value != nil { // it need not be a map
 					wrapped := &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"value":%s}`, value.Raw)}
-					resolve(where, &wrapped)
+					resolve(location, &wrapped)
 					value.Raw = wrapped.Raw[len(`{"value":`) : len(wrapped.Raw)-1]
 				}
 			}

@@ -19,11 +19,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// Problem is what is wrong with a spec.
+// Problem describes an invalid spec.
 type Problem rollout.Problem
 
-// CheckDependencies finds circles and unknown names. The schema refuses unknown names too, but not in objects from before
-// it did.
+// CheckDependencies finds cycles and unknown names. The schema also rejects unknown names, but stored objects may
+// predate that rule.
 func CheckDependencies(app *corev1alpha1.Application) []Problem {
 	known := map[string]bool{}
 	for _, component := range app.Spec.Components {
@@ -46,49 +46,49 @@ func CheckDependencies(app *corev1alpha1.Application) []Problem {
 
 // CheckComponents finds what the spokes would refuse: definitions that do not compile, properties that do not fit them and
 // objects that do not fit into a work.
-func CheckComponents(ctx context.Context, app *corev1alpha1.Application, found map[string]Definitions, checker Checker) ([]Problem, error) {
+func CheckComponents(ctx context.Context, app *corev1alpha1.Application, defs map[string]Definitions, checker Checker) ([]Problem, error) {
 	broken := map[string]Problem{}
 	var problems []Problem
 	for _, component := range app.Spec.Components {
-		wrong, err := sortProblems(component, checkComponent(ctx, app, component, found[component.Name], checker), broken)
+		componentProblems, err := classifyError(component, checkComponent(ctx, app, component, defs[component.Name], checker), broken)
 		if err != nil {
 			return nil, err
 		}
-		problems = append(problems, wrong...)
+		problems = append(problems, componentProblems...)
 		_, invalidRule := assessment.Compile(component.HealthRules)
 		if err := cmp.Or(ignore.Validate(component.IgnoreFields), invalidRule); err != nil {
 			problems = append(problems, Problem{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)})
 		}
 	}
-	if err := checkComposed(ctx, app, found, checker, broken); err != nil {
+	if err := checkComposed(ctx, app, defs, checker, broken); err != nil {
 		return nil, err
 	}
 	if len(broken) > 0 {
 		return slices.SortedFunc(maps.Values(broken), func(a, b Problem) int { return strings.Compare(a.Message, b.Message) }), nil
 	}
-	built, err := Contents(app, found)
+	built, err := Contents(app, defs)
 	if err != nil {
 		return nil, err
 	}
 	return append(problems, CheckSizes(app, built)...), nil
 }
 
-// checkComposed finds what is wrong with the definitions of components that other definitions make. What those will be given
-// is not known here.
+// checkComposed validates the definitions of the components that other definitions compose. Their properties are
+// unknown here.
 func checkComposed(
-	ctx context.Context, app *corev1alpha1.Application, found map[string]Definitions, checker Checker, broken map[string]Problem,
+	ctx context.Context, app *corev1alpha1.Application, defs map[string]Definitions, checker Checker, broken map[string]Problem,
 ) error {
 	checked := map[string]bool{}
 	for _, component := range app.Spec.Components {
-		of := found[component.Name]
-		for _, typ := range slices.Sorted(maps.Keys(of.Components)) {
-			content := typ + " " + of.Components[typ].Hash()
+		componentDefs := defs[component.Name]
+		for _, typ := range slices.Sorted(maps.Keys(componentDefs.Components)) {
+			content := typ + " " + componentDefs.Components[typ].Hash()
 			if typ == component.Type || checked[content] {
 				continue
 			}
 			checked[content] = true
-			made := corev1alpha1.ApplicationComponent{Name: typ, Type: typ}
-			if _, err := sortProblems(made, checkComponent(ctx, app, made, of, checker), broken); err != nil {
+			composed := corev1alpha1.ApplicationComponent{Name: typ, Type: typ}
+			if _, err := classifyError(composed, checkComponent(ctx, app, composed, componentDefs, checker), broken); err != nil {
 				return err
 			}
 		}
@@ -96,23 +96,23 @@ func checkComposed(
 	return nil
 }
 
-// sortProblems tells what is wrong with definitions, which is kept once however many components use them, from what is wrong
-// with one component. What cannot be found out now is an error.
-func sortProblems(component corev1alpha1.ApplicationComponent, found error, broken map[string]Problem) ([]Problem, error) {
-	ofDefinition, limit := (*evaluate.DefinitionError)(nil), (*evaluate.LimitError)(nil)
+// classifyError returns the problems of one component, and adds problems of definitions to broken, which deduplicates
+// them across components. Transient failures are returned as an error.
+func classifyError(component corev1alpha1.ApplicationComponent, err error, broken map[string]Problem) ([]Problem, error) {
+	definitionErr, limit := (*evaluate.DefinitionError)(nil), (*evaluate.LimitError)(nil)
 	switch {
-	case found == nil:
+	case err == nil:
 		return nil, nil
-	case errors.Is(found, worker.ErrBusy), errors.Is(found, worker.ErrClosed), errors.Is(found, worker.ErrNoWorker), errors.Is(found, context.Canceled),
-		errors.Is(found, context.DeadlineExceeded) && !errors.As(found, &limit):
-		return nil, fmt.Errorf("checking component %q: %w", component.Name, found)
-	case errors.As(found, &limit):
+	case errors.Is(err, worker.ErrBusy), errors.Is(err, worker.ErrClosed), errors.Is(err, worker.ErrNoWorker), errors.Is(err, context.Canceled),
+		errors.Is(err, context.DeadlineExceeded) && !errors.As(err, &limit):
+		return nil, fmt.Errorf("checking component %q: %w", component.Name, err)
+	case errors.As(err, &limit):
 		return []Problem{{condition.ReasonEvaluationExceeded, fmt.Sprintf("component %q: %s", component.Name, limit)}}, nil
-	case !errors.As(found, &ofDefinition):
-		return []Problem{{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, found)}}, nil
+	case !errors.As(err, &definitionErr):
+		return []Problem{{condition.ReasonInvalidProperties, fmt.Sprintf("component %q: %s", component.Name, err)}}, nil
 	}
-	for _, one := range evaluate.DefinitionErrors(found) {
-		broken[one.Kind+"/"+one.Name] = Problem{condition.ReasonDefinitionInvalid, one.Error()}
+	for _, defErr := range evaluate.DefinitionErrors(err) {
+		broken[defErr.Kind+"/"+defErr.Name] = Problem{condition.ReasonDefinitionInvalid, defErr.Error()}
 	}
 	return nil, nil
 }
@@ -128,15 +128,15 @@ func CheckSizes(app *corev1alpha1.Application, built map[string]*dispatch.Conten
 	return problems
 }
 
-// Summarize is one problem that names all of them, under the reason of the first.
+// Summarize combines problems into one, with the reason of the first.
 func Summarize(problems []Problem) Problem {
-	const most = 20
+	const maxListed = 20
 	messages := make([]string, 0, len(problems))
-	for _, p := range problems[:min(len(problems), most)] {
+	for _, p := range problems[:min(len(problems), maxListed)] {
 		messages = append(messages, p.Message)
 	}
-	if len(problems) > most {
-		messages = append(messages, fmt.Sprintf("and %d more problems", len(problems)-most))
+	if len(problems) > maxListed {
+		messages = append(messages, fmt.Sprintf("and %d more problems", len(problems)-maxListed))
 	}
 	return Problem{Reason: problems[0].Reason, Message: strings.Join(messages, "; ")}
 }

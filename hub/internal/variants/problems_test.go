@@ -8,12 +8,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// What the machine cannot do now says nothing of an Application.
-func TestAWorkerThatDoesNotComeUpIsNoFaultOfProperties(t *testing.T) {
-	for _, found := range []error{worker.ErrBusy, worker.ErrClosed, worker.ErrNoWorker} {
-		problems, err := sortProblems(corev1alpha1.ApplicationComponent{Name: "web"}, fmt.Errorf("checking: %w", found), nil)
+// An unavailable worker must not make an Application invalid.
+func TestWorkerErrorsAreTransient(t *testing.T) {
+	for _, cause := range []error{worker.ErrBusy, worker.ErrClosed, worker.ErrNoWorker} {
+		problems, err := classifyError(corev1alpha1.ApplicationComponent{Name: "web"}, fmt.Errorf("checking: %w", cause), nil)
 		if err == nil || len(problems) > 0 {
-			t.Errorf("%v: got %v, %v", found, problems, err)
+			t.Errorf("%v: got %v, %v", cause, problems, err)
 		}
 	}
 }

@@ -10,17 +10,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Definitions are what one component and its traits render with, by the type that they name.
+// Definitions holds the definitions that a component and its traits render with, by type.
 type Definitions struct {
 	Components map[string]definition.Definition
 	Traits     map[string]definition.Trait
 	Steps      map[string]definition.Definition
-	// HealthRules are those of the hub.
+	// HealthRules are the hub's health rules.
 	HealthRules []corev1alpha1.HealthRule
 }
 
-// Snapshot is all that a component renders with: its definition, one for each type of its traits, and those of the components
-// that these make, however far within. With them come the hub's definitions of their workflow steps.
+// Snapshot returns everything that a component renders with: its own definition, its trait definitions, the definitions
+// that these compose transitively, and the hub's definitions of their workflow steps.
 func (d Definitions) Snapshot(component corev1alpha1.ApplicationComponent) *corev1alpha1.DefinitionSnapshot {
 	snapshot := d.Components[component.Type].Snapshot()
 	needed := &closure{Definitions: d, components: map[string]bool{}, traits: map[string]bool{}, steps: map[string]bool{}}
@@ -40,14 +40,14 @@ func (d Definitions) Snapshot(component corev1alpha1.ApplicationComponent) *core
 	return snapshot
 }
 
-// closure is what definitions need of each other.
+// closure is the transitive closure of the definitions that a component needs.
 type closure struct {
 	Definitions
 	components, traits, steps map[string]bool
 }
 
 func (c *closure) follow(def definition.Definition) {
-	if len(c.Definitions.Steps) > 0 { // spares the parsing
+	if len(c.Definitions.Steps) > 0 { // otherwise skip the parsing
 		for _, typ := range steptype.Used(def) {
 			if _, onHub := c.Definitions.Steps[typ]; onHub {
 				c.steps[typ] = true
@@ -73,7 +73,7 @@ func (c *closure) addTrait(typ string) {
 	}
 }
 
-// order puts the traits that a component has itself first, as it lists them.
+// order returns the trait types: the component's own in declared order, then the rest sorted.
 func (c *closure) order(component corev1alpha1.ApplicationComponent) []string {
 	var order []string
 	for _, trait := range component.Traits {

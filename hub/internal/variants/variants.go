@@ -27,11 +27,11 @@ const (
 
 // Inputs are everything about a cluster that its components depend on.
 type Inputs struct {
-	// Overrides are the indexes of those that apply.
+	// Overrides are the indexes of the matching overrides.
 	Overrides []int `json:"overrides,omitempty"`
-	// Values are those that fromCluster directives read and the cluster has, by key.
+	// Values holds the cluster values that fromCluster directives read, by key.
 	Values map[string]string `json:"values,omitempty"`
-	// TooLarge replaces Values that exceed maxValuesBytes.
+	// TooLarge replaces Values that exceed MaxValuesBytes.
 	TooLarge bool `json:"tooLarge,omitempty"`
 }
 
@@ -118,15 +118,15 @@ func readsCluster(component corev1alpha1.ApplicationComponent) bool {
 
 func (v *variants) shapeOf(overrides []int) shape {
 	key := fmt.Sprint(overrides)
-	if known, found := v.shapes.Get(key); found {
-		return known.(shape)
+	if cached, found := v.shapes.Get(key); found {
+		return cached.(shape)
 	}
-	made := shape{}
-	if made.app, made.keys, made.err = v.applyOverrides(overrides); made.err != nil {
-		made.app = nil
+	result := shape{}
+	if result.app, result.keys, result.err = v.applyOverrides(overrides); result.err != nil {
+		result.app = nil
 	}
-	v.shapes.Add(key, made)
-	return made
+	v.shapes.Add(key, result)
+	return result
 }
 
 func (v *variants) applyOverrides(overrides []int) (app *corev1alpha1.Application, keys []string, err error) {
@@ -147,24 +147,24 @@ func (v *variants) applyOverrides(overrides []int) (app *corev1alpha1.Applicatio
 		if len(overrides) > 0 && v.changesChart(components[i]) {
 			return nil, nil, fmt.Errorf("component %q: its chart is part of the package, so an override cannot change the property chart", components[i].Name)
 		}
-		for _, name := range takenFrom(components[i]) {
-			isNamed := func(one corev1alpha1.ApplicationComponent) bool { return one.Name == name }
+		for _, name := range exportSources(components[i]) {
+			isNamed := func(c corev1alpha1.ApplicationComponent) bool { return c.Name == name }
 			if !slices.ContainsFunc(components, isNamed) && slices.ContainsFunc(v.App.Spec.Components, isNamed) {
 				return nil, nil, fmt.Errorf("component %q reads exports of %q, which is disabled: override these properties too", components[i].Name, name)
 			}
 		}
 	}
-	if wrong := CheckNames(app); len(overrides) > 0 && len(wrong) > 0 {
-		return nil, nil, errors.New(wrong[0].Message)
+	if problems := CheckNames(app); len(overrides) > 0 && len(problems) > 0 {
+		return nil, nil, errors.New(problems[0].Message)
 	}
 	slices.Sort(keys)
 	return app, slices.Compact(keys), nil
 }
 
 func (v *variants) changesChart(component corev1alpha1.ApplicationComponent) bool {
-	chartOf := func(of corev1alpha1.ApplicationComponent) string {
+	chartOf := func(c corev1alpha1.ApplicationComponent) string {
 		var properties struct{ Chart json.RawMessage }
-		_ = json.Unmarshal(RawProperties(of.Properties), &properties) // what is wrong with them is reported elsewhere
+		_ = json.Unmarshal(RawProperties(c.Properties), &properties) // invalid properties are reported elsewhere
 		return string(properties.Chart)
 	}
 	return component.Content != nil && slices.ContainsFunc(v.App.Spec.Components, func(base corev1alpha1.ApplicationComponent) bool {
@@ -172,7 +172,7 @@ func (v *variants) changesChart(component corev1alpha1.ApplicationComponent) boo
 	})
 }
 
-// EachProperties visits the properties of a component and of its traits, and adds their place to the first error.
+// EachProperties visits the properties of a component and of its traits, and adds their location to the first error.
 func EachProperties(component *corev1alpha1.ApplicationComponent, visit func(**runtime.RawExtension) error) error {
 	if err := visit(&component.Properties); err != nil {
 		return fmt.Errorf("component %q: %w", component.Name, err)
@@ -200,11 +200,11 @@ func (v *variants) InputsOf(cluster *clusterv1.ManagedCluster) Inputs {
 }
 
 func valueOf(cluster *clusterv1.ManagedCluster, key string) (value string, found bool) {
-	if name, is := strings.CutPrefix(key, directive.LabelPrefix); is {
+	if name, ok := strings.CutPrefix(key, directive.LabelPrefix); ok {
 		value, found = cluster.Labels[name]
 		return value, found
 	}
-	if name, is := strings.CutPrefix(key, directive.AnnotationPrefix); is {
+	if name, ok := strings.CutPrefix(key, directive.AnnotationPrefix); ok {
 		value, found = cluster.Annotations[name]
 		return value, found
 	}
