@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// rereadAfter is how long a rotated secret can take to count, after the kubelet has updated the files.
+	// rereadAfter is the longest delay until a rotated secret takes effect, once the kubelet has updated the files.
 	rereadAfter = 10 * time.Second
 	minSecret   = 16
 	// maxSecrets bounds the hashes that one request costs.
@@ -23,17 +23,17 @@ type keyring struct {
 	dir string
 	now func() time.Time
 
-	mutex   sync.Mutex
-	read    time.Time
-	secrets [][]byte
-	err     error
+	mutex    sync.Mutex
+	lastRead time.Time
+	secrets  [][]byte
+	err      error
 }
 
 func (k *keyring) current() ([][]byte, error) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	if now := k.now(); now.Sub(k.read) >= rereadAfter {
-		k.read = now
+	if now := k.now(); now.Sub(k.lastRead) >= rereadAfter {
+		k.lastRead = now
 		k.secrets, k.err = readSecrets(k.dir)
 	}
 	return k.secrets, k.err
@@ -45,7 +45,7 @@ func readSecrets(dir string) (secrets [][]byte, err error) {
 		return nil, fmt.Errorf("reading the webhook secrets: %w", err)
 	}
 	for _, entry := range entries {
-		if strings.HasPrefix(entry.Name(), "..") { // the kubelet's own
+		if strings.HasPrefix(entry.Name(), "..") { // kubelet bookkeeping
 			continue
 		}
 		secret, err := os.ReadFile(filepath.Join(dir, entry.Name()))

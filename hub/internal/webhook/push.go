@@ -19,7 +19,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// push is all that is read from a request.
+// push holds the only fields that are read from a request.
 type push struct {
 	// repository is OWNER/NAME, or a GitLab project with its groups.
 	repository         string

@@ -1,7 +1,3 @@
-// Package webhook receives the push webhooks of GitHub, GitLab and Gitea. A valid one only brings the next poll of a repository forward:
-// nothing in it is delivered, stored or logged.
-//
-// Every replica serves it. Of a Space's status it writes only lastPushTime, which the leader's source controller watches.
 package webhook
 
 import (
@@ -110,7 +106,7 @@ func (r *receiver) handle(w http.ResponseWriter, request *http.Request) (code in
 	if err != nil {
 		return http.StatusBadRequest, err.Error()
 	}
-	// 3. Tell the leader.
+	// 3. Notify the leader.
 	count, err := r.mark(ctx, pushed)
 	switch {
 	case err != nil:

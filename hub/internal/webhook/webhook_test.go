@@ -148,7 +148,7 @@ func TestSecretsRotate(t *testing.T) {
 	}
 }
 
-func TestAPushMarksOneSpaceOfEachAddress(t *testing.T) {
+func TestPushMarksOneSpacePerAddress(t *testing.T) {
 	const https, ssh = "https://git.example/tea/Acme/shop.git", "git@internal.example:acme/shop"
 	sources := map[string]*changev1alpha1.GitSource{
 		"a": {Repo: https}, "b": {Repo: https, Branch: "main"}, "c": {Repo: ssh, Branch: "main"}, "d": {Repo: https, Branch: "next"},
