@@ -33,10 +33,11 @@ func check(request *corev1alpha1.WorkflowRequest, app *corev1alpha1.Application,
 	return nil
 }
 
-// chooseTargets returns the Components to ask, sorted. A named cluster on which there is none gets a target that says so.
+// chooseTargets returns the sorted target Components. A named cluster with only healthy Components gets one
+// NotApplicable target.
 func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work) ([]corev1alpha1.WorkflowRequestTarget, error) {
 	clusters, components := sets.New(spec.Clusters...), sets.New(spec.Components...)
-	foundClusters, foundComponents, asked := sets.New[string](), sets.New[string](), sets.New[string]()
+	foundClusters, foundComponents, covered := sets.New[string](), sets.New[string](), sets.New[string]()
 	restartsAny := spec.Action == corev1alpha1.ActionRestart && len(clusters) > 0
 	var targets, healthy []corev1alpha1.WorkflowRequestTarget
 	for _, work := range works {
@@ -47,7 +48,7 @@ func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work)
 		}
 		foundClusters.Insert(target.Cluster)
 		foundComponents.Insert(target.Component)
-		if spec.Action == corev1alpha1.ActionPauseDriftRepair { // it is for any health and any revision
+		if spec.Action == corev1alpha1.ActionPauseDriftRepair { // applies regardless of health and revision
 			targets = append(targets, target)
 			continue
 		}
@@ -60,7 +61,7 @@ func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work)
 			continue
 		}
 		targets = append(targets, target)
-		asked.Insert(target.Cluster)
+		covered.Insert(target.Cluster)
 	}
 	if unknown := components.Difference(foundComponents); len(unknown) > 0 {
 		return nil, fmt.Errorf("the chosen clusters have no Component %s of Application %s", strings.Join(sets.List(unknown), ", "), spec.Application)
@@ -70,9 +71,9 @@ func chooseTargets(spec corev1alpha1.WorkflowRequestSpec, works []dispatch.Work)
 	}
 	slices.SortFunc(healthy, compareTargets)
 	for _, target := range healthy {
-		if clusters.Has(target.Cluster) && !asked.Has(target.Cluster) {
+		if clusters.Has(target.Cluster) && !covered.Has(target.Cluster) {
 			targets = append(targets, target)
-			asked.Insert(target.Cluster)
+			covered.Insert(target.Cluster)
 		}
 	}
 	if len(targets) > corev1alpha1.MaxRequestTargets {
@@ -86,29 +87,29 @@ func compareTargets(a, b corev1alpha1.WorkflowRequestTarget) int {
 	return cmp.Or(strings.Compare(a.Cluster, b.Cluster), strings.Compare(a.Component, b.Component))
 }
 
-// describe is what Events and records say of a request.
+// describe summarizes a request for Events and ChangeRecords.
 func describe(request *corev1alpha1.WorkflowRequest) string {
-	spec, what, where := request.Spec, "Application "+request.Spec.Application, "its clusters"
+	spec, subject, clusters := request.Spec, "Application "+request.Spec.Application, "its clusters"
 	if len(spec.Components) > 0 {
-		what = abbreviate(spec.Components) + " of " + what
+		subject = abbreviate(spec.Components) + " of " + subject
 	}
 	if spec.Step != "" {
-		what += " from step " + spec.Step
+		subject += " from step " + spec.Step
 	}
 	if len(spec.Clusters) > 0 {
-		where = abbreviate(spec.Clusters)
+		clusters = abbreviate(spec.Clusters)
 	}
 	if spec.Action == corev1alpha1.ActionPauseDriftRepair {
 		return fmt.Sprintf("%s asked to pause the drift repair of %s on %s until %s (WorkflowRequest %s)",
-			spec.RequestedBy, what, where, action.Expiry(request).UTC().Format(time.RFC3339), request.Name)
+			spec.RequestedBy, subject, clusters, action.Expiry(request).UTC().Format(time.RFC3339), request.Name)
 	}
-	return fmt.Sprintf("%s asked to %s the workflows of %s on %s (WorkflowRequest %s)", spec.RequestedBy, action.Word(spec.Action), what, where, request.Name)
+	return fmt.Sprintf("%s asked to %s the workflows of %s on %s (WorkflowRequest %s)", spec.RequestedBy, action.Word(spec.Action), subject, clusters, request.Name)
 }
 
 func abbreviate(names []string) string {
-	const most = 5
-	if len(names) > most {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	const maxListed = 5
+	if len(names) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
 	}
 	return strings.Join(names, ", ")
 }

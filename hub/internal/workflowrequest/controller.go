@@ -1,5 +1,3 @@
-// Package workflowrequest carries WorkflowRequests to clusters. For each Component, it asks the agent for the state of the workflow, stores
-// the answer in the request's status, and only then signs the request for that state. It never writes an Application or its works.
 package workflowrequest
 
 import (
@@ -41,7 +39,7 @@ import (
 const (
 	// retention is how long a request is kept after it has ended.
 	retention = 24 * time.Hour
-	// sendRetry is when a work that could not be written is tried again.
+	// sendRetry is the requeue delay after a failed write of a work.
 	sendRetry = 5 * time.Second
 	// reasonRequest is the reason of the Event for an accepted request.
 	reasonRequest = "WorkflowRequest"
@@ -57,14 +55,14 @@ type reconciler struct {
 // Setup adds the controller. keyChanges has an event whenever works must be signed again.
 func Setup(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, keyChanges <-chan event.GenericEvent, workers int) error {
 	r := &reconciler{hubClient: mgr.GetClient(), hubReader: mgr.GetAPIReader(), dispatcher: dispatcher, recorder: mgr.GetEventRecorderFor("wheelwright-hub")}
-	open := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request { return r.open(ctx, nil) })
+	enqueueOpen := handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, _ client.Object) []reconcile.Request { return r.openRequests(ctx, nil) })
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("workflowrequest").
 		For(&corev1alpha1.WorkflowRequest{}).
-		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.concernedByWork)).
-		Watches(&clusterv1.ManagedCluster{}, open, builder.WithPredicates(owner.ClusterChanged())).
-		Watches(&addonv1alpha1.ManagedClusterAddOn{}, open, builder.WithPredicates(owner.AddonChanged())).
-		WatchesRawSource(source.Channel(keyChanges, open)).
+		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.requestsForWork)).
+		Watches(&clusterv1.ManagedCluster{}, enqueueOpen, builder.WithPredicates(owner.ClusterChanged())).
+		Watches(&addonv1alpha1.ManagedClusterAddOn{}, enqueueOpen, builder.WithPredicates(owner.AddonChanged())).
+		WatchesRawSource(source.Channel(keyChanges, enqueueOpen)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
 		Complete(r)
 	if err != nil {
@@ -73,8 +71,8 @@ func Setup(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, keyChanges <-chan event
 	return nil
 }
 
-// open returns the requests that have not ended: those for one Application, or all if app is nil.
-func (r *reconciler) open(ctx context.Context, app *types.NamespacedName) []reconcile.Request {
+// openRequests returns the requests that have not ended: those for one Application, or all if app is nil.
+func (r *reconciler) openRequests(ctx context.Context, app *types.NamespacedName) []reconcile.Request {
 	var options []client.ListOption
 	if app != nil {
 		options = append(options, client.InNamespace(app.Namespace))
@@ -84,17 +82,17 @@ func (r *reconciler) open(ctx context.Context, app *types.NamespacedName) []reco
 	}, options...)
 }
 
-func (r *reconciler) concernedByWork(ctx context.Context, work client.Object) []reconcile.Request {
+func (r *reconciler) requestsForWork(ctx context.Context, work client.Object) []reconcile.Request {
 	if request, ok := ocm.RequestOf(work); ok {
 		return []reconcile.Request{{NamespacedName: request}}
 	}
 	if apps := owner.OfWork("Application", work); len(apps) > 0 {
-		return r.open(ctx, &apps[0].NamespacedName)
+		return r.openRequests(ctx, &apps[0].NamespacedName)
 	}
 	return nil
 }
 
-// Reconcile writes works only for the status that is stored. The event of each status write brings the next reconcile.
+// Reconcile writes works only for the status that is stored. The event of each status write triggers the next reconcile.
 func (r *reconciler) Reconcile(ctx context.Context, key reconcile.Request) (reconcile.Result, error) {
 	request := &corev1alpha1.WorkflowRequest{}
 	if err := r.hubClient.Get(ctx, key.NamespacedName, request); client.IgnoreNotFound(err) != nil {
@@ -114,7 +112,7 @@ func (r *reconciler) Reconcile(ctx context.Context, key reconcile.Request) (reco
 	case request.Status.ObservedGeneration != request.Generation:
 		return owner.RequeueOnConflict(r.accept(ctx, request, now))
 	}
-	targets, retry := r.follow(ctx, request, now)
+	targets, retry := r.syncTargets(ctx, request, now)
 	if err := r.writeStatus(ctx, request, statusWith(request, targets, now)); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
@@ -159,21 +157,21 @@ func (r *reconciler) accept(ctx context.Context, request *corev1alpha1.WorkflowR
 	return err
 }
 
-// follow sends the request to each open target, and returns the targets after the answers. A failure on one cluster is in its target, and
-// holds up neither the others nor the expiry.
-func (r *reconciler) follow(ctx context.Context, request *corev1alpha1.WorkflowRequest, now time.Time) (targets []corev1alpha1.WorkflowRequestTarget, retry time.Duration) {
+// syncTargets sends the request to each open target, and returns the targets updated with the answers. A failure on one
+// cluster is recorded in its target, and blocks neither the others nor the expiry.
+func (r *reconciler) syncTargets(ctx context.Context, request *corev1alpha1.WorkflowRequest, now time.Time) (targets []corev1alpha1.WorkflowRequestTarget, retry time.Duration) {
 	targets = slices.Clone(request.Status.Targets)
 	for i, target := range targets {
 		if target.Result.IsFinal() {
 			continue
 		}
 		if !now.Before(action.Expiry(request)) {
-			if targets[i] = expired(target); request.Spec.Action == corev1alpha1.ActionPauseDriftRepair {
-				targets[i] = pauseEnded(target)
+			if targets[i] = expire(target); request.Spec.Action == corev1alpha1.ActionPauseDriftRepair {
+				targets[i] = expirePause(target)
 			}
 			continue
 		}
-		next, err := r.ask(ctx, request, target)
+		next, err := r.syncTarget(ctx, request, target)
 		if err != nil {
 			next.Message, retry = diagnosis.Bound("the hub keeps trying to send it: "+err.Error()), sendRetry
 		}
@@ -182,7 +180,7 @@ func (r *reconciler) follow(ctx context.Context, request *corev1alpha1.WorkflowR
 	return targets, retry
 }
 
-func (r *reconciler) ask(ctx context.Context, request *corev1alpha1.WorkflowRequest, target corev1alpha1.WorkflowRequestTarget) (corev1alpha1.WorkflowRequestTarget, error) {
+func (r *reconciler) syncTarget(ctx context.Context, request *corev1alpha1.WorkflowRequest, target corev1alpha1.WorkflowRequestTarget) (corev1alpha1.WorkflowRequestTarget, error) {
 	spec := request.Spec
 	work, err := r.dispatcher.StateOf(ctx, target.Cluster, dispatch.WorkName("Component", request.Namespace, target.Component))
 	if err != nil {
@@ -193,7 +191,7 @@ func (r *reconciler) ask(ctx context.Context, request *corev1alpha1.WorkflowRequ
 	}
 	// Otherwise a cluster that reconnects could get the request before the change that replaces its subject.
 	if target.Revision != "" && (work.Revision != target.Revision || work.Deleting) {
-		return ended(target, corev1alpha1.RequestRefused, "the hub has changed or deleted the Component since the request was made"), nil
+		return finish(target, corev1alpha1.RequestRefused, "the hub has changed or deleted the Component since the request was made"), nil
 	}
 	reply, err := r.dispatcher.Request(ctx, client.ObjectKeyFromObject(request), target.Cluster,
 		corev1alpha1.ObservedComponent{Namespace: request.Namespace, Name: target.Component, Revision: target.Revision},
@@ -206,12 +204,12 @@ func (r *reconciler) ask(ctx context.Context, request *corev1alpha1.WorkflowRequ
 		return target, err
 	}
 	if spec.Action == corev1alpha1.ActionPauseDriftRepair {
-		return pauseAdvanced(target, reply), nil
+		return applyPauseReply(target, reply), nil
 	}
-	return advanced(target, reply), nil
+	return applyReply(target, reply), nil
 }
 
-// withdrawEnded deletes the works under the name of a request, but for those of its open targets.
+// withdrawEnded deletes the works of a request, except those of its open targets.
 func (r *reconciler) withdrawEnded(ctx context.Context, key types.NamespacedName, request *corev1alpha1.WorkflowRequest) error {
 	works, err := r.dispatcher.RequestQueries(ctx, key)
 	for _, target := range request.Status.Targets {

@@ -23,7 +23,7 @@ type (
 
 var start = time.Unix(1_800_000_000, 0)
 
-func TestWhatTheHubRefuses(t *testing.T) {
+func TestCheck(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: "prod", Name: "shop", UID: "uid", Annotations: map[string]string{
 		changev1alpha1.SpaceAnnotation: "team/shop", changev1alpha1.GatedStagesAnnotation: "qa,prod",
 	}}}
@@ -40,7 +40,7 @@ func TestWhatTheHubRefuses(t *testing.T) {
 		"some stages":                {skip("team", "qa"), "must list"},
 		"another namespace's stages": {skip("prod", "qa", "prod"), "must list"},
 		"a recreated Application":    {spec{ApplicationUID: "former", TimeoutSeconds: 60, Action: corev1alpha1.ActionRetry}, "earlier Application"},
-		"a request of a backup":      {spec{ApplicationUID: "uid", TimeoutSeconds: 30, Action: corev1alpha1.ActionRetry}, "expired"},
+		"a restored request":         {spec{ApplicationUID: "uid", TimeoutSeconds: 30, Action: corev1alpha1.ActionRetry}, "expired"},
 	} {
 		request := &corev1alpha1.WorkflowRequest{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: metav1.NewTime(start)}, Spec: tc.spec}
 		if got := fmt.Sprint(check(request, app, start.Add(30*time.Second))); !strings.Contains(got, tc.want) {
@@ -54,14 +54,14 @@ func TestTargets(t *testing.T) {
 		return dispatch.Work{Cluster: cluster, Object: "Component shop/" + name, Healthy: healthy, Deleting: deleting, Annotations: map[string]string{dispatch.RevisionAnnotation: "r"}}
 	}
 	works := []dispatch.Work{work("b", "old", false, true), work("a", "web", true, false), work("a", "db", false, false), work("c", "db", true, false)}
-	for want, asked := range map[string]spec{
+	for want, requested := range map[string]spec{
 		"a/db@r=Pending b/old@=Pending":       {},
 		"a/db@r=Pending c/db@r=NotApplicable": {Clusters: []string{"a", "c"}},
 		"a/web@r=Pending":                     {Action: corev1alpha1.ActionRestart, Clusters: []string{"a"}, Components: []string{"web"}},
 		"is on mars":                          {Clusters: []string{"a", "mars"}},
 		"no Component web":                    {Clusters: []string{"b"}, Components: []string{"web"}},
 	} {
-		targets, err := chooseTargets(asked, works)
+		targets, err := chooseTargets(requested, works)
 		var got []string
 		for _, target := range targets {
 			got = append(got, fmt.Sprintf("%s/%s@%s=%s", target.Cluster, target.Component, target.Revision, target.Result))
@@ -72,9 +72,9 @@ func TestTargets(t *testing.T) {
 	}
 }
 
-func TestATargetIsSignedOnceAndEndsWithWhatIsKnown(t *testing.T) {
+func TestTargetTransitions(t *testing.T) {
 	current := target{Result: corev1alpha1.RequestPending}
-	says := func(result corev1alpha1.RequestResult, state string) ocm.Reply {
+	replyWith := func(result corev1alpha1.RequestResult, state string) ocm.Reply {
 		return ocm.Reply{Answer: corev1alpha1.RequestAnswer{Result: result, State: state}}
 	}
 	for i, step := range []struct {
@@ -83,19 +83,19 @@ func TestATargetIsSignedOnceAndEndsWithWhatIsKnown(t *testing.T) {
 		whenExpired string
 	}{
 		{ocm.Reply{Unreachable: "away"}, target{Result: corev1alpha1.RequestPending, Unreachable: true, Message: "away"}, "(away); the action was not applied"},
-		{says(corev1alpha1.RequestSucceeded, ""), target{Result: corev1alpha1.RequestPending}, "was not applied"},
-		{says(corev1alpha1.RequestPending, "first"), target{Result: corev1alpha1.RequestSent, State: "first"}, "unknown whether"},
-		{says(corev1alpha1.RequestPending, "second"), target{Result: corev1alpha1.RequestSent, State: "first"}, "unknown whether"},
-		{says(corev1alpha1.RequestRunning, ""), target{Result: corev1alpha1.RequestRunning, State: "first"}, "was applied, and its result is unknown"},
-		{says(corev1alpha1.RequestSucceeded, ""), target{Result: corev1alpha1.RequestSucceeded, State: "first"}, ""},
+		{replyWith(corev1alpha1.RequestSucceeded, ""), target{Result: corev1alpha1.RequestPending}, "was not applied"},
+		{replyWith(corev1alpha1.RequestPending, "first"), target{Result: corev1alpha1.RequestSent, State: "first"}, "unknown whether"},
+		{replyWith(corev1alpha1.RequestPending, "second"), target{Result: corev1alpha1.RequestSent, State: "first"}, "unknown whether"},
+		{replyWith(corev1alpha1.RequestRunning, ""), target{Result: corev1alpha1.RequestRunning, State: "first"}, "was applied, and its result is unknown"},
+		{replyWith(corev1alpha1.RequestSucceeded, ""), target{Result: corev1alpha1.RequestSucceeded, State: "first"}, ""},
 	} {
-		if current = advanced(current, step.reply); current != step.want || !strings.Contains(expired(current).Message, step.whenExpired) {
-			t.Fatalf("step %d: got %+v and %+v, want %+v", i, current, expired(current), step.want)
+		if current = applyReply(current, step.reply); current != step.want || !strings.Contains(expire(current).Message, step.whenExpired) {
+			t.Fatalf("step %d: got %+v and %+v, want %+v", i, current, expire(current), step.want)
 		}
 	}
 }
 
-func TestARequestSucceedsOnlyIfAllThatItAppliesToDo(t *testing.T) {
+func TestStatusAggregatesResults(t *testing.T) {
 	for want, results := range map[string][]corev1alpha1.RequestResult{
 		condition.ReasonSucceeded:     {corev1alpha1.RequestSucceeded, corev1alpha1.RequestNotApplicable},
 		condition.ReasonFailed:        {corev1alpha1.RequestSucceeded, corev1alpha1.RequestExpired},

@@ -17,8 +17,8 @@ import (
 // maxMessages is how many targets with the same result keep their message, so that the status fits an object.
 const maxMessages = 50
 
-// advanced is a target after a reply of its cluster.
-func advanced(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1alpha1.WorkflowRequestTarget {
+// applyReply returns a target updated with its cluster's reply.
+func applyReply(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1alpha1.WorkflowRequestTarget {
 	answer, isSigned := reply.Answer, target.State != ""
 	target.Unreachable = false
 	switch {
@@ -27,7 +27,7 @@ func advanced(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1
 	case answer.Result == corev1alpha1.RequestNotApplicable, answer.Result == corev1alpha1.RequestRefused, isSigned && answer.Result.IsFinal():
 		target.Result, target.Message = answer.Result, answer.Message
 	case reply.Refusal != "":
-		return ended(target, corev1alpha1.RequestRefused, reply.Refusal)
+		return finish(target, corev1alpha1.RequestRefused, reply.Refusal)
 	case reply.Unreachable != "":
 		target.Unreachable, target.Message = true, reply.Unreachable
 	case isSigned && answer.Result == corev1alpha1.RequestRunning:
@@ -38,25 +38,26 @@ func advanced(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1
 	return target
 }
 
-// pauseAdvanced is advanced for a pause of drift repair. It is signed for no state, and runs from the agent's first answer until it expires.
-func pauseAdvanced(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1alpha1.WorkflowRequestTarget {
+// applyPauseReply is applyReply for a drift repair pause, which is not signed for a state, and runs from the agent's
+// first answer until it expires.
+func applyPauseReply(target corev1alpha1.WorkflowRequestTarget, reply ocm.Reply) corev1alpha1.WorkflowRequestTarget {
 	if reply.Answer.Result == corev1alpha1.RequestRunning {
 		target.Result, target.Message = corev1alpha1.RequestRunning, reply.Answer.Message
 	}
-	return advanced(target, reply)
+	return applyReply(target, reply)
 }
 
-// pauseEnded is expired for a pause of drift repair, whose regular end that is.
-func pauseEnded(target corev1alpha1.WorkflowRequestTarget) corev1alpha1.WorkflowRequestTarget {
+// expirePause is expire for a drift repair pause. For a running pause, expiry is success.
+func expirePause(target corev1alpha1.WorkflowRequestTarget) corev1alpha1.WorkflowRequestTarget {
 	if target.Result != corev1alpha1.RequestRunning {
-		return expired(target)
+		return expire(target)
 	}
 	target.Result, target.Unreachable, target.Message = corev1alpha1.RequestSucceeded, false, "the pause has ended"
 	return target
 }
 
-// ended is a target that the hub stops following. Its message says what is known to have happened.
-func ended(target corev1alpha1.WorkflowRequestTarget, result corev1alpha1.RequestResult, why string) corev1alpha1.WorkflowRequestTarget {
+// finish returns a target with a final result. Its message states whether the action is known to have been applied.
+func finish(target corev1alpha1.WorkflowRequestTarget, result corev1alpha1.RequestResult, cause string) corev1alpha1.WorkflowRequestTarget {
 	known := "the action was not applied"
 	switch target.Result {
 	case corev1alpha1.RequestSent:
@@ -64,15 +65,15 @@ func ended(target corev1alpha1.WorkflowRequestTarget, result corev1alpha1.Reques
 	case corev1alpha1.RequestRunning:
 		known = "the action was applied, and its result is unknown"
 	}
-	target.Result, target.Unreachable, target.Message = result, false, why+"; "+known
+	target.Result, target.Unreachable, target.Message = result, false, cause+"; "+known
 	return target
 }
 
-func expired(target corev1alpha1.WorkflowRequestTarget) corev1alpha1.WorkflowRequestTarget {
-	return ended(target, corev1alpha1.RequestExpired, "the request timed out ("+strings.TrimSuffix(cmp.Or(target.Message, "the cluster did not answer"), ".")+")")
+func expire(target corev1alpha1.WorkflowRequestTarget) corev1alpha1.WorkflowRequestTarget {
+	return finish(target, corev1alpha1.RequestExpired, "the request timed out ("+strings.TrimSuffix(cmp.Or(target.Message, "the cluster did not answer"), ".")+")")
 }
 
-// statusWith is the status of an accepted request that has these targets.
+// statusWith returns the status of an accepted request with the given targets.
 func statusWith(request *corev1alpha1.WorkflowRequest, targets []corev1alpha1.WorkflowRequestTarget, now time.Time) corev1alpha1.WorkflowRequestStatus {
 	counts, open := map[corev1alpha1.RequestResult]int{}, 0
 	for i := range targets {
@@ -106,7 +107,7 @@ func statusWith(request *corev1alpha1.WorkflowRequest, targets []corev1alpha1.Wo
 	return status
 }
 
-// statusOf has no targets. Every reason but Progressing ends the request.
+// statusOf returns a status without targets. Every reason except Progressing completes the request.
 func statusOf(request *corev1alpha1.WorkflowRequest, reason, message string, now time.Time) corev1alpha1.WorkflowRequestStatus {
 	status := corev1alpha1.WorkflowRequestStatus{ObservedGeneration: request.Generation, Conditions: request.Status.DeepCopy().Conditions}
 	set := func(typ string, isTrue bool) {
