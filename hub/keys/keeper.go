@@ -1,4 +1,3 @@
-// Package keys keeps the keys by which the hub signs what it dispatches, in one Secret of its own namespace.
 package keys
 
 import (
@@ -22,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Keeper knows the keys as they are now.
+// Keeper holds the current signing keys.
 type Keeper struct {
 	name      types.NamespacedName
 	hubClient client.Client
@@ -30,7 +29,7 @@ type Keeper struct {
 	changes   []chan event.GenericEvent
 }
 
-// Load reads the keys, and draws the first one where there is none. The client must read live.
+// Load reads the keys, and generates the first key if there is none. The client must read live.
 func Load(ctx context.Context, hubClient client.Client, namespace string) (*Keeper, error) {
 	keeper := &Keeper{name: types.NamespacedName{Namespace: namespace, Name: SecretName}, hubClient: hubClient}
 	_, ring, err := read(ctx, hubClient, keeper.name)
@@ -46,13 +45,13 @@ func Load(ctx context.Context, hubClient client.Client, namespace string) (*Keep
 	return keeper, nil
 }
 
-// Ring is what is signed with now. It must not be changed.
+// Ring returns the current key ring. The caller must not modify it.
 func (k *Keeper) Ring() *sign.Ring { return k.ring.Load() }
 
-// Namespace is the hub's own.
+// Namespace returns the hub's namespace.
 func (k *Keeper) Namespace() string { return k.name.Namespace }
 
-// Changes has an event for each change of the keys. It must be called before Setup.
+// Changes returns a channel that receives an event when the keys change. It must be called before Setup.
 func (k *Keeper) Changes() <-chan event.GenericEvent {
 	changes := make(chan event.GenericEvent, 1)
 	k.changes = append(k.changes, changes)
@@ -65,15 +64,15 @@ func (k *Keeper) Setup(mgr ctrl.Manager) error {
 	if err != nil {
 		return err
 	}
-	// The first look is made though nothing may be there: the Secret may have been deleted before the watch began.
+	// Always reconcile once: the Secret may have been deleted before the watch started.
 	first := make(chan event.GenericEvent, 1)
 	first <- event.GenericEvent{Object: &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: k.name.Namespace, Name: k.name.Name}}}
-	everywhere := false
+	needLeaderElection := false
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("signing-keys").
 		WatchesRawSource(source.Channel(first, &handler.EnqueueRequestForObject{})).
 		WatchesRawSource(source.Kind(secrets, &corev1.Secret{}, &handler.TypedEnqueueRequestForObject[*corev1.Secret]{})).
-		WithOptions(controller.Options{NeedLeaderElection: &everywhere}).
+		WithOptions(controller.Options{NeedLeaderElection: &needLeaderElection}).
 		Complete(reconcile.Func(func(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 			return reconcile.Result{}, k.reload(ctx, secrets)
 		}))
@@ -83,8 +82,8 @@ func (k *Keeper) Setup(mgr ctrl.Manager) error {
 	return nil
 }
 
-// reload takes over changed keys, and goes on with the last ones where they are broken. Where the Secret is gone, it is written again: the
-// next start would draw a key that no cluster trusts.
+// reload loads changed keys, and keeps the previous ones if the new ones are invalid. It recreates a deleted Secret, or
+// the next start would generate a key that no cluster trusts.
 func (k *Keeper) reload(ctx context.Context, secrets client.Reader) error {
 	secret, ring, err := read(ctx, secrets, k.name)
 	if apierrors.IsNotFound(err) {
@@ -97,7 +96,7 @@ func (k *Keeper) reload(ctx context.Context, secrets client.Reader) error {
 	for _, changes := range k.changes {
 		select {
 		case changes <- event.GenericEvent{Object: secret}:
-		default: // the one before is still to be handled
+		default: // an event is already pending
 		}
 	}
 	return nil

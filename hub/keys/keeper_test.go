@@ -32,11 +32,11 @@ import (
 const (
 	namespace = "wheelwright-system"
 	lease     = "wheelwright-hub"
-	patience  = 30 * time.Second
+	timeout   = 30 * time.Second
 )
 
 var (
-	// admin is whoever works on the hub by hand, and hubConfig has the rights that are delivered with the hub's manager.
+	// admin has full access, and hubConfig has only the permissions of the hub's manager.
 	admin     client.Client
 	hubConfig *rest.Config
 )
@@ -91,18 +91,18 @@ func run(t *testing.T) (*Keeper, <-chan event.GenericEvent) {
 	testkit.Must(t, err)
 	testkit.Must(t, keeper.Setup(mgr))
 	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- mgr.Start(ctx) }()
+	done := make(chan error, 1)
+	go func() { done <- mgr.Start(ctx) }()
 	t.Cleanup(func() {
 		cancel()
-		testkit.Must(t, <-ended)
+		testkit.Must(t, <-done)
 		testkit.Must(t, client.IgnoreNotFound(admin.Delete(context.Background(), secret())))
 	})
 	return keeper, changes
 }
 
-// Replicas that start at once on a new hub sign with one key.
-func TestReplicasThatStartAtOnceHaveTheSameKeys(t *testing.T) {
+// Replicas that start concurrently on a new hub sign with the same key.
+func TestConcurrentLoad(t *testing.T) {
 	t.Cleanup(func() { testkit.Must(t, admin.Delete(context.Background(), secret())) })
 	rings := make([]*sign.Ring, 8)
 	var group sync.WaitGroup
@@ -125,7 +125,7 @@ func TestReplicasThatStartAtOnceHaveTheSameKeys(t *testing.T) {
 }
 
 // Keys that cannot be read are not replaced: no cluster would trust the new ones.
-func TestBrokenKeysAreLeftToPeople(t *testing.T) {
+func TestInvalidKeysAreNotReplaced(t *testing.T) {
 	broken := secret()
 	broken.Data = map[string][]byte{entry: []byte("{")}
 	testkit.Must(t, admin.Create(t.Context(), broken))
@@ -140,20 +140,20 @@ func TestBrokenKeysAreLeftToPeople(t *testing.T) {
 	}
 }
 
-func TestChangesAreTakenOver(t *testing.T) {
+func TestKeeperReloadsChanges(t *testing.T) {
 	keeper, changes := run(t)
 	changed, err := Change(t.Context(), admin, namespace, func(ring *sign.Ring) *sign.Ring { return ring.Prepare(sign.NewPrivateKey()) })
 	testkit.Must(t, err)
 	select {
 	case <-changes:
-	case <-time.After(patience):
-		t.Fatal("there is no event of the change")
+	case <-time.After(timeout):
+		t.Fatal("timed out waiting for a change event")
 	}
 	if diff := cmp.Diff(changed, keeper.Ring()); diff != "" {
 		t.Error(diff)
 	}
 
-	t.Log("broken ones are not, and those that follow are")
+	t.Log("invalid keys are skipped, and later valid keys are loaded")
 	stored := secret()
 	testkit.Must(t, admin.Get(t.Context(), client.ObjectKeyFromObject(stored), stored))
 	for _, encoded := range [][]byte{[]byte("{}"), changed.NextEpoch().Encode()} {
@@ -162,16 +162,15 @@ func TestChangesAreTakenOver(t *testing.T) {
 	}
 	last, err := Read(t.Context(), admin, namespace)
 	testkit.Must(t, err)
-	testkit.Eventually(t, patience, func() string { return cmp.Diff(last, keeper.Ring()) })
+	testkit.Eventually(t, timeout, func() string { return cmp.Diff(last, keeper.Ring()) })
 }
 
-// A Secret that somebody deletes comes back as it was.
-func TestDeletedKeysComeBack(t *testing.T) {
+func TestDeletedSecretIsRestored(t *testing.T) {
 	keeper, _ := run(t)
 	another, _ := run(t)
 	before := keeper.Ring()
 	testkit.Must(t, admin.Delete(t.Context(), secret()))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, timeout, func() string {
 		ring, err := Read(t.Context(), admin, namespace)
 		if err != nil {
 			return err.Error()
@@ -183,8 +182,7 @@ func TestDeletedKeysComeBack(t *testing.T) {
 	}
 }
 
-// Two who change the keys at once do it one after the other.
-func TestNoChangeIsLost(t *testing.T) {
+func TestConcurrentChangesAreSerialized(t *testing.T) {
 	_, _ = run(t)
 	var group sync.WaitGroup
 	for range 4 {

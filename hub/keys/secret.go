@@ -13,20 +13,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Where the keys are, in the hub's own namespace.
+// Location of the keys in the hub's namespace.
 const (
 	SecretName = "wheelwright-signing-keys"
 	entry      = "ring.json"
 )
 
-// Read gives the keys as they are now. The client must read live.
+// Read returns the current keys. The client must read live.
 func Read(ctx context.Context, hubClient client.Reader, namespace string) (*sign.Ring, error) {
 	_, ring, err := read(ctx, hubClient, types.NamespacedName{Namespace: namespace, Name: SecretName})
 	return ring, err
 }
 
-// Change makes other keys of those that are there, and gives them. The change may be asked for again when somebody else was faster, and
-// says nil where there is nothing to do.
+// Change updates the stored keys and returns the result. The change function is called again after a conflict, and
+// returns nil if there is nothing to do.
 func Change(ctx context.Context, hubClient client.Client, namespace string, change func(*sign.Ring) *sign.Ring) (*sign.Ring, error) {
 	var changed *sign.Ring
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
@@ -68,7 +68,7 @@ func create(ctx context.Context, hubClient client.Writer, name types.NamespacedN
 	err := hubClient.Create(ctx, &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: name.Namespace, Name: name.Name}, Data: map[string][]byte{entry: ring.Encode()},
 	})
-	if client.IgnoreAlreadyExists(err) != nil { // where another replica was faster, its keys count
+	if client.IgnoreAlreadyExists(err) != nil { // if another replica was first, its keys win
 		return fmt.Errorf("keeping the signing keys in Secret %s: %w", name, err)
 	}
 	return nil
