@@ -6,14 +6,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// Memory keeps data about each owner between its reconciles, of which only one runs at a time.
+// Memory holds per-owner state between reconciles. It relies on the reconciles of one owner being serialized.
 type Memory[T any] struct{ byUID sync.Map }
 
-// Of gives the data about an owner, which may be changed during its reconcile. It begins as the zero value.
+// Of returns the state of an owner, initially the zero value. The owner's reconcile may modify it.
 func (m *Memory[T]) Of(uid types.UID) *T {
-	known, _ := m.byUID.LoadOrStore(uid, new(T))
-	return known.(*T)
+	state, _ := m.byUID.LoadOrStore(uid, new(T))
+	return state.(*T)
 }
 
-// Forget drops the data about an owner that is gone.
+// Forget drops the state of a deleted owner.
 func (m *Memory[T]) Forget(uid types.UID) { m.byUID.Delete(uid) }

@@ -7,7 +7,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Requeue is the result of a reconcile that is to come back after a wait or at a deadline, whichever is first. Zero is none of both.
+// Requeue returns a result that requeues after wait or at deadline, whichever comes first. A zero wait or deadline is
+// ignored.
 func Requeue(wait time.Duration, deadline, now time.Time) reconcile.Result {
 	if !deadline.IsZero() {
 		if until := max(deadline.Sub(now), time.Millisecond); wait == 0 || until < wait {
@@ -17,8 +18,8 @@ func Requeue(wait time.Duration, deadline, now time.Time) reconcile.Result {
 	return reconcile.Result{RequeueAfter: wait}
 }
 
-// RequeueOnConflict: a conflict means that the cache has not caught up with a write, ours or a person's. The event that brings it up to
-// date would requeue as well; it is no error to report.
+// RequeueOnConflict turns a conflict into a quick requeue, and returns any other error. A conflict only means that the
+// cache is stale, so it is not worth reporting.
 func RequeueOnConflict(err error) (reconcile.Result, error) {
 	if apierrors.IsConflict(err) {
 		return reconcile.Result{RequeueAfter: 5 * time.Millisecond}, nil

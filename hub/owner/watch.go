@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// OfWork gives the object of a kind that owns a work, if one does.
+// OfWork maps a work to its owner, if the owner has the given kind.
 func OfWork(kind string, work client.Object) []reconcile.Request {
 	owner, ok := dispatch.ParseOwner(work)
 	if !ok || owner.Kind != kind {
@@ -24,7 +24,7 @@ func OfWork(kind string, work client.Object) []reconcile.Request {
 	return []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}}}
 }
 
-// OnlyDeletes passes that something is gone.
+// OnlyDeletes returns a predicate that passes only delete events.
 func OnlyDeletes() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc:  func(event.CreateEvent) bool { return false },
@@ -33,13 +33,13 @@ func OnlyDeletes() predicate.Predicate {
 	}
 }
 
-// ClusterChanged passes what deliveries depend on: labels, existence, availability, and what more reads of a cluster. A fleet's clusters
-// report themselves often, and nothing else of it matters here.
-func ClusterChanged(more ...func(*clusterv1.ManagedCluster) string) predicate.Predicate {
+// ClusterChanged returns a predicate for the changes that deliveries depend on: a cluster's existence, labels and
+// availability, and the values that the extractors return. It drops the frequent routine status updates.
+func ClusterChanged(extractors ...func(*clusterv1.ManagedCluster) string) predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, after := e.ObjectOld.(*clusterv1.ManagedCluster), e.ObjectNew.(*clusterv1.ManagedCluster)
-		for _, read := range more {
-			if read(before) != read(after) {
+		for _, extract := range extractors {
+			if extract(before) != extract(after) {
 				return true
 			}
 		}
@@ -49,13 +49,14 @@ func ClusterChanged(more ...func(*clusterv1.ManagedCluster) string) predicate.Pr
 	}}
 }
 
-// AddonChanged passes that a cluster begins or ends to take deliveries, and that its agent is heard of or not.
+// AddonChanged returns a predicate that passes when a cluster starts or stops accepting deliveries, or its agent's
+// availability changes.
 func AddonChanged() predicate.Predicate {
 	type state struct {
 		open      bool
 		available metav1.ConditionStatus
 	}
-	read := func(object client.Object) state {
+	extract := func(object client.Object) state {
 		addon := object.(*addonv1alpha1.ManagedClusterAddOn)
 		return state{
 			open:      dispatch.CheckOpen(addon.Namespace, addon) == nil,
@@ -63,7 +64,7 @@ func AddonChanged() predicate.Predicate {
 		}
 	}
 	ours := predicate.NewPredicateFuncs(func(object client.Object) bool { return object.GetName() == dispatch.AddonName })
-	return predicate.And(ours, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return read(e.ObjectOld) != read(e.ObjectNew) }})
+	return predicate.And(ours, predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return extract(e.ObjectOld) != extract(e.ObjectNew) }})
 }
 
 func statusOf(conditions []metav1.Condition, typ string) metav1.ConditionStatus {

@@ -1,5 +1,3 @@
-// Package owner has what the controllers of objects that own works share: how such an object is written, what wakes its controller, and what that
-// remembers of it.
 package owner
 
 import (
@@ -16,19 +14,19 @@ import (
 	"wheelwright.dev/wheelwright/shared/resourceversion"
 )
 
-// statusInterval is the least time between two writes of one status that change nothing but counts. A thousand clusters that report
-// within a second cause one write.
+// statusInterval is the minimum time between status writes of one object that change only counts. A thousand clusters
+// that report within a second cause one write.
 const statusInterval = time.Second
 
-// Such writes of one kind also share a rate, so that many rollouts at once leave the API server to their deliveries. None waits longer
-// than maxStatusDelay.
+// Count-only writes of one kind also share a rate limit, so that concurrent rollouts leave API server capacity for
+// deliveries. No write is deferred longer than maxStatusDelay.
 const (
 	countsPerSecond = 2
 	countsBurst     = 50
 	maxStatusDelay  = 10 * time.Second
 )
 
-// Writer is the one way in which a controller writes the objects that it reconciles.
+// Writer performs all of a controller's writes to the objects that it reconciles.
 type Writer[T client.Object] struct {
 	hubClient client.Client
 	kind      string
@@ -39,17 +37,17 @@ type Writer[T client.Object] struct {
 	counts    *rate.Limiter
 }
 
-// NewWriter is for objects of a kind that are kept by a finalizer until their works are gone.
+// NewWriter returns a Writer for a kind whose objects have a finalizer until their works are gone.
 func NewWriter[T client.Object](hubClient client.Client, kind, finalizer string, now func() time.Time) *Writer[T] {
 	return &Writer[T]{hubClient: hubClient, kind: kind, finalizer: finalizer, now: now, counts: rate.NewLimiter(countsPerSecond, countsBurst)}
 }
 
-// Latest gives an object of the cache as the last write left it, where the cache is behind that. It may be changed.
+// Latest returns a mutable copy of a cached object, or of the result of the last write if the cache is stale.
 func (w *Writer[T]) Latest(cached T) T {
 	return w.written.Of(cached).DeepCopyObject().(T)
 }
 
-// IsCurrent tells past the cache whether an object has the spec that was read. Where it has not, there is an event of that to come.
+// IsCurrent reports whether the live object still has the same UID and generation. If not, a watch event will follow.
 func (w *Writer[T]) IsCurrent(ctx context.Context, hubReader client.Reader, object T) (bool, error) {
 	live := object.DeepCopyObject().(T)
 	if err := hubReader.Get(ctx, client.ObjectKeyFromObject(object), live); err != nil {
@@ -58,12 +56,12 @@ func (w *Writer[T]) IsCurrent(ctx context.Context, hubReader client.Reader, obje
 	return live.GetUID() == object.GetUID() && live.GetGeneration() == object.GetGeneration(), nil
 }
 
-// IsKept tells whether an object has the finalizer.
+// IsKept reports whether an object has the finalizer.
 func (w *Writer[T]) IsKept(object T) bool {
 	return controllerutil.ContainsFinalizer(object, w.finalizer)
 }
 
-// Keep adds the finalizer, which must be there before the first work is.
+// Keep adds the finalizer. Call it before creating the first work.
 func (w *Writer[T]) Keep(ctx context.Context, object T) error {
 	if w.IsKept(object) {
 		return nil
@@ -71,7 +69,7 @@ func (w *Writer[T]) Keep(ctx context.Context, object T) error {
 	return w.patchFinalizer(ctx, object, controllerutil.AddFinalizer)
 }
 
-// Release takes the finalizer away, and forgets the object.
+// Release removes the finalizer and forgets the object.
 func (w *Writer[T]) Release(ctx context.Context, object T) error {
 	w.last.Forget(object.GetUID())
 	defer w.written.Forget(object.GetUID())
@@ -89,8 +87,9 @@ func (w *Writer[T]) patchFinalizer(ctx context.Context, object T, change func(cl
 	return nil
 }
 
-// WriteStatus writes the status of next, which is like before otherwise: a change that means something at once, mere counts at most once
-// a second, and less often while many objects change. It returns how long to wait for a write that was put off.
+// WriteStatus writes the status of next, which must otherwise equal before. A significant change is written
+// immediately. Other changes are written at most once a second, and less often under load. It returns the requeue delay
+// if the write was deferred.
 func (w *Writer[T]) WriteStatus(ctx context.Context, before, next T, significant bool) (wait time.Duration, err error) {
 	last := w.last.Of(next.GetUID())
 	if !significant {
@@ -107,32 +106,32 @@ func (w *Writer[T]) WriteStatus(ctx context.Context, before, next T, significant
 	return 0, nil
 }
 
-// statusTimes are when a status was last written, and since when the shared rate has put off its next write.
-type statusTimes struct{ written, putOff time.Time }
+// statusTimes records when a status was last written, and when the shared rate limit deferred its next write.
+type statusTimes struct{ written, deferred time.Time }
 
-// delay returns how long a change of counts must wait. Often a change of state comes first, and takes it along.
+// delay returns how long a count-only change must wait. Often a significant change is written first and includes it.
 func (w *Writer[T]) delay(last *statusTimes) time.Duration {
 	now := w.now()
 	if wait := statusInterval - now.Sub(last.written); wait > 0 {
 		return wait
 	}
-	if last.putOff.IsZero() {
+	if last.deferred.IsZero() {
 		if w.counts.AllowN(now, 1) {
 			return 0
 		}
-		last.putOff = now
+		last.deferred = now
 	}
-	return maxStatusDelay - now.Sub(last.putOff)
+	return maxStatusDelay - now.Sub(last.deferred)
 }
 
-// Differ tells whether conditions say something else, and not only in other words.
+// Differ reports whether conditions differ in more than their messages and timestamps.
 func Differ(before, next []metav1.Condition) bool {
 	if len(before) != len(next) {
 		return true
 	}
-	for _, now := range next {
-		old := meta.FindStatusCondition(before, now.Type)
-		if old == nil || old.Status != now.Status || old.Reason != now.Reason || old.ObservedGeneration != now.ObservedGeneration {
+	for _, current := range next {
+		old := meta.FindStatusCondition(before, current.Type)
+		if old == nil || old.Status != current.Status || old.Reason != current.Reason || old.ObservedGeneration != current.ObservedGeneration {
 			return true
 		}
 	}

@@ -17,7 +17,7 @@ func newPod() *corev1.Pod {
 	return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "web", UID: "a"}}
 }
 
-func TestCountsAreWrittenOnceASecond(t *testing.T) {
+func TestCountWritesAreThrottled(t *testing.T) {
 	hubClient := fake.NewClientBuilder().WithObjects(newPod()).WithStatusSubresource(newPod()).Build()
 	now := time.Unix(100, 0)
 	w := NewWriter[*corev1.Pod](hubClient, "Pod", "example.com/works", func() time.Time { return now })
@@ -28,7 +28,7 @@ func TestCountsAreWrittenOnceASecond(t *testing.T) {
 		wait        time.Duration
 	}{
 		{0, "first", false, 0},
-		{300 * time.Millisecond, "put off", false, 700 * time.Millisecond},
+		{300 * time.Millisecond, "deferred", false, 700 * time.Millisecond},
 		{0, "urgent", true, 0},
 		{time.Second, "second", false, 0},
 	} {
@@ -43,46 +43,46 @@ func TestCountsAreWrittenOnceASecond(t *testing.T) {
 		if err != nil || wait != step.wait {
 			t.Errorf("%s waits %s (%v), want %s", step.message, wait, err, step.wait)
 		}
-		seen := &corev1.Pod{}
-		if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(next), seen); err != nil {
+		live := &corev1.Pod{}
+		if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(next), live); err != nil {
 			t.Fatal(err)
 		}
-		if written := seen.Status.Message == step.message; written != (step.wait == 0) {
-			t.Errorf("%s: the status is %q", step.message, seen.Status.Message)
+		if written := live.Status.Message == step.message; written != (step.wait == 0) {
+			t.Errorf("%s: the status is %q", step.message, live.Status.Message)
 		}
 	}
 }
 
-func TestAnObjectIsKeptUntilItIsReleased(t *testing.T) {
+func TestKeepAndRelease(t *testing.T) {
 	object := newPod()
 	hubClient := fake.NewClientBuilder().WithObjects(object).Build()
 	w := NewWriter[*corev1.Pod](hubClient, "Pod", "example.com/works", time.Now)
-	seen := &corev1.Pod{}
+	live := &corev1.Pod{}
 	for range 2 { // the second time writes nothing
 		if err := w.Keep(t.Context(), object); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), seen); err != nil || !w.IsKept(seen) || seen.ResourceVersion != object.ResourceVersion {
-		t.Errorf("it is not kept: %+v (%v)", seen.ObjectMeta, err)
+	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); err != nil || !w.IsKept(live) || live.ResourceVersion != object.ResourceVersion {
+		t.Errorf("missing finalizer or redundant write: %+v (%v)", live.ObjectMeta, err)
 	}
-	if err := hubClient.Delete(t.Context(), seen.DeepCopy()); err != nil {
+	if err := hubClient.Delete(t.Context(), live.DeepCopy()); err != nil {
 		t.Fatal(err)
 	}
-	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), seen); err != nil {
+	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.Release(t.Context(), seen); err != nil {
+	if err := w.Release(t.Context(), live); err != nil {
 		t.Fatal(err)
 	}
-	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), seen); client.IgnoreNotFound(err) != nil || err == nil {
-		t.Errorf("it is still there (%v)", err)
+	if err := hubClient.Get(t.Context(), client.ObjectKeyFromObject(object), live); client.IgnoreNotFound(err) != nil || err == nil {
+		t.Errorf("object still exists (%v)", err)
 	}
 }
 
 func TestRequeue(t *testing.T) {
 	now := time.Unix(100, 0)
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		wait     time.Duration
 		deadline time.Time
 		want     time.Duration
@@ -94,13 +94,13 @@ func TestRequeue(t *testing.T) {
 		"the deadline is first":  {time.Second, now.Add(time.Millisecond), time.Millisecond},
 		"the deadline is passed": {0, now.Add(-time.Minute), time.Millisecond},
 	} {
-		if got := Requeue(row.wait, row.deadline, now).RequeueAfter; got != row.want {
-			t.Errorf("%s: requeued after %s, want %s", name, got, row.want)
+		if got := Requeue(tc.wait, tc.deadline, now).RequeueAfter; got != tc.want {
+			t.Errorf("%s: requeued after %s, want %s", name, got, tc.want)
 		}
 	}
 }
 
-func TestCountsOfManyObjectsShareARate(t *testing.T) {
+func TestCountWritesShareRateLimit(t *testing.T) {
 	hubClient, now := fake.NewClientBuilder().WithStatusSubresource(newPod()).Build(), time.Unix(100, 0)
 	w := NewWriter[*corev1.Pod](hubClient, "Pod", "example.com/works", func() time.Time { return now })
 	write := func(pod *corev1.Pod, significant bool) time.Duration {
