@@ -22,53 +22,54 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Attempt is one evaluation of a custom step's template, with all that it sees. The template calls nothing by itself: where it needs to know
-// what a call gives, the evaluation ends with the question, and is made again with the answer. So it can run in a process without any
-// rights, which can be ended.
+// Attempt is the input for one evaluation of a custom step's template. Evaluation has no side effects: it stops at the
+// first unanswered call, and is repeated with the answer. This lets it run in an unprivileged worker that can be
+// killed.
 type Attempt struct {
 	Component  workflow.Component
 	Definition definition.Definition
 	Step       Step
 	// Context is `context`, as JSON.
 	Context json.RawMessage
-	// Status is the step's own, and Variables are those of the run.
+	// Status belongs to the step, and Variables to the run.
 	Status    workflow.StepStatus
 	Variables map[string]apiextensionsv1.JSON
 	Now       metav1.Time
-	// Actions are the names that a `#do` without a #provider can have.
+	// Actions lists the valid names for a `#do` without a #provider.
 	Actions []string
-	// Answers are what calls have given, by their IDs.
+	// Answers holds the results of earlier calls, by call ID.
 	Answers map[string]Answered
 }
 
-// Call is what a template asks for.
+// Call is a provider function or action that a template invokes.
 type Call struct {
-	// ID tells the call from all others in the template. It is made where that is evaluated, since JSON does not stay as it is on its way.
+	// ID identifies the call within the template. The worker computes it, because JSON is not byte-stable across
+	// processes.
 	ID string
 	// Path of the call in the template.
 	Path string
-	// Provider is that of the engine whose function is called, or empty for an action of the agent.
+	// Provider names a kubevela/workflow provider. It is empty for an agent action.
 	Provider string
 	Name     string
 	// Arguments are a JSON object.
 	Arguments json.RawMessage
 }
 
-// Answered is what a call has given.
+// Answered is the result of a Call.
 type Answered struct {
-	// Returns is a JSON object that is laid over the call.
+	// Returns is a JSON object that is unified with the call.
 	Returns json.RawMessage
-	// Wait is set where the call is to be made again in a later try, after Recheck if that is not 0.
+	// Wait is set if the call must be repeated in a later attempt, after Recheck if that is nonzero.
 	Wait    bool
 	Recheck time.Duration
 	Message string
 	Failure *Failure
 }
 
-// Failure is an error that travels between processes.
+// Failure is an error serialized for another process.
 type Failure struct {
 	Text string
-	// Reason is set where trying again would not help.
+	// Reason is set for permanent failures.
 	Reason string
 	// RetryAfter is set for a *workflow.RetryError.
 	RetryAfter time.Duration
@@ -78,17 +79,17 @@ func newFailure(err error) *Failure {
 	if err == nil {
 		return nil
 	}
-	made := &Failure{Text: err.Error()}
+	failure := &Failure{Text: err.Error()}
 	if permanent := (*workflow.FailureError)(nil); errors.As(err, &permanent) {
-		made.Reason = permanent.Reason
-		if made.Reason == "" {
-			made.Reason = workflow.ReasonAction
+		failure.Reason = permanent.Reason
+		if failure.Reason == "" {
+			failure.Reason = workflow.ReasonAction
 		}
 	}
 	if retry := (*workflow.RetryError)(nil); errors.As(err, &retry) {
-		made.RetryAfter = retry.After
+		failure.RetryAfter = retry.After
 	}
-	return made
+	return failure
 }
 
 func (f *Failure) err() error {
@@ -103,26 +104,26 @@ func (f *Failure) err() error {
 	return &workflow.FailureError{Reason: f.Reason, Err: errors.New(f.Text)}
 }
 
-// Attempted is what an evaluation came to.
+// Attempted is the result of an Attempt.
 type Attempted struct {
-	// Call is set where the template needs an answer first. The rest then means nothing.
+	// Call is set if the template needs an answer first. The other fields are then meaningless.
 	Call *Call
 	// Outcome of the step, and why it failed.
-	Outcome outcome
+	Outcome stepResult
 	Failure *Failure
-	// Notes are the step's, and Variables are the run's, as they are now.
+	// Notes and Variables are the updated state of the step and the run.
 	Notes     map[string]string
 	Variables map[string]apiextensionsv1.JSON
 }
 
-// evaluation is an Attempt under way.
+// evaluation holds the working state of an Attempt.
 type evaluation struct {
 	*Attempt
-	// asked is the first call that there is no answer to.
-	asked *Call
-	// err is why a function failed, in its own words. The engine's words hold all that the function was given.
+	// pendingCall is the first unanswered call.
+	pendingCall *Call
+	// err is the function's own error. kubevela/workflow's version of it would include all arguments.
 	err error
-	// waits is set when an action is not done yet; recheck is then its own.
+	// waits is set if an action is not done yet. recheck is then its polling interval.
 	waits   bool
 	recheck time.Duration
 }
@@ -134,24 +135,24 @@ func (inProcess) Attempt(ctx context.Context, attempt Attempt) (Attempted, error
 	e := &evaluation{Attempt: &attempt}
 	result, err := e.run(ctx)
 	return Attempted{
-		Call: e.asked, Outcome: result, Failure: newFailure(err), Notes: attempt.Status.Notes, Variables: attempt.Variables,
+		Call: e.pendingCall, Outcome: result, Failure: newFailure(err), Notes: attempt.Status.Notes, Variables: attempt.Variables,
 	}, nil
 }
 
-// run evaluates the template on the engine, unless something is wrong with it.
-func (e *evaluation) run(ctx context.Context) (result outcome, err error) {
+// run validates the template and evaluates it with kubevela/workflow.
+func (e *evaluation) run(ctx context.Context) (result stepResult, err error) {
 	defer cue.Guard(e.Step.Type, &err)
 	task, err := e.prepare()
-	if wrong := (*cue.Error)(nil); errors.As(err, &wrong) {
-		return outcome{}, failed(workflow.ReasonRendering, "its definition %s cannot be used with these properties: %w", e.Step.Type, err)
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
+		return stepResult{}, failed(workflow.ReasonRendering, "its definition %s cannot be used with these properties: %w", e.Step.Type, err)
 	}
 	if err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	return task.run(ctx)
 }
 
-// prepare finds everything that is wrong with the definition before the engine sees it.
+// prepare validates the definition before kubevela/workflow sees it.
 func (e *evaluation) prepare() (*task, error) {
 	template, err := readTemplate(e.Definition)
 	if err != nil {
@@ -193,8 +194,8 @@ func withEvaluation(ctx context.Context, e *evaluation) context.Context {
 
 func evaluationFrom(ctx context.Context) *evaluation { return ctx.Value(evaluationKey{}).(*evaluation) }
 
-// ask lays over value what a call has given.
-func (e *evaluation) ask(ctx context.Context, value cuelang.Value, call Call) (cuelang.Value, error) {
+// resolve unifies value with the result of call.
+func (e *evaluation) resolve(ctx context.Context, value cuelang.Value, call Call) (cuelang.Value, error) {
 	returns, err := e.answer(ctx, call)
 	if err != nil {
 		return value, err
@@ -202,14 +203,14 @@ func (e *evaluation) ask(ctx context.Context, value cuelang.Value, call Call) (c
 	return fill(value, "", returns)
 }
 
-// answer is what a call has given. Where that is not known yet, the evaluation ends.
+// answer returns the result of call. If there is none yet, it stops the evaluation.
 func (e *evaluation) answer(ctx context.Context, call Call) (json.RawMessage, error) {
 	action := providertypes.RuntimeParamsFrom(ctx).Action
 	call.ID = fmt.Sprintf("%x", sha256.Sum256([]byte(call.Path+" "+call.Provider+"."+call.Name+string(call.Arguments))))
 	answer, known := e.Answers[call.ID]
 	switch {
-	case !known && e.asked == nil:
-		e.asked = &call
+	case !known && e.pendingCall == nil:
+		e.pendingCall = &call
 	case answer.Failure != nil:
 		return nil, answer.Failure.err()
 	case known && !answer.Wait:
@@ -223,7 +224,7 @@ func (e *evaluation) answer(ctx context.Context, call Call) (json.RawMessage, er
 	return nil, wferrors.GenericActionError(wferrors.ActionWait)
 }
 
-// fill puts JSON into a field of value, or over all of it.
+// fill unifies JSON with a field of value, or with value itself if field is empty.
 func fill(value cuelang.Value, field string, encoded []byte) (cuelang.Value, error) {
 	expression, err := cue.ExtractJSON(encoded)
 	if err != nil {
@@ -232,14 +233,15 @@ func fill(value cuelang.Value, field string, encoded []byte) (cuelang.Value, err
 	return value.FillPath(cuelang.ParsePath(field), value.Context().BuildExpr(expression)), nil
 }
 
-// asking is a client for functions of the engine that do more than call the cluster. They read one object, and write it.
-type asking struct {
+// proxyClient forwards reads and writes to the agent as Calls. It serves provider functions that read, modify and write
+// one object in the worker.
+type proxyClient struct {
 	refusingClient
 	evaluation *evaluation
 	path       string
 }
 
-func (a asking) Get(ctx context.Context, key client.ObjectKey, object client.Object, _ ...client.GetOption) error {
+func (c proxyClient) Get(ctx context.Context, key client.ObjectKey, object client.Object, _ ...client.GetOption) error {
 	wanted := &unstructured.Unstructured{}
 	wanted.SetGroupVersionKind(object.GetObjectKind().GroupVersionKind())
 	wanted.SetNamespace(key.Namespace)
@@ -248,7 +250,7 @@ func (a asking) Get(ctx context.Context, key client.ObjectKey, object client.Obj
 	if err != nil {
 		return err
 	}
-	returns, err := a.evaluation.answer(ctx, Call{Path: a.path, Provider: "kube", Name: "read", Arguments: arguments})
+	returns, err := c.evaluation.answer(ctx, Call{Path: c.path, Provider: "kube", Name: "read", Arguments: arguments})
 	if err != nil {
 		return err
 	}
@@ -267,13 +269,13 @@ func (a asking) Get(ctx context.Context, key client.ObjectKey, object client.Obj
 	return json.Unmarshal(read.Returns.Value, object)
 }
 
-func (a asking) write(ctx context.Context, _ client.Client, _, _ string, objects ...*unstructured.Unstructured) error {
+func (c proxyClient) write(ctx context.Context, _ client.Client, _, _ string, objects ...*unstructured.Unstructured) error {
 	for _, object := range objects {
 		arguments, err := object.MarshalJSON()
 		if err != nil {
 			return err
 		}
-		returns, err := a.evaluation.answer(ctx, Call{Path: a.path, Provider: "kube", Name: changeObject, Arguments: arguments})
+		returns, err := c.evaluation.answer(ctx, Call{Path: c.path, Provider: "kube", Name: changeObject, Arguments: arguments})
 		if err != nil {
 			return err
 		}

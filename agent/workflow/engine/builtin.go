@@ -14,9 +14,9 @@ import (
 )
 
 // builtin is a step that needs no definition.
-type builtin func(ctx context.Context, p *pass, at place, step Step) (outcome, error)
+type builtin func(ctx context.Context, p *pass, pos position, step Step) (stepResult, error)
 
-// builtinOf gives the built-in step of a type, or nil. A definition of the same name is never asked for.
+// builtinOf returns the built-in step of a type, or nil. Built-in steps shadow definitions of the same name.
 func builtinOf(stepType string) builtin {
 	switch stepType {
 	case workflow.TypeDispatch:
@@ -37,33 +37,33 @@ func builtinOf(stepType string) builtin {
 	return nil
 }
 
-func dispatch(ctx context.Context, p *pass, _ place, step Step) (outcome, error) {
+func dispatch(ctx context.Context, p *pass, _ position, step Step) (stepResult, error) {
 	if err := decodeProperties(step, &struct{}{}); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	progress, err := p.change.Actions.Dispatch(ctx, p.workflow())
-	return progressed(progress), err
+	return fromProgress(progress), err
 }
 
-func dispatchDelete(ctx context.Context, p *pass, _ place, step Step) (outcome, error) {
+func dispatchDelete(ctx context.Context, p *pass, _ position, step Step) (stepResult, error) {
 	if err := decodeProperties(step, &struct{}{}); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	progress, err := p.change.Actions.DispatchDelete(ctx)
-	return progressed(progress), err
+	return fromProgress(progress), err
 }
 
-// waitHealthy takes its selector beside the properties, as the KEP shows it, or in them.
-func waitHealthy(ctx context.Context, p *pass, _ place, step Step) (outcome, error) {
+// waitHealthy accepts its selector as a step field, as in KEP-2.2, or in the properties.
+func waitHealthy(ctx context.Context, p *pass, _ position, step Step) (stepResult, error) {
 	if p.change.Kind == workflow.Delete {
-		return outcome{}, failed(workflow.ReasonInput, "%s is not allowed in workflow.delete, which deletes the objects", workflow.TypeWaitHealthy)
+		return stepResult{}, failed(workflow.ReasonInput, "%s is not allowed in workflow.delete, which deletes the objects", workflow.TypeWaitHealthy)
 	}
 	var properties struct {
 		Selector *Selector `json:"selector"`
 		Names    []string  `json:"names"`
 	}
 	if err := decodeProperties(step, &properties); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	names := properties.Names
 	for _, selector := range []*Selector{properties.Selector, step.Selector} {
@@ -72,68 +72,69 @@ func waitHealthy(ctx context.Context, p *pass, _ place, step Step) (outcome, err
 		}
 	}
 	if !p.run.Dispatched() {
-		return outcome{}, failed(workflow.ReasonInput, "it is before the dispatch step, so nothing is applied yet: move it after that")
+		return stepResult{}, failed(workflow.ReasonInput, "it is before the dispatch step, so nothing is applied yet: move it after that")
 	}
 	progress, err := p.change.Actions.Healthy(ctx, names)
-	return progressed(progress), err
+	return fromProgress(progress), err
 }
 
-// setWorkflowState leaves out what is not known: a key whose step did not run.
-func setWorkflowState(_ context.Context, p *pass, _ place, step Step) (outcome, error) {
-	kept := map[string]apiextensionsv1.JSON{}
-	maps.Copy(kept, p.run.Workflow)
+// setWorkflowState stores the properties in context.workflow. It omits unknown values, such as the outputs of skipped
+// steps.
+func setWorkflowState(_ context.Context, p *pass, _ position, step Step) (stepResult, error) {
+	state := map[string]apiextensionsv1.JSON{}
+	maps.Copy(state, p.run.Workflow)
 	size := 0
 	for key, value := range step.Properties {
-		kept[key] = apiextensionsv1.JSON{Raw: value}
+		state[key] = apiextensionsv1.JSON{Raw: value}
 	}
-	for key, value := range kept {
+	for key, value := range state {
 		size += len(key) + len(value.Raw)
 	}
 	if size > maxWorkflow {
-		return outcome{}, failed(workflow.ReasonOutput, "the workflow's state would have %d bytes; at most %d are allowed", size, maxWorkflow)
+		return stepResult{}, failed(workflow.ReasonOutput, "the workflow's state would have %d bytes; at most %d are allowed", size, maxWorkflow)
 	}
-	if len(kept) > 0 {
-		p.run.Workflow = kept
+	if len(state) > 0 {
+		p.run.Workflow = state
 	}
-	var left []string
+	var omitted []string
 	for _, key := range sortedKeys(step.Missing) {
-		left = append(left, fmt.Sprintf("%s (%s)", key, step.Missing[key]))
+		omitted = append(omitted, fmt.Sprintf("%s (%s)", key, step.Missing[key]))
 	}
-	if len(left) > 0 {
-		return done("omitted unknown values: " + strings.Join(left, ", ")), nil
+	if len(omitted) > 0 {
+		return done("omitted unknown values: " + strings.Join(omitted, ", ")), nil
 	}
 	return done(""), nil
 }
 
-// suspend waits for a person, or for its duration to pass.
-func suspend(_ context.Context, p *pass, _ place, step Step) (outcome, error) {
+// suspend waits until a user resumes it or its duration elapses.
+func suspend(_ context.Context, p *pass, _ position, step Step) (stepResult, error) {
 	var properties struct {
 		Duration string `json:"duration"`
 		Message  string `json:"message"`
 	}
 	if err := decodeProperties(step, &properties); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
-	waits := outcome{Phase: workflow.StepSuspending, Reason: workflow.ReasonSuspend, Message: properties.Message}
-	if waits.Message == "" {
-		waits.Message = "suspended until it is resumed"
+	result := stepResult{Phase: workflow.StepSuspending, Reason: workflow.ReasonSuspend, Message: properties.Message}
+	if result.Message == "" {
+		result.Message = "suspended until it is resumed"
 	}
 	if properties.Duration == "" {
-		return waits, nil
+		return result, nil
 	}
 	duration, err := time.ParseDuration(properties.Duration)
 	if err != nil {
-		return outcome{}, failed(workflow.ReasonInput, "properties.duration %q is not a duration such as 30s: %w", properties.Duration, err)
+		return stepResult{}, failed(workflow.ReasonInput, "properties.duration %q is not a duration such as 30s: %w", properties.Duration, err)
 	}
 	status := p.run.Step(step.Name)
-	status.Timed, waits.Recheck = true, status.StartedAt.Add(duration).Sub(p.now.Time)
-	if waits.Recheck <= 0 {
+	status.Timed, result.Recheck = true, status.StartedAt.Add(duration).Sub(p.now.Time)
+	if result.Recheck <= 0 {
 		return done(""), nil
 	}
-	return waits, nil
+	return result, nil
 }
 
-// decodeProperties reads the properties into a struct, and refuses those that it does not have.
+// decodeProperties decodes the properties into a struct, and rejects unknown fields.
 func decodeProperties(step Step, into any) error {
 	encoded, err := encode(step.Properties)
 	if err != nil {

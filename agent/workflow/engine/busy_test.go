@@ -16,37 +16,37 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// counting counts what an Evaluator is asked, and is too busy for the first conditions.
-type counting struct {
+// countingEvaluator counts calls, and returns ErrBusy for the first conditions.
+type countingEvaluator struct {
 	engine.Evaluator
 	elements, conditions, busy int
 }
 
-func (c *counting) Element(ctx context.Context, query engine.Query) (engine.Element, error) {
+func (c *countingEvaluator) Element(ctx context.Context, query engine.Query) (engine.Element, error) {
 	c.elements++
 	return c.Evaluator.Element(ctx, query)
 }
 
-func (c *counting) Condition(ctx context.Context, component types.UID, expression string, scope engine.Scope) (bool, error) {
+func (c *countingEvaluator) Condition(ctx context.Context, component types.UID, expression string, scope engine.Scope) (bool, error) {
 	if c.conditions++; c.conditions <= c.busy {
 		return false, worker.ErrBusy
 	}
 	return c.Evaluator.Condition(ctx, component, expression, scope)
 }
 
-// engineWith is one that evaluates by evaluator, and gives a step no more than budget.
+// engineWith returns an engine with the given evaluator and step budget.
 func (f *flow) engineWith(evaluator engine.Evaluator, budget time.Duration) *engine.Engine {
 	f.t.Helper()
-	made, err := engine.New(engine.Options{Clock: f.clock, Evaluator: evaluator, StepBudget: budget})
+	e, err := engine.New(engine.Options{Clock: f.clock, Evaluator: evaluator, StepBudget: budget})
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	return made
+	return e
 }
 
-func TestABusyEvaluatorFailsNoStep(t *testing.T) {
+func TestBusyEvaluatorDoesNotFailStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "set-workflow-state", if: "context.event == \"create\"", retries: 0, properties: ran: true}`))
-	busy := &counting{Evaluator: f.workers, busy: 12}
+	busy := &countingEvaluator{Evaluator: f.workers, busy: 12}
 	for range busy.busy {
 		result, err := f.engineWith(busy, time.Minute).Run(t.Context(), f.change)
 		if !errors.Is(err, worker.ErrBusy) {
@@ -60,21 +60,21 @@ func TestABusyEvaluatorFailsNoStep(t *testing.T) {
 	}
 }
 
-// exceeding has conditions that take too much.
-type exceeding struct{ sameProcess }
+// slowConditions fails every condition with a LimitError.
+type slowConditions struct{ sameProcess }
 
-func (e exceeding) Ask(ctx context.Context, key, name string, question []byte) ([]byte, error) {
+func (e slowConditions) Ask(ctx context.Context, key, name string, payload []byte) ([]byte, error) {
 	if strings.HasPrefix(name, "the condition ") {
 		return nil, &evaluate.LimitError{Name: name, Err: errors.New("did not finish within 10s")}
 	}
-	return e.sameProcess.Ask(ctx, key, name, question)
+	return e.sameProcess.Ask(ctx, key, name, payload)
 }
 
-func TestAConditionThatTakesTooMuchFailsItsStep(t *testing.T) {
+func TestConditionOverLimitFailsStep(t *testing.T) {
 	for step, tries := range map[string]int{`type: "notify", retries: 1`: 2, `type: "set-workflow-state"`: 11} {
 		f := newFlow(t, block(`{if: "true", `+step+`}`))
-		f.workers.Processes = exceeding{}
-		for range 2 { // of which the second one comes too early to try again
+		f.workers.Processes = slowConditions{}
+		for range 2 { // the second pass is still in backoff
 			wantPhase(t, f.pass().Run, workflow.PhaseRunning)
 		}
 		result := f.finish()
@@ -83,30 +83,30 @@ func TestAConditionThatTakesTooMuchFailsItsStep(t *testing.T) {
 	}
 }
 
-// keys notes who asks.
-type keys struct {
+// keyRecorder records the scheduling keys of requests.
+type keyRecorder struct {
 	sameProcess
 	seen []string
 }
 
-func (k *keys) Ask(ctx context.Context, key, name string, question []byte) ([]byte, error) {
+func (k *keyRecorder) Ask(ctx context.Context, key, name string, payload []byte) ([]byte, error) {
 	k.seen = append(k.seen, key)
-	return k.sameProcess.Ask(ctx, key, name, question)
+	return k.sameProcess.Ask(ctx, key, name, payload)
 }
 
-// A Component whose evaluations take long must be in the way of none that has the same definition.
-func TestEachComponentAsksForItself(t *testing.T) {
+// A slow Component must not delay others with the same definition.
+func TestWorkerKeyIncludesComponent(t *testing.T) {
 	f := newFlow(t, block(`{type: "say", if: "true"}`))
 	f.steps["say"] = "parameter: {}"
-	asked := &keys{}
-	f.workers.Processes = asked
+	recorder := &keyRecorder{}
+	f.workers.Processes = recorder
 	f.finish()
-	if len(asked.seen) == 0 {
-		t.Error("nobody asked")
+	if len(recorder.seen) == 0 {
+		t.Error("no worker request was made")
 	}
-	for _, key := range asked.seen {
+	for _, key := range recorder.seen {
 		if !strings.HasPrefix(key, "uid-1 ") {
-			t.Errorf("the key %q does not tell the Component from others", key)
+			t.Errorf("the key %q lacks the Component's UID", key)
 		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 // in every pass over one change: the caller pins them when the change begins.
 type Change struct {
 	Component workflow.Component
-	// ID is the same in every pass over the change, and another one for every other change of the Component.
+	// ID is stable across passes, and unique among the Component's changes.
 	ID   string
 	Kind workflow.Kind
 	// Definition is the component definition; the workflow block is in one of its files.
@@ -26,42 +26,42 @@ type Change struct {
 	Context    workflow.Context
 	// Steps replace Definition if Kind is workflow.Standalone.
 	Steps []corev1alpha1.WorkflowStep
-	// Run is what the last pass gave, of this change or of an earlier one, or nil.
+	// Run is the result of the last pass, of this or an earlier change. It may be nil.
 	Run *workflow.Run
 
-	// Actions do what the built-in steps stand for.
+	// Actions implements the built-in steps.
 	Actions Actions
 	// Loader finds the definitions of custom steps.
 	Loader Loader
-	// Client is what Jobs and the engine's kube provider go through, with the rights that the workflow is to have. It must
-	// read Jobs from the API server or from a cache that watches them.
+	// Client is used for Jobs and the kube provider, and has the workflow's permissions. It must read Jobs live or from
+	// a cache that watches them.
 	Client client.Client
-	// Config makes clients of other kinds, with the rights of Client. Only actions use it; those that need it say so.
+	// Config lets actions build other clients with the same permissions. Actions that require it report its absence.
 	Config *rest.Config
 	// Chart returns the chart archive that was delivered with the Component. It is nil if there is none.
 	Chart func(context.Context) ([]byte, error)
 	// Ignored are the fields of objects that actions leave to others.
 	Ignored ignore.Fields
-	// Warn is that of workflow.Request.
+	// Warn is passed to actions as workflow.Request.Warn.
 	Warn func(reason, message string)
-	// Save, if any, stores the run in the middle of a pass: right after a step that acts outside of the Component has
-	// finished. Without it, a process that ends before the pass does has such a step run once more. An error ends the pass.
+	// Save, if set, persists the run right after a step with external effects has finished. Without it, a crash during
+	// the pass repeats that step. An error aborts the pass.
 	Save func(ctx context.Context, run workflow.Run) error
 }
 
-// Actions are the built-in steps that only the caller can do. None of them blocks: what is not done yet is asked for again
-// in a later pass. An error is tried again after a while, unless it is a *FailureError.
+// Actions are the built-in steps that the caller implements. They must not block, and are called again in later passes
+// until they are done. An error is retried with backoff, unless it is a *FailureError.
 type Actions interface {
-	// Dispatch renders over workflow, which is context.workflow as the change has it so far, and applies.
+	// Dispatch renders and applies the outputs. workflow is the current context.workflow.
 	Dispatch(ctx context.Context, workflow map[string]any) (workflow.Progress, error)
-	// DispatchDelete removes all that the Component owns. It is done when all of it is gone.
+	// DispatchDelete deletes the Component's objects. It is done when they are gone.
 	DispatchDelete(ctx context.Context) (workflow.Progress, error)
-	// Healthy tells whether the outputs of those names are, or all of them where there are no names.
+	// Healthy reports whether the named outputs are healthy. No names means all outputs.
 	Healthy(ctx context.Context, names []string) (workflow.Progress, error)
-	// Apply makes objects the Component's, for the step of that ID, which may apply them any number of times. When it is done, each of
-	// them is as it is on the cluster.
+	// Apply applies objects for the step with the given ID, with the Component as their owner. It is idempotent. When
+	// it is done, objects hold the live state.
 	Apply(ctx context.Context, step string, objects []*unstructured.Unstructured) (workflow.Progress, error)
-	// Outputs are context.outputs: what was applied, by output name. They are asked for only after Dispatch was done.
+	// Outputs returns context.outputs: the applied objects by output name. It is called only after Dispatch is done.
 	Outputs(ctx context.Context) (map[string]any, error)
 }
 
@@ -70,12 +70,12 @@ type Loader interface {
 	LoadStep(ctx context.Context, name string) (definition.Definition, error)
 }
 
-// Result is what a pass leads to.
+// Result is the result of a pass.
 type Result struct {
-	// Run is to be kept, and given to the next pass.
+	// Run must be stored and given to the next pass.
 	Run workflow.Run
 	// Workflow is context.workflow with the keys of this change, merged key by key.
 	Workflow map[string]any
-	// RecheckAfter is when another pass is useful though nothing happens. 0 means that only a watch makes it so.
+	// RecheckAfter is the requeue delay. 0 means to wait for a watch event.
 	RecheckAfter time.Duration
 }

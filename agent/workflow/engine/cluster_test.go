@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-func TestAStepCanNameItsOwnCluster(t *testing.T) {
+func TestStepCanTargetOwnCluster(t *testing.T) {
 	f := newFlow(t, block(`{type: "look"}`))
 	f.change.Context.Values = map[string]any{"cluster": "east"}
 	f.change.Client = fake.NewClientBuilder().WithObjects(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "x"}}).Build()

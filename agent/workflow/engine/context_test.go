@@ -8,9 +8,9 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// TestTheContextHasWhatTheTableOfTheKEPSays reads every field of the table in every place where a step can stand. A key whose
-// value is not there is left out by set-workflow-state, which shows it.
-func TestTheContextHasWhatTheTableOfTheKEPSays(t *testing.T) {
+// Reads every KEP-2.2 context field before and after the boundary step. set-workflow-state omits missing values, which
+// makes them observable.
+func TestContextFields(t *testing.T) {
 	const missing = ""
 	for _, row := range []struct {
 		field                                                string
@@ -55,7 +55,7 @@ func TestTheContextHasWhatTheTableOfTheKEPSays(t *testing.T) {
 					Workflow: map[string]any{"earlier": 7},
 					Values:   map[string]any{"appName": "store", "outputs": "no", "paramsChanged": "no"},
 				}
-				f.answers["notify"] = returns(map[string]any{"sent": "yes"})
+				f.stubs["notify"] = returns(map[string]any{"sent": "yes"})
 				result := f.finish()
 				wantPhase(t, result.Run, workflow.PhaseSucceeded)
 				for i, key := range []string{"before", "after"} {
@@ -73,7 +73,7 @@ func TestTheContextHasWhatTheTableOfTheKEPSays(t *testing.T) {
 	}
 }
 
-func TestContextWorkflowIsThatOfEarlierChangeWithThisOnesKeysOverIt(t *testing.T) {
+func TestContextWorkflowOverlaysEarlierState(t *testing.T) {
 	f := newFlow(t, block(
 		`{type: "set-workflow-state", properties: {a: "new", seen: context.workflow.b}}`,
 		`{type: "notify", properties: {a: context.workflow.a, b: context.workflow.b}}`,
@@ -82,7 +82,7 @@ func TestContextWorkflowIsThatOfEarlierChangeWithThisOnesKeysOverIt(t *testing.T
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseSucceeded)
 	want := `{"a":"new","b":"old"}`
-	if got, _ := json.Marshal(f.seen["notify"][0].Parameters["params"]); string(got) != want {
+	if got, _ := json.Marshal(f.requests["notify"][0].Parameters["params"]); string(got) != want {
 		t.Errorf("a later step saw %s, want %s", got, want)
 	}
 	want = `{"a":"new","b":"old","seen":"old"}`
@@ -94,13 +94,13 @@ func TestContextWorkflowIsThatOfEarlierChangeWithThisOnesKeysOverIt(t *testing.T
 	}
 }
 
-func TestParametersOfTheDefinitionCanBeReferredToByTheirOwnName(t *testing.T) {
+func TestParameterAliases(t *testing.T) {
 	for _, field := range []string{"parameters", "parameter", "context.parameters"} {
 		f := newFlow(t, block(fmt.Sprintf(`{type: "notify", properties: image: %s.image}`, field)))
 		f.change.Definition.Files["variables.cue"] = "parameters: image: string"
 		f.change.Context.TargetParams = map[string]any{"image": "db:12"}
 		wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
-		if got := f.seen["notify"][0].Parameters["params"].(map[string]any)["image"]; got != "db:12" {
+		if got := f.requests["notify"][0].Parameters["params"].(map[string]any)["image"]; got != "db:12" {
 			t.Errorf("%s.image is %v", field, got)
 		}
 	}

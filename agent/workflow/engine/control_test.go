@@ -13,9 +13,9 @@ import (
 
 func (f *flow) now() metav1.Time { return metav1.NewTime(f.clock.Now()) }
 
-func TestASuspendedRunDoesNothingUntilItIsResumed(t *testing.T) {
+func TestSuspendAndResume(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`))
-	f.answers["helm-install"] = doneAfter(2, nil)
+	f.stubs["helm-install"] = doneAfter(2, nil)
 	f.pass()
 	suspended, err := workflow.Suspend(*f.change.Run)
 	if err != nil {
@@ -26,7 +26,7 @@ func TestASuspendedRunDoesNothingUntilItIsResumed(t *testing.T) {
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseSuspended)
 	if result.RecheckAfter != 0 {
-		t.Errorf("it is to be asked again after %s", result.RecheckAfter)
+		t.Errorf("RecheckAfter is %s", result.RecheckAfter)
 	}
 	f.wantCalls("helm-install")
 	resumed, err := workflow.Resume(*f.change.Run, f.now())
@@ -38,9 +38,9 @@ func TestASuspendedRunDoesNothingUntilItIsResumed(t *testing.T) {
 	f.wantCalls("helm-install", "helm-install", "dispatch")
 }
 
-func TestASuspendStepWaitsForAPersonOrItsDuration(t *testing.T) {
+func TestSuspendStep(t *testing.T) {
 	for name, properties := range map[string]string{
-		"a person": `{message: "look at it"}`, "its duration": `{duration: "1h", message: "look at it"}`,
+		"manual": `{message: "look at it"}`, "timed": `{duration: "1h", message: "look at it"}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(`{type: "suspend", properties: `+properties+`}`, `{type: "notify"}`))
@@ -48,9 +48,9 @@ func TestASuspendStepWaitsForAPersonOrItsDuration(t *testing.T) {
 			wantPhase(t, result.Run, workflow.PhaseSuspended)
 			wantMessage(t, result.Run.Message, "Step suspend: look at it")
 			f.wantCalls()
-			if name == "its duration" {
+			if name == "timed" {
 				if result.RecheckAfter != time.Hour {
-					t.Errorf("it is to be asked again after %s, want 1h", result.RecheckAfter)
+					t.Errorf("RecheckAfter is %s, want 1h", result.RecheckAfter)
 				}
 				f.clock.Step(time.Hour)
 			} else {
@@ -68,7 +68,7 @@ func TestASuspendStepWaitsForAPersonOrItsDuration(t *testing.T) {
 	}
 }
 
-func TestASuspendStepInAGroupSuspendsTheRunAndIsResumed(t *testing.T) {
+func TestSuspendStepInGroup(t *testing.T) {
 	f := newFlow(t, block(`{type: "step-group", subSteps: [{type: "suspend"}, {type: "notify"}]}`))
 	wantPhase(t, f.pass().Run, workflow.PhaseSuspended)
 	wantPhase(t, f.pass().Run, workflow.PhaseSuspended)
@@ -81,54 +81,54 @@ func TestASuspendStepInAGroupSuspendsTheRunAndIsResumed(t *testing.T) {
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 }
 
-func TestATimedSuspendInAGroupAsksToBeWokenUp(t *testing.T) {
+func TestTimedSuspendInGroupRequeues(t *testing.T) {
 	f := newFlow(t, block(`{type: "step-group", subSteps: [{type: "suspend", properties: duration: "5m"}]}`))
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseSuspended)
 	if result.RecheckAfter != 5*time.Minute {
-		t.Errorf("it is asked again after %s, want 5m", result.RecheckAfter)
+		t.Errorf("RecheckAfter is %s, want 5m", result.RecheckAfter)
 	}
 	f.clock.Step(5 * time.Minute)
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 }
 
-func TestARestartIsARunOfItsOwn(t *testing.T) {
+func TestRestartChangesStepIdentity(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`, `{type: "notify"}`))
-	f.answers["notify"] = failsWith(errForGood)
+	f.stubs["notify"] = failsWith(errPermanent)
 	wantPhase(t, f.pass().Run, workflow.PhaseFailed)
 	restarted := workflow.Restart(*f.change.Run, f.now())
-	f.change.Run, f.answers["notify"] = &restarted, nil
+	f.change.Run, f.stubs["notify"] = &restarted, nil
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 	f.wantCalls("helm-install", "notify", "helm-install", "notify", "dispatch")
-	first, second := f.seen["helm-install"][0].Identity, f.seen["helm-install"][1].Identity
+	first, second := f.requests["helm-install"][0].Identity, f.requests["helm-install"][1].Identity
 	if first.Hash() == second.Hash() {
-		t.Error("the restarted step has the identity of the one before: it would adopt what that one made")
+		t.Error("the restarted step kept its identity, and would adopt the earlier attempt's objects")
 	}
 }
 
-func TestARestartFromAStepKeepsThoseBeforeIt(t *testing.T) {
+func TestRestartFromKeepsEarlierSteps(t *testing.T) {
 	f := newFlow(t, block(
 		`{type: "helm-install", outputs: [{name: "url", valueFrom: "url"}]}`,
 		`{type: "notify", inputs: [{from: "url", parameterKey: "to"}]}`, `{type: "refresh", if: "always"}`,
 	))
-	f.answers["helm-install"] = returns(map[string]any{"url": "http://x"})
-	f.answers["notify"] = failsWith(errForGood)
+	f.stubs["helm-install"] = returns(map[string]any{"url": "http://x"})
+	f.stubs["notify"] = failsWith(errPermanent)
 	f.pass()
 	restarted, err := workflow.RestartFrom(*f.change.Run, "notify")
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.change.Run, f.answers["notify"] = throughJSON(t, restarted), nil
+	f.change.Run, f.stubs["notify"] = throughJSON(t, restarted), nil
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 	f.wantCalls("helm-install", "notify", "refresh", "notify", "refresh", "dispatch")
-	if _, err := workflow.RestartFrom(*f.change.Run, "nobody"); err == nil {
+	if _, err := workflow.RestartFrom(*f.change.Run, "missing"); err == nil {
 		t.Error("a run was restarted from a step that it does not have")
 	}
 }
 
-func TestATerminatedRunDoesNothingAnyMore(t *testing.T) {
+func TestTerminateStopsRun(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`, `{type: "notify", if: "always"}`))
-	f.answers["helm-install"] = doneAfter(2, nil)
+	f.stubs["helm-install"] = doneAfter(2, nil)
 	f.pass()
 	terminated, err := workflow.Terminate(*f.change.Run, f.now())
 	if err != nil {
@@ -141,7 +141,7 @@ func TestATerminatedRunDoesNothingAnyMore(t *testing.T) {
 	f.wantCalls("helm-install")
 }
 
-func TestWhatHasFinishedCannotBeSuspendedResumedOrTerminated(t *testing.T) {
+func TestControlsRejectFinishedRun(t *testing.T) {
 	f := newFlow(t, block(`{type: "notify"}`))
 	run := f.pass().Run
 	if _, err := workflow.Suspend(run); err == nil {
@@ -155,7 +155,7 @@ func TestWhatHasFinishedCannotBeSuspendedResumedOrTerminated(t *testing.T) {
 	}
 }
 
-func TestControlsLeaveTheRunThatTheyAreGiven(t *testing.T) {
+func TestControlsDoNotMutateInput(t *testing.T) {
 	f := newFlow(t, block(`{type: "suspend"}`))
 	run := f.pass().Run
 	before := pretty(run)
@@ -177,8 +177,8 @@ func TestControlsLeaveTheRunThatTheyAreGiven(t *testing.T) {
 	}
 }
 
-// A merge patch that is made from a difference takes steps away; one of the new run alone would keep them.
-func TestRestartedRunsShrinkInAPatchOfTheDifference(t *testing.T) {
+// A merge patch computed from the diff removes steps. Sending only the new run would keep them.
+func TestRestartMergePatchRemovesSteps(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`, `{type: "notify"}`))
 	f.pass()
 	before, _ := json.Marshal(f.change.Run)
@@ -200,7 +200,7 @@ func TestRestartedRunsShrinkInAPatchOfTheDifference(t *testing.T) {
 	}
 }
 
-func TestARestartTakesTheDefinitionThatThereIsNow(t *testing.T) {
+func TestRestartUsesCurrentDefinition(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-instal"}`))
 	f.steps["helm-instal"] = "#do: \"nothing\""
 	wantPhase(t, f.pass().Run, workflow.PhaseFailed)
@@ -211,20 +211,20 @@ func TestARestartTakesTheDefinitionThatThereIsNow(t *testing.T) {
 	f.wantCalls("helm-install", "dispatch")
 }
 
-func TestARestartForgetsTheOutputsOfWhatRunsAgain(t *testing.T) {
+func TestRestartFromClearsOutputs(t *testing.T) {
 	f := newFlow(t, block(
 		`{type: "helm-install", outputs: [{name: "url", valueFrom: "url"}]}`,
 		`{type: "notify", if: "always", inputs: [{from: "url", parameterKey: "to"}]}`,
 	))
-	f.answers["helm-install"] = returns(map[string]any{"url": "http://x"})
+	f.stubs["helm-install"] = returns(map[string]any{"url": "http://x"})
 	f.pass()
 	restarted, err := workflow.RestartFrom(*f.change.Run, "helm-install")
 	if err != nil {
 		t.Fatal(err)
 	}
-	f.change.Run, f.answers["helm-install"] = &restarted, failsWith(errForGood)
+	f.change.Run, f.stubs["helm-install"] = &restarted, failsWith(errPermanent)
 	wantPhase(t, f.pass().Run, workflow.PhaseFailed)
-	if got, _ := json.Marshal(f.seen["notify"][1].Parameters["params"]); string(got) != `{"to":null}` {
+	if got, _ := json.Marshal(f.requests["notify"][1].Parameters["params"]); string(got) != `{"to":null}` {
 		t.Errorf("a later step sees %s", got)
 	}
 }

@@ -23,37 +23,38 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// custom runs a step that has a definition: its template is evaluated, and what that asks for is done, in turns.
-func (p *pass) custom(ctx context.Context, step Step) (outcome, error) {
+// runCustom runs a step that has a definition. It alternates between evaluating the template and executing its next
+// call.
+func (p *pass) runCustom(ctx context.Context, step Step) (stepResult, error) {
 	attempt, err := p.newAttempt(ctx, step)
 	if err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	defer func() { p.run.Step(step.Name).Notes, p.run.Variables = attempt.Status.Notes, attempt.Variables }()
 	ctx, cancel := context.WithTimeout(ctx, p.engine.options.StepBudget)
 	defer cancel()
 	for {
-		got, err := p.engine.options.Evaluator.Attempt(ctx, *attempt)
+		result, err := p.engine.options.Evaluator.Attempt(ctx, *attempt)
 		switch {
 		case errors.Is(err, worker.ErrBusy), errors.Is(err, worker.ErrClosed), errors.Is(err, worker.ErrNoWorker):
-			return outcome{}, &passError{fmt.Errorf("evaluating step %s: %w", step.Name, err)} // the step is not to blame
+			return stepResult{}, &passError{fmt.Errorf("evaluating step %s: %w", step.Name, err)} // not a step failure
 		case err != nil:
-			return outcome{}, err
-		case got.Call == nil:
-			attempt.Status.Notes, attempt.Variables = got.Notes, got.Variables
-			return got.Outcome, got.Failure.err()
+			return stepResult{}, err
+		case result.Call == nil:
+			attempt.Status.Notes, attempt.Variables = result.Notes, result.Variables
+			return result.Outcome, result.Failure.err()
 		}
-		_, again := attempt.Answers[got.Call.ID]
-		if !again && ctx.Err() == nil {
-			attempt.Answers[got.Call.ID] = (&caller{pass: p, attempt: attempt}).answer(ctx, *got.Call)
+		_, repeated := attempt.Answers[result.Call.ID]
+		if !repeated && ctx.Err() == nil {
+			attempt.Answers[result.Call.ID] = (&caller{pass: p, attempt: attempt}).answer(ctx, *result.Call)
 		}
-		if again || ctx.Err() != nil {
-			return outcome{}, fmt.Errorf("the call of %s in its template did not finish: %w", got.Call.Name, cmp.Or(ctx.Err(), errAsksAgain))
+		if repeated || ctx.Err() != nil {
+			return stepResult{}, fmt.Errorf("the call of %s in its template did not finish: %w", result.Call.Name, cmp.Or(ctx.Err(), errRepeatedCall))
 		}
 	}
 }
 
-var errAsksAgain = errors.New("it repeats a call that was answered")
+var errRepeatedCall = errors.New("it repeats a call that was answered")
 
 func (p *pass) newAttempt(ctx context.Context, step Step) (*Attempt, error) {
 	def, err := p.change.Loader.LoadStep(ctx, step.Type)
@@ -74,14 +75,14 @@ func (p *pass) newAttempt(ctx context.Context, step Step) (*Attempt, error) {
 	}, nil
 }
 
-// caller makes the calls of a template, with the rights of the change.
+// caller executes a template's calls with the permissions of the change.
 type caller struct {
 	pass    *pass
 	attempt *Attempt
 }
 
-// answer makes a call. One that has an effect each time is made once for all tries at the step. One that panics ends itself and nothing
-// else.
+// answer executes a call, and recovers from panics. A non-idempotent call is executed only once across all attempts of
+// the step.
 func (c *caller) answer(ctx context.Context, call Call) (answer Answered) {
 	defer func() {
 		if failure := recover(); failure != nil {
@@ -89,46 +90,48 @@ func (c *caller) answer(ctx context.Context, call Call) (answer Answered) {
 		}
 	}()
 	if call.Provider == "" {
-		return c.act(ctx, call)
+		return c.callAction(ctx, call)
 	}
 	note, once := "once."+call.Path, onceOnly(call)
-	if noted := c.attempt.Status.Notes[note]; once && strings.HasPrefix(noted, "{") {
-		return Answered{Returns: json.RawMessage(noted)}
-	} else if once && noted != "" {
-		return Answered{Failure: &Failure{Reason: workflow.ReasonOutput, Text: noted}}
+	if cached := c.attempt.Status.Notes[note]; once && strings.HasPrefix(cached, "{") {
+		return Answered{Returns: json.RawMessage(cached)}
+	} else if once && cached != "" {
+		return Answered{Failure: &Failure{Reason: workflow.ReasonOutput, Text: cached}}
 	}
-	given := &messages{}
-	returns, err := c.call(ctx, call, given)
+	recorder := &messageRecorder{}
+	returns, err := c.call(ctx, call, recorder)
 	switch {
 	case isActionBreak(err):
-		return Answered{Wait: true, Message: given.message}
+		return Answered{Wait: true, Message: recorder.message}
 	case err != nil:
-		failure := newFailure(inOwnWords(err))
-		if once && failure.Reason == workflow.ReasonOutput { // it had its effect, and this try may end before it says so
+		failure := newFailure(withoutPositions(err))
+		if once && failure.Reason == workflow.ReasonOutput { // the call took effect, and this attempt may stop before reporting that
 			variables{c.attempt}.SetMutableValue(failure.Text, note)
 		}
 		return Answered{Failure: failure}
 	}
 	if once {
-		variables{c.attempt}.SetMutableValue(noteOf(added(call.Arguments, returns)), note)
+		variables{c.attempt}.SetMutableValue(noteOf(addedFields(call.Arguments, returns)), note)
 	}
 	return Answered{Returns: returns}
 }
 
-// added are the fields that a call has brought. What it was given is in the template, with the values from Secrets that no note keeps.
-func added(arguments, returns json.RawMessage) json.RawMessage {
-	given, brought := map[string]json.RawMessage{}, map[string]json.RawMessage{}
-	if json.Unmarshal(arguments, &given) != nil || json.Unmarshal(returns, &brought) != nil {
+// addedFields returns the fields that a call added or changed. The arguments are in the template, and must not be
+// stored because they may contain Secret values.
+func addedFields(arguments, returns json.RawMessage) json.RawMessage {
+	args, results := map[string]json.RawMessage{}, map[string]json.RawMessage{}
+	if json.Unmarshal(arguments, &args) != nil || json.Unmarshal(returns, &results) != nil {
 		return returns
 	}
-	maps.DeleteFunc(brought, func(field string, value json.RawMessage) bool {
-		return reflect.DeepEqual(plain(value), plain(given[field]))
+	maps.DeleteFunc(results, func(field string, value json.RawMessage) bool {
+		return reflect.DeepEqual(plain(value), plain(args[field]))
 	})
-	fields, _ := encode(brought) // it was JSON
+	fields, _ := encode(results) // it was JSON
 	return fields
 }
 
-// noteOf is what is kept of an answer for later tries: its fields, or in words why there are none.
+// noteOf returns the note that caches an answer for later attempts: its fields, or an error message if they are too
+// large.
 func noteOf(fields json.RawMessage) string {
 	if len(fields) <= maxNote {
 		return string(fields)
@@ -137,8 +140,8 @@ func noteOf(fields json.RawMessage) string {
 		len(fields), maxNote)
 }
 
-// act asks an action of the agent how far it is.
-func (c *caller) act(ctx context.Context, call Call) Answered {
+// callAction starts or polls an agent action.
+func (c *caller) callAction(ctx context.Context, call Call) Answered {
 	parameters, _ := plain(call.Arguments).(map[string]any)
 	identity := c.pass.identity(c.attempt.Step.Name)
 	identity.Call = call.Path
@@ -156,30 +159,30 @@ func (c *caller) act(ctx context.Context, call Call) Answered {
 	return Answered{Returns: returns, Message: outcome.Message}
 }
 
-// call calls a function of the engine over plain values.
-func (c *caller) call(ctx context.Context, call Call, given *messages) (json.RawMessage, error) {
+// call invokes a provider function with concrete arguments.
+func (c *caller) call(ctx context.Context, call Call, recorder *messageRecorder) (json.RawMessage, error) {
 	if call.Name == changeObject {
-		return change(ctx, c.cluster(), call.Arguments)
+		return patchObject(ctx, c.cluster(), call.Arguments)
 	}
 	expression, err := cue.ExtractJSON(call.Arguments)
 	if err != nil {
 		return nil, err
 	}
-	value, err := functionOf(call.Provider, call.Name).Call(c.runtime(ctx, given), cuecontext.New().BuildExpr(expression))
+	value, err := functionOf(call.Provider, call.Name).Call(c.runtime(ctx, recorder), cuecontext.New().BuildExpr(expression))
 	if err != nil {
 		return nil, err
 	}
 	return value.MarshalJSON()
 }
 
-// runtime is what functions find in their context: the client of the change, without which they would take that of the process, and how
-// objects are written.
-func (c *caller) runtime(ctx context.Context, given *messages) context.Context {
+// runtime returns the context for provider functions, with the write handlers and the change's client. Without it, they
+// would use the process-wide client.
+func (c *caller) runtime(ctx context.Context, recorder *messageRecorder) context.Context {
 	component := c.attempt.Component
 	data := process.NewContext(process.ContextData{Name: component.Name, Namespace: component.Namespace})
 	data.PushData(model.ContextStepSessionID, c.attempt.Status.ID)
 	ctx = providertypes.WithRuntimeParams(ctx, providertypes.RuntimeParams{
-		WorkflowContext: variables{c.attempt}, ProcessContext: data, Action: given,
+		WorkflowContext: variables{c.attempt}, ProcessContext: data, Action: recorder,
 	})
 	ctx = context.WithValue(ctx, providertypes.KubeClientKey, c.cluster())
 	return context.WithValue(ctx, providertypes.KubeHandlersKey, &providertypes.KubeHandlers{Apply: c.apply, Delete: remove})
@@ -192,36 +195,36 @@ func (c *caller) cluster() client.Client {
 	return c.pass.change.Client
 }
 
-// messages is what the engine's functions say of themselves.
-type messages struct{ message string }
+// messageRecorder captures the status message of a provider function.
+type messageRecorder struct{ message string }
 
-func (m *messages) Wait(message string)            { m.message = message }
-func (m *messages) Message(message string)         { m.message = message }
-func (*messages) Suspend(string)                   {}
-func (*messages) Resume(string)                    {}
-func (*messages) Terminate(string)                 {}
-func (*messages) Fail(string)                      {}
-func (*messages) GetStatus() wfv1alpha1.StepStatus { return wfv1alpha1.StepStatus{} }
+func (m *messageRecorder) Wait(message string)            { m.message = message }
+func (m *messageRecorder) Message(message string)         { m.message = message }
+func (*messageRecorder) Suspend(string)                   {}
+func (*messageRecorder) Resume(string)                    {}
+func (*messageRecorder) Terminate(string)                 {}
+func (*messageRecorder) Fail(string)                      {}
+func (*messageRecorder) GetStatus() wfv1alpha1.StepStatus { return wfv1alpha1.StepStatus{} }
 
-// onceOnly tells what has an effect each time that it is called.
+// onceOnly reports whether call is not idempotent.
 func onceOnly(call Call) bool {
 	switch call.Name {
 	case "send":
 		return true
 	case "do":
-		var given struct {
+		var args struct {
 			Method string `json:"method"`
 			Params struct {
 				Method string `json:"method"`
 			} `json:"$params"`
 		}
-		_ = json.Unmarshal(call.Arguments, &given) // it came from CUE
-		return !isRepeatable(given.Method + given.Params.Method)
+		_ = json.Unmarshal(call.Arguments, &args) // it came from CUE
+		return !isRepeatable(args.Method + args.Params.Method)
 	}
 	return false
 }
 
-// isActionBreak tells the engine's way to end an evaluation from errors.
+// isActionBreak reports whether err is kubevela/workflow's signal to stop evaluating, rather than a real error.
 func isActionBreak(err error) bool {
 	expected := wferrors.GenericActionError("")
 	return errors.As(err, &expected)

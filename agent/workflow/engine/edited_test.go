@@ -8,41 +8,41 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// A list always has its dispatch step. A record that came to its end without one is nobody's but a person's.
-func TestARecordThatNoPassCanHaveMadeIsBegunAnew(t *testing.T) {
+// Every list has a dispatch step, so a run that finished without one was edited manually.
+func TestTamperedRunIsReset(t *testing.T) {
 	for name, edit := range map[string]func(*workflow.Run){
-		"at no element": func(run *workflow.Run) { run.Element = 99 },
-		"succeeded":     func(run *workflow.Run) { run.Phase = workflow.PhaseSucceeded },
-		"no steps":      func(run *workflow.Run) { run.Element, run.Steps = 99, nil },
+		"element out of range": func(run *workflow.Run) { run.Element = 99 },
+		"succeeded":            func(run *workflow.Run) { run.Phase = workflow.PhaseSucceeded },
+		"no steps":             func(run *workflow.Run) { run.Element, run.Steps = 99, nil },
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(`{type: "helm-install"}`, `{type: "notify"}`))
-			f.answers["notify"] = doneAfter(2, nil)
+			f.stubs["notify"] = doneAfter(2, nil)
 			f.pass()
 			edit(f.change.Run)
 			wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 			f.wantCalls("helm-install", "notify", "helm-install", "notify", "dispatch")
-			for made, times := range f.created {
+			for identity, times := range f.created {
 				if times != 2 {
-					t.Errorf("%s was asked for %d times under its identity, want twice", made, times)
+					t.Errorf("%s was called %d times under its identity, want twice", identity, times)
 				}
 			}
 		})
 	}
 }
 
-func TestAClockThatIsSetBack(t *testing.T) {
-	t.Run("holds no retry", func(t *testing.T) {
+func TestClockSetBack(t *testing.T) {
+	t.Run("does not delay retry", func(t *testing.T) {
 		f := newFlow(t, block(`{type: "helm-install"}`))
-		f.answers["helm-install"] = failsWith(errors.New("not now"))
+		f.stubs["helm-install"] = failsWith(errors.New("not now"))
 		f.pass()
-		f.answers["helm-install"] = nil
+		f.stubs["helm-install"] = nil
 		f.clock.Step(-24 * time.Hour)
 		wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 	})
-	t.Run("lengthens a timeout by no more than itself", func(t *testing.T) {
+	t.Run("restarts timeout", func(t *testing.T) {
 		f := newFlow(t, block(`{type: "helm-install", timeout: "90s"}`))
-		f.answers["helm-install"] = doneAfter(1000, nil)
+		f.stubs["helm-install"] = doneAfter(1000, nil)
 		f.pass()
 		f.clock.Step(-24 * time.Hour)
 		if result := f.pass(); result.RecheckAfter != 90*time.Second {

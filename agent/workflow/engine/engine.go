@@ -11,17 +11,17 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// Options of an Engine. All of them may be left out.
+// Options configures an Engine. All fields are optional.
 type Options struct {
-	// Actions are what `#do` without a #provider can name.
+	// Actions implement `#do` without a #provider, by name.
 	Actions map[string]workflow.Action
-	// GiveUp, if any, ends what actions still do for the steps that given says, since nobody waits for them any more.
-	GiveUp func(given func(workflow.Identity) bool)
+	// GiveUp, if set, cancels the background work of the abandoned steps that match.
+	GiveUp func(match func(workflow.Identity) bool)
 	// Evaluator evaluates the workflow block. Default: in this process.
 	Evaluator Evaluator
-	// Clock is the time by which timeouts and retries go. kubevela/workflow's own suspend action goes by the system's.
+	// Clock drives timeouts and retries. kubevela/workflow's suspend action always uses the system clock.
 	Clock clock.PassiveClock
-	// StepBudget bounds what one custom step may take in one pass, its calls included. Default 10 seconds.
+	// StepBudget limits the time of one custom step per pass, including its calls. Default 10 seconds.
 	StepBudget time.Duration
 }
 
@@ -31,7 +31,7 @@ const defaultStepBudget = 10 * time.Second
 // overlap. It keeps nothing between passes.
 type Engine struct{ options Options }
 
-// New makes an Engine, and sets what kubevela/workflow keeps for the whole process.
+// New returns an Engine. It also initializes the global state of kubevela/workflow.
 func New(options Options) (*Engine, error) {
 	fence()
 	if options.Evaluator == nil {
@@ -49,9 +49,8 @@ func New(options Options) (*Engine, error) {
 	return &Engine{options: options}, nil
 }
 
-// Run makes one pass over a change: it runs what can run now and returns without waiting for anything else. What goes wrong
-// with the workflow is in the result; an error means that the pass could not be made, and nothing is known to be wrong with
-// the workflow. The result is to be kept in either case, since it says which steps have finished.
+// Run makes one non-blocking pass over a change. Workflow failures are reported in the result; an error means that the
+// pass itself failed. Store the result in either case, because it records the finished steps.
 func (e *Engine) Run(ctx context.Context, change Change) (Result, error) {
 	p, err := e.begin(change)
 	if err != nil {
@@ -59,31 +58,30 @@ func (e *Engine) Run(ctx context.Context, change Change) (Result, error) {
 	}
 	e.options.GiveUp(p.identity("").Replaces)
 	if !p.run.Finished() && !p.run.Suspended {
-		if err = p.sequence(ctx); err == nil {
-			p.conclude()
+		if err = p.runElements(ctx); err == nil {
+			p.summarize()
 		}
 	}
-	p.retire(ctx)
+	p.releaseJobs(ctx)
 	return Result{Run: *p.run, Workflow: p.workflow(), RecheckAfter: p.recheck}, err
 }
 
-// Leave ends what the actions of a change's run still do, and lets go of its Jobs, since nobody will go on with it. It gives the run as it
-// is to be kept.
+// Leave abandons the run of a change: it cancels the actions and releases the Jobs. It returns the run to store.
 func (e *Engine) Leave(ctx context.Context, change Change) workflow.Run {
 	// An operation without a step, such as the tests of a Helm release, outlasts the run.
 	e.options.GiveUp(func(step workflow.Identity) bool {
 		return step.Component.UID == change.Component.UID && step.Step != ""
 	})
 	run, err := workflow.Terminate(change.Run.Copy(), metav1.NewTime(e.options.Clock.Now()))
-	if err == nil { // else it has finished, and may have left Jobs all the same
+	if err == nil { // otherwise it has already finished, but may still have leftover Jobs
 		run.Message = "Ended by the agent."
 	}
 	p := &pass{engine: e, change: change, run: &run}
-	p.retire(ctx)
+	p.releaseJobs(ctx)
 	return run
 }
 
-// begin takes up the run where the last pass left it, or begins one.
+// begin resumes the stored run, or starts a new one.
 func (e *Engine) begin(change Change) (*pass, error) {
 	if change.ID == "" || change.Component.UID == "" {
 		return nil, fmt.Errorf("the change of Component %s/%s has no ID or no UID: both are needed to tell its steps from others",
@@ -100,19 +98,19 @@ func (e *Engine) begin(change Change) (*pass, error) {
 		p.run = &copied
 		p.run.Definition = hash
 		if p.run.Phase == workflow.PhaseSucceeded && !p.hasBoundary(anyElement) {
-			p.beginAnew()
+			p.resetRun()
 		}
 		return p, nil
 	}
-	begun := workflow.Begin(change.Run, change.ID, change.Kind, p.now)
-	begun.Definition = hash
-	p.run = &begun
+	run := workflow.Begin(change.Run, change.ID, change.Kind, p.now)
+	run.Definition = hash
+	p.run = &run
 	return p, nil
 }
 
-// beginAnew gives up a record that no pass can have made: it came to its end without the step that every list has. Somebody
-// edited it. What its steps made is found again, since they keep their identities.
-func (p *pass) beginAnew() {
+// resetRun discards a manually edited run that finished without its boundary step. Steps keep their identities, and so
+// find their existing objects.
+func (p *pass) resetRun() {
 	*p.run = workflow.Run{
 		ChangeID: p.run.ChangeID, Kind: p.change.Kind, Definition: p.run.Definition, Attempt: p.run.Attempt,
 		Phase: workflow.PhaseRunning, StartedAt: p.now, Leftover: p.run.Leftover,

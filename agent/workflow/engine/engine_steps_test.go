@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// engineSteps are the step definitions that come with kubevela/workflow, read from its module.
-func engineSteps(t *testing.T) map[string]string {
+// upstreamSteps reads the step definitions from the kubevela/workflow module.
+func upstreamSteps(t *testing.T) map[string]string {
 	t.Helper()
 	module, err := exec.CommandContext(t.Context(), "go", "list", "-m", "-f", "{{.Dir}}", "github.com/kubevela/workflow").Output()
 	if err != nil {
@@ -53,7 +53,7 @@ func engineSteps(t *testing.T) map[string]string {
 	return steps
 }
 
-func TestTheStepsThatComeWithTheEngineRunUnchanged(t *testing.T) {
+func TestUpstreamStepsRun(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"ok": true}`) }))
 	defer server.Close()
@@ -93,7 +93,7 @@ func TestTheStepsThatComeWithTheEngineRunUnchanged(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := jobFlow(t, block(test.steps...))
-			f.steps = engineSteps(t)
+			f.steps = upstreamSteps(t)
 			result := f.await()
 			wantPhase(t, result.Run, workflow.PhaseSucceeded)
 			for key, want := range test.want {
@@ -111,10 +111,9 @@ func TestTheStepsThatComeWithTheEngineRunUnchanged(t *testing.T) {
 	}
 }
 
-// TestTheStepsThatComeWithTheEngineAreSound shows that what is refused before the engine sees it is never one of its own
-// definitions, but for what it is given or for what only KubeVela has.
-func TestTheStepsThatComeWithTheEngineAreSound(t *testing.T) {
-	for name, text := range engineSteps(t) {
+// Validation may reject an upstream definition only for missing properties or KubeVela-only features.
+func TestUpstreamStepsPassValidation(t *testing.T) {
+	for name, text := range upstreamSteps(t) {
 		if name == "step-group" || name == "suspend" { // built in
 			continue
 		}

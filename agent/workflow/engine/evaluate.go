@@ -15,23 +15,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// Evaluator evaluates the CUE around steps. It is pure, and takes and gives plain values, so that it can be moved to where an
-// evaluation that does not end can be ended. An error that is a *cue.Error is the definition's fault.
+// Evaluator evaluates the CUE of a workflow. It is pure and uses serializable values, so that it can run in a worker
+// that can be killed. A *cue.Error indicates an invalid definition.
 type Evaluator interface {
 	// Element evaluates one element of a block's list.
 	Element(ctx context.Context, query Query) (Element, error)
 	// Condition evaluates the `if` of a step of a Component over the fields of scope.
 	Condition(ctx context.Context, component types.UID, expression string, scope Scope) (bool, error)
-	// Attempt evaluates the template of a custom step as far as it is known what its calls give.
+	// Attempt evaluates the template of a custom step up to its first unanswered call.
 	Attempt(ctx context.Context, attempt Attempt) (Attempted, error)
 }
 
-// Scope are the top-level fields that an expression sees, each as JSON.
+// Scope holds the top-level fields that an expression can refer to, as JSON.
 type Scope map[string]json.RawMessage
 
 // Query asks for one element of a block.
 type Query struct {
-	// Component is whose workflow it is.
+	// Component is the owner of the workflow.
 	Component  types.UID
 	Definition definition.Definition
 	// Block is create or delete.
@@ -42,13 +42,13 @@ type Query struct {
 
 // Element is an element of the list, evaluated.
 type Element struct {
-	// Elements is how many the list has. A block that is not there has none.
+	// Elements is the length of the list, or 0 if the block is absent.
 	Elements int
-	// Steps are those that the element gives: none where its condition is false, and several where it is a `for`.
+	// Steps may be empty for an `if` comprehension, and have several entries for a `for`.
 	Steps []Step
 }
 
-// inProcess evaluates in this process, each time on a CUE context of its own.
+// inProcess evaluates in this process, with a new CUE context per call.
 type inProcess struct{}
 
 func (inProcess) Element(_ context.Context, query Query) (element Element, err error) {
@@ -92,10 +92,10 @@ func (inProcess) Condition(_ context.Context, _ types.UID, expression string, sc
 	return holds, nil
 }
 
-// scopeNames can be referred to whether they are there or not.
+// scopeNames are always declared, even if the scope has no value for them.
 var scopeNames = []string{"context", "parameters", "parameter", "status", "inputs"}
 
-// buildWith builds files over a scope.
+// buildWith builds files with scope as input.
 func buildWith(name string, files []*ast.File, scope Scope) (cuelang.Value, error) {
 	input := &ast.File{Filename: cue.InputFile}
 	for _, name := range scopeNames {
@@ -112,26 +112,26 @@ func buildWith(name string, files []*ast.File, scope Scope) (cuelang.Value, erro
 	return cue.Build(name, append(files, input))
 }
 
-// elementProblems are the problems in an element, in terms of the list that the author wrote.
-func elementProblems(err error, written string, split ...string) error {
+// elementProblems rewrites the error paths of a split element to match the original list.
+func elementProblems(err error, sourcePath string, split ...string) error {
 	problems := cue.ProblemsOf(err)
-	if own := (*cue.Error)(nil); errors.As(err, &own) {
-		problems = own.Problems
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
+		problems = cueErr.Problems
 	}
 	for i := range problems {
 		for _, prefix := range split {
 			if rest, ok := strings.CutPrefix(problems[i].Path, prefix); ok {
-				problems[i].Path = written + rest
+				problems[i].Path = sourcePath + rest
 				break
 			}
 		}
-		problems[i].Message = explained(problems[i].Message)
+		problems[i].Message = withHint(problems[i].Message)
 	}
 	return cue.NewError(problems)
 }
 
-// explained adds what authors cannot know from CUE's words alone.
-func explained(message string) string {
+// withHint appends a hint to known confusing CUE errors.
+func withHint(message string) string {
 	if strings.Contains(message, "undefined field: outputs") {
 		message += " (context.outputs is available after the dispatch step of a create or upgrade)"
 	}

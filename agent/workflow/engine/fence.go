@@ -18,25 +18,25 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// fence sets, once, everything that the engine keeps for the whole process. What is left unset there is made on first use,
-// from a kubeconfig that the engine looks for by itself, and ends the process where there is none.
+// fence initializes all global state of kubevela/workflow, once. Otherwise the library would look for a kubeconfig on
+// first use, and exit the process if there is none.
 var fence = sync.OnceFunc(func() {
-	// Every step gets the client of its change. Whatever would go past it gets no rights at all.
+	// Steps use the client of their change. Code that bypasses it gets no access.
 	singleton.KubeClient.Set(refusingClient{})
 	singleton.KubeConfig.Set(&rest.Config{Host: "https://kubevela.invalid"})
 
-	// Packages come with this program. Looking for more would list a kind that the cluster does not have.
+	// Packages are compiled in. Loading external ones would list a kind that the cluster does not serve.
 	wfproviders.EnableExternalPackageForDefaultCompiler = false
 	wfproviders.EnableExternalPackageWatchForDefaultCompiler = false
 	cuex.EnableExternalPackageForDefaultCompiler = false
 	cuex.EnableExternalPackageWatchForDefaultCompiler = false
 	cuexruntime.DefaultClientInsecureSkipVerify = false
-	api.DefaultRoundTripper = queries{}
+	api.DefaultRoundTripper = metricsTransport{}
 
-	// By it the engine picks what to rewrite of templates for older releases: all that it knows. Unset, it says so each time.
+	// This version enables all rewrites of legacy templates. If it is unset, the library warns on every use.
 	wfversion.VelaVersion = "1.11.0"
 
-	// Each of these makes the engine keep state of its own, or changes when a step counts as finished.
+	// Each of these would add state outside the Run, or change when a step counts as finished.
 	wfcontext.EnableInMemoryContext = false
 	for _, gate := range []string{
 		string(features.EnableSuspendOnFailure), string(features.EnablePatchStatusAtOnce),
@@ -48,7 +48,7 @@ var fence = sync.OnceFunc(func() {
 
 var errFenced = errors.New("the workflow engine has no access to the cluster of its own")
 
-// refusingClient has no rights.
+// refusingClient rejects every request.
 type refusingClient struct{ client.Client }
 
 func (refusingClient) Get(context.Context, client.ObjectKey, client.Object, ...client.GetOption) error {

@@ -12,8 +12,7 @@ import (
 	"testing"
 )
 
-// TestOnlyTwoPackagesImportTheEngine reads the imports of the whole module.
-func TestOnlyTwoPackagesImportTheEngine(t *testing.T) {
+func TestKubeVelaImportsAreConfined(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
@@ -48,13 +47,13 @@ func TestOnlyTwoPackagesImportTheEngine(t *testing.T) {
 		t.Fatal(err)
 	}
 	if files < 100 {
-		t.Errorf("only %d files were looked at", files)
+		t.Errorf("only %d files were checked", files)
 	}
 }
 
-// TestThePartsOfTheEngineThatKeepStateAreNotLinked covers its step status cache, the ConfigMaps of its contexts in use by its
-// executor, its backoff in memory, and the panic of asking for that without a context.
-func TestThePartsOfTheEngineThatKeepStateAreNotLinked(t *testing.T) {
+// The upstream executor has a step status cache, context ConfigMaps and an in-memory backoff that panics without a
+// context.
+func TestStatefulUpstreamPackagesAreNotLinked(t *testing.T) {
 	output, err := exec.CommandContext(t.Context(), "go", "list", "-deps", ".").Output()
 	if err != nil {
 		t.Fatal(err)

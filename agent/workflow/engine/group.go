@@ -10,26 +10,26 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// stepGroup gives each of its sub-steps a try whose turn has come. In mode DAG, which is the default, that is all of them
-// whose dependsOn and inputs are there; in mode StepByStep it is the first one that has not finished.
-func stepGroup(ctx context.Context, p *pass, at place, group Step) (outcome, error) {
+// stepGroup attempts each runnable sub-step once. In DAG mode, the default, a sub-step is runnable once its dependsOn
+// and inputs are satisfied. In StepByStep mode, only the first unfinished one is.
+func stepGroup(ctx context.Context, p *pass, pos position, group Step) (stepResult, error) {
 	for tried := map[string]bool{}; ; {
 		next := p.nextInGroup(group, tried)
 		if next < 0 {
-			return p.groupOutcome(group), nil
+			return p.groupResult(group), nil
 		}
-		// Evaluated anew, since another sub-step may have brought what this one reads.
-		fresh, err := p.evaluateAgain(ctx, at.element, group.Name)
+		// Re-evaluate, because this sub-step may read the output of another.
+		fresh, err := p.reevaluate(ctx, pos.element, group.Name)
 		if err != nil {
-			return outcome{}, err
+			return stepResult{}, err
 		}
 		if next >= len(fresh.SubSteps) || fresh.SubSteps[next].Name != group.SubSteps[next].Name {
-			return outcome{}, failed(workflow.ReasonRendering, "its subSteps changed while it ran")
+			return stepResult{}, failed(workflow.ReasonRendering, "its subSteps changed while it ran")
 		}
 		tried[group.SubSteps[next].Name] = true
-		inGroup := place{element: at.element, group: group.Name, after: before(group, next)}
+		inGroup := position{element: pos.element, group: group.Name, after: predecessors(group, next)}
 		if _, err := p.step(ctx, inGroup, fresh.SubSteps[next]); err != nil {
-			return outcome{}, &passError{err}
+			return stepResult{}, &passError{err}
 		}
 		if p.run.Finished() { // a sub-step ended the workflow
 			return done(""), nil
@@ -37,8 +37,8 @@ func stepGroup(ctx context.Context, p *pass, at place, group Step) (outcome, err
 	}
 }
 
-// before are the sub-steps whose failure hinders the one at index. In a DAG only dependsOn does.
-func before(group Step, index int) []string {
+// predecessors returns the sub-steps whose failure skips the one at index. A DAG uses only dependsOn.
+func predecessors(group Step, index int) []string {
 	names := []string{}
 	if group.Mode == modeSteps {
 		for _, sub := range group.SubSteps[:index] {
@@ -48,7 +48,7 @@ func before(group Step, index int) []string {
 	return names
 }
 
-// nextInGroup is the index of the sub-step whose turn it is in this pass, or -1.
+// nextInGroup returns the index of the next sub-step to attempt in this pass, or -1.
 func (p *pass) nextInGroup(group Step, tried map[string]bool) int {
 	for i, sub := range group.SubSteps {
 		status := p.run.Step(sub.Name)
@@ -66,23 +66,24 @@ func (p *pass) nextInGroup(group Step, tried map[string]bool) int {
 	return -1
 }
 
-// ready tells whether nothing has to come first. What can never come does not count: the step then says so itself.
+// ready reports whether the dependencies of sub within the group have finished. The step itself reports unsatisfiable
+// ones.
 func (p *pass) ready(group, sub Step) bool {
 	if group.Mode == modeSteps {
 		return true
 	}
 	awaited := slices.Clone(sub.DependsOn)
-	bringers := map[string][]string{} // by output, which alternatives may share
+	producers := map[string][]string{} // by output name, which alternative steps may share
 	for _, other := range group.SubSteps {
 		for _, output := range other.Outputs {
 			if other.Name != sub.Name {
-				bringers[output.Name] = append(bringers[output.Name], other.Name)
+				producers[output.Name] = append(producers[output.Name], other.Name)
 			}
 		}
 	}
 	for _, input := range sub.Inputs {
-		name, _, _ := nameIn(input.From, func(name string) bool { return bringers[name] != nil || p.isVariable(name) })
-		awaited = append(awaited, bringers[name]...)
+		name, _, _ := splitInput(input.From, func(name string) bool { return producers[name] != nil || p.isVariable(name) })
+		awaited = append(awaited, producers[name]...)
 	}
 	for _, name := range awaited {
 		inGroup := slices.ContainsFunc(group.SubSteps, func(other Step) bool { return other.Name == name })
@@ -93,9 +94,9 @@ func (p *pass) ready(group, sub Step) bool {
 	return true
 }
 
-func (p *pass) evaluateAgain(ctx context.Context, element int, name string) (Step, error) {
+func (p *pass) reevaluate(ctx context.Context, element int, name string) (Step, error) {
 	steps, _, err := p.evaluate(ctx, element)
-	if wrong := (*workflow.FailureError)(nil); err != nil && !errors.As(err, &wrong) {
+	if failure := (*workflow.FailureError)(nil); err != nil && !errors.As(err, &failure) {
 		return Step{}, &passError{err}
 	}
 	if err != nil {
@@ -108,8 +109,8 @@ func (p *pass) evaluateAgain(ctx context.Context, element int, name string) (Ste
 	return steps[index], nil
 }
 
-// groupOutcome sums up the sub-steps.
-func (p *pass) groupOutcome(group Step) outcome {
+// groupResult aggregates the status of the sub-steps.
+func (p *pass) groupResult(group Step) stepResult {
 	var waiting, failures []string
 	suspended, circular := false, true
 	for _, sub := range group.SubSteps {
@@ -125,33 +126,33 @@ func (p *pass) groupOutcome(group Step) outcome {
 	}
 	switch {
 	case len(waiting) > 0 && circular:
-		return outcome{Phase: workflow.StepFailed, Reason: workflow.ReasonInput, Message: "these wait for each other: " + strings.Join(waiting, ", ")}
+		return stepResult{Phase: workflow.StepFailed, Reason: workflow.ReasonInput, Message: "these wait for each other: " + strings.Join(waiting, ", ")}
 	case len(waiting) > 0:
-		result := outcome{Phase: workflow.StepRunning, Reason: workflow.ReasonWait, Message: "waiting for " + strings.Join(waiting, ", ")}
+		result := stepResult{Phase: workflow.StepRunning, Reason: workflow.ReasonWait, Message: "waiting for " + strings.Join(waiting, ", ")}
 		if suspended {
 			result.Phase, result.Reason = workflow.StepSuspending, workflow.ReasonSuspend
 		}
 		return result
 	case len(failures) > 0:
-		return outcome{Phase: workflow.StepFailed, Reason: workflow.ReasonAction, Message: strings.Join(failures, "; ")}
+		return stepResult{Phase: workflow.StepFailed, Reason: workflow.ReasonAction, Message: strings.Join(failures, "; ")}
 	}
 	return done("")
 }
 
-// abandon ends what a step that ran out of time has begun.
+// abandon cancels the work of a step that timed out.
 func (p *pass) abandon(step Step) {
-	for _, one := range append(slices.Clone(step.SubSteps), step) {
-		status := p.run.Step(one.Name)
+	for _, member := range append(slices.Clone(step.SubSteps), step) {
+		status := p.run.Step(member.Name)
 		if status == nil {
 			continue
 		}
-		if one.Name != step.Name && !status.Finished() {
+		if member.Name != step.Name && !status.Finished() {
 			status.Phase, status.Reason, status.Message = workflow.StepFailed, workflow.ReasonTimeout, "its group timed out"
 			status.FinishedAt, status.Notes, status.RetryAt = &p.now, nil, nil
-			p.keepKnown(one, outcome{})
+			p.storePartialOutputs(member, stepResult{})
 		}
 		p.engine.options.GiveUp(func(step workflow.Identity) bool {
-			return step.Component.UID == p.change.Component.UID && step.Step == one.Name
+			return step.Component.UID == p.change.Component.UID && step.Step == member.Name
 		})
 		p.run.Leftover = append(p.run.Leftover, workflow.GivenUp([]workflow.StepStatus{*status})...)
 	}

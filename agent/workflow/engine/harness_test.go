@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// flow is one change under test, with everything around it: what it does is noted in calls.
+// flow is the test harness for one change. It records all actions in calls.
 type flow struct {
 	t      testing.TB
 	change engine.Change
@@ -30,33 +30,33 @@ type flow struct {
 
 	mutex sync.Mutex
 	calls []string
-	// answers say how an action, a dispatch or a health check goes, by name; what has none is done at once.
-	answers map[string]func(n int) (workflow.Outcome, error)
-	asked   map[string]int
-	seen    map[string][]workflow.Request
+	// stubs define the results of actions, dispatches and health checks by name. The default is immediate success.
+	stubs      map[string]func(n int) (workflow.Outcome, error)
+	callCounts map[string]int
+	requests   map[string][]workflow.Request
 	// dispatched is context.workflow as the last Dispatch saw it.
 	dispatched map[string]any
-	// created are the things that actions made, by identity.
+	// created counts action calls by identity.
 	created map[string]int
-	// ended are the actions of which something was given up, by identity.
-	ended   []string
-	workers engine.Workers
+	// canceled lists the identities of abandoned actions.
+	canceled []string
+	workers  engine.Workers
 }
 
-// sameProcess answers as a worker process does.
+// sameProcess handles worker requests in this process.
 type sameProcess struct{}
 
-func (sameProcess) Ask(_ context.Context, _, _ string, question []byte) ([]byte, error) {
-	return engine.Answer(question), nil
+func (sameProcess) Ask(_ context.Context, _, _ string, payload []byte) ([]byte, error) {
+	return engine.Answer(payload), nil
 }
 
 var errNoStep = errors.New("no such step definition")
 
-// newFlow is a create change of a definition with this workflow block.
+// newFlow returns a create change for a definition with the given workflow block.
 func newFlow(t testing.TB, source string) *flow {
 	f := &flow{
 		t: t, steps: map[string]string{}, clock: testclock.NewFakeClock(time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)),
-		answers: map[string]func(int) (workflow.Outcome, error){}, asked: map[string]int{}, seen: map[string][]workflow.Request{},
+		stubs: map[string]func(int) (workflow.Outcome, error){}, callCounts: map[string]int{}, requests: map[string][]workflow.Request{},
 		created: map[string]int{}, workers: engine.Workers{Processes: sameProcess{}},
 	}
 	f.change = engine.Change{
@@ -71,14 +71,14 @@ func newFlow(t testing.TB, source string) *flow {
 	return f
 }
 
-// engine is a new one, with no memory of what others did.
+// engine returns a new Engine.
 func (f *flow) engine() *engine.Engine {
 	f.t.Helper()
 	actions := map[string]workflow.Action{}
 	for _, name := range []string{"helm-install", "helm-upgrade", "notify", "refresh"} {
 		actions[name] = f.action(name)
 	}
-	// The budget is of real time, and a busy machine may take longer than the default.
+	// The budget is wall-clock time, and a busy machine may exceed the default.
 	workflows, err := engine.New(engine.Options{
 		Actions: actions, Clock: f.clock, Evaluator: f.workers, StepBudget: time.Minute, GiveUp: f.giveUp,
 	})
@@ -88,13 +88,13 @@ func (f *flow) engine() *engine.Engine {
 	return workflows
 }
 
-func (f *flow) giveUp(given func(workflow.Identity) bool) {
+func (f *flow) giveUp(match func(workflow.Identity) bool) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
-	for name, requests := range f.seen {
+	for name, requests := range f.requests {
 		for _, request := range requests {
-			if given(request.Identity) {
-				f.ended = append(f.ended, name+"/"+request.Identity.Hash())
+			if match(request.Identity) {
+				f.canceled = append(f.canceled, name+"/"+request.Identity.Hash())
 			}
 		}
 	}
@@ -124,7 +124,7 @@ func throughJSON(t testing.TB, run workflow.Run) *workflow.Run {
 	return decoded
 }
 
-// finish makes passes, each at the time that the one before asked for, until the run has finished.
+// finish runs passes until the run has finished, and advances the clock by each requeue delay.
 func (f *flow) finish() engine.Result {
 	f.t.Helper()
 	for range 200 {
@@ -138,61 +138,61 @@ func (f *flow) finish() engine.Result {
 	return engine.Result{}
 }
 
-func (f *flow) ask(name string) (workflow.Outcome, error) {
+func (f *flow) call(name string) (workflow.Outcome, error) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	f.calls = append(f.calls, name)
-	f.asked[name]++
-	if answer := f.answers[name]; answer != nil {
-		return answer(f.asked[name])
+	f.callCounts[name]++
+	if stub := f.stubs[name]; stub != nil {
+		return stub(f.callCounts[name])
 	}
 	return workflow.Outcome{Progress: workflow.Progress{Done: true}}, nil
 }
 
-// action makes something under the identity that it is given, unless it is there.
+// action returns a stub action that records its requests.
 func (f *flow) action(name string) workflow.Action {
 	return func(_ context.Context, request workflow.Request) (workflow.Outcome, error) {
 		f.mutex.Lock()
-		f.seen[name] = append(f.seen[name], request)
+		f.requests[name] = append(f.requests[name], request)
 		f.created[name+"/"+request.Identity.Hash()]++
 		f.mutex.Unlock()
-		return f.ask(name)
+		return f.call(name)
 	}
 }
 
 func (f *flow) Dispatch(_ context.Context, state map[string]any) (workflow.Progress, error) {
 	f.dispatched = state
-	outcome, err := f.ask("dispatch")
+	outcome, err := f.call("dispatch")
 	return outcome.Progress, err
 }
 
 func (f *flow) DispatchDelete(context.Context) (workflow.Progress, error) {
-	outcome, err := f.ask("dispatch-delete")
+	outcome, err := f.call("dispatch-delete")
 	return outcome.Progress, err
 }
 
 func (f *flow) Healthy(_ context.Context, names []string) (workflow.Progress, error) {
-	outcome, err := f.ask("healthy " + strings.Join(names, "+"))
+	outcome, err := f.call("healthy " + strings.Join(names, "+"))
 	return outcome.Progress, err
 }
 
-// Apply applies as the engine's caller does, but for whose the objects are then.
+// Apply applies objects like the real implementation, but without owner labels.
 func (f *flow) Apply(ctx context.Context, step string, objects []*unstructured.Unstructured) (workflow.Progress, error) {
 	if f.change.Client == nil {
-		return workflow.Progress{}, errors.New("no cluster is there")
+		return workflow.Progress{}, errors.New("no client")
 	}
-	for _, one := range objects {
-		labels := maps.Clone(one.GetLabels())
+	for _, obj := range objects {
+		labels := maps.Clone(obj.GetLabels())
 		if labels == nil {
 			labels = map[string]string{}
 		}
 		labels["applied-by"] = step
-		one.SetLabels(labels)
-		if err := f.change.Client.Patch(ctx, one, client.Apply, client.FieldOwner("test"), client.ForceOwnership); err != nil {
+		obj.SetLabels(labels)
+		if err := f.change.Client.Patch(ctx, obj, client.Apply, client.FieldOwner("test"), client.ForceOwnership); err != nil {
 			return workflow.Progress{}, err
 		}
 	}
-	outcome, err := f.ask("apply")
+	outcome, err := f.call("apply")
 	return outcome.Progress, err
 }
 
@@ -208,17 +208,17 @@ func (f *flow) LoadStep(_ context.Context, name string) (definition.Definition, 
 	return definition.Definition{Name: name, Files: map[string]string{"template.cue": text}}, nil
 }
 
-// answer lets an action return something.
+// returns is a stub that succeeds with values.
 func returns(values map[string]any) func(int) (workflow.Outcome, error) {
 	return func(int) (workflow.Outcome, error) {
 		return workflow.Outcome{Progress: workflow.Progress{Done: true}, Returns: values}, nil
 	}
 }
 
-// doneAfter lets an action be done at the nth time that it is asked.
+// doneAfter is a stub that succeeds on the nth call.
 func doneAfter(n int, values map[string]any) func(int) (workflow.Outcome, error) {
-	return func(asked int) (workflow.Outcome, error) {
-		if asked < n {
+	return func(calls int) (workflow.Outcome, error) {
+		if calls < n {
 			return workflow.Outcome{Progress: workflow.Progress{Message: "not yet"}}, nil
 		}
 		return workflow.Outcome{Progress: workflow.Progress{Done: true}, Returns: values}, nil

@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// fillInputs puts the inputs of a step into its properties. An input takes the place of a property.
+// fillInputs copies the inputs of a step into its properties, overriding existing values.
 func (p *pass) fillInputs(ctx context.Context, step *Step) error {
 	properties, missing := maps.Clone(step.Properties), maps.Clone(step.Missing)
 	if properties == nil {
@@ -23,16 +23,16 @@ func (p *pass) fillInputs(ctx context.Context, step *Step) error {
 		if err != nil {
 			return err
 		}
-		key, below, deep := strings.Cut(input.ParameterKey, ".")
+		key, subpath, nested := strings.Cut(input.ParameterKey, ".")
 		switch {
 		case step.Type == workflow.TypeSetWorkflowState && (!found || string(value) == unknown):
-			continue // a key whose step did not run, or did not come so far, is left out
+			continue // omit an output that its step never produced
 		case !found:
 			return failed(workflow.ReasonInput, "input %q is neither an output of a step that ran nor a field of the context", input.From)
 		case key == "":
 			continue
-		case deep:
-			if value, err = insert(properties[key], strings.Split(below, "."), value); err != nil {
+		case nested:
+			if value, err = insert(properties[key], strings.Split(subpath, "."), value); err != nil {
 				return failed(workflow.ReasonInput, "input %q cannot be put at %s: %w", input.From, input.ParameterKey, err)
 			}
 		}
@@ -43,7 +43,7 @@ func (p *pass) fillInputs(ctx context.Context, step *Step) error {
 	return nil
 }
 
-// insert puts value at a path of a JSON object, and makes the objects on the way there.
+// insert sets value at a path in a JSON object, and creates missing parents.
 func insert(into json.RawMessage, path []string, value json.RawMessage) (json.RawMessage, error) {
 	if len(path) == 0 {
 		return value, nil
@@ -54,15 +54,16 @@ func insert(into json.RawMessage, path []string, value json.RawMessage) (json.Ra
 			return nil, err
 		}
 	}
-	below, err := insert(object[path[0]], path[1:], value)
+	child, err := insert(object[path[0]], path[1:], value)
 	if err != nil {
 		return nil, err
 	}
-	object[path[0]] = below
+	object[path[0]] = child
 	return json.Marshal(object)
 }
 
-// pickOutputs finds the outputs of a built-in step in what it returns. The error is about one that is not there.
+// pickOutputs extracts the outputs of a built-in step from its return values. If one is missing, it returns the others
+// and an error.
 func pickOutputs(outputs []Output, returns map[string]json.RawMessage) (map[string]json.RawMessage, error) {
 	if len(outputs) == 0 {
 		return nil, nil
@@ -83,7 +84,7 @@ func pickOutputs(outputs []Output, returns map[string]json.RawMessage) (map[stri
 	return picked, err
 }
 
-// reasonOf is what a CUE error says, without places.
+// reasonOf returns the messages of a CUE error without positions.
 func reasonOf(err error) string {
 	var messages []string
 	for _, problem := range cue.ProblemsOf(err) {
@@ -92,8 +93,8 @@ func reasonOf(err error) string {
 	return strings.Join(messages, ", ")
 }
 
-// keep stores what a step that succeeded leaves for later ones.
-func (p *pass) keep(step Step, result outcome) error {
+// storeOutputs records the return values and outputs of a step for later steps.
+func (p *pass) storeOutputs(step Step, result stepResult) error {
 	size, total := 0, 0
 	returns := map[string]apiextensionsv1.JSON{}
 	for _, values := range []map[string]json.RawMessage{result.Returns, result.Outputs} {
@@ -129,18 +130,18 @@ func (p *pass) keep(step Step, result outcome) error {
 	return nil
 }
 
-// unknown is the value of an output that a step which failed did not come to.
+// unknown is the value of an output that a failed step did not produce.
 const unknown = "null"
 
-// keepKnown stores what a step that has not succeeded leaves for those that handle its failure. A step that runs out of time is not tried
-// once more, so that what is known of it is kept while it runs.
-func (p *pass) keepKnown(step Step, result outcome) {
+// storePartialOutputs records the outputs of a running or failed step, for steps that handle its failure. They are
+// stored while it runs, because a step that times out is not evaluated again.
+func (p *pass) storePartialOutputs(step Step, result stepResult) {
 	status := p.run.Step(step.Name)
 	if status.Phase == workflow.StepSucceeded {
 		return
 	}
 	if len(result.Returns)+len(result.Outputs) > 0 {
-		_ = p.keep(step, result) // what is too large is not known
+		_ = p.storeOutputs(step, result) // oversized outputs are dropped
 	}
 	if status.Phase != workflow.StepFailed {
 		return

@@ -22,15 +22,15 @@ workflow: create: [
 
 var errKilled = errors.New("the process ended")
 
-// TestARunGoesOnAfterTheProcessEnded ends the process at every place where a step has finished: before that is stored, or
-// after. What an action made is found again by its identity; a step that is stored as finished is never asked again.
-func TestARunGoesOnAfterTheProcessEnded(t *testing.T) {
+// Crashes before and after each save. Actions must keep their identity, and a step saved as finished must not run
+// again.
+func TestRunResumesAfterCrash(t *testing.T) {
 	const saves = 4 // helm-install, notify, refresh, helm-upgrade
 	for at := 1; at <= saves; at++ {
 		for _, stored := range []bool{true, false} {
 			t.Run(fmt.Sprintf("at step %d, stored %t", at, stored), func(t *testing.T) {
 				f := newFlow(t, fiveSteps)
-				f.answers["helm-install"] = returns(map[string]any{"release": "db-1"})
+				f.stubs["helm-install"] = returns(map[string]any{"release": "db-1"})
 				saved := 0
 				f.change.Save = func(_ context.Context, run workflow.Run) error {
 					if saved++; saved == at {
@@ -50,44 +50,44 @@ func TestARunGoesOnAfterTheProcessEnded(t *testing.T) {
 				if want := "db-1"; result.Workflow["release"] != want {
 					t.Errorf("context.workflow.release is %v", result.Workflow["release"])
 				}
-				again := 0
+				repeats := 0
 				for name, times := range f.created {
-					again += times - 1
+					repeats += times - 1
 					if stored && times != 1 {
-						t.Errorf("%s was asked %d times", name, times)
+						t.Errorf("%s was called %d times", name, times)
 					}
 				}
-				if len(f.created) != saves || !stored && again != 1 {
-					t.Errorf("actions made %v, want %d things, and one of them asked for twice", f.created, saves)
+				if len(f.created) != saves || !stored && repeats != 1 {
+					t.Errorf("got calls %v, want %d identities, one of them called twice", f.created, saves)
 				}
 			})
 		}
 	}
 }
 
-func TestEveryPassMayBeMadeByAnotherProcess(t *testing.T) {
+func TestPassesShareNoMemory(t *testing.T) {
 	f := newFlow(t, fiveSteps)
-	for name, answer := range map[string]map[string]any{
+	for name, values := range map[string]map[string]any{
 		"helm-install": {"release": "db-1"}, "notify": nil, "refresh": nil, "helm-upgrade": nil,
 	} {
-		f.answers[name] = doneAfter(2, answer)
+		f.stubs[name] = doneAfter(2, values)
 	}
-	f.answers["dispatch"] = doneAfter(2, nil)
+	f.stubs["dispatch"] = doneAfter(2, nil)
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
-	for name, times := range f.asked {
+	for name, times := range f.callCounts {
 		if times != 2 {
-			t.Errorf("%s was asked %d times, want once until it was done and once then", name, times)
+			t.Errorf("%s was called %d times, want 2", name, times)
 		}
 	}
 	if len(f.created) != 4 {
-		t.Errorf("actions were asked under %d identities, want 4: %v", len(f.created), f.created)
+		t.Errorf("actions were called with %d identities, want 4: %v", len(f.created), f.created)
 	}
 }
 
-func TestAPassThatIsCancelledBlamesNoStep(t *testing.T) {
+func TestCanceledPassDoesNotFailStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install", retries: 0}`))
 	ctx, cancel := context.WithCancel(t.Context())
-	f.answers["helm-install"] = func(int) (workflow.Outcome, error) {
+	f.stubs["helm-install"] = func(int) (workflow.Outcome, error) {
 		cancel()
 		return workflow.Outcome{}, ctx.Err()
 	}
@@ -100,11 +100,11 @@ func TestAPassThatIsCancelledBlamesNoStep(t *testing.T) {
 	}
 }
 
-func TestAChangeThatIsOverAsksForNothing(t *testing.T) {
+func TestFinishedRunIsNoOp(t *testing.T) {
 	f := newFlow(t, block(`{type: "notify"}`))
 	before := pretty(f.pass().Run)
 	f.calls = nil
-	f.change.Loader, f.change.Actions = nil, nil // would break down if it was asked
+	f.change.Loader, f.change.Actions = nil, nil // any use would panic
 	result := f.pass()
 	if after := pretty(result.Run); before != after || result.RecheckAfter != 0 {
 		t.Errorf("the run was %s and is %s", before, after)
@@ -112,7 +112,7 @@ func TestAChangeThatIsOverAsksForNothing(t *testing.T) {
 	f.wantCalls()
 }
 
-func TestWhatWasReplacedIsEndedAtOnce(t *testing.T) {
+func TestSupersededStepsAreCanceled(t *testing.T) {
 	for name, replace := range map[string]func(*flow){
 		"by another change": func(f *flow) { f.change.ID = "change-2" },
 		"by a restart":      func(f *flow) { *f.change.Run = workflow.Restart(*f.change.Run, f.now()) },
@@ -120,17 +120,17 @@ func TestWhatWasReplacedIsEndedAtOnce(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(`{type: "helm-install"}`))
-			f.answers["helm-install"] = doneAfter(1000, nil)
+			f.stubs["helm-install"] = doneAfter(1000, nil)
 			f.pass()
-			if f.pass(); len(f.ended) > 0 {
-				t.Errorf("a step that goes on was ended: %q", f.ended)
+			if f.pass(); len(f.canceled) > 0 {
+				t.Errorf("a running step was canceled: %q", f.canceled)
 			}
-			before := f.seen["helm-install"][0].Identity.Hash()
-			f.seen["helm-install"] = f.seen["helm-install"][:1]
+			before := f.requests["helm-install"][0].Identity.Hash()
+			f.requests["helm-install"] = f.requests["helm-install"][:1]
 			replace(f)
 			f.pass()
-			if !slices.Equal(f.ended, []string{"helm-install/" + before}) {
-				t.Errorf("%q was ended, want the step before", f.ended)
+			if !slices.Equal(f.canceled, []string{"helm-install/" + before}) {
+				t.Errorf("canceled %q, want the superseded step", f.canceled)
 			}
 		})
 	}

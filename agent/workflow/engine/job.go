@@ -27,55 +27,55 @@ import (
 
 const (
 	jobContainer = "step"
-	// jobTTL is how long a Job stays, for its logs, after its end was seen. It is set only then: a Job that went before would
-	// be taken for one that never was.
+	// jobTTL is how long a finished Job is kept for its logs. It is set only after completion was observed, because a
+	// Job deleted earlier would be created again.
 	jobTTL = 24 * 60 * 60
 )
 
-// runJob makes the Job of the step, or finds the one that an earlier try made, and tells how far it is.
-func runJob(ctx context.Context, p *pass, _ place, step Step) (outcome, error) {
+// runJob creates the step's Job unless it exists, and reports its progress.
+func runJob(ctx context.Context, p *pass, _ position, step Step) (stepResult, error) {
 	properties := &jobProperties{}
 	if err := decodeProperties(step, properties); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	if err := p.useManifest(step, properties); err != nil {
-		return outcome{}, err
+		return stepResult{}, err
 	}
 	job, err := p.findJob(ctx, p.run.Step(step.Name).JobID())
 	if apierrors.IsNotFound(err) {
-		var wanted *batchv1.Job
-		if wanted, err = p.newJob(step, properties); err != nil {
-			return outcome{}, err
+		var desired *batchv1.Job
+		if desired, err = p.newJob(step, properties); err != nil {
+			return stepResult{}, err
 		}
-		job = wanted
-		err = p.change.Client.Create(ctx, wanted)
-		if apierrors.IsAlreadyExists(err) { // a cache did not show it yet
-			return waitsForJob(wanted), nil
+		job = desired
+		err = p.change.Client.Create(ctx, desired)
+		if apierrors.IsAlreadyExists(err) { // the cache is stale
+			return waitingForJob(desired), nil
 		}
 	}
 	switch {
 	case err == nil:
-		result, err := p.jobOutcome(ctx, step, properties, job)
+		result, err := p.jobResult(ctx, step, properties, job)
 		result.Returns = map[string]json.RawMessage{"job": json.RawMessage(strconv.Quote(job.Name))}
 		return result, err
 	case apierrors.IsInvalid(err):
-		return outcome{}, &workflow.FailureError{Err: err}
-	case isOutage(err): // which says nothing of the Job, and must not be taken for a failed try at the step
-		return outcome{}, &passError{fmt.Errorf("running a Job: %w", err)}
+		return stepResult{}, &workflow.FailureError{Err: err}
+	case isOutage(err): // must not count as a failed attempt
+		return stepResult{}, &passError{fmt.Errorf("running a Job: %w", err)}
 	}
-	return outcome{}, fmt.Errorf("running a Job: %w", err)
+	return stepResult{}, fmt.Errorf("running a Job: %w", err)
 }
 
-// isOutage tells errors that keep the API server from answering from what it refuses.
+// isOutage reports whether err means that the API server is unavailable, rather than that it rejected the request.
 func isOutage(err error) bool {
-	answer, refusal := apierrors.APIStatus(nil), (*workflow.FailureError)(nil)
-	if errors.As(err, &refusal) {
+	apiStatus, failure := apierrors.APIStatus(nil), (*workflow.FailureError)(nil)
+	if errors.As(err, &failure) {
 		return false
 	}
-	return !errors.As(err, &answer) || answer.Status().Code >= http.StatusInternalServerError || apierrors.IsTooManyRequests(err)
+	return !errors.As(err, &apiStatus) || apiStatus.Status().Code >= http.StatusInternalServerError || apierrors.IsTooManyRequests(err)
 }
 
-// findJob reads the Job with a JobID. One of the same name that is another's is in the way, and stays so.
+// findJob reads the Job with a JobID. A Job of that name with another owner is a permanent failure.
 func (p *pass) findJob(ctx context.Context, id string) (*batchv1.Job, error) {
 	if p.change.Client == nil {
 		return nil, failed(workflow.ReasonAction, "no client was given to run Jobs with")
@@ -91,46 +91,46 @@ func (p *pass) findJob(ctx context.Context, id string) (*batchv1.Job, error) {
 	return job, nil
 }
 
-// jobOutcome reads the Job's status. A Job that failed is the step's end, unless the step has retries left: then the next try makes
-// another one, and this one stays for its logs.
-func (p *pass) jobOutcome(ctx context.Context, step Step, properties *jobProperties, job *batchv1.Job) (outcome, error) {
+// jobResult interprets the Job's status. A failed Job fails the step unless retries remain. A retry creates a new Job,
+// and the failed one is kept for its logs.
+func (p *pass) jobResult(ctx context.Context, step Step, properties *jobProperties, job *batchv1.Job) (stepResult, error) {
 	for _, condition := range job.Status.Conditions {
 		if condition.Status != corev1.ConditionTrue {
 			continue
 		}
-		hasEnded := func() { p.expireSeen(ctx, job, properties) }
+		expireJob := func() { p.expireFinished(ctx, job, properties) }
 		switch condition.Type {
 		case batchv1.JobComplete:
-			p.onceSaved = hasEnded
+			p.onceSaved = expireJob
 			return done(""), nil
 		case batchv1.JobFailed:
-			p.onceSaved = hasEnded
+			p.onceSaved = expireJob
 			failure := fmt.Errorf("its Job %s failed: %s: %s", job.Name, condition.Reason, condition.Message)
 			if step.Retries == nil {
-				return outcome{}, &workflow.FailureError{Err: failure}
+				return stepResult{}, &workflow.FailureError{Err: failure}
 			}
 			if status := p.run.Step(step.Name); status.Failures < *step.Retries {
-				status.ID = followingID(status.ID)
+				status.ID = retryID(status.ID)
 			}
-			return outcome{}, failure
+			return stepResult{}, failure
 		}
 	}
-	return waitsForJob(job), nil
+	return waitingForJob(job), nil
 }
 
-// followingID is the ID of a step for its next try, where that must not find what the last one made.
-func followingID(id string) string {
+// retryID derives a new step ID, so that the next attempt does not find the previous Job.
+func retryID(id string) string {
 	sum := sha256.Sum256([]byte(id))
 	return hex.EncodeToString(sum[:10])
 }
 
-func waitsForJob(job *batchv1.Job) outcome {
-	return outcome{Phase: workflow.StepRunning, Reason: workflow.ReasonWait, UnderWay: true, Message: fmt.Sprintf(
+func waitingForJob(job *batchv1.Job) stepResult {
+	return stepResult{Phase: workflow.StepRunning, Reason: workflow.ReasonWait, UnderWay: true, Message: fmt.Sprintf(
 		"waiting for Job %s: %d pods active, %d failed", job.Name, job.Status.Active, job.Status.Failed)}
 }
 
-// expireSeen leaves it to a later pass when it fails: that the Job has ended is known, and that counts.
-func (p *pass) expireSeen(ctx context.Context, job *batchv1.Job, properties *jobProperties) {
+// expireFinished sets the TTL of a finished Job. An error does not affect the step, and is retried in a later pass.
+func (p *pass) expireFinished(ctx context.Context, job *batchv1.Job, properties *jobProperties) {
 	if err := p.expire(ctx, job, ptr.Deref(properties.TTLSecondsAfterFinished, jobTTL)); err != nil {
 		step := workflow.StepStatus{ID: strings.TrimPrefix(job.Name, p.change.Component.ObjectName(""))}
 		if job.Namespace != p.change.Component.Namespace {
@@ -140,7 +140,7 @@ func (p *pass) expireSeen(ctx context.Context, job *batchv1.Job, properties *job
 	}
 }
 
-// expire lets the cluster remove the Job after a while.
+// expire sets the Job's TTL unless it has one.
 func (p *pass) expire(ctx context.Context, job *batchv1.Job, seconds int32) error {
 	if job.Spec.TTLSecondsAfterFinished != nil {
 		return nil
@@ -150,23 +150,23 @@ func (p *pass) expire(ctx context.Context, job *batchv1.Job, seconds int32) erro
 	return p.change.Client.Patch(ctx, job, client.MergeFrom(before))
 }
 
-func hasBegun(job *batchv1.Job) bool {
+func hasStarted(job *batchv1.Job) bool {
 	return ptr.Deref(job.Status.Ready, 0)+job.Status.Succeeded+job.Status.Failed > 0
 }
 
-// retire lets go of the Jobs that nobody waits for any more: the cluster removes them once they have ended. They are not ended, since
-// half a migration is worse than a late one. One of which nothing runs yet is deleted: it would come after those of later changes, or
-// never. What fails is tried again in the next pass.
-func (p *pass) retire(ctx context.Context) {
+// releaseJobs cleans up the Jobs of abandoned steps. A started Job only gets a TTL, because half a migration is worse
+// than a late one. A Job that has not started is deleted, since it could run after the Jobs of later changes, or never.
+// Errors are retried in the next pass.
+func (p *pass) releaseJobs(ctx context.Context) {
 	if p.change.Client == nil {
 		return
 	}
 	p.run.Leftover = slices.DeleteFunc(p.run.Leftover, func(id string) bool {
 		job, err := p.findJob(ctx, id)
-		if err == nil && hasBegun(job) {
+		if err == nil && hasStarted(job) {
 			err = p.expire(ctx, job, jobTTL)
 		} else if err == nil {
-			// The resource version makes sure that it has not begun since.
+			// The resource version guards against a Job that has just started.
 			err = p.change.Client.Delete(ctx, job, client.Preconditions{UID: &job.UID, ResourceVersion: &job.ResourceVersion},
 				client.PropagationPolicy(metav1.DeletePropagationBackground))
 		}
@@ -194,9 +194,9 @@ type jobProperties struct {
 	ServiceAccountName string                        `json:"serviceAccountName"`
 	// BackoffLimit is how many pods may fail before the Job does. Default 0: a migration that failed is not simply run again.
 	BackoffLimit int32 `json:"backoffLimit"`
-	// Timeout is how long the Job may take. The timeout of the step, if it is shorter, holds for the Job as well.
+	// Timeout limits the Job's run time. A shorter step timeout takes precedence.
 	Timeout string `json:"timeout"`
-	// TTLSecondsAfterFinished is how long the Job stays after its end was seen. Default one day.
+	// TTLSecondsAfterFinished is how long the Job is kept once its completion was observed. Default one day.
 	TTLSecondsAfterFinished *int32 `json:"ttlSecondsAfterFinished"`
 }
 
@@ -235,14 +235,14 @@ func (p *pass) newJob(step Step, properties *jobProperties) (*batchv1.Job, error
 	}, nil
 }
 
-// deadlineOf lets the cluster end a Job that takes too long, whether anybody looks or not.
+// deadlineOf returns activeDeadlineSeconds, so that the cluster enforces the timeout without the agent.
 func deadlineOf(step Step, properties *jobProperties) (*int64, error) {
 	timeout, err := Step{Timeout: properties.Timeout}.timeout()
 	if err != nil {
 		return nil, failed(workflow.ReasonInput, "properties.%w", err)
 	}
-	if ofStep, _ := step.timeout(); timeout == 0 || ofStep > 0 && ofStep < timeout {
-		timeout = ofStep
+	if stepTimeout, _ := step.timeout(); timeout == 0 || stepTimeout > 0 && stepTimeout < timeout {
+		timeout = stepTimeout
 	}
 	if timeout == 0 {
 		return nil, nil

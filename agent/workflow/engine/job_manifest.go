@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// useManifest checks properties.manifest, and notes the namespace of its Job in the step's status.
+// useManifest checks properties.manifest, and records the namespace of its Job in the step's status.
 func (p *pass) useManifest(step Step, properties *jobProperties) error {
 	manifest := properties.Manifest
 	if manifest == nil {
@@ -32,7 +32,8 @@ func (p *pass) useManifest(step Step, properties *jobProperties) error {
 	return nil
 }
 
-// jobOfManifest gives a manifest the step's metadata. Its TTL is set only after its end was seen.
+// jobOfManifest builds a Job from a manifest and the step's metadata. The TTL is set later, once completion was
+// observed.
 func jobOfManifest(manifest *batchv1.Job, metadata metav1.ObjectMeta, deadline *int64) *batchv1.Job {
 	job := &batchv1.Job{ObjectMeta: metadata, Spec: *manifest.Spec.DeepCopy()}
 	job.Labels, job.Annotations = labels.Merge(manifest.Labels, metadata.Labels), labels.Merge(manifest.Annotations, metadata.Annotations)

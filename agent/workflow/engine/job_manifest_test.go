@@ -16,14 +16,14 @@ func manifestStep(manifest, more string) string {
 	return fmt.Sprintf(`workflow: create: [{type: "run-job", name: "migrate", properties: {manifest: {%s}, %s}}]`, manifest, more)
 }
 
-func TestRunJobCreatesAManifestInItsNamespace(t *testing.T) {
-	elsewhere := newNamespace(t)
+func TestRunJobUsesManifestNamespace(t *testing.T) {
+	otherNamespace := newNamespace(t)
 	f := jobFlow(t, manifestStep(fmt.Sprintf(`apiVersion: "batch/v1", kind: "Job", metadata: {name: "migrate", namespace: %q, labels: team: "db"}
-		spec: {suspend: true, ttlSecondsAfterFinished: 0, template: spec: {restartPolicy: "Never", containers: [{name: "main", image: "tools"}]}}`, elsewhere), ""))
+		spec: {suspend: true, ttlSecondsAfterFinished: 0, template: spec: {restartPolicy: "Never", containers: [{name: "main", image: "tools"}]}}`, otherNamespace), ""))
 	run := f.pass().Run
 	job, id := &batchv1.Job{}, run.Step("migrate").JobID()
 	testkit.Must(t, spokeClient.Get(t.Context(), f.change.Component.JobKey(id), job))
-	if job.Namespace != elsewhere || job.Labels["team"] != "db" || job.Spec.TTLSecondsAfterFinished != nil {
+	if job.Namespace != otherNamespace || job.Labels["team"] != "db" || job.Spec.TTLSecondsAfterFinished != nil {
 		t.Errorf("the Job is %s", pretty(job))
 	}
 	if left := workflow.GivenUp(run.Steps); !slices.Equal(left, []string{id}) {
@@ -31,7 +31,7 @@ func TestRunJobCreatesAManifestInItsNamespace(t *testing.T) {
 	}
 }
 
-func TestRunJobRefusesAnInvalidManifest(t *testing.T) {
+func TestRunJobRejectsInvalidManifest(t *testing.T) {
 	for source, want := range map[string]string{
 		manifestStep(`apiVersion: "v1", kind: "Pod"`, ""):                      "kind Job",
 		manifestStep(`apiVersion: "batch/v1", kind: "Job"`, `image: "tools"`):  "remove the other properties",

@@ -21,7 +21,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-const patience = 3 * time.Minute
+const waitTimeout = 3 * time.Minute
 
 // migration is the KEP's example of run-job.
 const migration = `
@@ -70,10 +70,10 @@ func (f *flow) jobs() []batchv1.Job {
 	return list.Items
 }
 
-// await makes passes until the run has finished, each with an engine and a state that know nothing but what was stored.
+// await runs passes until the run has finished, each with a new engine and only the stored state.
 func (f *flow) await() engine.Result {
 	f.t.Helper()
-	deadline := time.NewTimer(patience)
+	deadline := time.NewTimer(waitTimeout)
 	defer deadline.Stop()
 	poll := time.NewTicker(50 * time.Millisecond)
 	defer poll.Stop()
@@ -91,7 +91,7 @@ func (f *flow) await() engine.Result {
 	}
 }
 
-func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
+func TestMigrationRunsOncePerChange(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		kind    workflow.Kind
@@ -99,10 +99,10 @@ func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
 		command string
 		calls   []string
 	}{
-		"create":                        {workflow.Create, false, "up", []string{"dispatch", "healthy database"}},
-		"upgrade with new parameters":   {workflow.Upgrade, true, "up", []string{"dispatch", "healthy database"}},
-		"upgrade of something else":     {workflow.Upgrade, false, "", []string{"dispatch", "healthy database"}},
-		"delete, while the objects are": {workflow.Delete, false, "down", []string{"dispatch-delete"}},
+		"create":                      {workflow.Create, false, "up", []string{"dispatch", "healthy database"}},
+		"upgrade with new parameters": {workflow.Upgrade, true, "up", []string{"dispatch", "healthy database"}},
+		"upgrade of something else":   {workflow.Upgrade, false, "", []string{"dispatch", "healthy database"}},
+		"delete":                      {workflow.Delete, false, "down", []string{"dispatch-delete"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := jobFlow(t, migration)
@@ -111,7 +111,7 @@ func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
 				wantPhase(t, first.Run, workflow.PhaseRunning)
 				wantMessage(t, first.Run.Message, "Step run-job: waiting for Job db-")
 				if first.RecheckAfter != 0 || len(f.calls) > 0 {
-					t.Errorf("the first pass asks again after %s and called %q", first.RecheckAfter, f.calls)
+					t.Errorf("the first pass requeues after %s and called %q", first.RecheckAfter, f.calls)
 				}
 				f.change.Run = nil // the first result is lost, so the Job has to be found again
 			}
@@ -120,12 +120,12 @@ func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
 			jobs := f.jobs()
 			if test.command == "" {
 				if len(jobs) != 0 {
-					t.Errorf("%d Jobs were made", len(jobs))
+					t.Errorf("%d Jobs were created", len(jobs))
 				}
 				return
 			}
 			if len(jobs) != 1 {
-				t.Fatalf("%d Jobs were made, want 1", len(jobs))
+				t.Fatalf("%d Jobs were created, want 1", len(jobs))
 			}
 			job := jobs[0]
 			if command := job.Spec.Template.Spec.Containers[0].Command; command[1] != test.command {
@@ -135,13 +135,13 @@ func TestTheMigrationOfTheKEPRunsOnceInItsChange(t *testing.T) {
 				t.Errorf("the Job has labels %v", job.Labels)
 			}
 			if job.Spec.TTLSecondsAfterFinished == nil {
-				t.Error("a Job whose end was seen is never removed")
+				t.Error("the finished Job has no TTL")
 			}
 		})
 	}
 }
 
-func TestAJobThatFailsFailsItsStepWithItsMessage(t *testing.T) {
+func TestFailedJobFailsStep(t *testing.T) {
 	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", timeout: "1h", properties: {image: "x", timeout: "1s", resources: requests: cpu: "9000"}}`))
 	result := f.await()
@@ -149,21 +149,21 @@ func TestAJobThatFailsFailsItsStepWithItsMessage(t *testing.T) {
 	wantMessage(t, result.Run.Message, "Step run-job failed: its Job db-", "DeadlineExceeded")
 	f.wantCalls()
 	if ttl := f.jobs()[0].Spec.TTLSecondsAfterFinished; ttl == nil {
-		t.Error("a Job whose end was seen is never removed")
+		t.Error("the finished Job has no TTL")
 	}
 }
 
-func TestAJobThatNobodySawTheEndOfIsNotRemoved(t *testing.T) {
+func TestUnfinishedJobHasNoTTL(t *testing.T) {
 	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	f.pass()
 	if ttl := f.jobs()[0].Spec.TTLSecondsAfterFinished; ttl != nil {
-		t.Errorf("the Job goes %d seconds after its end, and would be made again by an agent that was away", *ttl)
+		t.Errorf("the Job has a TTL of %d seconds, and could run twice after an agent outage", *ttl)
 	}
 }
 
-// A Job that went while nobody has written down how it ended would be made again.
-func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
+// A Job deleted before its result is saved would be created again.
+func TestJobIsKeptUntilResultIsSaved(t *testing.T) {
 	t.Parallel()
 	for name, step := range map[string]string{
 		"succeeded": `properties: {image: "x", ttlSecondsAfterFinished: 0}`,
@@ -172,7 +172,7 @@ func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := jobFlow(t, block(`{type: "run-job", `+step+`}`))
 			f.change.Save = func(context.Context, workflow.Run) error { return errKilled }
-			last := testkit.Await(patience, func() string {
+			last := testkit.Await(waitTimeout, func() string {
 				result, err := f.engine().Run(t.Context(), f.change)
 				if errors.Is(err, errKilled) {
 					return ""
@@ -181,13 +181,13 @@ func TestAJobStaysUntilItsEndIsStored(t *testing.T) {
 				return pretty(result.Run)
 			})
 			if jobs := f.jobs(); last != "" || len(jobs) != 1 || jobs[0].Spec.TTLSecondsAfterFinished != nil {
-				t.Errorf("the Job goes before its end is stored: %s", last)
+				t.Errorf("the Job got a TTL before its result was saved: %s", last)
 			}
 		})
 	}
 }
 
-func TestWhatIsInTheWayOfAJobIsSaid(t *testing.T) {
+func TestRunJobInvalidProperties(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		properties string
@@ -195,11 +195,11 @@ func TestWhatIsInTheWayOfAJobIsSaid(t *testing.T) {
 	}{
 		"no image":            {`{}`, []string{"properties.image is needed"}},
 		"an unknown property": {`{image: "x", comand: ["y"]}`, []string{`unknown field "comand"`}},
-		"one of another type": {`{image: "x", command: "y"}`, []string{"do not fit run-job", "command"}},
-		"what the cluster refuses": {
+		"wrong type":          {`{image: "x", command: "y"}`, []string{"do not fit run-job", "command"}},
+		"rejected by API server": {
 			`{image: "x", env: [{name: "", value: "y"}]}`, []string{"spec.template.spec.containers[0].env[0].name"},
 		},
-		"a timeout that is none": {`{image: "x", timeout: "soon"}`, []string{`properties.timeout "soon" is not a duration`}},
+		"invalid timeout": {`{image: "x", timeout: "soon"}`, []string{`properties.timeout "soon" is not a duration`}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := jobFlow(t, block(`{type: "run-job", properties: `+test.properties+`}`))
@@ -210,7 +210,7 @@ func TestWhatIsInTheWayOfAJobIsSaid(t *testing.T) {
 	}
 }
 
-func TestAJobOfSomebodyElseIsLeftAlone(t *testing.T) {
+func TestForeignJobIsNotAdopted(t *testing.T) {
 	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	identity := workflow.Identity{Component: f.change.Component, ChangeID: f.change.ID, Step: "run-job"}
@@ -229,13 +229,13 @@ func TestAJobOfSomebodyElseIsLeftAlone(t *testing.T) {
 	wantMessage(t, result.Run.Message, name, "does not belong to this Component")
 }
 
-// start lets the pod of a Job run, which no node would do, and waits until the Job knows.
+// start marks the unschedulable pod of a Job as running, and waits for the Job's status to reflect that.
 func (f *flow) start(job batchv1.Job) {
 	f.t.Helper()
-	last := testkit.Await(patience, func() string {
+	last := testkit.Await(waitTimeout, func() string {
 		pods := &corev1.PodList{}
-		ofJob := client.MatchingLabels{batchv1.JobNameLabel: job.Name}
-		if err := spokeClient.List(f.t.Context(), pods, client.InNamespace(job.Namespace), ofJob); err != nil {
+		selector := client.MatchingLabels{batchv1.JobNameLabel: job.Name}
+		if err := spokeClient.List(f.t.Context(), pods, client.InNamespace(job.Namespace), selector); err != nil {
 			return err.Error()
 		}
 		for i := range pods.Items {
@@ -255,57 +255,57 @@ func (f *flow) start(job batchv1.Job) {
 	}
 }
 
-// TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd covers all ways in which a step is given up while its Job runs, or is about to.
-func TestAJobThatNobodyWaitsForAnyMoreGoesAfterItsEnd(t *testing.T) {
+// Covers every way to abandon a step, for both running and pending Jobs.
+func TestAbandonedJobCleanup(t *testing.T) {
 	t.Parallel()
 	const slow = `{type: "run-job", timeout: "1h", properties: {image: "x", resources: requests: cpu: "9000"}}`
 	for name, test := range map[string]struct {
-		steps  string
-		giveUp func(f *flow)
+		steps   string
+		abandon func(f *flow)
 	}{
-		"another change": {slow, func(f *flow) { f.change.ID = "change-2" }},
-		"a timeout":      {slow, func(f *flow) { f.clock.Step(time.Hour) }},
-		"its group's":    {`{type: "step-group", timeout: "1h", subSteps: [` + slow + `]}`, func(f *flow) { f.clock.Step(time.Hour) }},
-		"a restart":      {slow, func(f *flow) { *f.change.Run = workflow.Restart(*f.change.Run, f.now()) }},
-		"a restart from": {slow, func(f *flow) { *f.change.Run, _ = workflow.RestartFrom(*f.change.Run, "run-job") }},
+		"another change":  {slow, func(f *flow) { f.change.ID = "change-2" }},
+		"a timeout":       {slow, func(f *flow) { f.clock.Step(time.Hour) }},
+		"a group timeout": {`{type: "step-group", timeout: "1h", subSteps: [` + slow + `]}`, func(f *flow) { f.clock.Step(time.Hour) }},
+		"a restart":       {slow, func(f *flow) { *f.change.Run = workflow.Restart(*f.change.Run, f.now()) }},
+		"a restart from":  {slow, func(f *flow) { *f.change.Run, _ = workflow.RestartFrom(*f.change.Run, "run-job") }},
 		"a step that ends the workflow": {
 			`{type: "step-group", subSteps: [` + slow + `, {type: "suspend"}, {type: "end", dependsOn: ["suspend"]}]}`,
 			func(f *flow) { *f.change.Run, _ = workflow.Resume(*f.change.Run, f.now()) },
 		},
-		"a person": {slow, func(f *flow) { *f.change.Run, _ = workflow.Terminate(*f.change.Run, f.now()) }},
+		"termination": {slow, func(f *flow) { *f.change.Run, _ = workflow.Terminate(*f.change.Run, f.now()) }},
 	} {
-		for _, runs := range []bool{true, false} {
-			t.Run(fmt.Sprintf("%s, while it runs: %t", name, runs), func(t *testing.T) {
+		for _, running := range []bool{true, false} {
+			t.Run(fmt.Sprintf("%s, while it runs: %t", name, running), func(t *testing.T) {
 				f := jobFlow(t, block(test.steps))
 				f.pass()
 				f.pass()
-				given := f.jobs()
-				if len(given) != 1 || given[0].Spec.TTLSecondsAfterFinished != nil {
-					t.Fatalf("%d Jobs are there, or one is to go while it is waited for", len(given))
+				abandoned := f.jobs()
+				if len(abandoned) != 1 || abandoned[0].Spec.TTLSecondsAfterFinished != nil {
+					t.Fatalf("got %d Jobs, want one without a TTL", len(abandoned))
 				}
-				if runs {
-					f.start(given[0])
+				if running {
+					f.start(abandoned[0])
 				}
-				test.giveUp(f)
-				if last := testkit.Await(patience, func() string { return strings.Join(f.pass().Run.Leftover, " ") }); last != "" {
-					t.Errorf("left over are %s", last)
+				test.abandon(f)
+				if last := testkit.Await(waitTimeout, func() string { return strings.Join(f.pass().Run.Leftover, " ") }); last != "" {
+					t.Errorf("leftover Jobs: %s", last)
 				}
-				there := false
+				exists := false
 				for _, job := range f.jobs() {
-					there = there || job.Name == given[0].Name
-					if goes := job.Spec.TTLSecondsAfterFinished != nil; goes != (job.Name == given[0].Name) {
-						t.Errorf("Job %s, of which %s is the one given up, goes after its end: %t", job.Name, given[0].Name, goes)
+					exists = exists || job.Name == abandoned[0].Name
+					if hasTTL := job.Spec.TTLSecondsAfterFinished != nil; hasTTL != (job.Name == abandoned[0].Name) {
+						t.Errorf("Job %s (abandoned: %s) has a TTL: %t", job.Name, abandoned[0].Name, hasTTL)
 					}
 				}
-				if there != runs {
-					t.Errorf("the Job that was given up is there: %t", there)
+				if exists != running {
+					t.Errorf("the abandoned Job exists: %t", exists)
 				}
 			})
 		}
 	}
 }
 
-func TestARestartedStepGetsAJobOfItsOwn(t *testing.T) {
+func TestRestartCreatesNewJob(t *testing.T) {
 	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
 	wantPhase(t, f.await().Run, workflow.PhaseSucceeded)
@@ -313,11 +313,11 @@ func TestARestartedStepGetsAJobOfItsOwn(t *testing.T) {
 	f.change.Run = &restarted
 	wantPhase(t, f.await().Run, workflow.PhaseSucceeded)
 	if n := len(f.jobs()); n != 2 {
-		t.Errorf("%d Jobs were made, want one for each attempt", n)
+		t.Errorf("%d Jobs were created, want one for each attempt", n)
 	}
 }
 
-func TestNamesOfJobsAreValidWhateverTheComponentIsCalled(t *testing.T) {
+func TestJobNamesAreValid(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"db", "a.b.c", "a-name-with-a-dash-where-there-is-no-more-room-for-it"} {
 		f := jobFlow(t, block(`{type: "run-job", properties: image: "x"}`))
@@ -326,8 +326,8 @@ func TestNamesOfJobsAreValidWhateverTheComponentIsCalled(t *testing.T) {
 	}
 }
 
-// The engine's own suspend goes by the real time, and so does this test.
-func TestTheEnginesOwnSuspendWaitsForItsDurationOrAPerson(t *testing.T) {
+// The upstream suspend action uses the real clock.
+func TestUpstreamSuspendAction(t *testing.T) {
 	f := newFlow(t, block(`{type: "pause"}`))
 	f.steps["pause"] = "import \"vela/builtin\"\npause: builtin.#Suspend & {$params: duration: \"1h\"}"
 	workflows, err := engine.New(engine.Options{Clock: clock.RealClock{}})
@@ -341,7 +341,7 @@ func TestTheEnginesOwnSuspendWaitsForItsDurationOrAPerson(t *testing.T) {
 		}
 		wantPhase(t, result.Run, workflow.PhaseSuspended)
 		if result.RecheckAfter < 50*time.Minute || result.RecheckAfter > time.Hour+time.Minute {
-			t.Errorf("it is asked again after %s, want about 1h", result.RecheckAfter)
+			t.Errorf("RecheckAfter is %s, want about 1h", result.RecheckAfter)
 		}
 		f.change.Run = throughJSON(t, result.Run)
 	}
@@ -357,7 +357,7 @@ func TestTheEnginesOwnSuspendWaitsForItsDurationOrAPerson(t *testing.T) {
 	wantPhase(t, result.Run, workflow.PhaseSucceeded)
 }
 
-func TestWhatATemplateWaitsForIsPolledMoreAndMoreSlowly(t *testing.T) {
+func TestConditionalWaitBacksOff(t *testing.T) {
 	f := newFlow(t, block(`{type: "wait"}`))
 	f.steps["wait"] = "import \"vela/builtin\"\nwait: builtin.#ConditionalWait & {$params: {continue: false, message: \"for rain\"}}"
 	var delays []time.Duration

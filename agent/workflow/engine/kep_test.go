@@ -71,8 +71,8 @@ namespace: context.namespace
 func helmFlow(t *testing.T) *flow {
 	f := newFlow(t, helmChart)
 	f.steps["helm-install"] = helmInstall
-	f.answers["helm-install"] = returns(map[string]any{"releaseName": "db-release", "resources": []any{"a", "b"}})
-	f.answers["helm-upgrade"] = returns(map[string]any{"resources": []any{"c"}})
+	f.stubs["helm-install"] = returns(map[string]any{"releaseName": "db-release", "resources": []any{"a", "b"}})
+	f.stubs["helm-upgrade"] = returns(map[string]any{"resources": []any{"c"}})
 	parameters := map[string]any{"chart": "postgres", "version": "12"}
 	f.change.Context = workflow.Context{
 		TargetParams: parameters, CurrentParams: parameters, TargetAPIVersion: "v1", CurrentAPIVersion: "v1",
@@ -80,14 +80,14 @@ func helmFlow(t *testing.T) *flow {
 	return f
 }
 
-func TestTheHelmChartOfTheKEPIsInstalledOnCreate(t *testing.T) {
+func TestKEPHelmChartInstall(t *testing.T) {
 	f := helmFlow(t)
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseSucceeded)
 	f.wantCalls("helm-install", "dispatch")
 	want := `{"chart":"postgres","namespace":"shop","release":"db","version":"12"}`
-	if got, _ := json.Marshal(f.seen["helm-install"][0].Parameters); string(got) != want {
-		t.Errorf("helm-install was asked with %s, want %s", got, want)
+	if got, _ := json.Marshal(f.requests["helm-install"][0].Parameters); string(got) != want {
+		t.Errorf("helm-install was called with %s, want %s", got, want)
 	}
 	state, _ := json.Marshal(f.dispatched)
 	if want := `{"installed":"db-release","releaseName":"db","resources":["a","b"]}`; string(state) != want {
@@ -95,7 +95,7 @@ func TestTheHelmChartOfTheKEPIsInstalledOnCreate(t *testing.T) {
 	}
 }
 
-func TestTheHelmChartOfTheKEPIsUpgradedOnlyWhereParametersChanged(t *testing.T) {
+func TestKEPHelmChartUpgrade(t *testing.T) {
 	for name, test := range map[string]struct {
 		changed bool
 		calls   []string
@@ -119,34 +119,34 @@ func TestTheHelmChartOfTheKEPIsUpgradedOnlyWhereParametersChanged(t *testing.T) 
 	}
 }
 
-func TestTheSchemaIsMigratedWhereTheAPIVersionChanged(t *testing.T) {
+func TestKEPSchemaMigration(t *testing.T) {
 	f := helmFlow(t)
 	f.steps["helm-migrate-schema"] = "parameters: {...}\n#do: \"refresh\"\nparams: parameters\n"
 	f.change.Kind, f.change.Context.TargetAPIVersion = workflow.Upgrade, "v2"
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 	f.wantCalls("refresh", "dispatch")
-	got, _ := json.Marshal(f.seen["refresh"][0].Parameters["params"])
+	got, _ := json.Marshal(f.requests["refresh"][0].Parameters["params"])
 	want := `{"fromParams":{"chart":"postgres","version":"12"},"fromVersion":"v1",` +
 		`"toParams":{"chart":"postgres","version":"12"},"toVersion":"v2"}`
 	if string(got) != want {
-		t.Errorf("the migration was asked with %s, want %s", got, want)
+		t.Errorf("the migration was called with %s, want %s", got, want)
 	}
 }
 
-func TestDeleteRunsStepsBeforeAndAfterTheObjectsAreGone(t *testing.T) {
+func TestKEPDeleteWorkflow(t *testing.T) {
 	f := helmFlow(t)
 	f.change.Kind = workflow.Delete
 	f.change.Context.Workflow = map[string]any{"releaseName": "db-release"}
-	f.answers["dispatch-delete"] = doneAfter(3, nil)
+	f.stubs["dispatch-delete"] = doneAfter(3, nil)
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 	f.wantCalls("notify", "dispatch-delete", "dispatch-delete", "dispatch-delete", "notify")
-	params := f.seen["notify"][0].Parameters["params"].(map[string]any)
+	params := f.requests["notify"][0].Parameters["params"].(map[string]any)
 	if params["message"] != "leaving postgres db-release" {
 		t.Errorf("the first message is %q", params["message"])
 	}
 }
 
-func TestStepsAreSelectedAsTheKEPShowsIt(t *testing.T) {
+func TestKEPConditionalSteps(t *testing.T) {
 	const source = `
 workflow: create: [
 	// always runs
@@ -169,7 +169,7 @@ workflow: create: [
 			f := newFlow(t, source)
 			f.change.Kind, f.change.Context.ParamsChanged = workflow.Upgrade, changed
 			f.steps["refresh-catalog-metadata"] = "parameters: {}\n#do: \"refresh\"\n"
-			f.answers["refresh"] = returns(map[string]any{"result": map[string]any{"items": 12345678901234567}})
+			f.stubs["refresh"] = returns(map[string]any{"result": map[string]any{"items": 12345678901234567}})
 			result := f.pass()
 			wantPhase(t, result.Run, workflow.PhaseSucceeded)
 			if changed {

@@ -6,29 +6,29 @@ import (
 )
 
 const (
-	// maxSteps bounds the steps of a workflow: the Component's status has the state of each of them.
+	// maxSteps limits the number of steps, each of which is stored in the Component's status.
 	maxSteps = 100
-	// maxReturns bounds what one step leaves in the Component's status.
+	// maxReturns limits the size of one step's return values in the status.
 	maxReturns = 64 << 10
-	// maxAllReturns bounds what all steps of one change leave there.
+	// maxAllReturns limits the total size of the return values of a change.
 	maxAllReturns = 256 << 10
-	// maxWorkflow bounds what set-workflow-state steps of one change leave there.
+	// maxWorkflow limits the size of the state that set-workflow-state steps store per change.
 	maxWorkflow = 128 << 10
-	// maxNote bounds what the engine may keep of an answer from try to try.
+	// maxNote limits the size of a call result that is cached between attempts.
 	maxNote = 16 << 10
 	// maxMessage bounds the message of a step.
 	maxMessage = 1024
 
-	// defaultRetries is how often kubevela/workflow tries a step again.
+	// defaultRetries matches kubevela/workflow.
 	defaultRetries = 10
-	// unlimited is for what only waits for the cluster: an outage must not end a lifecycle.
+	// unlimited applies to steps that only wait for the cluster, so that an outage does not fail a workflow.
 	unlimited = -1
 
 	minDelay = time.Second
 	maxDelay = time.Minute
 )
 
-// retriesOf bounds the tries of a step after the first one.
+// retriesOf returns the retry limit of a step.
 func retriesOf(step Step) int32 {
 	if step.Retries != nil {
 		return max(*step.Retries, 0)
@@ -47,12 +47,12 @@ func retryDelay(failures int32) time.Duration {
 	return min(minDelay<<max(failures-1, 0), maxDelay)
 }
 
-// pollDelay grows with the time that something has been waited for already.
+// pollDelay grows with the time already waited.
 func pollDelay(waited time.Duration) time.Duration {
 	return min(max(waited/2, minDelay), maxDelay)
 }
 
-func bounded(message string) string {
+func truncate(message string) string {
 	if len(message) <= maxMessage {
 		return message
 	}

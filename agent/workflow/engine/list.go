@@ -12,15 +12,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// blockList finds the list of a block and takes it apart, so that each element can be evaluated without the others. CUE
-// gives a list all at once or not at all: one element that reads the output of a step to come would hide the ones before.
+// blockList splits the list of a block so that each element can be evaluated on its own. CUE evaluates a list as a
+// whole, so an element that reads a future step's output would make the earlier ones unavailable too.
 type blockList struct {
 	block string
 	// fields declare the block.
 	fields []*ast.Field
-	// opaque is set where the workflow is put together in a way that hides where the block is declared.
+	// opaque is set if the block's declaration cannot be found syntactically.
 	opaque bool
-	// elements is how many parts the list was taken into, or -1.
+	// elements is the number of split elements, or -1 if the list was not split.
 	elements int
 }
 
@@ -39,10 +39,10 @@ func (l *blockList) find(file *ast.File) {
 			continue
 		}
 		for _, inner := range structure.Elts {
-			one, ok := inner.(*ast.Field)
+			innerField, ok := inner.(*ast.Field)
 			switch {
-			case ok && labelOf(one) == l.block:
-				l.fields = append(l.fields, one)
+			case ok && labelOf(innerField) == l.block:
+				l.fields = append(l.fields, innerField)
 			case !ok && !isComment(inner):
 				l.opaque = true
 			}
@@ -50,8 +50,8 @@ func (l *blockList) find(file *ast.File) {
 	}
 }
 
-// split makes `create: [a, b]` into `create: {"0": [a], "1": [b]}`, in place, so that references keep their scope. A list
-// that is not written out in one place stays whole, and counts as one element.
+// split rewrites `create: [a, b]` to `create: {"0": [a], "1": [b]}` in place, so that references keep their scope.
+// Anything but a single list literal counts as one element.
 func (l *blockList) split() {
 	l.elements = -1
 	if l.opaque || len(l.fields) != 1 {
@@ -76,7 +76,7 @@ func (l *blockList) split() {
 // element reads one element of the built definition.
 func (l *blockList) element(root cuelang.Value, index int) (Element, error) {
 	selectors := []cuelang.Selector{cuelang.Str(workflowField), cuelang.Str(l.block)}
-	written := workflowField + "." + l.block
+	sourcePath := workflowField + "." + l.block
 	elements := l.elements
 	var split []string
 	if l.elements < 0 {
@@ -90,12 +90,12 @@ func (l *blockList) element(root cuelang.Value, index int) (Element, error) {
 	}
 	if l.elements >= 0 {
 		selectors = append(selectors, cuelang.Str(strconv.Itoa(index)))
-		quoted, plain := fmt.Sprintf("%s.\"%d\"", written, index), fmt.Sprintf("%s[%d]", written, index)
-		split, written = []string{quoted + "[0]", plain + "[0]", quoted}, plain
+		quoted, plain := fmt.Sprintf("%s.\"%d\"", sourcePath, index), fmt.Sprintf("%s[%d]", sourcePath, index)
+		split, sourcePath = []string{quoted + "[0]", plain + "[0]", quoted}, plain
 	}
 	steps, err := readSteps(root.LookupPath(cuelang.MakePath(selectors...)))
 	if err != nil {
-		return Element{Elements: elements}, elementProblems(err, written, split...)
+		return Element{Elements: elements}, elementProblems(err, sourcePath, split...)
 	}
 	return Element{Elements: elements, Steps: steps}, nil
 }
@@ -113,15 +113,15 @@ func isComment(decl ast.Decl) bool {
 	return ok
 }
 
-// problem is one thing that is wrong with value.
+// problem returns a *cue.Error at the position of value.
 func problem(value cuelang.Value, format string, args ...any) error {
 	return cue.NewError([]cue.Problem{cue.ProblemAt(value, fmt.Sprintf(format, args...))})
 }
 
-// Declared tells whether a definition has a workflow of its own. One that cannot be parsed has none: what is wrong with it
-// shows when it is rendered.
+// Declared reports whether a definition declares a workflow. It returns false on a parse error, which rendering reports
+// later.
 func Declared(def definition.Definition) bool {
-	if !mentions(def) {
+	if !mentionsWorkflow(def) {
 		return false
 	}
 	forms, err := cue.ReadForms(def)
@@ -138,8 +138,8 @@ func Declared(def definition.Definition) bool {
 	return false
 }
 
-// mentions spares the parsing of most definitions.
-func mentions(def definition.Definition) bool {
+// mentionsWorkflow is a fast check that avoids parsing most definitions.
+func mentionsWorkflow(def definition.Definition) bool {
 	for _, source := range def.Files {
 		if strings.Contains(source, workflowField) {
 			return true

@@ -6,7 +6,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-func TestListsAreEvaluatedStepByStep(t *testing.T) {
+func TestListIsEvaluatedLazily(t *testing.T) {
 	for name, test := range map[string]struct {
 		source string
 		calls  []string
@@ -31,20 +31,20 @@ func TestListsAreEvaluatedStepByStep(t *testing.T) {
 			[]string{"dispatch", "notify"},
 			[]string{"set-workflow-state succeeded", "dispatch succeeded", "notify succeeded"},
 		},
-		"a for gives a step for each value": {
+		"for comprehension": {
 			block(`for size in [1, 2] {type: "notify", properties: n: size}`),
 			[]string{"notify", "notify", "dispatch"}, []string{"notify succeeded", "notify-2 succeeded", "dispatch succeeded"},
 		},
-		"repeated types are numbered beside given names": {
+		"repeated types skip explicit names": {
 			block(`{type: "notify"}`, `{type: "refresh", name: "notify-2"}`, `{type: "notify"}`),
 			[]string{"notify", "refresh", "notify", "dispatch"},
 			[]string{"notify succeeded", "notify-2 succeeded", "notify-3 succeeded", "dispatch succeeded"},
 		},
-		"a list that is put together is taken as a whole": {
+		"a computed list is one element": {
 			"import \"list\"\n_before: [{type: \"notify\"}]\nworkflow: create: list.Concat([_before, [{type: \"dispatch\"}]])\n",
 			[]string{"notify", "dispatch"}, []string{"notify succeeded", "dispatch succeeded"},
 		},
-		"a schema of one's own over the list is welcome": {
+		"list with a schema": {
 			`workflow: create: [...{type: string, ...}]
 			workflow: create: [{type: "notify"}]`,
 			[]string{"notify", "dispatch"}, []string{"notify succeeded", "dispatch succeeded"},
@@ -52,7 +52,7 @@ func TestListsAreEvaluatedStepByStep(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, test.source)
-			f.answers["refresh"] = returns(map[string]any{"size": 3})
+			f.stubs["refresh"] = returns(map[string]any{"size": 3})
 			result := f.finish()
 			wantPhase(t, result.Run, workflow.PhaseSucceeded)
 			f.wantCalls(test.calls...)
@@ -61,7 +61,7 @@ func TestListsAreEvaluatedStepByStep(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithAListFailsTheChangeWithItsPlace(t *testing.T) {
+func TestInvalidListFailsWithPosition(t *testing.T) {
 	for name, test := range map[string]struct {
 		source string
 		kind   workflow.Kind
@@ -79,9 +79,9 @@ func TestWhatIsWrongWithAListFailsTheChangeWithItsPlace(t *testing.T) {
 			block(`{type: "notify", properties: x: context.steps.nobody.y}`), workflow.Create,
 			[]string{"Step notify failed", "properties.x is not known", "nobody"},
 		},
-		"no type":           {block(`{name: "x"}`), workflow.Create, []string{"workflow.create[0]", "a step needs a type"}},
-		"an unknown field":  {block(`{type: "notify", propertys: {}}`), workflow.Create, []string{"a step has no field propertys"}},
-		"a field of a type": {block(`{type: "notify", dependsOn: "x"}`), workflow.Create, []string{"dependsOn cannot be read"}},
+		"no type":          {block(`{name: "x"}`), workflow.Create, []string{"workflow.create[0]", "a step needs a type"}},
+		"an unknown field": {block(`{type: "notify", propertys: {}}`), workflow.Create, []string{"a step has no field propertys"}},
+		"wrong field type": {block(`{type: "notify", dependsOn: "x"}`), workflow.Create, []string{"dependsOn cannot be read"}},
 		"two equal names": {
 			block(`{type: "notify", name: "x"}`, `{type: "refresh", name: "x"}`), workflow.Create, []string{`two steps have the name "x"`},
 		},
@@ -98,7 +98,7 @@ func TestWhatIsWrongWithAListFailsTheChangeWithItsPlace(t *testing.T) {
 			[]string{"a step-group is not allowed in a step-group"},
 		},
 		"a selector elsewhere": {block(`{type: "notify", selector: names: ["x"]}`), workflow.Create, []string{"selector is for wait-healthy"}},
-		"a timeout that is none": {
+		"invalid timeout": {
 			block(`{type: "notify", timeout: "soon"}`), workflow.Create, []string{`timeout "soon" is not a duration`},
 		},
 		"dependsOn on a later step": {
@@ -111,7 +111,7 @@ func TestWhatIsWrongWithAListFailsTheChangeWithItsPlace(t *testing.T) {
 			block(`{type: "dispatch", properties: x: 1}`), workflow.Create, []string{"Step dispatch failed", `unknown field "x"`},
 		},
 		"health before dispatch": {block(`{type: "wait-healthy"}`), workflow.Create, []string{"before the dispatch step"}},
-		"an input that nothing brings": {
+		"unknown input": {
 			block(`{type: "notify", inputs: [{from: "x", parameterKey: "y"}]}`), workflow.Create, []string{`input "x" is neither`},
 		},
 	} {
@@ -123,14 +123,14 @@ func TestWhatIsWrongWithAListFailsTheChangeWithItsPlace(t *testing.T) {
 			wantMessage(t, result.Run.Message, test.parts...)
 			for _, call := range f.calls {
 				if call == "dispatch" && name != "two dispatches" {
-					t.Errorf("it was dispatched all the same: %q", f.calls)
+					t.Errorf("unexpected dispatch: %q", f.calls)
 				}
 			}
 		})
 	}
 }
 
-func TestStepsOfAnElementThatHasBegunMustStayAsTheyWere(t *testing.T) {
+func TestStartedElementMustKeepSteps(t *testing.T) {
 	f := newFlow(t, block(`for key, size in context.workflow.sizes {
 		type: "set-workflow-state", name: "set-\(key)", properties: sizes: {other: 1}
 	}`))
@@ -140,7 +140,7 @@ func TestStepsOfAnElementThatHasBegunMustStayAsTheyWere(t *testing.T) {
 	wantMessage(t, result.Run.Message, "workflow.create[0]", `"set-a"`, `"set-other"`, "must not depend on what these steps change")
 }
 
-func TestAnElementThatTakesItselfAwayWhileItRunsFails(t *testing.T) {
+func TestVanishingElementFails(t *testing.T) {
 	f := newFlow(t, block(`if context.workflow.x == _|_ {type: "step-group", mode: "StepByStep", subSteps: [
 		{type: "set-workflow-state", properties: x: 1}, {type: "notify"}]}`))
 	result := f.finish()
@@ -149,9 +149,9 @@ func TestAnElementThatTakesItselfAwayWhileItRunsFails(t *testing.T) {
 	f.wantCalls()
 }
 
-func TestADefinitionThatChangesDuringAChangeIsRefused(t *testing.T) {
+func TestDefinitionIsPinnedPerChange(t *testing.T) {
 	f := newFlow(t, block(`{type: "notify"}`))
-	f.answers["notify"] = doneAfter(2, nil)
+	f.stubs["notify"] = doneAfter(2, nil)
 	f.pass()
 	f.change.Definition.Files = map[string]string{"workflow.cue": block(`{type: "refresh"}`)}
 	_, err := f.engine().Run(t.Context(), f.change)
@@ -161,7 +161,7 @@ func TestADefinitionThatChangesDuringAChangeIsRefused(t *testing.T) {
 	wantMessage(t, err.Error(), "change-1", "another content of definition database")
 }
 
-func TestAnotherChangeBeginsAnew(t *testing.T) {
+func TestNewChangeStartsNewRun(t *testing.T) {
 	f := newFlow(t, block(`{type: "notify"}`))
 	first := f.pass().Run.Steps[0].ID
 	f.pass()

@@ -16,7 +16,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// spokeClient reaches the one control plane of this package, on which kwok completes Jobs.
+// spokeClient connects to the package's shared control plane, on which kwok completes Jobs.
 var spokeClient client.Client
 
 func TestMain(m *testing.M) {
@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-// newNamespace makes a namespace of the test's own.
+// newNamespace creates a namespace for one test.
 func newNamespace(t *testing.T) string {
 	t.Helper()
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "test-"}}

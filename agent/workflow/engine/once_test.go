@@ -11,8 +11,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// The stored note of a request has no values from Secrets, which the template still has.
-func TestARequestWithASecretIsMadeOnce(t *testing.T) {
+// Redacting Secret values in the stored note must not repeat the request.
+func TestRequestWithSecretIsSentOnce(t *testing.T) {
 	var requests atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, "ticket-%d", requests.Add(1)) }))
 	defer server.Close()
@@ -24,7 +24,7 @@ func TestARequestWithASecretIsMadeOnce(t *testing.T) {
 		wait: {#do: "refresh"}
 		$returns: ticket: post.$returns.body
 	`, server.URL)
-	f.answers["refresh"] = doneAfter(3, nil)
+	f.stubs["refresh"] = doneAfter(3, nil)
 	for range 3 {
 		f.pass()
 		for key, note := range f.change.Run.Steps[0].Notes {
@@ -37,8 +37,8 @@ func TestARequestWithASecretIsMadeOnce(t *testing.T) {
 	}
 }
 
-// An answer that is too large to be kept must not lead to a second request.
-func TestARequestWithALargeAnswerIsMadeOnce(t *testing.T) {
+// A response that is too large to cache must not cause a second request.
+func TestRequestWithLargeResponseIsSentOnce(t *testing.T) {
 	for wait, want := range map[string]workflow.Phase{"": workflow.PhaseSucceeded, `wait: {#do: "refresh"}`: workflow.PhaseFailed} {
 		var requests atomic.Int64
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -47,7 +47,7 @@ func TestARequestWithALargeAnswerIsMadeOnce(t *testing.T) {
 		}))
 		f := newFlow(t, block(`{type: "call"}`))
 		f.steps["call"] = fmt.Sprintf("import \"vela/http\"\npost: http.#HTTPDo & {$params: {method: \"POST\", url: %q}}\n%s", server.URL, wait)
-		f.answers["refresh"] = doneAfter(3, nil)
+		f.stubs["refresh"] = doneAfter(3, nil)
 		result := f.finish()
 		wantPhase(t, result.Run, want)
 		if want == workflow.PhaseFailed {
@@ -60,16 +60,16 @@ func TestARequestWithALargeAnswerIsMadeOnce(t *testing.T) {
 	}
 }
 
-// What a server does with a request does not depend on whether anybody hears of it.
-func TestARequestWithoutAnAnswerIsMadeOnce(t *testing.T) {
+// A request may take effect even if its response is lost.
+func TestRequestWithoutResponseIsSentOnce(t *testing.T) {
 	late := func(_ http.ResponseWriter, request *http.Request) { <-request.Context().Done() }
 	broken := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 	for name, test := range map[string]struct {
-		method string
-		answer http.HandlerFunc
-		want   int64
+		method  string
+		handler http.HandlerFunc
+		want    int64
 	}{
-		"it comes too late":           {"POST", late, 1},
+		"timeout":                     {"POST", late, 1},
 		"the connection breaks":       {"POST", broken, 1},
 		"the request may be repeated": {"GET", broken, 3},
 	} {
@@ -77,7 +77,7 @@ func TestARequestWithoutAnAnswerIsMadeOnce(t *testing.T) {
 			var requests atomic.Int64
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 				requests.Add(1)
-				test.answer(w, request)
+				test.handler(w, request)
 			}))
 			defer server.Close()
 			f := newFlow(t, block(`{type: "call", retries: 2}`))

@@ -6,7 +6,7 @@ import (
 	"cuelang.org/go/cue/cuecontext"
 )
 
-func TestOutputsAreFoundAsInKubeVela(t *testing.T) {
+func TestFindMatchesKubeVela(t *testing.T) {
 	result := cuecontext.New().CompileString(`output: {own: "own", $returns: {own: "returned", value: data: {a: "x", "b-c": "y"}}}`)
 	for from, want := range map[string]string{
 		`output.value.data.a`:                            "x",

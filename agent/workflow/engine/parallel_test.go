@@ -10,12 +10,12 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// TestAHundredChangesAtOnceShareNothing runs templates of both styles, with the engine's largest package, on one engine.
-func TestAHundredChangesAtOnceShareNothing(t *testing.T) {
+// Runs templates of both styles, with the largest provider package, on one engine.
+func TestConcurrentChangesAreIsolated(t *testing.T) {
 	const changes = 100
 	var group sync.WaitGroup
 	shared := newFlow(t, "")
-	shared.answers["helm-install"] = nil
+	shared.stubs["helm-install"] = nil
 	engine := shared.engine()
 	for n := range changes {
 		group.Go(func() {
@@ -38,6 +38,6 @@ func TestAHundredChangesAtOnceShareNothing(t *testing.T) {
 	}
 	group.Wait()
 	if len(shared.created) != changes {
-		t.Errorf("actions were asked under %d identities, want %d", len(shared.created), changes)
+		t.Errorf("actions were called with %d identities, want %d", len(shared.created), changes)
 	}
 }

@@ -14,74 +14,74 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// pass is one pass over one change.
+// pass holds the state of one call of Engine.Run.
 type pass struct {
 	engine *Engine
 	change Change
 	run    *workflow.Run
-	// now is the time of the pass, in the precision that status keeps.
+	// now is the time of the pass, truncated to the precision of the status.
 	now metav1.Time
-	// recheck is when another pass is useful, or 0.
+	// recheck is the requeue delay, or 0.
 	recheck time.Duration
-	// outputs are context.outputs, once they were asked for.
+	// outputs caches context.outputs.
 	outputs map[string]any
-	// onceSaved lets go of what the step that is tried has made, if anything. Only then is it known that it need not be made again.
+	// onceSaved, if set, releases the current step's Job. Doing so before the result is saved could run the Job twice.
 	onceSaved func()
 }
 
-// sequence runs the elements of the list in order, from the one that the run has come to, until a step has to wait.
-func (p *pass) sequence(ctx context.Context) error {
+// runElements runs the list from the current element until a step has to wait.
+func (p *pass) runElements(ctx context.Context) error {
 	for {
 		index := p.run.Element
-		finished, more, err := p.element(ctx, int(index))
+		finished, more, err := p.runElement(ctx, int(index))
 		if failure := (*workflow.FailureError)(nil); errors.As(err, &failure) {
-			p.end(workflow.PhaseFailed, failure.Error())
+			p.finish(workflow.PhaseFailed, failure.Error())
 			return nil
 		}
 		if err != nil || !finished {
 			return err
 		}
 		if !more && !p.hasBoundary(anyElement) {
-			p.beginAnew()
+			p.resetRun()
 			continue
 		}
 		if !more {
-			p.ended()
+			p.complete()
 			return nil
 		}
-		if index == p.run.Element { // it gave no steps
+		if index == p.run.Element { // the element had no steps
 			p.run.Element++
 		}
 	}
 }
 
-// element runs the steps of one element. It is finished when all of them are; more is false behind the last element. A run
-// comes back to an element only as long as steps of it are left.
-func (p *pass) element(ctx context.Context, index int) (finished, more bool, err error) {
+// runElement runs the steps of one element. finished is set once all of them are, and more is false past the last
+// element. An element is revisited only while it has unfinished steps.
+func (p *pass) runElement(ctx context.Context, index int) (finished, more bool, err error) {
 	steps, more, err := p.evaluate(ctx, index)
 	for i := 0; ; i++ {
 		if err != nil || i >= len(steps) {
 			return err == nil, more, err
 		}
-		if known := p.run.Step(steps[i].Name); known != nil && known.Finished() {
+		if status := p.run.Step(steps[i].Name); status != nil && status.Finished() {
 			continue
 		}
 		last := i == len(steps)-1
-		finished, err = p.step(ctx, place{element: index, last: last}, steps[i])
+		finished, err = p.step(ctx, position{element: index, last: last}, steps[i])
 		if err != nil || !finished || p.run.Finished() {
 			return false, true, err
 		}
 		if last {
 			return true, true, nil
 		}
-		steps, more, err = p.evaluate(ctx, index) // it may have brought what the next one reads
+		steps, more, err = p.evaluate(ctx, index) // the next step may read this one's output
 	}
 }
 
-// evaluate gives the steps of an element, named and checked. Behind the list comes the boundary step, if the list had none.
+// evaluate returns the named and validated steps of an element. If the list has no boundary step, one is appended.
 func (p *pass) evaluate(ctx context.Context, index int) ([]Step, bool, error) {
 	if p.change.Kind == workflow.Standalone {
-		return p.listed(index)
+		return p.standaloneSteps(index)
 	}
 	scope, err := p.scope(ctx)
 	if err != nil {
@@ -90,9 +90,9 @@ func (p *pass) evaluate(ctx context.Context, index int) ([]Step, bool, error) {
 	element, err := p.engine.options.Evaluator.Element(ctx, Query{
 		Component: p.change.Component.UID, Definition: p.change.Definition, Block: blockOf(p.change.Kind), Index: index, Scope: scope,
 	})
-	if wrong := (*cue.Error)(nil); errors.As(err, &wrong) {
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
 		if p.firstFailure() != nil && element.Elements > 0 {
-			return nil, index < element.Elements, nil // it reads what the step that failed would have brought
+			return nil, index < element.Elements, nil // it reads an output of the failed step
 		}
 		return nil, false, &workflow.FailureError{Reason: workflow.ReasonRendering, Err: fmt.Errorf("workflow.%s: %w", blockOf(p.change.Kind), err)}
 	}
@@ -104,29 +104,29 @@ func (p *pass) evaluate(ctx context.Context, index int) ([]Step, bool, error) {
 		steps = []Step{{Type: boundaryOf(p.change.Kind)}}
 	}
 	if err := p.verify(index, steps); err != nil {
-		where := fmt.Sprintf("workflow.%s[%d]", blockOf(p.change.Kind), index)
-		return nil, false, &workflow.FailureError{Reason: workflow.ReasonRendering, Err: fmt.Errorf("%s: %w", where, err)}
+		path := fmt.Sprintf("workflow.%s[%d]", blockOf(p.change.Kind), index)
+		return nil, false, &workflow.FailureError{Reason: workflow.ReasonRendering, Err: fmt.Errorf("%s: %w", path, err)}
 	}
 	return steps, more, nil
 }
 
-// again asks for another pass after a while.
-func (p *pass) again(after time.Duration) {
+// requeueAfter requests another pass. The shortest delay wins.
+func (p *pass) requeueAfter(after time.Duration) {
 	if after > 0 && (p.recheck == 0 || after < p.recheck) {
 		p.recheck = after
 	}
 }
 
-// ended brings the run to its end when no element is left.
-func (p *pass) ended() {
+// complete finishes the run after the last element.
+func (p *pass) complete() {
 	if failed := p.firstFailure(); failed != nil {
-		p.end(workflow.PhaseFailed, fmt.Sprintf("Step %s failed: %s", failed.Name, failed.Message))
+		p.finish(workflow.PhaseFailed, fmt.Sprintf("Step %s failed: %s", failed.Name, failed.Message))
 		return
 	}
-	p.end(workflow.PhaseSucceeded, "")
+	p.finish(workflow.PhaseSucceeded, "")
 }
 
-// firstFailure is the first step that failed, or nil.
+// firstFailure returns the first failed step, or nil.
 func (p *pass) firstFailure() *workflow.StepStatus {
 	for i := range p.run.Steps {
 		if p.run.Steps[i].Phase == workflow.StepFailed {
@@ -136,15 +136,15 @@ func (p *pass) firstFailure() *workflow.StepStatus {
 	return nil
 }
 
-// end ends the run. Steps of a group may still be under way.
-func (p *pass) end(phase workflow.Phase, message string) {
-	p.run.Phase, p.run.Message, p.run.FinishedAt = phase, bounded(message), &p.now
+// finish moves the run to a final phase. Sub-steps may still be running.
+func (p *pass) finish(phase workflow.Phase, message string) {
+	p.run.Phase, p.run.Message, p.run.FinishedAt = phase, truncate(message), &p.now
 	p.run.Leftover = append(p.run.Leftover, workflow.GivenUp(p.run.Steps)...)
 	p.recheck = 0
 }
 
-// conclude says what a run that goes on waits for.
-func (p *pass) conclude() {
+// summarize derives the phase and message of an unfinished run from its steps.
+func (p *pass) summarize() {
 	if p.run.Finished() {
 		return
 	}
@@ -159,22 +159,23 @@ func (p *pass) conclude() {
 			continue
 		}
 		if step.Type != workflow.TypeStepGroup {
-			p.run.Message = bounded(fmt.Sprintf("Step %s: %s", step.Name, step.Message))
+			p.run.Message = truncate(fmt.Sprintf("Step %s: %s", step.Name, step.Message))
 		}
 	}
 }
 
-// anyElement is behind all elements of a list.
+// anyElement is an index past the end of every list.
 const anyElement = math.MaxInt
 
-// hasBoundary tells whether an element before index had the step that divides the workflow. A WorkflowRun needs none.
+// hasBoundary reports whether an element before index had the dispatch or dispatch-delete step. A WorkflowRun needs
+// none.
 func (p *pass) hasBoundary(index int) bool {
 	return p.change.Kind == workflow.Standalone || slices.ContainsFunc(p.run.Steps, func(step workflow.StepStatus) bool {
 		return step.Type == boundaryOf(p.change.Kind) && int(step.Element) < index
 	})
 }
 
-// verify names the steps of an element and finds what no step can be asked about by itself.
+// verify names the steps of an element, and validates them against each other and the run.
 func (p *pass) verify(index int, steps []Step) error {
 	taken := map[string]bool{}
 	boundaries := 0
@@ -189,7 +190,7 @@ func (p *pass) verify(index int, steps []Step) error {
 	if count := len(taken) + countSteps(steps); count > maxSteps {
 		return fmt.Errorf("the workflow has %d steps up to here, with those in groups; at most %d are allowed", count, maxSteps)
 	}
-	if err := named(steps, taken); err != nil {
+	if err := assignNames(steps, taken); err != nil {
 		return err
 	}
 	names := make([]string, len(steps))
@@ -205,16 +206,16 @@ func (p *pass) verify(index int, steps []Step) error {
 	if boundaries > 1 {
 		return fmt.Errorf("a workflow can have one step of type %s", boundaryOf(p.change.Kind))
 	}
-	begun := p.begun(index)
-	if len(names) < len(begun) || !slices.Equal(names[:len(begun)], begun) {
+	started := p.started(index)
+	if len(names) < len(started) || !slices.Equal(names[:len(started)], started) {
 		return fmt.Errorf("it had the steps %q when it started, and has %q now: "+
-			"the steps of an element must not depend on what these steps change", begun, names)
+			"the steps of an element must not depend on what these steps change", started, names)
 	}
 	return nil
 }
 
-// begun are the names of the steps that an element has begun, without those in groups.
-func (p *pass) begun(element int) []string {
+// started returns the names of an element's started steps, excluding sub-steps.
+func (p *pass) started(element int) []string {
 	var names []string
 	for i := range p.run.Steps {
 		if int(p.run.Steps[i].Element) == element && p.run.Steps[i].Group == "" {

@@ -25,5 +25,5 @@ func Preview(ctx context.Context, evaluator Evaluator, change Change) (steps []S
 		}
 		elements, complete, steps = element.Elements, complete && err == nil, append(steps, element.Steps...)
 	}
-	return steps, complete, named(steps, map[string]bool{})
+	return steps, complete, assignNames(steps, map[string]bool{})
 }

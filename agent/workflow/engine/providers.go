@@ -22,7 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// providers are what the templates of custom steps can call: the engine's packages, and the actions of these names.
+// providers holds the kubevela/workflow packages and agent actions that step templates can call.
 type providers struct {
 	packages []cuexruntime.Package
 	actions  []string
@@ -32,20 +32,20 @@ func newProviders(actions []string) *providers {
 	return &providers{packages: wfproviders.DefaultCompiler.Get().GetPackages(), actions: actions}
 }
 
-// compiler is a fresh compiler that can import what the template imports. Building writes into the syntax of an import, so
-// each compiler parses its own; and it parses no more than is needed, since some packages are large.
+// compiler returns a new compiler for the given imports. Building mutates the syntax of an import, so each compiler
+// parses its own copy. Unused packages are skipped because some are large.
 func (p *providers) compiler(imports map[string]bool) (*cuex.Compiler, error) {
 	guarded := []cuexruntime.Package{actionPackage{actions: p.actions}}
-	for _, one := range p.packages {
-		fresh := guardedPackage{Package: one}
-		if imports[one.GetPath()] {
+	for _, pkg := range p.packages {
+		fresh := guardedPackage{Package: pkg}
+		if imports[pkg.GetPath()] {
 			templates := map[string]string{}
-			for i, text := range one.GetTemplates() {
-				templates[fmt.Sprintf("%s-%d.cue", one.GetName(), i)] = text
+			for i, text := range pkg.GetTemplates() {
+				templates[fmt.Sprintf("%s-%d.cue", pkg.GetName(), i)] = text
 			}
-			instance, err := cueutil.BuildImport(one.GetPath(), templates)
+			instance, err := cueutil.BuildImport(pkg.GetPath(), templates)
 			if err != nil {
-				return nil, fmt.Errorf("reading the engine's package %s: %w", one.GetPath(), err)
+				return nil, fmt.Errorf("reading the engine's package %s: %w", pkg.GetPath(), err)
 			}
 			fresh.imports = []*build.Instance{instance}
 		}
@@ -54,15 +54,15 @@ func (p *providers) compiler(imports map[string]bool) (*cuex.Compiler, error) {
 	return cuex.NewCompilerWithInternalPackages(guarded...), nil
 }
 
-// check finds imports and calls that name what does not exist.
+// check reports unknown imports, providers and functions.
 func (p *providers) check(t *template) error {
 	var problems []cue.Problem
 	for _, path := range sortedKeys(t.imports) {
-		if p.named(path) == nil && strings.HasPrefix(path, cuexruntime.VelaPrefix) {
+		if p.packageByPath(path) == nil && strings.HasPrefix(path, cuexruntime.VelaPrefix) {
 			problems = append(problems, cue.Problem{Position: t.name, Message: fmt.Sprintf("there is no package %q", path)})
 		}
 	}
-	t.calls(func(field *ast.Field, name, provider string) {
+	t.walkCalls(func(field *ast.Field, name, provider string) {
 		if message := p.missing(name, provider); message != "" {
 			problems = append(problems, cue.Problem{Position: cue.FormatPosition(field.Pos()), Message: message})
 		}
@@ -71,7 +71,7 @@ func (p *providers) check(t *template) error {
 }
 
 func (p *providers) missing(name, provider string) string {
-	if name == "" { // put together by an expression: the engine finds out
+	if name == "" { // a computed name is checked at run time
 		return ""
 	}
 	if provider == "" {
@@ -80,7 +80,7 @@ func (p *providers) missing(name, provider string) string {
 		}
 		return unknownAction(name, p.actions)
 	}
-	found := p.named(cuexruntime.VelaPrefix + provider)
+	found := p.packageByPath(cuexruntime.VelaPrefix + provider)
 	if found == nil {
 		return fmt.Sprintf("there is no provider %q", provider)
 	}
@@ -90,9 +90,9 @@ func (p *providers) missing(name, provider string) string {
 	return ""
 }
 
-// named finds a package by its import path, or gives nil.
-func (p *providers) named(path string) cuexruntime.Package {
-	index := slices.IndexFunc(p.packages, func(one cuexruntime.Package) bool { return one.GetPath() == path })
+// packageByPath returns the package with an import path, or nil.
+func (p *providers) packageByPath(path string) cuexruntime.Package {
+	index := slices.IndexFunc(p.packages, func(pkg cuexruntime.Package) bool { return pkg.GetPath() == path })
 	if index < 0 {
 		return nil
 	}
@@ -107,7 +107,7 @@ func unknownAction(name string, actions []string) string {
 	return fmt.Sprintf("there is no action %q: %s", name, known)
 }
 
-// guardedPackage is a package of the engine whose functions are called with care.
+// guardedPackage wraps the functions of a provider package in guardedFunction.
 type guardedPackage struct {
 	cuexruntime.Package
 	imports []*build.Instance
@@ -127,11 +127,10 @@ type guardedFunction struct {
 	inner          cuexruntime.ProviderFn
 }
 
-// outward are the functions that reach beyond the process: to the cluster, or over the network.
-var outward = []string{"apply", "apply-in-parallel", "read", "list", "delete", "do", "send", "promCheck"}
+// externalFunctions access the cluster or the network.
+var externalFunctions = []string{"apply", "apply-in-parallel", "read", "list", "delete", "do", "send", "promCheck"}
 
-// Call asks for what is outward, refuses what would do something else than the author means, and keeps a panic from ending more than the
-// call.
+// Call rejects unsupported calls, forwards external ones to the agent, and recovers from panics.
 func (f guardedFunction) Call(ctx context.Context, value cuelang.Value) (result cuelang.Value, err error) {
 	e := evaluationFrom(ctx)
 	defer func() {
@@ -139,36 +138,36 @@ func (f guardedFunction) Call(ctx context.Context, value cuelang.Value) (result 
 			err = fmt.Errorf("it panicked: %v", failure)
 		}
 		if err != nil && !isActionBreak(err) {
-			e.err = fmt.Errorf("%s.%s: %w", f.provider, f.name, inOwnWords(err))
+			e.err = fmt.Errorf("%s.%s: %w", f.provider, f.name, withoutPositions(err))
 		}
 	}()
-	if err := f.refuse(value, e.Context); err != nil {
+	if err := f.checkSupported(value, e.Context); err != nil {
 		return value, err
 	}
 	path := value.Path().String()
-	if slices.Contains(outward, f.name) {
+	if slices.Contains(externalFunctions, f.name) {
 		arguments, err := value.MarshalJSON()
 		if err != nil {
 			return value, err
 		}
-		return e.ask(ctx, value, Call{Path: path, Provider: f.provider, Name: f.name, Arguments: arguments})
+		return e.resolve(ctx, value, Call{Path: path, Provider: f.provider, Name: f.name, Arguments: arguments})
 	}
-	cluster := asking{evaluation: e, path: path}
+	cluster := proxyClient{evaluation: e, path: path}
 	ctx = context.WithValue(ctx, providertypes.KubeClientKey, cluster)
 	ctx = context.WithValue(ctx, providertypes.KubeHandlersKey, &providertypes.KubeHandlers{Apply: cluster.write})
 	return f.inner.Call(ctx, value)
 }
 
-// inOwnWords takes the places out of CUE's errors, which are of the engine's own text.
-func inOwnWords(err error) error {
+// withoutPositions strips the positions from a CUE error, since they point into kubevela/workflow's own sources.
+func withoutPositions(err error) error {
 	if permanent := (*workflow.FailureError)(nil); errors.As(err, &permanent) {
 		return err
 	}
 	return errors.New(reasonOf(err))
 }
 
-// refuse finds calls that make sense in KubeVela alone.
-func (f guardedFunction) refuse(value cuelang.Value, stepContext json.RawMessage) error {
+// checkSupported rejects calls that only work in KubeVela.
+func (f guardedFunction) checkSupported(value cuelang.Value, stepContext json.RawMessage) error {
 	if f.provider == "config" || strings.HasSuffix(f.name, "-config") {
 		return failed(workflow.ReasonAction, "KubeVela's configs are not supported: read a ConfigMap or a Secret instead")
 	}
@@ -190,10 +189,10 @@ func isOwnCluster(name string, stepContext json.RawMessage) bool {
 	return name == "" || name == "local" || json.Unmarshal(stepContext, &own) == nil && own.Cluster == name
 }
 
-// comparison is the condition of a query. The engine evaluates it as CUE where the query is made, which is the agent's own process.
+// comparison restricts the condition of a Prometheus query, because it is evaluated as CUE in the agent's own process.
 var comparison = regexp.MustCompile(`^ *(==|!=|<=?|>=?) *-?[0-9]+(\.[0-9]+)? *$`)
 
-// actionPackage is the provider without a name, which is the one that a bare `#do` means.
+// actionPackage is the unnamed provider that serves a bare `#do`.
 type actionPackage struct{ actions []string }
 
 var _ cuexruntime.Package = actionPackage{}
@@ -211,7 +210,7 @@ type actionFunction struct {
 	actions []string
 }
 
-// Call asks the action how far it is. What it returns is in $returns, and in context.steps of later steps.
+// Call starts or polls the action. Its result appears in $returns, and in context.steps for later steps.
 func (f actionFunction) Call(ctx context.Context, value cuelang.Value) (result cuelang.Value, err error) {
 	e := evaluationFrom(ctx)
 	defer func() {
@@ -230,13 +229,13 @@ func (f actionFunction) Call(ctx context.Context, value cuelang.Value) (result c
 	if err != nil {
 		return value, err
 	}
-	return e.ask(ctx, value, Call{Path: value.Path().String(), Name: f.name, Arguments: arguments})
+	return e.resolve(ctx, value, Call{Path: value.Path().String(), Name: f.name, Arguments: arguments})
 }
 
-// notParameters are fields of a template that belong to no action.
-var notParameters = map[string]bool{parameterField: true, parametersField: true, "context": true, "$returns": true}
+// reservedFields are template fields that are not passed to actions.
+var reservedFields = map[string]bool{parameterField: true, parametersField: true, "context": true, "$returns": true}
 
-// parametersOf are the fields beside #do: those in $params where there is one, and else all of them.
+// parametersOf returns the fields of $params if it exists, and otherwise the siblings of #do.
 func parametersOf(value cuelang.Value) (map[string]any, error) {
 	explicit := value.LookupPath(cuelang.ParsePath("$params"))
 	if explicit.Exists() {
@@ -249,8 +248,8 @@ func parametersOf(value cuelang.Value) (map[string]any, error) {
 	parameters := map[string]any{}
 	for fields.Next() {
 		name, field := fields.Selector().Unquoted(), fields.Value()
-		own := field.LookupPath(cuelang.ParsePath(doField)).Exists()
-		if own || !explicit.Exists() && notParameters[name] {
+		isCall := field.LookupPath(cuelang.ParsePath(doField)).Exists()
+		if isCall || !explicit.Exists() && reservedFields[name] {
 			continue
 		}
 		encoded, err := field.MarshalJSON()

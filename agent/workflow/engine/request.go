@@ -24,17 +24,17 @@ import (
 )
 
 const (
-	// maxBody bounds the answer to a request of a template, in bytes.
+	// maxBody limits the size of a response, in bytes.
 	maxBody = 1 << 20
-	// defaultTimeout is the engine's, of a request that has none.
+	// defaultTimeout matches kubevela/workflow.
 	defaultTimeout = 3 * time.Second
-	// maxRates is how many addresses are remembered for the limits of their rates, as by the engine.
+	// maxRates is the number of URLs that the rate limiter tracks, as in kubevela/workflow.
 	maxRates = 128
 )
 
 var rates = ratelimiter.NewRateLimiter(maxRates)
 
-// do stands in for the engine's requests, which go anywhere, take as long as the template says, and read all that comes.
+// do overrides the upstream HTTP function, which limits neither destination, duration nor response size.
 func do(ctx context.Context, params *wfhttp.DoParams) (*wfhttp.DoReturns, error) {
 	response, err := request(ctx, params.Params, params.RuntimeParams)
 	if err != nil {
@@ -43,44 +43,44 @@ func do(ctx context.Context, params *wfhttp.DoParams) (*wfhttp.DoReturns, error)
 	return &wfhttp.DoReturns{Returns: *response}, nil
 }
 
-func doByOp(ctx context.Context, params *providertypes.LegacyParams[wfhttp.RequestVars]) (*wfhttp.ResponseVars, error) {
+func legacyDo(ctx context.Context, params *providertypes.LegacyParams[wfhttp.RequestVars]) (*wfhttp.ResponseVars, error) {
 	return request(ctx, params.Params, params.RuntimeParams)
 }
 
-// request ends with the time of its step at the latest.
-func request(ctx context.Context, wanted wfhttp.RequestVars, runtime providertypes.RuntimeParams) (*wfhttp.ResponseVars, error) {
-	if wanted.Request == nil {
-		wanted.Request = &wfhttp.Request{}
+// request sends an HTTP request within the step's time budget.
+func request(ctx context.Context, vars wfhttp.RequestVars, runtime providertypes.RuntimeParams) (*wfhttp.ResponseVars, error) {
+	if vars.Request == nil {
+		vars.Request = &wfhttp.Request{}
 	}
 	timeout := defaultTimeout
-	if wanted.Request.Timeout != "" {
+	if vars.Request.Timeout != "" {
 		var err error
-		if timeout, err = time.ParseDuration(wanted.Request.Timeout); err != nil {
+		if timeout, err = time.ParseDuration(vars.Request.Timeout); err != nil {
 			return nil, failed(workflow.ReasonInput, "its timeout is not a duration such as 5s: %w", err)
 		}
 	}
-	if err := checkRate(wanted); err != nil {
+	if err := checkRate(vars); err != nil {
 		return nil, err
 	}
-	made, err := newRequest(ctx, wanted)
+	req, err := newRequest(ctx, vars)
 	if err != nil {
 		return nil, err
 	}
-	options, err := requestOptions(ctx, wanted.TLSConfig, runtime)
+	options, err := requestOptions(ctx, vars.TLSConfig, runtime)
 	if err != nil {
 		return nil, err
 	}
-	sender, err := outbound.NewClient(options)
+	httpClient, err := outbound.NewClient(options)
 	if err != nil {
 		return nil, err
 	}
-	sender.Timeout = timeout
+	httpClient.Timeout = timeout
 	var sent atomic.Bool
-	made = made.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+	req = req.WithContext(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		WroteRequest: func(written httptrace.WroteRequestInfo) { sent.Store(written.Err == nil) },
 	}))
-	response, err := sender.Do(made)
-	if err != nil && sent.Load() && !isRepeatable(made.Method) {
+	response, err := httpClient.Do(req)
+	if err != nil && sent.Load() && !isRepeatable(req.Method) {
 		return nil, failed(workflow.ReasonOutput, "it was sent and is not repeated, though no answer came: %w", err)
 	}
 	if err != nil {
@@ -89,36 +89,36 @@ func request(ctx context.Context, wanted wfhttp.RequestVars, runtime providertyp
 	defer response.Body.Close()
 	body, err := outbound.ReadAll(response.Body, maxBody)
 	if err != nil {
-		return nil, failed(workflow.ReasonOutput, "reading the answer of %s: %w", made.URL.Host, err)
+		return nil, failed(workflow.ReasonOutput, "reading the answer of %s: %w", req.URL.Host, err)
 	}
 	return &wfhttp.ResponseVars{Body: string(body), Header: response.Header, Trailer: response.Trailer, StatusCode: response.StatusCode}, nil
 }
 
-// isRepeatable tells requests that change nothing.
+// isRepeatable reports whether method is a safe HTTP method.
 func isRepeatable(method string) bool {
 	return slices.Contains([]string{"", "GET", "HEAD", "OPTIONS", "TRACE"}, method)
 }
 
-func newRequest(ctx context.Context, wanted wfhttp.RequestVars) (*http.Request, error) {
-	made, err := http.NewRequestWithContext(ctx, wanted.Method, wanted.URL, strings.NewReader(wanted.Request.Body))
+func newRequest(ctx context.Context, vars wfhttp.RequestVars) (*http.Request, error) {
+	req, err := http.NewRequestWithContext(ctx, vars.Method, vars.URL, strings.NewReader(vars.Request.Body))
 	if err != nil {
 		return nil, err
 	}
-	for name, value := range wanted.Request.Header {
-		made.Header.Add(name, value)
+	for name, value := range vars.Request.Header {
+		req.Header.Add(name, value)
 	}
-	if len(made.Header) == 0 {
-		made.Header.Set("Content-Type", "application/json")
+	if len(req.Header) == 0 {
+		req.Header.Set("Content-Type", "application/json")
 	}
-	made.Trailer = http.Header{}
-	for name, value := range wanted.Request.Trailer {
-		made.Trailer.Add(name, value)
+	req.Trailer = http.Header{}
+	for name, value := range vars.Request.Trailer {
+		req.Trailer.Add(name, value)
 	}
-	return made, nil
+	return req, nil
 }
 
-func checkRate(wanted wfhttp.RequestVars) error {
-	limit := wanted.Request.RateLimiter
+func checkRate(vars wfhttp.RequestVars) error {
+	limit := vars.Request.RateLimiter
 	if limit == nil {
 		return nil
 	}
@@ -126,17 +126,17 @@ func checkRate(wanted wfhttp.RequestVars) error {
 	if err != nil {
 		return failed(workflow.ReasonInput, "the period of its rate is not a duration such as 1m: %w", err)
 	}
-	address, _, _ := strings.Cut(wanted.URL, "?")
-	if !rates.Allow(wanted.Method+"-"+address, limit.Limit, period) {
+	address, _, _ := strings.Cut(vars.URL, "?")
+	if !rates.Allow(vars.Method+"-"+address, limit.Limit, period) {
 		return fmt.Errorf("more than %d requests in %s are not allowed by its rate", limit.Limit, period)
 	}
 	return nil
 }
 
-// anyScheme leaves it to templates whether they encrypt: they choose the address too.
+// anyScheme allows plain HTTP, since templates choose the URL anyway.
 var anyScheme = outbound.Options{PlainHTTP: func(string) bool { return true }}
 
-// requestOptions are those of a request with the certificates in a Secret, if it names one.
+// requestOptions returns the client options, with the certificates from the Secret in config, if any.
 func requestOptions(ctx context.Context, config *wfhttp.TLSConfig, runtime providertypes.RuntimeParams) (outbound.Options, error) {
 	options := anyScheme
 	if config == nil {
@@ -161,15 +161,15 @@ func requestOptions(ctx context.Context, config *wfhttp.TLSConfig, runtime provi
 	return options, nil
 }
 
-// queries bounds the engine's queries of metrics as other requests.
-type queries struct{}
+// metricsTransport applies the same restrictions to Prometheus queries.
+type metricsTransport struct{}
 
-func (queries) RoundTrip(query *http.Request) (*http.Response, error) {
-	sender, err := outbound.NewClient(anyScheme)
+func (metricsTransport) RoundTrip(query *http.Request) (*http.Response, error) {
+	httpClient, err := outbound.NewClient(anyScheme)
 	if err != nil {
 		return nil, err
 	}
-	response, err := sender.Transport.RoundTrip(query)
+	response, err := httpClient.Transport.RoundTrip(query)
 	if err != nil {
 		return nil, err
 	}
@@ -177,7 +177,7 @@ func (queries) RoundTrip(query *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// pemOf takes certificates as they are, and encoded once more, as the engine wants them.
+// pemOf accepts plain PEM, and the base64-encoded PEM that kubevela/workflow expects.
 func pemOf(data []byte) []byte {
 	if decoded, err := base64.StdEncoding.DecodeString(string(data)); err == nil {
 		return decoded

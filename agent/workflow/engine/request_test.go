@@ -13,27 +13,27 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// requests are steps that make one, by the package that they use. #HTTPDo of vela/op cannot be evaluated.
-var requests = map[string]string{
+// requestTemplates has an HTTP step for each provider package. #HTTPDo of vela/op cannot be evaluated.
+var requestTemplates = map[string]string{
 	"http":    "import \"vela/http\"\nparameter: url: string\ncall: http.#HTTPDo & {$params: {method: \"GET\", url: parameter.url, request: timeout: \"1h\"}}",
 	"op":      "parameter: url: string\ncall: {#do: \"do\", #provider: \"op\", method: \"GET\", url: parameter.url, request: timeout: \"1h\"}",
 	"metrics": "import \"vela/metrics\"\nparameter: url: string\ncall: metrics.#PromCheck & {$params: {query: \"up\", metricEndpoint: parameter.url, condition: \">0\"}}",
 }
 
-// A pass over a workflow occupies the agent, so that no server may hold it up or fill its memory.
-func TestARequestOfAStepIsBounded(t *testing.T) {
+// Requests run inside a reconcile, so a server must not be able to block the agent or exhaust its memory.
+func TestStepRequestLimits(t *testing.T) {
 	for name, tc := range map[string]struct {
-		answer http.HandlerFunc
-		url    string
-		want   string
+		handler http.HandlerFunc
+		url     string
+		want    string
 	}{
-		"no answer":       {answer: silent, want: "did not finish"},
-		"an endless body": {answer: endless, want: "too large"},
+		"no answer":       {handler: silent, want: "did not finish"},
+		"an endless body": {handler: endless, want: "too large"},
 		"link-local":      {url: "http://169.254.169.254/latest/meta-data", want: "link-local"},
 	} {
-		for format, template := range requests {
+		for format, template := range requestTemplates {
 			t.Run(name+" by "+format, func(t *testing.T) {
-				server := httptest.NewServer(tc.answer)
+				server := httptest.NewServer(tc.handler)
 				defer server.Close()
 				f := newFlow(t, block(fmt.Sprintf(`{type: "call", retries: 0, properties: url: %q}`, cmp.Or(tc.url, server.URL))))
 				f.steps["call"] = template
@@ -49,7 +49,7 @@ func TestARequestOfAStepIsBounded(t *testing.T) {
 }
 
 func silent(_ http.ResponseWriter, r *http.Request) {
-	_, _ = io.Copy(io.Discard, r.Body) // before that, the server does not see that the connection ends
+	_, _ = io.Copy(io.Discard, r.Body) // the server detects a closed connection only after reading the body
 	<-r.Context().Done()
 }
 

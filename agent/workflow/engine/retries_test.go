@@ -12,43 +12,43 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// tries lets an action begin its work, be under way for a while, and then fail, again and again.
-func tries(passes int, failure error) func(int) (workflow.Outcome, error) {
-	return func(asked int) (workflow.Outcome, error) {
-		if asked%passes != 0 {
+// failsEvery is a stub whose attempts each take the given number of passes and then fail.
+func failsEvery(passes int, failure error) func(int) (workflow.Outcome, error) {
+	return func(calls int) (workflow.Outcome, error) {
+		if calls%passes != 0 {
 			return workflow.Outcome{Progress: workflow.Progress{Message: "under way", RecheckAfter: time.Second}}, nil
 		}
-		return workflow.Outcome{}, fmt.Errorf("%w, in try %d", failure, asked/passes)
+		return workflow.Outcome{}, fmt.Errorf("%w, in try %d", failure, calls/passes)
 	}
 }
 
-func TestATryThatIsUnderWayDoesNotForgetThoseThatFailed(t *testing.T) {
+func TestAsyncAttemptKeepsFailureCount(t *testing.T) {
 	for name, test := range map[string]struct {
 		step  string
 		tries int
 	}{
-		"no retries":   {`{type: "helm-install", retries: 0}`, 1},
-		"one":          {`{type: "helm-install", retries: 1}`, 2},
-		"what is said": {`{type: "helm-install"}`, 11},
-		"in a group":   {`{type: "step-group", subSteps: [{type: "helm-install", retries: 1}]}`, 2},
+		"no retries": {`{type: "helm-install", retries: 0}`, 1},
+		"one":        {`{type: "helm-install", retries: 1}`, 2},
+		"default":    {`{type: "helm-install"}`, 11},
+		"in a group": {`{type: "step-group", subSteps: [{type: "helm-install", retries: 1}]}`, 2},
 	} {
 		for _, kind := range []workflow.Kind{workflow.Create, workflow.Upgrade, workflow.Delete} {
 			t.Run(name+" at "+string(kind), func(t *testing.T) {
 				f := newFlow(t, "workflow: create: ["+test.step+"]\nworkflow: delete: ["+test.step+"]")
 				f.change.Kind = kind
-				f.answers["helm-install"] = tries(4, errors.New("timed out"))
+				f.stubs["helm-install"] = failsEvery(4, errors.New("timed out"))
 				result := f.finish()
 				wantPhase(t, result.Run, workflow.PhaseFailed)
 				wantMessage(t, result.Run.Message, fmt.Sprintf("timed out, in try %d", test.tries))
-				if f.asked["helm-install"] != 4*test.tries {
-					t.Errorf("it was tried %d times, want %d", f.asked["helm-install"]/4, test.tries)
+				if f.callCounts["helm-install"] != 4*test.tries {
+					t.Errorf("it was tried %d times, want %d", f.callCounts["helm-install"]/4, test.tries)
 				}
 			})
 		}
 	}
 }
 
-func TestATemplateThatFindsWhatItAsksForForgetsItsFailures(t *testing.T) {
+func TestSuccessfulPollResetsFailureCount(t *testing.T) {
 	f := newFlow(t, block(`{type: "poll", retries: 2}`))
 	const waits = "import \"vela/builtin\"\nwait: builtin.#ConditionalWait & {$params: continue: false}"
 	for range 4 {
@@ -63,8 +63,7 @@ func TestATemplateThatFindsWhatItAsksForForgetsItsFailures(t *testing.T) {
 	}
 }
 
-// TestAJobThatFailsIsMadeAnewAsOftenAsItsStepSays also covers that one that is not to be tried again is not.
-func TestAJobThatFailsIsMadeAnewAsOftenAsItsStepSays(t *testing.T) {
+func TestFailedJobRetries(t *testing.T) {
 	t.Parallel()
 	for retries, want := range map[string]int{"": 1, "retries: 0": 1, "retries: 2": 3} {
 		t.Run(retries, func(t *testing.T) {
@@ -75,68 +74,68 @@ func TestAJobThatFailsIsMadeAnewAsOftenAsItsStepSays(t *testing.T) {
 			wantMessage(t, result.Run.Message, "Job db-", "DeadlineExceeded")
 			jobs := f.jobs()
 			if len(jobs) != want {
-				t.Errorf("%d Jobs were made, want %d", len(jobs), want)
+				t.Errorf("%d Jobs were created, want %d", len(jobs), want)
 			}
 			for _, job := range jobs {
 				if job.Spec.TTLSecondsAfterFinished == nil {
-					t.Errorf("Job %s stays for ever", job.Name)
+					t.Errorf("Job %s has no TTL", job.Name)
 				}
 			}
 		})
 	}
 }
 
-// cutOff is a client that reaches nobody for a while.
-type cutOff struct {
+// flakyClient fails its first Get calls.
+type flakyClient struct {
 	client.Client
 	calls int
 }
 
-func (c *cutOff) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+func (c *flakyClient) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
 	if c.calls--; c.calls >= 0 {
 		return errors.New("connection refused")
 	}
 	return c.Client.Get(ctx, key, object, options...)
 }
 
-func TestAnOutageIsNoFailureOfAJob(t *testing.T) {
+func TestOutageDoesNotFailJob(t *testing.T) {
 	t.Parallel()
 	f := jobFlow(t, block(`{type: "run-job", retries: 1, properties: image: "x"}`))
 	f.pass()
-	f.change.Client = &cutOff{Client: spokeClient, calls: 5}
+	f.change.Client = &flakyClient{Client: spokeClient, calls: 5}
 	for range 5 {
 		result, err := f.engine().Run(t.Context(), f.change)
 		if err == nil || result.Run.Finished() {
-			t.Fatalf("a pass without the cluster gives phase %s and %v", result.Run.Phase, err)
+			t.Fatalf("a pass without the cluster returned phase %s and %v", result.Run.Phase, err)
 		}
 		f.change.Run = throughJSON(t, result.Run)
 	}
 	wantPhase(t, f.await().Run, workflow.PhaseSucceeded)
 	if n := len(f.jobs()); n != 1 {
-		t.Errorf("%d Jobs were made", n)
+		t.Errorf("%d Jobs were created", n)
 	}
 }
 
-func TestAStepThatRunsOutOfTimeEndsWhatItsActionsDo(t *testing.T) {
+func TestTimeoutCancelsActions(t *testing.T) {
 	for name, step := range map[string]string{
-		"its own":     `{type: "helm-install", timeout: "1m"}`,
-		"its group's": `{type: "step-group", timeout: "1m", subSteps: [{type: "helm-install"}]}`,
+		"step timeout":  `{type: "helm-install", timeout: "1m"}`,
+		"group timeout": `{type: "step-group", timeout: "1m", subSteps: [{type: "helm-install"}]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(step))
-			f.answers["helm-install"] = doneAfter(1000, nil)
+			f.stubs["helm-install"] = doneAfter(1000, nil)
 			f.pass()
 			f.clock.Step(time.Minute)
-			if result := f.pass(); !result.Run.Finished() || len(f.ended) != 1 {
-				t.Errorf("ended was %q, and the run is %s", f.ended, result.Run.Phase)
+			if result := f.pass(); !result.Run.Finished() || len(f.canceled) != 1 {
+				t.Errorf("canceled %q, and the run is %s", f.canceled, result.Run.Phase)
 			}
 		})
 	}
 }
 
-func TestARetryErrorDoesNotUseUpTheRetries(t *testing.T) {
+func TestRetryErrorDoesNotConsumeRetries(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`))
-	f.answers["helm-install"] = failsWith(&workflow.RetryError{Err: errors.New("the registry is down"), After: time.Hour})
+	f.stubs["helm-install"] = failsWith(&workflow.RetryError{Err: errors.New("the registry is down"), After: time.Hour})
 	since := f.pass().Run.Steps[0].FailingSince
 	for range 20 {
 		f.clock.Step(time.Minute)
@@ -146,8 +145,8 @@ func TestARetryErrorDoesNotUseUpTheRetries(t *testing.T) {
 			t.Fatalf("the step is %s, and asks for a pass in %s", pretty(step), result.RecheckAfter)
 		}
 	}
-	f.answers["helm-install"] = returns(nil)
+	f.stubs["helm-install"] = returns(nil)
 	if run := f.pass().Run; run.Phase != workflow.PhaseSucceeded || run.Steps[0].FailingSince != nil {
-		t.Errorf("the next pass gives %s", pretty(run))
+		t.Errorf("the next pass returned %s", pretty(run))
 	}
 }

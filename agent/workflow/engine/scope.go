@@ -15,26 +15,26 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/capability"
 )
 
-// context is what definitions see as `context`, by the KEP's context table: a field that is not available is absent.
+// context builds the `context` that definitions see (KEP-2.2). Unavailable fields are omitted.
 func (p *pass) context(ctx context.Context) (map[string]any, error) {
-	given, deleting := p.change.Context, p.change.Kind == workflow.Delete
-	fields := maps.Clone(given.Values)
+	input, deleting := p.change.Context, p.change.Kind == workflow.Delete
+	fields := maps.Clone(input.Values)
 	if fields == nil {
 		fields = map[string]any{}
 	}
 	for _, field := range tableFields {
 		delete(fields, field)
 	}
-	params, apiVersion := map[string]any{"current": orEmpty(given.CurrentParams)}, map[string]any{"current": given.CurrentAPIVersion}
-	parameters := given.Parameters
+	params, apiVersion := map[string]any{"current": orEmpty(input.CurrentParams)}, map[string]any{"current": input.CurrentAPIVersion}
+	parameters := input.Parameters
 	if deleting {
-		parameters = firstOf(parameters, given.CurrentParams)
+		parameters = firstOf(parameters, input.CurrentParams)
 	} else {
-		params["target"], apiVersion["target"] = orEmpty(given.TargetParams), given.TargetAPIVersion
-		parameters = firstOf(parameters, given.TargetParams)
-		fields["paramsChanged"] = given.ParamsChanged
-		fields["definitionChanged"] = given.DefinitionChanged
-		fields["traitsChanged"] = given.TraitsChanged
+		params["target"], apiVersion["target"] = orEmpty(input.TargetParams), input.TargetAPIVersion
+		parameters = firstOf(parameters, input.TargetParams)
+		fields["paramsChanged"] = input.ParamsChanged
+		fields["definitionChanged"] = input.DefinitionChanged
+		fields["traitsChanged"] = input.TraitsChanged
 	}
 	maps.Copy(fields, map[string]any{
 		"name": p.change.Component.Name, "namespace": p.change.Component.Namespace, "event": p.change.Kind,
@@ -55,13 +55,13 @@ func (p *pass) context(ctx context.Context) (map[string]any, error) {
 	return fields, nil
 }
 
-// tableFields are given by the change alone, and absent where it does not give them.
+// tableFields are the fields of the KEP-2.2 context table. Context.Values cannot set them.
 var tableFields = []string{
 	"event", "paramsChanged", "definitionChanged", "traitsChanged", "params", "apiVersion", "previousParams", "parameters",
 	"outputs", "workflow", "steps", "name", "namespace",
 }
 
-// scope is what the workflow block sees.
+// scope returns the fields visible to the workflow block.
 func (p *pass) scope(ctx context.Context) (Scope, error) {
 	fields, err := p.context(ctx)
 	if err != nil {
@@ -78,21 +78,20 @@ func (p *pass) scope(ctx context.Context) (Scope, error) {
 	return Scope{"context": encoded, "parameters": parameters, "parameter": parameters}, nil
 }
 
-// workflow is context.workflow: what earlier changes left, and over it what this one set.
+// workflow returns context.workflow: the state of earlier changes, overlaid with this run's.
 func (p *pass) workflow() map[string]any { return p.run.Over(p.change.Context.Workflow) }
 
-// encode is value as JSON. What comes from JSON or CUE always can be.
+// encode marshals value. It cannot fail for values that came from JSON or CUE.
 func encode(value any) (json.RawMessage, error) { return json.Marshal(value) }
 
-// plain is JSON as Kubernetes objects are made of: maps, lists, strings, booleans, int64 and float64. What is kept in a Run
-// is always valid JSON.
+// plain decodes JSON into unstructured content. It ignores errors, because a Run holds only valid JSON.
 func plain(encoded []byte) any {
 	var value any
 	_ = utiljson.Unmarshal(encoded, &value)
 	return value
 }
 
-// returns are context.steps: what the steps that succeeded return, by name, and what is known of those that failed.
+// returns builds context.steps: the return values of succeeded steps and the partial ones of failed steps, by name.
 func (p *pass) returns() map[string]any {
 	steps := map[string]any{}
 	for i := range p.run.Steps {
@@ -103,8 +102,9 @@ func (p *pass) returns() map[string]any {
 	return steps
 }
 
-// nameIn splits what an input takes into the name of a variable and the path below it. Names can have dots, and the longest one counts.
-func nameIn(from string, isVariable func(string) bool) (name string, below []string, found bool) {
+// splitInput splits an input reference into a variable name and a path within it. Names may contain dots; the longest
+// match wins.
+func splitInput(from string, isVariable func(string) bool) (name string, subpath []string, found bool) {
 	path := strings.Split(from, ".")
 	for length := len(path); length > 0; length-- {
 		if name = strings.Join(path[:length], "."); isVariable(name) {
@@ -116,9 +116,9 @@ func nameIn(from string, isVariable func(string) bool) (name string, below []str
 
 // lookup finds the value of an input: a variable, or a field of one or of the context.
 func (p *pass) lookup(ctx context.Context, from string) (json.RawMessage, bool, error) {
-	name, path, known := nameIn(from, p.isVariable)
+	name, path, known := splitInput(from, p.isVariable)
 	if known {
-		encoded, err := p.run.Variables[name].MarshalJSON() // null comes without bytes from a run that was stored
+		encoded, err := p.run.Variables[name].MarshalJSON() // null has no raw bytes after a JSON round trip
 		found, ok := descend(encoded, path)
 		return found, ok, err
 	}
@@ -149,11 +149,11 @@ func descend(value json.RawMessage, path []string) (json.RawMessage, bool) {
 		if json.Unmarshal(value, &object) != nil {
 			return nil, false
 		}
-		below, ok := object[key]
+		child, ok := object[key]
 		if !ok {
 			return nil, false
 		}
-		value = below
+		value = child
 	}
 	return value, true
 }
@@ -167,9 +167,9 @@ func rawMap(values map[string]apiextensionsv1.JSON) map[string]json.RawMessage {
 }
 
 func firstOf(maps ...map[string]any) map[string]any {
-	for _, one := range maps {
-		if one != nil {
-			return one
+	for _, m := range maps {
+		if m != nil {
+			return m
 		}
 	}
 	return map[string]any{}
@@ -179,7 +179,7 @@ func orEmpty(values map[string]any) map[string]any { return firstOf(values) }
 
 func sortedKeys[V any](values map[string]V) []string { return slices.Sorted(maps.Keys(values)) }
 
-// conditionScope is what `if` sees, as in kubevela/workflow: status by step, inputs by name, the context and the properties.
+// conditionScope returns the scope of `if`, as in kubevela/workflow: status by step, inputs by name, the context and the properties.
 func (p *pass) conditionScope(ctx context.Context, step Step) (Scope, error) {
 	scope, err := p.scope(ctx)
 	if err != nil {
@@ -187,12 +187,12 @@ func (p *pass) conditionScope(ctx context.Context, step Step) (Scope, error) {
 	}
 	status := map[string]any{}
 	for i := range p.run.Steps {
-		one := &p.run.Steps[i]
-		status[one.Name] = map[string]any{
-			"name": one.Name, "type": one.Type, "phase": one.Phase, "reason": one.Reason, "message": one.Message,
-			"failed": one.Phase == workflow.StepFailed, "succeeded": one.Phase == workflow.StepSucceeded, "skipped": one.Phase == workflow.StepSkipped,
-			"timeout": one.Reason == workflow.ReasonTimeout, "failedAfterRetries": one.Reason == workflow.ReasonFailedAfterRetries,
-			"terminate": one.Reason == workflow.ReasonTerminate,
+		s := &p.run.Steps[i]
+		status[s.Name] = map[string]any{
+			"name": s.Name, "type": s.Type, "phase": s.Phase, "reason": s.Reason, "message": s.Message,
+			"failed": s.Phase == workflow.StepFailed, "succeeded": s.Phase == workflow.StepSucceeded, "skipped": s.Phase == workflow.StepSkipped,
+			"timeout": s.Reason == workflow.ReasonTimeout, "failedAfterRetries": s.Reason == workflow.ReasonFailedAfterRetries,
+			"terminate": s.Reason == workflow.ReasonTerminate,
 		}
 	}
 	inputs := map[string]json.RawMessage{}

@@ -10,8 +10,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// listed returns the steps of a WorkflowRun. They are data and form one element, so all of them are checked before the first one runs.
-func (p *pass) listed(index int) (steps []Step, more bool, err error) {
+// standaloneSteps returns the steps of a WorkflowRun. They are data and form one element, so all of them are checked before the first one runs.
+func (p *pass) standaloneSteps(index int) (steps []Step, more bool, err error) {
 	if index > 0 {
 		return nil, false, nil
 	}

@@ -21,14 +21,14 @@ const (
 
 const maxNameLength = 128
 
-// Step is a step as its element of the list evaluates to.
+// Step is an evaluated workflow step.
 type Step struct {
-	// Name is empty where the author gave none; the type then stands for it, with a number on repeats.
+	// Name defaults to the type, with a numeric suffix for duplicates.
 	Name string `json:"name,omitempty"`
 	Type string `json:"type"`
-	// Properties are those that are concrete, by key.
+	// Properties holds the concrete properties.
 	Properties map[string]json.RawMessage `json:"properties,omitempty"`
-	// Missing says, by key, why a property is not concrete.
+	// Missing holds the evaluation error of each property that is not concrete.
 	Missing map[string]string `json:"missing,omitempty"`
 	// Selector names outputs, for wait-healthy.
 	Selector *Selector `json:"selector,omitempty"`
@@ -36,7 +36,7 @@ type Step struct {
 	If string `json:"if,omitempty"`
 	// Timeout is a duration from the step's start.
 	Timeout string `json:"timeout,omitempty"`
-	// Retries bounds the tries after the first one that fail in a row. Nil leaves it to the type.
+	// Retries limits consecutive retries. If nil, the default depends on the type.
 	Retries *int32 `json:"retries,omitempty"`
 	// DependsOn names steps that must have succeeded.
 	DependsOn []string `json:"dependsOn,omitempty"`
@@ -59,7 +59,7 @@ type Input struct {
 	ParameterKey string `json:"parameterKey,omitempty"`
 }
 
-// Output gives a value of the finished step a name.
+// Output names a value of the finished step.
 type Output struct {
 	Name      string `json:"name"`
 	ValueFrom string `json:"valueFrom"`
@@ -80,7 +80,7 @@ func (s Step) timeout() (time.Duration, error) {
 	return timeout, nil
 }
 
-// blockOf is the name of the list that a change runs.
+// blockOf returns the name of the workflow block for a kind of change.
 func blockOf(kind workflow.Kind) string {
 	if kind == workflow.Delete {
 		return "delete"
@@ -88,7 +88,7 @@ func blockOf(kind workflow.Kind) string {
 	return "create"
 }
 
-// boundaryOf is the type of the step that every list of the kind has: the one that applies, or takes away.
+// boundaryOf returns the type of the mandatory step that applies or deletes the Component's objects.
 func boundaryOf(kind workflow.Kind) string {
 	if kind == workflow.Delete {
 		return workflow.TypeDispatchDelete
@@ -96,7 +96,7 @@ func boundaryOf(kind workflow.Kind) string {
 	return workflow.TypeDispatch
 }
 
-// check finds what is wrong with a step whatever its change is. It is given the name that the step has in messages.
+// check validates a step in isolation. group is the name of the enclosing step-group, if any.
 func (s Step) check(kind workflow.Kind, group string) error {
 	if _, err := s.timeout(); err != nil {
 		return err
@@ -132,7 +132,7 @@ func (s Step) checkGroup(group string) error {
 	return nil
 }
 
-// countSteps counts those in groups as well.
+// countSteps counts steps and their sub-steps.
 func countSteps(steps []Step) int {
 	count := len(steps)
 	for _, step := range steps {
@@ -141,14 +141,14 @@ func countSteps(steps []Step) int {
 	return count
 }
 
-// named gives every step of an element its name, in their order, beside the names that are taken.
-func named(steps []Step, taken map[string]bool) error {
+// assignNames assigns default names in order, and rejects names that are already taken.
+func assignNames(steps []Step, taken map[string]bool) error {
 	for i := range steps {
-		if err := steps[i].takeName(taken); err != nil {
+		if err := steps[i].assignName(taken); err != nil {
 			return err
 		}
 		for j := range steps[i].SubSteps {
-			if err := steps[i].SubSteps[j].takeName(taken); err != nil {
+			if err := steps[i].SubSteps[j].assignName(taken); err != nil {
 				return err
 			}
 		}
@@ -156,7 +156,7 @@ func named(steps []Step, taken map[string]bool) error {
 	return nil
 }
 
-func (s *Step) takeName(taken map[string]bool) error {
+func (s *Step) assignName(taken map[string]bool) error {
 	if s.Name == "" {
 		s.Name = s.Type
 		for n := 2; taken[s.Name]; n++ {
@@ -220,7 +220,7 @@ func (s *Step) read(field string, value cuelang.Value) error {
 		return err
 	case "if":
 		return s.readCondition(value)
-	case "meta": // an alias for people, as kubevela/workflow has it
+	case "meta": // a display alias in kubevela/workflow
 		return nil
 	}
 	target := map[string]any{
@@ -240,7 +240,7 @@ func (s *Step) read(field string, value cuelang.Value) error {
 	return nil
 }
 
-// readProperties keeps apart what is not concrete, since an input may bring it, or the step may leave it out.
+// readProperties records incomplete properties in Missing, since an input may supply them or the step may omit them.
 func (s *Step) readProperties(value cuelang.Value) error {
 	fields, err := value.Fields()
 	if err != nil {
@@ -253,10 +253,10 @@ func (s *Step) readProperties(value cuelang.Value) error {
 		switch {
 		case err == nil:
 			s.Properties[key] = encoded
-		case property.Validate() != nil: // in conflict, which no later step mends
+		case property.Validate() != nil: // a conflict, which no later step can resolve
 			return property.Validate()
 		default:
-			s.Missing[key] = explained(reasonOf(err))
+			s.Missing[key] = withHint(reasonOf(err))
 		}
 	}
 	return nil

@@ -10,20 +10,20 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-var errForGood = &workflow.FailureError{Err: errors.New("no such chart")}
+var errPermanent = &workflow.FailureError{Err: errors.New("no such chart")}
 
-func TestIfDecidesWhetherAStepRuns(t *testing.T) {
+func TestStepConditions(t *testing.T) {
 	for name, test := range map[string]struct {
 		steps []string
 		phase workflow.Phase
 		want  []string
 	}{
-		"nothing after a failure, but what always runs": {
+		"only always runs after a failure": {
 			[]string{`{type: "helm-install"}`, `{type: "refresh"}`, `{type: "notify", if: "always"}`, `{type: "dispatch"}`},
 			workflow.PhaseFailed,
 			[]string{"helm-install failed", "refresh skipped", "notify succeeded", "dispatch skipped"},
 		},
-		"the dispatch that every list has counts as any other": {
+		"implicit dispatch is skipped after a failure": {
 			[]string{`{type: "helm-install"}`}, workflow.PhaseFailed, []string{"helm-install failed", "dispatch skipped"},
 		},
 		"an expression over the status of other steps": {
@@ -41,11 +41,11 @@ func TestIfDecidesWhetherAStepRuns(t *testing.T) {
 			[]string{`{type: "notify", if: false}`, `{type: "refresh", if: context.event == "create"}`},
 			workflow.PhaseSucceeded, []string{"notify skipped", "refresh succeeded", "dispatch succeeded"},
 		},
-		"one that is skipped hinders nobody": {
+		"skipped step does not block later steps": {
 			[]string{`{type: "notify", if: "false"}`, `{type: "refresh"}`},
 			workflow.PhaseSucceeded, []string{"notify skipped", "refresh succeeded", "dispatch succeeded"},
 		},
-		"but whoever depends on it": {
+		"skipped step skips its dependents": {
 			[]string{`{type: "notify", if: "false"}`, `{type: "refresh", dependsOn: ["notify"]}`},
 			workflow.PhaseSucceeded, []string{"notify skipped", "refresh skipped", "dispatch succeeded"},
 		},
@@ -53,15 +53,15 @@ func TestIfDecidesWhetherAStepRuns(t *testing.T) {
 			[]string{`{type: "notify", if: "status.nobody.succeeded"}`}, workflow.PhaseFailed,
 			[]string{"notify failed", "dispatch skipped"},
 		},
-		"an element over what a failed step would have returned gives nothing": {
+		"element reading a failed step is empty": {
 			[]string{`{type: "helm-install"}`, `if context.steps["helm-install"].big {type: "notify"}`, `{type: "refresh", if: "always"}`},
 			workflow.PhaseFailed, []string{"helm-install failed", "refresh succeeded", "dispatch skipped"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(test.steps...))
-			f.answers["helm-install"] = failsWith(errForGood)
-			f.answers["refresh"] = returns(map[string]any{"size": 3})
+			f.stubs["helm-install"] = failsWith(errPermanent)
+			f.stubs["refresh"] = returns(map[string]any{"size": 3})
 			result := f.finish()
 			wantPhase(t, result.Run, test.phase)
 			wantSteps(t, result.Run, test.want...)
@@ -69,16 +69,16 @@ func TestIfDecidesWhetherAStepRuns(t *testing.T) {
 	}
 }
 
-func TestAFailedStepIsNamedWithItsReason(t *testing.T) {
+func TestFailureMessageNamesStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`))
-	f.answers["helm-install"] = failsWith(errForGood)
+	f.stubs["helm-install"] = failsWith(errPermanent)
 	wantMessage(t, f.pass().Run.Message, "Step helm-install failed", "no such chart")
 	f.wantCalls("helm-install")
 }
 
-func TestATimeoutEndsAStepThatWaits(t *testing.T) {
+func TestStepTimeout(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install", timeout: "90s"}`))
-	f.answers["helm-install"] = doneAfter(1000, nil)
+	f.stubs["helm-install"] = doneAfter(1000, nil)
 	if result := f.pass(); result.RecheckAfter != 90*time.Second {
 		t.Errorf("recheck is after %s, want the timeout of 90s", result.RecheckAfter)
 	}
@@ -96,20 +96,20 @@ func TestATimeoutEndsAStepThatWaits(t *testing.T) {
 	f.wantCalls("helm-install", "helm-install")
 }
 
-func TestAStepThatWaitsSaysWhatForAndPollsOnlyWhenAsked(t *testing.T) {
+func TestWaitingStepDoesNotPoll(t *testing.T) {
 	f := newFlow(t, block(`{type: "dispatch"}`, `{type: "wait-healthy", selector: names: ["a", "b"]}`))
-	f.answers["healthy a+b"] = doneAfter(3, nil)
+	f.stubs["healthy a+b"] = doneAfter(3, nil)
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseRunning)
 	wantMessage(t, result.Run.Message, "Step wait-healthy: not yet")
 	if result.RecheckAfter != 0 {
-		t.Errorf("it is asked again after %s, want watches only", result.RecheckAfter)
+		t.Errorf("RecheckAfter is %s, want watches only", result.RecheckAfter)
 	}
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 	f.wantCalls("dispatch", "healthy a+b", "healthy a+b", "healthy a+b")
 }
 
-func TestWaitHealthyTakesItsSelectorWhereAuthorsPutIt(t *testing.T) {
+func TestWaitHealthySelectorForms(t *testing.T) {
 	for _, step := range []string{
 		`{type: "wait-healthy", selector: names: ["x"]}`, `{type: "wait-healthy", properties: selector: names: ["x"]}`,
 		`{type: "wait-healthy", properties: names: ["x"]}`,
@@ -126,12 +126,12 @@ func TestGroups(t *testing.T) {
 		calls []string
 		want  []string
 	}{
-		"all at once": {
+		"parallel": {
 			`{type: "step-group", subSteps: [{type: "helm-install"}, {type: "notify"}, {type: "refresh"}]}`,
 			[]string{"helm-install", "notify", "refresh", "helm-install", "dispatch"},
 			[]string{"step-group succeeded", "helm-install succeeded", "notify succeeded", "refresh succeeded", "dispatch succeeded"},
 		},
-		"one after the other": {
+		"sequential": {
 			`{type: "step-group", mode: "StepByStep", subSteps: [{type: "helm-install"}, {type: "notify"}]}`,
 			[]string{"helm-install", "helm-install", "notify", "dispatch"},
 			[]string{"step-group succeeded", "helm-install succeeded", "notify succeeded", "dispatch succeeded"},
@@ -149,7 +149,7 @@ func TestGroups(t *testing.T) {
 			[]string{"helm-install", "helm-install", "notify", "dispatch"},
 			[]string{"step-group succeeded", "helm-install succeeded", "notify succeeded", "dispatch succeeded"},
 		},
-		"by inputs that one of several brings": {
+		"by inputs with several producers": {
 			`{type: "step-group", subSteps: [
 				{type: "notify", inputs: [{from: "url", parameterKey: "to"}]},
 				{type: "helm-install", outputs: [{name: "url", valueFrom: "url"}]},
@@ -172,14 +172,14 @@ func TestGroups(t *testing.T) {
 			[]string{"helm-install", "helm-install", "notify", "dispatch"},
 			[]string{"step-group succeeded", "helm-install succeeded", "notify succeeded", "dispatch succeeded"},
 		},
-		"not at all": {
+		"skipped": {
 			`{type: "step-group", if: "false", subSteps: [{type: "helm-install"}]}`,
 			[]string{"dispatch"}, []string{"step-group skipped", "dispatch succeeded"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(test.group))
-			f.answers["helm-install"] = doneAfter(2, map[string]any{"url": "http://x", "urls": map[string]any{"first": "http://x"}})
+			f.stubs["helm-install"] = doneAfter(2, map[string]any{"url": "http://x", "urls": map[string]any{"first": "http://x"}})
 			result := f.finish()
 			wantPhase(t, result.Run, workflow.PhaseSucceeded)
 			f.wantCalls(test.calls...)
@@ -188,28 +188,28 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-func TestAGroupFailsWithItsSteps(t *testing.T) {
+func TestGroupFailure(t *testing.T) {
 	for name, test := range map[string]struct {
 		group   string
 		message string
 		want    []string
 	}{
-		"others go on": {
+		"DAG continues independent steps": {
 			`{type: "step-group", subSteps: [{type: "helm-install"}, {type: "notify"}, {type: "refresh", dependsOn: ["helm-install"]}]}`,
 			"no such chart", []string{"step-group failed", "helm-install failed", "notify succeeded", "refresh skipped", "dispatch skipped"},
 		},
-		"those behind it do not": {
+		"StepByStep skips later steps": {
 			`{type: "step-group", mode: "StepByStep", subSteps: [{type: "helm-install"}, {type: "notify"}]}`,
 			"no such chart", []string{"step-group failed", "helm-install failed", "notify skipped", "dispatch skipped"},
 		},
-		"a circle": {
+		"cycle": {
 			`{type: "step-group", subSteps: [{type: "notify", dependsOn: ["refresh"]}, {type: "refresh", dependsOn: ["notify"]}]}`,
 			"these wait for each other: notify, refresh", []string{"step-group failed", "dispatch skipped"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, block(test.group))
-			f.answers["helm-install"] = failsWith(errForGood)
+			f.stubs["helm-install"] = failsWith(errPermanent)
 			result := f.finish()
 			wantPhase(t, result.Run, workflow.PhaseFailed)
 			wantMessage(t, result.Run.Message, test.message)
@@ -218,9 +218,9 @@ func TestAGroupFailsWithItsSteps(t *testing.T) {
 	}
 }
 
-func TestAGroupThatRunsOutOfTimeTakesItsStepsAlong(t *testing.T) {
+func TestGroupTimeoutFailsSubSteps(t *testing.T) {
 	f := newFlow(t, block(`{type: "step-group", timeout: "1m", subSteps: [{type: "helm-install"}, {type: "notify"}]}`))
-	f.answers["helm-install"] = doneAfter(1000, nil)
+	f.stubs["helm-install"] = doneAfter(1000, nil)
 	f.pass()
 	f.clock.Step(time.Minute)
 	result := f.pass()
@@ -228,9 +228,9 @@ func TestAGroupThatRunsOutOfTimeTakesItsStepsAlong(t *testing.T) {
 	wantSteps(t, result.Run, "step-group failed", "helm-install failed", "notify succeeded", "dispatch skipped")
 }
 
-func TestFailuresAreTriedAgainWithGrowingDelays(t *testing.T) {
+func TestRetryBackoff(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`))
-	f.answers["helm-install"] = failsWith(errors.New("the registry is down"))
+	f.stubs["helm-install"] = failsWith(errors.New("the registry is down"))
 	var delays []time.Duration
 	for {
 		result := f.pass()
@@ -246,8 +246,8 @@ func TestFailuresAreTriedAgainWithGrowingDelays(t *testing.T) {
 		f.clock.Step(result.RecheckAfter)
 	}
 	want := []time.Duration{1, 2, 4, 8, 16, 32, 60, 60, 60, 60}
-	if len(delays) != len(want) || f.asked["helm-install"] != len(want)+1 {
-		t.Fatalf("delays are %v after %d tries, want %v", delays, f.asked["helm-install"], want)
+	if len(delays) != len(want) || f.callCounts["helm-install"] != len(want)+1 {
+		t.Fatalf("delays are %v after %d tries, want %v", delays, f.callCounts["helm-install"], want)
 	}
 	for i := range want {
 		if delays[i] != want[i] {
@@ -257,10 +257,10 @@ func TestFailuresAreTriedAgainWithGrowingDelays(t *testing.T) {
 	}
 }
 
-func TestAnOutageOfTheClusterNeverEndsALifecycle(t *testing.T) {
+func TestDispatchRetriesWithoutLimit(t *testing.T) {
 	f := newFlow(t, block(`{type: "dispatch"}`))
-	f.answers["dispatch"] = func(asked int) (workflow.Outcome, error) {
-		if asked < 100 {
+	f.stubs["dispatch"] = func(calls int) (workflow.Outcome, error) {
+		if calls < 100 {
 			return workflow.Outcome{}, errors.New("connection refused")
 		}
 		return workflow.Outcome{Progress: workflow.Progress{Done: true}}, nil
@@ -268,7 +268,7 @@ func TestAnOutageOfTheClusterNeverEndsALifecycle(t *testing.T) {
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 }
 
-func TestWhatIsKeptInTheStatusIsBounded(t *testing.T) {
+func TestStatusSizeLimits(t *testing.T) {
 	big := func(n int) map[string]any { return map[string]any{"text": strings.Repeat("x", n)} }
 	for name, test := range map[string]struct {
 		source string
@@ -285,14 +285,14 @@ func TestWhatIsKeptInTheStatusIsBounded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFlow(t, test.source)
-			f.answers["refresh"] = returns(big(test.size))
+			f.stubs["refresh"] = returns(big(test.size))
 			result := f.pass()
 			wantPhase(t, result.Run, workflow.PhaseFailed)
 			wantMessage(t, result.Run.Message, test.part)
 		})
 	}
 	f := newFlow(t, block(`{type: "refresh"}`))
-	f.answers["refresh"] = failsWith(errors.New(strings.Repeat("y", 10_000)))
+	f.stubs["refresh"] = failsWith(errors.New(strings.Repeat("y", 10_000)))
 	if n := len(f.pass().Run.Message); n > 2000 {
 		t.Errorf("a message has %d bytes", n)
 	}
@@ -300,7 +300,7 @@ func TestWhatIsKeptInTheStatusIsBounded(t *testing.T) {
 
 func TestMessagesCanBeRedacted(t *testing.T) {
 	f := newFlow(t, block(`{type: "refresh"}`))
-	f.answers["refresh"] = failsWith(errors.New("the password is tiger"))
+	f.stubs["refresh"] = failsWith(errors.New("the password is tiger"))
 	run := f.pass().Run
 	run.Redact(func(message string) string { return strings.ReplaceAll(message, "tiger", "***") })
 	if shown := pretty(run); strings.Contains(shown, "tiger") || !strings.Contains(shown, "the password is ***") {
@@ -310,7 +310,7 @@ func TestMessagesCanBeRedacted(t *testing.T) {
 
 func BenchmarkAPassOfFiveSteps(b *testing.B) {
 	f := newFlow(b, fiveSteps)
-	f.answers["helm-install"] = returns(map[string]any{"release": "db-1"})
+	f.stubs["helm-install"] = returns(map[string]any{"release": "db-1"})
 	engine := f.engine()
 	for b.Loop() {
 		result, err := engine.Run(b.Context(), f.change)
@@ -320,9 +320,9 @@ func BenchmarkAPassOfFiveSteps(b *testing.B) {
 	}
 }
 
-func TestAnInputPrefersTheLongestName(t *testing.T) {
+func TestInputPrefersLongestName(t *testing.T) {
 	var inputs []string
-	for n := range 20 { // in case that the order is random
+	for n := range 20 { // repeat to expose any dependence on map order
 		inputs = append(inputs, fmt.Sprintf(`{from: "db.host", parameterKey: "exact%d"}, {from: "db.host.name", parameterKey: "longest%d"}`, n, n))
 	}
 	f := newFlow(t, block(

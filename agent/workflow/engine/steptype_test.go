@@ -12,16 +12,16 @@ import (
 )
 
 // The hub and the command line know steps from tables, because they do not link the engine.
-func TestTheTablesOfStepsMatchTheEngine(t *testing.T) {
+func TestStepTablesMatchEngine(t *testing.T) {
 	fence()
 	declared, want := regexp.MustCompile(`(?m)^#\w+`), map[string][]string{}
-	for _, one := range newProviders(nil).packages {
-		for _, name := range declared.FindAllString(strings.Join(one.GetTemplates(), "\n"), -1) {
+	for _, pkg := range newProviders(nil).packages {
+		for _, name := range declared.FindAllString(strings.Join(pkg.GetTemplates(), "\n"), -1) {
 			if !strings.HasSuffix(name, "Config") { // the engine refuses these calls
-				want[one.GetPath()] = append(want[one.GetPath()], name)
+				want[pkg.GetPath()] = append(want[pkg.GetPath()], name)
 			}
 		}
-		slices.Sort(want[one.GetPath()])
+		slices.Sort(want[pkg.GetPath()])
 	}
 	if diff := cmp.Diff(want, steptype.Packages); diff != "" {
 		t.Errorf("packages (-engine +table):\n%s", diff)

@@ -25,7 +25,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// task is a custom step, ready to be run by the engine.
+// task is a validated custom step.
 type task struct {
 	*evaluation
 	template   *template
@@ -33,21 +33,22 @@ type task struct {
 	parameters json.RawMessage
 }
 
-// run makes the engine run the step. Its hooks stay out: inputs, outputs, `if` and timeouts are decided before and after.
-func (t *task) run(ctx context.Context) (outcome, error) {
+// run executes the step on kubevela/workflow's task runner, without its default hooks. This package handles inputs,
+// outputs, `if` and timeouts.
+func (t *task) run(ctx context.Context) (stepResult, error) {
 	fields, _ := plain(t.Context).(map[string]any)
 	processContext := process.NewContext(process.ContextData{Name: t.Component.Name, Namespace: t.Component.Namespace, CustomData: fields})
 	const quiet = 9
 	load := func(context.Context, string) (string, error) { return t.template.text, nil }
 	generate, err := custom.NewTaskLoader(load, quiet, processContext, t.compiler).GetTaskGenerator(ctx, t.Step.Type)
 	if err != nil {
-		return outcome{}, fmt.Errorf("the engine cannot load it: %w", err)
+		return stepResult{}, fmt.Errorf("the engine cannot load it: %w", err)
 	}
 	runner, err := generate(oamv1alpha1.WorkflowStep{WorkflowStepBase: oamv1alpha1.WorkflowStepBase{
 		Name: t.Step.Name, Type: t.Step.Type, Properties: &runtime.RawExtension{Raw: t.parameters},
 	}}, &wftypes.TaskGeneratorOptions{ID: t.Status.ID})
 	if err != nil {
-		return outcome{}, fmt.Errorf("the engine cannot load it: %w", err)
+		return stepResult{}, fmt.Errorf("the engine cannot load it: %w", err)
 	}
 	var result cuelang.Value
 	capture := func(_ wfcontext.Context, value cuelang.Value, _ oamv1alpha1.WorkflowStep,
@@ -55,24 +56,24 @@ func (t *task) run(ctx context.Context) (outcome, error) {
 		result = value
 		return nil
 	}
-	asTheyAre := func(_ wfcontext.Context, value cuelang.Value, _ oamv1alpha1.WorkflowStep) (cuelang.Value, error) {
+	passThrough := func(_ wfcontext.Context, value cuelang.Value, _ oamv1alpha1.WorkflowStep) (cuelang.Value, error) {
 		return value, nil
 	}
 	stepContext := &tracer{Context: withEvaluation(ctx, t.evaluation), id: t.Status.ID}
 	reported, operation, err := runner.Run(variables{t.Attempt}, &wftypes.TaskRunOptions{
 		GetTracer:     func(string, oamv1alpha1.WorkflowStep) monitor.Context { return stepContext },
 		StepStatus:    map[string]wfv1alpha1.StepStatus{t.Step.Name: {Phase: wfv1alpha1.WorkflowStepPhase(t.Status.Phase)}},
-		PreStartHooks: []wftypes.TaskPreStartHook{asTheyAre},
+		PreStartHooks: []wftypes.TaskPreStartHook{passThrough},
 		PostStopHooks: []wftypes.TaskPostStopHook{capture},
 	})
 	if err != nil {
-		return outcome{}, fmt.Errorf("the engine cannot run it: %w", err)
+		return stepResult{}, fmt.Errorf("the engine cannot run it: %w", err)
 	}
-	return t.outcome(reported, operation, result)
+	return t.toResult(reported, operation, result)
 }
 
-// outcome reads what the engine came to. Of a step that has not succeeded, it has the outputs that are known all the same.
-func (t *task) outcome(status wfv1alpha1.StepStatus, operation *wftypes.Operation, result cuelang.Value) (outcome, error) {
+// toResult converts the runner's status. For a step that has not succeeded, it includes the available outputs.
+func (t *task) toResult(status wfv1alpha1.StepStatus, operation *wftypes.Operation, result cuelang.Value) (stepResult, error) {
 	decided, err := t.decide(status, operation, result)
 	if (err != nil || decided.Phase != workflow.StepSucceeded) && result.Exists() {
 		_ = t.collect(result, &decided)
@@ -80,68 +81,67 @@ func (t *task) outcome(status wfv1alpha1.StepStatus, operation *wftypes.Operatio
 	return decided, err
 }
 
-// decide believes in success only of a template in which nothing went wrong.
-func (t *task) decide(status wfv1alpha1.StepStatus, operation *wftypes.Operation, result cuelang.Value) (outcome, error) {
+// decide accepts a reported success only if the template has no errors.
+func (t *task) decide(status wfv1alpha1.StepStatus, operation *wftypes.Operation, result cuelang.Value) (stepResult, error) {
 	if t.err != nil {
-		return outcome{}, t.err
+		return stepResult{}, t.err
 	}
 	switch {
 	case status.Phase == wfv1alpha1.WorkflowStepPhaseFailed && status.Reason == wftypes.StatusReasonExecute:
-		return outcome{}, errors.New(status.Message)
+		return stepResult{}, errors.New(status.Message)
 	case status.Phase == wfv1alpha1.WorkflowStepPhaseFailed:
-		return outcome{}, failed(status.Reason, "%s", status.Message)
+		return stepResult{}, failed(status.Reason, "%s", status.Message)
 	case status.Phase == wfv1alpha1.WorkflowStepPhaseSuspending:
-		return outcome{Phase: workflow.StepSuspending, Reason: workflow.ReasonSuspend, Message: status.Message, Recheck: t.resumesIn(status.ID)}, nil
+		return stepResult{Phase: workflow.StepSuspending, Reason: workflow.ReasonSuspend, Message: status.Message, Recheck: t.resumesIn(status.ID)}, nil
 	case status.Phase == wfv1alpha1.WorkflowStepPhaseRunning:
-		return outcome{
+		return stepResult{
 			Phase: workflow.StepRunning, Reason: workflow.ReasonWait, Message: status.Message, UnderWay: t.waits, Recheck: t.recheckIn(),
 		}, nil
 	case status.Phase != wfv1alpha1.WorkflowStepPhaseSucceeded:
-		return outcome{}, fmt.Errorf("the engine ended it in phase %q", status.Phase)
+		return stepResult{}, fmt.Errorf("the engine ended it in phase %q", status.Phase)
 	}
-	succeeded := outcome{Phase: workflow.StepSucceeded, Message: status.Message, Terminate: operation.Terminated}
+	succeeded := stepResult{Phase: workflow.StepSucceeded, Message: status.Message, Terminate: operation.Terminated}
 	if succeeded.Terminate {
-		return succeeded, nil // it ended early, so the rest of the template is as it was
+		return succeeded, nil // the rest of the template was not evaluated
 	}
 	if err := result.Validate(); err != nil {
-		return outcome{}, failed(workflow.ReasonRendering, "its definition conflicts with what its actions returned: %s", reasonOf(err))
+		return stepResult{}, failed(workflow.ReasonRendering, "its definition conflicts with what its actions returned: %s", reasonOf(err))
 	}
-	if err := undecided(result); err != nil {
-		return outcome{}, err
+	if err := checkResolved(result); err != nil {
+		return stepResult{}, err
 	}
 	return succeeded, t.collect(result, &succeeded)
 }
 
-// collect reads what later steps find: $returns at the root of the template, and the outputs by name. The error is about the first
-// that is not known.
-func (t *task) collect(result cuelang.Value, into *outcome) (wrong error) {
+// collect reads the template's $returns and the step's outputs. It returns the first error, but collects the rest.
+func (t *task) collect(result cuelang.Value, into *stepResult) (firstErr error) {
 	if returns := result.LookupPath(cuelang.ParsePath("$returns")); returns.Exists() {
 		encoded, err := returns.MarshalJSON()
 		if err == nil {
 			err = json.Unmarshal(encoded, &into.Returns)
 		}
 		if err != nil {
-			wrong = failed(workflow.ReasonOutput, "what it returns cannot be read: %s", reasonOf(err))
+			firstErr = failed(workflow.ReasonOutput, "what it returns cannot be read: %s", reasonOf(err))
 		}
 	}
 	into.Outputs = map[string]json.RawMessage{}
 	for _, output := range t.Step.Outputs {
 		found, err := find(result, output.ValueFrom)
 		if err != nil {
-			wrong = cmp.Or(wrong, failed(workflow.ReasonOutput, "output %s: there is no %s: %s", output.Name, output.ValueFrom, reasonOf(err)))
+			firstErr = cmp.Or(firstErr, failed(workflow.ReasonOutput, "output %s: there is no %s: %s", output.Name, output.ValueFrom, reasonOf(err)))
 			continue
 		}
 		encoded, err := found.MarshalJSON()
 		if err != nil {
-			wrong = cmp.Or(wrong, failed(workflow.ReasonOutput, "output %s: %s is not known: %s", output.Name, output.ValueFrom, reasonOf(err)))
+			firstErr = cmp.Or(firstErr, failed(workflow.ReasonOutput, "output %s: %s is not known: %s", output.Name, output.ValueFrom, reasonOf(err)))
 			continue
 		}
 		into.Outputs[output.Name] = encoded
 	}
-	return wrong
+	return firstErr
 }
 
-// find gives the value of a path in the template, of one in what its action returned, or of an expression over the template.
+// find evaluates from as a path in the template, a path in $returns, or an expression.
 func find(result cuelang.Value, from string) (cuelang.Value, error) {
 	for _, text := range []string{from, "$returns." + from} {
 		if path := cuelang.ParsePath(text); path.Err() == nil {
@@ -152,15 +152,15 @@ func find(result cuelang.Value, from string) (cuelang.Value, error) {
 	}
 	found, err := value.LookupValueByScript(result, from)
 	if (err != nil || found.Err() != nil) && !strings.Contains(from, "$returns") {
-		// KubeVela's workflows read output.value of read-object, and KubeVela finds it in what the call named output returns.
-		if inner, failed := value.LookupValueByScript(result, strings.ReplaceAll(from, "output.", "output.$returns.")); failed == nil && inner.Err() == nil {
+		// KubeVela workflows refer to output.value of read-object, which KubeVela resolves in output.$returns.
+		if inner, lookupErr := value.LookupValueByScript(result, strings.ReplaceAll(from, "output.", "output.$returns.")); lookupErr == nil && inner.Err() == nil {
 			return inner, nil
 		}
 	}
 	return found, err
 }
 
-// recheckIn is the action's own, or a poll that slows down: nobody knows what else a template waits for.
+// recheckIn returns the action's polling interval, or a growing delay if the template waits for something else.
 func (t *task) recheckIn() time.Duration {
 	if t.waits {
 		return t.recheck
@@ -168,7 +168,7 @@ func (t *task) recheckIn() time.Duration {
 	return pollDelay(t.Now.Sub(t.Status.StartedAt.Time))
 }
 
-// resumesIn is when the engine's own suspend action goes on by itself, or 0.
+// resumesIn returns the time until a timed suspend action resumes, or 0.
 func (t *task) resumesIn(id string) time.Duration {
 	resume, err := time.Parse(time.RFC3339, variables{t.Attempt}.GetMutableValue(id, wfbuiltin.ResumeTimeStamp))
 	if err != nil {
@@ -177,8 +177,8 @@ func (t *task) resumesIn(id string) time.Duration {
 	return max(resume.Sub(t.Now.Time), minDelay)
 }
 
-// tracer is the engine's tracing context without its log, which would hold what steps were given, Secrets included. What
-// went wrong is in the status of the step.
+// tracer is a monitor.Context that discards logs, which would include step arguments and Secret values. Errors are
+// reported in the step's status.
 type tracer struct {
 	context.Context
 	id string

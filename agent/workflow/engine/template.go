@@ -30,15 +30,15 @@ const (
 type template struct {
 	name  string
 	files []*ast.File
-	// text is what the engine compiles: all files as one.
+	// text is the concatenation of all files.
 	text string
 	// imports are the packages that the files import.
 	imports map[string]bool
-	// plural is set where the files declare `parameters`.
+	// plural is set if the files declare `parameters`.
 	plural bool
 }
 
-// readTemplate reads a definition. The *cue.Error has the places of all that is wrong as text.
+// readTemplate parses a definition. Syntax errors are returned as a *cue.Error with positions.
 func readTemplate(def definition.Definition) (*template, error) {
 	forms, err := cue.ReadForms(def)
 	if err != nil {
@@ -52,10 +52,10 @@ func readTemplate(def definition.Definition) (*template, error) {
 	if err := result.join(); err != nil {
 		return nil, err
 	}
-	return result, result.modernise()
+	return result, result.upgradeSyntax()
 }
 
-// join makes one text of the files.
+// join concatenates the files into text.
 func (t *template) join() error {
 	var imports, body []string
 	for _, file := range t.files {
@@ -94,8 +94,8 @@ func (t *template) join() error {
 	return nil
 }
 
-// modernise rewrites what older releases of CUE took, as the engine does for its own definitions.
-func (t *template) modernise() error {
+// upgradeSyntax rewrites legacy CUE syntax, as kubevela/workflow does for its own definitions.
+func (t *template) upgradeSyntax() error {
 	const kind, area = wfupgrade.WorkflowStepKind, wfupgrade.TemplateAreaMain
 	text, rewritten := wfupgrade.EnsureCueVersionCompatibility(t.text, t.name, kind, area)
 	if !rewritten {
@@ -109,13 +109,13 @@ func (t *template) modernise() error {
 	return nil
 }
 
-// declares tells whether one of the files has a field of that name.
+// declares reports whether any file has a top-level field with that name.
 func (t *template) declares(name string) bool {
 	return slices.ContainsFunc(t.files, func(file *ast.File) bool { return fieldOf(file.Decls, name) != nil })
 }
 
-// calls finds the `#do` that are written out, each with the provider beside it.
-func (t *template) calls(found func(do *ast.Field, name, provider string)) {
+// walkCalls calls visit for each `#do` in the source, with its provider.
+func (t *template) walkCalls(visit func(do *ast.Field, name, provider string)) {
 	for _, file := range t.files {
 		ast.Walk(file, func(node ast.Node) bool {
 			var decls []ast.Decl
@@ -130,7 +130,7 @@ func (t *template) calls(found func(do *ast.Field, name, provider string)) {
 				if field := fieldOf(decls, providerField); field != nil {
 					provider = literal(field.Value)
 				}
-				found(do, literal(do.Value), provider)
+				visit(do, literal(do.Value), provider)
 			}
 			return true
 		}, nil)
@@ -146,7 +146,7 @@ func fieldOf(decls []ast.Decl, name string) *ast.Field {
 	return nil
 }
 
-// literal is the text of a string that is written out, or empty.
+// literal returns the value of a string literal, or "".
 func literal(expression ast.Expr) string {
 	if basic, ok := expression.(*ast.BasicLit); ok {
 		if text, err := strconv.Unquote(basic.Value); err == nil {
@@ -156,8 +156,8 @@ func literal(expression ast.Expr) string {
 	return ""
 }
 
-// check evaluates the template as the engine will, but calls nothing. The engine takes a template that cannot be evaluated
-// for one that has succeeded, from its second try on, so it must never see one.
+// check evaluates the template without executing calls. kubevela/workflow must never see an invalid template, because
+// it reports success for one from the second attempt on.
 func (t *template) check(packages []*build.Instance, context, parameters []byte) error {
 	input := &ast.File{Filename: cue.InputFile}
 	if t.plural {
@@ -181,8 +181,8 @@ func (t *template) validate(root cuelang.Value) error {
 	if err := root.Validate(); err != nil {
 		return cue.NewError(cue.ProblemsOf(err))
 	}
-	// A definition that an import does not have never comes, whatever actions return.
-	if err := undecided(root); err != nil && strings.Contains(err.Error(), "undefined field: #") {
+	// No action result can supply a definition that an import lacks.
+	if err := checkResolved(root); err != nil && strings.Contains(err.Error(), "undefined field: #") {
 		return cue.NewError([]cue.Problem{{Position: t.name, Message: err.Error()}})
 	}
 	for _, field := range []string{parameterField, parametersField} {
@@ -227,15 +227,15 @@ func (p *providers) checkProperties(t *template, properties map[string]json.RawM
 	return cue.NewError(problems)
 }
 
-// undecided finds a value on which no decision was possible, such as a condition over what is not there. CUE passes over it,
-// and over all that hangs on it, without a word. Values that are merely open, as a type is, are decided.
-func undecided(value cuelang.Value) error {
+// checkResolved fails for a value that could not be evaluated, such as a condition on a missing field. CUE silently
+// skips such a value and its dependents. Merely non-concrete values, such as types, pass.
+func checkResolved(value cuelang.Value) error {
 	if err := value.Err(); err != nil {
 		return fmt.Errorf("it cannot be decided: %s", reasonOf(err))
 	}
 	if items, err := value.List(); err == nil {
 		for items.Next() {
-			if err := undecided(items.Value()); err != nil {
+			if err := checkResolved(items.Value()); err != nil {
 				return err
 			}
 		}
@@ -246,7 +246,7 @@ func undecided(value cuelang.Value) error {
 		return nil // a scalar
 	}
 	for fields.Next() {
-		if err := undecided(fields.Value()); err != nil {
+		if err := checkResolved(fields.Value()); err != nil {
 			return fmt.Errorf("%s: %w", fields.Selector(), err)
 		}
 	}

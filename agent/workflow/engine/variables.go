@@ -15,8 +15,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// variables are the engine's context backend, kept with the run. The engine's own one is a ConfigMap whose loss stops a
-// workflow for good, beside counters that end with the process. This one is as durable as the run, and written with it.
+// variables implements kubevela/workflow's context backend on top of the Run. The upstream backend uses in-memory
+// counters and a ConfigMap whose loss blocks the workflow permanently.
 type variables struct{ *Attempt }
 
 var _ wfcontext.Context = variables{}
@@ -35,7 +35,7 @@ func (v variables) GetVar(path ...string) (cuelang.Value, error) {
 	return value, value.Err()
 }
 
-// SetVar sets a variable, or a field of one. A value that is there gives way: a step that is tried again says it anew.
+// SetVar sets a variable, or a field of one. It overwrites, because a retried step sets its variables again.
 func (v variables) SetVar(value cuelang.Value, path ...string) error {
 	encoded, err := value.MarshalJSON()
 	if err != nil {
@@ -59,12 +59,12 @@ func (v variables) SetVar(value cuelang.Value, path ...string) error {
 	return nil
 }
 
-// GetMutableValue finds what the step noted in an earlier try.
+// GetMutableValue returns a note from an earlier attempt.
 func (v variables) GetMutableValue(path ...string) string {
 	return v.Status.Notes[strings.Join(path, ".")]
 }
 
-// SetMutableValue notes something for later tries of the step.
+// SetMutableValue stores a note for later attempts.
 func (v variables) SetMutableValue(data string, path ...string) {
 	if v.Status.Notes == nil {
 		v.Status.Notes = map[string]string{}
@@ -72,28 +72,28 @@ func (v variables) SetMutableValue(data string, path ...string) {
 	v.Status.Notes[strings.Join(path, ".")] = data
 }
 
-// DeleteMutableValue forgets what the step noted.
+// DeleteMutableValue removes a note.
 func (v variables) DeleteMutableValue(path ...string) {
 	delete(v.Status.Notes, strings.Join(path, "."))
 }
 
-// GetStore would give the ConfigMap.
+// GetStore returns an empty ConfigMap, since there is no backing store.
 func (variables) GetStore() *corev1.ConfigMap { return &corev1.ConfigMap{} }
 
-// StoreRef would refer to the ConfigMap.
+// StoreRef returns nil.
 func (variables) StoreRef() *corev1.ObjectReference { return nil }
 
-// Commit has nothing to do: the caller keeps the run.
+// Commit is a no-op: the caller stores the run.
 func (variables) Commit(context.Context) error { return nil }
 
-// IncreaseCountValueInMemory never counts: how often a step is tried is not the engine's to decide.
+// IncreaseCountValueInMemory returns 0, which disables the upstream retry limit.
 func (variables) IncreaseCountValueInMemory(...string) int { return 0 }
 
-// SetValueInMemory keeps nothing, since memory ends with the process.
+// SetValueInMemory is a no-op, because the value would not survive a restart.
 func (variables) SetValueInMemory(any, ...string) {}
 
 // GetValueInMemory finds nothing.
 func (variables) GetValueInMemory(...string) (any, bool) { return nil, false }
 
-// DeleteValueInMemory has nothing to delete.
+// DeleteValueInMemory is a no-op.
 func (variables) DeleteValueInMemory(...string) {}

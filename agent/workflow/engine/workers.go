@@ -12,108 +12,108 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Workers are an Evaluator that evaluates in worker processes: what definitions are given can take any time and any memory, and in a
-// process of its own it can be ended.
+// Workers is an Evaluator that uses worker processes, which can be killed if a definition exceeds its time or memory
+// limit.
 type Workers struct {
-	// Processes answer questions by Answer.
+	// Processes sends requests to workers, which handle them with Answer.
 	Processes interface {
-		Ask(ctx context.Context, key, name string, question []byte) ([]byte, error)
+		Ask(ctx context.Context, key, name string, payload []byte) ([]byte, error)
 	}
 }
 
 var _ Evaluator = Workers{}
 
-// question has a Query, an Attempt, or a condition.
-type question struct {
+// workerRequest holds a Query, an Attempt or a condition.
+type workerRequest struct {
 	Query      *Query   `json:",omitempty"`
 	Attempt    *Attempt `json:",omitempty"`
 	Expression string   `json:",omitempty"`
 	Scope      Scope    `json:",omitempty"`
 }
 
-type reply struct {
+type workerResponse struct {
 	Element   Element
 	Attempted Attempted
 	Holds     bool
-	// Problems are those of a *cue.Error, and Failure is any other one.
+	// Problems holds a *cue.Error, and Failure any other error.
 	Problems []cue.Problem
 	Failure  string
 }
 
-// Element asks a worker. What took too much is an *evaluate.LimitError.
+// Element implements Evaluator. It returns an *evaluate.LimitError if a limit is exceeded.
 func (w Workers) Element(ctx context.Context, query Query) (Element, error) {
 	name := "workflow." + query.Block + " of definition " + query.Definition.Name
-	got, err := w.ask(ctx, keyOf(query.Component, query.Definition.Hash()), name, question{Query: &query})
-	return got.Element, err
+	resp, err := w.roundTrip(ctx, keyOf(query.Component, query.Definition.Hash()), name, workerRequest{Query: &query})
+	return resp.Element, err
 }
 
-// Condition asks a worker. What took too much is an *evaluate.LimitError.
+// Condition implements Evaluator. It returns an *evaluate.LimitError if a limit is exceeded.
 func (w Workers) Condition(ctx context.Context, component types.UID, expression string, scope Scope) (bool, error) {
-	got, err := w.ask(ctx, keyOf(component, expression), "the condition "+expression, question{Expression: expression, Scope: scope})
-	return got.Holds, err
+	resp, err := w.roundTrip(ctx, keyOf(component, expression), "the condition "+expression, workerRequest{Expression: expression, Scope: scope})
+	return resp.Holds, err
 }
 
-// Attempt asks a worker. What took too much is an *evaluate.LimitError.
+// Attempt implements Evaluator. It returns an *evaluate.LimitError if a limit is exceeded.
 func (w Workers) Attempt(ctx context.Context, attempt Attempt) (Attempted, error) {
-	got, err := w.ask(ctx, keyOf(attempt.Component.UID, attempt.Definition.Hash()), "definition "+attempt.Definition.Name, question{Attempt: &attempt})
-	return got.Attempted, err
+	resp, err := w.roundTrip(ctx, keyOf(attempt.Component.UID, attempt.Definition.Hash()), "definition "+attempt.Definition.Name, workerRequest{Attempt: &attempt})
+	return resp.Attempted, err
 }
 
-// keyOf says who asks, so that what takes long for one Component is in the way of no other.
+// keyOf returns the scheduling key. It includes the Component, so that one slow Component does not delay others.
 func keyOf(component types.UID, evaluated string) string { return string(component) + " " + evaluated }
 
-func (w Workers) ask(ctx context.Context, key, name string, asked question) (reply, error) {
-	encoded, err := encode(asked)
+func (w Workers) roundTrip(ctx context.Context, key, name string, req workerRequest) (workerResponse, error) {
+	encoded, err := encode(req)
 	if err != nil {
-		return reply{}, fmt.Errorf("encoding what %s sees: %w", name, err)
+		return workerResponse{}, fmt.Errorf("encoding what %s sees: %w", name, err)
 	}
-	answered, err := w.Processes.Ask(ctx, key, name, encoded)
+	raw, err := w.Processes.Ask(ctx, key, name, encoded)
 	if err != nil {
-		return reply{}, err
+		return workerResponse{}, err
 	}
-	var got reply
-	if err := json.Unmarshal(answered, &got); err != nil {
-		return reply{}, fmt.Errorf("decoding what %s came to: %w", name, err)
+	var resp workerResponse
+	if err := json.Unmarshal(raw, &resp); err != nil {
+		return workerResponse{}, fmt.Errorf("decoding what %s came to: %w", name, err)
 	}
 	switch {
-	case len(got.Problems) > 0:
-		return got, cue.NewError(got.Problems)
-	case got.Failure != "":
-		return got, errors.New(got.Failure)
+	case len(resp.Problems) > 0:
+		return resp, cue.NewError(resp.Problems)
+	case resp.Failure != "":
+		return resp, errors.New(resp.Failure)
 	}
-	return got, nil
+	return resp, nil
 }
 
-func init() { workers.RegisterHandler("{", Answer) } // its questions are JSON objects
+func init() { workers.RegisterHandler("{", Answer) } // requests are JSON objects
 
-// Answer answers a question of Workers in a worker process.
+// Answer handles a request from Workers inside a worker process.
 func Answer(encoded []byte) []byte {
-	got, err := evaluateHere(encoded)
-	if wrong := (*cue.Error)(nil); errors.As(err, &wrong) {
-		got.Problems = wrong.Problems
+	resp, err := handleRequest(encoded)
+	if cueErr := (*cue.Error)(nil); errors.As(err, &cueErr) {
+		resp.Problems = cueErr.Problems
 	} else if err != nil {
-		got.Failure = err.Error()
+		resp.Failure = err.Error()
 	}
-	answered, err := encode(got)
+	raw, err := encode(resp)
 	if err != nil {
-		answered, _ = encode(reply{Failure: fmt.Sprintf("encoding an answer: %v", err)})
+		raw, _ = encode(workerResponse{Failure: fmt.Sprintf("encoding an answer: %v", err)})
 	}
-	return answered
+	return raw
 }
 
-func evaluateHere(encoded []byte) (got reply, err error) {
-	ctx := context.Background() // a worker is ended from outside
-	var asked question
-	if err := json.Unmarshal(encoded, &asked); err != nil {
-		return reply{}, err
+func handleRequest(encoded []byte) (resp workerResponse, err error) {
+	ctx := context.Background() // the parent enforces timeouts by killing the worker
+	var req workerRequest
+	if err := json.Unmarshal(encoded, &req); err != nil {
+		return workerResponse{}, err
 	}
 	switch {
-	case asked.Query != nil:
-		got.Element, err = inProcess{}.Element(ctx, *asked.Query) // how many elements there are is known though one cannot be evaluated
-	case asked.Attempt != nil:
-		got.Attempted, err = inProcess{}.Attempt(ctx, *asked.Attempt)
+	case req.Query != nil:
+		resp.Element, err = inProcess{}.Element(ctx, *req.Query) // Elements is valid even on error
+	case req.Attempt != nil:
+		resp.Attempted, err = inProcess{}.Attempt(ctx, *req.Attempt)
 	default:
-		got.Holds, err = inProcess{}.Condition(ctx, "", asked.Expression, asked.Scope)
+		resp.Holds, err = inProcess{}.Condition(ctx, "", req.Expression, req.Scope)
 	}
-	return got, err
+	return resp, err
 }

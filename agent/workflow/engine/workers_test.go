@@ -30,7 +30,7 @@ func query(source string, index int) engine.Query {
 	}
 }
 
-func TestAWorkerProcessGivesWhatEvaluationGives(t *testing.T) {
+func TestWorkerEvaluatesElementsAndConditions(t *testing.T) {
 	workers := newWorkers(t)
 	source := block(
 		`{type: "run-job", retries: 0, properties: {n: context.n, later: context.steps.a.b}}`,
@@ -51,7 +51,7 @@ func TestAWorkerProcessGivesWhatEvaluationGives(t *testing.T) {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
 	got, err = workers.Element(t.Context(), query(source, 2))
-	if wrong := (*cue.Error)(nil); !errors.As(err, &wrong) || got.Elements != 3 || !strings.Contains(wrong.Error(), "db/workflow.cue:") {
+	if cueErr := (*cue.Error)(nil); !errors.As(err, &cueErr) || got.Elements != 3 || !strings.Contains(cueErr.Error(), "db/workflow.cue:") {
 		t.Errorf("got %+v, %v", got, err)
 	}
 	for expression, want := range map[string]bool{`context.event == "create"`: true, `context.n == 1`: false} {
@@ -65,7 +65,7 @@ func TestAWorkerProcessGivesWhatEvaluationGives(t *testing.T) {
 	}
 }
 
-func TestAWorkflowThatDoesNotEndIsEnded(t *testing.T) {
+func TestWorkerStopsRunawayList(t *testing.T) {
 	const bomb = "import \"list\"\nbig: list.Range(0, 3000, 1)\nworkflow: create: [for a in big for b in big for c in big {type: \"\\(a)-\\(b)-\\(c)\"}]\n"
 	_, err := newWorkers(t).Element(t.Context(), query(bomb, 0))
 	if limit := (*evaluate.LimitError)(nil); !errors.As(err, &limit) || !strings.Contains(err.Error(), "workflow.create of definition db") {
@@ -73,8 +73,8 @@ func TestAWorkflowThatDoesNotEndIsEnded(t *testing.T) {
 	}
 }
 
-// A template that takes too much ends its worker, and the step fails; the agent does not.
-func TestAStepThatDoesNotEndIsEnded(t *testing.T) {
+// A runaway template kills its worker and fails the step, without affecting the agent.
+func TestWorkerStopsRunawayStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "bomb", retries: 1, properties: n: 3000}`))
 	f.workers = newWorkers(t)
 	f.steps["bomb"] = "import \"list\"\nparameters: n: int\nbig: list.Range(0, parameters.n, 1)\nall: [for a in big for b in big for c in big {a+b+c}]\n#do: \"notify\""
@@ -84,16 +84,15 @@ func TestAStepThatDoesNotEndIsEnded(t *testing.T) {
 	f.wantCalls()
 }
 
-// Steps do in worker processes what they do in this one.
-func TestAStepIsEvaluatedInAWorkerProcess(t *testing.T) {
+func TestWorkerEvaluatesStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "look", outputs: [{name: "state", valueFrom: "look.$returns.state"}]}`,
 		`{type: "set-workflow-state", inputs: [{from: "state", parameterKey: "state"}]}`))
 	f.workers = newWorkers(t)
-	f.answers["refresh"] = returns(map[string]any{"state": "well", "n": 1})
+	f.stubs["refresh"] = returns(map[string]any{"state": "well", "n": 1})
 	f.steps["look"] = "import \"vela/builtin\"\nlook: {#do: \"refresh\"}\nsay: builtin.#Message & {$params: message: \"it is \\(look.$returns.state)\"}"
 	result := f.finish()
 	wantPhase(t, result.Run, workflow.PhaseSucceeded)
-	if result.Workflow["state"] != "well" || f.asked["refresh"] != 1 {
-		t.Errorf("the state is %v after %d calls", result.Workflow, f.asked["refresh"])
+	if result.Workflow["state"] != "well" || f.callCounts["refresh"] != 1 {
+		t.Errorf("the state is %v after %d calls", result.Workflow, f.callCounts["refresh"])
 	}
 }

@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// TestATemplateThatIsWrongNeverSucceeds covers what the engine takes for success from the second try on.
-func TestATemplateThatIsWrongNeverSucceeds(t *testing.T) {
+// Upstream reports an invalid template as successful from the second attempt on.
+func TestInvalidTemplateNeverSucceeds(t *testing.T) {
 	for name, test := range map[string]struct {
 		template string
 		parts    []string
@@ -35,20 +35,20 @@ func TestATemplateThatIsWrongNeverSucceeds(t *testing.T) {
 		"a parameter that is not given": {
 			"parameters: {n: int, m: string}\n#do: \"notify\"", []string{"broken/template.cue:1:25", "incomplete value string"},
 		},
-		"a syntax error":              {"#do: \"notify", []string{"broken/template.cue:1:6"}},
-		"a package that is not there": {"import \"vela/nothing\"\nx: nothing.#X", []string{`there is no package "vela/nothing"`}},
-		"a definition that is not there": {
+		"a syntax error":                {"#do: \"notify", []string{"broken/template.cue:1:6"}},
+		"a package that does not exist": {"import \"vela/nothing\"\nx: nothing.#X", []string{`there is no package "vela/nothing"`}},
+		"a definition that does not exist": {
 			"import \"vela/builtin\"\nx: builtin.#Nothing & {}", []string{"undefined field: #Nothing"},
 		},
-		"an action that is not there": {
+		"an action that does not exist": {
 			`#do: "helm-rollback"`,
 			[]string{"broken/template.cue:1:1", `there is no action "helm-rollback": there are helm-install, helm-upgrade, notify, refresh`},
 		},
-		"an action that is not there, by expression": {
+		"an action that does not exist, by expression": {
 			`_n: "helm-", #do: _n + "rollback"`, []string{`there is no action "helm-rollback"`},
 		},
-		"a provider that is not there": {`x: {#do: "a", #provider: "b"}`, []string{`there is no provider "b"`}},
-		"a function that is not there": {`x: {#do: "a", #provider: "http"}`, []string{`provider "http" has no function "a"`}},
+		"a provider that does not exist": {`x: {#do: "a", #provider: "b"}`, []string{`there is no provider "b"`}},
+		"a function that does not exist": {`x: {#do: "a", #provider: "http"}`, []string{`provider "http" has no function "a"`}},
 		"a condition that cannot be decided": {
 			"parameters: {n: int, m?: int}\nif parameters.m > 3 {say: {#do: \"notify\"}}", []string{"it cannot be decided", "optional field: m"},
 		},
@@ -74,34 +74,34 @@ func TestATemplateThatIsWrongNeverSucceeds(t *testing.T) {
 			x: metrics.#PromCheck & {$params: {query: "up", condition: "> len([for a in [1, 2] for b in [1, 2] {a}])"}}`,
 			[]string{"is not a comparison with a number, such as >= 0.95"},
 		},
-		"an output that is not there": {"#do: \"refresh\"", []string{"output out: there is no missing"}},
+		"an output that does not exist": {"#do: \"refresh\"", []string{"output out: there is no missing"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step := `{type: "broken"}`
 			if strings.Contains(test.template, "parameter") {
 				step = `{type: "broken", properties: n: 1}`
 			}
-			if name == "an output that is not there" {
+			if name == "an output that does not exist" {
 				step = `{type: "broken", outputs: [{name: "out", valueFrom: "missing"}]}`
 			}
 			f := newFlow(t, block(step))
 			f.steps["broken"] = test.template
-			f.answers["refresh"] = returns(map[string]any{"size": 3})
+			f.stubs["refresh"] = returns(map[string]any{"size": 3})
 			result := f.finish()
 			wantPhase(t, result.Run, workflow.PhaseFailed)
 			wantSteps(t, result.Run, "broken failed", "dispatch skipped")
 			wantMessage(t, result.Run.Message, test.parts...)
-			if name == "returns that do not fit" && f.asked["refresh"] != 1 {
-				t.Errorf("its action was asked %d times, though trying again mends nothing", f.asked["refresh"])
+			if name == "returns that do not fit" && f.callCounts["refresh"] != 1 {
+				t.Errorf("its action was called %d times for a permanent failure", f.callCounts["refresh"])
 			}
-			if f.asked["notify"] != 0 {
-				t.Error("its action was called all the same")
+			if f.callCounts["notify"] != 0 {
+				t.Error("its action was called unexpectedly")
 			}
 		})
 	}
 }
 
-func TestAStepDefinitionThatIsNotThereIsLookedForAgain(t *testing.T) {
+func TestMissingStepDefinitionIsRetried(t *testing.T) {
 	f := newFlow(t, block(`{type: "late"}`))
 	result := f.pass()
 	wantPhase(t, result.Run, workflow.PhaseRunning)
@@ -110,8 +110,8 @@ func TestAStepDefinitionThatIsNotThereIsLookedForAgain(t *testing.T) {
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 }
 
-// TestACallThatHasAnEffectIsMadeOnce covers that every try of a step evaluates its template, and calls what it calls, anew.
-func TestACallThatHasAnEffectIsMadeOnce(t *testing.T) {
+// Every attempt re-evaluates the template, and would otherwise repeat its calls.
+func TestNonIdempotentCallRunsOnce(t *testing.T) {
 	for name, test := range map[string]struct {
 		method   string
 		atLeast  int64
@@ -119,7 +119,7 @@ func TestACallThatHasAnEffectIsMadeOnce(t *testing.T) {
 	}{
 		"POST before a suspend": {"POST", 1, `pause: builtin.#Suspend & {}`},
 		"POST before a wait":    {"POST", 1, `wait: {#do: "refresh"}`},
-		"GET is asked again":    {"GET", 2, `wait: {#do: "refresh"}`},
+		"GET is repeated":       {"GET", 2, `wait: {#do: "refresh"}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var requests atomic.Int64
@@ -137,7 +137,7 @@ func TestACallThatHasAnEffectIsMadeOnce(t *testing.T) {
 				%s
 				say: builtin.#Message & {$params: message: post.$returns.body}
 			`, test.method, server.URL, test.template)
-			f.answers["refresh"] = doneAfter(3, nil)
+			f.stubs["refresh"] = doneAfter(3, nil)
 			result := f.pass()
 			if result.Run.Phase == workflow.PhaseSuspended {
 				f.pass()
@@ -162,8 +162,8 @@ func TestACallThatHasAnEffectIsMadeOnce(t *testing.T) {
 	}
 }
 
-// TestAVariableIsSetAnewByEveryTry covers that the engine refuses a second value for a variable.
-func TestAVariableIsSetAnewByEveryTry(t *testing.T) {
+// Upstream rejects a second value for a variable.
+func TestRetryOverwritesVariable(t *testing.T) {
 	f := newFlow(t, block(`{type: "put"}`, `{type: "notify", inputs: [{from: "tries.n", parameterKey: "n"}]}`))
 	f.steps["put"] = `
 import "vela/builtin"
@@ -171,18 +171,18 @@ count: {#do: "helm-install"}
 put: builtin.#DoVar & {$params: {method: "Put", path: "tries.n", value: count.$returns.n}}
 wait: {#do: "refresh"}
 `
-	f.answers["helm-install"] = func(asked int) (workflow.Outcome, error) {
-		return workflow.Outcome{Progress: workflow.Progress{Done: true}, Returns: map[string]any{"n": asked}}, nil
+	f.stubs["helm-install"] = func(calls int) (workflow.Outcome, error) {
+		return workflow.Outcome{Progress: workflow.Progress{Done: true}, Returns: map[string]any{"n": calls}}, nil
 	}
-	f.answers["refresh"] = doneAfter(3, nil)
+	f.stubs["refresh"] = doneAfter(3, nil)
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
-	if got := fmt.Sprint(f.seen["notify"][0].Parameters["params"]); got != "map[n:3]" {
-		t.Errorf("the variable is %s, want that of the last try", got)
+	if got := fmt.Sprint(f.requests["notify"][0].Parameters["params"]); got != "map[n:3]" {
+		t.Errorf("the variable is %s, want the last attempt's value", got)
 	}
 }
 
-// TestComponentsWithNamesThatRunTogetherShareNothing covers keys such as "a-b-c" for a-b in c and a in b-c.
-func TestComponentsWithNamesThatRunTogetherShareNothing(t *testing.T) {
+// A key such as "a-b-c" would be ambiguous between a-b in c and a in b-c.
+func TestAmbiguousNamesDoNotCollide(t *testing.T) {
 	hashes := map[string]bool{}
 	identities := []workflow.Identity{
 		{Component: workflow.Component{UID: "u"}, ChangeID: "a-b", Step: "c"},
@@ -198,21 +198,21 @@ func TestComponentsWithNamesThatRunTogetherShareNothing(t *testing.T) {
 	if len(hashes) != len(identities) {
 		t.Errorf("%d identities have %d hashes", len(identities), len(hashes))
 	}
-	// Two Components whose namespace and name run together, passes in turn, on one engine.
+	// Interleave two Components whose joined name and namespace are equal.
 	first, second := newFlow(t, block(`{type: "helm-install"}`)), newFlow(t, block(`{type: "helm-install"}`, `{type: "notify"}`))
 	first.change.Component = workflow.Component{Namespace: "c", Name: "a-b", UID: "1"}
 	second.change.Component = workflow.Component{Namespace: "b-c", Name: "a", UID: "2"}
-	first.answers["helm-install"], second.answers["helm-install"] = doneAfter(2, nil), doneAfter(2, nil)
+	first.stubs["helm-install"], second.stubs["helm-install"] = doneAfter(2, nil), doneAfter(2, nil)
 	first.pass()
 	second.pass()
 	wantPhase(t, first.pass().Run, workflow.PhaseSucceeded)
 	wantPhase(t, second.pass().Run, workflow.PhaseSucceeded)
 }
 
-// TestALostStatusWriteChangesNoIdentity covers that the engine's step IDs are random until they are stored.
-func TestALostStatusWriteChangesNoIdentity(t *testing.T) {
+// Upstream step IDs are random until they are stored.
+func TestLostStatusWriteKeepsIdentity(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`))
-	f.answers["helm-install"] = doneAfter(3, nil)
+	f.stubs["helm-install"] = doneAfter(3, nil)
 	for range 2 {
 		if _, err := f.engine().Run(t.Context(), f.change); err != nil { // the result is lost
 			t.Fatal(err)
@@ -220,12 +220,12 @@ func TestALostStatusWriteChangesNoIdentity(t *testing.T) {
 	}
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
 	if len(f.created) != 1 {
-		t.Errorf("the action was asked under several identities: %v", f.created)
+		t.Errorf("the action was called with several identities: %v", f.created)
 	}
 }
 
-// TestPropertiesDoNotStandInForAStep covers that the engine files a step's status under its properties.name as well.
-func TestPropertiesDoNotStandInForAStep(t *testing.T) {
+// Upstream also stores a step's status under its properties.name.
+func TestNamePropertyDoesNotAliasStep(t *testing.T) {
 	f := newFlow(t, block(
 		`{type: "notify", properties: {name: "migrate", component: "migrate"}}`, `{type: "refresh", if: "status.migrate.succeeded"}`,
 	))
@@ -234,14 +234,14 @@ func TestPropertiesDoNotStandInForAStep(t *testing.T) {
 	wantMessage(t, result.Run.Message, "Step refresh failed", "migrate")
 }
 
-// TestDefinitionsAreLoadedWhenTheirStepRuns covers that the engine loads the templates of all steps in every reconcile.
-func TestDefinitionsAreLoadedWhenTheirStepRuns(t *testing.T) {
+// Upstream loads the templates of all steps in every reconcile.
+func TestStepDefinitionsLoadLazily(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install"}`, `{type: "nowhere", if: "false"}`))
 	wantPhase(t, f.pass().Run, workflow.PhaseSucceeded)
 }
 
-// TestWithoutAClientAStepIsRefusedAndTheProcessLives covers that the engine's own clients end a process without kubeconfig.
-func TestWithoutAClientAStepIsRefusedAndTheProcessLives(t *testing.T) {
+// Upstream's default clients exit the process if there is no kubeconfig.
+func TestKubeProviderWithoutClient(t *testing.T) {
 	f := newFlow(t, block(`{type: "apply"}`))
 	f.steps["apply"] = `import "vela/kube"
 		x: kube.#Patch & {$params: {value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: "x"}, patch: data: x: "y"}}`
@@ -250,18 +250,16 @@ func TestWithoutAClientAStepIsRefusedAndTheProcessLives(t *testing.T) {
 	wantMessage(t, result.Run.Message, "kube.patch", "no access to the cluster of its own")
 }
 
-// TestAFunctionThatBreaksDownFailsItsStepOnly covers panics in what a template calls.
-func TestAFunctionThatBreaksDownFailsItsStepOnly(t *testing.T) {
+func TestPanicFailsOnlyItsStep(t *testing.T) {
 	f := newFlow(t, block(`{type: "helm-install", retries: 1}`))
-	f.answers["helm-install"] = func(int) (workflow.Outcome, error) { panic("out of cheese") }
+	f.stubs["helm-install"] = func(int) (workflow.Outcome, error) { panic("out of cheese") }
 	result := f.finish()
 	wantPhase(t, result.Run, workflow.PhaseFailed)
 	wantMessage(t, result.Run.Message, "helm-install: it panicked: out of cheese")
 }
 
-// TestTheEnginesProvidersActWithTheClientOfTheChange also covers that #List panics in the engine, and that its context is
-// a ConfigMap which somebody may delete.
-func TestTheEnginesProvidersActWithTheClientOfTheChange(t *testing.T) {
+// Also covers that upstream's #List panics, and that its context backend would create a ConfigMap.
+func TestProvidersUseChangeClient(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
 		"package kube": `
@@ -296,21 +294,20 @@ name: list.list.items[0].metadata.name
 			if result.Workflow["made"] != "made" {
 				t.Errorf("the list has %v", result.Workflow)
 			}
-			maps := &corev1.ConfigMapList{}
-			if err := spokeClient.List(t.Context(), maps, client.InNamespace(f.change.Component.Namespace)); err != nil {
+			configMaps := &corev1.ConfigMapList{}
+			if err := spokeClient.List(t.Context(), configMaps, client.InNamespace(f.change.Component.Namespace)); err != nil {
 				t.Fatal(err)
 			}
-			for _, one := range maps.Items {
-				if one.Name != "made" && one.Name != "kube-root-ca.crt" {
-					t.Errorf("the engine keeps ConfigMap %s", one.Name)
+			for _, configMap := range configMaps.Items {
+				if configMap.Name != "made" && configMap.Name != "kube-root-ca.crt" {
+					t.Errorf("the engine keeps ConfigMap %s", configMap.Name)
 				}
 			}
 		})
 	}
 }
 
-// TestAnEngineStepEndsTheWorkflowOrItself covers the engine's actions #Break and #Fail.
-func TestAnEngineStepEndsTheWorkflowOrItself(t *testing.T) {
+func TestBreakAndFailActions(t *testing.T) {
 	for name, test := range map[string]struct {
 		step  string
 		phase workflow.Phase
@@ -338,8 +335,7 @@ func TestAnEngineStepEndsTheWorkflowOrItself(t *testing.T) {
 	}
 }
 
-// TestDefinitionsOfSeveralFilesAndInKubeVelasOwnFormAreTakenAsOne covers the forms that definitions come in.
-func TestDefinitionsOfSeveralFilesAndInKubeVelasOwnFormAreTakenAsOne(t *testing.T) {
+func TestStepDefinitionForms(t *testing.T) {
 	for name, files := range map[string]map[string]string{
 		"several files": {
 			"variables.cue": "package step\nimport \"strings\"\nparameters: {image: string, tag: *\"latest\" | strings.MinRunes(1)}",
@@ -355,8 +351,8 @@ func TestDefinitionsOfSeveralFilesAndInKubeVelasOwnFormAreTakenAsOne(t *testing.
 			f := newFlow(t, block(`{type: "say", properties: image: "db"}`))
 			f.change.Loader = fixedLoader(definition.Definition{Name: "say", Files: files})
 			wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)
-			if got := f.seen["notify"][0].Parameters["full"]; got != "db:latest" {
-				t.Errorf("the action was asked with %v", f.seen["notify"][0].Parameters)
+			if got := f.requests["notify"][0].Parameters["full"]; got != "db:latest" {
+				t.Errorf("the action was called with %v", f.requests["notify"][0].Parameters)
 			}
 		})
 	}
@@ -368,8 +364,8 @@ func (l fixedLoader) LoadStep(context.Context, string) (definition.Definition, e
 	return definition.Definition(l), nil
 }
 
-// TestTemplatesForOlderCUEAreRewritten covers that a loader of one's own has to do that.
-func TestTemplatesForOlderCUEAreRewritten(t *testing.T) {
+// A custom template loader has to do this rewrite itself.
+func TestLegacyCUEIsRewritten(t *testing.T) {
 	f := newFlow(t, block(`{type: "old"}`))
 	f.steps["old"] = "parameter: {}\nitems: [1] + [2]\nsay: {#do: \"notify\", numbers: items}\n"
 	wantPhase(t, f.finish().Run, workflow.PhaseSucceeded)

@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// listRequest is what #List takes. The engine's function reads other fields than its own CUE has, and panics.
+// listRequest is the input of #List. The upstream function reads different fields than its CUE schema declares, and
+// panics.
 type listRequest struct {
 	Kind struct {
 		APIVersion string `json:"apiVersion"`
@@ -38,19 +39,19 @@ func (l listRequest) filter() kube.ListFilter {
 	return *l.Filter
 }
 
-// functionOf is a function of the engine, or the one that stands in for it. There must be one.
+// functionOf returns a provider function or its override. The function must exist.
 func functionOf(provider, name string) cuexruntime.ProviderFn {
 	switch provider + "." + name {
 	case "kube.list":
 		return providertypes.GenericProviderFn[listRequest, kube.ListReturns](list)
 	case "op.list":
-		return providertypes.LegacyGenericProviderFn[listRequest, legacykube.ListReturns](listByOp)
+		return providertypes.LegacyGenericProviderFn[listRequest, legacykube.ListReturns](legacyList)
 	case "http.do":
 		return providertypes.GenericProviderFn[wfhttp.RequestVars, wfhttp.DoReturns](do)
 	case "op.do":
-		return providertypes.LegacyGenericProviderFn[wfhttp.RequestVars, wfhttp.ResponseVars](doByOp)
+		return providertypes.LegacyGenericProviderFn[wfhttp.RequestVars, wfhttp.ResponseVars](legacyDo)
 	}
-	return newProviders(nil).named(cuexruntime.VelaPrefix + provider).GetProviderFn(name)
+	return newProviders(nil).packageByPath(cuexruntime.VelaPrefix + provider).GetProviderFn(name)
 }
 
 func list(ctx context.Context, params *providertypes.Params[listRequest]) (*kube.ListReturns, error) {
@@ -60,7 +61,7 @@ func list(ctx context.Context, params *providertypes.Params[listRequest]) (*kube
 	})
 }
 
-func listByOp(ctx context.Context, params *providertypes.LegacyParams[listRequest]) (*legacykube.ListReturns, error) {
+func legacyList(ctx context.Context, params *providertypes.LegacyParams[listRequest]) (*legacykube.ListReturns, error) {
 	filter := params.Params.filter()
 	return legacykube.List(ctx, &legacykube.ResourceParams{
 		Params: legacykube.ResourceVars{
@@ -71,8 +72,8 @@ func listByOp(ctx context.Context, params *providertypes.LegacyParams[listReques
 	})
 }
 
-// apply makes objects the Component's, as what it renders is. The engine's own way leaves them to nobody, with all that they hold in an
-// annotation.
+// apply applies objects with the Component as their owner. The upstream handler would leave them unowned, and copy
+// their content into an annotation.
 func (c *caller) apply(ctx context.Context, _ client.Client, _, _ string, objects ...*unstructured.Unstructured) error {
 	progress, err := c.pass.change.Actions.Apply(ctx, c.attempt.Status.ID, objects)
 	if err != nil || progress.Done {
@@ -85,8 +86,8 @@ func (c *caller) apply(ctx context.Context, _ client.Client, _, _ string, object
 // changeObject is the call that writes an object which a template has read and changed.
 const changeObject = "change"
 
-// change writes what a step changes in an object that is there, and nothing else. It stays whose it is.
-func change(ctx context.Context, cluster client.Client, encoded []byte) ([]byte, error) {
+// patchObject patches an existing object with a step's modifications. Its ownership is unchanged.
+func patchObject(ctx context.Context, cluster client.Client, encoded []byte) ([]byte, error) {
 	changed, live := &unstructured.Unstructured{}, &unstructured.Unstructured{}
 	if err := changed.UnmarshalJSON(encoded); err != nil {
 		return nil, err
