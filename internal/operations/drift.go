@@ -22,31 +22,31 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// MaxDriftPause is the longest that a WorkflowRequest is valid.
+// MaxDriftPause is the maximum lifetime of a WorkflowRequest.
 const MaxDriftPause = 24 * time.Hour
 
 // RequestKind is the kind of WorkflowRequests.
 var RequestKind = kinds.Kind{GroupVersionKind: corev1alpha1.GroupVersion.WithKind("WorkflowRequest")}
 
-// PauseWithDrift is Pause, and also pauses drift repair for some time, on some clusters or on all. It returns when each available cluster
-// has confirmed that. The outcome is Offline if others are left.
-func (o Operator) PauseWithDrift(ctx context.Context, subject Subject, length time.Duration, clusters []string) (rollouts.Outcome, error) {
-	if length < time.Second || length > MaxDriftPause {
+// PauseWithDrift is like Pause, but also pauses drift repair for a duration on the given clusters, or on all. It
+// returns once every available cluster has confirmed. The outcome is Offline if unreachable clusters remain.
+func (o Operator) PauseWithDrift(ctx context.Context, subject Subject, duration time.Duration, clusters []string) (rollouts.Outcome, error) {
+	if duration < time.Second || duration > MaxDriftPause {
 		return "", errors.New("drift repair can be paused for 1s to 24h")
 	}
 	target, err := subject.FindOwner(ctx, o.Client, o.Namespace)
 	if err != nil {
 		return "", err
 	}
-	user, err := o.in(o.Namespace).User(ctx)
+	user, err := o.hubFor(o.Namespace).User(ctx)
 	if err != nil {
 		return "", err
 	}
-	requests, err := planDriftPause(target.Applications, user, length, clusters)
+	requests, err := planDriftPause(target.Applications, user, duration, clusters)
 	if err != nil {
 		return "", fmt.Errorf("pausing the drift repair of %s: %w", subject.Name, err)
 	}
-	if err := o.hold(ctx, target); err != nil {
+	if err := o.pauseTarget(ctx, target); err != nil {
 		return "", err
 	}
 	for _, request := range requests {
@@ -72,7 +72,7 @@ func (o Operator) PauseWithDrift(ctx context.Context, subject Subject, length ti
 }
 
 // planDriftPause returns a request for each Application that is on any of the clusters.
-func planDriftPause(apps []corev1alpha1.Application, user string, length time.Duration, clusters []string) ([]*corev1alpha1.WorkflowRequest, error) {
+func planDriftPause(apps []corev1alpha1.Application, user string, duration time.Duration, clusters []string) ([]*corev1alpha1.WorkflowRequest, error) {
 	var requests []*corev1alpha1.WorkflowRequest
 	named, found := sets.New(clusters...), sets.New[string]()
 	for i := range apps {
@@ -87,7 +87,7 @@ func planDriftPause(apps []corev1alpha1.Application, user string, length time.Du
 			}
 		}
 		spec := corev1alpha1.WorkflowRequestSpec{
-			Application: app.Name, ApplicationUID: app.UID, Action: corev1alpha1.ActionPauseDriftRepair, RequestedBy: user, TimeoutSeconds: int32(length / time.Second),
+			Application: app.Name, ApplicationUID: app.UID, Action: corev1alpha1.ActionPauseDriftRepair, RequestedBy: user, TimeoutSeconds: int32(duration / time.Second),
 			Clusters: sets.List(named.Intersection(reached)),
 		}
 		if found.Insert(spec.Clusters...); len(named) == 0 || len(spec.Clusters) > 0 {
@@ -110,7 +110,7 @@ func isAnswered(request *corev1alpha1.WorkflowRequest) bool {
 	})
 }
 
-// reportDriftPause says where the pause is in force. The error names the clusters that keep repairing drift, other than unavailable ones.
+// reportDriftPause prints where the pause is in effect. The error names the available clusters that still repair drift.
 func (o Operator) reportDriftPause(request *corev1alpha1.WorkflowRequest) (isOffline bool, err error) {
 	name := request.Spec.Application
 	if ready := meta.FindStatusCondition(request.Status.Conditions, condition.Ready); ready != nil && ready.Reason == condition.ReasonRequestRefused {
@@ -119,7 +119,7 @@ func (o Operator) reportDriftPause(request *corev1alpha1.WorkflowRequest) (isOff
 	if len(request.Status.Targets) == 0 {
 		return false, fmt.Errorf("drift repair of Application %s is not paused: it is on no cluster", name)
 	}
-	paused, offline, failed, why := sets.New[string](), sets.New[string](), sets.New[string](), ""
+	paused, offline, failed, message := sets.New[string](), sets.New[string](), sets.New[string](), ""
 	for _, target := range request.Status.Targets {
 		switch {
 		case target.Result == corev1alpha1.RequestRunning || target.Result == corev1alpha1.RequestSucceeded:
@@ -128,8 +128,8 @@ func (o Operator) reportDriftPause(request *corev1alpha1.WorkflowRequest) (isOff
 		case target.Unreachable:
 			offline.Insert(target.Cluster)
 		default:
-			if failed.Insert(target.Cluster); why == "" {
-				why = target.Message
+			if failed.Insert(target.Cluster); message == "" {
+				message = target.Message
 			}
 		}
 	}
@@ -140,10 +140,10 @@ func (o Operator) reportDriftPause(request *corev1alpha1.WorkflowRequest) (isOff
 		o.reportf("Drift repair of Application %s continues on unavailable clusters until they return: %s", name, rollout.Quoted(sets.List(offline)))
 	}
 	if len(failed) > 0 {
-		if why == "" {
-			why = "there is no answer yet, see WorkflowRequest " + request.Name
+		if message == "" {
+			message = "there is no answer yet, see WorkflowRequest " + request.Name
 		}
-		err = fmt.Errorf("drift repair of Application %s is not paused on %s: %s", name, rollout.Quoted(sets.List(failed)), why)
+		err = fmt.Errorf("drift repair of Application %s is not paused on %s: %s", name, rollout.Quoted(sets.List(failed)), message)
 	}
 	return len(offline) > 0, err
 }
@@ -155,7 +155,7 @@ func (o Operator) resumeDriftRepair(ctx context.Context, target *Target) error {
 		app := &target.Applications[i]
 		if byNamespace[app.Namespace] == nil {
 			byNamespace[app.Namespace] = &corev1alpha1.WorkflowRequestList{}
-			// A user of an older hub, or one with a role of their own, may have no access to requests.
+			// Listing requests may be forbidden on an older hub or with a custom role.
 			if err := o.Client.List(ctx, byNamespace[app.Namespace], client.InNamespace(app.Namespace)); err != nil && app.Status.DriftPause != nil {
 				return fmt.Errorf("resuming the drift repair of Application %s: %w", app.Name, err)
 			} else if err != nil {

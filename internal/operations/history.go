@@ -16,12 +16,12 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Revisions returns the numbered revisions of a Space's package, the oldest first.
+// Revisions returns the numbered revisions of a Space's package, oldest first.
 func Revisions(ctx context.Context, hubClient client.Reader, space *changev1alpha1.Space) ([]packagev1alpha1.PackageRevision, error) {
-	list, of := &packagev1alpha1.PackageRevisionList{}, space.Spec.Package
-	err := fieldlist.List(ctx, hubClient, list, client.MatchingFields{"spec.repository": of.Repository, "spec.packageName": of.Name}, client.InNamespace(space.Namespace))
+	list, pkg := &packagev1alpha1.PackageRevisionList{}, space.Spec.Package
+	err := fieldlist.List(ctx, hubClient, list, client.MatchingFields{"spec.repository": pkg.Repository, "spec.packageName": pkg.Name}, client.InNamespace(space.Namespace))
 	if err != nil {
-		return nil, fmt.Errorf("listing the revisions of package %s: %w", of.Name, err)
+		return nil, fmt.Errorf("listing the revisions of package %s: %w", pkg.Name, err)
 	}
 	revisions := slices.DeleteFunc(list.Items, func(revision packagev1alpha1.PackageRevision) bool {
 		return revision.Status.PublishTimestamp == nil || revision.DeletionTimestamp != nil
@@ -40,11 +40,11 @@ type HistoryEntry struct {
 	By string `json:"by,omitempty"`
 	// ApprovedBy is set if another user published it.
 	ApprovedBy string `json:"approvedBy,omitempty"`
-	// Why is the subject of the commit, the reason that the user gave, or how the revision was made.
+	// Why is the subject of the commit, the reason that the user gave, or how the revision was created.
 	Why string `json:"why,omitempty"`
 	// Status is released, pending, or empty.
 	Status string `json:"status,omitempty"`
-	// Stages are those whose Spaces have released a revision that was made from this one.
+	// Stages lists the stages whose Spaces have released a revision derived from this one.
 	Stages []string `json:"stages,omitempty"`
 	// Restores is the revision that an undo returned to.
 	Restores        int64  `json:"restores,omitempty"`
@@ -53,7 +53,7 @@ type HistoryEntry struct {
 	PackageRevision string `json:"packageRevision"`
 }
 
-// History returns the revisions of the target's Space, the oldest first.
+// History returns the revisions of the target's Space, oldest first.
 func (t *Target) History(ctx context.Context, hubClient client.Reader) ([]HistoryEntry, error) {
 	space := t.Space()
 	all := &packagev1alpha1.PackageRevisionList{}
@@ -85,7 +85,7 @@ func (t *Target) History(ctx context.Context, hubClient client.Reader) ([]Histor
 			entries[i].Status = "pending"
 		}
 		for _, variant := range t.Spaces[1:] {
-			if stage := cmp.Or(variant.Labels[changev1alpha1.StageLabel], variant.Name); runs(variant, revision, byName) && !slices.Contains(entries[i].Stages, stage) {
+			if stage := cmp.Or(variant.Labels[changev1alpha1.StageLabel], variant.Name); derivesFrom(variant, revision, byName) && !slices.Contains(entries[i].Stages, stage) {
 				entries[i].Stages = append(entries[i].Stages, stage)
 			}
 		}
@@ -93,30 +93,30 @@ func (t *Target) History(ctx context.Context, hubClient client.Reader) ([]Histor
 	return entries, nil
 }
 
-// runs reports whether the release of a variant was made from a revision of one of its upstreams.
-func runs(variant *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, byName map[string]*packagev1alpha1.PackageRevision) bool {
+// derivesFrom reports whether a variant's release derives, directly or transitively, from the revision.
+func derivesFrom(variant *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision, byName map[string]*packagev1alpha1.PackageRevision) bool {
 	if variant.Status.Release == nil {
 		return false
 	}
-	at := byName[variant.Status.Release.PackageRevision]
-	for steps := 0; at != nil && steps < len(byName); steps++ { // upstreams can form a cycle
-		if packagerevision.IsNamed(revision, []string{at.Status.Upstream}) {
+	current := byName[variant.Status.Release.PackageRevision]
+	for steps := 0; current != nil && steps < len(byName); steps++ { // upstreams can form a cycle
+		if packagerevision.IsNamed(revision, []string{current.Status.Upstream}) {
 			return true
 		}
-		at = byName[at.Status.Upstream]
+		current = byName[current.Status.Upstream]
 	}
 	return false
 }
 
-// entryOf says who made a revision, and why. upstream may be nil.
+// entryOf builds the history entry of a revision. upstream may be nil.
 func entryOf(revision, upstream *packagev1alpha1.PackageRevision, orders []changev1alpha1.ChangeOrder) HistoryEntry {
 	entry := HistoryEntry{
 		Revision: revision.Status.Revision, Time: revision.Status.PublishTimestamp.Time, PackageRevision: revision.Name,
 		By: cmp.Or(revision.Spec.ProposedBy, revision.Status.PublishedBy), Why: revision.Annotations[packagev1alpha1.ChangeCauseAnnotation],
 		Restores: packagerevision.Restores(revision), ChangeOrder: revision.Labels[changev1alpha1.OrderLabel],
 	}
-	if by := revision.Status.PublishedBy; by != entry.By {
-		entry.ApprovedBy = by
+	if publisher := revision.Status.PublishedBy; publisher != entry.By {
+		entry.ApprovedBy = publisher
 	}
 	order := slices.IndexFunc(orders, func(order changev1alpha1.ChangeOrder) bool {
 		return string(order.UID) == revision.Labels[changev1alpha1.OrderUIDLabel]

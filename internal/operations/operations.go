@@ -1,5 +1,3 @@
-// Package operations has the everyday operations on a deployment, by the name that its user knows: undo, pause, resume, history and
-// uninstall. The command line and the dashboard share it. It is an ordinary client of the hub, and forces no gate.
 package operations
 
 import (
@@ -20,10 +18,10 @@ import (
 
 // Operator acts on the deployments in a namespace of the hub. Its methods wait for the hub, so their context needs a deadline.
 type Operator struct {
-	// Client must not force gates, as that of the package bypass does.
+	// Client must not force gates, so it cannot be a client from package bypass.
 	Client    client.WithWatch
 	Namespace string
-	// Report receives what was done, one line at a time. It may be nil.
+	// Report receives progress messages, one line at a time. It may be nil.
 	Report func(string)
 }
 
@@ -43,8 +41,9 @@ func (o Operator) reportf(format string, args ...any) {
 	}
 }
 
-// in returns the hub's packages and orders in a namespace. That of a Space can differ from that of its Applications.
-func (o Operator) in(namespace string) changes.Hub {
+// hubFor returns a client for the packages and orders in a namespace. A Space and its Applications can be in different
+// namespaces.
+func (o Operator) hubFor(namespace string) changes.Hub {
 	return changes.Hub{Hub: packages.Hub{Client: o.Client, Namespace: namespace}}
 }
 
@@ -53,12 +52,12 @@ func command(verb string, object client.Object) string {
 	return fmt.Sprintf("%s %s %s -n %s%s", terminal.Program, verb, object.GetName(), object.GetNamespace(), terminal.Context)
 }
 
-// sign names the user on a Space whose edits the hub records.
-func (o Operator) sign(ctx context.Context, space *changev1alpha1.Space) error {
+// annotateAuthor records the current user on a Space whose edits the hub audits.
+func (o Operator) annotateAuthor(ctx context.Context, space *changev1alpha1.Space) error {
 	if space.Status.Protection == nil {
 		return nil
 	}
-	user, err := o.in(space.Namespace).User(ctx)
+	user, err := o.hubFor(space.Namespace).User(ctx)
 	space.Annotations = labels.Merge(space.Annotations, labels.Set{
 		changev1alpha1.ChangedByAnnotation: user, changev1alpha1.ChangedAtAnnotation: time.Now().UTC().Format(time.RFC3339Nano),
 	})
@@ -68,8 +67,8 @@ func (o Operator) sign(ctx context.Context, space *changev1alpha1.Space) error {
 // await returns an object as soon as done accepts it. After an error, it returns the last state that it saw, which may be nil.
 func await[T any](ctx context.Context, hubClient client.WithWatch, kind kinds.Kind, object client.Object, done func(*T) bool) (last *T, err error) {
 	errDone := errors.New("done")
-	err = kinds.Follow(ctx, kind, hubClient, client.ObjectKeyFromObject(object), func(now *T) error {
-		if last = now; done(now) {
+	err = kinds.Follow(ctx, kind, hubClient, client.ObjectKeyFromObject(object), func(current *T) error {
+		if last = current; done(current) {
 			return errDone
 		}
 		return nil
@@ -83,7 +82,7 @@ func await[T any](ctx context.Context, hubClient client.WithWatch, kind kinds.Ki
 	return last, err
 }
 
-// checkDelivers refuses the Spaces that cannot be paused or rolled back.
+// checkDelivers rejects Spaces that cannot be paused or rolled back.
 func checkDelivers(space *changev1alpha1.Space) error {
 	switch {
 	case space.DeletionTimestamp != nil:

@@ -18,16 +18,17 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Pause holds a Space with its variants, or an Application that no Space has released. It returns when the hub holds the Spaces.
+// Pause pauses a Space with its variants, or a standalone Application. It returns once the hub reports the Spaces as
+// paused.
 func (o Operator) Pause(ctx context.Context, subject Subject) error {
 	target, err := subject.FindOwner(ctx, o.Client, o.Namespace)
 	if err != nil {
 		return err
 	}
-	return o.hold(ctx, target)
+	return o.pauseTarget(ctx, target)
 }
 
-func (o Operator) hold(ctx context.Context, target *Target) error {
+func (o Operator) pauseTarget(ctx context.Context, target *Target) error {
 	space := target.Space()
 	if space == nil {
 		return o.setApplicationPaused(ctx, target, true)
@@ -39,8 +40,8 @@ func (o Operator) hold(ctx context.Context, target *Target) error {
 		return err
 	}
 	for _, member := range target.Spaces {
-		_, err := await(ctx, o.Client, kinds.Space, member, func(now *changev1alpha1.Space) bool {
-			return now.DeletionTimestamp != nil || now.Status.ObservedGeneration >= member.Generation && now.Status.Pause != nil
+		_, err := await(ctx, o.Client, kinds.Space, member, func(current *changev1alpha1.Space) bool {
+			return current.DeletionTimestamp != nil || current.Status.ObservedGeneration >= member.Generation && current.Status.Pause != nil
 		})
 		if err != nil {
 			return err
@@ -50,7 +51,7 @@ func (o Operator) hold(ctx context.Context, target *Target) error {
 	return nil
 }
 
-// Resume ends all pauses of a Space and its variants, or of an Application, including those of drift repair.
+// Resume resumes a Space with its variants, or an Application, including drift repair.
 func (o Operator) Resume(ctx context.Context, subject Subject) error {
 	target, err := subject.FindOwner(ctx, o.Client, o.Namespace)
 	if err != nil {
@@ -72,8 +73,8 @@ func (o Operator) resumeSpaces(ctx context.Context, target *Target) error {
 	if err := checkDelivers(space); err != nil {
 		return err
 	}
-	if by := gate.PausedBy(target.neighbors[space.Spec.Upstream], target.neighbors); by != "" && by != space.Name {
-		return fmt.Errorf("Space %s is paused with its upstream %s: run %s", space.Name, by, command("rollout resume", target.neighbors[by]))
+	if upstream := gate.PausedBy(target.neighbors[space.Spec.Upstream], target.neighbors); upstream != "" && upstream != space.Name {
+		return fmt.Errorf("Space %s is paused with its upstream %s: run %s", space.Name, upstream, command("rollout resume", target.neighbors[upstream]))
 	}
 	for _, member := range target.Spaces { // all or none
 		if err := checkPausable(member, false); err != nil {
@@ -89,14 +90,14 @@ func (o Operator) resumeSpaces(ctx context.Context, target *Target) error {
 	}
 	held := ""
 	for _, member := range target.Spaces {
-		now, err := await(ctx, o.Client, kinds.Space, member, func(now *changev1alpha1.Space) bool {
-			return now.DeletionTimestamp != nil || now.Status.ObservedGeneration >= member.Generation && now.Status.Pause == nil
+		current, err := await(ctx, o.Client, kinds.Space, member, func(current *changev1alpha1.Space) bool {
+			return current.DeletionTimestamp != nil || current.Status.ObservedGeneration >= member.Generation && current.Status.Pause == nil
 		})
 		if err != nil {
 			return err
 		}
-		if ready := meta.FindStatusCondition(now.Status.Conditions, condition.Ready); ready != nil && ready.Reason == condition.ReasonPaused && held == "" {
-			held = fmt.Sprintf("Space %s is not paused, but something else holds it: %s", now.Name, ready.Message)
+		if ready := meta.FindStatusCondition(current.Status.Conditions, condition.Ready); ready != nil && ready.Reason == condition.ReasonPaused && held == "" {
+			held = fmt.Sprintf("Space %s is not paused, but something else holds it: %s", current.Name, ready.Message)
 		}
 	}
 	switch {
@@ -129,7 +130,7 @@ func checkPausable(space *changev1alpha1.Space, paused bool) error {
 	return nil
 }
 
-// setPaused updates space to what it has written.
+// setPaused patches spec.paused, and updates space in place.
 func (o Operator) setPaused(ctx context.Context, space *changev1alpha1.Space, paused bool) error {
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error {
 		before := &changev1alpha1.Space{}
@@ -139,11 +140,11 @@ func (o Operator) setPaused(ctx context.Context, space *changev1alpha1.Space, pa
 		if before.DeepCopyInto(space); space.Spec.Paused == paused {
 			return nil
 		}
-		if err := errors.Join(checkPausable(space, paused), o.sign(ctx, space)); err != nil {
+		if err := errors.Join(checkPausable(space, paused), o.annotateAuthor(ctx, space)); err != nil {
 			return err
 		}
 		space.Spec.Paused = paused
-		// An older hub would drop the field without a word.
+		// Without strict validation, an older hub would silently drop the field.
 		return o.Client.Patch(ctx, space, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), client.FieldValidation(metav1.FieldValidationStrict))
 	})
 	if err != nil {

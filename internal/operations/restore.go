@@ -61,8 +61,8 @@ func (o Operator) planRestore(ctx context.Context, target *Target, revisions []p
 	return &UndoPlan{Effect: strings.Join(append([]string{effect}, advice...), " "), ID: fmt.Sprintf("%s/%s", newest.UID, original.UID), run: run}, nil
 }
 
-// chooseRevision returns the revision with a number, or for 0 the previous one. If the newest revision is not released, that is the
-// released one, since those in between have never run either.
+// chooseRevision returns the revision with the given number, or the previous one for 0. If the newest revision is
+// unreleased, "previous" means the released one, since the revisions in between never ran.
 func chooseRevision(space *changev1alpha1.Space, revisions []packagev1alpha1.PackageRevision, number int64) (*packagev1alpha1.PackageRevision, error) {
 	newest := len(revisions) - 1
 	at := slices.IndexFunc(revisions, func(revision packagev1alpha1.PackageRevision) bool { return revision.Status.Revision == number })
@@ -77,16 +77,16 @@ func chooseRevision(space *changev1alpha1.Space, revisions []packagev1alpha1.Pac
 			at = released
 		}
 	case at < 0:
-		return nil, fmt.Errorf("Space %s has no revision %d: %s lists those that are kept", space.Name, number, command("rollout history", space))
+		return nil, fmt.Errorf("Space %s has no revision %d: %s lists the retained revisions", space.Name, number, command("rollout history", space))
 	case at == newest:
 		return nil, fmt.Errorf("revision %d is the newest one of Space %s already", number, space.Name)
 	}
 	return &revisions[at], nil
 }
 
-// restore publishes the copy. Its name follows from the two revisions, so a repeated run continues where the last one stopped.
+// restore publishes the copy. Its name is derived from the two revisions, so a repeated run continues where the last one stopped.
 func (o Operator) restore(ctx context.Context, original, newest *packagev1alpha1.PackageRevision, reason string) (*packagev1alpha1.PackageRevision, error) {
-	hub := o.in(original.Namespace).Hub
+	hub := o.hubFor(original.Namespace).Hub
 	user, err := hub.User(ctx)
 	if err != nil {
 		return nil, err
@@ -125,11 +125,11 @@ func (o Operator) restore(ctx context.Context, original, newest *packagev1alpha1
 			return nil, err
 		}
 	}
-	waits := func(why string) error {
-		return pendingf("the copy of revision %d is proposed and waits for approval (%s). To publish it: %s", original.Status.Revision, why, command("pkg approve", draft))
+	pendingApproval := func(cause string) error {
+		return pendingf("the copy of revision %d is proposed and waits for approval (%s). To publish it: %s", original.Status.Revision, cause, command("pkg approve", draft))
 	}
 	if draft.Spec.Lifecycle == packagev1alpha1.Proposed && draft.Spec.ProposedBy != user { // running the same command is not a review
-		return nil, waits(draft.Spec.ProposedBy + " proposed it")
+		return nil, pendingApproval(draft.Spec.ProposedBy + " proposed it")
 	}
 	published, err := hub.Change(ctx, draft, func(spec *packagev1alpha1.PackageRevisionSpec) {
 		if spec.Lifecycle == packagev1alpha1.Proposed {
@@ -137,12 +137,12 @@ func (o Operator) restore(ctx context.Context, original, newest *packagev1alpha1
 		}
 	})
 	if apierrors.IsForbidden(err) {
-		return nil, waits(errors.Unwrap(err).Error())
+		return nil, pendingApproval(errors.Unwrap(err).Error())
 	}
 	return published, err
 }
 
-// awaitRelease returns when the Space has released a revision, or has said why it does not.
+// awaitRelease waits until the Space has released the revision, or reports why it cannot.
 func (o Operator) awaitRelease(ctx context.Context, target *Target, revision *packagev1alpha1.PackageRevision) error {
 	space, number := target.Space(), revision.Status.Revision
 	switch hasVariants := len(target.Spaces) > 1; {
@@ -152,25 +152,25 @@ func (o Operator) awaitRelease(ctx context.Context, target *Target, revision *pa
 		o.reportf("Its variants keep what they have until a ChangeOrder promotes revision %d", number)
 	}
 	if space.Spec.Target != nil {
-		now, err := await(ctx, o.Client, kinds.Space, space, func(now *changev1alpha1.Space) bool {
-			ready := meta.FindStatusCondition(now.Status.Conditions, condition.Ready)
-			isHeld := now.Status.PendingRevision >= number && ready != nil && ready.Reason != condition.ReasonProgressing
-			return isHeld || now.Status.Release != nil && now.Status.Release.Revision >= number
+		current, err := await(ctx, o.Client, kinds.Space, space, func(current *changev1alpha1.Space) bool {
+			ready := meta.FindStatusCondition(current.Status.Conditions, condition.Ready)
+			isHeld := current.Status.PendingRevision >= number && ready != nil && ready.Reason != condition.ReasonProgressing
+			return isHeld || current.Status.Release != nil && current.Status.Release.Revision >= number
 		})
 		switch {
 		case err != nil:
 			return err
-		case now.Status.Release == nil || now.Status.Release.Revision < number:
-			return pendingf("%s", meta.FindStatusCondition(now.Status.Conditions, condition.Ready).Message)
-		case now.Status.Release.UID != revision.UID:
-			return fmt.Errorf("revision %d was superseded by revision %d", number, now.Status.Release.Revision)
+		case current.Status.Release == nil || current.Status.Release.Revision < number:
+			return pendingf("%s", meta.FindStatusCondition(current.Status.Conditions, condition.Ready).Message)
+		case current.Status.Release.UID != revision.UID:
+			return fmt.Errorf("revision %d was superseded by revision %d", number, current.Status.Release.Revision)
 		}
 	}
 	o.reportf("To follow it: %s", command("rollout status", space))
 	return nil
 }
 
-// gitAdvice says how to make an undo permanent in a Space that follows git. kept is the last revision whose content stays.
+// gitAdvice explains how to make an undo permanent in a Space that follows git. kept is the last revision whose content stays.
 func gitAdvice(space *changev1alpha1.Space, revisions []packagev1alpha1.PackageRevision, kept int64) []string {
 	if space.Spec.Git == nil {
 		return nil
@@ -208,9 +208,9 @@ func describeUndo(restored int64, reason string) string {
 	return withReason("undo to revision "+strconv.FormatInt(restored, 10), reason)
 }
 
-func withReason(what, reason string) string {
+func withReason(description, reason string) string {
 	if reason == "" {
-		return what
+		return description
 	}
-	return what + ": " + reason
+	return description + ": " + reason
 }

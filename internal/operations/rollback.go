@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Orders returns the ChangeOrders of the target's base: those of the newest revision first, and among them the newest.
+// Orders returns the ChangeOrders of the target's base, sorted by revision and then creation time, newest first.
 func (t *Target) Orders(ctx context.Context, hubClient client.Reader) ([]changev1alpha1.ChangeOrder, error) {
 	base := gate.BaseOf(t.Space(), t.neighbors)
 	if base == nil {
@@ -46,7 +46,7 @@ func (o Operator) planRollback(ctx context.Context, target *Target, options Undo
 	if base == nil {
 		return nil, fmt.Errorf("the base of Space %s is missing: see its spec.upstream", space.Name)
 	}
-	hub := o.in(base.Namespace)
+	hub := o.hubFor(base.Namespace)
 	user, err := hub.User(ctx)
 	if err != nil {
 		return nil, err
@@ -105,7 +105,7 @@ func (o Operator) rollbackPlan(
 			rollback.Name, original.Name, original.Status.RevisionNumber, strings.Join(stages, ", then ")))
 	}
 	advice := gitAdvice(base, upTo(revisions, original.Status.RevisionNumber), revisionBefore(original, orders))
-	returning := returnsWith(base, original, revisions, orders)
+	reintroducing := reintroducingRevision(base, original, revisions, orders)
 	run := func(ctx context.Context) error {
 		if isOpen {
 			if err := o.abort(ctx, original, rollback, reason); err != nil {
@@ -122,8 +122,8 @@ func (o Operator) rollbackPlan(
 		for _, line := range advice {
 			o.reportf("%s", line)
 		}
-		if returning != 0 {
-			err = errors.Join(err, pendingf("revision %d is newer and may still have the change, which its order would deliver again: revert the change in git", returning))
+		if reintroducing != 0 {
+			err = errors.Join(err, pendingf("revision %d is newer and may still have the change, which its order would deliver again: revert the change in git", reintroducing))
 		}
 		return err
 	}
@@ -137,15 +137,16 @@ func hasReached(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) 
 	})
 }
 
-// stagesToChange names the stages in which a planned rollback has something to do. It is empty if a variant was named, and has not.
+// stagesToChange returns the stages that a planned rollback would change. It returns nil if space is a variant that is
+// not affected.
 func stagesToChange(planned *changev1alpha1.ChangeOrder, space, base *changev1alpha1.Space) (names []string) {
-	isConcerned := space == base
+	isAffected := space == base
 	for _, stage := range planned.Status.Stages {
 		if stage.Taken < stage.Members {
-			names, isConcerned = append(names, stage.Name), isConcerned || slices.Contains(stage.Spaces, space.Name)
+			names, isAffected = append(names, stage.Name), isAffected || slices.Contains(stage.Spaces, space.Name)
 		}
 	}
-	if !isConcerned {
+	if !isAffected {
 		return nil
 	}
 	return names
@@ -155,7 +156,7 @@ func upTo(revisions []packagev1alpha1.PackageRevision, number int64) []packagev1
 	return slices.DeleteFunc(slices.Clone(revisions), func(revision packagev1alpha1.PackageRevision) bool { return revision.Status.Revision > number })
 }
 
-// revisionBefore is the revision of the base that the stages had before an order: that of the last completed one.
+// revisionBefore returns the base revision that the stages had before an order, taken from the last completed order.
 func revisionBefore(original *changev1alpha1.ChangeOrder, orders []changev1alpha1.ChangeOrder) int64 {
 	for i := range orders {
 		order := &orders[i]
@@ -172,9 +173,9 @@ func isReverted(order *changev1alpha1.ChangeOrder, orders []changev1alpha1.Chang
 	})
 }
 
-// returnsWith is the number of a later revision that gets an automatic order after a rollback, or 0. A rollback does not edit git, so that
-// revision can bring the change back.
-func returnsWith(base *changev1alpha1.Space, original *changev1alpha1.ChangeOrder, revisions []packagev1alpha1.PackageRevision, orders []changev1alpha1.ChangeOrder) int64 {
+// reintroducingRevision returns a later revision that will get an automatic order after a rollback, or 0. A rollback
+// does not edit git, so that revision can reintroduce the change.
+func reintroducingRevision(base *changev1alpha1.Space, original *changev1alpha1.ChangeOrder, revisions []packagev1alpha1.PackageRevision, orders []changev1alpha1.ChangeOrder) int64 {
 	newest := revisions[len(revisions)-1]
 	if base.Spec.Git == nil || base.Spec.AutomaticOrders == nil || newest.Status.Revision <= original.Status.RevisionNumber {
 		return 0
@@ -190,21 +191,21 @@ func returnsWith(base *changev1alpha1.Space, original *changev1alpha1.ChangeOrde
 
 // freeName returns a name for a new order.
 func freeName(orders []changev1alpha1.ChangeOrder, prefix, suffix string) string {
-	const longest = 50
+	const maxLength = 50
 	for attempt, end := 2, suffix; ; attempt, end = attempt+1, fmt.Sprintf("%s-%d", suffix, attempt) {
-		name := strings.TrimRight(prefix[:min(len(prefix), longest-len(end))], ".-") + end
+		name := strings.TrimRight(prefix[:min(len(prefix), maxLength-len(end))], ".-") + end
 		if !slices.ContainsFunc(orders, func(order changev1alpha1.ChangeOrder) bool { return order.Name == name }) {
 			return name
 		}
 	}
 }
 
-// abort ends an order, unless the user may not create its rollback.
+// abort aborts an order, unless the user may not create its rollback.
 func (o Operator) abort(ctx context.Context, order, rollback *changev1alpha1.ChangeOrder, reason string) error {
 	if err := o.Client.Create(ctx, rollback.DeepCopy(), client.DryRunAll); err != nil {
 		return fmt.Errorf("creating ChangeOrder %s: %w", rollback.Name, err)
 	}
-	hub := o.in(order.Namespace)
+	hub := o.hubFor(order.Namespace)
 	_, err := hub.Change(ctx, order.Name, func(order *changev1alpha1.ChangeOrder) error {
 		if !order.Status.Phase.HasEnded() {
 			changes.Decide(order, rollback.Spec.Author, changev1alpha1.Decision{Type: changev1alpha1.DecisionAbort, Reason: withReason("undo", reason)})
@@ -217,7 +218,8 @@ func (o Operator) abort(ctx context.Context, order, rollback *changev1alpha1.Cha
 	return err
 }
 
-// planPromotion returns an order that takes a revision of a base through all stages. It lacks its revision and its user.
+// planPromotion returns an order that promotes a base revision through all stages. The caller must set its revision and
+// author.
 func (o Operator) planPromotion(ctx context.Context, base *changev1alpha1.Space, number int64) (*changev1alpha1.ChangeOrder, error) {
 	orders, err := ordersOf(ctx, o.Client, base)
 	if err != nil {
@@ -242,9 +244,9 @@ func (o Operator) planPromotion(ctx context.Context, base *changev1alpha1.Space,
 	return order, nil
 }
 
-// submit creates an order in the user's name, and says what it waits for.
+// submit creates an order as the current user, and reports what it waits for.
 func (o Operator) submit(ctx context.Context, base *changev1alpha1.Space, order *changev1alpha1.ChangeOrder) error {
-	hub := o.in(order.Namespace)
+	hub := o.hubFor(order.Namespace)
 	user, err := hub.User(ctx)
 	if err != nil {
 		return err
@@ -264,8 +266,8 @@ func (o Operator) submit(ctx context.Context, base *changev1alpha1.Space, order 
 	if NeedsAttention(planned) || planned.Status.WaitingFor == changev1alpha1.WaitingForWindow {
 		return pendingf("ChangeOrder %s waits: %s", planned.Name, changes.Message(planned))
 	}
-	if by := base.Status.Pause; by != nil {
-		return pendingf("ChangeOrder %s waits, since %s", planned.Name, gate.DescribePause(base.Namespace, by.Space))
+	if pause := base.Status.Pause; pause != nil {
+		return pendingf("ChangeOrder %s waits, since %s", planned.Name, gate.DescribePause(base.Namespace, pause.Space))
 	}
 	return nil
 }

@@ -30,7 +30,8 @@ var kindWords = map[string]string{
 	"component": KindComponent, "components": KindComponent, "comp": KindComponent,
 }
 
-// Subject is what a user names: a Space with its variants, an Application, or a Component by its name on the clusters.
+// Subject is a user's reference to a Space with its variants, an Application, or a Component by its name on the
+// clusters.
 type Subject struct {
 	// Kind is empty for a Space or an Application.
 	Kind, Name string
@@ -53,12 +54,12 @@ func ParseSubject(args []string) (Subject, error) {
 	return subject, nil
 }
 
-// Target is what a Subject refers to.
+// Target is a resolved Subject.
 type Target struct {
 	// Spaces are the named Space and its variants, upstreams first and otherwise in the order of their stages. It is empty if the subject
 	// is an Application.
 	Spaces []*changev1alpha1.Space
-	// Applications are the named one, or those that the Spaces have released.
+	// Applications holds the named Application, or the Applications that the Spaces have released.
 	Applications []corev1alpha1.Application
 
 	// neighbors are all Spaces of the namespace, by name.
@@ -80,9 +81,9 @@ func (t *Target) ReleasedBy(space *changev1alpha1.Space) []corev1alpha1.Applicat
 	})
 }
 
-// Find returns exactly what the subject names.
+// Find resolves the subject literally.
 func (s Subject) Find(ctx context.Context, hubClient client.Reader, namespace string) (*Target, error) {
-	named, err := s.named(ctx, hubClient, namespace)
+	named, err := s.applications(ctx, hubClient, namespace)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +107,8 @@ func (s Subject) Find(ctx context.Context, hubClient client.Reader, namespace st
 	return family, nil
 }
 
-// FindOwner is Find, except that an Application which a Space has released stands for that Space. The Space would revert any edit of it.
+// FindOwner is like Find, but resolves an Application to the Space that released it, because the Space would revert any
+// edit.
 func (s Subject) FindOwner(ctx context.Context, hubClient client.Reader, namespace string) (*Target, error) {
 	target, err := s.Find(ctx, hubClient, namespace)
 	if err != nil || target.Space() != nil {
@@ -130,7 +132,7 @@ func (s Subject) FindOwner(ctx context.Context, hubClient client.Reader, namespa
 	return family, nil
 }
 
-// FindToShow is for commands that change nothing: a bare name stands for the Space, and one with a kind for itself.
+// FindToShow resolves a subject for read-only commands: a bare name like FindOwner, and a name with a kind like Find.
 func (s Subject) FindToShow(ctx context.Context, hubClient client.Reader, namespace string) (*Target, error) {
 	if s.Kind == "" {
 		if target, err := s.FindOwner(ctx, hubClient, namespace); !apierrors.IsForbidden(err) {
@@ -146,17 +148,17 @@ func SpaceOf(app *corev1alpha1.Application) (client.ObjectKey, bool) {
 	return client.ObjectKey{Namespace: namespace, Name: name}, isReleased
 }
 
-// named returns the Applications that have the subject's name, or its Component.
-func (s Subject) named(ctx context.Context, hubClient client.Reader, namespace string) ([]corev1alpha1.Application, error) {
+// applications returns the Applications that have the subject's name, or its Component.
+func (s Subject) applications(ctx context.Context, hubClient client.Reader, namespace string) ([]corev1alpha1.Application, error) {
 	switch s.Kind {
 	case KindSpace:
 		return nil, nil
 	case KindComponent:
-		here := &corev1alpha1.ApplicationList{}
-		if err := hubClient.List(ctx, here, client.InNamespace(namespace)); err != nil {
+		list := &corev1alpha1.ApplicationList{}
+		if err := hubClient.List(ctx, list, client.InNamespace(namespace)); err != nil {
 			return nil, fmt.Errorf("listing the Applications in namespace %s: %w", namespace, err)
 		}
-		return slices.DeleteFunc(here.Items, func(app corev1alpha1.Application) bool { return !componentsOf(&app).Has(s.Name) }), nil
+		return slices.DeleteFunc(list.Items, func(app corev1alpha1.Application) bool { return !componentsOf(&app).Has(s.Name) }), nil
 	}
 	app := corev1alpha1.Application{}
 	switch err := hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: s.Name}, &app); {
@@ -181,7 +183,7 @@ func familyOf(ctx context.Context, hubClient client.Reader, key client.ObjectKey
 		space := &spaces.Items[i]
 		if target.neighbors[space.Name] = space; space.Name == key.Name {
 			target.Spaces = append(target.Spaces, space)
-		} else { // leaving the named one out ends a cycle of upstreams
+		} else { // omitting the named Space breaks upstream cycles
 			variants[space.Spec.Upstream] = append(variants[space.Spec.Upstream], space)
 		}
 	}
@@ -202,7 +204,7 @@ func familyOf(ctx context.Context, hubClient client.Reader, key client.ObjectKey
 	return target, nil
 }
 
-// componentsOf are the names of an Application's Components on the clusters, including those that are being deleted.
+// componentsOf returns the names of an Application's Components on the clusters, including those that are being deleted.
 func componentsOf(app *corev1alpha1.Application) sets.Set[string] {
 	names := sets.New[string]()
 	for _, component := range app.Spec.Components {

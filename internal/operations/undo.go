@@ -13,7 +13,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// MaxReasonLength is how many characters the reason for a change can have.
+// MaxReasonLength is the maximum length of a reason, in characters.
 const MaxReasonLength = 500
 
 // UndoOptions are all optional.
@@ -26,17 +26,17 @@ type UndoOptions struct {
 	Fast bool
 }
 
-// UndoPlan is what an undo would do now.
+// UndoPlan describes an undo that has not run yet.
 type UndoPlan struct {
 	// Effect describes it in a sentence or two.
 	Effect string
-	// ID is the same for two plans with the same effect. Compare it to carry out only what a user has confirmed.
+	// ID is the same for two plans with the same effect. Compare it to run only what a user has confirmed.
 	ID string
 
 	run func(context.Context) error
 }
 
-// Run carries the plan out. A *PendingError says what the undo still waits for.
+// Run executes the plan. It returns a *PendingError if the undo cannot take effect yet.
 func (p *UndoPlan) Run(ctx context.Context) error { return p.run(ctx) }
 
 // Undo is PlanUndo and Run.
@@ -98,7 +98,7 @@ func (o Operator) planApplicationUndo(ctx context.Context, app *corev1alpha1.App
 		return nil, fmt.Errorf("--reason and --fast are for Spaces, and none has released Application %s", app.Name)
 	}
 	key, to := client.ObjectKeyFromObject(app), options.ToRevision
-	if to == 0 && !app.Spec.Paused { // otherwise Undo refuses, and says why
+	if to == 0 && !app.Spec.Paused { // if it is paused, Undo returns an error below
 		var err error
 		if to, err = rollouts.Previous(ctx, o.Client, key); err != nil {
 			return nil, err
@@ -111,7 +111,7 @@ func (o Operator) planApplicationUndo(ctx context.Context, app *corev1alpha1.App
 		}
 		return err
 	}
-	if _, err := rollouts.Undo(ctx, unwritten{o.Client}, key, to); err != nil {
+	if _, err := rollouts.Undo(ctx, noPatchClient{o.Client}, key, to); err != nil {
 		return nil, err
 	}
 	return &UndoPlan{
@@ -119,10 +119,10 @@ func (o Operator) planApplicationUndo(ctx context.Context, app *corev1alpha1.App
 	}, nil
 }
 
-// unwritten drops patches, so that a plan needs no permission to write.
-type unwritten struct{ client.Client }
+// noPatchClient drops patches, so that a plan needs no permission to write.
+type noPatchClient struct{ client.Client }
 
 // Patch implements client.Writer.
-func (unwritten) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
+func (noPatchClient) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
 	return nil
 }

@@ -69,12 +69,12 @@ func TestGitAdvice(t *testing.T) {
 	}
 }
 
-func TestALaterCommitIsReportedToBringTheChangeBack(t *testing.T) {
+func TestReintroducingRevision(t *testing.T) {
 	base := &changev1alpha1.Space{Spec: changev1alpha1.SpaceSpec{Git: &changev1alpha1.GitSource{}, AutomaticOrders: &changev1alpha1.AutomaticOrders{}}}
 	original := &changev1alpha1.ChangeOrder{Status: changev1alpha1.ChangeOrderStatus{RevisionNumber: 2}}
 	aborted := []changev1alpha1.ChangeOrder{{Status: changev1alpha1.ChangeOrderStatus{PackageRevisionUID: "3", Phase: changev1alpha1.PhaseAborted}}}
 	got := [3]int64{
-		returnsWith(base, original, revisionsOf("a b"), nil), returnsWith(base, original, revisionsOf("a b c"), nil), returnsWith(base, original, revisionsOf("a b c"), aborted),
+		reintroducingRevision(base, original, revisionsOf("a b"), nil), reintroducingRevision(base, original, revisionsOf("a b c"), nil), reintroducingRevision(base, original, revisionsOf("a b c"), aborted),
 	}
 	if got != [3]int64{0, 3, 0} {
 		t.Errorf("got %v", got)
@@ -89,7 +89,7 @@ func TestFreeName(t *testing.T) {
 	}
 }
 
-func TestOnlyAConfirmedDriftPauseIsASuccess(t *testing.T) {
+func TestReportDriftPause(t *testing.T) {
 	type target = corev1alpha1.WorkflowRequestTarget
 	running := target{Cluster: "a", Result: corev1alpha1.RequestRunning}
 	for want, targets := range map[string][]target{

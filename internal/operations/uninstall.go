@@ -22,7 +22,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// PlanUninstall returns what an uninstall deletes. It fails if the hub would refuse that, or create it again.
+// PlanUninstall returns the objects to delete. It fails if the hub would reject the deletion or recreate them.
 func (o Operator) PlanUninstall(ctx context.Context, subject Subject) (*Target, error) {
 	if subject.Kind == KindComponent {
 		return nil, errors.New("a Component cannot be uninstalled alone: remove it from its Application, or name the Space or the Application")
@@ -79,7 +79,7 @@ func (o Operator) deleteAll(ctx context.Context, target *Target, dryRun bool) er
 		}
 		return nil
 	}
-	for _, space := range target.Spaces { // upstreams first, so that none gives its variants more work
+	for _, space := range target.Spaces { // upstreams first, so that they stop promoting to their variants
 		if space.DeletionTimestamp != nil || space != target.Space() && space.Owner() != "" {
 			continue
 		}
@@ -94,7 +94,7 @@ func (o Operator) deleteSpace(ctx context.Context, hubClient client.Client, spac
 	protection := space.Status.Protection
 	if protection != nil && (protection.Gated || protection.Base == space.Name) { // the hub records its deletion
 		signed := space.DeepCopy()
-		if err := o.sign(ctx, signed); err != nil {
+		if err := o.annotateAuthor(ctx, signed); err != nil {
 			return err
 		}
 		// Under an enforced workflow, the annotation needs the same verbs as the deletion, whose dry run would fail without it.
@@ -110,47 +110,47 @@ func (o Operator) Uninstall(ctx context.Context, target *Target) error {
 	return o.deleteAll(ctx, target, false)
 }
 
-// AwaitUninstall returns when the target is gone from the hub, and so from its clusters. It passes each new state to show. An error
-// of ctx names what is left.
+// AwaitUninstall waits until the target is gone from the hub, and so from its clusters. It passes each new state to
+// show. If ctx expires, the error describes what remains.
 func (o Operator) AwaitUninstall(ctx context.Context, target *Target, show func(lines ...string)) error {
 	// Any Application can hold up the others, so they are watched together.
-	group, stop := context.WithCancel(ctx)
+	watchCtx, stop := context.WithCancel(ctx)
 	defer stop()
-	type news struct {
-		at    int
+	type stateUpdate struct {
+		index int
 		state string
 		err   error
 	}
-	updates, states := make(chan news), make([]string, len(target.Applications)+len(target.Spaces))
-	follow := func(at int, run func(tell func(string)) error) {
-		send := func(update news) {
+	updates, states := make(chan stateUpdate), make([]string, len(target.Applications)+len(target.Spaces))
+	follow := func(index int, run func(report func(string)) error) {
+		send := func(update stateUpdate) {
 			select {
 			case updates <- update:
-			case <-group.Done():
+			case <-watchCtx.Done():
 			}
 		}
-		send(news{at: at, err: run(func(state string) { send(news{at: at, state: state}) })})
+		send(stateUpdate{index: index, err: run(func(state string) { send(stateUpdate{index: index, state: state}) })})
 	}
 	for i := range target.Applications {
-		go follow(i, func(tell func(string)) error {
-			return awaitGone(group, o.Client, kinds.Application, &target.Applications[i], func(app *corev1alpha1.Application) {
+		go follow(i, func(report func(string)) error {
+			return awaitGone(watchCtx, o.Client, kinds.Application, &target.Applications[i], func(app *corev1alpha1.Application) {
 				if app.DeletionTimestamp != nil {
-					tell(describeRemoval(app))
+					report(describeRemoval(app))
 				}
 			})
 		})
 	}
 	for i, space := range target.Spaces {
-		go follow(len(target.Applications)+i, func(tell func(string)) error {
-			return awaitGone(group, o.Client, kinds.Space, space, func(space *changev1alpha1.Space) {
+		go follow(len(target.Applications)+i, func(report func(string)) error {
+			return awaitGone(watchCtx, o.Client, kinds.Space, space, func(space *changev1alpha1.Space) {
 				if space.DeletionTimestamp != nil {
-					tell(why.ExplainSpace(space).Because)
+					report(why.ExplainSpace(space).Because)
 				}
 			})
 		})
 	}
 	current := func() string { return cmp.Or(states...) }
-	for left := len(states); left > 0; {
+	for remaining := len(states); remaining > 0; {
 		select {
 		case <-ctx.Done():
 			return fmt.Errorf("%w, and the hub continues the removal. %s", ctx.Err(), cmp.Or(current(), "It has not begun yet."))
@@ -160,10 +160,10 @@ func (o Operator) AwaitUninstall(ctx context.Context, target *Target, show func(
 			} else if update.err != nil {
 				return update.err
 			}
-			if states[update.at] = update.state; update.state == "" {
-				left--
+			if states[update.index] = update.state; update.state == "" {
+				remaining--
 			}
-			// A Space repeats what its Applications say.
+			// A Space's state only repeats its Applications' states.
 			if shown := slices.DeleteFunc(slices.Clone(states[:len(target.Applications)]), func(state string) bool { return state == "" }); len(shown) > 0 {
 				show(shown...)
 			} else if len(target.Applications) == 0 && current() != "" {
@@ -174,29 +174,29 @@ func (o Operator) AwaitUninstall(ctx context.Context, target *Target, show func(
 	return nil
 }
 
-// describeRemoval says what a deleted Application waits for. A wait for an action does not end the uninstall: the cluster may have
-// reported it before the deletion began.
+// describeRemoval explains what a deleted Application waits for. A wait for an action does not abort the uninstall,
+// because the cluster may have reported it before the deletion began.
 func describeRemoval(app *corev1alpha1.Application) string {
 	app.Status.DriftPause = nil
 	state := why.FromHub(app).Because
-	if at := slices.IndexFunc(app.Status.AwaitingAction, func(waiting corev1alpha1.AwaitingClusters) bool { return waiting.Deleting }); at >= 0 {
-		state += " " + action.Describe(app.Status.AwaitingAction[at])
+	if index := slices.IndexFunc(app.Status.AwaitingAction, func(waiting corev1alpha1.AwaitingClusters) bool { return waiting.Deleting }); index >= 0 {
+		state += " " + action.Describe(app.Status.AwaitingAction[index])
 	}
 	return state
 }
 
-// awaitGone passes each state of an object to see, until the object is gone.
-func awaitGone[T any](ctx context.Context, hubClient client.WithWatch, kind kinds.Kind, object client.Object, see func(*T)) error {
+// awaitGone calls observe with each state of an object until it is gone.
+func awaitGone[T any](ctx context.Context, hubClient client.WithWatch, kind kinds.Kind, object client.Object, observe func(*T)) error {
 	key, errGone := client.ObjectKeyFromObject(object), errors.New("gone")
-	look := func(event watch.EventType, found *unstructured.Unstructured) error {
+	handle := func(event watch.EventType, found *unstructured.Unstructured) error {
 		if event == watch.Deleted || found.GetUID() != object.GetUID() {
 			return errGone
 		}
-		now := new(T)
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(found.Object, now); err != nil {
+		current := new(T)
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(found.Object, current); err != nil {
 			return err
 		}
-		see(now)
+		observe(current)
 		return nil
 	}
 	list := &unstructured.UnstructuredList{}
@@ -204,9 +204,9 @@ func awaitGone[T any](ctx context.Context, hubClient client.WithWatch, kind kind
 	if err := hubClient.List(ctx, list, client.InNamespace(key.Namespace), client.MatchingFields{metav1.ObjectNameField: key.Name}); err != nil || len(list.Items) == 0 {
 		return err
 	}
-	err := look(watch.Modified, &list.Items[0])
+	err := handle(watch.Modified, &list.Items[0])
 	if err == nil {
-		err = kind.Watch(ctx, hubClient, key, list.GetResourceVersion(), look)
+		err = kind.Watch(ctx, hubClient, key, list.GetResourceVersion(), handle)
 	}
 	switch {
 	case errors.Is(err, errGone):
