@@ -58,7 +58,7 @@ func packJSON(files Files) (packed []byte, unpackedSize int, err error) {
 	return gzipped.Encode(text.Bytes()), text.Len(), nil
 }
 
-// Of returns the files that stored contents have. It fails for contents that are stored in chunks.
+// Of decodes the files of stored contents. It fails for chunked contents.
 func Of(stored *v1alpha1.PackageRevisionResources) (Files, error) {
 	if stored.Spec.Chunks != nil {
 		return nil, fmt.Errorf("the contents %s are stored in chunks: read them with wheel pkg pull", stored.Name)
@@ -73,7 +73,7 @@ func Of(stored *v1alpha1.PackageRevisionResources) (Files, error) {
 	return files, nil
 }
 
-// Unpack returns the files that Archive or Pack has packed. It ends early where an archive expands to more than a package can be.
+// Unpack decodes the output of Archive or Pack. It stops with an error once the archive exceeds the size limit.
 func Unpack(archive []byte) (Files, error) {
 	if bytes.HasPrefix(archive, []byte(zstdMagic)) {
 		files, err := unpackTar(archive)

@@ -8,7 +8,7 @@ import (
 // KptfileVersion is the version of Kptfiles that packages are written in.
 const KptfileVersion = "kpt.dev/v1"
 
-// Check refuses files that cannot be a package. Its error names the file, and the line where there is one.
+// Check validates the files of a package. Its error names the file and, if known, the line.
 func Check(files Files) error {
 	_, err := Load(files)
 	return err
@@ -46,7 +46,7 @@ func checkResources(files Files, resources []*Resource) error {
 		if resource.IsLocal() || resource.GetName() == "" || resource.inList || layout.Explicit || !layout.isStrict(resource.File) {
 			continue
 		}
-		// Packages below this one are configured by themselves, and may name their objects alike until they are.
+		// Subpackages are configured separately, and may use the same object names until then.
 		id := files.PackageOf(resource.File) + " " + resource.Identity()
 		if first, ok := seen[id]; ok {
 			return fmt.Errorf("%s is in the package twice, at %s and at %s: remove one of them", resource.Identity(), first.Place(), resource.Place())
@@ -56,7 +56,7 @@ func checkResources(files Files, resources []*Resource) error {
 	return nil
 }
 
-// PackageOf returns the folder of the package that the file belongs to: the nearest one with a Kptfile, or "." for the whole.
+// PackageOf returns the folder of the package that the file belongs to: the nearest one with a Kptfile, or "." for the root.
 func (f Files) PackageOf(file string) string {
 	folder := path.Dir(file)
 	for folder != "." {

@@ -16,7 +16,7 @@ func configMap(name string) string {
 	return "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: " + name + "\n"
 }
 
-func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
+func TestCheckErrors(t *testing.T) {
 	var aliases strings.Builder
 	aliases.WriteString("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\na0: &a0 [x, x, x, x, x, x, x, x, x, x]\n")
 	for i := range 9 {
@@ -37,9 +37,9 @@ func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
 	}{
 		{"invalid YAML", content.Files{"a.yaml": "a: b\n  c: d\n"}, "a.yaml:2: mapping values are not allowed"},
 		{"a path out of the package", content.Files{"../a.yaml": ""}, "leads out of the package"},
-		{"a path out by a detour", content.Files{"a/../../b": ""}, "leads out of the package"},
+		{"an indirect path out of the package", content.Files{"a/../../b": ""}, "leads out of the package"},
 		{"an absolute path", content.Files{"/etc/passwd": ""}, "must be relative"},
-		{"a path of Windows", content.Files{`..\a.yaml`: ""}, `separated by "/"`},
+		{"a Windows path", content.Files{`..\a.yaml`: ""}, `separated by "/"`},
 		{"git's own data", content.Files{"a/.git/config": ""}, "git keeps its own data"},
 		{"names that differ in case", content.Files{"a.yaml": "", "A.yaml": ""}, "A.yaml and a.yaml differ only in case"},
 		{"folders that differ in case", content.Files{"Sub/a": "", "sub/b": ""}, "Sub and sub differ only in case"},
@@ -50,15 +50,15 @@ func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
 		{"an object without a kind", content.Files{"a.yaml": "apiVersion: v1\nmetadata: {name: x}\n"}, "a.yaml:1: kind is missing"},
 		{"a List without a kind", content.Files{"a.yaml": "apiVersion: v1\nitems: []\n"}, "a.yaml:1: kind is missing"},
 		{"an object without a name", content.Files{"a.yaml": "apiVersion: v1\nkind: Secret\n"}, "a.yaml:1: metadata.name is missing"},
-		{"a field twice", content.Files{"a.yaml": configMap("x") + "data: {}\ndata: {a: b}\n"}, "a.yaml:6: data is set already in line 5"},
+		{"a field twice", content.Files{"a.yaml": configMap("x") + "data: {}\ndata: {a: b}\n"}, "a.yaml:6: data is already set on line 5"},
 		{"aliases that expand without limit", content.Files{"a.yaml": aliases.String()}, "expand to more than 1000000 values"},
 		{"aliases of a long text", content.Files{"a.yaml": configMap("x") + longText + repeated(1000)}, "a.yaml:6: the aliases and indented lines expand to more than"},
 		{"aliases of a long comment", content.Files{"a.yaml": configMap("x") + "a: &a x # " + strings.Repeat("x", 1<<20) + "\n" + repeated(1000)}, "expand to more than"},
 		{"aliases of a long tag", content.Files{"a.yaml": configMap("x") + "a: &a !" + strings.Repeat("x", 1<<20) + " x\n" + repeated(1000)}, "expand to more than"},
 		{"aliases of many documents", documents, "expand to more than"},
-		{"comments that are written with much indentation", content.Files{"a.yaml": nested("a, # b\n")}, "a.yaml:5: the aliases and indented lines expand to more than"},
-		{"lines that are written with much indentation", content.Files{"a.yaml": nested("'a\n\na',\n")}, "a.yaml:5: the aliases and indented lines expand to more than"},
-		{"fields in fields without limit", content.Files{"a.yaml": configMap("x") + "data: " + strings.Repeat("{a: ", 3000) + strings.Repeat("}", 3000)}, "a.yaml:5: the value is too deep"},
+		{"deeply indented comments", content.Files{"a.yaml": nested("a, # b\n")}, "a.yaml:5: the aliases and indented lines expand to more than"},
+		{"deeply indented lines", content.Files{"a.yaml": nested("'a\n\na',\n")}, "a.yaml:5: the aliases and indented lines expand to more than"},
+		{"excessive nesting", content.Files{"a.yaml": configMap("x") + "data: " + strings.Repeat("{a: ", 3000) + strings.Repeat("}", 3000)}, "a.yaml:5: the value is too deep"},
 		{"an alias to itself", content.Files{"a.yaml": configMap("x") + "data: &d\n  a: *d\n"}, "a.yaml:"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -69,7 +69,7 @@ func TestWhatCannotBeAPackageIsRefusedWithItsPlace(t *testing.T) {
 	}
 }
 
-func TestWhatPackagesHaveIsAccepted(t *testing.T) {
+func TestCheckAcceptsValidPackages(t *testing.T) {
 	files := content.Files{
 		"Kptfile": kptfile, "README.md": "# Web\n", "values.yaml": "replicas: 3\n", "kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1beta1\nkind: Kustomization\n",
 		"a.yaml": "# only a comment\n", "db/Kptfile": kptfile, "db/a.yaml": configMap("x"), "b.yaml": configMap("x"),
@@ -81,7 +81,7 @@ func TestWhatPackagesHaveIsAccepted(t *testing.T) {
 	const value = "- a value of a usual length\n"
 	full := configMap("x") + "long: " + strings.Repeat("x", content.MaxUnpacked/2) + "\ndata:\n" + strings.Repeat(value, content.MaxUnpacked/2/len(value))
 	if err := content.Check(content.Files{"a.yaml": full}); err != nil {
-		t.Errorf("a file as large as a package can be: %v", err)
+		t.Errorf("maximum-size file: %v", err)
 	}
 }
 
@@ -104,7 +104,7 @@ func TestArchivesKeepFilesAndRefuseBombs(t *testing.T) {
 	}
 }
 
-func TestFilesWithoutChangesKeepTheirText(t *testing.T) {
+func TestWritePreservesUnchangedFiles(t *testing.T) {
 	text := "# kept\napiVersion:   v1\nkind: ConfigMap\nmetadata: {name: x}   # as it was\ndata:\n    a:   b\n"
 	files := content.Files{"a.yaml": text, "b.yaml": configMap("y") + "data:\n    a: b # stays\n"}
 	resources, err := files.Resources()
@@ -131,7 +131,7 @@ func TestFilesWithoutChangesKeepTheirText(t *testing.T) {
 	}
 }
 
-func TestOldRevisionsDeliverWhatAMisreadPatternDidNotIgnore(t *testing.T) {
+func TestLegacyIgnorePatterns(t *testing.T) {
 	for _, patterns := range []string{"\ufeffa.yaml\n", "# skip\ra.yaml\r"} {
 		files := content.Files{content.IgnoreFile: patterns, "a.yaml": configMap("a")}
 		if old, err := files.YAMLDocuments(); err != nil || len(old) != 1 {
@@ -143,7 +143,7 @@ func TestOldRevisionsDeliverWhatAMisreadPatternDidNotIgnore(t *testing.T) {
 	}
 }
 
-func TestAKptfileIsNoList(t *testing.T) {
+func TestKptfileMustNotBeList(t *testing.T) {
 	if err := content.Check(content.Files{"Kptfile": "apiVersion: v1\nkind: List\nitems: []\n"}); err == nil || !strings.Contains(err.Error(), "must be a Kptfile") {
 		t.Errorf("got %v", err)
 	}

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/bytecache"
 )
 
-// entryBytes is about how much memory an entry of the cache takes, without its texts.
+// entryBytes is the approximate overhead of a cache entry.
 const entryBytes = 200
 
 // document is a part of a file.
@@ -27,7 +27,7 @@ func (d document) isEmpty() bool {
 	return d.node == nil || d.node.Content[0].Kind == yaml.ScalarNode && d.node.Content[0].Tag == yaml.NodeTagNull
 }
 
-// decoded has recently parsed documents by their text. Rendering, merging, validating and releasing all read the same documents, and
+// decoded caches recently parsed documents by their text. Rendering, merging, validating and releasing all read the same documents, and
 // unpacking is much faster than parsing.
 var decoded = bytecache.New[string, yamltext.Packed](128 << 20)
 
@@ -63,7 +63,7 @@ func split(text string) []string {
 	return parts
 }
 
-// decodeDocument parses one document that follows some lines.
+// decodeDocument parses one document, offsetting its line numbers by lines.
 func decodeDocument(text string, lines int) (node *yaml.Node, ok bool) {
 	if found, ok := decoded.Get(text); ok {
 		return found.Unpack(lines), true
@@ -93,7 +93,8 @@ func shiftLines(node *yaml.Node, lines int) {
 	}
 }
 
-// decodeWhole reads what cannot be read in parts, such as UTF-16 or aliases across documents, and finds the line of a mistake.
+// decodeWhole parses files that cannot be split, such as UTF-16 or files with aliases across documents. It also locates
+// syntax errors.
 func decodeWhole(file, text string) ([]document, error) {
 	if !IsBinary(text) {
 		text = yamltext.WithLineEnds(text, false)
@@ -106,7 +107,7 @@ func decodeWhole(file, text string) ([]document, error) {
 	return documents, err
 }
 
-// decodeText accepts either format under either extension, as kubectl does. The error is that of the format that the name suggests.
+// decodeText accepts either format under either extension, as kubectl does. Errors refer to the format that the name suggests.
 func decodeText(file, text string) ([]*yaml.Node, error) {
 	expected, other := decodeYAML, decodeJSON
 	if isJSON(file) {

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// DependenciesDir holds what publishing has downloaded for kustomizations, and what ranges resolved to.
+	// DependenciesDir holds the downloads for kustomizations and the resolved version ranges. Publishing populates it.
 	DependenciesDir = ".wheel-dependencies"
-	// LockFile records the downloads for people. No build reads it.
+	// LockFile is a human-readable record of the downloads. No build reads it.
 	LockFile = DependenciesDir + "/lock"
 	// ChartsDir has a directory for each chart that a kustomization renders. It is named after the values, and has the objects in
 	// RenderedFile, and the hash of the chart in SourceFile.

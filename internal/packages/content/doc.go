@@ -1,5 +1,6 @@
-// Package content holds what a package consists of: its files, as they are stored, checked and read.
+// Package content stores, validates and parses the files of a package.
 //
-// files.go has the files and the rules for their paths, layout.go decides which are manifests, resources.go reads the Kubernetes objects
-// in those, archive.go packs the files, and check.go is what every change of a package passes.
+// Start with Files in files.go, which also has the rules for paths. layout.go decides which files are manifests,
+// resources.go parses their Kubernetes objects, write.go writes them back, and archive.go packs the files. Every change
+// to a package must pass Check.
 package content

@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 )
 
-// Files are the files of a package: their bytes by path, which need not be text. Paths are relative to the package and separated by "/".
+// Files maps the paths of a package to their contents, which may be binary. Paths are relative and slash-separated.
 type Files map[string]string
 
 // Paths returns the paths in order.
@@ -33,7 +33,7 @@ func IsBinary(data string) bool { return !utf8.ValidString(data) || strings.Cont
 
 func (f Files) hasBinary() bool { return slices.ContainsFunc(slices.Collect(maps.Values(f)), IsBinary) }
 
-// CheckSize refuses a package with too many files or bytes.
+// CheckSize rejects a package with too many files or bytes.
 func CheckSize(files int, size int64) error {
 	switch {
 	case files > MaxFiles:
@@ -51,8 +51,8 @@ func (f Files) checkSize() error {
 	return f.Sizes().Check()
 }
 
-// Hash names the contents: equal files have equal hashes. It is computed from the files and not from an archive of them, which
-// other versions of the compression library write differently.
+// Hash returns the content hash. It hashes the files rather than an archive, whose bytes depend on the compression
+// library's version.
 func (f Files) Hash() string {
 	hash := sha256.New()
 	add := func(text string) {
@@ -68,10 +68,10 @@ func (f Files) Hash() string {
 	return hex.EncodeToString(hash.Sum(nil))
 }
 
-// checkPaths refuses paths that lead out of the package, and paths that are two files here and one on a file system that ignores
-// case, or that are a file and a folder.
+// checkPaths rejects paths that escape the package, collide on a case-insensitive file system, or name both a file and
+// a folder.
 func (f Files) checkPaths() error {
-	folded := map[string]string{} // every file and folder, in lower case, by how it is written
+	folded := map[string]string{} // lowercase path to original, for every file and folder
 	files := map[string]bool{}
 	for _, name := range f.Paths() {
 		if reason := badPath(name); reason != "" {
@@ -84,7 +84,7 @@ func (f Files) checkPaths() error {
 			}
 			lower := strings.ToLower(part)
 			if other, ok := folded[lower]; ok && other != part {
-				return fmt.Errorf("%s and %s differ only in case, and are one on some file systems: rename one of them", other, part)
+				return fmt.Errorf("%s and %s differ only in case, and collide on some file systems: rename one of them", other, part)
 			}
 			folded[lower] = part
 		}
@@ -92,7 +92,7 @@ func (f Files) checkPaths() error {
 	return nil
 }
 
-// badPath says why the path is refused, and nothing where it is not.
+// badPath returns why a path is invalid, or "".
 func badPath(name string) string {
 	switch {
 	case name == "":

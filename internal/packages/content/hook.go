@@ -11,7 +11,7 @@ const (
 	HelmHookAnnotation = "helm.sh/hook"
 )
 
-// ErrGenerateName refuses an object that a later revision could not find again.
+// ErrGenerateName is returned for an object with a generated name, which a later revision could not identify.
 var ErrGenerateName = errors.New("metadata.generateName is not supported, except on Jobs with the annotation " + ArgoHookAnnotation + ": PreSync or PostSync: set metadata.name")
 
 // GeneratedName returns the metadata.generateName of an object without a name, or "".

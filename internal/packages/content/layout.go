@@ -26,7 +26,7 @@ const (
 	kustomizeGroup = "kustomize.config.k8s.io"
 )
 
-// Role is what a file is to its package.
+// Role is the function of a file in its package.
 type Role int
 
 // The roles of files. Only manifests and sources are parsed.
@@ -48,7 +48,7 @@ type Layout struct {
 	// Entry is the directory that is delivered, and Explicit whether the Kptfile names it.
 	Entry    string
 	Explicit bool
-	// HasParts is set if the package is not delivered as a whole. A mistake in one part must not make the others unreadable.
+	// HasParts is set if the package is not delivered as a whole. An error in one part must not make the others unreadable.
 	HasParts bool
 	// Charts and Kustomizations have the path of each Chart.yaml and kustomization file, by directory.
 	Charts, Kustomizations map[string]string
@@ -61,13 +61,13 @@ func IsManifestName(name string) bool {
 	return slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || path.Base(name) == KptfileName
 }
 
-// IsClutter reports whether macOS made the file for itself: .DS_Store, or the attributes of another file.
+// IsClutter reports whether a file is macOS metadata: .DS_Store or an AppleDouble file.
 func IsClutter(name, data string) bool {
 	base := path.Base(name)
 	return base == ".DS_Store" || strings.HasPrefix(base, "._") && strings.HasPrefix(data, "\x00\x05\x16\x07")
 }
 
-// Layout works out the structure of the package.
+// Layout computes the structure of the package.
 func (f Files) Layout() *Layout {
 	annotations := f.Annotations()
 	entry, explicit := annotations[PathAnnotation]
@@ -115,7 +115,7 @@ func (f Files) Layout() *Layout {
 	return l
 }
 
-// Annotations returns those of the package's Kptfile.
+// Annotations returns the annotations of the package's Kptfile.
 func (f Files) Annotations() map[string]string { return f.headerOf(KptfileName).Metadata.Annotations }
 
 // InEntry reports whether a file is below the entry point.
@@ -130,7 +130,7 @@ func (l *Layout) isParsed(name string) bool {
 	return l.Roles[name] == RoleManifest || l.Roles[name] == RoleSource
 }
 
-// isStrict reports whether a mistake in the file makes the package unreadable.
+// isStrict reports whether an error in the file makes the package unreadable.
 func (l *Layout) isStrict(name string) bool { return l.Roles[name] == RoleManifest && !isJSON(name) }
 
 func outermost(directories map[string]string, name string) (found string) {
@@ -142,7 +142,7 @@ func outermost(directories map[string]string, name string) (found string) {
 	return found
 }
 
-// header is what the layout needs of a Kptfile, a Chart.yaml or a kustomization.
+// header holds the fields that Layout reads from a Kptfile, Chart.yaml or kustomization.
 type header struct {
 	APIVersion string `yaml:"apiVersion"`
 	Kind       string
@@ -156,9 +156,9 @@ func (h header) isKustomization() bool {
 	return h.APIVersion == "" || strings.HasPrefix(h.APIVersion, kustomizeGroup+"/")
 }
 
-func (f Files) headerOf(name string) (read header) {
-	_ = yaml.Unmarshal([]byte(f[name]), &read) // whatever uses the file reports its mistakes
-	return read
+func (f Files) headerOf(name string) (parsed header) {
+	_ = yaml.Unmarshal([]byte(f[name]), &parsed) // the file's consumer reports errors
+	return parsed
 }
 
 // editorLines splits a text that may have a byte order mark, and any kind of line ends.

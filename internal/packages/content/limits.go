@@ -4,7 +4,7 @@ import "fmt"
 
 // Limits applies the limits on aliases and depth to YAML that another parser is about to read. The zero value is ready to use.
 type Limits struct {
-	// added is what the aliases of all texts so far have added.
+	// added counts the nodes added by alias expansion across all texts so far.
 	added int
 }
 

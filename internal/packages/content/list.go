@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/kustomize/kyaml/yaml"
 )
 
-// isList tells a List from an object whose kind merely ends in List, which has a name and no objects as items.
+// isList distinguishes a List from an object whose kind merely ends in List, which has a name and no objects as items.
 func (r *Resource) isList() bool {
 	if !strings.HasSuffix(r.GetKind(), "List") || r.IsLocal() {
 		return false
@@ -22,7 +22,7 @@ func (r *Resource) isList() bool {
 	})
 }
 
-// Expand returns the objects in a List, or the object itself if it is no List.
+// Expand returns the objects in a List, or the object itself if it is not a List.
 func (r *Resource) Expand() ([]*Resource, error) {
 	if !r.isList() {
 		return []*Resource{r}, nil

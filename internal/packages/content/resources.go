@@ -13,7 +13,7 @@ import (
 // KptfileName is the name of the file that makes a folder a package.
 const KptfileName = "Kptfile"
 
-// ContextFile is the file in which functions read what package they are run for.
+// ContextFile holds the package context that functions read.
 const ContextFile = "package-context.yaml"
 
 // localConfig marks objects that are for tools, and never applied to a cluster.
@@ -22,7 +22,7 @@ const localConfig = "config.kubernetes.io/local-config"
 // Resource is one Kubernetes object of a package.
 type Resource struct {
 	*yaml.RNode
-	// File is the path of the file that the object is in, and Index its place among the objects of this file.
+	// File is the path of the object's file, and Index is its position in that file.
 	File  string
 	Index int
 	// OverriddenLine is the line of a key that was dropped because its mapping sets it again, or 0.
@@ -40,10 +40,10 @@ type Resource struct {
 // TakesComments reports whether a comment can be added to the object without reformatting its file.
 func (r *Resource) TakesComments() bool { return !r.noComments }
 
-// Place is where the object begins: file and line.
+// Place returns the object's position as file:line.
 func (r *Resource) Place() string { return r.PlaceOf(r.YNode()) }
 
-// PlaceOf is where a value of the object begins. Generated values have no line.
+// PlaceOf returns the position of a value in the object. Generated values have no line.
 func (r *Resource) PlaceOf(value *yaml.Node) string {
 	if value.Line == 0 {
 		return r.File
@@ -51,7 +51,7 @@ func (r *Resource) PlaceOf(value *yaml.Node) string {
 	return fmt.Sprintf("%s:%d", r.File, value.Line)
 }
 
-// Identity names the object as a cluster knows it, without the version: two objects of the same identity would be one there.
+// Identity returns the object's kind, group, namespace and name, which identify it on a cluster.
 func (r *Resource) Identity() string {
 	name := r.GetName()
 	if name == "" && r.IsUnnamedHook() {
@@ -79,8 +79,8 @@ func (r *Resource) Group() string {
 // IsLocal reports whether the object is for tools only.
 func (r *Resource) IsLocal() bool { return r.GetAnnotations()[localConfig] == "true" }
 
-// Resources returns the Kubernetes objects in all files, ordered by file, with Lists expanded. Files whose documents are no Kubernetes
-// objects, such as the values of a Helm chart, have none.
+// Resources returns the Kubernetes objects in all files, ordered by file, with Lists expanded. It skips other YAML,
+// such as Helm values.
 func (f Files) Resources() ([]*Resource, error) {
 	resources, _, err := f.Layout().Parse(f)
 	return resources, err
@@ -94,8 +94,8 @@ func (f Files) ResourceFiles() []string {
 	return slices.DeleteFunc(f.Paths(), func(name string) bool { return !layout.isParsed(name) })
 }
 
-// Parse returns the objects in some or all files of the package. JSON files and sources need not be manifests: those that cannot be
-// parsed are returned in unparsed, and are no error.
+// Parse returns the objects in some or all files of the package. JSON files and sources need not be manifests, so their
+// parse errors are returned in unparsed rather than err.
 func (l *Layout) Parse(files Files) (resources []*Resource, unparsed map[string]error, err error) {
 	added := 0
 	unparsed = map[string]error{}
@@ -121,8 +121,8 @@ func Parse(file, text string) ([]*Resource, error) {
 	return expandLists(documents), err
 }
 
-// parse returns the documents of a file with Kubernetes objects. It counts in added what the aliases of all files add.
-// With lastKeyWins, a repeated key is no error.
+// parse returns the documents of a manifest file. added accumulates alias expansion across files. lastKeyWins allows
+// duplicate keys.
 func parse(file, text string, added *int, lastKeyWins bool) ([]*Resource, error) {
 	documents, err := decode(file, text)
 	if err != nil {
@@ -168,7 +168,7 @@ func objectsOf(file string, documents []document, added *int, lastKeyWins bool) 
 	return resources, nil
 }
 
-// isObject reports whether the document wants to be a Kubernetes object. A key named kind or apiVersion alone is common in other files.
+// isObject reports whether the document looks like a Kubernetes object. A key named kind or apiVersion alone is common in other files.
 func isObject(document *Resource) bool {
 	if document.YNode().Kind != yaml.MappingNode {
 		return false
@@ -208,35 +208,36 @@ func syntaxError(file string, err error) error {
 }
 
 const (
-	// expandedNodes bounds what the aliases of a package add once they are replaced by what they refer to, and its lines once they are indented: a few
-	// lines can refer to each other, or to a long text, or be in a thousand brackets, so that they fill all memory. Each textPerNode bytes of text count
-	// as a value.
+	// expandedNodes bounds how much a package may grow through alias expansion and indentation. A few lines of nested
+	// aliases, aliases of long strings, or deeply nested flow collections could otherwise exhaust memory. Every
+	// textPerNode bytes count as one node.
 	expandedNodes = 1_000_000
 	textPerNode   = 16
 	// documentNodes bounds one document, with and without aliases. A full package of usual values is below it.
 	documentNodes = expandedNodes + 2*MaxSize/textPerNode
-	// MaxPath bounds a path such as spec.ports[0].name, in bytes. What works on a document keeps a path for each level that it is in.
+	// MaxPath bounds the length of a field path such as spec.ports[0].name, in bytes. Code that walks a document keeps
+	// one path per level.
 	MaxPath = 4000
 )
 
-// checkNodes refuses mappings with a key twice, of which readers take one or the other, paths that are too long, and aliases and indented lines that
-// expand without limit. Those of the documents before have added some already.
+// checkNodes rejects duplicate keys, which parsers resolve differently, as well as overlong paths and excessive
+// expansion. added accumulates the expansion across documents.
 func checkNodes(document *yaml.Node, added *int) error {
 	sizes, written := map[*yaml.Node]int{}, 0
-	var size func(node *yaml.Node, depth, above int) (int, error)
-	size = func(node *yaml.Node, depth, above int) (int, error) {
-		if above > MaxPath {
-			return 0, fmt.Errorf("%d: the value is too deep: the names of the fields around it have more than %d characters together", node.Line, MaxPath)
+	var size func(node *yaml.Node, depth, pathLength int) (int, error)
+	size = func(node *yaml.Node, depth, pathLength int) (int, error) {
+		if pathLength > MaxPath {
+			return 0, fmt.Errorf("%d: the value is too deep: its field path has more than %d characters", node.Line, MaxPath)
 		}
 		if node.Anchor != "" { // no other node is visited twice
 			if known, ok := sizes[node]; ok && known == 0 {
-				return 0, fmt.Errorf("%d: the alias refers to something that contains it", node.Line)
+				return 0, fmt.Errorf("%d: the alias refers to a node that contains it", node.Line)
 			} else if ok {
 				return known, nil
 			}
 			sizes[node] = 0 // being counted
 		}
-		total := 1 + textOf(node)/textPerNode
+		total := 1 + textSize(node)/textPerNode
 		written += total
 		total += Indentation(node, depth) / textPerNode
 		if node.Kind == yaml.MappingNode {
@@ -249,7 +250,7 @@ func checkNodes(document *yaml.Node, added *int) error {
 			parts = []*yaml.Node{node.Alias}
 		}
 		for i, part := range parts {
-			length := above + 1
+			length := pathLength + 1
 			if node.Kind == yaml.MappingNode {
 				length += len(parts[i&^1].Value) // the key, which comes before its value
 			}
@@ -274,8 +275,8 @@ func checkNodes(document *yaml.Node, added *int) error {
 	return err
 }
 
-// textOf is how much text a value itself has. Each alias of it can come to have that too.
-func textOf(node *yaml.Node) int {
+// textSize returns the bytes of text in the node itself, which each alias may duplicate.
+func textSize(node *yaml.Node) int {
 	text := len(node.Value) + len(node.HeadComment) + len(node.LineComment) + len(node.FootComment)
 	if node.Style&yaml.TaggedStyle != 0 {
 		text += len(node.Tag)
@@ -283,8 +284,8 @@ func textOf(node *yaml.Node) int {
 	return text
 }
 
-// Indentation is about how much space stands before the comments of a value and its lines after the first, once it is written at a depth. The text
-// that it was read from may have none, where the value is in brackets.
+// Indentation estimates the indentation that a node's comments and continuation lines need when encoded at depth. In
+// flow style, the source may have had none.
 func Indentation(node *yaml.Node, depth int) int {
 	lines := strings.Count(node.Value, "\n")
 	for _, comment := range []string{node.HeadComment, node.LineComment, node.FootComment} {
@@ -303,7 +304,7 @@ func checkKeys(mapping *yaml.Node) error {
 	for i := 0; i+1 < len(mapping.Content); i += 2 {
 		key := mapping.Content[i]
 		if first, ok := lines[key.Value]; ok && key.Kind == yaml.ScalarNode {
-			return fmt.Errorf("%d: %s is set already in line %d", key.Line, key.Value, first)
+			return fmt.Errorf("%d: %s is already set on line %d", key.Line, key.Value, first)
 		}
 		lines[key.Value] = key.Line
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Sizes are those of files in bytes, by path.
+// Sizes maps file paths to sizes in bytes.
 type Sizes map[string]int64
 
 // Sizes returns the size of each file.
@@ -21,7 +21,7 @@ func (f Files) Sizes() Sizes {
 	return sizes
 }
 
-// Check is CheckSize, with an error that names the folder and the files to look at first.
+// Check is like CheckSize, but its error names the largest folder and files.
 func (s Sizes) Check() error {
 	var total int64
 	for _, size := range s {
@@ -63,7 +63,7 @@ func (s Sizes) largestFolder(weigh func(size int64) int64) (string, int64) {
 	return inner, weights[inner]
 }
 
-// largestFiles names the files that a person would look at first when a package is too large.
+// largestFiles lists the three largest files, for error messages.
 func (s Sizes) largestFiles() string {
 	paths := slices.Sorted(maps.Keys(s))
 	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(s[b], s[a]) })

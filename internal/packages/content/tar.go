@@ -16,7 +16,7 @@ const (
 	maxTar = MaxSize + MaxFiles*(8<<10)
 )
 
-// WriteTar writes the files as a tar archive. Equal files give equal bytes.
+// WriteTar writes the files as a tar archive. The output is deterministic.
 func (f Files) WriteTar(out io.Writer) error {
 	writer := tar.NewWriter(out)
 	for _, name := range f.Paths() {

@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
-// Write returns the files with the given objects in place of those that they have. Only the text of changed values and comments
-// changes; a file that loses all its objects goes.
+// Write returns the files with their objects replaced by resources. It rewrites only changed values and comments, and
+// deletes files that lose all their objects.
 func (f Files) Write(resources []*Resource) (Files, error) {
 	wanted := map[string][]*Resource{}
 	for _, resource := range resources {
@@ -69,11 +69,11 @@ func (l *Layout) WriteFile(name, text string, objects []*Resource) (string, erro
 		return "", nil
 	}
 	crlf := yamltext.IsCRLF(text)
-	notes, last := notesOf(documents, slots)
-	parts, lists := notes[-1], sync.OnceValue(func() string { return yaml.DeriveSeqIndentStyle(text) })
+	comments, last := commentDocuments(documents, slots)
+	parts, lists := comments[-1], sync.OnceValue(func() string { return yaml.DeriveSeqIndentStyle(text) })
 	for i, slot := range slots {
 		part := slot.text
-		if part != "" && !strings.HasSuffix(part, "\n") && (i+1 < len(slots) || len(last)+len(notes[slot.from]) > 0) {
+		if part != "" && !strings.HasSuffix(part, "\n") && (i+1 < len(slots) || len(last)+len(comments[slot.from]) > 0) {
 			part, slot.changed = part+"\n", true // which changes the value of a block scalar at the end
 		}
 		if slot.changed || part == "" || isJSON(name) && !isJSONText(part) {
@@ -85,7 +85,7 @@ func (l *Layout) WriteFile(name, text string, objects []*Resource) (string, erro
 			part = yamltext.WithLineEnds(part, crlf)
 		}
 		if parts = append(parts, part); slot.from >= 0 {
-			parts = append(parts, notes[slot.from]...)
+			parts = append(parts, comments[slot.from]...)
 		}
 	}
 	return join(name, text, append(parts, last...)), nil
@@ -94,7 +94,7 @@ func (l *Layout) WriteFile(name, text string, objects []*Resource) (string, erro
 // slot is a document to write.
 type slot struct {
 	*Resource
-	// from is its position among the old documents with objects, or -1. text is what it looked like there or in another file.
+	// from is the index of the original document, or -1. text is its original source, possibly from another file.
 	from           int
 	text           string
 	changed, moved bool
@@ -103,11 +103,11 @@ type slot struct {
 // assign finds the old document of each object, and puts items back into their Lists.
 func assign(old, objects []*Resource) []slot {
 	var present []*Resource
-	var homes []int
+	var documentIndexes []int
 	items := make([][]*Resource, len(old))
 	for i, document := range old {
 		items[i] = expandLists([]*Resource{document})
-		present, homes = append(present, items[i]...), append(homes, slices.Repeat([]int{i}, len(items[i]))...)
+		present, documentIndexes = append(present, items[i]...), append(documentIndexes, slices.Repeat([]int{i}, len(items[i]))...)
 	}
 	isList := func(i int) bool { return len(items[i]) != 1 || items[i][0] != old[i] }
 	var slots []slot
@@ -115,7 +115,7 @@ func assign(old, objects []*Resource) []slot {
 	for i, at := range counterparts(present, objects) {
 		from := -1
 		if at >= 0 {
-			from = homes[at]
+			from = documentIndexes[at]
 		} else if len(old) == 1 && isList(0) {
 			from = 0
 		}
@@ -126,7 +126,7 @@ func assign(old, objects []*Resource) []slot {
 			members[from] = append(members[from], objects[i])
 		}
 	}
-	for i := range old { // an empty List has no object that leads to it
+	for i := range old { // keep empty Lists, which no object refers to
 		if len(items[i]) == 0 && len(members[i]) == 0 {
 			slots = slices.Insert(slots, min(i, len(slots)), slot{Resource: old[i], from: i})
 		}
@@ -145,7 +145,7 @@ func assign(old, objects []*Resource) []slot {
 	return slots
 }
 
-// counterparts returns the position of each object among the present ones, or -1. Functions can rename objects, and forget lines.
+// counterparts returns the position of each object among the present ones, or -1. Functions can rename objects, and drop line numbers.
 func counterparts(present, objects []*Resource) []int {
 	found, used, left := slices.Repeat([]int{-1}, len(objects)), make([]bool, len(present)), min(len(objects), len(present))
 	type key struct {
@@ -196,13 +196,14 @@ func asDocument(node *yaml.Node) *yaml.Node {
 	return &yaml.Node{Kind: yaml.DocumentNode, Content: []*yaml.Node{node}}
 }
 
-// notesOf returns the documents without objects: by the remaining document that they follow, or -1, and those at the end of the file.
-func notesOf(documents []document, slots []slot) (notes map[int][]string, last []string) {
+// commentDocuments returns the documents without objects, keyed by the surviving document that they follow, or -1.
+// Trailing ones are returned in last.
+func commentDocuments(documents []document, slots []slot) (comments map[int][]string, last []string) {
 	remains := map[int]bool{}
 	for _, slot := range slots {
 		remains[slot.from] = true
 	}
-	notes = map[int][]string{}
+	comments = map[int][]string{}
 	position, after := 0, -1
 	for _, document := range documents {
 		if document.isEmpty() {
@@ -211,7 +212,7 @@ func notesOf(documents []document, slots []slot) (notes map[int][]string, last [
 			}
 			continue
 		}
-		if notes[after], last = append(notes[after], last...), nil; remains[position] {
+		if comments[after], last = append(comments[after], last...), nil; remains[position] {
 			after = position
 		}
 		position++
@@ -219,10 +220,10 @@ func notesOf(documents []document, slots []slot) (notes map[int][]string, last [
 	if position == 0 {
 		return map[int][]string{-1: last}, nil
 	}
-	return notes, last
+	return comments, last
 }
 
-// join makes a file of documents, which starts as the earlier one did.
+// join concatenates documents, preserving the earlier text's BOM and leading marker.
 func join(name, earlier string, parts []string) string {
 	earlier, hasBOM := strings.CutPrefix(earlier, yamltext.BOM)
 	crlf := yamltext.IsCRLF(earlier)
@@ -242,8 +243,8 @@ func join(name, earlier string, parts []string) string {
 	return text
 }
 
-// writeDocument patches the text of a document. If that does not give exactly the wanted values and comments, it encodes them.
-// A new document indents lists as listsOfFile says.
+// writeDocument patches the text of a document. It falls back to encoding if the patch does not reproduce the values
+// and comments exactly. A new document uses the list indentation from listsOfFile.
 func writeDocument(name, text string, listsOfFile func() string, want *yaml.Node) (string, error) {
 	want = asDocument(want)
 	old, _ := decodeDocument(text, 0)

@@ -10,23 +10,23 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
-// Each case gives the objects of one text to a file that has another.
+// Each case writes the parsed objects into a file that contains text.
 func TestWriteChangesOnlyWhatDiffers(t *testing.T) {
 	const head = "apiVersion:   v1\nkind: ConfigMap\nmetadata: {name: a}\n"
 	for name, test := range map[string]struct{ text, objects, want string }{
-		"a value":          {"data:\n    a:   b   # why\n\n    c: d\n", "data:\n  a: x # why\n  c: d\n", "data:\n    a:   x   # why\n\n    c: d\n"},
-		"style and order":  {"data: {a: 'b', c: d}\n", "data:\n  c: d\n  a: b\n", "data: {a: 'b', c: d}\n"},
-		"quotes that mean": {"data: {a: no, b: 1}\n", "data: {a: 'no', b: '1'}\n", "data: {a: 'no', b: '1'}\n"},
-		"fields":           {"data:\n    # old\n    a: b\n    c: d\n\nz: 1\n", "data:\n  c: d\n  # new\n  e: [f]\nz: 1\n", "data:\n    c: d\n    # new\n    e: [f]\n\nz: 1\n"},
-		"elements":         {"l:\n  -   name: a\n      v: 1\n  -   name: b\n", "l:\n- name: b\n- k: 2\n  name: a\n- name: c\n", "l:\n  -   name: b\n  -   k: 2\n      name: a\n  - name: c\n"},
-		"brackets":         {"l: [ a,  b,\n  c ]\n", "l: [b, c, 'd, e']\n", "l: [ b,\n  c,\n  'd, e' ]\n"},
-		"block scalars":    {"a: >\n    # one\n    two\n\nb: |\n    x\n", "a: \"# one two\\n\"\nb: |\n  y\n", "a: >\n    # one\n    two\n\nb: |\n  y\n"},
-		"comments":         {"# one\na:   1 # two\n# three\n\nb:   2\n", "# uno\na: 1\n# tres\n\nb: 2 # dos\n", "# uno\na:   1\n# tres\n\nb:   2 # dos\n"},
-		"merge keys":       {"a: &a {k:   1}\nb:   {}\n", "a: &a {k: 1}\nb: {}\nc:\n  <<: *a\n", "a: &a {k:   1}\nb:   {}\nc:\n  <<: *a\n"},
-		"no last line end": {"a: |\n  x", "a: x\n---\n" + configMap("b"), "a: x\n---\n" + configMap("b")},
-		"folded text":      {"a: 1\n", "a: >-\n  b\n   c\nd: {e: }\n", "a: |-\n  b\n   c\nd: {e: null}\n"},
-		"after an anchor":  {"a: &a # one\n    b:   1 # two\n", "a: &a # uno\n  c: 2\n  b: 1 # two\n", "a: &a # uno\n    c: 2\n    b:   1 # two\n"},
-		"a long plain":     {"a: one\n  two\nb:   1\n", "a: three\nb: 1\n", "a: three\nb:   1\n"},
+		"a value":                {"data:\n    a:   b   # why\n\n    c: d\n", "data:\n  a: x # why\n  c: d\n", "data:\n    a:   x   # why\n\n    c: d\n"},
+		"style and order":        {"data: {a: 'b', c: d}\n", "data:\n  c: d\n  a: b\n", "data: {a: 'b', c: d}\n"},
+		"significant quotes":     {"data: {a: no, b: 1}\n", "data: {a: 'no', b: '1'}\n", "data: {a: 'no', b: '1'}\n"},
+		"fields":                 {"data:\n    # old\n    a: b\n    c: d\n\nz: 1\n", "data:\n  c: d\n  # new\n  e: [f]\nz: 1\n", "data:\n    c: d\n    # new\n    e: [f]\n\nz: 1\n"},
+		"elements":               {"l:\n  -   name: a\n      v: 1\n  -   name: b\n", "l:\n- name: b\n- k: 2\n  name: a\n- name: c\n", "l:\n  -   name: b\n  -   k: 2\n      name: a\n  - name: c\n"},
+		"brackets":               {"l: [ a,  b,\n  c ]\n", "l: [b, c, 'd, e']\n", "l: [ b,\n  c,\n  'd, e' ]\n"},
+		"block scalars":          {"a: >\n    # one\n    two\n\nb: |\n    x\n", "a: \"# one two\\n\"\nb: |\n  y\n", "a: >\n    # one\n    two\n\nb: |\n  y\n"},
+		"comments":               {"# one\na:   1 # two\n# three\n\nb:   2\n", "# uno\na: 1\n# tres\n\nb: 2 # dos\n", "# uno\na:   1\n# tres\n\nb:   2 # dos\n"},
+		"merge keys":             {"a: &a {k:   1}\nb:   {}\n", "a: &a {k: 1}\nb: {}\nc:\n  <<: *a\n", "a: &a {k:   1}\nb:   {}\nc:\n  <<: *a\n"},
+		"no last line end":       {"a: |\n  x", "a: x\n---\n" + configMap("b"), "a: x\n---\n" + configMap("b")},
+		"folded text":            {"a: 1\n", "a: >-\n  b\n   c\nd: {e: }\n", "a: |-\n  b\n   c\nd: {e: null}\n"},
+		"after an anchor":        {"a: &a # one\n    b:   1 # two\n", "a: &a # uno\n  c: 2\n  b: 1 # two\n", "a: &a # uno\n    c: 2\n    b:   1 # two\n"},
+		"multiline plain scalar": {"a: one\n  two\nb:   1\n", "a: three\nb: 1\n", "a: three\nb:   1\n"},
 	} {
 		for _, newline := range []string{"\n", "\r\n"} {
 			objects, err := content.Parse("a.yaml", head+test.objects)
@@ -41,7 +41,7 @@ func TestWriteChangesOnlyWhatDiffers(t *testing.T) {
 	}
 }
 
-// Whatever the texts are, the written file has exactly the given objects.
+// For any input, the written file contains exactly the given objects.
 func FuzzWrite(f *testing.F) {
 	f.Add("a: &a\n  - b: 1 # c\n    d: |+\n      e\n\nf: *a\n", "a:\n- {b: 2}\n? f\n: [1, g: h]\n")
 	f.Fuzz(func(t *testing.T, before, after string) {
