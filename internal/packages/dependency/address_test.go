@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestBasesAreParsedAsKustomizeParsesThem(t *testing.T) {
+func TestParseBase(t *testing.T) {
 	for reference, want := range map[string]Base{
 		"github.com/acme/shop/deploy/base?ref=v1":               {"https://github.com/acme/shop", "v1", "deploy/base"},
 		"GitHub.com:acme/shop":                                  {"https://github.com/acme/shop", "", "."},

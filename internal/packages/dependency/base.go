@@ -41,7 +41,7 @@ func IsRemote(reference string) bool {
 	return remote.MatchString(reference) && !strings.Contains(reference, "\n")
 }
 
-// ParseBase reads a reference as kustomize reads that of a git repository.
+// ParseBase parses a reference to a git repository, as kustomize does.
 func ParseBase(reference string) (Base, bool) {
 	if !IsRemote(reference) {
 		return Base{}, false

@@ -13,12 +13,13 @@ import (
 )
 
 const (
-	// maxCached bounds each part of the cache, in bytes. entryBytes is about what an entry takes without its data.
+	// maxCached bounds each part of the cache, in bytes. entryBytes is the approximate overhead of an entry.
 	maxCached  = 64 << 20
 	entryBytes = 1 << 10
-	// downloadLimit bounds one download, however slow its server is.
-	downloadLimit = 2 * time.Minute
-	// failureAge is how long a failure is the answer for everybody, so that a server that is down gets one request, not one for each Space.
+	// downloadTimeout bounds one download, however slow its server is.
+	downloadTimeout = 2 * time.Minute
+	// failureAge is how long failures are cached, so that a server that is down gets one request rather than one per
+	// Space.
 	failureAge = 30 * time.Second
 	// fileAge is how long a remote file is reused. Unlike a chart, it has no version that would show a change.
 	fileAge = time.Hour
@@ -27,47 +28,47 @@ const (
 // Cache keeps downloads for all Fetchers of a process, within a bound. It is safe for concurrent use.
 type Cache struct {
 	// indexes are large and soon outdated, so they must not displace the results.
-	results, indexes *bytecache.Cache[string, answer]
+	results, indexes *bytecache.Cache[string, response]
 	calls            singleflight.Group
 }
 
 // NewCache returns an empty cache.
 func NewCache() *Cache {
-	return &Cache{results: bytecache.NewLasting[string, answer](maxCached), indexes: bytecache.New[string, answer](maxCached)}
+	return &Cache{results: bytecache.NewLasting[string, response](maxCached), indexes: bytecache.New[string, response](maxCached)}
 }
 
-// answer is what a server answered, and when.
-type answer struct {
+// response is a cached server response with its timestamp.
+type response struct {
 	data  string
 	entry chartrepo.Version
 	err   error
 	time  time.Time
 }
 
-// freshness has the earliest times at which a result and a failure are still used.
+// freshness holds the oldest acceptable timestamps for a cached result and a cached failure.
 type freshness struct{ result, failure time.Time }
 
-func (f freshness) accepts(cached answer) bool {
+func (f freshness) accepts(cached response) bool {
 	if cached.err != nil {
 		return !cached.time.Before(f.failure) && time.Since(cached.time) < failureAge
 	}
 	return !cached.time.Before(f.result)
 }
 
-// get returns a cached answer, or asks. Concurrent callers share one request.
+// get returns a cached response, or calls fetch. Concurrent callers share one request.
 func (c *Cache) get(
-	ctx context.Context, part *bytecache.Cache[string, answer], key string, fresh freshness, ask func(context.Context) (answer, error),
-) (answer, error) {
+	ctx context.Context, part *bytecache.Cache[string, response], key string, fresh freshness, fetch func(context.Context) (response, error),
+) (response, error) {
 	results := c.calls.DoChan(key, func() (any, error) {
 		if cached, ok := part.Get(key); ok && fresh.accepts(cached) {
 			return cached, nil
 		}
-		// Others may wait for the answer, so the first caller's deadline must not end the request.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), downloadLimit)
+		// Other callers may be waiting, so the first caller's deadline must not cancel the request.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), downloadTimeout)
 		defer cancel()
-		got, err := ask(ctx)
+		got, err := fetch(ctx)
 		if err != nil {
-			got = answer{err: err}
+			got = response{err: err}
 		}
 		if got.time.IsZero() {
 			got.time = time.Now()
@@ -79,9 +80,9 @@ func (c *Cache) get(
 	})
 	select {
 	case result := <-results:
-		got := result.Val.(answer)
+		got := result.Val.(response)
 		return got, got.err
 	case <-ctx.Done():
-		return answer{}, ctx.Err()
+		return response{}, ctx.Err()
 	}
 }

@@ -93,41 +93,41 @@ func (f *Fetcher) checkNoDowngrade(record Record) error {
 // find looks a version or a range up in the index of a repository, or in the tags of a registry.
 func (f *Fetcher) find(ctx context.Context, s server, name, version string) (chartrepo.Version, error) {
 	fresh := freshness{f.Since, f.Since}
-	found, err := f.Cache.get(ctx, f.Cache.results, s.credentials.key("version", s.url, name, version), fresh, func(ctx context.Context) (answer, error) {
+	found, err := f.Cache.get(ctx, f.Cache.results, s.credentials.key("version", s.url, name, version), fresh, func(ctx context.Context) (response, error) {
 		client, err := f.client(ctx, s)
 		if err != nil {
-			return answer{}, err
+			return response{}, err
 		}
 		if s.address.Scheme == "oci" {
 			highest, err := client.HighestTag(ctx, s.url, version)
-			return answer{entry: chartrepo.Version{Version: highest}}, withoutURL(err)
+			return response{entry: chartrepo.Version{Version: highest}}, withoutURL(err)
 		}
-		index, err := f.Cache.get(ctx, f.Cache.indexes, s.credentials.key("index", s.url), fresh, func(ctx context.Context) (answer, error) {
+		index, err := f.Cache.get(ctx, f.Cache.indexes, s.credentials.key("index", s.url), fresh, func(ctx context.Context) (response, error) {
 			index, err := client.Index(ctx, s.url)
-			return answer{data: string(index)}, withoutURL(err)
+			return response{data: string(index)}, withoutURL(err)
 		})
 		if err != nil {
-			return answer{}, err
+			return response{}, err
 		}
-		found, err := ask(ctx, s.url, question{Lookup: &lookup{Index: index.data, Name: name, Version: version}})
-		return answer{entry: found.Entry, time: index.time}, err
+		found, err := callWorker(ctx, s.url, workerRequest{Lookup: &lookup{Index: index.data, Name: name, Version: version}})
+		return response{entry: found.Entry, time: index.time}, err
 	})
 	return found.entry, err
 }
 
-// chart returns the archive of a chart. A version is not expected to change, so it stays in the cache until there is no room.
+// chart returns the archive of a chart. A version is not expected to change, so it stays in the cache until it is evicted.
 func (f *Fetcher) chart(ctx context.Context, request Request) (string, error) {
 	s, record, err := f.version(ctx, request)
 	if err != nil {
 		return "", err
 	}
 	key := s.credentials.key("chart", s.url, record.Name, record.Resolved)
-	archive, err := f.Cache.get(ctx, f.Cache.results, key, freshness{failure: f.Since}, func(ctx context.Context) (answer, error) {
+	archive, err := f.Cache.get(ctx, f.Cache.results, key, freshness{failure: f.Since}, func(ctx context.Context) (response, error) {
 		archive, err := f.downloadChart(ctx, s, record)
 		if err == nil && !strings.HasPrefix(string(archive), gzipMagic) {
 			err = errors.New("the server's response is not a chart archive")
 		}
-		return answer{data: string(archive)}, withoutURL(err)
+		return response{data: string(archive)}, withoutURL(err)
 	})
 	if err != nil {
 		return "", err

@@ -13,7 +13,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
-// Credentials are what a server asks for, and how to recognize the server. All are optional.
+// Credentials authenticate the client and verify the server. All fields are optional.
 type Credentials struct {
 	Username, Password string
 	BearerToken        string
@@ -23,7 +23,8 @@ type Credentials struct {
 	GitHubAppID, GitHubAppInstallationID, GitHubAppPrivateKey, GitHubAppBaseURL string
 }
 
-// key names a download in the cache. It includes the credentials, so that only those who could download it themselves get it.
+// key returns the cache key of a download. It includes the credentials, so that a cached download is shared only with
+// callers that could fetch it themselves.
 func (c Credentials) key(parts ...string) string {
 	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", c, parts)))
 }

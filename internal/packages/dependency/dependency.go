@@ -1,7 +1,3 @@
-// Package dependency downloads what a package refers to: charts, remote kustomize bases and remote files.
-//
-// Charts and kustomizations are read in worker processes, which have no network access. A worker takes what it needs from Downloads, which
-// notes what is missing. Fetcher.Resolve downloads that, and runs the worker again.
 package dependency
 
 import (
@@ -18,10 +14,10 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Record says what a download resolved to.
+// Record describes what a download resolved to.
 type Record = changev1alpha1.Dependency
 
-// Kind is what the URL of a Request can be.
+// Kind is the type of content that a Request refers to.
 type Kind int
 
 // The kinds of requests.
@@ -38,7 +34,7 @@ const (
 type Request struct {
 	Kind Kind
 	URL  string
-	// Name and Version are those of a chart. Version can be a range.
+	// Name and Version identify a chart. Version can be a range.
 	Name, Version string
 }
 
@@ -53,21 +49,21 @@ func (r Request) String() string {
 
 var password = regexp.MustCompile(`://[^/@]*:[^/]*@`)
 
-// Download is the answer to a Request.
+// Download is the result of a Request.
 type Download struct {
 	// Data is the archive of a chart, or a file.
 	Data string
-	// Files are those of a git repository, by their paths in the package.
+	// Files holds the files of a git repository, by their paths in the package.
 	Files content.Files
 }
 
-// Downloads are what a worker can use.
+// Downloads holds the downloads available to a worker, and collects the missing ones.
 type Downloads struct {
 	Have    map[Request]Download
 	Missing []Request
 }
 
-// Get returns a download, or notes that it is missing.
+// Get returns a download, or records that it is missing.
 func (d *Downloads) Get(request Request) (Download, bool) {
 	download, found := d.Have[request]
 	if !found && !slices.Contains(d.Missing, request) {
@@ -102,14 +98,14 @@ func FilePath(address string) string {
 	return path.Join(content.DependenciesDir, "files", ShortHash(address)+"-"+SafeName(path.Base(name)))
 }
 
-// ShortHash makes the name of a stored file unique.
+// ShortHash returns a short hash for unique file names.
 func ShortHash(parts ...string) string {
 	return fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
 }
 
 var unsafeInName = regexp.MustCompile(`[^a-z0-9._-]+`)
 
-// SafeName makes text from an address usable as part of a file name.
+// SafeName sanitizes part of an address for use in a file name.
 func SafeName(text string) string {
 	return fmt.Sprintf("%.60s", unsafeInName.ReplaceAllString(strings.ToLower(text), "_"))
 }

@@ -24,13 +24,13 @@ const (
 	maxRecordBytes = 256 << 10
 )
 
-// Access is where, and as whom, a Fetcher downloads.
+// Access provides a Fetcher's network policy and credentials.
 type Access interface {
-	// Check refuses an address that must not be contacted. It also sees redirects.
+	// Check rejects an address that must not be contacted. It also sees redirects.
 	Check(address *url.URL) error
 	// IsPlain reports whether a registry is contacted without TLS.
 	IsPlain(ctx context.Context, host string) bool
-	// Credentials returns those for a chart repository, a chart in a registry, or a file.
+	// Credentials returns the credentials for a chart repository, a chart in a registry, or a file.
 	Credentials(ctx context.Context, address *url.URL) (Credentials, error)
 	// Repository returns the URL of a chart repository that a chart refers to by name.
 	Repository(name string) (string, error)
@@ -70,7 +70,8 @@ func (f *Fetcher) Records() []Record {
 	return sorted(slices.Clone(f.records))
 }
 
-// Resolve runs a step until it misses nothing, and returns its last error. A nil Fetcher runs only steps that need no download.
+// Resolve reruns step until no download is missing, and returns its last error. With a nil Fetcher, any missing
+// download is an error.
 func (f *Fetcher) Resolve(ctx context.Context, step func(have map[Request]Download) (missing []Request, err error)) error {
 	for {
 		var have map[Request]Download
@@ -157,16 +158,16 @@ func (f *Fetcher) HasMoved(ctx context.Context, records []Record) (bool, error) 
 		if !record.Followed {
 			continue
 		}
-		now := record
+		current := record
 		err := f.bounded(ctx, record.URL, func(ctx context.Context) (err error) {
 			if record.Type == changev1alpha1.DependencyGit {
-				_, now, err = f.commit(ctx, Base{Repository: record.URL, Ref: record.Requested})
+				_, current, err = f.commit(ctx, Base{Repository: record.URL, Ref: record.Requested})
 			} else {
-				_, now, err = f.version(ctx, Request{URL: record.URL, Name: record.Name, Version: record.Requested})
+				_, current, err = f.version(ctx, Request{URL: record.URL, Name: record.Name, Version: record.Requested})
 			}
 			return err
 		})
-		if err != nil || now.Resolved != record.Resolved {
+		if err != nil || current.Resolved != record.Resolved {
 			return err == nil, err
 		}
 	}
@@ -209,20 +210,20 @@ func (f *Fetcher) client(ctx context.Context, s server) (*chartrepo.Client, erro
 	if err != nil {
 		return nil, fmt.Errorf("the credentials for %s: %w", s.address.Host, err)
 	}
-	client.Transport = scoped{s, client.Transport}
+	client.Transport = scopedTransport{s, client.Transport}
 	return &chartrepo.Client{
 		HTTP: client, Username: s.credentials.Username, Password: s.credentials.Password, MaxChartSize: content.MaxSize,
 		PlainHTTP: func(host string) bool { return f.Access.IsPlain(ctx, host) },
 	}, nil
 }
 
-// scoped keeps credentials on their server. After a redirect, Go would also send them to its subdomains and other ports.
-type scoped struct {
+// scopedTransport keeps credentials on their server. After a redirect, Go would also send them to its subdomains and other ports.
+type scopedTransport struct {
 	server server
 	next   http.RoundTripper
 }
 
-func (s scoped) RoundTrip(request *http.Request) (*http.Response, error) {
+func (s scopedTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err := outbound.Check(request); err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ func (h *Hosts) String() string {
 	return strings.Join(texts, ",")
 }
 
-// Check refuses an address whose host is not listed.
+// Check rejects an address whose host is not listed.
 func (h *Hosts) Check(address *url.URL) error {
 	switch {
 	case defaultPorts[address.Scheme] == "" || address.Hostname() == "":

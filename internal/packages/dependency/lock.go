@@ -18,11 +18,11 @@ type lock struct {
 
 // Locked returns the records in the lock file of a package.
 func Locked(files content.Files) []Record {
-	var read lock
-	if text := files[content.LockFile]; len(text) > maxLock || yaml.Unmarshal([]byte(text), &read) != nil {
+	var parsed lock
+	if text := files[content.LockFile]; len(text) > maxLock || yaml.Unmarshal([]byte(text), &parsed) != nil {
 		return nil // no build depends on it, and the next download replaces it
 	}
-	return read.Dependencies
+	return parsed.Dependencies
 }
 
 // Lock adds records to the lock file of a package. They replace earlier records of the same requests.

@@ -26,9 +26,9 @@ func References(name, data string) []string {
 	switch {
 	case len(data) > maxKustomization:
 	case slices.Contains(konfig.RecognizedKustomizationFileNames(), path.Base(name)):
-		references = ofKustomization(data)
+		references = kustomizationReferences(data)
 	case content.IsManifestName(name):
-		references = ofGenerators(data)
+		references = generatorReferences(data)
 	}
 	paths := helmchart.References(name, data)
 	for _, reference := range references {
@@ -39,7 +39,7 @@ func References(name, data string) []string {
 	return paths
 }
 
-// chartSettings say where kustomize looks for a chart.
+// chartSettings determine where kustomize looks for a chart.
 type chartSettings struct{ Kind, ChartHome, Name, ChartName, Version, ChartVersion string }
 
 func (c chartSettings) dirs(home string) []string {
@@ -50,7 +50,7 @@ func (c chartSettings) dirs(home string) []string {
 	return []string{path.Join(home, name)}
 }
 
-func ofKustomization(data string) []string {
+func kustomizationReferences(data string) []string {
 	var k struct {
 		Resources, Bases, Components, Generators, Transformers, Validators []string
 		PatchesStrategicMerge, Configurations, Crds                        []string
@@ -77,12 +77,12 @@ func ofKustomization(data string) []string {
 		references = slices.Concat(references, chart.dirs(k.HelmGlobals.ChartHome), chart.dirs(chart.ChartHome))
 	}
 	for _, inline := range k.Generators {
-		references = append(references, ofGenerators(inline)...)
+		references = append(references, generatorReferences(inline)...)
 	}
 	return references
 }
 
-func ofGenerators(data string) (references []string) {
+func generatorReferences(data string) (references []string) {
 	if !strings.Contains(data, ChartGenerator) {
 		return nil
 	}

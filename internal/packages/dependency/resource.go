@@ -15,11 +15,12 @@ import (
 
 var (
 	isHTTP = regexp.MustCompile(`^https?://`)
-	// likelyGit matches the addresses that are rarely those of files.
+	// likelyGit matches addresses that usually refer to git repositories.
 	likelyGit = regexp.MustCompile(`^https?://(github\.com/|[^?]*(//|_git/|\.git($|[/?]))|.*[?&](ref|version)=)`)
 )
 
-// resource downloads a file of objects, or a directory in git. Like kustomize, it can only try which of them an HTTP address is.
+// resource downloads a manifest file or a git directory. An HTTP address is ambiguous, so it tries both, as kustomize
+// does.
 func (f *Fetcher) resource(ctx context.Context, reference string) (Download, error) {
 	asFile := func() (Download, error) {
 		data, err := f.file(ctx, reference, checkManifests)
@@ -54,7 +55,8 @@ var (
 	isHTML  = regexp.MustCompile(`^\s*<`)
 )
 
-// checkManifests recognizes error pages that come with the status 200, such as that of a rate limit. An empty one would delete objects.
+// checkManifests detects error pages served with status 200, such as rate limit pages. Accepting an empty one would
+// delete objects.
 func checkManifests(data string) error {
 	if isHTML.MatchString(data) || !hasKind.MatchString(data) {
 		return errors.New("the server's response has no Kubernetes objects")
@@ -69,16 +71,16 @@ func (f *Fetcher) file(ctx context.Context, address string, check func(data stri
 		return "", err
 	}
 	key, fresh := s.credentials.key("file", address, fmt.Sprint(check != nil)), freshness{time.Now().Add(-fileAge), f.Since}
-	file, err := f.Cache.get(ctx, f.Cache.results, key, fresh, func(ctx context.Context) (answer, error) {
+	file, err := f.Cache.get(ctx, f.Cache.results, key, fresh, func(ctx context.Context) (response, error) {
 		client, err := f.client(ctx, s)
 		if err != nil {
-			return answer{}, err
+			return response{}, err
 		}
 		data, err := client.Get(ctx, address, address, content.MaxSize)
 		if err == nil && check != nil {
 			err = check(string(data))
 		}
-		return answer{data: string(data)}, withoutURL(err)
+		return response{data: string(data)}, withoutURL(err)
 	})
 	if err != nil {
 		return "", err

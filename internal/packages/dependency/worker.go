@@ -18,13 +18,13 @@ import (
 // WorkerKind is the kind of the processes that read indexes and charts.
 const WorkerKind = "dependency"
 
-// Indexes and charts are parsed in worker processes, because a few lines of YAML, or nested archives, can take all memory.
-var pool = worker.NewPool[question, result](worker.Options{
+// Indexes and charts are parsed in worker processes, because a few lines of YAML, or nested archives, can exhaust memory.
+var pool = worker.NewPool[workerRequest, workerResponse](worker.Options{
 	Kind: WorkerKind, Size: 2, Memory: 1 << 30, Deadline: 2 * time.Minute, SlowAfter: 10 * time.Second,
 })
 
-// question has a Lookup or a Chart.
-type question struct {
+// workerRequest sets either Lookup or Chart.
+type workerRequest struct {
 	Lookup *lookup
 	Chart  *PackagedChart
 	Have   map[Request]Download
@@ -32,7 +32,7 @@ type question struct {
 
 type lookup struct{ Index, Name, Version string }
 
-type result struct {
+type workerResponse struct {
 	Entry   chartrepo.Version
 	Added   content.Files
 	Missing []Request
@@ -58,14 +58,14 @@ func (f *Fetcher) CompleteChart(ctx context.Context, chart PackagedChart) (added
 	}
 	key := chart.Package.Hash()
 	err = f.Resolve(ctx, func(have map[Request]Download) ([]Request, error) {
-		got, err := ask(ctx, key, question{Chart: &chart, Have: have})
-		added = got.Added
-		return got.Missing, err
+		resp, err := callWorker(ctx, key, workerRequest{Chart: &chart, Have: have})
+		added = resp.Added
+		return resp.Missing, err
 	})
 	return added, err
 }
 
-// mayHaveDependencies saves most charts the call of a worker.
+// mayHaveDependencies is a cheap check that avoids a worker call for most charts.
 func (c *PackagedChart) mayHaveDependencies() bool {
 	for name, data := range c.Package {
 		base, isInChart := filepath.Base(name), c.Path == "." || strings.HasPrefix(name+"/", c.Path+"/")
@@ -77,33 +77,33 @@ func (c *PackagedChart) mayHaveDependencies() bool {
 	return false
 }
 
-func ask(ctx context.Context, key string, asked question) (result, error) {
-	got, err := pool.Call(ctx, key, asked)
+func callWorker(ctx context.Context, key string, req workerRequest) (workerResponse, error) {
+	resp, err := pool.Call(ctx, key, req)
 	switch {
 	case errors.As(err, new(*worker.Exceeded)):
 		err = fmt.Errorf("reading it %w", err)
-	case err == nil && got.Error != "":
-		err = errors.New(got.Error)
+	case err == nil && resp.Error != "":
+		err = errors.New(resp.Error)
 	}
-	return got, err
+	return resp, err
 }
 
 func init() {
-	answer := func(asked question) (got result) {
+	handle := func(req workerRequest) (resp workerResponse) {
 		var err error
-		if asked.Lookup != nil {
-			got.Entry, err = chartrepo.Find([]byte(asked.Lookup.Index), asked.Lookup.Name, asked.Lookup.Version)
+		if req.Lookup != nil {
+			resp.Entry, err = chartrepo.Find([]byte(req.Lookup.Index), req.Lookup.Name, req.Lookup.Version)
 		} else {
-			downloads := &Downloads{Have: asked.Have}
-			got.Added, err = asked.Chart.complete(downloads)
-			got.Missing = downloads.Missing
+			downloads := &Downloads{Have: req.Have}
+			resp.Added, err = req.Chart.complete(downloads)
+			resp.Missing = downloads.Missing
 		}
 		if err != nil {
-			return result{Error: err.Error()}
+			return workerResponse{Error: err.Error()}
 		}
-		return got
+		return resp
 	}
-	workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, answer) })
+	workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, handle) })
 }
 
 func (c *PackagedChart) complete(downloads *Downloads) (content.Files, error) {
