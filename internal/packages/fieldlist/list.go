@@ -1,4 +1,4 @@
-// Package fieldlist lists custom resources by field on every supported version of Kubernetes.
+// Package fieldlist lists custom resources by field on every supported version of Kubernetes. List is the entry point.
 package fieldlist
 
 import (
