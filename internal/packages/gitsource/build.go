@@ -19,7 +19,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// InvalidError is the fault of a commit or of the Space's spec, unless function.IsTemporary reports its cause or the context has ended.
+// InvalidError reports an invalid commit or Space spec. It is permanent unless function.IsTemporary matches its cause
+// or the context is done.
 type InvalidError struct {
 	message string
 	cause   error
@@ -131,7 +132,7 @@ func (s Source) read(ctx context.Context, reader manifestset.Reader, repository 
 	return folder, nil
 }
 
-// checkNotEmpty refuses a directory without objects, which is usually a wrong path or a move, and would delete every workload.
+// checkNotEmpty rejects a directory without objects, which is usually a wrong path or a move, and would delete every workload.
 func checkNotEmpty(ctx context.Context, files content.Files, directory string) error {
 	set, err := manifestset.Of(ctx, files)
 	switch {

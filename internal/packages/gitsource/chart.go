@@ -35,14 +35,14 @@ type chartResponse struct {
 }
 
 func init() {
-	answer := func(request chartRequest) chartResponse {
+	handle := func(request chartRequest) chartResponse {
 		folder, err := loadChart(request)
 		if err != nil {
 			return chartResponse{Error: err.Error()}
 		}
 		return chartResponse{Folder: folder}
 	}
-	workers.Register(workerKind, func() { worker.Serve(workerKind, answer) })
+	workers.Register(workerKind, func() { worker.Serve(workerKind, handle) })
 }
 
 func readChart(ctx context.Context, request chartRequest) (*manifestset.Folder, error) {

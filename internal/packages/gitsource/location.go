@@ -7,8 +7,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
-// spellings are for hosts whose ssh and https addresses differ in more than the scheme.
-var spellings = []struct {
+// hostRewrites normalizes hosts whose ssh and https addresses differ in more than the scheme.
+var hostRewrites = []struct {
 	pattern     *regexp.Regexp
 	replacement string
 }{
@@ -19,7 +19,8 @@ var spellings = []struct {
 
 var userInfo = regexp.MustCompile(`://(?:[^/@]*:.*|[^/]*)@`)
 
-// Location is the same for the ssh and https addresses of a repository. It has no credentials, so it is safe to print.
+// Location normalizes a repository URL, so that its ssh and https forms are equal. The result has no credentials and is
+// safe to print.
 func Location(url string) string {
 	url = userInfo.ReplaceAllString(url, "://") // the parser refuses some passwords
 	endpoint, err := transport.NewEndpoint(url)
@@ -29,8 +30,8 @@ func Location(url string) string {
 	name, _, _ := strings.Cut(endpoint.Path, "?")
 	name = strings.ReplaceAll(name, "%20", " ")
 	location := strings.TrimSuffix(strings.ToLower(endpoint.Host+"/"+strings.Trim(name, "/")), ".git")
-	for _, spelling := range spellings {
-		location = spelling.pattern.ReplaceAllString(location, spelling.replacement)
+	for _, rewrite := range hostRewrites {
+		location = rewrite.pattern.ReplaceAllString(location, rewrite.replacement)
 	}
 	return location
 }

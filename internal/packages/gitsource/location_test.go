@@ -2,7 +2,7 @@ package gitsource
 
 import "testing"
 
-func TestAllAddressesOfARepositoryHaveOneLocation(t *testing.T) {
+func TestLocation(t *testing.T) {
 	for want, addresses := range map[string][]string{
 		"github.com/acme/shop": {
 			"https://github.com/acme/shop", "https://GitHub.com/Acme/Shop.git/", "git@github.com:acme/shop.git", "github.com:/acme/shop",

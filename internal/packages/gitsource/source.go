@@ -1,5 +1,3 @@
-// Package gitsource turns the files of a commit into the package of a Space. The hub and wheel diff --git share it, so that a preview has
-// the files that the hub publishes.
 package gitsource
 
 import (
@@ -13,22 +11,22 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Source is what a Space reads of its repository.
+// Source describes the content that a Space reads from its repository.
 type Source struct {
 	Space *changev1alpha1.Space
-	// Parts are what the Space and its variants select of its package, or nil if all deliver the whole.
+	// Parts lists the parts that the Space and its variants select, or is nil if all deliver the whole package.
 	Parts []manifestset.Part
 }
 
-// Of returns the source of a Space. spaces are those of its namespace, by name.
+// Of returns the source of a Space. spaces holds the Spaces in its namespace, by name.
 func Of(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space) Source {
-	if space.TargetsHub() { // anybody can name an upstream, which must not change what the account applies
+	if space.TargetsHub() { // any user can name it as an upstream, which must not change what its account applies
 		return Source{Space: space}
 	}
 	return Source{space, manifestset.PartsOf(space, Family(space, spaces)[1:])}
 }
 
-// Family returns a Space and all that take changes from it, directly or not. Each comes after its upstream.
+// Family returns a Space and its direct and transitive variants, each after its upstream.
 func Family(base *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space) []*changev1alpha1.Space {
 	variants := map[string][]*changev1alpha1.Space{}
 	for _, space := range spaces {
@@ -51,7 +49,7 @@ type Selection struct {
 	References      func(name, data string) []string
 }
 
-// Selection names all that the package is built from.
+// Selection returns the paths that the package is built from.
 func (s Source) Selection() Selection {
 	spec := s.Space.Spec.Git
 	selection := Selection{References: manifestset.References}
