@@ -20,7 +20,7 @@ import (
 
 const (
 	localPrefix = "file://"
-	// maxDepth bounds the nesting of dependencies, which a cycle makes endless.
+	// maxDepth bounds the nesting of dependencies, and so breaks cycles.
 	maxDepth = 16
 	// maxMetadata bounds a Chart.yaml that is parsed outside a worker, in bytes.
 	maxMetadata = 1 << 20
@@ -244,7 +244,7 @@ func References(name, data string) []string {
 	if base != content.ChartFile && base != "requirements.yaml" || len(data) > maxMetadata || !strings.Contains(data, localPrefix) {
 		return nil
 	}
-	_ = yaml.Unmarshal([]byte(data), &metadata) // loading the chart reports its mistakes
+	_ = yaml.Unmarshal([]byte(data), &metadata) // loading the chart reports errors
 	var dirs []string
 	for _, dependency := range metadata.Dependencies {
 		if target, isLocal := strings.CutPrefix(dependency.Repository, localPrefix); isLocal && !path.IsAbs(target) {

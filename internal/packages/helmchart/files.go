@@ -1,5 +1,3 @@
-// Package helmchart reads, completes and renders Helm charts as files in memory. It downloads nothing. Helm unpacks nested archives without an
-// overall limit, so a server loads and renders charts in a worker process.
 package helmchart
 
 import (
@@ -85,7 +83,7 @@ func Unpack(archive string) (content.Files, error) {
 	return files, nil
 }
 
-// Pack returns the archive of a chart. Equal charts give equal bytes.
+// Pack returns the archive of a chart. The output is deterministic.
 func Pack(files content.Files) ([]byte, error) {
 	nested := content.Files{}
 	for name, data := range files {
