@@ -1,4 +1,3 @@
-// Package hubset works out what a package applies to the hub, for a Space with target.hub.
 package hubset
 
 import (
@@ -31,13 +30,13 @@ type Object struct {
 	File string
 }
 
-// Set is what a package applies.
+// Set holds the objects that a package applies.
 type Set struct {
 	// Objects are in the order in which they are applied.
 	Objects []Object
 	// Notices name the files that contribute nothing.
 	Notices []manifestset.Notice
-	// Replaced names the fields in which a file has another user than the account.
+	// Replaced lists the fields in which another user was replaced by the account.
 	Replaced []string
 }
 
@@ -49,10 +48,10 @@ func AccountOf(space *changev1alpha1.Space) Account {
 	return Account{Namespace: space.Namespace, Name: space.Spec.ServiceAccountName}
 }
 
-// User is the name by which the API server knows the account.
+// User returns the account's Kubernetes username.
 func (a Account) User() string { return "system:serviceaccount:" + a.Namespace + ":" + a.Name }
 
-// Of returns what a package applies. An error is the package's fault unless function.IsTemporary reports it or ctx has ended.
+// Of returns the objects that a package applies. An error is the package's fault unless function.IsTemporary reports it or ctx is done.
 func Of(ctx context.Context, files content.Files, account Account) (*Set, error) {
 	manifests, err := manifestset.Of(ctx, files)
 	switch {
@@ -92,9 +91,9 @@ func Of(ctx context.Context, files content.Files, account Account) (*Set, error)
 
 // Summary joins the first few problems into one line.
 func Summary(problems []string) string {
-	const most = 5
-	if len(problems) > most {
-		return fmt.Sprintf("%s; and %d more", strings.Join(problems[:most], "; "), len(problems)-most)
+	const maxProblems = 5
+	if len(problems) > maxProblems {
+		return fmt.Sprintf("%s; and %d more", strings.Join(problems[:maxProblems], "; "), len(problems)-maxProblems)
 	}
 	return strings.Join(problems, "; ")
 }
@@ -147,19 +146,19 @@ func (s *Set) read(resource *content.Resource, account Account) (*unstructured.U
 		object.Object["spec"] = declared.Spec
 	}
 	if kind.Kind == KindSpace {
-		s.nameAccount(object, declared.Spec, account)
+		s.setAuthor(object, declared.Spec, account)
 	}
 	return object, nil
 }
 
-// document is the form that all Kinds have.
+// document holds the fields common to all Kinds.
 type document struct {
 	metav1.TypeMeta   `json:",inline"`
 	metav1.ObjectMeta `json:"metadata"`
 	Spec              map[string]any `json:"spec"`
 }
 
-// decode refuses fields that do not exist, since nobody would notice that they have no effect.
+// decode rejects unknown fields, which would otherwise be silently ignored.
 func decode(resource *content.Resource, kind Kind) (*document, error) {
 	text, err := resource.MarshalJSON()
 	if err != nil {
@@ -183,18 +182,18 @@ func decode(resource *content.Resource, kind Kind) (*document, error) {
 	return declared, runtime.DefaultUnstructuredConverter.FromUnstructuredWithValidation(fields, kind.New(), true)
 }
 
-// nameAccount fills in the fields of a Space that the admission policies require to name the user who sets them.
-func (s *Set) nameAccount(space *unstructured.Unstructured, spec map[string]any, account Account) {
-	name := func(in map[string]any, key, path string) {
-		if other, _ := in[key].(string); other != "" && other != account.User() {
+// setAuthor sets the Space fields that admission policies require to match the requesting user.
+func (s *Set) setAuthor(space *unstructured.Unstructured, spec map[string]any, account Account) {
+	set := func(fields map[string]any, key, path string) {
+		if other, _ := fields[key].(string); other != "" && other != account.User() {
 			s.Replaced = append(s.Replaced, fmt.Sprintf("%s of %s", path, ID(space)))
 		}
-		in[key] = account.User()
+		fields[key] = account.User()
 	}
 	if spec["git"] != nil || spec["cloneUpstream"] == true || spec["workflow"] != nil || spec["proposedBy"] != nil { // stages can clone
-		name(spec, "proposedBy", "spec.proposedBy")
+		set(spec, "proposedBy", "spec.proposedBy")
 	}
 	if orders, isSet := spec["automaticOrders"].(map[string]any); isSet {
-		name(orders, "author", "spec.automaticOrders.author")
+		set(orders, "author", "spec.automaticOrders.author")
 	}
 }

@@ -39,7 +39,7 @@ func TestObjectsAreOrderedAndCompleted(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestOfErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"# nothing": "nothing to apply",
 		space("a, annotations: {change.wheelwright.dev/owned-by: b}", "upstream: b"):                "the variant of a stage",

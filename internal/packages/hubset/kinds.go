@@ -45,7 +45,7 @@ var Kinds = []Kind{
 	{GroupVersionKind: changev1alpha1.GroupVersion.WithKind(KindSpace), Namespaced: true, NeedsConfirmation: true, New: func() client.Object { return &changev1alpha1.Space{} }},
 }
 
-// rank is the position of a kind in Kinds, or -1.
+// rank returns the position of a kind in Kinds, or -1.
 func rank(kind schema.GroupKind) int {
 	return slices.IndexFunc(Kinds, func(known Kind) bool { return known.GroupKind() == kind })
 }
