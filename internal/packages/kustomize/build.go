@@ -1,5 +1,3 @@
-// Package kustomize builds kustomizations in worker processes with bounded time and memory, without plugins.
-// A build uses neither the network nor git or helm: remote bases, remote files and the objects of charts are stored in the package.
 package kustomize
 
 import (
@@ -37,7 +35,7 @@ var (
 	pool = worker.NewPool[request, response](worker.Options{
 		Kind: WorkerKind, Size: 2, MaxCalls: 1, Memory: 1 << 30, Deadline: 2 * time.Minute, SlowAfter: 10 * time.Second,
 	})
-	// builds saves building a package again for validation and for each Space.
+	// builds caches outputs, so that validation and all Spaces share one build.
 	builds = bytecache.New[string, Output](2 * content.MaxSize)
 )
 
@@ -56,7 +54,7 @@ type request struct {
 	OnDisk bool
 	// Within is a directory on disk that the build must not leave. It may be empty.
 	Within string
-	// Completes allows the build to ask for downloads, of which it has those in Have, and to render charts.
+	// Completes allows the build to request downloads and render charts. Have holds the downloads so far.
 	Completes bool
 	Have      map[dependency.Request]dependency.Download
 }
@@ -65,9 +63,9 @@ type response struct {
 	Output Output
 	// Root is the innermost directory that no reference leaves.
 	Root string
-	// Hashes are those of the files that were read from disk.
+	// Hashes holds the hashes of the files read from disk.
 	Hashes map[string][sha256.Size]byte
-	// Downloads are those that the build used. It must run again if some are Missing.
+	// Downloads holds the downloads that the build used. It must run again if any are Missing.
 	Downloads    content.Files
 	Missing      []dependency.Request
 	Error        string
@@ -80,11 +78,11 @@ func Build(ctx context.Context, files content.Files, dir string) (Output, error)
 	if output, ok := builds.Get(key); ok {
 		return output, nil
 	}
-	answer, err := call(ctx, key, request{Files: files, Dir: path.Join(mountPoint, dir)})
+	resp, err := call(ctx, key, request{Files: files, Dir: path.Join(mountPoint, dir)})
 	if err != nil {
 		return Output{}, err
 	}
-	return remember(key, answer.Output, packagePath), nil
+	return cacheOutput(key, resp.Output, packagePath), nil
 }
 
 func keyOf(files content.Files, dir string) (content.Files, string) {
@@ -93,8 +91,8 @@ func keyOf(files content.Files, dir string) (content.Files, string) {
 	return files, files.Hash() + dir
 }
 
-// remember caches a worker's output, with the paths that its files have in the package.
-func remember(key string, built Output, inPackage func(string) string) Output {
+// cacheOutput caches a worker's output, with the paths that its files have in the package.
+func cacheOutput(key string, built Output, inPackage func(string) string) Output {
 	output, size := Output{Objects: built.Objects, Used: map[string]bool{}}, len(key)+len(built.Objects)
 	for name := range built.Used {
 		output.Used[inPackage(name)] = true
@@ -104,13 +102,13 @@ func remember(key string, built Output, inPackage func(string) string) Output {
 	return output
 }
 
-// Complete returns the files that a package needs in addition, so that Build succeeds.
+// Complete returns the files that must be added to a package for Build to succeed.
 func Complete(ctx context.Context, fetcher *dependency.Fetcher, files content.Files, dir string) (content.Files, error) {
-	answer, err := resolve(ctx, fetcher, files.Hash()+dir, request{Files: files, Dir: path.Join(mountPoint, dir)})
-	return answer.Downloads, err
+	resp, err := resolve(ctx, fetcher, files.Hash()+dir, request{Files: files, Dir: path.Join(mountPoint, dir)})
+	return resp.Downloads, err
 }
 
-// Gathered is what a kustomization on disk needs.
+// Gathered holds the inputs of a kustomization on disk.
 type Gathered struct {
 	// Files are absolute paths, and Root is the innermost directory that no reference leaves.
 	Root  string
@@ -139,26 +137,26 @@ func (g Gathered) Remember(files content.Files, dir string) {
 		}
 	}
 	_, key := keyOf(files, dir)
-	remember(key, g.built, g.PathOf)
+	cacheOutput(key, g.built, g.PathOf)
 }
 
 // Inputs returns what the kustomization in a directory on disk needs. Unless within is empty, nothing outside it is read; it must contain
 // no links.
 func Inputs(ctx context.Context, fetcher *dependency.Fetcher, within, dir string) (Gathered, error) {
-	answer, err := resolve(ctx, fetcher, dir, request{Dir: dir, OnDisk: true, Within: within})
-	maps.DeleteFunc(answer.Output.Used, func(name string, _ bool) bool { return isStored(name) })
-	return Gathered{Root: answer.Root, Files: answer.Output.Used, Downloads: answer.Downloads, built: answer.Output, hashes: answer.Hashes}, err
+	resp, err := resolve(ctx, fetcher, dir, request{Dir: dir, OnDisk: true, Within: within})
+	maps.DeleteFunc(resp.Output.Used, func(name string, _ bool) bool { return isStored(name) })
+	return Gathered{Root: resp.Root, Files: resp.Output.Used, Downloads: resp.Downloads, built: resp.Output, hashes: resp.Hashes}, err
 }
 
 // resolve builds until no download is missing.
-func resolve(ctx context.Context, fetcher *dependency.Fetcher, key string, asked request) (answer response, err error) {
-	asked.Completes = true
+func resolve(ctx context.Context, fetcher *dependency.Fetcher, key string, req request) (resp response, err error) {
+	req.Completes = true
 	err = fetcher.Resolve(ctx, func(have map[dependency.Request]dependency.Download) ([]dependency.Request, error) {
-		asked.Have = have
-		answer, err = call(ctx, key, asked)
-		return answer.Missing, err
+		req.Have = have
+		resp, err = call(ctx, key, req)
+		return resp.Missing, err
 	})
-	return answer, err
+	return resp, err
 }
 
 // buildError is the message of a worker.
@@ -171,40 +169,40 @@ func (e buildError) Error() string { return e.message }
 
 func (e buildError) Is(target error) bool { return e.isIncomplete && target == ErrIncomplete }
 
-func call(ctx context.Context, key string, asked request) (response, error) {
-	answer, err := pool.Call(ctx, key, asked)
+func call(ctx context.Context, key string, req request) (response, error) {
+	resp, err := pool.Call(ctx, key, req)
 	switch {
 	case errors.As(err, new(*worker.Exceeded)):
 		err = fmt.Errorf("kustomize %w", err)
-	case err == nil && answer.Error != "":
-		err = buildError{answer.Error, answer.IsIncomplete}
+	case err == nil && resp.Error != "":
+		err = buildError{resp.Error, resp.IsIncomplete}
 	}
-	return answer, err
+	return resp, err
 }
 
 func init() { workers.Register(WorkerKind, func() { worker.Serve(WorkerKind, serve) }) }
 
-func serve(asked request) response {
-	files := newFileSystem(asked)
+func serve(req request) response {
+	files := newFileSystem(req)
 	// kustomize has no option against downloads. It uses the default transport, and git, which a worker has no PATH to find.
 	http.DefaultTransport = files
-	objects, err := build(files, asked)
-	if err != nil && files.refusal == nil && len(files.downloads.Missing) == 0 && files.hasChartGenerator {
-		// Not at first, because each further build resets kustomize's OpenAPI schema.
+	objects, err := build(files, req)
+	if err != nil && files.firstErr == nil && len(files.downloads.Missing) == 0 && files.hasChartGenerator {
+		// Only on retry, because each nested build resets kustomize's OpenAPI schema.
 		files.buildsGenerators = true
-		objects, err = build(files, asked)
+		objects, err = build(files, req)
 	}
 	if missing := files.downloads.Missing; len(missing) > 0 {
 		return response{Missing: missing}
 	}
-	if err = cmp.Or(files.refusal, err); err != nil {
+	if err = cmp.Or(files.firstErr, err); err != nil {
 		return response{Error: explain(err), IsIncomplete: errors.Is(err, ErrIncomplete)}
 	}
-	answer := response{Output: Output{Objects: objects, Used: files.used}, Root: files.root, Hashes: files.hashes}
-	if asked.Completes {
-		answer.Downloads = files.usedDownloads()
+	resp := response{Output: Output{Objects: objects, Used: files.used}, Root: files.root, Hashes: files.hashes}
+	if req.Completes {
+		resp.Downloads = files.usedDownloads()
 	}
-	return answer
+	return resp
 }
 
 func run(files *fileSystem, dir string) (resmap.ResMap, error) {
@@ -216,13 +214,13 @@ func run(files *fileSystem, dir string) (resmap.ResMap, error) {
 	return krusty.MakeKustomizer(options).Run(files, dir)
 }
 
-func build(files *fileSystem, asked request) (string, error) {
-	built, err := run(files, asked.Dir)
+func build(files *fileSystem, req request) (string, error) {
+	built, err := run(files, req.Dir)
 	if err != nil {
 		return "", err
 	}
 	objects, err := encode(built)
-	if asked.Completes && (err != nil || !asked.OnDisk) { // Build reports it
+	if req.Completes && (err != nil || !req.OnDisk) { // Build reports it
 		return "", nil
 	}
 	return objects, err

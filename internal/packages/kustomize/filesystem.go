@@ -33,7 +33,7 @@ func packagePath(name string) string {
 type fileSystem struct {
 	filesys.FileSystem
 	request
-	// directories are those of the package.
+	// directories is the set of the package's directories.
 	directories map[string]bool
 	// kustomizations are the directories on disk, with links resolved, whose kustomization was read.
 	kustomizations []string
@@ -45,21 +45,21 @@ type fileSystem struct {
 	hasChartGenerator, buildsGenerators bool
 
 	used map[string]bool
-	// hashes are those of the used files that are on disk.
+	// hashes holds the hashes of the files read from disk.
 	hashes map[string][sha256.Size]byte
 	root   string
-	// refusal is kept because kustomize reports an unreadable kustomization as a missing one.
-	refusal error
-	limits  yamlLimits
+	// firstErr is kept because kustomize reports an unreadable kustomization as a missing one.
+	firstErr error
+	limits   yamlLimits
 }
 
-func newFileSystem(asked request) *fileSystem {
+func newFileSystem(req request) *fileSystem {
 	f := &fileSystem{
-		FileSystem: filesys.MakeFsInMemory(), request: asked, directories: map[string]bool{}, used: map[string]bool{}, root: asked.Dir,
-		downloads: &dependency.Downloads{Have: asked.Have}, aliases: map[string]string{}, hashes: map[string][sha256.Size]byte{},
+		FileSystem: filesys.MakeFsInMemory(), request: req, directories: map[string]bool{}, used: map[string]bool{}, root: req.Dir,
+		downloads: &dependency.Downloads{Have: req.Have}, aliases: map[string]string{}, hashes: map[string][sha256.Size]byte{},
 	}
 	f.Files = content.Files{}
-	for name, data := range asked.Files {
+	for name, data := range req.Files {
 		f.store(name, data)
 	}
 	return f
@@ -75,7 +75,7 @@ func (f *fileSystem) store(name, data string) {
 
 func (f *fileSystem) isOnDisk(name string) bool { return f.OnDisk && !isStored(name) }
 
-func (f *fileSystem) refuse(err error) { f.refusal = cmp.Or(f.refusal, err) }
+func (f *fileSystem) recordError(err error) { f.firstErr = cmp.Or(f.firstErr, err) }
 
 // CleanedAbs does not resolve links, so that files are recorded under the paths by which they are referenced.
 func (f *fileSystem) CleanedAbs(name string) (filesys.ConfirmedDir, string, error) {
@@ -115,25 +115,25 @@ func (f *fileSystem) ReadFile(name string) ([]byte, error) {
 	if f.isOnDisk(name) {
 		var err error
 		if data, err = f.readDisk(name, isKustomization); err != nil {
-			f.refuse(err)
+			f.recordError(err)
 		}
 		f.hashes[name] = sha256.Sum256(data)
 	}
-	if f.refusal == nil {
-		f.refusal = f.limits.check(name, data)
+	if f.firstErr == nil {
+		f.firstErr = f.limits.check(name, data)
 	}
-	if isKustomization && f.refusal == nil {
+	if isKustomization && f.firstErr == nil {
 		var err error
 		data, err = f.rewrite(name, data)
-		f.refuse(err)
+		f.recordError(err)
 	}
 	f.hasChartGenerator = f.hasChartGenerator || bytes.Contains(data, []byte(dependency.ChartGenerator))
 	f.used[name] = true
 	f.include(filepath.Dir(name))
-	return data, f.refusal
+	return data, f.firstErr
 }
 
-// readDisk refuses a link to a file outside the kustomizations, as kubectl does.
+// readDisk rejects a link to a file outside the kustomizations, as kubectl does.
 func (f *fileSystem) readDisk(name string, isKustomization bool) ([]byte, error) {
 	if isKustomization {
 		dir, err := filepath.EvalSymlinks(filepath.Dir(name))

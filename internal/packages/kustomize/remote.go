@@ -17,12 +17,12 @@ import (
 // ErrIncomplete is the error of a build that needs a download which the package does not have.
 var ErrIncomplete = errors.New("the package is not complete: publish it with wheel deploy or wheel pkg publish, which download what it refers to")
 
-// errPending ends a build that waits for a download. Nobody sees it, since the build runs again.
+// errPending aborts a build that needs a download. It never reaches users, because the build is retried.
 var errPending = errors.New("it is not downloaded yet")
 
 func mounted(name string) string { return path.Join(mountPoint, name) }
 
-// isStored reports whether a path is among the package's downloads. They are in memory also when the rest is on disk.
+// isStored reports whether a path is among the package's downloads. They are in memory even when the rest is on disk.
 func isStored(name string) bool { return contains(mounted(content.DependenciesDir), name) }
 
 // checkConfined keeps a remote base from reading anything but its own repository.
@@ -70,8 +70,8 @@ func (f *fileSystem) remoteFile(url string) ([]byte, error) {
 	name := dependency.FilePath(url)
 	if _, found := f.Files[name]; !found {
 		if !f.Completes {
-			f.refuse(fmt.Errorf("%s: %w", dependency.Request{Kind: dependency.File, URL: url}, ErrIncomplete))
-			return nil, f.refusal
+			f.recordError(fmt.Errorf("%s: %w", dependency.Request{Kind: dependency.File, URL: url}, ErrIncomplete))
+			return nil, f.firstErr
 		}
 		download, found := f.downloads.Get(dependency.Request{Kind: dependency.File, URL: url})
 		if !found {
@@ -82,9 +82,9 @@ func (f *fileSystem) remoteFile(url string) ([]byte, error) {
 	f.used[mounted(name)] = true
 	data := []byte(f.Files[name])
 	if content.IsManifestName(name) {
-		f.refuse(f.limits.check(url, data))
+		f.recordError(f.limits.check(url, data))
 	}
-	return data, f.refusal
+	return data, f.firstErr
 }
 
 // RoundTrip serves the remote files that kustomize asks for: resources, patches, schemas and the data of generators.

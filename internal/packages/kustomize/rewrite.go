@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/dependency"
 )
 
-// placeholder is an empty resource. It stands in for pending downloads, so that the build goes on and finds the others.
+// placeholder is an empty resource. It stands in for pending downloads, so that the build continues and finds the others.
 const placeholder = ".wheel-pending.yaml"
 
 var upwards = regexp.MustCompile(`^(\.\./)*`)
