@@ -74,7 +74,7 @@ func (d *Draft) Seen(index int) (json.RawMessage, error) {
 	value := content.Value()
 	problems := problemsIn(value)
 	if len(problems) == 0 {
-		problems = []Problem{ProblemAt(value, fmt.Sprintf("the object cannot be shown to a trait: %v", err))}
+		problems = []Problem{ProblemAt(value, fmt.Sprintf("the object cannot be passed to a trait: %v", err))}
 	}
 	for i := range problems {
 		problems[i] = d.locate(index, problems[i])

@@ -82,7 +82,7 @@ func checkFields(file *ast.File) []Problem {
 		case *ast.BasicLit, *ast.ListLit:
 			problems = append(problems, Problem{
 				Position: FormatPosition(embedded.Pos()),
-				Message:  "a definition consists of fields, as in parameters: {...}, and this is a value by itself",
+				Message:  "a definition consists of fields, as in parameters: {...}, but this is a bare value",
 			})
 		}
 	}

@@ -141,7 +141,7 @@ func (d *decoder) integer(value cue.Value) any {
 	}
 	if !exact.IsInt64() {
 		d.report(value, fmt.Sprintf(
-			"integer %s does not fit into the 64 bits that Kubernetes gives it: write a string where the field takes one", &exact))
+			"integer %s does not fit into the 64 bits of a Kubernetes integer: use a string if the field accepts one", &exact))
 		return nil
 	}
 	return exact.Int64()

@@ -74,7 +74,7 @@ func detach(value cue.Value) (cue.Value, error) {
 
 // syntaxOf exports value with its comments and with external references resolved.
 func syntaxOf(value cue.Value) ast.Node {
-	//lint:ignore SA1019 without it CUE v0.14 decides defaults that refer to something, as *parameters.replicas | int
+	//lint:ignore SA1019 without it CUE v0.14 resolves defaults that contain references, such as *parameters.replicas | int
 	return value.Syntax(cue.Docs(true), cue.ResolveReferences(true))
 }
 

@@ -99,7 +99,7 @@ func namedOutputs(entries []namedObject, namespace string) (outputs []Output, er
 		}
 		identity := Identity(outputs[i].Object, namespace)
 		if identities.Has(identity) {
-			return nil, fmt.Errorf("%s is there twice: remove one", identity)
+			return nil, fmt.Errorf("%s is listed twice: remove one", identity)
 		}
 		names.Insert(entry.Name)
 		identities.Insert(identity)

@@ -233,7 +233,7 @@ func Guard(definition string, err *error) {
 	if failure := recover(); failure != nil {
 		*err = NewError([]Problem{{
 			Position: definition,
-			Message:  fmt.Sprintf("the CUE evaluator panicked over this definition and input: %v", failure),
+			Message:  fmt.Sprintf("the CUE evaluator panicked on this definition and input: %v", failure),
 		}})
 	}
 }

@@ -142,7 +142,7 @@ func TestRenderErrors(t *testing.T) {
 		},
 		"integer that Kubernetes cannot hold": {
 			`[{name: "a", value: {apiVersion: "v1", kind: "A", spec: n: 9223372036854775808}}]`,
-			[]string{`webservice/template.cue:3:66: outputs[0].value.spec.n: integer 9223372036854775808 does not fit into the 64 bits that Kubernetes gives it: write a string where the field takes one`},
+			[]string{`webservice/template.cue:3:66: outputs[0].value.spec.n: integer 9223372036854775808 does not fit into the 64 bits of a Kubernetes integer: use a string if the field accepts one`},
 		},
 		"unknown type and field": {
 			`[{name: "a", type: "helm", vale: 1, value: {apiVersion: "v1", kind: "A"}}]`,

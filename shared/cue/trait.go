@@ -82,7 +82,7 @@ func (t *Trait) EvaluateBefore(context Context, properties []byte) (Before, erro
 		for _, name := range []string{"outputs", "patch.outputs"} {
 			if field := root.LookupPath(cue.ParsePath(name)); field.Exists() {
 				problems = append(problems, ProblemAt(field, fmt.Sprintf(
-					"a trait of the phase pre has no %s: nothing is rendered yet; it changes patch: properties, or dispatcher", name)))
+					"a pre-phase trait has no %s: nothing is rendered yet; it changes patch: properties, or dispatcher", name)))
 			}
 		}
 		return NewError(problems)
@@ -140,7 +140,7 @@ func (t *Trait) EvaluateDuring(context Context, properties []byte) (During, erro
 	var during During
 	err := t.evaluate(context, properties, func(root cue.Value) error {
 		if field := root.LookupPath(cue.ParsePath("patch.properties")); field.Exists() {
-			return NewError([]Problem{ProblemAt(field, "only a trait of the phase pre can change properties: they are final when this one runs")})
+			return NewError([]Problem{ProblemAt(field, "only a pre-phase trait can change properties: they are final when this one runs")})
 		}
 		var err error
 		if during.Outputs, err = openOutputs(root.LookupPath(cue.ParsePath("outputs")), context, t.template.source.evaluated); err != nil {
@@ -157,7 +157,7 @@ func (t *Trait) EvaluateAfter(context Context, properties []byte) ([]Output, err
 	var outputs []Output
 	err := t.evaluate(context, properties, func(root cue.Value) error {
 		if field := root.LookupPath(cue.ParsePath("patch")); field.Exists() {
-			return NewError([]Problem{ProblemAt(field, "a trait of the phase post has no patch: everything is applied already; it adds outputs")})
+			return NewError([]Problem{ProblemAt(field, "a post-phase trait has no patch: everything is applied already; it adds outputs")})
 		}
 		list := root.LookupPath(cue.ParsePath("outputs"))
 		if !list.Exists() {
@@ -195,7 +195,7 @@ func readPatches(list cue.Value) ([]OutputPatch, error) {
 			continue
 		}
 		if err != nil || name == "" {
-			problems = append(problems, ProblemAt(entry, "a patch needs the name of the output that it goes to, a string"))
+			problems = append(problems, ProblemAt(entry, "a patch needs the name of its target output, as a string"))
 			continue
 		}
 		patches = append(patches, OutputPatch{Name: name, Place: ProblemAt(entry, ""), Values: patchValues(entry)})
