@@ -157,7 +157,7 @@ func healthResponse(result cue.Judgement) (response, error) {
 
 func (r response) health() (cue.Judgement, error) {
 	if len(r.Judgements) != 1 {
-		return cue.Judgement{}, fmt.Errorf("a worker process gave %d judgements, want 1", len(r.Judgements))
+		return cue.Judgement{}, fmt.Errorf("a worker process returned %d health results, want 1", len(r.Judgements))
 	}
 	encoded := r.Judgements[0]
 	result := cue.Judgement{Healthy: encoded.Healthy, Message: encoded.Message, Details: encoded.Details, ExportsError: encoded.ExportsFault.err()}
