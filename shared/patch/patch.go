@@ -19,7 +19,7 @@ func merge(base cue.Value, fn func() (cue.Value, error)) (merged cue.Value, err 
 		}
 	}()
 	if !base.Exists() {
-		return cue.Value{}, errors.New("there is not an object to patch")
+		return cue.Value{}, errors.New("there is no object to patch")
 	}
 	return fn()
 }
@@ -46,7 +46,7 @@ func unify(base, patch cue.Value) (cue.Value, error) {
 
 // exportPatch returns the AST of patch, with comments.
 func exportPatch(patch cue.Value) (*ast.File, error) {
-	//lint:ignore SA1019 without it CUE v0.14 decides defaults that refer to something, as *parameter.replicas | int
+	//lint:ignore SA1019 without it CUE v0.14 resolves defaults that contain references, such as *parameter.replicas | int
 	file, err := sets.ToFile(patch.Syntax(cue.Docs(true), cue.ResolveReferences(true)))
 	if err != nil {
 		return nil, fmt.Errorf("encoding the patch: %w", err)
