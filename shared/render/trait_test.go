@@ -142,11 +142,11 @@ outputs: more: {apiVersion: "v1", kind: "ConfigMap"}`, properties: `{"n":4}`}},
 		},
 		"pre cannot render": {
 			traits:  []testTrait{{source: `phase: "pre"` + "\noutputs: []"}},
-			wantErr: []string{"a trait of the phase pre has no outputs"},
+			wantErr: []string{"a pre-phase trait has no outputs"},
 		},
 		"default cannot change properties": {
 			traits:  []testTrait{{source: `patch: properties: replicas: 2`}},
-			wantErr: []string{"only a trait of the phase pre can change properties"},
+			wantErr: []string{"only a pre-phase trait can change properties"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
