@@ -116,7 +116,7 @@ func (r *Ring) keySetSigners() []PrivateKey { return append(r.Trusted(), r.Retir
 func (r *Ring) Sign(statement Statement) (*corev1alpha1.Envelope, error) {
 	payload, err := json.Marshal(statement.payload())
 	if err != nil {
-		return nil, fmt.Errorf("encoding what is signed of %s: %w", statement.Subject, err)
+		return nil, fmt.Errorf("encoding the statement for %s: %w", statement.Subject, err)
 	}
 	return newEnvelope(statementType, payload, r.Signing), nil
 }

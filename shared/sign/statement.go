@@ -73,7 +73,7 @@ func (s *KeySet) Verify(envelope *corev1alpha1.Envelope, subject Subject) (*Stat
 func Unverified(envelope *corev1alpha1.Envelope) (*Statement, error) {
 	decoded := &payload{}
 	if err := json.Unmarshal(envelope.Payload, decoded); err != nil {
-		return nil, fmt.Errorf("what is signed cannot be read: %w", err)
+		return nil, fmt.Errorf("the signed statement cannot be read: %w", err)
 	}
 	if len(decoded.Requires) > 0 {
 		decoded.Spec = decoded.GuardedSpec
