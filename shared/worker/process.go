@@ -126,7 +126,7 @@ func (p *process[Request, Response]) kill() {
 func (p *process[Request, Response]) cause(err error, options Options) error {
 	exit := (*exec.ExitError)(nil)
 	if !errors.As(p.waitErr, &exit) {
-		return fmt.Errorf("asking a worker process: %w", err)
+		return fmt.Errorf("calling a worker process: %w", err)
 	}
 	return causeOf(exit, p.stderr.String(), options)
 }
