@@ -35,9 +35,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// In these tests, users run wheel with a kubeconfig that has only the hub. A cluster's own credentials only cause and remove faults.
+// In these tests, users run wheel with a hub-only kubeconfig. Spoke credentials are used only to inject and clear
+// faults.
 
-var programs = sync.OnceValues(func() (string, error) { return build.Wheelwright(context.Background(), nil) })
+var buildBinaries = sync.OnceValues(func() (string, error) { return build.Wheelwright(context.Background(), nil) })
 
 // hubUser has one of the chart's roles in a namespace.
 type hubUser struct {
@@ -49,7 +50,7 @@ func newHubUser(t *testing.T, namespace, role string) hubUser {
 	u := hubUser{T: t, name: role + "-of-" + namespace, namespace: namespace, kubeconfig: filepath.Join(t.TempDir(), "kubeconfig")}
 	subjects, ref := []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: u.name}}, rbacv1.RoleRef{Kind: "ClusterRole", Name: "wheelwright-" + role}
 	create(t, &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: role}, Subjects: subjects, RoleRef: ref})
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{User: u.name,
 			ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: namespace, Verb: "list", Resource: "events"}}}
 		if err := shared.hubClient.Create(ctx, review); err != nil || !review.Status.Allowed {
@@ -65,12 +66,12 @@ func newHubUser(t *testing.T, namespace, role string) hubUser {
 	return u
 }
 
-// wheel runs a command to its end, and checks the exit code and the output.
+// wheel runs a command, and checks its exit code and output.
 func (u hubUser) wheel(arguments string, code int, parts ...string) {
 	u.Helper()
-	bin, err := programs()
+	bin, err := buildBinaries()
 	testkit.Must(u, err)
-	ctx, cancel := context.WithTimeout(u.Context(), patience)
+	ctx, cancel := context.WithTimeout(u.Context(), waitTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, filepath.Join(bin, "wheel"), append(strings.Fields(arguments), "-n", u.namespace)...)
 	command.Env = append(os.Environ(), "KUBECONFIG="+u.kubeconfig)
@@ -85,7 +86,7 @@ func (u hubUser) wheel(arguments string, code int, parts ...string) {
 func awaitAction(t *testing.T, namespace, name, reason string, clusters ...string) *corev1alpha1.Application {
 	t.Helper()
 	app := &corev1alpha1.Application{}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, app)
 		if waiting := app.Status.AwaitingAction; err != nil || len(waiting) != 1 || waiting[0].Reason != reason || !slices.Equal(waiting[0].Clusters, clusters) {
 			return fmt.Errorf("want %s on %v (%v), have %s", reason, clusters, err, dump(app))
@@ -97,7 +98,7 @@ func awaitAction(t *testing.T, namespace, name, reason string, clusters ...strin
 
 func awaitEvent(t *testing.T, cluster client.Reader, namespace, reason, text string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		events := &corev1.EventList{}
 		err := cluster.List(ctx, events, client.InNamespace(namespace), client.MatchingFields{"reason": reason})
 		if !slices.ContainsFunc(events.Items, func(event corev1.Event) bool { return strings.Contains(event.Message, text) }) {
@@ -107,17 +108,17 @@ func awaitEvent(t *testing.T, cluster client.Reader, namespace, reason, text str
 	})
 }
 
-// migration is a Job that cannot start its pod until the ServiceAccount migrator exists.
+// migration returns a Job that cannot start its pod until the ServiceAccount migrator exists.
 func migration(annotations string) string {
 	return "{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {" + annotations + "}}, spec: {template: {spec: " +
 		"{serviceAccountName: migrator, restartPolicy: Never, containers: [{name: main, image: 'web:1'}]}}}}\n"
 }
 
-// failMigration lets the Job exceed its deadline. Another run of it succeeds.
+// failMigration makes the Job exceed its deadline. A rerun succeeds.
 func failMigration(t *testing.T, cluster, namespace string) {
 	t.Helper()
 	spokeClient, job := shared.spokeClients[cluster], &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "migrate"}}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		return spokeClient.Patch(ctx, job, client.RawPatch(types.MergePatchType, []byte(`{"spec":{"activeDeadlineSeconds":1}}`)))
 	})
 }
@@ -135,7 +136,7 @@ func writeFolder(t *testing.T, files content.Files) string {
 	return dir
 }
 
-// deleteSpaces ends a test whose Spaces would release their Applications again.
+// deleteSpaces deletes a test's Spaces, which would otherwise recreate their Applications.
 func deleteSpaces(t *testing.T, namespace string) {
 	ctx := context.WithoutCancel(t.Context())
 	spaces := &changev1alpha1.SpaceList{}
@@ -145,45 +146,45 @@ func deleteSpaces(t *testing.T, namespace string) {
 	}
 }
 
-func TestAFailedHookIsRetriedFromTheHub(t *testing.T) {
+func TestRetryFailedHook(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	t.Cleanup(func() { deleteSpaces(t, namespace) })
 	deployer, viewer := newHubUser(t, namespace, "deployer"), newHubUser(t, namespace, "viewer")
 	chart := chartOf(textConfig("web", "{{ .Values.text }}"), "{{ if .Values.migrate }}\n"+migration("helm.sh/hook: pre-upgrade")+"{{ end }}")
-	deploy := "deploy shop " + writeFolder(t, chart) + " --clusters " + leaving
+	deploy := "deploy shop " + writeFolder(t, chart) + " --clusters " + prodCluster
 	deployer.wheel(deploy+" --set text=first", 0)
 	deployer.wheel("rollout retry shop", 1, "nothing to retry")
 
-	// An upgrade that was rolled back has failed for good at once, where another one has ten retries.
+	// A rolled-back upgrade fails permanently without the usual ten retries.
 	space := &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop"}}
 	testkit.Must(t, shared.hubClient.Patch(t.Context(), space, client.RawPatch(types.MergePatchType, []byte(
 		`{"spec":{"overrides":[{"components":[{"name":"chart","properties":{"rollbackOnFailure":true,"values":{"migrate":true,"text":"second"}}}]}]}}`))))
-	failMigration(t, leaving, namespace)
-	before := awaitAction(t, namespace, "shop", condition.ReasonWorkflowFailed, leaving)
+	failMigration(t, prodCluster, namespace)
+	before := awaitAction(t, namespace, "shop", condition.ReasonWorkflowFailed, prodCluster)
 	works := generations(worksOf(t, before))
-	allowMigration(t, leaving, namespace)
+	allowMigration(t, prodCluster, namespace)
 
-	deployer.wheel(deploy+" --set text=first", 1, "is unchanged", "waits on "+leaving, "wheel rollout retry shop -n "+namespace)
+	deployer.wheel(deploy+" --set text=first", 1, "is unchanged", "waits on "+prodCluster, "wheel rollout retry shop -n "+namespace)
 	viewer.wheel("why application shop", 1, "wheel rollout retry component/shop-chart -n "+namespace)
 	viewer.wheel("rollout retry shop", 1, `cannot create resource "workflowrequests"`)
 	deployer.wheel("rollout retry shop --clusters mars", 1, "is on mars")
-	deployer.wheel("rollout retry shop", 0, "shop-chart on "+leaving+": done")
+	deployer.wheel("rollout retry shop", 0, "shop-chart on "+prodCluster+": done")
 	deployer.wheel(deploy+" --set text=first", 0, "is unchanged", "healthy on 1 of 1")
 
-	if got, err := spokeConfig(t.Context(), leaving, namespace, "web", "text"); got != "second" {
+	if got, err := spokeConfig(t.Context(), prodCluster, namespace, "web", "text"); got != "second" {
 		t.Errorf("the upgrade gave %q (%v)", got, err)
 	}
 	after := before.DeepCopy()
 	awaitReady(t, after)
-	if now := generations(worksOf(t, after)); after.Generation != before.Generation || fmt.Sprint(now) != fmt.Sprint(works) {
-		t.Errorf("the retry changed the Application or its works: generation %d, works %v, before %v", after.Generation, now, works)
+	if current := generations(worksOf(t, after)); after.Generation != before.Generation || fmt.Sprint(current) != fmt.Sprint(works) {
+		t.Errorf("the retry changed the Application or its works: generation %d, works %v, before %v", after.Generation, current, works)
 	}
 	awaitEvent(t, shared.hubClient, namespace, "WorkflowRequest", deployer.name+" asked to retry")
-	awaitEvent(t, shared.spokeClients[leaving], namespace, "WorkflowRequest", deployer.name)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	awaitEvent(t, shared.spokeClients[prodCluster], namespace, "WorkflowRequest", deployer.name)
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		all := metadataOf(workv1.GroupVersion, "ManifestWork")
-		testkit.Must(t, shared.hubClient.List(ctx, all, client.InNamespace(leaving)))
+		testkit.Must(t, shared.hubClient.List(ctx, all, client.InNamespace(prodCluster)))
 		for i := range all.Items {
 			if request, _ := ocm.RequestOf(&all.Items[i]); request.Namespace == namespace {
 				return fmt.Errorf("the work of %s is left", request)
@@ -193,7 +194,7 @@ func TestAFailedHookIsRetriedFromTheHub(t *testing.T) {
 	})
 }
 
-func TestOnlyARetryOfAProtectedSpaceNeedsNoApprover(t *testing.T) {
+func TestProtectedSpaceRequiresApproverExceptForRetry(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	t.Cleanup(func() { deleteSpaces(t, namespace) })
@@ -219,7 +220,7 @@ func TestOnlyARetryOfAProtectedSpaceNeedsNoApprover(t *testing.T) {
 			changev1alpha1.ChangedByAnnotation, user, on)))
 	}
 	awaitProtection := func(ctx context.Context, stages string) {
-		testkit.Until(t, patience, "the protection is "+stages, func() string {
+		testkit.Until(t, waitTimeout, "the protection is "+stages, func() string {
 			err := errors.Join(shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app),
 				shared.hubClient.Get(ctx, client.ObjectKeyFromObject(base), base), shared.hubClient.Get(ctx, client.ObjectKeyFromObject(variant), variant))
 			if on := stages != ""; err != nil || app.Annotations[changev1alpha1.GatedStagesAnnotation] != stages || base.IsEnforced() != on || variant.IsEnforced() != on {
@@ -239,7 +240,7 @@ func TestOnlyARetryOfAProtectedSpaceNeedsNoApprover(t *testing.T) {
 	awaitProtection(t.Context(), "prod")
 
 	deployer.wheel("rollout workflow restart shop", 1, "requires the verb approve or force on stage prod")
-	// A client that claims no stage, or another name, gets no further.
+	// A direct request cannot bypass the check by omitting the stage or naming another user.
 	request := &corev1alpha1.WorkflowRequest{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "by-hand"}, Spec: corev1alpha1.WorkflowRequestSpec{
 		Application: app.Name, ApplicationUID: app.UID, Action: corev1alpha1.ActionRestart, RequestedBy: deployer.name,
 	}}
@@ -248,7 +249,7 @@ func TestOnlyARetryOfAProtectedSpaceNeedsNoApprover(t *testing.T) {
 	}
 	request.Spec.RequestedBy = root
 	create(t, request)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(request), request)
 		if ready := meta.FindStatusCondition(request.Status.Conditions, condition.Ready); ready == nil || ready.Reason != condition.ReasonRequestRefused {
 			return fmt.Errorf("the request is not refused: %+v (%v)", request.Status, err)
@@ -283,7 +284,7 @@ func newHeldDefinition(t *testing.T) string {
 	})
 }
 
-func TestSuspensionsLostStatusesAndConfirmationsAreDecidedFromTheHub(t *testing.T) {
+func TestWorkflowActionsFromHub(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newHeldDefinition(t)
 	deployer := newHubUser(t, namespace, "deployer")
@@ -318,7 +319,7 @@ func TestSuspensionsLostStatusesAndConfirmationsAreDecidedFromTheHub(t *testing.
 	}
 }
 
-func TestAFailedDeletionIsEndedFromTheHub(t *testing.T) {
+func TestTerminateFailedDeletion(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newHeldDefinition(t)
 	deployer := newHubUser(t, namespace, "deployer")

@@ -22,23 +22,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-const leaving = "prod-eu"
+const prodCluster = "prod-eu"
 
-var addonKey = types.NamespacedName{Namespace: leaving, Name: dispatch.AddonName}
+var addonKey = types.NamespacedName{Namespace: prodCluster, Name: dispatch.AddonName}
 
-// keepAddon has the next test find the addon enabled, wherever this one fails.
+// keepAddon re-enables the addon for the next test if this one fails.
 func keepAddon(t *testing.T) {
 	t.Helper()
 	t.Cleanup(func() {
 		if !t.Failed() {
 			return
 		}
-		found := &addonv1alpha1.ManagedClusterAddOn{}
-		err := shared.hubClient.Get(context.WithoutCancel(t.Context()), addonKey, found)
+		current := &addonv1alpha1.ManagedClusterAddOn{}
+		err := shared.hubClient.Get(context.WithoutCancel(t.Context()), addonKey, current)
 		if client.IgnoreNotFound(err) != nil {
 			t.Fatal(err)
 		}
-		if found.DeletionTimestamp != nil {
+		if current.DeletionTimestamp != nil {
 			annotateAddon(t, addonpkg.OnDisableDelete)
 			awaitAddonGone(t)
 		}
@@ -48,28 +48,28 @@ func keepAddon(t *testing.T) {
 
 func disable(t *testing.T) {
 	t.Helper()
-	if err := addon.Disable(t.Context(), shared.fleet.Hub().Config, dispatch.AddonName, []string{leaving}); err != nil {
+	if err := addon.Disable(t.Context(), shared.fleet.Hub().Config, dispatch.AddonName, []string{prodCluster}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// enable is what a fleet owner does, and all that it takes.
+// enable enables the addon like a fleet administrator, and waits until it is available.
 func enable(t *testing.T) {
 	t.Helper()
 	hub := shared.fleet.Hub().Config
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), waitTimeout)
 	defer cancel()
-	if err := addon.Enable(ctx, hub, dispatch.AddonName, []string{leaving}, ""); err != nil {
+	if err := addon.Enable(ctx, hub, dispatch.AddonName, []string{prodCluster}, ""); err != nil {
 		t.Fatal(err)
 	}
-	if err := addon.AwaitAvailable(ctx, hub, dispatch.AddonName, leaving); err != nil {
+	if err := addon.AwaitAvailable(ctx, hub, dispatch.AddonName, prodCluster); err != nil {
 		t.Fatal(err)
 	}
 }
 
 func annotateAddon(t *testing.T, policy string) {
 	t.Helper()
-	object := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: leaving, Name: dispatch.AddonName}}
+	object := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: prodCluster, Name: dispatch.AddonName}}
 	patch := fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, addonpkg.OnDisableAnnotation, policy)
 	if err := shared.hubClient.Patch(context.WithoutCancel(t.Context()), object, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 		t.Fatal(err)
@@ -78,16 +78,16 @@ func annotateAddon(t *testing.T, policy string) {
 
 func awaitAddonGone(t *testing.T) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), waitTimeout)
 	defer cancel()
-	if err := addon.AwaitGone(ctx, shared.fleet.Hub().Config, dispatch.AddonName, leaving); err != nil {
+	if err := addon.AwaitGone(ctx, shared.fleet.Hub().Config, dispatch.AddonName, prodCluster); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// traces are what is on the cluster of Wheelwright's own, but for the kinds of definitions, which stay.
-func traces(ctx context.Context) ([]string, error) {
-	var found []string
+// agentLeftovers lists Wheelwright's own objects on the cluster, except for the definition CRDs, which are retained.
+func agentLeftovers(ctx context.Context) ([]string, error) {
+	var names []string
 	for _, kind := range []schema.GroupVersionKind{
 		{Group: "apiextensions.k8s.io", Version: "v1", Kind: "CustomResourceDefinition"},
 		{Group: "rbac.authorization.k8s.io", Version: "v1", Kind: "ClusterRole"},
@@ -100,50 +100,50 @@ func traces(ctx context.Context) ([]string, error) {
 	} {
 		list := &metav1.PartialObjectMetadataList{}
 		list.SetGroupVersionKind(kind)
-		if err := shared.spokeClients[leaving].List(ctx, list); err != nil {
+		if err := shared.spokeClients[prodCluster].List(ctx, list); err != nil {
 			return nil, err
 		}
-		for _, one := range list.Items {
-			// A node has a Lease, and may be called anything.
-			if strings.Contains(one.Name, "wheelwright") && !strings.HasSuffix(one.Name, "definitions.core.wheelwright.dev") && one.Namespace != corev1.NamespaceNodeLease {
-				found = append(found, kind.Kind+" "+one.Name)
+		for _, object := range list.Items {
+			// Skip node Leases, because a node can have any name.
+			if strings.Contains(object.Name, "wheelwright") && !strings.HasSuffix(object.Name, "definitions.core.wheelwright.dev") && object.Namespace != corev1.NamespaceNodeLease {
+				names = append(names, kind.Kind+" "+object.Name)
 			}
 		}
 	}
-	return found, nil
+	return names, nil
 }
 
-// Disabling the addon waits for what is delivered, names who delivers it, takes it down before the agent, and leaves nothing. Enabling it
-// again brings everything back.
-func TestTheAddonLeavesLastAndLeavesNothing(t *testing.T) {
+// Disabling the addon waits for delivered objects and names their owners. They are removed before the agent, and
+// nothing remains. Re-enabling the addon restores everything.
+func TestDisableAddonDeletes(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	keepAddon(t)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)
 
 	disable(t)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		found := &addonv1alpha1.ManagedClusterAddOn{}
-		if err := shared.hubClient.Get(ctx, addonKey, found); err != nil {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		current := &addonv1alpha1.ManagedClusterAddOn{}
+		if err := shared.hubClient.Get(ctx, addonKey, current); err != nil {
 			return err
 		}
-		if said := meta.FindStatusCondition(found.Status.Conditions, condition.Cleared); said == nil || !strings.Contains(said.Message, "Application "+namespace+"/shop") {
-			return fmt.Errorf("the addon does not say what it waits for: %+v", said)
+		if cleared := meta.FindStatusCondition(current.Status.Conditions, condition.Cleared); cleared == nil || !strings.Contains(cleared.Message, "Application "+namespace+"/shop") {
+			return fmt.Errorf("the addon does not say what it waits for: %+v", cleared)
 		}
 		return nil
 	})
-	if got, err := spokeConfig(t.Context(), leaving, namespace, "shop-a", "k"); err != nil || got != "v" {
-		t.Errorf("a command took down what runs: %q, %v", got, err)
+	if got, err := spokeConfig(t.Context(), prodCluster, namespace, "shop-a", "k"); err != nil || got != "v" {
+		t.Errorf("disabling the addon deleted a workload: %q, %v", got, err)
 	}
 
 	annotateAddon(t, addonpkg.OnDisableDelete)
 	awaitAddonGone(t)
-	if got, err := spokeConfig(t.Context(), leaving, namespace, "shop-a", "k"); err != nil || got != "" {
-		t.Errorf("the agent went, and what it applied stays: %q, %v", got, err)
+	if got, err := spokeConfig(t.Context(), prodCluster, namespace, "shop-a", "k"); err != nil || got != "" {
+		t.Errorf("the agent is gone, but its objects remain: %q, %v", got, err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		if left, err := traces(ctx); err != nil || len(left) > 0 {
-			return fmt.Errorf("still there: %s (%v)", strings.Join(left, ", "), err)
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		if left, err := agentLeftovers(ctx); err != nil || len(left) > 0 {
+			return fmt.Errorf("leftovers: %s (%v)", strings.Join(left, ", "), err)
 		}
 		return nil
 	})
@@ -153,9 +153,8 @@ func TestTheAddonLeavesLastAndLeavesNothing(t *testing.T) {
 	awaitReady(t, app)
 }
 
-// A Component that a person applied outlives the addon, with the agent that it needs; so does all that the hub delivered, where that is
-// said.
-func TestWhatIsToStayKeepsItsAgent(t *testing.T) {
+// With the orphan policy, delivered Components outlive the addon, like standalone ones, and keep their agent.
+func TestDisableAddonOrphans(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	keepAddon(t)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
@@ -163,27 +162,27 @@ func TestWhatIsToStayKeepsItsAgent(t *testing.T) {
 	annotateAddon(t, addonpkg.OnDisableOrphan)
 	disable(t)
 	awaitAddonGone(t)
-	spokeClient := shared.spokeClients[leaving]
-	left := &corev1alpha1.Component{}
-	if err := spokeClient.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: "shop-a"}, left); err != nil {
+	spokeClient := shared.spokeClients[prodCluster]
+	orphan := &corev1alpha1.Component{}
+	if err := spokeClient.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: "shop-a"}, orphan); err != nil {
 		t.Fatal(err)
 	}
-	if left.DeletionTimestamp != nil || len(left.OwnerReferences) > 0 {
-		t.Errorf("it is being deleted, or would be: %+v", left.ObjectMeta)
+	if orphan.DeletionTimestamp != nil || len(orphan.OwnerReferences) > 0 {
+		t.Errorf("the Component is terminating or still has an owner: %+v", orphan.ObjectMeta)
 	}
-	// The agent works on: what somebody deletes comes back.
+	// The agent still repairs drift.
 	config := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop-a-config"}}
 	config.SetGroupVersionKind(schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"})
 	if err := spokeClient.Delete(t.Context(), config); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		if got, err := spokeConfig(ctx, leaving, namespace, "shop-a", "k"); err != nil || got != "v" {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		if got, err := spokeConfig(ctx, prodCluster, namespace, "shop-a", "k"); err != nil || got != "v" {
 			return fmt.Errorf("the agent is gone, or does nothing: %q, %v", got, err)
 		}
 		return nil
 	})
-	// An addon that comes back takes it all over.
+	// The re-enabled addon adopts everything.
 	enable(t)
 	awaitReady(t, app)
 }

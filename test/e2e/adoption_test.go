@@ -31,17 +31,17 @@ type adoption struct {
 }
 
 func newAdoption(t *testing.T, tool priortool.Tool) adoption {
-	a := adoption{newPlatform(t), tool, shared.spokeClients[leaving]}
+	a := adoption{newPlatform(t), tool, shared.spokeClients[prodCluster]}
 	testkit.Must(t, a.spokeClient.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: a.hub.Namespace}}))
-	onSpoke(t, leaving, tool.CRD(t))
+	onSpoke(t, prodCluster, tool.CRD(t))
 	tool.Start(t, a.spokeClient, a.hub.Namespace)
 	return a
 }
 
-// wantLive compares files with the cluster, or what the hub has if they are nil. user may be empty.
+// wantLive diffs files, or the hub's current content if files is nil, against the cluster. user may be empty.
 func (a adoption) wantLive(user string, files content.Files, differs bool, parts ...string) {
 	a.Helper()
-	config := rest.CopyConfig(clusterOf(shared.fleet, leaving).Config)
+	config := rest.CopyConfig(clusterOf(shared.fleet, prodCluster).Config)
 	config.Impersonate.UserName = user
 	spokeClient, err := live.Connect(config)
 	testkit.Must(a, err)
@@ -49,7 +49,7 @@ func (a adoption) wantLive(user string, files content.Files, differs bool, parts
 	testkit.Must(a, err)
 	differ := preview.New(preview.Options{})
 	defer differ.Close()
-	differ.CompareWith(preview.Live{Cluster: leaving, Client: spokeClient})
+	differ.CompareWith(preview.Live{Cluster: prodCluster, Client: spokeClient})
 	var report *preview.Report
 	if files == nil {
 		report, err = differ.Current(a.Context(), hubClient, a.hub.Namespace)
@@ -74,7 +74,7 @@ func (a adoption) wantLive(user string, files content.Files, differs bool, parts
 func (a adoption) handOver(application string, files content.Files) {
 	a.Helper()
 	draft := a.publish("first", files)
-	testkit.Retry(a.T, patience, func(ctx context.Context) error {
+	testkit.Retry(a.T, waitTimeout, func(ctx context.Context) error {
 		app := &corev1alpha1.Application{}
 		if err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: a.hub.Namespace, Name: application}, app); err != nil {
 			return err
@@ -95,7 +95,7 @@ func changedWorkload() string {
 	return strings.Replace(priortool.Workload("web:2", false), "first-token", "second-token", 1)
 }
 
-func TestManifestsAreComparedWithTheClusterAndHandedOver(t *testing.T) {
+func TestAdoptManifests(t *testing.T) {
 	t.Parallel()
 	a := newAdoption(t, priortool.ArgoClientSide)
 	namespace, same := a.hub.Namespace, priortool.Workload("web:1", true)
@@ -106,14 +106,14 @@ func TestManifestsAreComparedWithTheClusterAndHandedOver(t *testing.T) {
 	a.wantLive("", content.Files{"web.yaml": strings.ReplaceAll(same, "app: web", "app: other")}, true, "field is immutable")
 
 	subject := []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: "reader"}}
-	onSpoke(t, leaving, &rbacv1.RoleBinding{
+	onSpoke(t, prodCluster, &rbacv1.RoleBinding{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "reader"}, Subjects: subject, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "view"},
 	})
-	config := rest.CopyConfig(clusterOf(shared.fleet, leaving).Config)
+	config := rest.CopyConfig(clusterOf(shared.fleet, prodCluster).Config)
 	config.Impersonate.UserName = "reader"
 	reader, err := live.Connect(config)
 	testkit.Must(t, err)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		return reader.List(ctx, &corev1.ConfigMapList{}, client.InNamespace(namespace))
 	})
 	a.wantLive("reader", content.Files{"web.yaml": same}, true, "without a dry run", "you may not read it", "unchanged on the cluster: 3 objects")
@@ -125,7 +125,7 @@ func TestManifestsAreComparedWithTheClusterAndHandedOver(t *testing.T) {
 	a.wantLive("", content.Files{"web.yaml": deployment}, true, "3 to delete", "unchanged on the cluster: 1 object")
 }
 
-func TestAChartIsComparedWithTheClusterAndHandedOver(t *testing.T) {
+func TestAdoptChart(t *testing.T) {
 	t.Parallel()
 	a := newAdoption(t, priortool.FluxHelmRelease)
 	same := priortool.Workload("web:1", true)

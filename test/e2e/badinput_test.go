@@ -15,13 +15,13 @@ func wantMessage(t *testing.T, message string, parts ...string) {
 	t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(message, part) {
-			t.Errorf("the message does not say %q: %s", part, message)
+			t.Errorf("the message does not contain %q: %s", part, message)
 		}
 	}
 }
 
-// What cannot be delivered is refused as a whole, with a message that says what to do, and nothing half-done.
-func TestBadInputIsRefusedByTheHub(t *testing.T) {
+// An invalid Application is rejected as a whole, with an actionable message and no works.
+func TestHubRejectsInvalidApplications(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	broken := newDefinition(t, func(d *corev1alpha1.ComponentDefinition) {
 		d.Spec.Files["health.cue"] = "isHealthy: true\nmessage: \"unclosed\n"
@@ -31,7 +31,7 @@ func TestBadInputIsRefusedByTheHub(t *testing.T) {
 	cases := map[string]struct {
 		changes []change
 		reason  string
-		says    []string
+		want    []string
 	}{
 		"UnknownDefinition": {[]change{good, component("bad", "webservise", web())}, condition.ReasonDefinitionNotFound, []string{`component "bad"`, "webservise", typ}},
 		"UnknownLine":       {[]change{good, component("bad", "v7/"+typ, web())}, condition.ReasonDefinitionNotFound, []string{typ + "-v7"}},
@@ -48,25 +48,25 @@ func TestBadInputIsRefusedByTheHub(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			app := newApplication(t, namespace, strings.ToLower(name), c.changes...)
-			found := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, c.reason)
-			wantMessage(t, found.Message, c.says...)
+			ready := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, c.reason)
+			wantMessage(t, ready.Message, c.want...)
 			if works := worksOf(t, app); len(works) != 0 {
-				t.Errorf("%d works were written for what was refused", len(works))
+				t.Errorf("%d works were written for a rejected Application", len(works))
 			}
 		})
 	}
 }
 
-// A spec that is refused leaves what the former one delivered as it is, and heals with the next one.
-func TestARefusedChangeLeavesWhatRuns(t *testing.T) {
+// A rejected spec leaves existing deliveries unchanged, and a valid spec recovers.
+func TestRejectedSpecKeepsDeliveries(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)
 	before := generations(worksOf(t, app))
 	edit(t, app, setProperties("a", map[string]any{"image": 7}))
-	found := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, condition.ReasonInvalidProperties)
-	wantMessage(t, found.Message, "existing deliveries are not changed")
+	ready := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, condition.ReasonInvalidProperties)
+	wantMessage(t, ready.Message, "existing deliveries are not changed")
 	if after := generations(worksOf(t, app)); fmt.Sprint(after) != fmt.Sprint(before) {
 		t.Errorf("works went from %v to %v", before, after)
 	}
@@ -74,8 +74,8 @@ func TestARefusedChangeLeavesWhatRuns(t *testing.T) {
 	awaitReady(t, app)
 }
 
-// A definition that arrives, or is repaired, after the Application needs no touch of it.
-func TestAnApplicationWaitsForItsDefinition(t *testing.T) {
+// An Application recovers without an edit when its definition appears.
+func TestApplicationWaitsForDefinition(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	name := "late-" + namespace

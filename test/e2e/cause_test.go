@@ -29,7 +29,7 @@ workflow: create: [
 ]
 `
 
-func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
+func TestHubReportsWhyComponentIsNotHealthy(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	pending := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
@@ -45,13 +45,13 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 	for name, want := range map[string]string{
 		"pending": "Unschedulable", "job": "Unschedulable", "denied": "--resource=runtimeclasses.node.k8s.io", "unresolved": "absent",
 	} {
-		testkit.Retry(t, patience, func(ctx context.Context) error { return hasCause(ctx, app, name, want) })
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return hasCause(ctx, app, name, want) })
 	}
 	current := &corev1alpha1.Application{}
 	testkit.Must(t, shared.hubClient.Get(t.Context(), client.ObjectKeyFromObject(app), current))
-	for _, reading := range current.Status.UnhealthyComponents {
-		if want := reading.Component == "denied" || reading.Component == "unresolved"; reading.CannotApply != want {
-			t.Errorf("component %s has cannotApply %v, with the cause: %s", reading.Component, reading.CannotApply, reading.Cause)
+	for _, unhealthy := range current.Status.UnhealthyComponents {
+		if want := unhealthy.Component == "denied" || unhealthy.Component == "unresolved"; unhealthy.CannotApply != want {
+			t.Errorf("component %s has cannotApply %v, with the cause: %s", unhealthy.Component, unhealthy.CannotApply, unhealthy.Cause)
 		}
 	}
 	edit(t, app, setProperties("denied", objects(settings("a"))))
@@ -62,14 +62,14 @@ func TestTheHubLearnsWhyComponentsAreNotHealthy(t *testing.T) {
 
 func awaitQueries(t *testing.T, app *corev1alpha1.Application, want int) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		works := metadataOf(workv1.GroupVersion, "ManifestWork")
 		if err := shared.hubClient.List(ctx, works); err != nil {
 			return err
 		}
 		queries := slices.DeleteFunc(works.Items, func(work metav1.PartialObjectMetadata) bool {
-			asker, _ := ocm.Asker(&work)
-			return asker != client.ObjectKeyFromObject(app)
+			owner, _ := ocm.Asker(&work)
+			return owner != client.ObjectKeyFromObject(app)
 		})
 		if len(queries) != want {
 			return fmt.Errorf("%d diagnostic queries are open, want %d", len(queries), want)

@@ -28,7 +28,7 @@ func annotateCluster(t *testing.T, name, key, value string) {
 	t.Cleanup(func() { patch("null") })
 }
 
-func TestEachClusterGetsItsOwnValues(t *testing.T) {
+func TestPerClusterValues(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	typ := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {

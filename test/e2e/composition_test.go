@@ -10,9 +10,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// A definition that makes components travels with theirs, to spokes that have none of them, and what one output reads of
-// another flows there.
-func TestACompositionIsDelivered(t *testing.T) {
+// The definitions of nested components are delivered with their parent, and references between outputs resolve on the
+// spoke.
+func TestCompositionIsDelivered(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	stack := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {

@@ -43,7 +43,7 @@ func newPlatform(t *testing.T) *platform {
 	p.hub = packages.Hub{Client: hubClient, Namespace: name.Namespace}
 	testkit.Must(p, hubClient.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: name}))
 	p.space = &changev1alpha1.Space{ObjectMeta: name, Spec: changev1alpha1.SpaceSpec{
-		Package: changev1alpha1.SpacePackage{Repository: name.Name, Name: name.Name}, Target: &corev1alpha1.ApplicationPlacement{Clusters: []string{leaving}},
+		Package: changev1alpha1.SpacePackage{Repository: name.Name, Name: name.Name}, Target: &corev1alpha1.ApplicationPlacement{Clusters: []string{prodCluster}},
 	}}
 	create(t, p.space)
 	t.Cleanup(func() {
@@ -76,57 +76,57 @@ func (p *platform) publish(workspace string, files content.Files) *packagev1alph
 
 func (p *platform) awaitRelease(draft *packagev1alpha1.PackageRevision) {
 	p.Helper()
-	testkit.Retry(p.T, patience, func(ctx context.Context) error {
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(p.space), p.space)
-		if now := p.space.Status; err != nil || now.Release == nil || now.Release.UID != draft.UID || !meta.IsStatusConditionTrue(now.Conditions, condition.Ready) {
-			return fmt.Errorf("the Space is not ready: %+v (%v)", now, err)
+		if status := p.space.Status; err != nil || status.Release == nil || status.Release.UID != draft.UID || !meta.IsStatusConditionTrue(status.Conditions, condition.Ready) {
+			return fmt.Errorf("the Space is not ready: %+v (%v)", status, err)
 		}
 		return nil
 	})
 }
 
 // awaitChunks waits until the cluster has exactly the chunks that its Components refer to, and returns their UIDs.
-func (p *platform) awaitChunks() (found sets.Set[types.UID]) {
+func (p *platform) awaitChunks() (uids sets.Set[types.UID]) {
 	p.Helper()
-	testkit.Retry(p.T, patience, func(ctx context.Context) error {
-		components, secrets, here := &corev1alpha1.ComponentList{}, metadataOf(corev1.SchemeGroupVersion, "Secret"), client.InNamespace(p.hub.Namespace)
-		testkit.Must(p, shared.spokeClients[leaving].List(ctx, components, here))
-		testkit.Must(p, shared.spokeClients[leaving].List(ctx, secrets, here, client.MatchingFields{"type": chunk.SecretType}))
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error {
+		components, secrets, inNamespace := &corev1alpha1.ComponentList{}, metadataOf(corev1.SchemeGroupVersion, "Secret"), client.InNamespace(p.hub.Namespace)
+		testkit.Must(p, shared.spokeClients[prodCluster].List(ctx, components, inNamespace))
+		testkit.Must(p, shared.spokeClients[prodCluster].List(ctx, secrets, inNamespace, client.MatchingFields{"type": chunk.SecretType}))
 		wanted := sets.New[string]()
-		for _, one := range components.Items {
-			wanted.Insert(one.Spec.Content.Chunks...)
+		for _, item := range components.Items {
+			wanted.Insert(item.Spec.Content.Chunks...)
 		}
-		found = sets.New[types.UID]()
-		for _, one := range secrets.Items {
-			found.Insert(one.UID)
+		uids = sets.New[types.UID]()
+		for _, item := range secrets.Items {
+			uids.Insert(item.UID)
 		}
-		if len(found) != len(wanted) {
-			return fmt.Errorf("the cluster has %d chunks, want %d", len(found), len(wanted))
+		if len(uids) != len(wanted) {
+			return fmt.Errorf("the cluster has %d chunks, want %d", len(uids), len(wanted))
 		}
 		return nil
 	})
-	return found
+	return uids
 }
 
 func (p *platform) wantText(config, want string) {
 	p.Helper()
-	if got, err := spokeConfig(p.Context(), leaving, p.hub.Namespace, config, "text"); err != nil || got != want {
+	if got, err := spokeConfig(p.Context(), prodCluster, p.hub.Namespace, config, "text"); err != nil || got != want {
 		p.Errorf("ConfigMap %s has %.40q (%v), want %.40q", config, got, err, want)
 	}
 }
 
 func (p *platform) uninstall() {
 	testkit.Must(p, shared.hubClient.Delete(p.Context(), p.space))
-	testkit.Retry(p.T, patience, func(ctx context.Context) error {
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error {
 		if left, err := leftovers(ctx, p.hub.Namespace); err != nil || len(left) > 0 {
-			return fmt.Errorf("still there: %v (%v)", left, err)
+			return fmt.Errorf("leftovers: %v (%v)", left, err)
 		}
 		return nil
 	})
 	p.awaitChunks()
 }
 
-// addOn has what cluster add-ons bring: the namespace that they are deployed to, another one, and a CRD with its custom resource.
+// addOn resembles a cluster add-on: its own namespace, a second namespace, and a CRD with a custom resource.
 const addOn = `
 {apiVersion: NS.example.org/v1, kind: Gadget, metadata: {name: first, namespace: NS-other}}
 ---
@@ -148,16 +148,16 @@ func textConfig(name, text string) string {
 	return "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + "-config}\ndata:\n  text: " + text + "\n"
 }
 
-func TestSixteenMiBOfManifestsAreInstalledUpgradedAndRemoved(t *testing.T) {
+func TestLargeManifestsLifecycle(t *testing.T) {
 	p := newPlatform(t)
 	namespace := p.hub.Namespace
-	onSpoke(t, leaving, &rbacv1.ClusterRole{
+	onSpoke(t, prodCluster, &rbacv1.ClusterRole{
 		ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{corev1alpha1.AggregateToAgentLabel: "true"}},
 		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{namespace + ".example.org"}, Resources: []string{"*"}, Verbs: []string{"*"}}},
 	})
 	random := "x" + incompressible(900_000) // one object that needs several works
 	files := content.Files{"addon.yaml": strings.ReplaceAll(addOn, "NS", namespace), "a.yaml": textConfig("a", random), "z.yaml": textConfig("z", "first")}
-	// The package starts small, and its kind is one that the agent has seen come and go.
+	// Start small, and let the agent see the CRD created and deleted first.
 	p.release("small", content.Files{"addon.yaml": files["addon.yaml"]})
 	p.release("pruned", content.Files{"z.yaml": files["z.yaml"]})
 	for i := range 128 {
@@ -178,12 +178,12 @@ func TestSixteenMiBOfManifestsAreInstalledUpgradedAndRemoved(t *testing.T) {
 
 	p.uninstall()
 	crd := client.ObjectKey{Name: "gadgets." + namespace + ".example.org"}
-	if err := shared.spokeClients[leaving].Get(t.Context(), crd, &apiextensionsv1.CustomResourceDefinition{}); !apierrors.IsNotFound(err) {
+	if err := shared.spokeClients[prodCluster].Get(t.Context(), crd, &apiextensionsv1.CustomResourceDefinition{}); !apierrors.IsNotFound(err) {
 		t.Errorf("the CRD is not deleted: %v", err)
 	}
 }
 
-func TestAPackagedChartIsUpgradedAndOutlivesTheAddon(t *testing.T) {
+func TestPackagedChartOutlivesAddon(t *testing.T) {
 	p := newPlatform(t)
 	keepAddon(t)
 	for _, text := range []string{"first", "second"} { // the chart's version stays the same

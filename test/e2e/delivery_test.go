@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAnApplicationIsDeliveredChangedAndDeleted(t *testing.T) {
+func TestApplicationIsDeliveredChangedAndDeleted(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop",
@@ -32,32 +32,32 @@ func TestAnApplicationIsDeliveredChangedAndDeleted(t *testing.T) {
 	awaitReady(t, app)
 	for _, spoke := range shared.fleet.Spokes() {
 		if got, err := spokeConfig(t.Context(), spoke.Name, namespace, "shop-frontend", "greeting"); err != nil || got != "welcome" {
-			t.Errorf("%s was read healthy and says %q (%v)", spoke.Name, got, err)
+			t.Errorf("%s is reported healthy, but has %q (%v)", spoke.Name, got, err)
 		}
 	}
-	// That nothing is left is checked for every test, by newNamespace.
+	// The cleanup of newNamespace deletes the Application and checks for leftovers.
 }
 
-func TestOneWorkAnObject(t *testing.T) {
+func TestOneWorkPerObject(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web()), component("b", typ, web()))
 	awaitReady(t, app)
 	works := worksOf(t, app)
 	if len(works) != 4 {
-		t.Fatalf("2 components on 2 clusters travel in %d works", len(works))
+		t.Fatalf("2 components on 2 clusters use %d works", len(works))
 	}
 	for _, work := range works {
 		if len(work.Spec.Workload.Manifests) != 1 {
 			t.Errorf("work %s/%s carries %d objects", work.Namespace, work.Name, len(work.Spec.Workload.Manifests))
 		}
 		if values := work.Status.ResourceStatus.Manifests[0].StatusFeedbacks.Values; len(values) != 1 || values[0].Name != dispatch.FeedbackName(dispatch.Revision(&work)) {
-			t.Errorf("work %s/%s brings back %+v and not one boolean under its revision's name", work.Namespace, work.Name, values)
+			t.Errorf("work %s/%s has feedback %+v, want one boolean named after its revision", work.Namespace, work.Name, values)
 		}
 	}
 }
 
-func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
+func TestNamespaceWorkIsSharedAndOrphaned(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	first := newApplication(t, namespace, "first", component("a", typ, web()))
@@ -70,17 +70,17 @@ func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
 		t.Fatal(err)
 	}
 	if work.Spec.DeleteOption.PropagationPolicy != workv1.DeletePropagationPolicyTypeOrphan {
-		t.Errorf("the namespace goes with its work: %+v", work.Spec.DeleteOption)
+		t.Errorf("the namespace would be deleted with its work: %+v", work.Spec.DeleteOption)
 	}
 
 	remove(t, first)
 	if err := shared.hubClient.Get(t.Context(), key, work); err != nil {
-		t.Errorf("the namespace's work left with its first user: %v", err)
+		t.Errorf("the namespace's work was deleted with the first Application: %v", err)
 	}
 	remove(t, second)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, key, work); !apierrors.IsNotFound(err) {
-			return fmt.Errorf("the namespace's work is still there: %v", err)
+			return fmt.Errorf("the namespace's work still exists: %v", err)
 		}
 		return nil
 	})
@@ -90,7 +90,7 @@ func TestNamespacesTravelAloneAndAreNeverDeleted(t *testing.T) {
 	}
 }
 
-func TestPruningGoesByOwner(t *testing.T) {
+func TestPruneByOwner(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	mine := newApplication(t, namespace, "mine", component("a", typ, web()), component("b", typ, web()))
@@ -99,7 +99,7 @@ func TestPruningGoesByOwner(t *testing.T) {
 	awaitReady(t, other)
 	edit(t, mine, func(app *corev1alpha1.Application) { app.Spec.Components = app.Spec.Components[:1] })
 	awaitReady(t, mine)
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if works := worksOf(t, mine); len(works) != 2 {
 			return fmt.Errorf("%d works are left of the first Application", len(works))
 		}
@@ -110,25 +110,25 @@ func TestPruningGoesByOwner(t *testing.T) {
 	}
 }
 
-func TestAClusterThatIsDeselectedIsCleaned(t *testing.T) {
+func TestDeselectedClusterIsEmptied(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), onClusters("dev-eu", "prod-eu"))
 	awaitReady(t, app)
 	edit(t, app, onClusters("dev-eu"))
 	awaitReady(t, app)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if got, err := spokeConfig(ctx, "prod-eu", namespace, "shop-a", "k"); err != nil || got != "" {
 			return fmt.Errorf("prod-eu still has it: %q, %v", got, err)
 		}
 		return nil
 	})
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "shop-a", "k"); err != nil || got != "v" {
-		t.Errorf("dev-eu says %q (%v)", got, err)
+		t.Errorf("dev-eu has %q (%v)", got, err)
 	}
 }
 
-func TestAnEmptySelectionKeepsEverything(t *testing.T) {
+func TestEmptySelectionRetainsWorks(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
@@ -151,35 +151,35 @@ func TestAnEmptySelectionKeepsEverything(t *testing.T) {
 	awaitReady(t, app)
 }
 
-func TestTwoApplicationsClaimTheSameObject(t *testing.T) {
+func TestConflictingApplications(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	first := newApplication(t, namespace, "a-b", component("c", typ, web("who", "first")))
 	awaitReady(t, first)
 	second := newApplication(t, namespace, "a", component("b-c", typ, web("who", "second")))
-	found := awaitCondition(t, second, condition.Ready, metav1.ConditionFalse, condition.ReasonClaimed)
-	wantMessage(t, found.Message, "Component "+namespace+"/a-b-c", "Application "+namespace+"/a-b")
+	ready := awaitCondition(t, second, condition.Ready, metav1.ConditionFalse, condition.ReasonClaimed)
+	wantMessage(t, ready.Message, "Component "+namespace+"/a-b-c", "Application "+namespace+"/a-b")
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "a-b-c", "who"); err != nil || got != "first" {
-		t.Errorf("the object says %q (%v)", got, err)
+		t.Errorf("the object has %q (%v)", got, err)
 	}
 	if works := worksOf(t, second); len(works) != 0 {
 		t.Errorf("the second has %d works", len(works))
 	}
-	// When the first goes, the second has its turn.
+	// The second Application takes over once the first is deleted.
 	remove(t, first)
 	awaitReady(t, second)
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "a-b-c", "who"); err != nil || got != "second" {
-		t.Errorf("the object says %q (%v)", got, err)
+		t.Errorf("the object has %q (%v)", got, err)
 	}
 }
 
-func TestEqualContentIsNotWritten(t *testing.T) {
+func TestUnchangedWorksAreNotWritten(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), component("b", typ, web("k", "v")))
 	awaitReady(t, app)
 	before := generations(worksOf(t, app))
-	// An edit that concerns b alone is the fence: what it makes the hub do is done when b is healthy again.
+	// Edit only b. The hub has finished reconciling once b is healthy again.
 	edit(t, app, setProperties("b", web("k", "w")))
 	awaitReady(t, app)
 	after := generations(worksOf(t, app))
@@ -191,7 +191,7 @@ func TestEqualContentIsNotWritten(t *testing.T) {
 	}
 }
 
-func TestADefinitionIsLockedUntilTheSpecChanges(t *testing.T) {
+func TestDefinitionLockedUntilSpecChanges(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
@@ -207,7 +207,7 @@ func TestADefinitionIsLockedUntilTheSpecChanges(t *testing.T) {
 	if err := shared.hubClient.Update(t.Context(), definition); err != nil {
 		t.Fatal(err)
 	}
-	// A second Application of the edited definition is the fence.
+	// Once a second Application with the edited definition is ready, the hub has seen the edit.
 	fence := newApplication(t, namespace, "fence", component("a", typ, web()))
 	awaitReady(t, fence)
 	for name, generation := range generations(worksOf(t, app)) {
@@ -223,11 +223,11 @@ func TestADefinitionIsLockedUntilTheSpecChanges(t *testing.T) {
 }
 
 func generations(works []workv1.ManifestWork) map[string]int64 {
-	found := map[string]int64{}
+	byWork := map[string]int64{}
 	for _, work := range works {
-		found[work.Namespace+"/"+work.Name] = work.Generation
+		byWork[work.Namespace+"/"+work.Name] = work.Generation
 	}
-	return found
+	return byWork
 }
 
 // remove deletes an Application and waits until it is gone.
@@ -236,10 +236,10 @@ func remove(t *testing.T, app *corev1alpha1.Application) {
 	if err := shared.hubClient.Delete(t.Context(), app); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app)
 		if !apierrors.IsNotFound(err) {
-			return fmt.Errorf("Application %s is still there: %v %s", app.Name, err, dump(app))
+			return fmt.Errorf("Application %s still exists: %v %s", app.Name, err, dump(app))
 		}
 		return nil
 	})

@@ -14,8 +14,8 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// examples/quickstart becomes healthy on clusters with nodes too, as its images exist, and all that the demonstration says of it holds there.
-func TestTheDemonstrationHoldsOnAnyFleet(t *testing.T) {
+// The demo must also pass on clusters with real nodes, since the images of examples/quickstart exist.
+func TestDemo(t *testing.T) {
 	steps := terminal.NewSteps(os.Stderr)
 	defer steps.Close()
 	if err := demo.Run(t.Context(), shared.fleet, steps); err != nil {
@@ -23,19 +23,19 @@ func TestTheDemonstrationHoldsOnAnyFleet(t *testing.T) {
 	}
 }
 
-// A change gets to prod when staging has proven it, a broken one does not, and a third is taken back.
-func TestChangesMoveOnProof(t *testing.T) {
+// One change reaches prod after staging is healthy, a broken one does not, and a third is rolled back.
+func TestChangeDemo(t *testing.T) {
 	steps := terminal.NewSteps(os.Stderr)
 	defer steps.Close()
 	if err := demo.RunChange(t.Context(), shared.fleet, steps); err != nil {
 		t.Error(err)
 	}
-	// What Spaces have released would keep the agents on their clusters.
+	// The Spaces' Applications would block later tests from removing the agents.
 	team := client.InNamespace("team")
 	if err := shared.hubClient.DeleteAllOf(t.Context(), &changev1alpha1.Space{}, team); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		left := &changev1alpha1.SpaceList{}
 		if err := shared.hubClient.List(ctx, left, team); err != nil {
 			return err

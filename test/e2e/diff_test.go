@@ -24,11 +24,11 @@ import (
 
 // For random edits of a package, and of a definition on the hub, the diff names exactly the objects that each cluster then creates,
 // changes and deletes, with their new values. DIFFS is the number of edits, and SEED chooses them.
-func TestTheDiffPredictsDelivery(t *testing.T) {
+func TestDiffPredictsDelivery(t *testing.T) {
 	t.Parallel()
 	seed, _ := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	steps, _ := strconv.Atoi(cmp.Or(os.Getenv("DIFFS"), "5"))
-	random, p, clusters := rand.New(rand.NewPCG(seed, 0)), newPlatform(t), []string{"dev-eu", leaving}
+	random, p, clusters := rand.New(rand.NewPCG(seed, 0)), newPlatform(t), []string{"dev-eu", prodCluster}
 	testkit.Must(p, shared.hubClient.Patch(t.Context(), p.space, client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"target":{"clusters":["dev-eu","prod-eu"]}}}`))))
 	typ := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) { definition.Spec.Files = settingsDefinition(0) })
 	hubClient, err := live.Connect(shared.fleet.Hub().Config)
@@ -49,8 +49,8 @@ func TestTheDiffPredictsDelivery(t *testing.T) {
 		report, err := differ.Files(t.Context(), hubClient, p.space, files)
 		testkit.Must(p, err)
 		p.release(fmt.Sprint("step-", step), files)
-		if wrong := testkit.Await(3*time.Minute, func() string { return misprediction(report, before, configsOn(p, clusters)) }); wrong != "" {
-			t.Fatalf("step %d of seed %d, choices %v: %s\n%s", step, seed, choices, wrong, report.Text())
+		if mismatch := testkit.Await(3*time.Minute, func() string { return misprediction(report, before, configsOn(p, clusters)) }); mismatch != "" {
+			t.Fatalf("step %d of seed %d, choices %v: %s\n%s", step, seed, choices, mismatch, report.Text())
 		}
 		t.Logf("choices %v\n%s", choices, report.Summary())
 		if report, err = differ.Files(t.Context(), hubClient, p.space, files); err != nil || report.Differs() {
@@ -110,20 +110,20 @@ spec:
 type configs map[[2]string]map[string]string
 
 func configsOn(p *platform, clusters []string) configs {
-	found := configs{}
+	result := configs{}
 	for _, cluster := range clusters {
 		list := &corev1.ConfigMapList{}
 		testkit.Must(p, shared.spokeClients[cluster].List(p.Context(), list, client.InNamespace(p.hub.Namespace)))
 		for _, config := range list.Items {
 			if config.Data["value"] != "" {
-				found[[2]string{cluster, config.Name}] = config.Data
+				result[[2]string{cluster, config.Name}] = config.Data
 			}
 		}
 	}
-	return found
+	return result
 }
 
-// misprediction applies the diffs of a report to the state before, and says how the result differs from the state after.
+// misprediction applies the diffs of a report to the state before, and describes how the result differs from the state after.
 func misprediction(report *preview.Report, before, after configs) string {
 	predicted := maps.Clone(before)
 	for _, group := range report.Groups {

@@ -25,22 +25,22 @@ import (
 	"wheelwright.dev/wheelwright/fleet/upstream"
 )
 
-// target is a fleet that tests use and break.
+// target is a fleet with fault injection.
 type target interface {
 	fleet.Fleet
-	// KillPods ends Wheelwright's pods on the hub or a spoke, as a crash does. They come back.
+	// KillPods crashes Wheelwright's pods on the hub or a spoke. They restart.
 	KillPods(ctx context.Context, cluster string) error
-	// AwaitPods returns when they are ready.
+	// AwaitPods waits until the pods are ready.
 	AwaitPods(ctx context.Context, cluster string) error
-	// StopWorkAgent ends OCM's work agent of a spoke until StartWorkAgent.
+	// StopWorkAgent stops a spoke's OCM work agent until StartWorkAgent.
 	StopWorkAgent(ctx context.Context, spoke string) error
 	StartWorkAgent(ctx context.Context, spoke string) error
-	// CutOff ends all that a spoke and the hub say to each other, until Reconnect.
+	// CutOff disconnects a spoke from the hub until Reconnect.
 	CutOff(ctx context.Context, spoke string) error
 	Reconnect(ctx context.Context, spoke string) error
 }
 
-// pollInterval is short, so that a suite which polls takes no longer than it has to.
+// pollInterval is short to keep the polling suite fast.
 const pollInterval = 500 * time.Millisecond
 
 // startFleet starts the fleet that FLEET names. Its files are in dir.
@@ -56,7 +56,7 @@ func startFleet(ctx context.Context, dir string, progress fleet.Progress) (targe
 		running, err := kind.Up(ctx, kind.Options{
 			Dir: dir, NodeImage: os.Getenv("NODE_IMAGE"), Spokes: fleet.DefaultSpokes(), Images: images, Progress: progress,
 		})
-		return real{running}, err
+		return realFleet{running}, err
 	case "upstream":
 		return upstream.Up(ctx, upstream.Options{
 			Dir: dir, Programs: os.Getenv("OCM"), Conversion: os.Getenv("CONVERSION") != "none", Spokes: fleet.DefaultSpokes(), Progress: progress,
@@ -68,7 +68,7 @@ func startFleet(ctx context.Context, dir string, progress fleet.Progress) (targe
 	}
 }
 
-// deliveredImages are those of all workloads that the tests deliver.
+// deliveredImages returns the images of all test workloads.
 func deliveredImages() ([]string, error) {
 	images := []string{"back:1", "back:2", "web:1", "web:2", "registry.example/web:1", "registry.example/web:2"}
 	for file, folder := range map[string]embed.FS{
@@ -80,8 +80,8 @@ func deliveredImages() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, found := range imageLine.FindAllSubmatch(content, -1) {
-			images = append(images, string(found[1]))
+		for _, match := range imageLine.FindAllSubmatch(content, -1) {
+			images = append(images, string(match[1]))
 		}
 	}
 	return images, nil
@@ -89,7 +89,7 @@ func deliveredImages() ([]string, error) {
 
 var imageLine = regexp.MustCompile(`(?m)^ +image: (\S+)$`)
 
-// useExisting takes the clusters that the environment names.
+// useExisting connects to the clusters that the environment names.
 func useExisting(ctx context.Context, dir string, progress fleet.Progress) (target, error) {
 	if pods := os.Getenv("PODS"); pods != "process" {
 		return nil, fmt.Errorf("PODS=%s is not known: with FLEET=existing, use PODS=process", pods)
@@ -109,27 +109,27 @@ func useExisting(ctx context.Context, dir string, progress fleet.Progress) (targ
 		return nil, err
 	}
 	running, err := fleet.UseExisting(ctx, binaries, options)
-	return borrowed{running}, err
+	return existingFleet{running}, err
 }
 
-// borrowed is a fleet that goes on after the tests.
-type borrowed struct{ *fleet.Existing }
+// existingFleet is a fleet that outlives the tests.
+type existingFleet struct{ *fleet.Existing }
 
-// Stop takes down what interrupted tests have left before it takes away Wheelwright, which does that.
-func (f borrowed) Stop(ctx context.Context) error {
+// Stop deletes the namespaces of interrupted tests before it uninstalls Wheelwright, which must finalize them.
+func (f existingFleet) Stop(ctx context.Context) error {
 	hub, err := kubernetes.NewForConfig(f.Hub().Config)
 	if err != nil {
 		return err
 	}
-	err = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), time.Second, patience, true, func(ctx context.Context) (bool, error) {
+	err = wait.PollUntilContextTimeout(context.WithoutCancel(ctx), time.Second, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		namespaces, err := hub.CoreV1().Namespaces().List(ctx, metav1.ListOptions{})
 		if err != nil {
 			return false, err
 		}
-		left := slices.DeleteFunc(namespaces.Items, func(one corev1.Namespace) bool { return !strings.HasPrefix(one.Name, namespacePrefix) })
-		for _, one := range left {
-			if one.DeletionTimestamp == nil {
-				err = errors.Join(err, client.IgnoreNotFound(hub.CoreV1().Namespaces().Delete(ctx, one.Name, metav1.DeleteOptions{})))
+		left := slices.DeleteFunc(namespaces.Items, func(ns corev1.Namespace) bool { return !strings.HasPrefix(ns.Name, namespacePrefix) })
+		for _, ns := range left {
+			if ns.DeletionTimestamp == nil {
+				err = errors.Join(err, client.IgnoreNotFound(hub.CoreV1().Namespaces().Delete(ctx, ns.Name, metav1.DeleteOptions{})))
 			}
 		}
 		return len(left) == 0, err

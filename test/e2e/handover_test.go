@@ -42,7 +42,7 @@ func uidsOnSpoke(t *testing.T, namespace string, names ...string) map[string]typ
 }
 
 // The second component of the new Application is not even written before the old one has released the objects of the first.
-func TestObjectsPassToAnApplicationThatWasAddedFirst(t *testing.T) {
+func TestHandoverToNewApplication(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	parts := []change{onClusters("dev-eu"), component("db", typ, objects(namedConfig("db"))), component("web", typ, objects(namedConfig("web")), "db")}
@@ -58,7 +58,7 @@ func TestObjectsPassToAnApplicationThatWasAddedFirst(t *testing.T) {
 }
 
 // The update that drops the object waits until its new owner is healthy.
-func TestObjectsPassFromADependentToItsDependency(t *testing.T) {
+func TestHandoverFromDependentToDependency(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	app := newApplication(t, namespace, "shop", onClusters("dev-eu"), component("web", typ, objects(namedConfig("db"), namedConfig("web"))))
@@ -75,7 +75,7 @@ func TestObjectsPassFromADependentToItsDependency(t *testing.T) {
 	}
 }
 
-func TestARenameThatKeepsTheFullNameChangesNothing(t *testing.T) {
+func TestRenameWithFullNameKeepsWorks(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	renamed := func(app *corev1alpha1.Application) {
@@ -87,16 +87,16 @@ func TestARenameThatKeepsTheFullNameChangesNothing(t *testing.T) {
 	works, before := generations(worksOf(t, app)), uidsOnSpoke(t, namespace, "db")
 	edit(t, app, renamed)
 	awaitReady(t, app)
-	if now := generations(worksOf(t, app)); !maps.Equal(works, now) {
-		t.Errorf("the works went from %v to %v", works, now)
+	if current := generations(worksOf(t, app)); !maps.Equal(works, current) {
+		t.Errorf("the works went from %v to %v", works, current)
 	}
 
 	work := worksOf(t, app)[0]
 	other := newApplication(t, namespace, "store", append(parts, renamed)...)
 	remove(t, app)
 	awaitReady(t, other)
-	testkit.Retry(t, patience, func(context.Context) error {
-		if now := worksOf(t, other); len(now) != 1 || now[0].UID != work.UID {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
+		if current := worksOf(t, other); len(current) != 1 || current[0].UID != work.UID {
 			return fmt.Errorf("work %s did not pass to the new Application", work.Name)
 		}
 		return nil

@@ -34,7 +34,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// In these tests, a cluster's own credentials only cause and remove faults, and check the result.
+// In these tests, spoke credentials are used only to inject and clear faults, and to check results.
 
 func chartOf(templates ...string) content.Files {
 	return content.Files{"Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n", "templates/all.yaml": strings.Join(templates, "\n---\n")}
@@ -47,34 +47,34 @@ func chartWith(template string) *chart.Chart {
 	}
 }
 
-// awaitCause waits until the hub says why the chart is not healthy.
+// awaitCause waits until the hub reports a cause for the chart that contains text.
 func (p *platform) awaitCause(text string) {
 	p.Helper()
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: p.hub.Namespace, Name: p.space.Name}}
-	testkit.Retry(p.T, patience, func(ctx context.Context) error { return hasCause(ctx, app, "chart", text) })
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error { return hasCause(ctx, app, "chart", text) })
 	testkit.Must(p, shared.hubClient.Get(p.Context(), client.ObjectKeyFromObject(p.space), p.space))
 }
 
-// deployed returns the package that wheel deploy makes of a chart.
+// deployed returns the package that wheel deploy creates from a chart.
 func (p *platform) deployed(files content.Files, release deploy.Release) content.Files {
 	folder, err := deploy.Source{Path: writeFolder(p.T, files), Release: release}.Read(p.Context(), p.space.Name)
 	testkit.Must(p, err)
 	return folder.Files
 }
 
-// helmCLI is the configuration of a person who runs helm on the cluster.
+// helmCLI returns the configuration of a user who runs helm on the cluster.
 func (p *platform) helmCLI() *action.Configuration {
 	flags, config := genericclioptions.NewConfigFlags(false), &action.Configuration{}
 	flags.Namespace, flags.CacheDir, flags.KubeConfig = &p.hub.Namespace, ptr.To(p.TempDir()), ptr.To(os.DevNull)
-	spoke := clusterOf(shared.fleet, leaving).Config
+	spoke := clusterOf(shared.fleet, prodCluster).Config
 	flags.APIServer, flags.WrapConfigFn = &spoke.Host, func(*rest.Config) *rest.Config { return rest.CopyConfig(spoke) }
 	testkit.Must(p, config.Init(flags, p.hub.Namespace, "secret", func(string, ...any) {}))
 	return config
 }
 
-func TestAChartWaitsForItsCRDAndOutlivesItsVersions(t *testing.T) {
+func TestChartWithMissingCRDAndRemovedVersions(t *testing.T) {
 	t.Parallel()
-	p, spokeClient := newPlatform(t), shared.spokeClients[leaving]
+	p, spokeClient := newPlatform(t), shared.spokeClients[prodCluster]
 	group := p.hub.Namespace + ".example.org"
 	toy := func(version string) content.Files {
 		return chartOf("apiVersion: " + group + "/" + version + "\nkind: Toy\nmetadata: {name: ball}")
@@ -91,7 +91,7 @@ spec: {group: %[1]s, scope: Namespaced, names: {kind: Toy, plural: toys}, versio
 	unserve := func(index int) {
 		patch := fmt.Appendf(nil, `[{"op":"replace","path":"/spec/versions/%d/served","value":false}]`, index)
 		testkit.Must(t, spokeClient.Patch(t.Context(), crd, client.RawPatch(types.JSONPatchType, patch)))
-		testkit.Retry(t, patience, func(context.Context) error {
+		testkit.Retry(t, waitTimeout, func(context.Context) error {
 			if _, err := toys(fmt.Sprint("v", index+1)); err == nil {
 				return fmt.Errorf("v%d is still served", index+1)
 			}
@@ -101,9 +101,9 @@ spec: {group: %[1]s, scope: Namespaced, names: {kind: Toy, plural: toys}, versio
 
 	first := p.publish("first", toy("v1"))
 	p.awaitCause("no matches for kind")
-	onSpoke(t, leaving, crd)
+	onSpoke(t, prodCluster, crd)
 	p.awaitCause("forbidden")
-	onSpoke(t, leaving, &rbacv1.ClusterRole{
+	onSpoke(t, prodCluster, &rbacv1.ClusterRole{
 		ObjectMeta: metav1.ObjectMeta{Name: p.hub.Namespace, Labels: map[string]string{corev1alpha1.AggregateToAgentLabel: "true"}},
 		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{group}, Resources: []string{"*"}, Verbs: []string{"*"}}},
 	})
@@ -117,10 +117,10 @@ spec: {group: %[1]s, scope: Namespaced, names: {kind: Toy, plural: toys}, versio
 	}
 }
 
-func TestAChartWaitsUntilAnotherReleaseIsUninstalled(t *testing.T) {
+func TestChartWaitsForConflictingRelease(t *testing.T) {
 	t.Parallel()
 	p := newPlatform(t)
-	testkit.Must(t, client.IgnoreAlreadyExists(shared.spokeClients[leaving].Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.hub.Namespace}})))
+	testkit.Must(t, client.IgnoreAlreadyExists(shared.spokeClients[prodCluster].Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: p.hub.Namespace}})))
 	install := action.NewInstall(p.helmCLI())
 	install.ReleaseName, install.Namespace, install.DisableOpenAPIValidation = p.space.Name, p.hub.Namespace, true
 	_, err := install.Run(chartWith(textConfig("web", "manual")), nil)
@@ -133,7 +133,7 @@ func TestAChartWaitsUntilAnotherReleaseIsUninstalled(t *testing.T) {
 	p.uninstall()
 }
 
-func TestAChartIsTakenOverAfterAManualRollback(t *testing.T) {
+func TestChartTakeOverAfterManualRollback(t *testing.T) {
 	t.Parallel()
 	p := newPlatform(t)
 	p.release("first", chartOf(textConfig("web", "first")))
@@ -148,7 +148,7 @@ func TestAChartIsTakenOverAfterAManualRollback(t *testing.T) {
 	p.uninstall()
 }
 
-func TestAChartRecoversFromInvalidHooksAndImmutableFields(t *testing.T) {
+func TestChartRecoversFromInvalidHooksAndImmutableFields(t *testing.T) {
 	t.Parallel()
 	p := newPlatform(t)
 	hook := func(kind, metadata, event string) string {
@@ -166,10 +166,10 @@ func TestAChartRecoversFromInvalidHooksAndImmutableFields(t *testing.T) {
 	p.wantText("web", "second")
 	p.uninstall()
 	p.wantText("web", "")
-	awaitEvent(t, shared.spokeClients[leaving], p.hub.Namespace, "HookSkipped", "without-pods")
+	awaitEvent(t, shared.spokeClients[prodCluster], p.hub.Namespace, "HookSkipped", "without-pods")
 }
 
-func TestAChartGetsItsValuesAsFromHelm(t *testing.T) {
+func TestChartValuesMatchHelm(t *testing.T) {
 	t.Parallel()
 	p := newPlatform(t)
 	files := chartOf(textConfig("web", `{{ printf "%T %T %v" .Values.json .Values.set .Values.limits | quote }}`))
@@ -178,16 +178,16 @@ func TestAChartGetsItsValuesAsFromHelm(t *testing.T) {
 	p.wantText("web", "float64 int64 map[cpu:1 memory:1Gi]")
 	testkit.Must(t, shared.hubClient.Patch(t.Context(), p.space, client.RawPatch(types.JSONPatchType, []byte(
 		`[{"op":"add","path":"/spec/overrides","value":[{"components":[{"name":"chart","properties":{"values":{"limits":{"cpu":null}}}}]}]}]`))))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		if got, err := spokeConfig(ctx, leaving, p.hub.Namespace, "web", "text"); got != "float64 int64 map[memory:1Gi]" {
-			return fmt.Errorf("the override gives %q (%v)", got, err)
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		if got, err := spokeConfig(ctx, prodCluster, p.hub.Namespace, "web", "text"); got != "float64 int64 map[memory:1Gi]" {
+			return fmt.Errorf("the override yields %q (%v)", got, err)
 		}
 		return nil
 	})
 	p.uninstall()
 }
 
-func TestAChartOutlastsARateLimitAndIsDownloadedOnce(t *testing.T) {
+func TestChartDownloadIsRetriedAndCached(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("FLEET") == "kind" {
 		t.Skip("the agents cannot reach a server of the test")
@@ -211,8 +211,8 @@ func TestAChartOutlastsARateLimitAndIsDownloadedOnce(t *testing.T) {
 	with := func(text string) map[string]any {
 		return map[string]any{"chart": "web", "repository": server.URL, "version": "1.0.0", "insecureSkipTLSVerify": true, "values": map[string]any{"text": text}}
 	}
-	app := newApplication(t, newNamespace(t), "shop", onClusters(leaving), component("chart", "helm", with("first")))
-	testkit.Retry(t, patience, func(ctx context.Context) error { return hasCause(ctx, app, "chart", "429") })
+	app := newApplication(t, newNamespace(t), "shop", onClusters(prodCluster), component("chart", "helm", with("first")))
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return hasCause(ctx, app, "chart", "429") })
 	isOpen.Store(true)
 	awaitReady(t, app)
 	isOpen.Store(false)
@@ -220,7 +220,7 @@ func TestAChartOutlastsARateLimitAndIsDownloadedOnce(t *testing.T) {
 	awaitReady(t, app)
 }
 
-func TestAChartIsPatchedAndTestedInATargetNamespace(t *testing.T) {
+func TestChartPatchesAndTestsInTargetNamespace(t *testing.T) {
 	t.Parallel()
 	p := newPlatform(t)
 	target, patches := p.hub.Namespace+"-target", filepath.Join(t.TempDir(), "patches.yaml")
@@ -229,11 +229,11 @@ func TestAChartIsPatchedAndTestedInATargetNamespace(t *testing.T) {
 		"spec: {template: {spec: {restartPolicy: Never, containers: [{name: probe, image: 'busybox:1.36'}]}}}}"
 	await := func(namespace string) {
 		t.Helper()
-		testkit.Retry(t, patience, func(ctx context.Context) error {
-			if got, err := spokeConfig(ctx, leaving, namespace, "web", "text"); got != "patched" {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+			if got, err := spokeConfig(ctx, prodCluster, namespace, "web", "text"); got != "patched" {
 				return fmt.Errorf("namespace %s has %q (%v)", namespace, got, err)
 			}
-			return shared.spokeClients[leaving].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "probe"}, &batchv1.Job{})
+			return shared.spokeClients[prodCluster].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "probe"}, &batchv1.Job{})
 		})
 	}
 	p.release("first", p.deployed(chartOf(textConfig("web", "plain"), test),

@@ -46,7 +46,7 @@ func hubSecret(namespace, password string) *corev1.Secret {
 // awaitPassword waits until Secret db on a spoke has the password, or for "" until it is gone.
 func awaitPassword(t *testing.T, cluster, namespace, want string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		secret := &corev1.Secret{}
 		err := shared.spokeClients[cluster].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "db"}, secret)
 		if got := string(secret.Data["password"]); client.IgnoreNotFound(err) != nil || got != want {
@@ -71,27 +71,27 @@ func deliverAndLoseSecret(t *testing.T, namespace, typ string) {
 	awaitPassword(t, "dev-eu", namespace, "kept")
 }
 
-// replaceAgentKey returns when the new agent has decrypted Secret db.
+// replaceAgentKey deletes the agent's key, and waits until the restarted agent has decrypted Secret db.
 func replaceAgentKey(t *testing.T, cluster, namespace string) {
 	t.Helper()
 	spokeClient, key, before := shared.spokeClients[cluster], client.ObjectKey{Namespace: namespace, Name: "db"}, &corev1alpha1.EncryptedSecret{}
-	lost := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fleet.AgentNamespace, Name: "wheelwright-agent-encryption-key"}}
-	if err := errors.Join(spokeClient.Get(t.Context(), key, before), spokeClient.Delete(t.Context(), lost), shared.fleet.KillPods(t.Context(), cluster)); err != nil {
+	agentKey := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: fleet.AgentNamespace, Name: "wheelwright-agent-encryption-key"}}
+	if err := errors.Join(spokeClient.Get(t.Context(), key, before), spokeClient.Delete(t.Context(), agentKey), shared.fleet.KillPods(t.Context(), cluster)); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		now := &corev1alpha1.EncryptedSecret{}
-		if err := spokeClient.Get(ctx, key, now); err != nil {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		current := &corev1alpha1.EncryptedSecret{}
+		if err := spokeClient.Get(ctx, key, current); err != nil {
 			return err
 		}
-		if now.Spec.Recipient == before.Spec.Recipient || !slices.Contains(now.Status.Health, corev1alpha1.RevisionHealth{Revision: now.Spec.Revision, IsHealthy: true}) {
-			return fmt.Errorf("it is encrypted for %s, first for %s, and has %+v", now.Spec.Recipient, before.Spec.Recipient, now.Status)
+		if current.Spec.Recipient == before.Spec.Recipient || !slices.Contains(current.Status.Health, corev1alpha1.RevisionHealth{Revision: current.Spec.Revision, IsHealthy: true}) {
+			return fmt.Errorf("the Secret is encrypted for %s, first for %s, and has %+v", current.Spec.Recipient, before.Spec.Recipient, current.Status)
 		}
 		return nil
 	})
 }
 
-func TestASecretFromTheHubIsSharedRotatedAndRemoved(t *testing.T) {
+func TestHubSecretLifecycle(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	create(t, hubSecret(namespace, "first"))
 	shop := newApplication(t, namespace, "shop", withSecrets("db"), component("web", typ, web()))
@@ -122,10 +122,10 @@ func TestASecretFromTheHubIsSharedRotatedAndRemoved(t *testing.T) {
 		}
 	}
 
-	t.Log("it is encrypted again for an agent that has lost its key")
+	t.Log("the Secret is encrypted again for an agent that has lost its key")
 	replaceAgentKey(t, "dev-eu", namespace)
 
-	t.Log("it leaves with its last user")
+	t.Log("the Secret is deleted with its last Application")
 	remove(t, shop)
 	awaitPassword(t, "prod-eu", namespace, "")
 	awaitPassword(t, "dev-eu", namespace, "second")
@@ -133,7 +133,7 @@ func TestASecretFromTheHubIsSharedRotatedAndRemoved(t *testing.T) {
 	awaitPassword(t, "dev-eu", namespace, "")
 }
 
-func TestListingASecretTakesThePermissionToGetIt(t *testing.T) {
+func TestSecretReferenceRequiresGetPermission(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	var names []string
@@ -160,14 +160,14 @@ func TestListingASecretTakesThePermissionToGetIt(t *testing.T) {
 			Package: changev1alpha1.SpacePackage{Repository: "a", Name: "b"}, TargetNamespace: target, Secrets: &[]corev1alpha1.SecretReference{{Name: secret}},
 		}})
 	}
-	testkit.Retry(t, patience, func(context.Context) error { return patch(withSecrets(names...)) })
-	for what, err := range map[string]error{
+	testkit.Retry(t, waitTimeout, func(context.Context) error { return patch(withSecrets(names...)) })
+	for action, err := range map[string]error{
 		"pausing":            patch(func(app *corev1alpha1.Application) { app.Spec.Paused = true }),
 		"labelling":          patch(func(app *corev1alpha1.Application) { app.Labels = map[string]string{"a": "b"} }),
 		"a Space's own list": space("", names[0]),
 	} {
 		if err != nil {
-			t.Errorf("%s is refused: %v", what, err)
+			t.Errorf("%s is refused: %v", action, err)
 		}
 	}
 	for secret, err := range map[string]error{
@@ -177,7 +177,7 @@ func TestListingASecretTakesThePermissionToGetIt(t *testing.T) {
 		"default/" + names[0]:  space("default", names[0]),
 	} {
 		if !apierrors.IsForbidden(err) {
-			t.Errorf("using Secret %s gives %v", secret, err)
+			t.Errorf("using Secret %s: got %v", secret, err)
 			continue
 		}
 		wantMessage(t, err.Error(), "permission to get Secret "+secret)

@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// installBy has the addon on the clusters that a Placement selects, until the end of the test.
-func installBy(t *testing.T, placement *clusterv1beta1.Placement) {
+// installByPlacement installs the addon on the clusters that placement selects, until the test ends.
+func installByPlacement(t *testing.T, placement *clusterv1beta1.Placement) {
 	t.Helper()
 	set := func(ctx context.Context, strategy string) error {
 		management := &addonv1alpha1.ClusterManagementAddOn{ObjectMeta: metav1.ObjectMeta{Name: dispatch.AddonName}}
@@ -37,8 +37,8 @@ func installBy(t *testing.T, placement *clusterv1beta1.Placement) {
 	})
 }
 
-// choose makes the Placement select the clusters of these labels.
-func choose(t *testing.T, placement *clusterv1beta1.Placement, labels map[string]string) {
+// selectClusters makes placement select the clusters with the given labels.
+func selectClusters(t *testing.T, placement *clusterv1beta1.Placement, labels map[string]string) {
 	t.Helper()
 	before := placement.DeepCopy()
 	placement.Spec.Predicates = []clusterv1beta1.ClusterPredicate{{
@@ -49,15 +49,15 @@ func choose(t *testing.T, placement *clusterv1beta1.Placement, labels map[string
 	}
 }
 
-// A Placement may decide which clusters have the addon. One that drops a cluster by mistake takes nothing down there, and what runs is
-// kept when the addon is let go and comes back.
-func TestAPlacementInstallsTheAddon(t *testing.T) {
+// A Placement that drops a cluster by mistake must not delete its workloads, even if the addon is then orphaned and
+// reinstalled.
+func TestAddonInstalledByPlacement(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	keepAddon(t)
 	placement := &clusterv1beta1.Placement{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "spokes"}}
 	placement.Spec.Tolerations = []clusterv1beta1.Toleration{{Key: clusterv1.ManagedClusterTaintUnreachable, Operator: clusterv1beta1.TolerationOpExists}}
 	create(t, placement)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(placement), placement); err != nil {
 			return err
 		}
@@ -66,44 +66,44 @@ func TestAPlacementInstallsTheAddon(t *testing.T) {
 		}
 		return nil
 	})
-	installBy(t, placement)
+	installByPlacement(t, placement)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")))
 	awaitReady(t, app)
-	running := uidOnSpoke(t, leaving, namespace, "shop-a")
+	running := uidOnSpoke(t, prodCluster, namespace, "shop-a")
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
 	if err := shared.hubClient.Get(t.Context(), addonKey, addon); err != nil {
 		t.Fatal(err)
 	}
-	former := addon.UID
+	oldUID := addon.UID
 
-	choose(t, placement, map[string]string{"env": "dev"})
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	selectClusters(t, placement, map[string]string{"env": "dev"})
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, addonKey, addon); err != nil {
 			return err
 		}
 		if addon.DeletionTimestamp == nil {
-			return errors.New("the addon is not taken from the cluster")
+			return errors.New("the addon is not being deleted")
 		}
 		return nil
 	})
 
-	choose(t, placement, map[string]string{"region": "eu"})
+	selectClusters(t, placement, map[string]string{"region": "eu"})
 	annotateAddon(t, addonpkg.OnDisableOrphan)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, addonKey, addon); err != nil {
 			return err
 		}
-		if addon.UID == former {
-			return errors.New("the addon is the former one")
+		if addon.UID == oldUID {
+			return errors.New("the addon was not recreated")
 		}
 		return nil
 	})
 	edit(t, app, setProperties("a", web("k", "w")))
 	awaitReady(t, app)
-	if got, err := spokeConfig(t.Context(), leaving, namespace, "shop-a", "k"); err != nil || got != "w" {
+	if got, err := spokeConfig(t.Context(), prodCluster, namespace, "shop-a", "k"); err != nil || got != "w" {
 		t.Errorf("the addon is back, and a change did not arrive: %q, %v", got, err)
 	}
-	if now := uidOnSpoke(t, leaving, namespace, "shop-a"); now != running {
-		t.Error("what ran was made anew")
+	if current := uidOnSpoke(t, prodCluster, namespace, "shop-a"); current != running {
+		t.Error("the Component was recreated")
 	}
 }

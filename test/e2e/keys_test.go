@@ -10,8 +10,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 )
 
-// Another key, and then new signatures, go through the whole fleet. All that runs stays as it is.
-func TestKeysAreRotated(t *testing.T) {
+// Key rotation and re-signing reach the whole fleet without touching workloads.
+func TestKeyRotation(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), component("b", typ, web(), "a"))
 	deliverAndLoseSecret(t, namespace, typ) // the rotation must not wait for it
@@ -31,17 +31,17 @@ func TestKeysAreRotated(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitReady(t, app)
-	now, err := hub.Keys(t.Context())
-	if err != nil || len(now) != 1 || now[0].Works < 4 || now[0].ID == first[0].ID {
-		t.Errorf("the keys went from %+v to %+v, %v", first, now, err)
+	current, err := hub.Keys(t.Context())
+	if err != nil || len(current) != 1 || current[0].Works < 4 || current[0].ID == first[0].ID {
+		t.Errorf("the keys went from %+v to %+v, %v", first, current, err)
 	}
 	after := versions(t, app)
-	for what, version := range before {
-		if strings.HasPrefix(what, "work ") && after[what] == version {
-			t.Errorf("%s was not signed anew", what)
+	for object, version := range before {
+		if strings.HasPrefix(object, "work ") && after[object] == version {
+			t.Errorf("%s was not re-signed", object)
 		}
-		if strings.HasPrefix(what, "tracker ") && after[what] != version {
-			t.Errorf("%s went from %s to %s: something was applied", what, version, after[what])
+		if strings.HasPrefix(object, "tracker ") && after[object] != version {
+			t.Errorf("%s went from %s to %s: something was applied", object, version, after[object])
 		}
 	}
 }

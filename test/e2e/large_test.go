@@ -20,16 +20,16 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// incompressible is text that gets no shorter than its random bits: a quarter less.
+// incompressible returns random base64 text, which compresses by at most a quarter.
 func incompressible(size int) string {
 	random := make([]byte, size)
 	_, _ = rand.Read(random) // never fails
 	return base64.StdEncoding.EncodeToString(random)[:size]
 }
 
-// Values arrive as they were written, up to what docs/definitions.md promises, at create and at upgrade. What the properties take from
-// elsewhere is followed as ever, though the cluster does not show them.
-func TestLargePropertiesArrive(t *testing.T) {
+// Properties up to the size in docs/definitions.md arrive intact on create and upgrade. Directives still follow their
+// sources, although the Component does not show large properties.
+func TestLargeProperties(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	spokeClient := shared.spokeClients["dev-eu"]
@@ -51,17 +51,17 @@ func TestLargePropertiesArrive(t *testing.T) {
 			for i, text := range texts {
 				edit(t, app, setProperties("a", with(text)))
 				awaitReady(t, app)
-				own := fmt.Sprint(name, i)
-				settings.Data["text"] = own
+				sourced := fmt.Sprint(name, i)
+				settings.Data["text"] = sourced
 				if err := spokeClient.Update(t.Context(), settings); err != nil {
 					t.Fatal(err)
 				}
-				awaitConfigData(t, namespace, name+"-a", map[string]string{"text": text, "own": own})
-				found := &corev1alpha1.Component{}
-				if err := spokeClient.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: name + "-a"}, found); err != nil {
+				awaitConfigData(t, namespace, name+"-a", map[string]string{"text": text, "own": sourced})
+				delivered := &corev1alpha1.Component{}
+				if err := spokeClient.Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: name + "-a"}, delivered); err != nil {
 					t.Fatal(err)
 				}
-				if shown := found.Spec.Properties != nil; shown != (text == "small") || live.WholeSpec(found.Spec).Properties == nil {
+				if shown := delivered.Spec.Properties != nil; shown != (text == "small") || live.WholeSpec(delivered.Spec).Properties == nil {
 					t.Errorf("of %d bytes, the cluster shows the properties: %v", len(text), shown)
 				}
 			}
@@ -69,10 +69,10 @@ func TestLargePropertiesArrive(t *testing.T) {
 	}
 }
 
-// awaitConfigData waits until the component's ConfigMap on dev-eu has these values, of which it shows the beginning.
+// awaitConfigData waits until the component's ConfigMap on dev-eu has the wanted values. Failures show only a prefix.
 func awaitConfigData(t *testing.T, namespace, component string, want map[string]string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		for key, value := range want {
 			got, err := spokeConfig(ctx, "dev-eu", namespace, component, key)
 			if err != nil || got != value {
@@ -83,20 +83,21 @@ func awaitConfigData(t *testing.T, namespace, component string, want map[string]
 	})
 }
 
-// The hub knows that something is not healthy, and not that the cluster refuses it. It says no more than that, and who can tell.
-func TestWhatAClusterRefusesIsNotCalledApplied(t *testing.T) {
+// Feedback does not show that the cluster rejected an object, so the hub must not claim that it was applied. It refers
+// to wheel why.
+func TestRejectedObjectIsNotCalledApplied(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("no key of a ConfigMap", "v")), onClusters("dev-eu"))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		found := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, condition.ReasonProgressing)
-		if says := "or the cluster rejects some of its objects; for details, run wheel why component shop-a -n " + namespace + " --context dev-eu"; !strings.Contains(found.Message, says) {
-			return fmt.Errorf("it is said: %s", found.Message)
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		ready := awaitCondition(t, app, condition.Ready, metav1.ConditionFalse, condition.ReasonProgressing)
+		if want := "or the cluster rejects some of its objects; for details, run wheel why component shop-a -n " + namespace + " --context dev-eu"; !strings.Contains(ready.Message, want) {
+			return fmt.Errorf("unexpected message: %s", ready.Message)
 		}
 		return nil
 	})
-	reach := func(cluster string) (client.Reader, string, error) { return shared.spokeClients[cluster], cluster, nil }
-	answer, err := why.ExplainApplication(t.Context(), app, reach)
+	connect := func(cluster string) (client.Reader, string, error) { return shared.spokeClients[cluster], cluster, nil }
+	answer, err := why.ExplainApplication(t.Context(), app, connect)
 	if err != nil || len(answer.Causes) != 1 || answer.Causes[0].Reason != condition.ReasonApplyFailed || !strings.Contains(answer.Causes[0].Because, "no key of a ConfigMap") {
-		t.Errorf("the clusters say %+v, %v", answer, err)
+		t.Errorf("got explanation %+v, %v", answer, err)
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// newObjectsDefinition renders any objects, as they are.
+// newObjectsDefinition installs a definition that renders its objects parameter unchanged.
 func newObjectsDefinition(t *testing.T) string {
 	t.Helper()
 	return newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
@@ -42,7 +42,7 @@ func settings(text string) map[string]any {
 	return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "beside-config"}, "data": map[string]any{"step": text}}
 }
 
-// onSpoke creates an object of the cluster's own, and takes it away after the test.
+// onSpoke creates an object directly on a spoke, and deletes it after the test.
 func onSpoke(t *testing.T, spoke string, object client.Object) {
 	t.Helper()
 	if err := shared.spokeClients[spoke].Create(t.Context(), object); err != nil {
@@ -55,8 +55,8 @@ func onSpoke(t *testing.T, spoke string, object client.Object) {
 	})
 }
 
-// The agent has the rights that its chart gives it, and none to a custom kind that no ClusterRole is labelled for.
-func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
+// The agent has no permissions for a custom kind without an aggregated ClusterRole.
+func TestForbiddenKindLeavesNoLeftovers(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	group := namespace + ".example.org"
@@ -78,7 +78,7 @@ func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
 	app := newApplication(t, namespace, "gadgets", onClusters("dev-eu"), component("all", typ, objects(settings("a"))))
 	awaitReady(t, app)
 	edit(t, app, setProperties("all", objects(settings("a"), gadget)))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		delivered := &corev1alpha1.Component{}
 		err := shared.spokeClients["dev-eu"].Get(ctx, types.NamespacedName{Namespace: namespace, Name: "gadgets-all"}, delivered)
 		if err != nil {
@@ -86,20 +86,20 @@ func TestAKindWithoutARoleLeavesNothingBehind(t *testing.T) {
 		}
 		applied := meta.FindStatusCondition(delivered.Status.Conditions, condition.Applied)
 		if applied == nil || !strings.Contains(applied.Message, corev1alpha1.AggregateToAgentLabel) {
-			return fmt.Errorf("the Component does not say which right is missing: %+v", applied)
+			return fmt.Errorf("the Component does not name the missing permission: %+v", applied)
 		}
 		return nil
 	})
 	edit(t, app, setProperties("all", objects(settings("b"))))
 	awaitReady(t, app)
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "beside", "step"); err != nil || got != "b" {
-		t.Errorf("the ConfigMap says %q (%v) after the gadget left the spec, want b", got, err)
+		t.Errorf("the ConfigMap has %q (%v) after the gadget left the spec, want b", got, err)
 	}
 	remove(t, app)
 }
 
-// A claim that is bound on first use is bound when the component is there that depends on it.
-func TestAClaimThatWaitsForItsConsumerHoldsUpNobody(t *testing.T) {
+// A WaitForFirstConsumer claim is bound only after its dependent is delivered, so it must not block that.
+func TestUnboundClaimDoesNotBlockConsumer(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	onSpoke(t, "dev-eu", &storagev1.StorageClass{

@@ -13,15 +13,15 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// replicated are properties whose pods must start before the component is healthy.
+// replicated returns properties whose pods must start before the component is healthy.
 func replicated(image string) map[string]any {
 	return map[string]any{"image": image, "replicas": 1, "config": map[string]any{"image": image}}
 }
 
-// awaitWaiting waits until the hub says that a component waits for an upstream.
+// awaitWaiting waits until the hub reports that a component waits for a dependency.
 func awaitWaiting(t *testing.T, app *corev1alpha1.Application, component string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -34,10 +34,10 @@ func awaitWaiting(t *testing.T, app *corev1alpha1.Application, component string)
 	})
 }
 
-// awaitUnhealthy waits until the hub has heard that a component is not healthy.
+// awaitUnhealthy waits until the hub counts one unhealthy component.
 func awaitUnhealthy(t *testing.T, app *corev1alpha1.Application) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func awaitUnhealthy(t *testing.T, app *corev1alpha1.Application) {
 	})
 }
 
-func TestADependentIsNotDispatchedBeforeItsUpstreamIsHealthy(t *testing.T) {
+func TestDependentWaitsForHealthyDependency(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	cordon(t, "dev-eu", true)
 	t.Cleanup(func() { cordon(t, "dev-eu", false) })
@@ -60,7 +60,7 @@ func TestADependentIsNotDispatchedBeforeItsUpstreamIsHealthy(t *testing.T) {
 		t.Errorf("front has a work on dev-eu, where back is not healthy: %v %v", work.Name, err)
 	}
 	// The other cluster does not wait for this one.
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		_, err := getWork(t, "prod-eu", namespace, "shop-front")
 		return err
 	})
@@ -68,7 +68,7 @@ func TestADependentIsNotDispatchedBeforeItsUpstreamIsHealthy(t *testing.T) {
 	awaitReady(t, app)
 }
 
-func TestADispatchedDependentStaysAndItsUpdateWaits(t *testing.T) {
+func TestDependentUpdateWaitsForDependency(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", onClusters("dev-eu"),
 		component("back", typ, replicated("back:1")), component("front", typ, web("k", "old"), "back"))
@@ -82,11 +82,11 @@ func TestADispatchedDependentStaysAndItsUpdateWaits(t *testing.T) {
 	awaitUnhealthy(t, app)
 	awaitWaiting(t, app, "front")
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "shop-front", "k"); err != nil || got != "old" {
-		t.Errorf("front says %q (%v) while its upstream is not healthy", got, err)
+		t.Errorf("front has %q (%v) while its dependency is not healthy", got, err)
 	}
 	cordon(t, "dev-eu", false)
 	awaitReady(t, app)
 	if got, err := spokeConfig(t.Context(), "dev-eu", namespace, "shop-front", "k"); err != nil || got != "new" {
-		t.Errorf("front says %q (%v)", got, err)
+		t.Errorf("front has %q (%v)", got, err)
 	}
 }

@@ -39,15 +39,15 @@ func hasCause(ctx context.Context, app *corev1alpha1.Application, component, tex
 	if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-		return reading.Component == component && strings.Contains(reading.Cause, text)
+	if !slices.ContainsFunc(app.Status.UnhealthyComponents, func(unhealthy corev1alpha1.ComponentReading) bool {
+		return unhealthy.Component == component && strings.Contains(unhealthy.Cause, text)
 	}) {
 		return fmt.Errorf("the cause of %s lacks %q: %s", component, text, dump(app))
 	}
 	return nil
 }
 
-func TestAJobHoldsBackItsDependentUntilItIsComplete(t *testing.T) {
+func TestJobBlocksDependentUntilComplete(t *testing.T) {
 	t.Parallel()
 	namespace, typ, spokeClient := newNamespace(t), newObjectsDefinition(t), shared.spokeClients[podCluster]
 	job := map[string]any{"apiVersion": "batch/v1", "kind": "Job", "metadata": map[string]any{"name": "migrate"}, "spec": map[string]any{
@@ -58,13 +58,13 @@ func TestAJobHoldsBackItsDependentUntilItIsComplete(t *testing.T) {
 	}}
 	app := newApplication(t, namespace, "shop", onClusters(podCluster),
 		component("migrate", typ, objects(job)), component("web", typ, objects(settings("migrated")), "migrate"))
-	testkit.Retry(t, patience, func(ctx context.Context) error { return hasCause(ctx, app, "migrate", "1 active") })
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return hasCause(ctx, app, "migrate", "1 active") })
 	awaitWaiting(t, app, "web")
 	if _, err := getWork(t, podCluster, namespace, "shop-web"); !apierrors.IsNotFound(err) {
 		t.Errorf("the dependent was dispatched while the Job was active (%v)", err)
 	}
 
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		pods := &corev1.PodList{}
 		if err := spokeClient.List(ctx, pods, client.InNamespace(namespace)); err != nil || len(pods.Items) != 1 {
 			return fmt.Errorf("the Job has %d pods, want 1 (%v)", len(pods.Items), err)
@@ -80,7 +80,7 @@ func TestAJobHoldsBackItsDependentUntilItIsComplete(t *testing.T) {
 	}
 }
 
-func TestACrashingPodIsReportedOnTheHubUntilItIsFixed(t *testing.T) {
+func TestCrashingPodIsReportedOnHub(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newObjectsDefinition(t)
 	deployment := func(container map[string]any) map[string]any {
@@ -93,7 +93,7 @@ func TestACrashingPodIsReportedOnTheHubUntilItIsFixed(t *testing.T) {
 	crashing := agentContainer(t, "--no-such-flag")
 	crashing["readinessProbe"] = map[string]any{"tcpSocket": map[string]any{"port": 8081}} // or it would be ready just before each crash
 	app := newApplication(t, namespace, "shop", onClusters(podCluster), component("web", typ, deployment(crashing)))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		return errors.Join(simulateCrashes(ctx, namespace), hasCause(ctx, app, "web", "exited with code 1"))
 	})
 	if app.Status.Counts.Healthy != 0 {

@@ -17,8 +17,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/nodepool"
 )
 
-// The hub knows which pools of nodes a cluster has, as they come and go.
-func TestTheHubLearnsOfNodePools(t *testing.T) {
+// The node pool claim on the hub follows added and removed nodes.
+func TestNodePoolClaim(t *testing.T) {
 	const cluster, prefix, namespace = "dev-eu", "e2e.example", "search"
 	spokeClient := shared.spokeClients[cluster]
 	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + rand.String(6), Labels: map[string]string{
@@ -35,12 +35,12 @@ func TestTheHubLearnsOfNodePools(t *testing.T) {
 	})
 	awaitPools(t, cluster, prefix, namespace, nodepool.Pools{Agent: true})
 
-	// Somebody who deletes the claim does not make the hub forget.
+	// The agent recreates a deleted claim.
 	claim := &clusterv1alpha1.ClusterClaim{ObjectMeta: metav1.ObjectMeta{Name: nodepool.ClaimName}}
 	if err := spokeClient.Delete(t.Context(), claim); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		return spokeClient.Get(ctx, types.NamespacedName{Name: nodepool.ClaimName}, &clusterv1alpha1.ClusterClaim{})
 	})
 	awaitPools(t, cluster, prefix, namespace, nodepool.Pools{Agent: true})
@@ -53,16 +53,16 @@ func TestTheHubLearnsOfNodePools(t *testing.T) {
 
 func awaitPools(t *testing.T, cluster, prefix, namespace string, want nodepool.Pools) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		found := &clusterv1.ManagedCluster{}
-		if err := shared.hubClient.Get(ctx, types.NamespacedName{Name: cluster}, found); err != nil {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		managed := &clusterv1.ManagedCluster{}
+		if err := shared.hubClient.Get(ctx, types.NamespacedName{Name: cluster}, managed); err != nil {
 			return err
 		}
-		for _, claim := range found.Status.ClusterClaims {
+		for _, claim := range managed.Status.ClusterClaims {
 			if claim.Name == nodepool.ClaimName && nodepool.InClaim(claim.Value, prefix, namespace) == want {
 				return nil
 			}
 		}
-		return fmt.Errorf("want %+v, and the cluster claims %+v", want, found.Status.ClusterClaims)
+		return fmt.Errorf("want %+v, and the cluster claims %+v", want, managed.Status.ClusterClaims)
 	})
 }

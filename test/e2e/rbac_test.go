@@ -11,9 +11,9 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 )
 
-// The pods run with their own ServiceAccounts' rights and no others: what the manifests do not grant is refused, so a verb
-// that is missing there fails this whole suite.
-func TestPodsHaveTheRightsThatAreDelivered(t *testing.T) {
+// The pods have only the permissions that the manifests grant their ServiceAccounts, so a missing verb fails the whole
+// suite.
+func TestDeliveredRBAC(t *testing.T) {
 	t.Parallel()
 	cases := map[string]struct {
 		cluster, account      string

@@ -12,41 +12,41 @@ import (
 	"wheelwright.dev/wheelwright/fleet"
 )
 
-// real breaks a fleet with nodes and OCM's own programs, by asking its API servers.
-type real struct{ fleet.Fleet }
+// realFleet injects faults through the API servers of a fleet with real nodes and real OCM.
+type realFleet struct{ fleet.Fleet }
 
-// ours selects Wheelwright's Deployments and pods, in whichever namespace they are.
-const ours = "app.kubernetes.io/name in (" + fleet.HubDeployment + ", " + fleet.AgentDeployment + ")"
+// wheelwrightSelector selects Wheelwright's Deployments and pods, in whichever namespace they are.
+const wheelwrightSelector = "app.kubernetes.io/name in (" + fleet.HubDeployment + ", " + fleet.AgentDeployment + ")"
 
-func (f real) client(cluster string) (kubernetes.Interface, error) {
+func (f realFleet) client(cluster string) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(clusterOf(f, cluster).Config)
 }
 
-func (f real) KillPods(ctx context.Context, cluster string) error {
+func (f realFleet) KillPods(ctx context.Context, cluster string) error {
 	client, err := f.client(cluster)
 	if err != nil {
 		return err
 	}
-	pods, err := client.CoreV1().Pods("").List(ctx, metav1.ListOptions{LabelSelector: ours})
+	pods, err := client.CoreV1().Pods("").List(ctx, metav1.ListOptions{LabelSelector: wheelwrightSelector})
 	if err != nil {
 		return err
 	}
-	now := int64(0)
+	gracePeriod := int64(0)
 	for _, pod := range pods.Items {
-		if err := client.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &now}); err != nil {
+		if err := client.CoreV1().Pods(pod.Namespace).Delete(ctx, pod.Name, metav1.DeleteOptions{GracePeriodSeconds: &gracePeriod}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (f real) AwaitPods(ctx context.Context, cluster string) error {
+func (f realFleet) AwaitPods(ctx context.Context, cluster string) error {
 	client, err := f.client(cluster)
 	if err != nil {
 		return err
 	}
-	return wait.PollUntilContextTimeout(ctx, time.Second, patience, true, func(ctx context.Context) (bool, error) {
-		deployments, err := client.AppsV1().Deployments("").List(ctx, metav1.ListOptions{LabelSelector: ours})
+	return wait.PollUntilContextTimeout(ctx, time.Second, waitTimeout, true, func(ctx context.Context) (bool, error) {
+		deployments, err := client.AppsV1().Deployments("").List(ctx, metav1.ListOptions{LabelSelector: wheelwrightSelector})
 		if err != nil {
 			return false, err
 		}
@@ -59,21 +59,21 @@ func (f real) AwaitPods(ctx context.Context, cluster string) error {
 	})
 }
 
-// StopWorkAgent takes away the operator first, which would bring the work agent back.
-func (f real) StopWorkAgent(ctx context.Context, spoke string) error {
+// StopWorkAgent stops the operator first, which would otherwise restart the work agent.
+func (f realFleet) StopWorkAgent(ctx context.Context, spoke string) error {
 	return f.scaleAll(ctx, spoke, 0, operator, workAgent)
 }
 
-func (f real) StartWorkAgent(ctx context.Context, spoke string) error {
+func (f realFleet) StartWorkAgent(ctx context.Context, spoke string) error {
 	return f.scaleAll(ctx, spoke, 1, workAgent, operator)
 }
 
-// CutOff ends the agents through which a spoke and the hub speak.
-func (f real) CutOff(ctx context.Context, spoke string) error {
+// CutOff stops the OCM agents that connect a spoke to the hub.
+func (f realFleet) CutOff(ctx context.Context, spoke string) error {
 	return f.scaleAll(ctx, spoke, 0, operator, workAgent, registrationAgent)
 }
 
-func (f real) Reconnect(ctx context.Context, spoke string) error {
+func (f realFleet) Reconnect(ctx context.Context, spoke string) error {
 	return f.scaleAll(ctx, spoke, 1, registrationAgent, workAgent, operator)
 }
 
@@ -84,7 +84,7 @@ var (
 	registrationAgent = metav1.ObjectMeta{Namespace: "open-cluster-management-agent", Name: "klusterlet-registration-agent"}
 )
 
-func (f real) scaleAll(ctx context.Context, spoke string, replicas int32, deployments ...metav1.ObjectMeta) error {
+func (f realFleet) scaleAll(ctx context.Context, spoke string, replicas int32, deployments ...metav1.ObjectMeta) error {
 	for _, deployment := range deployments {
 		if err := f.scale(ctx, spoke, deployment, replicas); err != nil {
 			return err
@@ -93,27 +93,27 @@ func (f real) scaleAll(ctx context.Context, spoke string, replicas int32, deploy
 	return nil
 }
 
-// scale returns when a Deployment has that many pods.
-func (f real) scale(ctx context.Context, spoke string, which metav1.ObjectMeta, replicas int32) error {
+// scale scales a Deployment and waits for the new replica count.
+func (f realFleet) scale(ctx context.Context, spoke string, key metav1.ObjectMeta, replicas int32) error {
 	client, err := f.client(spoke)
 	if err != nil {
 		return err
 	}
-	deployments := client.AppsV1().Deployments(which.Namespace)
-	scale, err := deployments.GetScale(ctx, which.Name, metav1.GetOptions{})
+	deployments := client.AppsV1().Deployments(key.Namespace)
+	scale, err := deployments.GetScale(ctx, key.Name, metav1.GetOptions{})
 	if err != nil {
 		return err
 	}
 	scale.Spec.Replicas = replicas
-	if _, err := deployments.UpdateScale(ctx, which.Name, scale, metav1.UpdateOptions{}); err != nil {
+	if _, err := deployments.UpdateScale(ctx, key.Name, scale, metav1.UpdateOptions{}); err != nil {
 		return err
 	}
-	err = wait.PollUntilContextTimeout(ctx, time.Second, patience, true, func(ctx context.Context) (bool, error) {
-		seen, err := deployments.Get(ctx, which.Name, metav1.GetOptions{})
-		return err == nil && seen.Status.ObservedGeneration >= seen.Generation && seen.Status.Replicas == replicas, err
+	err = wait.PollUntilContextTimeout(ctx, time.Second, waitTimeout, true, func(ctx context.Context) (bool, error) {
+		deployment, err := deployments.Get(ctx, key.Name, metav1.GetOptions{})
+		return err == nil && deployment.Status.ObservedGeneration >= deployment.Generation && deployment.Status.Replicas == replicas, err
 	})
 	if err != nil {
-		return fmt.Errorf("scaling %s on %s to %d: %w", which.Name, spoke, replicas, err)
+		return fmt.Errorf("scaling %s on %s to %d: %w", key.Name, spoke, replicas, err)
 	}
 	return nil
 }

@@ -30,8 +30,8 @@ import (
 // refactorings are the edits of a layout. Each run makes all of them in a random order before it repeats one.
 var refactorings = []string{"rename", "move", "swap", "split", "merge", "drop", "rename application"}
 
-// Random refactorings of a Space keep the UID of every object that is wanted before and after, cascade to nothing, and leave nothing
-// unwanted without a mark. REFACTORINGS is their number, and SEED chooses them.
+// Random refactorings of a Space must preserve the UID of every object that stays desired, cause no cascading deletion,
+// and label every object that they retain. REFACTORINGS sets their number, and SEED the random seed.
 func TestRefactoringsLoseNothing(t *testing.T) {
 	seed, _ := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	steps, _ := strconv.Atoi(cmp.Or(os.Getenv("REFACTORINGS"), strconv.Itoa(len(refactorings))))
@@ -47,13 +47,13 @@ func TestRefactoringsLoseNothing(t *testing.T) {
 		name := refactorings[order[step%len(refactorings)]]
 		l.refactor(name)
 		killed := make(chan error, 1)
-		victim := map[int]string{2: leaving, 5: "hub"}[step%len(refactorings)]
+		victim := map[int]string{2: prodCluster, 5: "hub"}[step%len(refactorings)]
 		go func() { killed <- l.killDuringChange(victim) }()
-		what := fmt.Sprintf("step %d of seed %d (%s, restart of %q)", step, seed, name, victim)
-		t.Logf("%s: %v", what, l.parts)
+		description := fmt.Sprintf("step %d of seed %d (%s, restart of %q)", step, seed, name, victim)
+		t.Logf("%s: %v", description, l.parts)
 		l.release(fmt.Sprint("step-", step), l.files())
 		testkit.Must(l, <-killed)
-		l.check(what)
+		l.check(description)
 	}
 	l.parts = nil
 	testkit.Must(l, shared.hubClient.Delete(t.Context(), l.space))
@@ -109,9 +109,9 @@ isHealthy: true
 		{application: "a", name: "two", objects: []string{l.add(refactoredClaim), l.add(refactoredConfig)}, chained: true},
 		{application: "b", name: "three", objects: []string{l.add(refactoredClaim), "unused"}},
 	}
-	onSpoke(t, leaving, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns + "-data"}})
-	onSpoke(t, leaving, waitingClass(ns))
-	onSpoke(t, leaving, &rbacv1.ClusterRole{
+	onSpoke(t, prodCluster, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns + "-data"}})
+	onSpoke(t, prodCluster, waitingClass(ns))
+	onSpoke(t, prodCluster, &rbacv1.ClusterRole{
 		ObjectMeta: metav1.ObjectMeta{Name: ns, Labels: map[string]string{corev1alpha1.AggregateToAgentLabel: "true"}},
 		Rules:      []rbacv1.PolicyRule{{APIGroups: []string{ns + ".example.org"}, Resources: []string{"*"}, Verbs: []string{"list"}}},
 	})
@@ -138,11 +138,11 @@ func (l *layout) decode(template, name string) *unstructured.Unstructured {
 func (l *layout) addForeignObjects() {
 	for _, template := range []string{refactoredClaim, `{apiVersion: NS.example.org/v1, kind: Kused, metadata: {name: NAME, namespace: NS-data}}`} {
 		object := l.decode(template, "foreign")
-		testkit.Retry(l.T, patience, func(ctx context.Context) error { return shared.spokeClients[leaving].Create(ctx, object) })
+		testkit.Retry(l.T, waitTimeout, func(ctx context.Context) error { return shared.spokeClients[prodCluster].Create(ctx, object) })
 		l.foreign = append(l.foreign, object)
 	}
 	l.Cleanup(func() {
-		testkit.Must(l, client.IgnoreNotFound(shared.spokeClients[leaving].Delete(context.WithoutCancel(l.Context()), l.decode(refactoredKind, "used"))))
+		testkit.Must(l, client.IgnoreNotFound(shared.spokeClients[prodCluster].Delete(context.WithoutCancel(l.Context()), l.decode(refactoredKind, "used"))))
 	})
 }
 
@@ -151,20 +151,20 @@ func (l *layout) take(from *part) []string {
 	if len(from.objects) == 0 {
 		return nil
 	}
-	at := l.random.IntN(len(from.objects))
-	taken := from.objects[at]
-	from.objects = slices.Delete(slices.Clone(from.objects), at, at+1)
+	index := l.random.IntN(len(from.objects))
+	taken := from.objects[index]
+	from.objects = slices.Delete(slices.Clone(from.objects), index, index+1)
 	return []string{taken}
 }
 
-func (l *layout) refactor(how string) {
+func (l *layout) refactor(kind string) {
 	if len(l.parts) < 3 {
 		l.parts = append(l.parts, part{application: l.newName("app"), name: l.newName("part"), objects: []string{l.add(refactoredClaim)}})
 	}
 	// x is a component. y is any other part.
 	i := 1 + l.random.IntN(len(l.parts)-1)
 	x, y := &l.parts[i], &l.parts[(i+1+l.random.IntN(len(l.parts)-1))%len(l.parts)]
-	switch how {
+	switch kind {
 	case "rename":
 		x.name = l.newName("part")
 	case "rename application":
@@ -186,8 +186,8 @@ func (l *layout) refactor(how string) {
 		y.objects = append(y.objects, x.objects...)
 		l.parts = slices.Delete(l.parts, i, i+1)
 	case "drop":
-		for _, name := range []string{"namespace", "used", "unused", "service"} { // those of earlier drops return
-			if !slices.ContainsFunc(l.parts, func(one part) bool { return slices.Contains(one.objects, name) }) {
+		for _, name := range []string{"namespace", "used", "unused", "service"} { // restore previously dropped objects
+			if !slices.ContainsFunc(l.parts, func(p part) bool { return slices.Contains(p.objects, name) }) {
 				y.objects = append(y.objects, name)
 			}
 		}
@@ -197,11 +197,11 @@ func (l *layout) refactor(how string) {
 }
 
 // wanted returns the names of a part's objects in the catalog.
-func (l *layout) wanted(of part) []string {
-	names := slices.Clone(of.objects)
-	if at := slices.Index(names, "service"); at >= 0 {
-		names[at] = "service-" + of.application + of.name + "x"
-		l.catalog[names[at]] = refactoredService
+func (l *layout) wanted(p part) []string {
+	names := slices.Clone(p.objects)
+	if index := slices.Index(names, "service"); index >= 0 {
+		names[index] = "service-" + p.application + p.name + "x"
+		l.catalog[names[index]] = refactoredService
 	}
 	return names
 }
@@ -215,25 +215,25 @@ func (l *layout) files() content.Files {
 		testkit.Must(l, err)
 		files[name+".yaml"] = string(text)
 	}
-	for _, one := range l.parts {
+	for _, p := range l.parts {
 		var all []map[string]any
-		for _, name := range l.wanted(one) {
-			if all = append(all, l.decode(l.catalog[name], name).Object); one.application == "" {
+		for _, name := range l.wanted(p) {
+			if all = append(all, l.decode(l.catalog[name], name).Object); p.application == "" {
 				add(name, all[len(all)-1])
 			}
 		}
-		if one.application == "" {
+		if p.application == "" {
 			continue
 		}
-		app := cmp.Or(applications[one.application], &corev1alpha1.Application{
-			TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"}, ObjectMeta: metav1.ObjectMeta{Name: one.application},
+		app := cmp.Or(applications[p.application], &corev1alpha1.Application{
+			TypeMeta: metav1.TypeMeta{APIVersion: corev1alpha1.GroupVersion.String(), Kind: "Application"}, ObjectMeta: metav1.ObjectMeta{Name: p.application},
 		})
 		var dependsOn []string
-		if before := app.Spec.Components; one.chained && len(before) > 0 {
+		if before := app.Spec.Components; p.chained && len(before) > 0 {
 			dependsOn = []string{before[len(before)-1].Name}
 		}
-		component(one.name, l.typ, objects(all...), dependsOn...)(app)
-		applications[one.application] = app
+		component(p.name, l.typ, objects(all...), dependsOn...)(app)
+		applications[p.application] = app
 	}
 	for name, app := range applications {
 		add(name, app)
@@ -241,7 +241,7 @@ func (l *layout) files() content.Files {
 	return files
 }
 
-// killDuringChange ends the pods of a cluster as soon as the Space has written its next release.
+// killDuringChange kills the pods of a cluster as soon as the Space has written its next release.
 func (l *layout) killDuringChange(cluster string) error {
 	if cluster == "" {
 		return nil
@@ -257,33 +257,33 @@ func (l *layout) killDuringChange(cluster string) error {
 	defer changes.Stop()
 	select {
 	case <-changes.ResultChan():
-	case <-time.After(patience / 10): // the refactoring may change nothing
+	case <-time.After(waitTimeout / 10): // the refactoring may change nothing
 	}
 	return shared.fleet.KillPods(l.Context(), cluster)
 }
 
 func (l *layout) read(ctx context.Context, wanted *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	live := wanted.DeepCopy()
-	err := shared.spokeClients[leaving].Get(ctx, client.ObjectKey{Namespace: cmp.Or(wanted.GetNamespace(), l.hub.Namespace), Name: wanted.GetName()}, live)
+	err := shared.spokeClients[prodCluster].Get(ctx, client.ObjectKey{Namespace: cmp.Or(wanted.GetNamespace(), l.hub.Namespace), Name: wanted.GetName()}, live)
 	if err != nil {
 		return nil, client.IgnoreNotFound(err)
 	}
 	return live, nil
 }
 
-// check waits until all unwanted objects and Components are dealt with, and then compares the UIDs.
-func (l *layout) check(what string) {
+// check waits until all unwanted objects and Components are deleted or retained, and then compares the UIDs.
+func (l *layout) check(description string) {
 	l.Helper()
 	var wanted, components []string
-	for _, one := range l.parts {
-		if wanted = append(wanted, l.wanted(one)...); one.application != "" || len(one.objects) > 0 {
-			components = append(components, one.name)
+	for _, p := range l.parts {
+		if wanted = append(wanted, l.wanted(p)...); p.application != "" || len(p.objects) > 0 {
+			components = append(components, p.name)
 		}
 	}
-	testkit.Retry(l.T, patience, func(ctx context.Context) error {
-		there := &corev1alpha1.ComponentList{}
-		if err := shared.spokeClients[leaving].List(ctx, there, client.InNamespace(l.hub.Namespace)); err != nil || len(there.Items) != len(components) {
-			return fmt.Errorf("after %s, the cluster has %d Components, want %d (%v)", what, len(there.Items), len(components), err)
+	testkit.Retry(l.T, waitTimeout, func(ctx context.Context) error {
+		list := &corev1alpha1.ComponentList{}
+		if err := shared.spokeClients[prodCluster].List(ctx, list, client.InNamespace(l.hub.Namespace)); err != nil || len(list.Items) != len(components) {
+			return fmt.Errorf("after %s, the cluster has %d Components, want %d (%v)", description, len(list.Items), len(components), err)
 		}
 		for _, name := range slices.Sorted(maps.Keys(l.catalog)) {
 			live, err := l.read(ctx, l.decode(l.catalog[name], name))
@@ -294,7 +294,7 @@ func (l *layout) check(what string) {
 				continue
 			}
 			if mayStay := name == "namespace" || name == "used"; !mayStay || live.GetLabels()["core.wheelwright.dev/retained-from"] == "" {
-				return fmt.Errorf("after %s, the unwanted %s %s is still there, with labels %v", what, live.GetKind(), name, live.GetLabels())
+				return fmt.Errorf("after %s, the unwanted %s %s still exists, with labels %v", description, live.GetKind(), name, live.GetLabels())
 			}
 		}
 		return nil
@@ -308,10 +308,10 @@ func (l *layout) check(what string) {
 		name := object.GetKind() + " " + object.GetName()
 		live, err := l.read(l.Context(), object)
 		if err != nil || live == nil || live.GetDeletionTimestamp() != nil {
-			l.Fatalf("after %s, %s is deleted (%v)", what, name, err)
+			l.Fatalf("after %s, %s is deleted (%v)", description, name, err)
 		}
 		if uids[name] = live.GetUID(); l.uids[name] != "" && l.uids[name] != uids[name] {
-			l.Fatalf("after %s, %s has another UID", what, name)
+			l.Fatalf("after %s, %s was recreated", description, name)
 		}
 	}
 	l.uids = uids

@@ -15,12 +15,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// versions of everything that Wheelwright writes for an Application, on the hub and the spokes.
+// versions returns the versions of all objects that Wheelwright writes for an Application, on the hub and the spokes.
 func versions(t *testing.T, app *corev1alpha1.Application) map[string]string {
 	t.Helper()
-	found := map[string]string{"Application": app.ResourceVersion}
+	byObject := map[string]string{"Application": app.ResourceVersion}
 	for _, work := range worksOf(t, app) {
-		found["work "+work.Namespace+"/"+work.Name] = fmt.Sprint(work.Generation)
+		byObject["work "+work.Namespace+"/"+work.Name] = fmt.Sprint(work.Generation)
 	}
 	for name, spokeClient := range shared.spokeClients {
 		components := &corev1alpha1.ComponentList{}
@@ -28,21 +28,20 @@ func versions(t *testing.T, app *corev1alpha1.Application) map[string]string {
 			t.Fatal(err)
 		}
 		for i := range components.Items {
-			found["component "+name+"/"+components.Items[i].Name] = components.Items[i].ResourceVersion
+			byObject["component "+name+"/"+components.Items[i].Name] = components.Items[i].ResourceVersion
 		}
 		trackers := &corev1alpha1.ResourceTrackerList{}
 		if err := spokeClient.List(t.Context(), trackers); err != nil {
 			t.Fatal(err)
 		}
 		for i := range trackers.Items {
-			found["tracker "+name+"/"+trackers.Items[i].Name] = trackers.Items[i].ResourceVersion
+			byObject["tracker "+name+"/"+trackers.Items[i].Name] = trackers.Items[i].ResourceVersion
 		}
 	}
-	return found
+	return byObject
 }
 
-// Both sides are killed and come back. They find everything as it should be and write nothing.
-func TestARestartWritesNothing(t *testing.T) {
+func TestRestartWritesNothing(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), component("b", typ, web(), "a"))
 	awaitReady(t, app)
@@ -58,22 +57,22 @@ func TestARestartWritesNothing(t *testing.T) {
 	checkVersions(t, app, typ, before)
 }
 
-// checkVersions fails where something was written that was there before, once all programs have looked at it again.
+// checkVersions fails if an object in before has changed after all controllers have reconciled it again.
 func checkVersions(t *testing.T, app *corev1alpha1.Application, typ string, before map[string]string) {
 	t.Helper()
-	// A second Application is the fence: the first was looked at before it, or by then at the latest.
+	// Once a second Application is ready, the first has been reconciled too.
 	fence := newApplication(t, app.Namespace, "fence", component("a", typ, web("k", "v")))
 	awaitReady(t, fence)
 	after := versions(t, app)
-	for what, version := range before {
-		if after[what] != version {
-			t.Errorf("%s went from %s to %s", what, version, after[what])
+	for object, version := range before {
+		if after[object] != version {
+			t.Errorf("%s went from %s to %s", object, version, after[object])
 		}
 	}
 }
 
-// Killed in the middle of a delivery, the hub and the agents finish it.
-func TestADeliverySurvivesKills(t *testing.T) {
+// The hub and the agents finish a delivery after being killed during it.
+func TestDeliverySurvivesKills(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("n", "0")), component("b", typ, web("n", "0"), "a"))
 	for n, cluster := range []string{"hub", "dev-eu", "hub", "prod-eu"} {
@@ -90,7 +89,7 @@ func TestADeliverySurvivesKills(t *testing.T) {
 	}
 }
 
-// stopWorkAgent ends the work agent of a cluster until start is called, or the test ends.
+// stopWorkAgent stops the work agent of a cluster until start is called or the test ends.
 func stopWorkAgent(t *testing.T, cluster string) (start func()) {
 	t.Helper()
 	if err := shared.fleet.StopWorkAgent(t.Context(), cluster); err != nil {
@@ -105,15 +104,14 @@ func stopWorkAgent(t *testing.T, cluster string) (start func()) {
 	return start
 }
 
-// The work agent dies while a change is on its way: the hub does not call it healthy before the agent is back and the
-// change has arrived.
-func TestADeadWorkAgentIsNeverHealthy(t *testing.T) {
+// The hub must not report a change healthy while the work agent is down.
+func TestNotHealthyWhileWorkAgentIsDown(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("n", "1")), onClusters("dev-eu"))
 	awaitReady(t, app)
 	startWorkAgent := stopWorkAgent(t, "dev-eu")
 	edit(t, app, setProperties("a", web("n", "2")))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Namespace: namespace, Name: "shop"}, app); err != nil {
 			return err
 		}
@@ -123,14 +121,13 @@ func TestADeadWorkAgentIsNeverHealthy(t *testing.T) {
 		return nil
 	})
 	if app.Status.Counts.Healthy != 0 {
-		t.Errorf("the hub reads healthy what nobody has applied: %s", dump(app))
+		t.Errorf("the hub reports an unapplied revision as healthy: %s", dump(app))
 	}
 	startWorkAgent()
 	awaitReady(t, app)
 }
 
-// A work that somebody deletes by hand comes back.
-func TestAWorkDeletedByHandReturns(t *testing.T) {
+func TestDeletedWorkIsRecreated(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), onClusters("dev-eu"))
@@ -142,22 +139,22 @@ func TestAWorkDeletedByHandReturns(t *testing.T) {
 	if err := shared.hubClient.Delete(t.Context(), &workv1.ManifestWork{ObjectMeta: metav1.ObjectMeta{Namespace: work.Namespace, Name: work.Name}}); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(context.Context) error {
-		again, err := getWork(t, "dev-eu", namespace, "shop-a")
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
+		recreated, err := getWork(t, "dev-eu", namespace, "shop-a")
 		if err != nil {
 			return err
 		}
-		if again.UID == work.UID {
-			return fmt.Errorf("it is still the old one")
+		if recreated.UID == work.UID {
+			return fmt.Errorf("the work was not recreated")
 		}
 		return nil
 	})
 	awaitReady(t, app)
 }
 
-// Somebody deletes a work and strips it of its finalizer, so that the cluster never hears of the deletion. The work returns, and what
-// runs is neither deleted nor made anew.
-func TestAWorkStrippedOfItsFinalizerLosesNothing(t *testing.T) {
+// If a work is deleted and its finalizer removed, the spoke never sees the deletion. The hub recreates the work, and
+// the Component must survive.
+func TestForceDeletedWorkKeepsComponent(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), onClusters("dev-eu"))
 	awaitReady(t, app)
@@ -174,24 +171,24 @@ func TestAWorkStrippedOfItsFinalizerLosesNothing(t *testing.T) {
 	if err := shared.hubClient.Patch(t.Context(), stripped, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(context.Context) error {
-		if again, err := getWork(t, "dev-eu", namespace, "shop-a"); err != nil || again.UID == work.UID {
-			return fmt.Errorf("it has not returned (%v)", err)
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
+		if recreated, err := getWork(t, "dev-eu", namespace, "shop-a"); err != nil || recreated.UID == work.UID {
+			return fmt.Errorf("the work was not recreated (%v)", err)
 		}
 		return nil
 	})
 	startWorkAgent()
 	awaitReady(t, app)
-	if now := uidOnSpoke(t, "dev-eu", namespace, "shop-a"); now != running {
-		t.Errorf("the Component was made anew: it was %s and is %s", running, now)
+	if current := uidOnSpoke(t, "dev-eu", namespace, "shop-a"); current != running {
+		t.Errorf("the Component was recreated: it was %s and is %s", running, current)
 	}
 }
 
 func uidOnSpoke(t *testing.T, cluster, namespace, component string) types.UID {
 	t.Helper()
-	found := &corev1alpha1.Component{}
-	if err := shared.spokeClients[cluster].Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: component}, found); err != nil {
+	delivered := &corev1alpha1.Component{}
+	if err := shared.spokeClients[cluster].Get(t.Context(), types.NamespacedName{Namespace: namespace, Name: component}, delivered); err != nil {
 		t.Fatal(err)
 	}
-	return found.UID
+	return delivered.UID
 }

@@ -15,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// oneAtATime follows a Placement of all clusters, one after the other.
+// oneAtATime rolls out to a Placement of all clusters, one cluster at a time.
 func oneAtATime(t *testing.T, namespace string) change {
 	t.Helper()
 	create(t, &clusterv1beta1.Placement{
@@ -31,8 +31,8 @@ func oneAtATime(t *testing.T, namespace string) change {
 	}
 }
 
-// A change that one cluster cannot run reaches no other, and the rollback goes to that one alone.
-func TestAChangeThatBreaksOneClusterReachesNoOther(t *testing.T) {
+// A change that fails on the first cluster reaches no other, and the rollback touches only that cluster.
+func TestChangeBreaksOneClusterOnly(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("back", typ, replicated("back:1")), oneAtATime(t, namespace))
 	awaitReady(t, app)
@@ -42,20 +42,20 @@ func TestAChangeThatBreaksOneClusterReachesNoOther(t *testing.T) {
 	t.Cleanup(func() { cordon(t, "dev-eu", false) })
 	edit(t, app, setProperties("back", replicated("back:2")))
 	awaitUnhealthy(t, app)
-	found := awaitCondition(t, app, condition.RolledOut, metav1.ConditionFalse, condition.ReasonProgressing)
-	wantMessage(t, found.Message, "revision 2 is healthy on 0 of 2 clusters", "dev-eu")
+	rolledOut := awaitCondition(t, app, condition.RolledOut, metav1.ConditionFalse, condition.ReasonProgressing)
+	wantMessage(t, rolledOut.Message, "revision 2 is healthy on 0 of 2 clusters", "dev-eu")
 	if got := *app.Status.Rollout; got.Updated != 1 || got.Waiting != 1 || got.StableRevision != 1 {
 		t.Errorf("the rollout is at %+v", got)
 	}
 
 	number, err := rollouts.Undo(t.Context(), shared.hubClient, client.ObjectKeyFromObject(app), 0)
 	if err != nil || number != 1 {
-		t.Fatalf("it rolls back to revision %d: %v", number, err)
+		t.Fatalf("rolled back to revision %d: %v", number, err)
 	}
 	cordon(t, "dev-eu", false)
-	outcome, err := rollouts.Await(t.Context(), shared.hubClient, client.ObjectKeyFromObject(app), func(message string) { t.Log(message) })
-	if err != nil || outcome != rollouts.Healthy {
-		t.Errorf("it ends as %s: %v", outcome, err)
+	result, err := rollouts.Await(t.Context(), shared.hubClient, client.ObjectKeyFromObject(app), func(message string) { t.Log(message) })
+	if err != nil || result != rollouts.Healthy {
+		t.Errorf("the rollout ended as %s: %v", result, err)
 	}
 	awaitReady(t, app)
 	for name, generation := range generations(worksOf(t, app)) {
@@ -65,7 +65,7 @@ func TestAChangeThatBreaksOneClusterReachesNoOther(t *testing.T) {
 	}
 }
 
-func TestWhatIsPausedReachesNobody(t *testing.T) {
+func TestPausedRolloutDeliversNothing(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "1")))
@@ -78,7 +78,7 @@ func TestWhatIsPausedReachesNobody(t *testing.T) {
 	awaitCondition(t, app, condition.RolledOut, metav1.ConditionFalse, condition.ReasonPaused)
 	for _, cluster := range []string{"dev-eu", "prod-eu"} {
 		if got, err := spokeConfig(t.Context(), cluster, namespace, "shop-a", "k"); err != nil || got != "1" {
-			t.Error(fmt.Errorf("%s says %q: %w", cluster, got, err))
+			t.Error(fmt.Errorf("%s has %q: %w", cluster, got, err))
 		}
 	}
 	if err := rollouts.Pause(t.Context(), shared.hubClient, key, false); err != nil {

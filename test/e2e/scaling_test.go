@@ -55,12 +55,12 @@ type soakingStage struct {
 	spoke client.Client
 }
 
-func TestASoakSurvivesScalingButNotBrokenPods(t *testing.T) {
+func TestSoakSurvivesScalingButNotBrokenPods(t *testing.T) {
 	good, unready, crashing := newSoakingStage(t), newSoakingStage(t), newSoakingStage(t)
 	end := good.awaitSoak()
 	unready.awaitSoak()
 	crashing.awaitSoak()
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if since := good.space().Status.Release.Time; time.Since(since.Time) < stageDeadline+5*time.Second {
 			return errors.New("the deadline after delivery has not passed yet")
 		}
@@ -104,10 +104,10 @@ func TestASoakSurvivesScalingButNotBrokenPods(t *testing.T) {
 func newSoakingStage(t *testing.T) *soakingStage {
 	scheme := runtime.NewScheme()
 	err := errors.Join(clientgoscheme.AddToScheme(scheme), changev1alpha1.AddToScheme(scheme), packagev1alpha1.AddToScheme(scheme))
-	hubClient, unconnected := client.NewWithWatch(shared.fleet.Hub().Config, client.Options{Scheme: scheme})
+	hubClient, clientErr := client.NewWithWatch(shared.fleet.Hub().Config, client.Options{Scheme: scheme})
 	ctx, namespace := t.Context(), newNamespace(t)
 	s := &soakingStage{t: t, hub: changes.Hub{Hub: packages.Hub{Client: hubClient, Namespace: namespace}}, spoke: shared.spokeClients["dev-eu"]}
-	testkit.Must(s.t, errors.Join(err, unconnected))
+	testkit.Must(s.t, errors.Join(err, clientErr))
 	s.allowPods(true)
 	t.Cleanup(func() {
 		s.allowPods(false)
@@ -196,15 +196,15 @@ func (s *soakingStage) pod() *corev1.Pod {
 	return nil
 }
 
-// setContainer writes what a kubelet reports of a container that has just crashed for the third time.
+// setContainer writes the kubelet status of a container that has just crashed for the third time.
 func (s *soakingStage) setContainer(ready corev1.ConditionStatus, state corev1.ContainerState) {
 	s.t.Helper()
 	pod := s.pod()
 	before, container := pod.DeepCopy(), &pod.Status.ContainerStatuses[0]
 	container.Ready, container.RestartCount, container.State = ready == corev1.ConditionTrue, 3, state
 	container.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Reason: "Error", StartedAt: metav1.Now(), FinishedAt: metav1.Now()}
-	for i, one := range pod.Status.Conditions {
-		if one.Type == corev1.PodReady || one.Type == corev1.ContainersReady {
+	for i, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodReady || c.Type == corev1.ContainersReady {
 			pod.Status.Conditions[i].Status, pod.Status.Conditions[i].LastTransitionTime = ready, metav1.Now()
 		}
 	}
@@ -218,11 +218,11 @@ func (s *soakingStage) space() *changev1alpha1.Space {
 	return space
 }
 
-// awaitOrder fails at once if the order ends in another state.
-func (s *soakingStage) awaitOrder(holds func(*changev1alpha1.ChangeOrder) bool) (order *changev1alpha1.ChangeOrder) {
+// awaitOrder waits until done accepts the order. It fails immediately if the order ends in another state.
+func (s *soakingStage) awaitOrder(done func(*changev1alpha1.ChangeOrder) bool) (order *changev1alpha1.ChangeOrder) {
 	s.t.Helper()
-	testkit.Retry(s.t, patience, func(ctx context.Context) (err error) {
-		if order, err = s.hub.Order(ctx, "change"); err != nil || holds(order) {
+	testkit.Retry(s.t, waitTimeout, func(ctx context.Context) (err error) {
+		if order, err = s.hub.Order(ctx, "change"); err != nil || done(order) {
 			return err
 		}
 		err = fmt.Errorf("the order is %s: %s; its Space has %+v", order.Status.Phase, changes.Message(order), s.space().Status)
@@ -234,7 +234,7 @@ func (s *soakingStage) awaitOrder(holds func(*changev1alpha1.ChangeOrder) bool) 
 	return order
 }
 
-// awaitSoak returns when the soak ends.
+// awaitSoak waits for the soak to run, and returns its scheduled end.
 func (s *soakingStage) awaitSoak() time.Time {
 	s.t.Helper()
 	return s.awaitOrder(func(order *changev1alpha1.ChangeOrder) bool {

@@ -11,8 +11,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// What a schema can know is refused when it is applied, with a sentence that says what to do.
-func TestTheSchemaRefusesBadInput(t *testing.T) {
+// The CRD schemas reject invalid objects with an actionable message.
+func TestSchemaValidation(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
 	apply := func(changes ...change) client.Object {
@@ -32,8 +32,8 @@ func TestTheSchemaRefusesBadInput(t *testing.T) {
 	}
 	cue := map[string]string{"template.cue": "outputs: []"}
 	cases := map[string]struct {
-		object client.Object
-		says   string
+		object  client.Object
+		wantErr string
 	}{
 		"NoComponents":      {apply(), "spec.components"},
 		"UnknownDependency": {apply(component("a", "webservice", web(), "b")), "dependsOn must name components of this Application"},
@@ -56,10 +56,10 @@ func TestTheSchemaRefusesBadInput(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			err := shared.hubClient.Create(t.Context(), c.object)
 			if err == nil {
-				t.Fatal("it was accepted")
+				t.Fatal("the object was accepted")
 			}
-			if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), c.says) {
-				t.Errorf("want a refusal that says %q, got: %v", c.says, err)
+			if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), c.wantErr) {
+				t.Errorf("want an Invalid error containing %q, got: %v", c.wantErr, err)
 			}
 		})
 	}

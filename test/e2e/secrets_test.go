@@ -28,8 +28,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// talkative shows what it is given wherever a definition can.
-const talkative = `
+// leakyTemplate exposes its parameters in every way that a definition can.
+const leakyTemplate = `
 parameters: {password: string, key: *"key" | string}
 outputs: [
 	{name: "secret", value: {apiVersion: "v1", kind: "Secret", metadata: name: "\(context.name)-rendered", stringData: password: parameters.password}},
@@ -39,8 +39,8 @@ message: "the password is \(parameters.password)"
 exports: password: parameters.password
 `
 
-// applyingASecret is a step that applies a Secret and returns what it has.
-const applyingASecret = `
+// secretStep is a workflow step that applies a Secret and returns its value.
+const secretStep = `
 import "vela/kube"
 parameter: password: string
 made: kube.#Apply & {$params: value: {
@@ -49,16 +49,16 @@ made: kube.#Apply & {$params: value: {
 $returns: password: parameter.password
 `
 
-// TestSecretsStandInSecretsAlone delivers a password from the hub, uses it in properties, outputs, exports, messages, steps, their state, refused objects and addresses
-// that do not answer, and looks for it in every object of the fleet and every log.
-func TestSecretsStandInSecretsAlone(t *testing.T) {
-	password := "p/" + rand.String(20) // which is no key of a ConfigMap
+// TestSecretValuesDoNotLeak delivers a password from the hub, and uses it in properties, outputs, exports, messages,
+// steps, step state, rejected objects and unreachable URLs. It must appear in no log, and in no object except Secrets.
+func TestSecretValuesDoNotLeak(t *testing.T) {
+	password := "p/" + rand.String(20) // not a valid ConfigMap key
 	step := &corev1alpha1.WorkflowStepDefinition{ObjectMeta: metav1.ObjectMeta{Name: "secret-" + rand.String(6)}}
-	step.Spec.Files = map[string]string{"template.cue": applyingASecret}
+	step.Spec.Files = map[string]string{"template.cue": secretStep}
 	onSpoke(t, "dev-eu", step)
 	namespace := newNamespace(t)
 	typ := newDefinition(t, func(definition *corev1alpha1.ComponentDefinition) {
-		definition.Spec.Files = map[string]string{"template.cue": talkative, "workflow.cue": fmt.Sprintf(`workflow: create: [
+		definition.Spec.Files = map[string]string{"template.cue": leakyTemplate, "workflow.cue": fmt.Sprintf(`workflow: create: [
 			{type: %q, properties: password: parameters.password, outputs: [{name: "password", valueFrom: "$returns.password"}]},
 			{type: "set-workflow-state", inputs: [{from: "password", parameterKey: "password"}]},
 			{type: "dispatch"},
@@ -78,21 +78,21 @@ func TestSecretsStandInSecretsAlone(t *testing.T) {
 		"refused": {Type: condition.Workflow, Status: metav1.ConditionUnknown, Message: "step dispatch: ConfigMap"},
 		"unheard": {Type: condition.Workflow, Status: metav1.ConditionFalse, Message: "notify"},
 	} {
-		testkit.Retry(t, patience, func(ctx context.Context) error {
-			found := &corev1alpha1.Component{}
-			if err := shared.spokeClients["dev-eu"].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "shop-" + name}, found); err != nil {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+			delivered := &corev1alpha1.Component{}
+			if err := shared.spokeClients["dev-eu"].Get(ctx, client.ObjectKey{Namespace: namespace, Name: "shop-" + name}, delivered); err != nil {
 				return err
 			}
-			got := meta.FindStatusCondition(found.Status.Conditions, want.Type)
+			got := meta.FindStatusCondition(delivered.Status.Conditions, want.Type)
 			if got == nil || got.Status != want.Status || !strings.Contains(got.Message, want.Message) {
-				return fmt.Errorf("%s has %+v", name, found.Status.Conditions)
+				return fmt.Errorf("%s has %+v", name, delivered.Status.Conditions)
 			}
 			return nil
 		})
 	}
 	for _, cluster := range []string{"hub", "dev-eu"} {
-		for place, content := range objectsOf(t, clusterOf(shared.fleet, cluster)) {
-			wantNone(t, cluster+": "+place, content, password)
+		for location, content := range objectsOf(t, clusterOf(shared.fleet, cluster)) {
+			wantNoLeak(t, cluster+": "+location, content, password)
 		}
 	}
 	encrypted := &corev1alpha1.EncryptedSecret{}
@@ -106,29 +106,29 @@ func TestSecretsStandInSecretsAlone(t *testing.T) {
 	if err := statement.DecodeSpec(&encrypted.Spec); err != nil || len(encrypted.Spec.Ciphertext) == 0 {
 		t.Fatalf("the signed spec has no ciphertext: %v", err)
 	}
-	wantNone(t, "the ciphertext", encrypted.Spec.Ciphertext, password)
+	wantNoLeak(t, "the ciphertext", encrypted.Spec.Ciphertext, password)
 	logs := logsOf(t)
 	if len(logs) == 0 {
 		t.Error("no logs were found")
 	}
-	for place, content := range logs {
-		wantNone(t, place, content, password)
+	for location, content := range logs {
+		wantNoLeak(t, location, content, password)
 	}
 }
 
-func wantNone(t *testing.T, place string, content []byte, password string) {
+func wantNoLeak(t *testing.T, location string, content []byte, password string) {
 	t.Helper()
-	for _, written := range []string{password, base64.StdEncoding.EncodeToString([]byte(password))} {
-		if at := bytes.Index(content, []byte(written)); at >= 0 {
-			t.Errorf("%s shows the password: …%s", place, content[max(0, at-200):at+len(written)])
+	for _, form := range []string{password, base64.StdEncoding.EncodeToString([]byte(password))} {
+		if i := bytes.Index(content, []byte(form)); i >= 0 {
+			t.Errorf("%s shows the password: …%s", location, content[max(0, i-200):i+len(form)])
 		}
 	}
 }
 
-// objectsOf are all objects of a cluster as JSON, Secrets without what they hold.
+// objectsOf returns all objects of a cluster as JSON, omitting the data of Secrets.
 func objectsOf(t *testing.T, cluster fleet.Cluster) map[string][]byte {
 	t.Helper()
-	found := map[string][]byte{}
+	encoded := map[string][]byte{}
 	kinds, err := discovery.NewDiscoveryClientForConfigOrDie(cluster.Config).ServerPreferredResources()
 	if err != nil {
 		t.Fatal(err)
@@ -156,14 +156,14 @@ func objectsOf(t *testing.T, cluster fleet.Cluster) map[string][]byte {
 				if err != nil {
 					t.Fatal(err)
 				}
-				found[kind.Kind+" "+object.GetNamespace()+"/"+object.GetName()] = content
+				encoded[kind.Kind+" "+object.GetNamespace()+"/"+object.GetName()] = content
 			}
 		}
 	}
-	return found
+	return encoded
 }
 
-// logsOf are the logs of the fleet: files of its processes, or of its pods where there are no such.
+// logsOf returns the log files of the fleet's processes or, if there are none, the logs of the agent's pods.
 func logsOf(t *testing.T) map[string][]byte {
 	t.Helper()
 	logs := map[string][]byte{}

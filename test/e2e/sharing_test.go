@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestComponentsShareTheirDefinition(t *testing.T) {
+func TestComponentsShareDefinition(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	changes := []change{onClusters("dev-eu")}
@@ -23,7 +23,7 @@ func TestComponentsShareTheirDefinition(t *testing.T) {
 	awaitReady(t, app)
 	awaitDefinitions := func(want int, other *workv1.ManifestWork) (found *workv1.ManifestWork) {
 		t.Helper()
-		testkit.Retry(t, patience, func(ctx context.Context) error {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 			list := &workv1.ManifestWorkList{}
 			err := shared.hubClient.List(ctx, list, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk, dispatch.NamespaceLabel: namespace})
 			if err != nil || len(list.Items) != want || other != nil && list.Items[0].UID == other.UID {

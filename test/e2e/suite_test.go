@@ -1,11 +1,12 @@
-// Package e2e proves Wheelwright on a whole fleet: a hub and two spokes, with its own pods running as they are delivered.
+// Package e2e tests Wheelwright on a hub and two spokes, with its pods deployed from the shipped manifests. Start with
+// delivery_test.go and helpers_test.go.
 //
-// FLEET chooses the fleet: embedded, the default; upstream, the same with OCM's own programs from the folder OCM; kind, which needs
-// Docker and clusteradm, with nodes of NODE_IMAGE; or existing, clusters dev-eu and prod-eu that have joined a hub with OCM's own programs. FEEDBACK is how the
-// work agents of an embedded one report: watch, or poll as older releases of OCM do.
+// FLEET selects the fleet: embedded (the default); upstream, which adds the real OCM binaries from the directory OCM;
+// kind, which needs Docker and clusteradm and uses NODE_IMAGE; or existing, for clusters dev-eu and prod-eu that have
+// joined a real OCM hub. FEEDBACK selects how embedded work agents report: watch, or poll like older OCM releases.
 //
-// A test calls t.Parallel if it stays within its own namespace and definitions. One that stops a program, cordons a node, changes the addon,
-// reads whole clusters or saturates the machine does not, and so has the fleet to itself.
+// A test calls t.Parallel if it stays within its own namespace and definitions. Tests that stop a process, cordon a
+// node, change the addon, read whole clusters or saturate the machine run serially.
 package e2e
 
 import (
@@ -38,7 +39,7 @@ import (
 	"wheelwright.dev/wheelwright/test/invariant"
 )
 
-// suite is what the tests share: one fleet, started once.
+// suite holds the fleet that all tests share.
 type suite struct {
 	fleet        target
 	hubClient    client.WithWatch
@@ -65,7 +66,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	if shared, err = newSuite(running); err != nil {
 		return 1, err
 	}
-	// Every status that agents write meanwhile is checked.
+	// Check the invariants of every status that the agents write during the tests.
 	var checks []func() error
 	for _, spokeClient := range shared.spokeClients {
 		checks = append(checks, invariant.Watch(ctx, spokeClient))

@@ -24,8 +24,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// rolesOfTeams are the YAML documents that docs/security.md has for a team: on the hub, and on each cluster.
-func rolesOfTeams(t *testing.T, namespace string) (hub, spoke []*unstructured.Unstructured) {
+// teamRoles returns the hub and spoke objects that docs/security.md lists for a team.
+func teamRoles(t *testing.T, namespace string) (hub, spoke []*unstructured.Unstructured) {
 	t.Helper()
 	content, err := os.ReadFile("../../docs/security.md")
 	if err != nil {
@@ -53,19 +53,19 @@ func teamClient(t *testing.T, namespace string) client.Client {
 	t.Helper()
 	config := rest.CopyConfig(shared.fleet.Hub().Config)
 	config.Impersonate = rest.ImpersonationConfig{UserName: "member", Groups: []string{namespace, "system:authenticated"}}
-	made, err := client.New(config, client.Options{Scheme: shared.hubClient.Scheme()})
+	member, err := client.New(config, client.Options{Scheme: shared.hubClient.Scheme()})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return made
+	return member
 }
 
-// A team's definition that applies whatever it is given must not lead to more rights than the team has.
-func TestATeamHasTheRightsOfItsAccountAndNoMore(t *testing.T) {
+// A definition that applies arbitrary objects must not let a team escalate its privileges.
+func TestTeamIsLimitedToItsServiceAccount(t *testing.T) {
 	t.Parallel()
 	namespace := newNamespace(t)
-	ofHub, ofSpoke := rolesOfTeams(t, namespace)
-	for _, object := range ofHub {
+	hubObjects, spokeObjects := teamRoles(t, namespace)
+	for _, object := range hubObjects {
 		create(t, object)
 	}
 	for name, spokeClient := range shared.spokeClients {
@@ -73,14 +73,14 @@ func TestATeamHasTheRightsOfItsAccountAndNoMore(t *testing.T) {
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			t.Fatal(err)
 		}
-		for _, object := range ofSpoke {
+		for _, object := range spokeObjects {
 			if err := spokeClient.Create(t.Context(), object.DeepCopy()); err != nil {
 				t.Fatalf("creating %s %s on %s: %v", object.GetKind(), object.GetName(), name, err)
 			}
 		}
 	}
 	typ := newObjectsDefinition(t)
-	power := map[string]any{
+	adminBinding := map[string]any{
 		"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRoleBinding", "metadata": map[string]any{"name": namespace},
 		"roleRef":  map[string]any{"apiGroup": rbacv1.GroupName, "kind": "ClusterRole", "name": "cluster-admin"},
 		"subjects": []any{map[string]any{"kind": "ServiceAccount", "namespace": namespace, "name": "deployer"}},
@@ -95,16 +95,16 @@ func TestATeamHasTheRightsOfItsAccountAndNoMore(t *testing.T) {
 	}
 	awaitReady(t, app)
 
-	edit(t, app, setProperties("raw", objects(settings("a"), power)))
+	edit(t, app, setProperties("raw", objects(settings("a"), adminBinding)))
 	spokeClient := shared.spokeClients["dev-eu"]
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		delivered := &corev1alpha1.Component{}
 		if err := spokeClient.Get(ctx, types.NamespacedName{Namespace: namespace, Name: "tool-raw"}, delivered); err != nil {
 			return err
 		}
 		applied := meta.FindStatusCondition(delivered.Status.Conditions, condition.Applied)
 		if applied == nil || applied.Reason != condition.ReasonApplyFailed || !strings.Contains(applied.Message, "ServiceAccount "+namespace+"/deployer") {
-			return fmt.Errorf("the Component does not name the account that lacks the right: %+v", applied)
+			return fmt.Errorf("the Component does not name the account that lacks the permission: %+v", applied)
 		}
 		return nil
 	})

@@ -39,11 +39,11 @@ func withTrait(component, typ string, properties map[string]any) change {
 	}
 }
 
-// awaitConfig waits until a component's ConfigMap says the same on every spoke.
+// awaitConfig waits until a component's ConfigMap has the wanted value on every spoke.
 func awaitConfig(t *testing.T, namespace, component, key, want string) {
 	t.Helper()
 	for _, spoke := range shared.fleet.Spokes() {
-		testkit.Retry(t, patience, func(ctx context.Context) error {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 			got, err := spokeConfig(ctx, spoke.Name, namespace, component, key)
 			if err == nil && got != want {
 				err = fmt.Errorf("%s of %s on %s is %q, want %q", key, component, spoke.Name, got, want)
@@ -53,7 +53,7 @@ func awaitConfig(t *testing.T, namespace, component, key, want string) {
 	}
 }
 
-// Traits of all phases travel with what they need, and do on the spokes what they say.
+// Traits of all phases are delivered with their definitions and take effect on the spokes.
 func TestTraitsAreDelivered(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
@@ -70,7 +70,7 @@ func TestTraitsAreDelivered(t *testing.T) {
 		if err := shared.spokeClients[spoke.Name].Get(t.Context(), key, config); err != nil || config.Labels["team"] != "a" {
 			t.Errorf("%s: labels %v, %v, want team a", spoke.Name, config.Labels, err)
 		}
-		testkit.Retry(t, patience, func(ctx context.Context) error {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 			added := &corev1.ConfigMap{}
 			err := shared.spokeClients[spoke.Name].Get(ctx, types.NamespacedName{Namespace: namespace, Name: "shop-front-note"}, added)
 			if err == nil && added.Data["ip"] == "" {
@@ -85,7 +85,7 @@ func TestTraitsAreDelivered(t *testing.T) {
 }
 
 // Values come from the Application on the hub, and from siblings and ConfigMaps on each spoke.
-func TestDirectivesAreResolvedWhereTheirValuesAre(t *testing.T) {
+func TestDirectivesResolveOnHubAndSpokes(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("back", typ, web()))

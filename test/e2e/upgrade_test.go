@@ -16,8 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// A new image of the hub manager brings one of all agents, and nothing that they have delivered is written.
-func TestAnUpgradeTouchesNothingThatRuns(t *testing.T) {
+// Upgrading the hub manager's image upgrades all agents, without writing any delivered object.
+func TestUpgradeWritesNothing(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("k", "v")), component("b", typ, web(), "a"))
 	awaitReady(t, app)
@@ -26,20 +26,20 @@ func TestAnUpgradeTouchesNothingThatRuns(t *testing.T) {
 	checkVersions(t, app, typ, before)
 }
 
-// upgrade returns when programs of the new image have taken over on the hub and each spoke.
+// upgrade changes the image, and waits for new leaders on the hub and all spokes.
 func upgrade(t *testing.T) {
 	t.Helper()
-	former := map[string]string{}
+	oldLeaders := map[string]string{}
 	for _, cluster := range []string{"hub", "dev-eu", "prod-eu"} {
-		former[cluster] = leader(t.Context(), t, cluster)
+		oldLeaders[cluster] = leader(t.Context(), t, cluster)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		hub := &appsv1.Deployment{}
 		if err := shared.hubClient.Get(ctx, types.NamespacedName{Namespace: fleet.HubNamespace, Name: fleet.HubDeployment}, hub); err != nil {
 			return err
 		}
 		container := &hub.Spec.Template.Spec.Containers[0]
-		// The same image by a longer name, so that every cluster that has the one has the other.
+		// Use another name for the same image, so that every cluster already has it.
 		next := "docker.io/" + container.Image
 		for i, argument := range container.Args {
 			container.Args[i] = strings.ReplaceAll(argument, container.Image, next)
@@ -47,18 +47,18 @@ func upgrade(t *testing.T) {
 		container.Image = next
 		return shared.hubClient.Update(ctx, hub)
 	})
-	testkit.Retry(t, patience, func(ctx context.Context) error {
-		var same []error
-		for cluster, before := range former {
-			if now := leader(ctx, t, cluster); now == "" || now == before {
-				same = append(same, fmt.Errorf("%q leads on %s", now, cluster))
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
+		var errs []error
+		for cluster, before := range oldLeaders {
+			if current := leader(ctx, t, cluster); current == "" || current == before {
+				errs = append(errs, fmt.Errorf("%q leads on %s", current, cluster))
 			}
 		}
-		return errors.Join(same...)
+		return errors.Join(errs...)
 	})
 }
 
-// leader is the pod that works on a cluster. Leases have the names of their Deployments.
+// leader returns the holder of a cluster's leader Lease, which is named after its Deployment.
 func leader(ctx context.Context, t *testing.T, cluster string) string {
 	t.Helper()
 	lease, key, reader := &coordinationv1.Lease{}, types.NamespacedName{Namespace: fleet.HubNamespace, Name: fleet.HubDeployment}, shared.hubClient

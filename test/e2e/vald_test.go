@@ -25,8 +25,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// One object on the hub becomes a running Vald on each cluster, by whatever operator is there, and the hub knows when it runs. (Row 87)
-func TestAValdOperatorReleaseRunsVald(t *testing.T) {
+// A ValdOperatorRelease runs Vald through each cluster's operator, and reports when it is ready.
+func TestValdOperatorRelease(t *testing.T) {
 	namespace := newNamespace(t)
 	vor := &valdv1.ValdOperatorRelease{}
 	if err := yaml.UnmarshalStrict(examples.Vald, vor); err != nil {
@@ -43,11 +43,11 @@ func TestAValdOperatorReleaseRunsVald(t *testing.T) {
 
 	for _, spoke := range shared.fleet.Spokes() {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
-		ended := make(chan error, 1)
-		go func() { ended <- valdoperator.Run(ctx, spoke.Config) }()
+		done := make(chan error, 1)
+		go func() { done <- valdoperator.Run(ctx, spoke.Config) }()
 		t.Cleanup(func() {
 			cancel()
-			if err := <-ended; err != nil {
+			if err := <-done; err != nil {
 				t.Errorf("the stand-in for Vald's operator on %s: %v", spoke.Name, err)
 			}
 		})
@@ -63,21 +63,21 @@ func TestAValdOperatorReleaseRunsVald(t *testing.T) {
 	pool := vor.Spec.Infrastructure[1].NodePools["general"]
 	pool.Replicas = 5
 	vor.Spec.Infrastructure[1].NodePools["general"] = pool
-	vor.Spec.Infrastructure[0].Clusters[0].Name = "renamed" // what runs keeps its name, and so its indexes
+	vor.Spec.Infrastructure[0].Clusters[0].Name = "renamed" // a running release keeps its name, and so its indexes
 	if err := shared.hubClient.Patch(t.Context(), vor, client.MergeFrom(before)); err != nil {
 		t.Fatal(err)
 	}
 	awaitVald(t, vor, condition.Completed, condition.ReasonSucceeded, "")
 	awaitVald(t, vor, condition.SpecWarnings, condition.ReasonWarned, "keeps its original name")
 	wantAgents(t, namespace, map[string]int32{"prod-eu": 8, "dev-eu": 10})
-	if now, err := valdWork(t, "prod-eu", namespace); err != nil || now.Generation != untouched.Generation {
-		t.Errorf("a cluster was written that the edit does not concern (%v)", err)
+	if current, err := valdWork(t, "prod-eu", namespace); err != nil || current.Generation != untouched.Generation {
+		t.Errorf("the work of an unaffected cluster was written (%v)", err)
 	}
 	removeVald(t, vor)
 }
 
-// A cluster has a ValdRelease of another release, which lacks fields that are delivered. It names them, and nothing is dropped in silence.
-func TestFieldsThatAClusterDoesNotKnowAreNamed(t *testing.T) {
+// If a cluster's ValdRelease CRD lacks delivered fields, the status must name them instead of dropping them silently.
+func TestValdUnknownFieldsAreReported(t *testing.T) {
 	const older = "prod-eu"
 	namespace := newNamespace(t)
 	config := clusterOf(shared.fleet, older).Config
@@ -86,10 +86,10 @@ func TestFieldsThatAClusterDoesNotKnowAreNamed(t *testing.T) {
 	}
 	t.Cleanup(func() {
 		if err := valdoperator.Install(context.WithoutCancel(t.Context()), config); err != nil {
-			t.Errorf("putting the definition back: %v", err)
+			t.Errorf("restoring the CRD: %v", err)
 		}
 	})
-	knowOnly(t, older, "agent")
+	restrictValdSchema(t, older, "agent")
 	vor := &valdv1.ValdOperatorRelease{}
 	if err := yaml.UnmarshalStrict(examples.Vald, vor); err != nil {
 		t.Fatal(err)
@@ -100,8 +100,8 @@ func TestFieldsThatAClusterDoesNotKnowAreNamed(t *testing.T) {
 	removeVald(t, vor)
 }
 
-// knowOnly lets a cluster's ValdRelease have one field in its spec, and returns when the cluster refuses others.
-func knowOnly(t *testing.T, cluster, field string) {
+// restrictValdSchema reduces a cluster's ValdRelease spec to one field, and waits until the cluster rejects others.
+func restrictValdSchema(t *testing.T, cluster, field string) {
 	t.Helper()
 	spokeClient := shared.spokeClients[cluster]
 	definition := &apiextensionsv1.CustomResourceDefinition{}
@@ -115,35 +115,35 @@ func knowOnly(t *testing.T, cluster, field string) {
 	if err := spokeClient.Update(t.Context(), definition); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		release := &unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "vald.vdaas.org/v1", "kind": "ValdRelease", "metadata": map[string]any{"namespace": "default", "name": "trial"},
 			"spec": map[string]any{"no-such-field": "x"},
 		}}
 		err := spokeClient.Patch(ctx, release, client.Apply, client.FieldOwner("trial"), client.DryRunAll)
 		if err == nil || !strings.Contains(err.Error(), "not declared in schema") {
-			return fmt.Errorf("it still takes any field (%v)", err)
+			return fmt.Errorf("the cluster still accepts unknown fields (%v)", err)
 		}
 		return nil
 	})
 }
 
-// awaitVald waits until a condition of the present generation has this reason and says these words.
-func awaitVald(t *testing.T, vor *valdv1.ValdOperatorRelease, typ, reason, words string) {
+// awaitVald waits until a condition of the current generation has reason and contains message.
+func awaitVald(t *testing.T, vor *valdv1.ValdOperatorRelease, typ, reason, message string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(vor), vor); err != nil {
 			return err
 		}
-		found := meta.FindStatusCondition(vor.Status.Conditions, typ)
-		if found == nil || found.Reason != reason || found.ObservedGeneration != vor.Generation || !strings.Contains(found.Message, words) {
+		got := meta.FindStatusCondition(vor.Status.Conditions, typ)
+		if got == nil || got.Reason != reason || got.ObservedGeneration != vor.Generation || !strings.Contains(got.Message, message) {
 			return fmt.Errorf("%s is not %s: %+v", typ, reason, vor.Status)
 		}
 		return nil
 	})
 }
 
-// wantAgents checks what runs at this moment: the hub has said that it does.
+// wantAgents checks the ready agents without waiting, because the hub has already reported them.
 func wantAgents(t *testing.T, namespace string, want map[string]int32) {
 	t.Helper()
 	for cluster, agents := range want {
@@ -163,22 +163,22 @@ func valdWork(t *testing.T, cluster, namespace string) (*metav1.PartialObjectMet
 	return work, shared.hubClient.Get(t.Context(), key, work)
 }
 
-// removeVald deletes a ValdOperatorRelease, and with it what runs.
+// removeVald deletes a ValdOperatorRelease, and checks that its workloads are gone.
 func removeVald(t *testing.T, vor *valdv1.ValdOperatorRelease) {
 	t.Helper()
 	if err := shared.hubClient.Delete(t.Context(), vor); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(vor), vor); !apierrors.IsNotFound(err) {
-			return fmt.Errorf("it is still there: %v %+v", err, vor.Status)
+			return fmt.Errorf("the ValdOperatorRelease still exists: %v %+v", err, vor.Status)
 		}
 		return nil
 	})
 	for name, spokeClient := range shared.spokeClients {
 		running := &appsv1.StatefulSetList{}
 		if err := spokeClient.List(t.Context(), running, client.InNamespace(vor.Namespace)); err != nil || len(running.Items) > 0 {
-			t.Errorf("%s runs %d StatefulSets still (%v)", name, len(running.Items), err)
+			t.Errorf("%s still runs %d StatefulSets (%v)", name, len(running.Items), err)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func annotatedConfig(name, text, annotations string) string {
 	return fmt.Sprintf("---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: %s, annotations: {%s}}\ndata: {text: %s}\n", name, annotations, text)
 }
 
-// heldHook is a hook Job that is suspended, until the test resumes it.
+// heldHook returns a hook Job that stays suspended until the test resumes it.
 func heldHook(t *testing.T, metadata, hook string) string {
 	container, err := json.Marshal(agentContainer(t, "--help"))
 	testkit.Must(t, err)
@@ -35,12 +35,12 @@ func heldHook(t *testing.T, metadata, hook string) string {
 		"spec: {suspend: true, template: {spec: {restartPolicy: Never, containers: [%s]}}}\n", metadata, hook, container)
 }
 
-// awaitHook waits until a step has a number of Jobs, of which one is suspended, and returns that.
+// awaitHook waits until a step has count Jobs, and returns the suspended one.
 func (p *platform) awaitHook(namespace, step string, count int) (held *batchv1.Job) {
 	p.Helper()
-	testkit.Retry(p.T, patience, func(ctx context.Context) error {
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error {
 		jobs, found := &batchv1.JobList{}, 0
-		testkit.Must(p, shared.spokeClients[leaving].List(ctx, jobs, client.InNamespace(namespace)))
+		testkit.Must(p, shared.spokeClients[prodCluster].List(ctx, jobs, client.InNamespace(namespace)))
 		for i, job := range jobs.Items {
 			if job.Annotations[workflow.StepAnnotation] != step {
 				continue
@@ -60,12 +60,12 @@ func (p *platform) awaitHook(namespace, step string, count int) (held *batchv1.J
 
 func (p *platform) patchJob(job *batchv1.Job, spec string) {
 	p.Helper()
-	testkit.Must(p, shared.spokeClients[leaving].Patch(p.Context(), job, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))))
+	testkit.Must(p, shared.spokeClients[prodCluster].Patch(p.Context(), job, client.RawPatch(types.MergePatchType, []byte(`{"spec":`+spec+`}`))))
 }
 
 func (p *platform) awaitNotReady(reason, message string) {
 	p.Helper()
-	testkit.Retry(p.T, patience, func(ctx context.Context) error {
+	testkit.Retry(p.T, waitTimeout, func(ctx context.Context) error {
 		err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(p.space), p.space)
 		ready := meta.FindStatusCondition(p.space.Status.Conditions, condition.Ready)
 		if err != nil || ready == nil || ready.Reason != reason || !strings.Contains(ready.Message, message) {
@@ -78,7 +78,7 @@ func (p *platform) awaitNotReady(reason, message string) {
 // configs returns the text and the UID of each ConfigMap that has a text.
 func (p *platform) configs() (texts map[string]string, uids map[string]types.UID) {
 	list := &corev1.ConfigMapList{}
-	testkit.Must(p, shared.spokeClients[leaving].List(p.Context(), list, client.InNamespace(p.hub.Namespace)))
+	testkit.Must(p, shared.spokeClients[prodCluster].List(p.Context(), list, client.InNamespace(p.hub.Namespace)))
 	texts, uids = map[string]string{}, map[string]types.UID{}
 	for _, config := range list.Items {
 		if text, has := config.Data["text"]; has {
@@ -95,7 +95,7 @@ func (p *platform) wantTexts(when string, want map[string]string) {
 	}
 }
 
-func TestWavesHooksAndDependentsFollowEachOther(t *testing.T) {
+func TestWaveHookAndDependentOrder(t *testing.T) {
 	t.Parallel()
 	p, dependent := newPlatform(t), newPlatform(t)
 	hooks := p.hub.Namespace + "-hooks"
@@ -129,7 +129,7 @@ func TestWavesHooksAndDependentsFollowEachOther(t *testing.T) {
 	p.awaitRelease(revision)
 	dependent.awaitRelease(waiting)
 	upgraded := map[string]string{"early": "two", "chart": "two", "plain": "two", "late": "two", "kept": "one"}
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if got, _ := p.configs(); !maps.Equal(got, upgraded) {
 			return fmt.Errorf("the cluster has %v, want %v", got, upgraded)
 		}
@@ -146,7 +146,7 @@ func TestWavesHooksAndDependentsFollowEachOther(t *testing.T) {
 	p.publish("failing", ordered("three"))
 	migration = p.awaitHook(hooks, "migrate", 2)
 	p.patchJob(migration, `{"suspend":false,"parallelism":0,"activeDeadlineSeconds":1}`)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		app := &corev1alpha1.Application{}
 		if err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: p.hub.Namespace, Name: "platform-before"}, app); err != nil {
 			return err
@@ -155,21 +155,21 @@ func TestWavesHooksAndDependentsFollowEachOther(t *testing.T) {
 	})
 	p.wantTexts("after the failed hook", upgraded)
 
-	t.Log("it leaves after its dependent, and retained objects stay")
+	t.Log("the Space is removed after its dependent, and retained objects stay")
 	testkit.Must(t, shared.hubClient.Delete(t.Context(), p.space))
 	p.awaitNotReady(condition.ReasonDeleting, "of Space "+dependent.hub.Namespace+"/platform")
-	p.wantTexts("while the dependent is there", upgraded)
+	p.wantTexts("while the dependent exists", upgraded)
 	testkit.Must(t, shared.hubClient.Delete(t.Context(), dependent.space))
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(p.space), p.space); !apierrors.IsNotFound(err) {
-			return fmt.Errorf("the Space is still there: %+v (%v)", p.space.Status, err)
+			return fmt.Errorf("the Space still exists: %+v (%v)", p.space.Status, err)
 		}
 		return nil
 	})
 	p.wantTexts("in the end", map[string]string{"chart": "two", "kept": "one"})
 }
 
-func TestASecretIsCopiedToFurtherNamespaces(t *testing.T) {
+func TestSecretIsCopiedToOtherNamespaces(t *testing.T) {
 	t.Parallel()
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	jobs, taken := namespace+"-jobs", namespace+"-taken"
@@ -186,7 +186,7 @@ func TestASecretIsCopiedToFurtherNamespaces(t *testing.T) {
 	}
 	app := newApplication(t, namespace, "shop", onClusters("dev-eu"), copiedTo(jobs, taken), component("web", typ, web("n", "v")))
 	awaitPassword(t, "dev-eu", jobs, "first")
-	awaitValues(t, "dev-eu", namespace, map[string]string{"shop-web": "v"}) // the conflict holds no component
+	awaitValues(t, "dev-eu", namespace, map[string]string{"shop-web": "v"}) // the conflict blocks no component
 	awaitCondition(t, app, condition.SecretsSynced, metav1.ConditionFalse, condition.ReasonWaitingForSecret)
 
 	secret.StringData = map[string]string{"password": "second"}

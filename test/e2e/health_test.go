@@ -22,46 +22,46 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// 200 edits follow each other as fast as the API server takes them. Whenever the hub reads Healthy, the spokes must
-// already hold what that generation says: a reading from an older revision would be caught with older content.
-func TestAHealthyReadingIsNeverOfAnOlderRevision(t *testing.T) {
+// During 200 rapid edits, the spokes must already have a generation's content whenever the hub reports it healthy.
+// Stale feedback would show up as older content.
+func TestHealthyFeedbackIsNeverStale(t *testing.T) {
 	const edits = 200
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	app := newApplication(t, namespace, "shop", component("a", typ, web("n", "0")))
 	awaitReady(t, app)
 
-	observation := watchReadings(t, namespace, app)
+	monitor := monitorHealth(t, namespace, app)
 	for n := 1; n <= edits; n++ {
 		edit(t, app, setProperties("a", web("n", strconv.Itoa(n))))
 	}
 	awaitReady(t, app)
-	looks := observation.end()
+	counts := monitor.finish()
 	for _, spoke := range shared.fleet.Spokes() {
 		if got, err := spokeConfig(t.Context(), spoke.Name, namespace, "shop-a", "n"); err != nil || got != strconv.Itoa(edits) {
 			t.Errorf("%s ends at %q (%v), want %d", spoke.Name, got, err, edits)
 		}
 	}
-	if looks.healthy == 0 {
-		t.Error("no Healthy reading was seen at all, so nothing was shown")
+	if counts.healthy == 0 {
+		t.Error("no healthy status was observed, so nothing was checked")
 	}
-	t.Logf("%d Healthy readings in %d status events; %d healthy feedback values in %d work events", looks.healthy, looks.events, looks.values, looks.works)
+	t.Logf("%d healthy statuses in %d status events; %d healthy feedback values in %d work events", counts.healthy, counts.events, counts.values, counts.works)
 }
 
-// observation looks at the spokes whenever the hub says Healthy: in an Application's status, and in any work whose feedback
-// says so of the revision that it carries.
-type observation struct {
+// healthMonitor checks the spokes whenever an Application's status or a work's feedback reports the current revision
+// healthy.
+type healthMonitor struct {
 	t         *testing.T
 	namespace string
 	done      sync.WaitGroup
-	stop      []watch.Interface
-	seen      looks
+	watches   []watch.Interface
+	seen      eventCounts
 }
 
-type looks struct{ events, healthy, works, values int }
+type eventCounts struct{ events, healthy, works, values int }
 
-func watchReadings(t *testing.T, namespace string, app *corev1alpha1.Application) *observation {
+func monitorHealth(t *testing.T, namespace string, app *corev1alpha1.Application) *healthMonitor {
 	t.Helper()
-	w := &observation{t: t, namespace: namespace}
+	m := &healthMonitor{t: t, namespace: namespace}
 	apps, err := shared.hubClient.Watch(t.Context(), &corev1alpha1.ApplicationList{}, client.InNamespace(namespace))
 	if err != nil {
 		t.Fatal(err)
@@ -70,71 +70,70 @@ func watchReadings(t *testing.T, namespace string, app *corev1alpha1.Application
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.stop = []watch.Interface{apps, works}
-	w.done.Go(func() { w.lookAtApplications(apps) })
-	w.done.Go(func() { w.lookAtWorks(works) })
-	return w
+	m.watches = []watch.Interface{apps, works}
+	m.done.Go(func() { m.checkApplications(apps) })
+	m.done.Go(func() { m.checkWorks(works) })
+	return m
 }
 
-func (w *observation) end() looks {
-	for _, s := range w.stop {
+func (m *healthMonitor) finish() eventCounts {
+	for _, s := range m.watches {
 		s.Stop()
 	}
-	w.done.Wait()
-	return w.seen
+	m.done.Wait()
+	return m.seen
 }
 
-func (w *observation) lookAtApplications(events watch.Interface) {
+func (m *healthMonitor) checkApplications(events watch.Interface) {
 	for event := range events.ResultChan() {
 		app, ok := event.Object.(*corev1alpha1.Application)
 		if !ok || event.Type == watch.Deleted {
 			continue
 		}
-		w.seen.events++
+		m.seen.events++
 		ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
 		if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != app.Generation {
 			continue
 		}
-		w.seen.healthy++
-		wanted := number(w.t, app.Spec.Components[0].Properties.Raw)
+		m.seen.healthy++
+		wanted := number(m.t, app.Spec.Components[0].Properties.Raw)
 		for _, spoke := range shared.fleet.Spokes() {
-			w.check(spoke.Name, wanted, fmt.Sprintf("Application at generation %d", app.Generation))
+			m.check(spoke.Name, wanted, fmt.Sprintf("Application at generation %d", app.Generation))
 		}
 	}
 }
 
-func (w *observation) lookAtWorks(events watch.Interface) {
+func (m *healthMonitor) checkWorks(events watch.Interface) {
 	for event := range events.ResultChan() {
 		work, ok := event.Object.(*workv1.ManifestWork)
 		if !ok || event.Type == watch.Deleted {
 			continue
 		}
-		w.seen.works++
+		m.seen.works++
 		for _, manifest := range work.Status.ResourceStatus.Manifests {
 			for _, value := range manifest.StatusFeedbacks.Values {
 				if value.Name == dispatch.FeedbackName(dispatch.Revision(work)) && value.Value.Boolean != nil && *value.Value.Boolean {
-					w.seen.values++
-					w.check(work.Namespace, number(w.t, work.Spec.Workload.Manifests[0].Raw), "work at revision "+dispatch.Revision(work))
+					m.seen.values++
+					m.check(work.Namespace, number(m.t, work.Spec.Workload.Manifests[0].Raw), "work at revision "+dispatch.Revision(work))
 				}
 			}
 		}
 	}
 }
 
-// check: content only ever grows, so a spoke that holds less than what was called healthy had not got it yet.
-func (w *observation) check(cluster string, wanted int, what string) {
-	got, err := spokeConfig(w.t.Context(), cluster, w.namespace, "shop-a", "n")
+// check fails if the spoke has a lower edit number than the one reported healthy. The numbers only increase.
+func (m *healthMonitor) check(cluster string, wanted int, source string) {
+	got, err := spokeConfig(m.t.Context(), cluster, m.namespace, "shop-a", "n")
 	if err != nil {
-		w.t.Errorf("reading %s: %v", cluster, err)
+		m.t.Errorf("reading %s: %v", cluster, err)
 		return
 	}
 	if have, err := strconv.Atoi(got); err != nil || have < wanted {
-		w.t.Errorf("%s was read healthy with content %d, but %s has %q", what, wanted, cluster, got)
+		m.t.Errorf("%s was reported healthy with content %d, but %s has %q", source, wanted, cluster, got)
 	}
 }
 
-// The old pods of a Deployment are all ready while its new ones cannot start: the new revision is not healthy, however
-// true an expression over readyReplicas is.
+// A revision whose pods cannot start is unhealthy, even if the old pods satisfy an expression over readyReplicas.
 func TestTrueMeansLive(t *testing.T) {
 	namespace, typ := newNamespace(t), newDefinition(t, nil)
 	properties := func(image string) map[string]any {
@@ -149,10 +148,10 @@ func TestTrueMeansLive(t *testing.T) {
 
 	cordon(t, "dev-eu", true)
 	t.Cleanup(func() { cordon(t, "dev-eu", false) })
-	verdicts := watchVerdicts(t, "dev-eu", namespace, "shop-a")
+	history := recordHealth(t, "dev-eu", namespace, "shop-a")
 	edit(t, app, setProperties("a", properties("web:2")))
 	key := types.NamespacedName{Namespace: namespace, Name: "shop-a"}
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		deployment := &appsv1.Deployment{}
 		if err := shared.spokeClients["dev-eu"].Get(ctx, key, deployment); err != nil {
 			return err
@@ -163,25 +162,25 @@ func TestTrueMeansLive(t *testing.T) {
 		}
 		return nil
 	})
-	// The hub has heard of the new revision, and what it heard is false.
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	// Wait for the hub to report the new revision unhealthy.
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
 		if app.Status.ObservedGeneration != app.Generation || app.Status.Counts.Unhealthy != 1 {
-			return fmt.Errorf("the hub has no answer yet: %s", dump(app))
+			return fmt.Errorf("the hub has no feedback yet: %s", dump(app))
 		}
 		return nil
 	})
-	if reading := app.Status.UnhealthyComponents[0]; reading.Revision == dispatch.Revision(old) {
-		t.Errorf("the hub reads the old revision: %+v", reading)
+	if unhealthy := app.Status.UnhealthyComponents[0]; unhealthy.Revision == dispatch.Revision(old) {
+		t.Errorf("the hub reports the old revision: %+v", unhealthy)
 	}
-	uncordonedAt := len(verdicts.of(app, old))
+	uncordonedAt := len(history.excluding(app, old))
 	cordon(t, "dev-eu", false)
 	awaitReady(t, app)
-	for i, healthy := range verdicts.of(app, old) {
+	for i, healthy := range history.excluding(app, old) {
 		if healthy && i < uncordonedAt {
-			t.Errorf("verdict %d on the new revision was true before its pods could start", i)
+			t.Errorf("health entry %d of the new revision was true before its pods could start", i)
 		}
 	}
 }
@@ -202,42 +201,42 @@ func cordon(t *testing.T, cluster string, unschedulable bool) {
 	}
 }
 
-// verdicts records every status.health that a Component was ever given.
-type verdicts struct {
+// healthLog records every status.health entry of a Component.
+type healthLog struct {
 	mu   sync.Mutex
 	list []corev1alpha1.RevisionHealth
 }
 
-func watchVerdicts(t *testing.T, cluster, namespace, name string) *verdicts {
+func recordHealth(t *testing.T, cluster, namespace, name string) *healthLog {
 	t.Helper()
 	events, err := shared.spokeClients[cluster].Watch(t.Context(), &corev1alpha1.ComponentList{}, client.InNamespace(namespace))
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := &verdicts{}
+	l := &healthLog{}
 	var done sync.WaitGroup
 	done.Go(func() {
 		for event := range events.ResultChan() {
 			if c, ok := event.Object.(*corev1alpha1.Component); ok && c.Name == name {
-				v.mu.Lock()
-				v.list = append(v.list, c.Status.Health...)
-				v.mu.Unlock()
+				l.mu.Lock()
+				l.list = append(l.list, c.Status.Health...)
+				l.mu.Unlock()
 			}
 		}
 	})
 	t.Cleanup(func() { events.Stop(); done.Wait() })
-	return v
+	return l
 }
 
-// of are the verdicts on every revision but the old work's.
-func (v *verdicts) of(_ *corev1alpha1.Application, old *workv1.ManifestWork) []bool {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	var found []bool
-	for _, health := range v.list {
+// excluding returns the health values of all revisions except that of old.
+func (l *healthLog) excluding(_ *corev1alpha1.Application, old *workv1.ManifestWork) []bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var values []bool
+	for _, health := range l.list {
 		if health.Revision != dispatch.Revision(old) {
-			found = append(found, health.IsHealthy)
+			values = append(values, health.IsHealthy)
 		}
 	}
-	return found
+	return values
 }

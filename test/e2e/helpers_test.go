@@ -29,13 +29,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// patience bounds each wait. It is long, since it only matters to what fails.
-const patience = 90 * time.Second
+// waitTimeout limits each wait. It is generous, because only failing tests reach it.
+const waitTimeout = 90 * time.Second
 
 const namespacePrefix = "e2e-"
 
-// newNamespace makes a namespace on the hub that may reach every cluster. It is deleted with the test, and the test fails
-// when the Applications in it leave anything behind.
+// newNamespace creates a hub namespace that is bound to all clusters. The cleanup deletes it, and fails the test if its
+// Applications leave anything behind.
 func newNamespace(t *testing.T) string {
 	t.Helper()
 	name := namespacePrefix + rand.String(6)
@@ -49,7 +49,7 @@ func newNamespace(t *testing.T) string {
 }
 
 func removeNamespace(t *testing.T, name string) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.Context()), waitTimeout)
 	defer cancel()
 	if err := shared.hubClient.DeleteAllOf(ctx, &corev1alpha1.Application{}, client.InNamespace(name)); err != nil {
 		t.Errorf("deleting the Applications of %s: %v", name, err)
@@ -71,14 +71,14 @@ func removeNamespace(t *testing.T, name string) {
 	}
 }
 
-// metadataOf is an empty list for the metadata of a kind. Polling whole objects would take the API server longer than what is awaited.
+// metadataOf returns an empty metadata-only list. Polling full objects would slow the API server down.
 func metadataOf(version schema.GroupVersion, kind string) *metav1.PartialObjectMetadataList {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(version.WithKind(kind + "List"))
 	return list
 }
 
-// leftovers are the traces of a namespace's Applications on the hub and the spokes.
+// leftovers lists the remaining objects of a namespace's Applications on the hub and the spokes.
 func leftovers(ctx context.Context, namespace string) ([]string, error) {
 	var left []string
 	apps, works := metadataOf(corev1alpha1.GroupVersion, "Application"), metadataOf(workv1.GroupVersion, "ManifestWork")
@@ -121,7 +121,7 @@ func create(t *testing.T, object client.Object) {
 	}
 }
 
-// newDefinition installs the quickstart's webservice under a name of its own, so that tests can change theirs.
+// newDefinition installs the quickstart's webservice under a unique name, so that the test can modify it.
 func newDefinition(t *testing.T, change func(*corev1alpha1.ComponentDefinition)) string {
 	t.Helper()
 	content, err := examples.Quickstart.ReadFile("quickstart/definition.yaml")
@@ -184,7 +184,7 @@ func raw(properties map[string]any) *runtime.RawExtension {
 	return &runtime.RawExtension{Raw: content}
 }
 
-// web are properties of the quickstart's webservice.
+// web returns properties for the quickstart's webservice, with config as key-value pairs.
 func web(config ...string) map[string]any {
 	values := map[string]any{}
 	for i := 0; i+1 < len(config); i += 2 {
@@ -193,10 +193,10 @@ func web(config ...string) map[string]any {
 	return map[string]any{"image": "registry.example/web:1", "config": values}
 }
 
-// edit changes an Application as it is now, again when somebody else was faster.
+// edit applies a change to the current Application, and retries on conflict.
 func edit(t *testing.T, app *corev1alpha1.Application, apply change) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -216,7 +216,7 @@ func setProperties(component string, properties map[string]any) change {
 	}
 }
 
-// awaitReady waits until the hub reads every component of the current generation healthy on every cluster.
+// awaitReady waits until the Application is Ready at its current generation.
 func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 	t.Helper()
 	awaitCondition(t, app, condition.Ready, metav1.ConditionTrue, condition.ReasonReady)
@@ -225,7 +225,7 @@ func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 func awaitCondition(t *testing.T, app *corev1alpha1.Application, typ string, status metav1.ConditionStatus, reason string) *metav1.Condition {
 	t.Helper()
 	var found *metav1.Condition
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := shared.hubClient.Get(ctx, client.ObjectKeyFromObject(app), app); err != nil {
 			return err
 		}
@@ -238,7 +238,7 @@ func awaitCondition(t *testing.T, app *corev1alpha1.Application, typ string, sta
 	return found
 }
 
-// dump is what a person needs to see of an Application that is not as it should be.
+// dump formats an Application's status for failure messages.
 func dump(app *corev1alpha1.Application) string {
 	content, err := yaml.Marshal(map[string]any{"generation": app.Generation, "status": app.Status})
 	if err != nil {
@@ -264,7 +264,7 @@ func getWork(t *testing.T, cluster, namespace, component string) (*workv1.Manife
 	return work, shared.hubClient.Get(t.Context(), key, work)
 }
 
-// spokeConfig reads a value of a component's ConfigMap on a spoke; absent is "".
+// spokeConfig returns a value of a component's ConfigMap on a spoke, or "" if it is absent.
 func spokeConfig(ctx context.Context, cluster, namespace, component, key string) (string, error) {
 	config := &corev1.ConfigMap{}
 	err := shared.spokeClients[cluster].Get(ctx, types.NamespacedName{Namespace: namespace, Name: component + "-config"}, config)
