@@ -9,17 +9,17 @@ import (
 	"text/tabwriter"
 )
 
-// boundaries are those of the pipeline of KEP-2.2, in its order.
+// boundaries lists the stages of the KEP-2.2 pipeline in order.
 var boundaries = []string{
 	"verify", "load definition", "diff", "load workflow state", "pre-dispatch steps", "directives", "pre traits", "evaluate",
 	"dispatch", "post-dispatch steps", "persist workflow", "isHealthy", "exports", "post traits",
 }
 
-// Stretches of boundaries between which nothing is written, so that one place stands for all of them.
+// Groups of boundaries with no write between them. One kill covers a whole group.
 var (
 	beginning  = boundaries[:4]
 	rendering  = boundaries[5:8]
-	judgement  = boundaries[11:13]
+	assessment = boundaries[11:13]
 	preSteps   = boundaries[4:5]
 	dispatched = boundaries[8:9]
 	postSteps  = boundaries[9:10]
@@ -27,14 +27,14 @@ var (
 	postTraits = boundaries[13:]
 )
 
-// kill is one end of an agent, and what came of it.
+// kill records one agent kill and its result.
 type kill struct {
 	event string
-	// acts are those of the event until then; the last one is that at which it was.
-	acts  []string
-	after bool
-	told  int
-	ended bool
+	// effects lists the event's side effects up to the one at which the agent was killed.
+	effects       []string
+	after         bool
+	notifications int
+	recovered     bool
 }
 
 func (k kill) String() string {
@@ -42,54 +42,54 @@ func (k kill) String() string {
 	if k.after {
 		side = "after"
 	}
-	return fmt.Sprintf("killed %s act %d of the %s event, %s", side, len(k.acts), k.event, k.acts[len(k.acts)-1])
+	return fmt.Sprintf("killed %s effect %d of the %s event, %s", side, len(k.effects), k.event, k.effects[len(k.effects)-1])
 }
 
-// boundaries are those that the kill stands for. A kill before a write stands for all since the write before it.
+// boundaries returns the boundaries that k covers. A kill before a write covers all since the previous write.
 func (k kill) boundaries() []string {
-	earlier, what := k.acts[:len(k.acts)-1], k.acts[len(k.acts)-1]
+	earlier, last := k.effects[:len(k.effects)-1], k.effects[len(k.effects)-1]
 	if k.event == "delete" {
-		return boundariesOfDeletion(earlier, what)
+		return boundariesOfDeletion(earlier, last)
 	}
-	hasActed := slices.ContainsFunc(earlier, func(act string) bool { return act != actStatus && act != actFinalizer })
-	behind := slices.Index(earlier, actJob+" behind")
+	hasActed := slices.ContainsFunc(earlier, func(name string) bool { return name != effectStatus && name != effectFinalizer })
+	behind := slices.Index(earlier, effectJob+" behind")
 	added := behind >= 0 && slices.ContainsFunc(earlier[behind:], isApplying)
 	switch {
 	case added:
 		return postTraits
-	case behind >= 0 && isApplying(what) && !k.after:
-		return judgement
-	case behind >= 0 && isApplying(what):
+	case behind >= 0 && isApplying(last) && !k.after:
+		return assessment
+	case behind >= 0 && isApplying(last):
 		return postTraits
-	case behind >= 0 && what == actStatus:
+	case behind >= 0 && last == effectStatus:
 		return persisting
-	case behind >= 0 || what == actJob+" behind":
+	case behind >= 0 || last == effectJob+" behind":
 		return postSteps
-	case slices.ContainsFunc(earlier, isApplying) && what == actStatus:
+	case slices.ContainsFunc(earlier, isApplying) && last == effectStatus:
 		return persisting
-	case isApplying(what) && !k.after && !slices.ContainsFunc(earlier, isApplying):
+	case isApplying(last) && !k.after && !slices.ContainsFunc(earlier, isApplying):
 		return rendering
-	case slices.ContainsFunc(append(earlier, what), isApplying):
+	case slices.ContainsFunc(append(earlier, last), isApplying):
 		return dispatched
-	case hasActed || what != actStatus && what != actFinalizer:
+	case hasActed || last != effectStatus && last != effectFinalizer:
 		return preSteps
 	}
 	return beginning
 }
 
-func isApplying(act string) bool { return act == actTracker || act == actApply }
+func isApplying(name string) bool { return name == effectTracker || name == effectApply }
 
-// boundariesOfDeletion leaves out what a delete event has not: it renders and judges nothing.
-func boundariesOfDeletion(earlier []string, what string) []string {
-	removing := func(act string) bool { return act == actDelete || act == actTrackerDelete }
+// boundariesOfDeletion is like boundaries for a delete event, which neither renders nor assesses health.
+func boundariesOfDeletion(earlier []string, last string) []string {
+	removing := func(name string) bool { return name == effectDelete || name == effectTrackerDelete }
 	switch {
-	case what == actFinalizer:
+	case last == effectFinalizer:
 		return persisting
-	case removing(what):
+	case removing(last):
 		return dispatched
-	case what == actStatus && slices.ContainsFunc(earlier, removing):
+	case last == effectStatus && slices.ContainsFunc(earlier, removing):
 		return persisting
-	case what == actHelm:
+	case last == effectHelm:
 		return postSteps
 	case len(earlier) == 0:
 		return beginning
@@ -97,50 +97,50 @@ func boundariesOfDeletion(earlier []string, what string) []string {
 	return preSteps
 }
 
-// kills are all of a test.
+// kills collects the kills of a test.
 type kills struct {
 	mutex sync.Mutex
 	list  []kill
 }
 
-func (k *kills) add(one kill) {
+func (k *kills) add(entry kill) {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
-	k.list = append(k.list, one)
+	k.list = append(k.list, entry)
 }
 
-// report prints what each boundary and event came to, and fails for those at which no agent was killed.
+// report logs the results by boundary and event, and fails if any has no kill.
 func (k *kills) report(t *testing.T) {
 	t.Helper()
 	var text strings.Builder
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "BOUNDARY\tEVENT\tKILLS\tJOBS OF EACH STEP\tRELEASE REVISIONS\tNOTIFICATIONS\tENDED WELL")
+	fmt.Fprintln(table, "BOUNDARY\tEVENT\tKILLS\tJOBS OF EACH STEP\tRELEASE REVISIONS\tNOTIFICATIONS\tRECOVERED")
 	for _, boundary := range boundaries {
 		for _, event := range []string{"create", "upgrade", "delete"} {
-			counted, ended, told := 0, 0, map[int]int{}
-			for _, one := range k.list {
-				if one.event != event || !slices.Contains(one.boundaries(), boundary) {
+			total, recovered, notifications := 0, 0, map[int]int{}
+			for _, entry := range k.list {
+				if entry.event != event || !slices.Contains(entry.boundaries(), boundary) {
 					continue
 				}
-				counted++
-				told[one.told]++
-				if one.ended {
-					ended++
+				total++
+				notifications[entry.notifications]++
+				if entry.recovered {
+					recovered++
 				}
 			}
-			if event == "delete" && slices.Contains(slices.Concat(rendering, judgement, postTraits), boundary) {
-				fmt.Fprintf(table, "%s\t%s\tno such part\t\t\t\t\n", boundary, event)
+			if event == "delete" && slices.Contains(slices.Concat(rendering, assessment, postTraits), boundary) {
+				fmt.Fprintf(table, "%s\t%s\tnot applicable\t\t\t\t\n", boundary, event)
 				continue
 			}
-			if counted == 0 {
+			if total == 0 {
 				t.Errorf("no agent was killed at boundary %s of a %s event", boundary, event)
 			}
 			release := map[string]string{"create": "1", "upgrade": "1 more", "delete": "0 left"}[event]
 			fmt.Fprintf(table, "%s\t%s\t%d\t%s\t%s\tonce: %d, twice: %d\t%d\n",
-				boundary, event, counted, "1", release, told[1], told[2], ended)
+				boundary, event, total, "1", release, notifications[1], notifications[2], recovered)
 		}
 	}
-	_ = table.Flush() // into memory
+	_ = table.Flush() // writes to a strings.Builder cannot fail
 	t.Logf("%d agents were killed:\n%s\n%s", len(k.list), text.String(),
 		"Boundaries between two writes share their kills: the agent is killed before the next write, and nothing was changed since\n"+
 			"the last one. A number of Jobs, revisions or notifications other than those fails the test.")

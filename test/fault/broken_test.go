@@ -14,73 +14,73 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// install puts a definition onto the cluster, under a name that only this lane has.
-func (l *lane) install(template, workflow string) *corev1alpha1.ComponentDefinition {
-	l.t.Helper()
+// install creates a definition with a name that is unique to the test.
+func (e *testEnv) install(template, workflow string) *corev1alpha1.ComponentDefinition {
+	e.t.Helper()
 	installed := &corev1alpha1.ComponentDefinition{}
-	installed.Name = l.ns + "-plain"
+	installed.Name = e.ns + "-plain"
 	installed.Spec.Files = definitionOf("plain", template, workflow).Files
-	l.create(installed)
-	l.t.Cleanup(func() { l.check(client.IgnoreNotFound(shared.client.Delete(context.Background(), installed))) })
+	e.create(installed)
+	e.t.Cleanup(func() { e.check(client.IgnoreNotFound(shared.client.Delete(context.Background(), installed))) })
 	return installed
 }
 
-func (l *lane) awaitReason(name, typ, reason string) {
-	l.t.Helper()
-	l.eventually(fmt.Sprintf("%s has %s with reason %s", name, typ, reason), func() string {
-		component := l.get(name)
-		found := meta.FindStatusCondition(component.Status.Conditions, typ)
-		if found == nil || found.Reason != reason || found.ObservedGeneration != component.Generation {
+func (e *testEnv) awaitReason(name, typ, reason string) {
+	e.t.Helper()
+	e.eventually(fmt.Sprintf("%s has %s with reason %s", name, typ, reason), func() string {
+		component := e.get(name)
+		got := meta.FindStatusCondition(component.Status.Conditions, typ)
+		if got == nil || got.Reason != reason || got.ObservedGeneration != component.Generation {
 			return pretty(component.Status)
 		}
 		return ""
 	})
 }
 
-func TestADefinitionThatIsGoneOrBrokenTakesNothingAway(t *testing.T) {
+func TestMissingOrInvalidDefinitionKeepsObjects(t *testing.T) {
 	t.Parallel()
 	const undo = `workflow: delete: [{type: "run-job", name: "undo", properties: {image: "tool:1", command: ["undo"]}}]`
-	l := newLane(t)
-	l.start()
-	installed := l.install(plain, undo)
+	e := newTestEnv(t)
+	e.start()
+	installed := e.install(plain, undo)
 	standalone := func(name string) {
-		made := l.component(name, "", plainDefinition, text("a"))
-		made.Spec.Type, made.Spec.DefinitionSnapshot = installed.Name, nil
-		l.create(made)
-		l.awaitReason(name, condition.Ready, condition.ReasonReady)
+		component := e.component(name, "", plainDefinition, text("a"))
+		component.Spec.Type, component.Spec.DefinitionSnapshot = installed.Name, nil
+		e.create(component)
+		e.awaitReason(name, condition.Ready, condition.ReasonReady)
 	}
 	for _, name := range []string{"stays", "goes-without", "goes-with-broken"} {
 		standalone(name)
 	}
-	before := l.uid("stays-config")
+	before := e.uid("stays-config")
 
-	testkit.Must(l.t, shared.client.Delete(t.Context(), installed))
-	l.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionNotFound)
-	l.restart()
-	l.patch("stays", types.MergePatchType, `{"spec":{"properties":{"text":"b"}}}`)
-	l.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionNotFound)
-	l.wantPlain("stays", "a", "without its definition")
-	l.delete("goes-without")
-	l.awaitGone("goes-without")
+	testkit.Must(e.t, shared.client.Delete(t.Context(), installed))
+	e.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionNotFound)
+	e.restart()
+	e.patch("stays", types.MergePatchType, `{"spec":{"properties":{"text":"b"}}}`)
+	e.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionNotFound)
+	e.wantPlain("stays", "a", "without its definition")
+	e.delete("goes-without")
+	e.awaitGone("goes-without")
 
-	l.install("outputs: [{name: nothing}]", "")
-	l.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionInvalid)
-	l.restart()
-	l.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionInvalid)
-	l.wantPlain("stays", "a", "with a broken definition")
-	l.delete("goes-with-broken")
-	l.awaitGone("goes-with-broken")
-	if jobs := len(l.jobs("goes-without")) + len(l.jobs("goes-with-broken")); jobs != 0 {
-		t.Errorf("%d Jobs were made by a workflow that is not there", jobs)
+	e.install("outputs: [{name: nothing}]", "")
+	e.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionInvalid)
+	e.restart()
+	e.awaitReason("stays", condition.Rendered, condition.ReasonDefinitionInvalid)
+	e.wantPlain("stays", "a", "with a broken definition")
+	e.delete("goes-with-broken")
+	e.awaitGone("goes-with-broken")
+	if jobs := len(e.jobs("goes-without")) + len(e.jobs("goes-with-broken")); jobs != 0 {
+		t.Errorf("%d Jobs were created without a workflow", jobs)
 	}
 
-	mended := &corev1alpha1.ComponentDefinition{}
-	mended.Name = installed.Name
+	fixed := &corev1alpha1.ComponentDefinition{}
+	fixed.Name = installed.Name
 	patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"spec":{"files":{"template.cue":%q}}}`, plain))
-	testkit.Must(l.t, shared.client.Patch(t.Context(), mended, patch))
-	l.awaitReason("stays", condition.Ready, condition.ReasonReady)
-	l.wantPlain("stays", "b", "with its definition again")
-	if l.uid("stays-config") != before {
-		t.Error("the object was made anew on the way")
+	testkit.Must(e.t, shared.client.Patch(t.Context(), fixed, patch))
+	e.awaitReason("stays", condition.Ready, condition.ReasonReady)
+	e.wantPlain("stays", "b", "with its definition again")
+	if e.uid("stays-config") != before {
+		t.Error("the object was recreated")
 	}
 }

@@ -15,38 +15,38 @@ import (
 )
 
 const (
-	// burst is how many requests in a row meet a fault, and spared how many after these do not.
-	burst  = 3
-	spared = 5
-	// faults is how many requests meet one in each event. The agent waits twice as long after each failure in a row, so that many
-	// more would be a test of patience.
-	faults = 9
-	// mostRequests bounds those of an event that meets faults: a loop that does not wait makes thousands.
-	mostRequests = 500
+	// burstLength consecutive requests fail, and then burstGap requests succeed.
+	burstLength = 3
+	burstGap    = 5
+	// maxFaults is the number of failed requests per event. The agent backs off exponentially, so many more would take
+	// too long.
+	maxFaults = 9
+	// maxRequests limits the requests of an event with faults. A retry loop without backoff makes thousands.
+	maxRequests = 500
 )
 
-// bursts lets a fault strike now and then, until it has struck often enough.
-func bursts(strike gate.Fault) gate.Fault {
+// bursts injects fault in bursts, up to maxFaults times.
+func bursts(fault gate.Fault) gate.Fault {
 	var mutex sync.Mutex
-	seen, struck := 0, 0
+	seen, injected := 0, 0
 	return func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		mutex.Lock()
-		strikes := struck < faults && seen%(burst+spared) < burst
+		inject := injected < maxFaults && seen%(burstLength+burstGap) < burstLength
 		seen++
-		if strikes {
-			struck++
+		if inject {
+			injected++
 		}
 		mutex.Unlock()
-		if strikes {
-			strike(w, r, forward)
+		if inject {
+			fault(w, r, forward)
 			return
 		}
 		forward.ServeHTTP(w, r)
 	}
 }
 
-// refuse answers as an API server does.
-func refuse(code int, reason metav1.StatusReason, retryAfter int) gate.Fault {
+// respondWithStatus returns a fault that responds with an API error.
+func respondWithStatus(code int, reason metav1.StatusReason, retryAfter int) gate.Fault {
 	return func(w http.ResponseWriter, _ *http.Request, _ http.Handler) {
 		w.Header().Set("Content-Type", "application/json")
 		if retryAfter > 0 {
@@ -55,7 +55,7 @@ func refuse(code int, reason metav1.StatusReason, retryAfter int) gate.Fault {
 		w.WriteHeader(code)
 		status := metav1.Status{
 			TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
-			Code: int32(code), Reason: reason, Message: "a fault of the test",
+			Code: int32(code), Reason: reason, Message: "injected fault",
 		}
 		_ = json.NewEncoder(w).Encode(status) // the agent may be gone
 	}
@@ -63,73 +63,73 @@ func refuse(code int, reason metav1.StatusReason, retryAfter int) gate.Fault {
 
 func drop(http.ResponseWriter, *http.Request, http.Handler) { gate.Drop() }
 
-// breakOff lets a request be done, and sends half of its answer.
-func breakOff(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+// truncateResponse forwards a request, and drops the connection halfway through the response.
+func truncateResponse(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 	if gate.IsWatch(r) {
 		gate.Drop()
 	}
-	whole := httptest.NewRecorder()
-	forward.ServeHTTP(whole, r)
-	for name, values := range whole.Header() {
+	recorder := httptest.NewRecorder()
+	forward.ServeHTTP(recorder, r)
+	for name, values := range recorder.Header() {
 		w.Header()[name] = values
 	}
-	body := whole.Body.Bytes()
+	body := recorder.Body.Bytes()
 	w.Header().Set("Content-Length", strconv.Itoa(len(body)))
-	w.WriteHeader(whole.Code)
+	w.WriteHeader(recorder.Code)
 	_, _ = w.Write(body[:len(body)/2])
 	_ = http.NewResponseController(w).Flush()
 	gate.Drop()
 }
 
-func TestBurstsOfFailuresDelayAndChangeNothing(t *testing.T) {
-	for _, strike := range []struct {
-		name string
-		does gate.Fault
+func TestAPIErrorBursts(t *testing.T) {
+	for _, tc := range []struct {
+		name  string
+		fault gate.Fault
 	}{
-		{"403", refuse(http.StatusForbidden, metav1.StatusReasonForbidden, 0)},
-		{"409", refuse(http.StatusConflict, metav1.StatusReasonConflict, 0)},
-		{"429", refuse(http.StatusTooManyRequests, metav1.StatusReasonTooManyRequests, 1)},
-		{"500", refuse(http.StatusInternalServerError, metav1.StatusReasonInternalError, 0)},
+		{"403", respondWithStatus(http.StatusForbidden, metav1.StatusReasonForbidden, 0)},
+		{"409", respondWithStatus(http.StatusConflict, metav1.StatusReasonConflict, 0)},
+		{"429", respondWithStatus(http.StatusTooManyRequests, metav1.StatusReasonTooManyRequests, 1)},
+		{"500", respondWithStatus(http.StatusInternalServerError, metav1.StatusReasonInternalError, 0)},
 		{"dropped", drop},
-		{"broken-off", breakOff},
+		{"truncated", truncateResponse},
 	} {
-		t.Run(strike.name, func(t *testing.T) {
+		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
-			l := newLane(t)
-			l.start()
-			l.throughBursts("create", strike.does, func() { l.create(l.wholeComponent("db", "r1", "a")) }, func() { l.awaitHealthy("db", "r1") })
-			l.throughBursts("upgrade", strike.does, func() { l.dispatch("db", "r2", l.wholeProperties("b")) }, func() { l.awaitHealthy("db", "r2") })
-			l.throughBursts("delete", strike.does, func() { l.delete("db") }, func() { l.awaitGone("db") })
+			e := newTestEnv(t)
+			e.start()
+			e.runWithBursts("create", tc.fault, func() { e.create(e.fullComponent("db", "r1", "a")) }, func() { e.awaitHealthy("db", "r1") })
+			e.runWithBursts("upgrade", tc.fault, func() { e.dispatch("db", "r2", e.fullProperties("b")) }, func() { e.awaitHealthy("db", "r2") })
+			e.runWithBursts("delete", tc.fault, func() { e.delete("db") }, func() { e.awaitGone("db") })
 		})
 	}
 }
 
-// throughBursts lets one event meet bursts of a fault.
-func (l *lane) throughBursts(event string, strike gate.Fault, begin, over func()) {
-	l.t.Helper()
-	before, _ := l.gate.Counts()
-	l.gate.Set(bursts(strike))
+// runWithBursts runs one event with bursts of fault, and checks its effects.
+func (e *testEnv) runWithBursts(event string, fault gate.Fault, begin, await func()) {
+	e.t.Helper()
+	before, _ := e.gate.Counts()
+	e.gate.Set(bursts(fault))
 	begin()
-	over()
-	l.gate.Set(nil)
-	after, _ := l.gate.Counts()
-	l.wantEffects("db", event, "bursts")
-	l.wantTold("db", event, "bursts", 2)
-	l.t.Logf("%s: %d requests", event, after-before)
-	if made := after - before; made > mostRequests {
-		l.t.Errorf("the %s event took %d requests, want at most %d: %s", event, made, mostRequests, l.mostFrequent())
+	await()
+	e.gate.Set(nil)
+	after, _ := e.gate.Counts()
+	e.wantEffects("db", event, "bursts")
+	e.wantNotified("db", event, "bursts", 2)
+	e.t.Logf("%s: %d requests", event, after-before)
+	if requests := after - before; requests > maxRequests {
+		e.t.Errorf("the %s event took %d requests, want at most %d: %s", event, requests, maxRequests, e.mostFrequent())
 	}
 }
 
-// mostFrequent names the write that was made most often.
-func (l *lane) mostFrequent() string {
-	_, writes := l.gate.Counts()
-	count, most := map[string]int{}, ""
+// mostFrequent describes the most frequent write.
+func (e *testEnv) mostFrequent() string {
+	_, writes := e.gate.Counts()
+	count, top := map[string]int{}, ""
 	for _, write := range writes {
 		count[write]++
-		if count[write] > count[most] {
-			most = write
+		if count[write] > count[top] {
+			top = write
 		}
 	}
-	return fmt.Sprintf("%d times %s", count[most], most)
+	return fmt.Sprintf("%d times %s", count[top], top)
 }

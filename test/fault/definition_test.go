@@ -9,8 +9,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// whole is a component in which something happens at each boundary of the pipeline. Output "a" is there only while text is A.
-const whole = `
+// fullTemplate exercises every stage of the pipeline. Output "a" exists only while text is A.
+const fullTemplate = `
 parameters: {text: string, color: string, charts: string, receiver: string}
 outputs: [
 	{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-config", data: {
@@ -24,7 +24,7 @@ isHealthy: context.outputs.config.data.text == parameters.text
 exports: text: parameters.text
 `
 
-const wholeWorkflow = `
+const fullWorkflow = `
 workflow: {
 	create: [
 		{type: "run-job", name: "before", properties: {image: "tool:1", command: [context.parameters.text]}},
@@ -47,18 +47,18 @@ workflow: {
 }
 `
 
-const shout = `
+const upperCaseTrait = `
 import "strings"
 patch: properties: text: strings.ToUpper(context.parameters.text)
 `
 
-const badge = `
+const badgeTrait = `
 outputs: [{name: "badge", value: {
 	apiVersion: "v1", kind: "ConfigMap", metadata: name: context.name + "-badge", data: text: context.parameters.text
 }}]
 `
 
-// plain is a component without a workflow. Each value of text has an output of its own beside the common one.
+// plain is a template without a workflow. It has one fixed output, and one that is named after text.
 const plain = `
 parameters: {text: string}
 outputs: [
@@ -76,30 +76,30 @@ func definitionOf(name, template, workflow string) definition.Definition {
 	return definition.Definition{Name: name, APIVersion: "v1", Files: files}
 }
 
-// component is a Component as the hub dispatches it.
-func (l *lane) component(name, revision string, def definition.Definition, properties string) *corev1alpha1.Component {
-	made := &corev1alpha1.Component{}
-	made.Namespace, made.Name = l.ns, name
-	made.Spec = corev1alpha1.ComponentSpec{
+// component returns a Component like those that the hub dispatches.
+func (e *testEnv) component(name, revision string, def definition.Definition, properties string) *corev1alpha1.Component {
+	component := &corev1alpha1.Component{}
+	component.Namespace, component.Name = e.ns, name
+	component.Spec = corev1alpha1.ComponentSpec{
 		Type: def.Name, Revision: revision, DefinitionSnapshot: def.Snapshot(),
 		Properties: &runtime.RawExtension{Raw: []byte(properties)},
 	}
-	return made
+	return component
 }
 
-// wholeComponent has a value from elsewhere, a trait before and a trait after it is healthy.
-func (l *lane) wholeComponent(name, revision, text string) *corev1alpha1.Component {
-	made := l.component(name, revision, definitionOf("whole", whole, wholeWorkflow), l.wholeProperties(text))
-	for _, one := range []struct{ name, phase, source string }{{"shout", "pre", shout}, {"badge", "post", badge}} {
-		trait := corev1alpha1.TraitSnapshot{Type: one.name, Name: one.name}
-		trait.Phase, trait.Files = one.phase, map[string]string{"template.cue": one.source}
-		made.Spec.Traits = append(made.Spec.Traits, corev1alpha1.ComponentTrait{Type: one.name})
-		made.Spec.DefinitionSnapshot.Traits = append(made.Spec.DefinitionSnapshot.Traits, trait)
+// fullComponent returns a Component with a workflow, a fromSource directive, a pre trait and a post trait.
+func (e *testEnv) fullComponent(name, revision, text string) *corev1alpha1.Component {
+	component := e.component(name, revision, definitionOf("whole", fullTemplate, fullWorkflow), e.fullProperties(text))
+	for _, def := range []struct{ name, phase, source string }{{"shout", "pre", upperCaseTrait}, {"badge", "post", badgeTrait}} {
+		trait := corev1alpha1.TraitSnapshot{Type: def.name, Name: def.name}
+		trait.Phase, trait.Files = def.phase, map[string]string{"template.cue": def.source}
+		component.Spec.Traits = append(component.Spec.Traits, corev1alpha1.ComponentTrait{Type: def.name})
+		component.Spec.DefinitionSnapshot.Traits = append(component.Spec.DefinitionSnapshot.Traits, trait)
 	}
-	return made
+	return component
 }
 
-func (l *lane) wholeProperties(text string) string {
+func (e *testEnv) fullProperties(text string) string {
 	return fmt.Sprintf(`{"text":%q,"color":{"fromSource":"configmap/settings.color"},"charts":%q,"receiver":%q}`,
-		text, shared.charts, l.receiver.server.URL)
+		text, shared.charts, e.receiver.server.URL)
 }

@@ -17,30 +17,30 @@ var plainDefinition = definitionOf("plain", plain, "")
 
 func text(value string) string { return fmt.Sprintf(`{"text":%q}`, value) }
 
-// wantPlain demands that a plain Component has the objects of a value, and no others.
-func (l *lane) wantPlain(name, value, when string) {
-	l.t.Helper()
+// wantPlain checks that a plain Component has exactly the objects for value.
+func (e *testEnv) wantPlain(name, value, when string) {
+	e.t.Helper()
 	list := &corev1.ConfigMapList{}
-	testkit.Must(l.t, shared.client.List(context.Background(), list, client.InNamespace(l.ns)))
+	testkit.Must(e.t, shared.client.List(context.Background(), list, client.InNamespace(e.ns)))
 	got := map[string]string{}
 	for i := range list.Items {
-		if l.labelled(&list.Items[i], name) {
+		if e.labelled(&list.Items[i], name) {
 			got[list.Items[i].Name] = list.Items[i].Data["text"]
 		}
 	}
 	diff := cmp.Diff(map[string]string{name + "-config": value, name + "-" + value: ""}, got)
-	if diff += cmp.Diff([]string{name + "-" + value, name + "-config"}, l.tracked(name)); diff != "" {
-		l.t.Errorf("%s: objects and tracker (-want +got):\n%s", when, diff)
+	if diff += cmp.Diff([]string{name + "-" + value, name + "-config"}, e.tracked(name)); diff != "" {
+		e.t.Errorf("%s: objects and tracker (-want +got):\n%s", when, diff)
 	}
 }
 
-func (l *lane) labelled(config *corev1.ConfigMap, component string) bool {
+func (e *testEnv) labelled(config *corev1.ConfigMap, component string) bool {
 	return config.Labels["core.wheelwright.dev/component"] == component
 }
 
-func (l *lane) uid(config string) types.UID {
-	l.t.Helper()
-	found := l.config(config)
+func (e *testEnv) uid(config string) types.UID {
+	e.t.Helper()
+	found := e.config(config)
 	if found == nil {
 		return ""
 	}
@@ -48,77 +48,77 @@ func (l *lane) uid(config string) types.UID {
 }
 
 // An agent that never saw B must not act on it.
-func TestAChangeThatIsTakenBackBeforeItIsSeenChangesNothing(t *testing.T) {
+func TestUnobservedChangeHasNoEffect(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
-	l.create(l.component("web", "r0", plainDefinition, text("a")))
-	l.awaitHealthy("web", "r0")
-	before := []types.UID{l.uid("web-config"), l.uid("web-a")}
+	e := newTestEnv(t)
+	e.start()
+	e.create(e.component("web", "r0", plainDefinition, text("a")))
+	e.awaitHealthy("web", "r0")
+	before := []types.UID{e.uid("web-config"), e.uid("web-a")}
 	for round := 1; round <= 5; round++ {
-		testkit.Must(l.t, l.agent.Kill())
-		l.dispatch("web", fmt.Sprintf("b%d", round), text("b"))
-		l.dispatch("web", fmt.Sprintf("r%d", round), text("a"))
-		l.start()
-		l.awaitHealthy("web", fmt.Sprintf("r%d", round))
+		testkit.Must(e.t, e.agent.Kill())
+		e.dispatch("web", fmt.Sprintf("b%d", round), text("b"))
+		e.dispatch("web", fmt.Sprintf("r%d", round), text("a"))
+		e.start()
+		e.awaitHealthy("web", fmt.Sprintf("r%d", round))
 	}
-	if diff := cmp.Diff(before, []types.UID{l.uid("web-config"), l.uid("web-a")}); diff != "" {
-		t.Errorf("objects of A were made anew (-before +after):\n%s", diff)
+	if diff := cmp.Diff(before, []types.UID{e.uid("web-config"), e.uid("web-a")}); diff != "" {
+		t.Errorf("objects of A were recreated (-before +after):\n%s", diff)
 	}
-	l.wantPlain("web", "a", "after A, B, A")
+	e.wantPlain("web", "a", "after A, B, A")
 }
 
-func TestFlippingFasterThanAReconcileEndsAtTheLastRevision(t *testing.T) {
+func TestRapidFlipsConverge(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
-	l.create(l.component("web", "r0", plainDefinition, text("a")))
-	l.awaitHealthy("web", "r0")
-	config := l.uid("web-config")
+	e := newTestEnv(t)
+	e.start()
+	e.create(e.component("web", "r0", plainDefinition, text("a")))
+	e.awaitHealthy("web", "r0")
+	config := e.uid("web-config")
 	const flips = 200
 	for flip := 1; flip <= flips; flip++ {
-		l.dispatch("web", fmt.Sprintf("r%d", flip), text([]string{"a", "b"}[flip%2]))
+		e.dispatch("web", fmt.Sprintf("r%d", flip), text([]string{"a", "b"}[flip%2]))
 		if flip%50 == 0 {
-			l.restart()
+			e.restart()
 		}
 	}
-	l.awaitHealthy("web", fmt.Sprintf("r%d", flips))
-	if l.uid("web-config") != config {
-		t.Error("the object that A and B have in common was made anew")
+	e.awaitHealthy("web", fmt.Sprintf("r%d", flips))
+	if e.uid("web-config") != config {
+		t.Error("the object that A and B have in common was recreated")
 	}
-	l.wantPlain("web", "a", fmt.Sprintf("after %d flips", flips))
+	e.wantPlain("web", "a", fmt.Sprintf("after %d flips", flips))
 }
 
-// The agent is killed at each of the acts by which it makes B, and the Component is A again before the next agent comes.
-func TestAnInterruptedBIsTakenBack(t *testing.T) {
+// The agent is killed at each side effect of applying B, and the Component reverts to A before it restarts.
+func TestRevertInterruptedChange(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
+	e := newTestEnv(t)
+	e.start()
 	killed := 0
 	for _, after := range []bool{false, true} {
-		side := &places{}
+		points := &killPoints{}
 		for number := 0; ; number++ {
 			name := fmt.Sprintf("web-%d-%t", number, after)
-			l.create(l.component(name, "r1", plainDefinition, text("a")))
-			l.awaitHealthy(name, "r1")
-			before := l.uid(name + "-config")
-			cut := newCut(side, after, func() { l.check(l.agent.Kill()) })
-			l.gate.Set(cut.request)
-			l.dispatch(name, "r2", text("b"))
-			acts := l.awaitCutOr(cut, func() string { return l.notHealthy(name, "r2") })
-			l.dispatch(name, "r3", text("a"))
-			if acts != nil {
+			e.create(e.component(name, "r1", plainDefinition, text("a")))
+			e.awaitHealthy(name, "r1")
+			before := e.uid(name + "-config")
+			trigger := newKillSwitch(points, after, func() { e.check(e.agent.Kill()) })
+			e.gate.Set(trigger.request)
+			e.dispatch(name, "r2", text("b"))
+			performed := e.awaitKillOr(trigger, func() string { return e.notHealthy(name, "r2") })
+			e.dispatch(name, "r3", text("a"))
+			if performed != nil {
 				killed++
-				l.start()
+				e.start()
 			}
-			l.awaitHealthy(name, "r3")
-			if l.uid(name+"-config") != before {
-				t.Errorf("%s: the object that A and B have in common was made anew", name)
+			e.awaitHealthy(name, "r3")
+			if e.uid(name+"-config") != before {
+				t.Errorf("%s: the object that A and B have in common was recreated", name)
 			}
-			l.wantPlain(name, "a", fmt.Sprintf("killed at %v", acts))
-			l.delete(name)
-			l.awaitGone(name)
-			if acts == nil {
+			e.wantPlain(name, "a", fmt.Sprintf("killed at %v", performed))
+			e.delete(name)
+			e.awaitGone(name)
+			if performed == nil {
 				break
 			}
 		}
@@ -126,20 +126,20 @@ func TestAnInterruptedBIsTakenBack(t *testing.T) {
 	t.Logf("%d agents were killed", killed)
 }
 
-// awaitCutOr waits until the agent was killed, or until something has come about without that.
-func (l *lane) awaitCutOr(cut *cut, missing func() string) (acts []string) {
-	l.t.Helper()
-	l.eventually("the agent is killed, or done", func() string {
+// awaitKillOr waits until the agent is killed or missing returns "". It returns the side effects up to a kill.
+func (e *testEnv) awaitKillOr(trigger *killSwitch, missing func() string) (performed []string) {
+	e.t.Helper()
+	e.eventually("the agent is killed, or done", func() string {
 		last := missing()
 		if last == "" {
-			cut.close()
+			trigger.disarm()
 		}
-		if made, yes := cut.happened(); yes {
-			acts = made
+		if soFar, ok := trigger.fired(); ok {
+			performed = soFar
 			return ""
 		}
 		return last
 	})
-	l.gate.Set(nil)
-	return acts
+	e.gate.Set(nil)
+	return performed
 }

@@ -10,16 +10,16 @@ import (
 
 const componentsPath = "/apis/core.wheelwright.dev/v1alpha1/components"
 
-// newGate makes a gate that narrows an agent's view of Components to the lane's namespace, so that tests do not meet each other's. It
-// is closed when the lane's agents are dead.
-func (l *lane) newGate() *gate.Gate {
-	l.t.Helper()
-	made, err := gate.New(shared.config, func(r *http.Request) {
+// newGate returns a proxy that restricts an agent's Component watch to the test's namespace. The cleanup closes it
+// after killing the agents.
+func (e *testEnv) newGate() *gate.Gate {
+	e.t.Helper()
+	proxy, err := gate.New(shared.config, func(r *http.Request) {
 		if r.URL.Path == componentsPath {
-			r.URL.Path = strings.Replace(componentsPath, "components", "namespaces/"+l.ns+"/components", 1)
+			r.URL.Path = strings.Replace(componentsPath, "components", "namespaces/"+e.ns+"/components", 1)
 		}
 	})
-	testkit.Must(l.t, err)
-	l.gates = append(l.gates, made)
-	return made
+	testkit.Must(e.t, err)
+	e.gates = append(e.gates, proxy)
+	return proxy
 }

@@ -5,40 +5,40 @@ import (
 	"time"
 )
 
-// holding keeps an event in the middle: its notification has arrived, and is not answered.
-type holding struct {
-	lane    *lane
+// heldEvent pauses an event by withholding the response to its notification.
+type heldEvent struct {
+	env     *testEnv
 	arrived chan struct{}
 	release chan struct{}
 	once    sync.Once
 }
 
-// hold holds the next event. Whatever is sent while it is held is answered with it.
-func (l *lane) hold() *holding {
-	h := &holding{lane: l, arrived: make(chan struct{}), release: make(chan struct{})}
-	l.receiver.set(func(answer func()) {
+// hold pauses the next event. All notifications block until resume.
+func (e *testEnv) hold() *heldEvent {
+	h := &heldEvent{env: e, arrived: make(chan struct{}), release: make(chan struct{})}
+	e.receiver.set(func(respond func()) {
 		h.once.Do(func() { close(h.arrived) })
 		<-h.release
-		answer()
+		respond()
 	})
-	l.t.Cleanup(h.letGo)
+	e.t.Cleanup(h.resume)
 	return h
 }
 
-func (h *holding) await() {
-	h.lane.t.Helper()
+func (h *heldEvent) await() {
+	h.env.t.Helper()
 	select {
 	case <-h.arrived:
-	case <-time.After(patience):
-		h.lane.t.Fatal("no notification arrives")
+	case <-time.After(waitTimeout):
+		h.env.t.Fatal("timed out waiting for a notification")
 	}
 }
 
-func (h *holding) letGo() {
+func (h *heldEvent) resume() {
 	select {
 	case <-h.release:
 	default:
 		close(h.release)
 	}
-	h.lane.receiver.set(nil)
+	h.env.receiver.set(nil)
 }

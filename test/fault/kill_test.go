@@ -9,23 +9,22 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// lanesPerSide is how many lanes share the places before acts, and how many those after.
-const lanesPerSide = 2
+// envsPerSide is the number of parallel agents that share the kill points before side effects, and likewise after them.
+const envsPerSide = 2
 
-// Each life of a Component has one kill in each of its events, at a place where there was none before, until no event has such a
-// place any more.
-func TestAnAgentThatIsKilledAnywhereGoesOnWhereItWas(t *testing.T) {
+// Each Component lifecycle kills the agent once per event, at a new point, until all points are covered.
+func TestAgentResumesAfterKillAtEveryPoint(t *testing.T) {
 	all := &kills{}
-	t.Run("lanes", func(t *testing.T) {
+	t.Run("agents", func(t *testing.T) {
 		for _, after := range []bool{false, true} {
-			side := map[string]*places{"create": {}, "upgrade": {}, "delete": {}}
-			for number := range lanesPerSide {
-				t.Run(fmt.Sprintf("after=%t,lane=%d", after, number), func(t *testing.T) {
+			points := map[string]*killPoints{"create": {}, "upgrade": {}, "delete": {}}
+			for number := range envsPerSide {
+				t.Run(fmt.Sprintf("after=%t,agent=%d", after, number), func(t *testing.T) {
 					t.Parallel()
-					l := newLane(t)
-					l.start()
-					for life := 0; !t.Failed(); life++ {
-						if l.live(fmt.Sprintf("life-%d", life), side, after, all) == 0 {
+					e := newTestEnv(t)
+					e.start()
+					for round := 0; !t.Failed(); round++ {
+						if e.runLifecycle(fmt.Sprintf("life-%d", round), points, after, all) == 0 {
 							break
 						}
 					}
@@ -36,75 +35,75 @@ func TestAnAgentThatIsKilledAnywhereGoesOnWhereItWas(t *testing.T) {
 	all.report(t)
 }
 
-// live takes a whole Component through its life. It gives the number of kills on the way.
-func (l *lane) live(name string, side map[string]*places, after bool, all *kills) int {
-	l.t.Helper()
+// runLifecycle creates, upgrades and deletes a fullComponent, and returns the number of kills.
+func (e *testEnv) runLifecycle(name string, points map[string]*killPoints, after bool, all *kills) int {
+	e.t.Helper()
 	killed := 0
 	for _, event := range []struct {
 		name    string
 		begin   func()
 		missing func() string
 	}{
-		{"create", func() { l.create(l.wholeComponent(name, "r1", "a")) }, func() string { return l.notHealthy(name, "r1") }},
-		{"upgrade", func() { l.dispatch(name, "r2", l.wholeProperties("b")) }, func() string { return l.notHealthy(name, "r2") }},
-		{"delete", func() { l.delete(name) }, func() string { return l.notGone(name) }},
+		{"create", func() { e.create(e.fullComponent(name, "r1", "a")) }, func() string { return e.notHealthy(name, "r1") }},
+		{"upgrade", func() { e.dispatch(name, "r2", e.fullProperties("b")) }, func() string { return e.notHealthy(name, "r2") }},
+		{"delete", func() { e.delete(name) }, func() string { return e.notGone(name) }},
 	} {
-		cut := newCut(side[event.name], after, func() { l.check(l.agent.Kill()) })
-		l.gate.Set(cut.request)
-		l.receiver.set(cut.notification)
+		trigger := newKillSwitch(points[event.name], after, func() { e.check(e.agent.Kill()) })
+		e.gate.Set(trigger.request)
+		e.receiver.set(trigger.notification)
 		event.begin()
-		acts, lost := l.throughCut(fmt.Sprintf("the %s event of %s is over", event.name, name), cut, name, event.name, event.missing)
-		one := kill{event: event.name, acts: acts, after: after}
+		performed, lost := e.awaitWithRestart(fmt.Sprintf("the %s event of %s is over", event.name, name), trigger, name, event.name, event.missing)
+		result := kill{event: event.name, effects: performed, after: after}
 		when := "not killed"
-		if acts != nil {
+		if performed != nil {
 			killed++
-			when = one.String()
+			when = result.String()
 		}
-		one.ended = l.wantEffects(name, event.name, when)
-		most := 1
+		result.recovered = e.wantEffects(name, event.name, when)
+		limit := 1
 		if lost {
-			most = 2
+			limit = 2
 		}
-		one.told = l.wantTold(name, event.name, when, most)
-		if acts != nil {
-			all.add(one)
+		result.notifications = e.wantNotified(name, event.name, when, limit)
+		if performed != nil {
+			all.add(result)
 		}
-		if l.t.Failed() {
-			l.t.Log(when)
+		if e.t.Failed() {
+			e.t.Log(when)
 			return 0
 		}
 	}
 	return killed
 }
 
-// throughCut waits, with another agent once the first one is dead. It gives the acts until then, and whether a notification
-// had been sent that nobody had recorded.
-func (l *lane) throughCut(what string, cut *cut, name, event string, missing func() string) (acts []string, lost bool) {
-	l.t.Helper()
-	l.eventually(what, func() string {
+// awaitWithRestart waits for an event to finish, and restarts the agent if it is killed. It returns the side effects up
+// to the kill, and whether a notification was sent but not recorded.
+func (e *testEnv) awaitWithRestart(what string, trigger *killSwitch, name, event string, missing func() string) (performed []string, lost bool) {
+	e.t.Helper()
+	e.eventually(what, func() string {
 		last := missing()
 		if last == "" {
-			cut.close()
+			trigger.disarm()
 		}
-		if made, yes := cut.happened(); yes && acts == nil {
-			acts = made
-			lost = l.receiver.of(l.t, name, event) > 0 && !l.recorded(name, event, "notify")
-			l.gate.Set(nil)
-			l.receiver.set(nil)
-			l.start()
+		if soFar, ok := trigger.fired(); ok && performed == nil {
+			performed = soFar
+			lost = e.receiver.count(e.t, name, event) > 0 && !e.recorded(name, event, "notify")
+			e.gate.Set(nil)
+			e.receiver.set(nil)
+			e.start()
 			last = "its agent was killed"
 		}
 		return last
 	})
-	l.gate.Set(nil)
-	l.receiver.set(nil)
-	return acts, lost
+	e.gate.Set(nil)
+	e.receiver.set(nil)
+	return performed, lost
 }
 
-// recorded tells whether the stored run of an event says that a step has succeeded. That of a Component that is gone did.
-func (l *lane) recorded(name, event, step string) bool {
-	l.t.Helper()
-	component := l.get(name)
+// recorded reports whether the stored run of an event has step as succeeded. It returns true for a deleted Component.
+func (e *testEnv) recorded(name, event, step string) bool {
+	e.t.Helper()
+	component := e.get(name)
 	if component == nil {
 		return true
 	}
@@ -112,7 +111,7 @@ func (l *lane) recorded(name, event, step string) bool {
 		return false
 	}
 	stored := &workflow.Run{}
-	testkit.Must(l.t, json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
+	testkit.Must(e.t, json.Unmarshal(component.Status.WorkflowRun.Raw, stored))
 	for i := range stored.Steps {
 		if stored.Steps[i].Name == step && string(stored.Kind) == event {
 			return stored.Steps[i].Phase == workflow.StepSucceeded

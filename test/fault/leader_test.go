@@ -16,60 +16,60 @@ import (
 
 const elect = "--leader-elect"
 
-// writesOf are what an agent has written, without its lease.
+// writesOf returns an agent's writes, excluding its lease.
 func writesOf(g *gate.Gate) []string {
 	_, writes := g.Counts()
 	return writes
 }
 
-// A leader that is killed is followed by another one, which has not written anything before.
-func TestALeaderThatIsGoneIsFollowed(t *testing.T) {
+// A standby agent writes nothing until the leader is killed, and then takes over.
+func TestLeaderFailover(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	first := l.startBehind(l.gate, elect)
-	l.create(l.wholeComponent("db", "r1", "a"))
-	l.awaitHealthy("db", "r1")
-	secondGate := l.newGate()
-	l.agent = l.startBehind(secondGate, elect)
-	l.awaitLog("attempting to acquire leader lease")
-	held := l.hold()
-	l.dispatch("db", "r2", l.wholeProperties("b"))
+	e := newTestEnv(t)
+	first := e.startBehind(e.gate, elect)
+	e.create(e.fullComponent("db", "r1", "a"))
+	e.awaitHealthy("db", "r1")
+	secondGate := e.newGate()
+	e.agent = e.startBehind(secondGate, elect)
+	e.awaitLog("attempting to acquire leader lease")
+	held := e.hold()
+	e.dispatch("db", "r2", e.fullProperties("b"))
 	held.await()
 	if writes := writesOf(secondGate); len(writes) > 0 {
 		t.Errorf("an agent without the lease wrote: %q", writes)
 	}
 	killed := time.Now()
-	testkit.Must(l.t, first.Kill())
-	held.letGo()
-	l.awaitHealthy("db", "r2")
+	testkit.Must(e.t, first.Kill())
+	held.resume()
+	e.awaitHealthy("db", "r2")
 	t.Logf("the next agent took %s to take over from one that was killed, and to finish", time.Since(killed).Round(time.Second))
-	l.wantEffects("db", "upgrade", "leader killed")
-	l.wantTold("db", "upgrade", "leader killed", 2)
+	e.wantEffects("db", "upgrade", "leader killed")
+	e.wantNotified("db", "upgrade", "leader killed", 2)
 }
 
-// The leader is stopped while it makes an object as it was to be. That write gets through when the next leader has made the object
-// otherwise; beside it, the stopped leader writes nothing more when it goes on.
-func TestALeaderThatWasStoppedDoesNotActAgain(t *testing.T) {
+// The leader is frozen during an apply, which lands after the next leader has applied a newer revision. That write must
+// be repaired, and the old leader must write nothing else when it resumes.
+func TestFrozenLeaderStopsWriting(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	itsGate := l.newGate()
-	leader := l.startBehind(itsGate, elect)
-	l.pauseLeader(leader, itsGate)
+	e := newTestEnv(t)
+	leaderGate := e.newGate()
+	leader := e.startBehind(leaderGate, elect)
+	e.pauseLeader(leader, leaderGate)
 }
 
-func (l *lane) pauseLeader(leader *process.Process, itsGate *gate.Gate) {
-	l.t.Helper()
-	l.create(l.component("web", "r1", plainDefinition, text("a")))
-	l.awaitHealthy("web", "r1")
+func (e *testEnv) pauseLeader(leader *process.Process, leaderGate *gate.Gate) {
+	e.t.Helper()
+	e.create(e.component("web", "r1", plainDefinition, text("a")))
+	e.awaitHealthy("web", "r1")
 	arrived, release := make(chan struct{}), make(chan struct{})
 	done := make(chan struct{})
-	itsGate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+	leaderGate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if !strings.HasSuffix(r.URL.Path, "/configmaps/web-config") || r.Method != http.MethodPatch {
 			forward.ServeHTTP(w, r)
 			return
 		}
 		body, err := io.ReadAll(r.Body)
-		l.check(err)
+		e.check(err)
 		r.Body = io.NopCloser(bytes.NewReader(body))
 		close(arrived)
 		<-release
@@ -77,71 +77,71 @@ func (l *lane) pauseLeader(leader *process.Process, itsGate *gate.Gate) {
 		close(done)
 		gate.Drop()
 	})
-	l.dispatch("web", "r2", text("b"))
+	e.dispatch("web", "r2", text("b"))
 	<-arrived
-	testkit.Must(l.t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
-	itsGate.Set(nil)
-	nextGate := l.newGate()
-	l.agent = l.startBehind(nextGate, elect)
-	l.dispatch("web", "r3", text("c"))
-	l.awaitHealthy("web", "r3")
-	before := len(writesOf(itsGate))
-	testkit.Must(l.t, syscall.Kill(leader.Pid(), syscall.SIGCONT))
+	testkit.Must(e.t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
+	leaderGate.Set(nil)
+	nextGate := e.newGate()
+	e.agent = e.startBehind(nextGate, elect)
+	e.dispatch("web", "r3", text("c"))
+	e.awaitHealthy("web", "r3")
+	before := len(writesOf(leaderGate))
+	testkit.Must(e.t, syscall.Kill(leader.Pid(), syscall.SIGCONT))
 	close(release)
 	<-done
 	select {
 	case <-leader.Done():
-	case <-time.After(patience):
-		l.t.Error("an agent that has lost its lease goes on running")
+	case <-time.After(waitTimeout):
+		e.t.Error("an agent that has lost its lease keeps running")
 	}
-	if writes := writesOf(itsGate)[before:]; len(writes) > 0 {
-		l.t.Errorf("an agent that has lost its lease wrote: %q", writes)
+	if writes := writesOf(leaderGate)[before:]; len(writes) > 0 {
+		e.t.Errorf("an agent that has lost its lease wrote: %q", writes)
 	}
-	l.eventually("what the stopped agent had under way is set right", func() string {
-		if config := l.config("web-config"); config == nil || config.Data["text"] != "c" {
+	e.eventually("the stale write is repaired", func() string {
+		if config := e.config("web-config"); config == nil || config.Data["text"] != "c" {
 			return pretty(config)
 		}
 		return ""
 	})
-	l.wantPlain("web", "c", "after a stopped leader")
+	e.wantPlain("web", "c", "after a stopped leader")
 }
 
-// toldByTwo is how often two agents tell an event at most: each may find that the other one wrote, and do its part again.
-const toldByTwo = 4
+// maxNotificationsWithTwoAgents allows each agent to repeat its notification after a conflict with the other.
+const maxNotificationsWithTwoAgents = 4
 
-// Two agents that both work are a mistake. It costs writes, and notifications may arrive from each; nothing is lost or done
-// otherwise, and they come to rest.
-func TestTwoAgentsWithoutElectionLoseNothing(t *testing.T) {
+// Running two agents without leader election causes extra writes and notifications, but they must converge on the same
+// result.
+func TestTwoAgentsWithoutLeaderElection(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
-	otherGate := l.newGate()
-	l.startBehind(otherGate)
-	l.awaitLog("Starting workers")
+	e := newTestEnv(t)
+	e.start()
+	otherGate := e.newGate()
+	e.startBehind(otherGate)
+	e.awaitLog("Starting workers")
 	for _, name := range []string{"one", "two", "three"} {
-		l.create(l.wholeComponent(name, "r1", "a"))
-		l.awaitHealthy(name, "r1")
-		l.wantEffects(name, "create", "two agents")
-		l.wantTold(name, "create", "two agents", toldByTwo)
-		l.dispatch(name, "r2", l.wholeProperties("b"))
-		l.awaitHealthy(name, "r2")
-		l.wantEffects(name, "upgrade", "two agents")
-		l.wantTold(name, "upgrade", "two agents", toldByTwo)
+		e.create(e.fullComponent(name, "r1", "a"))
+		e.awaitHealthy(name, "r1")
+		e.wantEffects(name, "create", "two agents")
+		e.wantNotified(name, "create", "two agents", maxNotificationsWithTwoAgents)
+		e.dispatch(name, "r2", e.fullProperties("b"))
+		e.awaitHealthy(name, "r2")
+		e.wantEffects(name, "upgrade", "two agents")
+		e.wantNotified(name, "upgrade", "two agents", maxNotificationsWithTwoAgents)
 	}
-	l.awaitRest(l.gate, otherGate)
+	e.awaitIdle(e.gate, otherGate)
 	for _, name := range []string{"one", "two", "three"} {
-		l.delete(name)
-		l.awaitGone(name)
-		l.wantEffects(name, "delete", "two agents")
-		l.wantTold(name, "delete", "two agents", toldByTwo)
+		e.delete(name)
+		e.awaitGone(name)
+		e.wantEffects(name, "delete", "two agents")
+		e.wantNotified(name, "delete", "two agents", maxNotificationsWithTwoAgents)
 	}
 }
 
-// awaitRest waits for a while in which no agent writes anything.
-func (l *lane) awaitRest(gates ...*gate.Gate) {
-	l.t.Helper()
+// awaitIdle waits until no agent has written for three seconds.
+func (e *testEnv) awaitIdle(gates ...*gate.Gate) {
+	e.t.Helper()
 	last, since := -1, time.Now()
-	l.eventually("the agents are at rest for 3 s", func() string {
+	e.eventually("the agents are idle for 3 s", func() string {
 		writes := 0
 		for _, g := range gates {
 			writes += len(writesOf(g))
@@ -150,7 +150,7 @@ func (l *lane) awaitRest(gates ...*gate.Gate) {
 			last, since = writes, time.Now()
 		}
 		if time.Since(since) < 3*time.Second {
-			return l.mostFrequent()
+			return e.mostFrequent()
 		}
 		return ""
 	})

@@ -9,61 +9,60 @@ import (
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
-// The API server ends in the middle of each event, and comes back with its data. It is not parallel to other tests, which need
-// it.
-func TestTheAPIServerIsRestartedInTheMiddle(t *testing.T) {
-	l := newLane(t)
-	l.start()
-	inTheMiddle := func(begin func(), over func()) {
+// The API server restarts during each event. The test is serial, because the other tests share that server.
+func TestAPIServerRestart(t *testing.T) {
+	e := newTestEnv(t)
+	e.start()
+	interruptEvent := func(begin func(), await func()) {
 		t.Helper()
-		held := l.hold()
+		held := e.hold()
 		begin()
 		held.await()
-		testkit.Must(l.t, shared.controlPlane.StopAPIServer(t.Context()))
-		held.letGo()
-		testkit.Must(l.t, shared.controlPlane.StartAPIServer(t.Context()))
-		over()
+		testkit.Must(e.t, shared.controlPlane.StopAPIServer(t.Context()))
+		held.resume()
+		testkit.Must(e.t, shared.controlPlane.StartAPIServer(t.Context()))
+		await()
 	}
-	inTheMiddle(func() { l.create(l.wholeComponent("db", "r1", "a")) }, func() { l.awaitHealthy("db", "r1") })
-	l.wantEffects("db", "create", "API server restarted")
-	l.wantTold("db", "create", "API server restarted", 1)
-	inTheMiddle(func() { l.dispatch("db", "r2", l.wholeProperties("b")) }, func() { l.awaitHealthy("db", "r2") })
-	l.wantEffects("db", "upgrade", "API server restarted")
-	l.wantTold("db", "upgrade", "API server restarted", 1)
-	inTheMiddle(func() { l.delete("db") }, func() { l.awaitGone("db") })
-	l.wantEffects("db", "delete", "API server restarted")
-	l.wantTold("db", "delete", "API server restarted", 1)
+	interruptEvent(func() { e.create(e.fullComponent("db", "r1", "a")) }, func() { e.awaitHealthy("db", "r1") })
+	e.wantEffects("db", "create", "API server restarted")
+	e.wantNotified("db", "create", "API server restarted", 1)
+	interruptEvent(func() { e.dispatch("db", "r2", e.fullProperties("b")) }, func() { e.awaitHealthy("db", "r2") })
+	e.wantEffects("db", "upgrade", "API server restarted")
+	e.wantNotified("db", "upgrade", "API server restarted", 1)
+	interruptEvent(func() { e.delete("db") }, func() { e.awaitGone("db") })
+	e.wantEffects("db", "delete", "API server restarted")
+	e.wantNotified("db", "delete", "API server restarted", 1)
 }
 
-// All connections end in the middle of each event, and none can be made for a while.
-func TestTheNetworkIsGoneForAWhile(t *testing.T) {
+// All connections drop during each event, and new ones fail for five seconds.
+func TestNetworkOutage(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
-	inTheMiddle := func(begin func(), over func()) {
+	e := newTestEnv(t)
+	e.start()
+	interruptEvent := func(begin func(), await func()) {
 		t.Helper()
-		held := l.hold()
+		held := e.hold()
 		begin()
 		held.await()
-		l.gate.Set(func(http.ResponseWriter, *http.Request, http.Handler) { gate.Drop() })
-		l.gate.Cut()
-		held.letGo()
-		before, _ := l.gate.Counts()
-		<-time.After(5 * time.Second) // the fault, not a wait for something
-		after, _ := l.gate.Counts()
+		e.gate.Set(func(http.ResponseWriter, *http.Request, http.Handler) { gate.Drop() })
+		e.gate.Cut()
+		held.resume()
+		before, _ := e.gate.Counts()
+		<-time.After(5 * time.Second) // the duration of the outage
+		after, _ := e.gate.Counts()
 		if tries := after - before; tries > 200 {
 			t.Errorf("the agent made %d requests in 5 s without a network", tries)
 		}
-		l.gate.Set(nil)
-		over()
+		e.gate.Set(nil)
+		await()
 	}
-	inTheMiddle(func() { l.create(l.wholeComponent("db", "r1", "a")) }, func() { l.awaitHealthy("db", "r1") })
-	l.wantEffects("db", "create", "network gone")
-	l.wantTold("db", "create", "network gone", 1)
-	inTheMiddle(func() { l.dispatch("db", "r2", l.wholeProperties("b")) }, func() { l.awaitHealthy("db", "r2") })
-	l.wantEffects("db", "upgrade", "network gone")
-	l.wantTold("db", "upgrade", "network gone", 1)
-	inTheMiddle(func() { l.delete("db") }, func() { l.awaitGone("db") })
-	l.wantEffects("db", "delete", "network gone")
-	l.wantTold("db", "delete", "network gone", 1)
+	interruptEvent(func() { e.create(e.fullComponent("db", "r1", "a")) }, func() { e.awaitHealthy("db", "r1") })
+	e.wantEffects("db", "create", "network gone")
+	e.wantNotified("db", "create", "network gone", 1)
+	interruptEvent(func() { e.dispatch("db", "r2", e.fullProperties("b")) }, func() { e.awaitHealthy("db", "r2") })
+	e.wantEffects("db", "upgrade", "network gone")
+	e.wantNotified("db", "upgrade", "network gone", 1)
+	interruptEvent(func() { e.delete("db") }, func() { e.awaitGone("db") })
+	e.wantEffects("db", "delete", "network gone")
+	e.wantNotified("db", "delete", "network gone", 1)
 }

@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// edits are what a person may do to the state of a workflow that is under way.
+// edits lists manual edits to the state of a running workflow.
 var edits = []struct {
 	name  string
 	kind  types.PatchType
@@ -27,8 +27,9 @@ var edits = []struct {
 	{"status-removed", types.JSONPatchType, `[{"op":"replace","path":"/status","value":{}}]`},
 }
 
-// What is under way was not recorded, so its notification may be sent once more. All else is found again by its identity.
-func TestStateThatIsEditedByHandDoesNothingTwice(t *testing.T) {
+// The running step is not recorded yet, so its notification may repeat. All other effects are rediscovered by their
+// identity.
+func TestEditedStatusRepeatsNoSteps(t *testing.T) {
 	for _, running := range []bool{true, false} {
 		name := "while the agent runs"
 		if !running {
@@ -36,56 +37,56 @@ func TestStateThatIsEditedByHandDoesNothingTwice(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			l := newLane(t)
-			l.start()
+			e := newTestEnv(t)
+			e.start()
 			for _, edit := range edits {
-				held := l.hold()
-				l.create(l.wholeComponent(edit.name, "r1", "a"))
+				held := e.hold()
+				e.create(e.fullComponent(edit.name, "r1", "a"))
 				held.await()
 				if !running {
-					testkit.Must(l.t, l.agent.Kill())
+					testkit.Must(e.t, e.agent.Kill())
 				}
-				l.patchStatus(edit.name, edit.kind, edit.patch)
-				held.letGo()
+				e.patchStatus(edit.name, edit.kind, edit.patch)
+				held.resume()
 				if !running {
-					l.start()
+					e.start()
 				}
 				if edit.name == "lifecycle-removed" || edit.name == "status-removed" {
-					l.wantHaltUntilRestart(edit.name)
+					e.wantHaltUntilRestart(edit.name)
 				} else {
-					l.awaitHealthy(edit.name, "r1")
-					l.wantEffects(edit.name, "create", edit.name)
-					l.wantTold(edit.name, "create", edit.name, 2)
+					e.awaitHealthy(edit.name, "r1")
+					e.wantEffects(edit.name, "create", edit.name)
+					e.wantNotified(edit.name, "create", edit.name, 2)
 				}
-				l.wantDeleted(edit.name)
+				e.wantDeleted(edit.name)
 			}
 		})
 	}
 }
 
-// wantHaltUntilRestart is for a Component that no longer knows which change it is in. Nothing may run again until a user asks for that.
-func (l *lane) wantHaltUntilRestart(name string) {
-	l.t.Helper()
-	l.awaitReason(name, condition.Ready, condition.ReasonStatusLost)
-	if found := l.effects(name); found.Jobs["before"] != 1 || found.Jobs["behind"] != 0 || found.Release != "1 deployed" {
-		l.t.Errorf("while %s waits for a decision: %s", name, pretty(found))
+// wantHaltUntilRestart checks that a Component that lost its lifecycle status runs nothing until a user restarts it.
+func (e *testEnv) wantHaltUntilRestart(name string) {
+	e.t.Helper()
+	e.awaitReason(name, condition.Ready, condition.ReasonStatusLost)
+	if got := e.effects(name); got.Jobs["before"] != 1 || got.Jobs["behind"] != 0 || got.Release != "1 deployed" {
+		e.t.Errorf("while %s waits for a decision: %s", name, pretty(got))
 	}
-	l.wantTold(name, "create", name, 1)
-	l.patch(name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"annotations":{%q:"restart/1"}}}`, corev1alpha1.WorkflowRequestAnnotation))
-	l.awaitHealthy(name, "r1")
-	if found := l.effects(name); found.Jobs["behind"] != 1 || found.Text != "A" {
-		l.t.Errorf("after the restart of %s: %s", name, pretty(found))
+	e.wantNotified(name, "create", name, 1)
+	e.patch(name, types.MergePatchType, fmt.Sprintf(`{"metadata":{"annotations":{%q:"restart/1"}}}`, corev1alpha1.WorkflowRequestAnnotation))
+	e.awaitHealthy(name, "r1")
+	if got := e.effects(name); got.Jobs["behind"] != 1 || got.Text != "A" {
+		e.t.Errorf("after the restart of %s: %s", name, pretty(got))
 	}
 }
 
-// wantDeleted deletes a whole Component, and demands that its delete event ran once and left nothing.
-func (l *lane) wantDeleted(name string) {
-	l.t.Helper()
-	l.delete(name)
-	l.awaitGone(name)
-	left := l.effects(name)
+// wantDeleted deletes a fullComponent, and checks that its delete workflow ran once and left nothing.
+func (e *testEnv) wantDeleted(name string) {
+	e.t.Helper()
+	e.delete(name)
+	e.awaitGone(name)
+	left := e.effects(name)
 	if left.Jobs["undo"] != 1 || left.Release != "" || len(left.Objects) > 0 {
-		l.t.Errorf("after the deletion of %s: %s", name, pretty(left))
+		e.t.Errorf("after the deletion of %s: %s", name, pretty(left))
 	}
-	l.wantTold(name, "delete", "deletion", 1)
+	e.wantNotified(name, "delete", "deletion", 1)
 }

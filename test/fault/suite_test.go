@@ -1,11 +1,10 @@
-// Package fault runs the real agent as a process against a real control plane, and does to it what clusters do: it is killed
-// between any two of its writes, stopped and continued, cut off, refused, and given state that somebody edited by hand. After
-// each fault a Component must end healthy, or gone, with its side effects as often as docs/workflows.md says, and with nothing
-// left over.
+// Package fault injects faults into a real agent process on a real control plane: kills between any two writes,
+// freezes, network outages, API errors and manually edited state. After each fault, a Component must become healthy or
+// be deleted, without leftovers and with no more side effects than docs/workflows.md allows. Start with testEnv and
+// kill_test.go.
 //
-// The agent reaches the API server through a gate of the test (see gate), which sees each request and can end the process
-// before or after any of them. The state of a workflow lives in the Component's status alone, not in a ConfigMap as that of
-// kubevela/workflow, so status is what is edited here.
+// The agent connects through a proxy (package gate) that can kill it before or after any request. The tests edit
+// workflow state in the Component's status, because there is no ConfigMap as in kubevela/workflow.
 package fault
 
 import (
@@ -32,15 +31,15 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
-// suite is what the tests share.
+// suite holds the state that all tests share.
 type suite struct {
-	// life of the processes that tests start ends with the suite, also where that is interrupted.
-	life         context.Context
+	// ctx bounds the lifetime of started processes, even if the suite is interrupted.
+	ctx          context.Context
 	dir          string
 	controlPlane *embedded.ControlPlane
 	config       *rest.Config
 	client       client.WithWatch
-	// binary is a copy of the agent's that nobody else runs, by which its processes are known.
+	// binary is a private copy of the agent, which identifies the suite's processes.
 	binary string
 	// charts is the URL of a chart repository.
 	charts string
@@ -59,7 +58,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	if err != nil {
 		return 1, err
 	}
-	shared.life, shared.dir = ctx, dir
+	shared.ctx, shared.dir = ctx, dir
 	shared.binary = filepath.Join(dir, "agent")
 	if err := copyFile(filepath.Join(binaries, "agent"), shared.binary); err != nil {
 		return 1, err
@@ -81,7 +80,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	return tests()
 }
 
-// prepare installs what an agent needs.
+// prepare installs the CRDs and creates the client.
 func prepare(ctx context.Context) error {
 	shared.config = shared.controlPlane.RESTConfig()
 	shared.config.QPS = -1
@@ -117,7 +116,7 @@ func copyFile(from, to string) error {
 	return errors.Join(err, target.Close())
 }
 
-// agentsLeft names processes of the agent that are still there, its workers among them.
+// agentsLeft returns an error if any agent or worker process is still running.
 func agentsLeft() error {
 	links, err := filepath.Glob("/proc/[0-9]*/exe")
 	if err != nil {

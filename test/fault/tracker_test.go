@@ -12,61 +12,61 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// trackerEdits are what a person may do to a tracker.
+// trackerEdits lists manual edits to a tracker.
 var trackerEdits = []struct {
 	name   string
 	change func(*corev1alpha1.ResourceTracker)
 }{
 	{name: "deleted"},
 	{name: "emptied", change: func(tracker *corev1alpha1.ResourceTracker) { tracker.Spec.Resources = nil }},
-	{name: "stranger-added", change: func(tracker *corev1alpha1.ResourceTracker) {
+	{name: "foreign-added", change: func(tracker *corev1alpha1.ResourceTracker) {
 		tracker.Spec.Resources = append(tracker.Spec.Resources, corev1alpha1.TrackedResource{
-			Version: "v1", Kind: "ConfigMap", Namespace: tracker.Spec.Component.Namespace, Name: "stranger",
+			Version: "v1", Kind: "ConfigMap", Namespace: tracker.Spec.Component.Namespace, Name: "foreign",
 		})
 	}},
-	{name: "given-away", change: func(tracker *corev1alpha1.ResourceTracker) { tracker.Spec.Component.UID = "somebody-else" }},
+	{name: "owner-changed", change: func(tracker *corev1alpha1.ResourceTracker) { tracker.Spec.Component.UID = "other-uid" }},
 	{name: "hash-changed", change: func(tracker *corev1alpha1.ResourceTracker) { tracker.Spec.RenderHash = "none" }},
 }
 
-// The tracker is changed while an upgrade is under way that makes an output leave.
-func TestATrackerThatIsEditedByHandTakesNothingAway(t *testing.T) {
+// The tracker is edited during an upgrade that prunes an output.
+func TestEditedTrackerIsRebuilt(t *testing.T) {
 	t.Parallel()
-	l := newLane(t)
-	l.start()
-	l.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: l.ns, Name: "stranger"}})
+	e := newTestEnv(t)
+	e.start()
+	e.create(&corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: e.ns, Name: "foreign"}})
 	for _, edit := range trackerEdits {
-		l.create(l.wholeComponent(edit.name, "r1", "a"))
-		l.awaitHealthy(edit.name, "r1")
-		held := l.hold()
-		l.dispatch(edit.name, "r2", l.wholeProperties("b"))
+		e.create(e.fullComponent(edit.name, "r1", "a"))
+		e.awaitHealthy(edit.name, "r1")
+		held := e.hold()
+		e.dispatch(edit.name, "r2", e.fullProperties("b"))
 		held.await()
-		l.editTracker(edit.name, edit.change)
-		held.letGo()
-		l.awaitHealthy(edit.name, "r2")
-		l.eventually(edit.name+": what is not rendered any more is gone", func() string {
-			if left := l.config(edit.name + "-a"); left != nil {
+		e.editTracker(edit.name, edit.change)
+		held.resume()
+		e.awaitHealthy(edit.name, "r2")
+		e.eventually(edit.name+": the removed output is pruned", func() string {
+			if left := e.config(edit.name + "-a"); left != nil {
 				return left.Name + " is left"
 			}
 			return ""
 		})
-		l.wantEffects(edit.name, "upgrade", edit.name)
-		l.wantDeleted(edit.name)
+		e.wantEffects(edit.name, "upgrade", edit.name)
+		e.wantDeleted(edit.name)
 	}
-	if l.config("stranger") == nil {
+	if e.config("foreign") == nil {
 		t.Error("an object that no Component rendered is gone")
 	}
 }
 
-// editTracker changes the tracker of a Component, or deletes it where there is no change.
-func (l *lane) editTracker(name string, change func(*corev1alpha1.ResourceTracker)) {
-	l.t.Helper()
+// editTracker changes the tracker of a Component, or deletes it if change is nil.
+func (e *testEnv) editTracker(name string, change func(*corev1alpha1.ResourceTracker)) {
+	e.t.Helper()
 	tracker := &corev1alpha1.ResourceTracker{}
-	testkit.Must(l.t, shared.client.Get(context.Background(), client.ObjectKey{Name: l.ns + "." + name}, tracker))
+	testkit.Must(e.t, shared.client.Get(context.Background(), client.ObjectKey{Name: e.ns + "." + name}, tracker))
 	if change == nil {
-		testkit.Must(l.t, shared.client.Delete(context.Background(), tracker))
+		testkit.Must(e.t, shared.client.Delete(context.Background(), tracker))
 		return
 	}
 	before := tracker.DeepCopy()
 	change(tracker)
-	testkit.Must(l.t, shared.client.Patch(context.Background(), tracker, client.MergeFrom(before)))
+	testkit.Must(e.t, shared.client.Patch(context.Background(), tracker, client.MergeFrom(before)))
 }

@@ -30,16 +30,16 @@ func serveCharts() (*httptest.Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &chart.Chart{
+	shop := &chart.Chart{
 		Metadata:  &chart.Metadata{APIVersion: "v2", Name: "shop", Version: "1.0.0"},
 		Templates: []*chart.File{{Name: "templates/config.yaml", Data: []byte(chartTemplate)}},
 	}
-	packed, err := chartutil.Save(made, dir)
+	packed, err := chartutil.Save(shop, dir)
 	if err != nil {
 		return nil, err
 	}
 	index := repo.NewIndexFile()
-	if err := index.MustAdd(made.Metadata, filepath.Base(packed), "", ""); err != nil {
+	if err := index.MustAdd(shop.Metadata, filepath.Base(packed), "", ""); err != nil {
 		return nil, err
 	}
 	encoded, err := yaml.Marshal(index)
@@ -52,7 +52,7 @@ func serveCharts() (*httptest.Server, error) {
 	return httptest.NewTLSServer(http.FileServer(http.Dir(dir))), nil
 }
 
-// notification is what a notify step sends.
+// notification is the payload of a notify step.
 type notification struct {
 	Component string `json:"component"`
 	Event     string `json:"event"`
@@ -60,14 +60,14 @@ type notification struct {
 	key       string
 }
 
-// receiver takes notifications.
+// receiver records notifications.
 type receiver struct {
 	server *httptest.Server
 
 	mutex    sync.Mutex
 	received []notification
-	// answer, if any, decides when a notification is answered, and whether.
-	answer func(answer func())
+	// hook, if set, controls whether and when to respond.
+	hook func(respond func())
 }
 
 func newReceiver(t testing.TB) *receiver {
@@ -82,45 +82,46 @@ func newReceiver(t testing.TB) *receiver {
 }
 
 func (r *receiver) ServeHTTP(w http.ResponseWriter, request *http.Request) {
-	told := notification{key: request.Header.Get("Idempotency-Key")}
-	if err := json.NewDecoder(request.Body).Decode(&told); err != nil {
+	received := notification{key: request.Header.Get("Idempotency-Key")}
+	if err := json.NewDecoder(request.Body).Decode(&received); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	r.mutex.Lock()
-	r.received = append(r.received, told)
-	decide := r.answer
+	r.received = append(r.received, received)
+	hook := r.hook
 	r.mutex.Unlock()
-	answer := func() { _, _ = w.Write([]byte("thanks")) }
-	if decide == nil {
-		answer()
+	respond := func() { _, _ = w.Write([]byte("thanks")) }
+	if hook == nil {
+		respond()
 		return
 	}
-	decide(answer)
+	hook(respond)
 }
 
-// set puts something in the way of answers, or nothing.
-func (r *receiver) set(answer func(answer func())) {
+// set installs a response hook, or removes it if nil.
+func (r *receiver) set(hook func(respond func())) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	r.answer = answer
+	r.hook = hook
 }
 
-// of are the notifications of a Component's event. All of one step must have one key.
-func (r *receiver) of(t testing.TB, component, event string) int {
+// count returns the number of notifications for a Component's event, and checks that each step used a single
+// idempotency key.
+func (r *receiver) count(t testing.TB, component, event string) int {
 	t.Helper()
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	count, keys := 0, map[string]string{}
-	for _, one := range r.received {
-		if one.Component != component || !strings.HasPrefix(one.Event, event) {
+	for _, n := range r.received {
+		if n.Component != component || !strings.HasPrefix(n.Event, event) {
 			continue
 		}
 		count++
-		if known, ok := keys[one.Step]; ok && known != one.key {
-			t.Errorf("step %s of %s's %s event was told with the keys %s and %s", one.Step, component, event, known, one.key)
+		if known, ok := keys[n.Step]; ok && known != n.key {
+			t.Errorf("step %s of %s's %s event was sent with the keys %s and %s", n.Step, component, event, known, n.key)
 		}
-		keys[one.Step] = one.key
+		keys[n.Step] = n.key
 	}
 	return count
 }
