@@ -17,20 +17,20 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// answering are the clusters that are not silent.
-func answering() []string { return simulated.Names(clusters - silent) }
+// reachableClusters returns the clusters that report feedback.
+func reachableClusters() []string { return simulated.Names(clusters - unreachable) }
 
-// create makes an Application of web services, each of which depends on the one before.
-func create(t *testing.T, name string, on []string, components ...string) *corev1alpha1.Application {
+// create creates an Application of web services, each depending on the previous one.
+func create(t *testing.T, name string, targets []string, components ...string) *corev1alpha1.Application {
 	t.Helper()
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	app.Spec.Placement.Clusters = on
+	app.Spec.Placement.Clusters = targets
 	for i, component := range components {
-		made := corev1alpha1.ApplicationComponent{Name: component, Type: "webservice", Properties: image("web:1")}
+		spec := corev1alpha1.ApplicationComponent{Name: component, Type: "webservice", Properties: image("web:1")}
 		if i > 0 {
-			made.DependsOn = []corev1alpha1.Dependency{{Name: components[i-1]}}
+			spec.DependsOn = []corev1alpha1.Dependency{{Name: components[i-1]}}
 		}
-		app.Spec.Components = append(app.Spec.Components, made)
+		app.Spec.Components = append(app.Spec.Components, spec)
 	}
 	testkit.Must(t, shared.client.Create(t.Context(), app))
 	return app
@@ -43,7 +43,7 @@ func image(image string) *runtime.RawExtension {
 // awaitReady waits until the newest generation of an Application is healthy everywhere.
 func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 	t.Helper()
-	testkit.Until(t, patience, app.Name+" is ready", func() string {
+	testkit.Until(t, waitTimeout, app.Name+" is ready", func() string {
 		testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 		ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
 		if ready == nil || ready.Status != metav1.ConditionTrue || ready.ObservedGeneration != app.Generation {
@@ -53,20 +53,20 @@ func awaitReady(t *testing.T, app *corev1alpha1.Application) {
 	})
 }
 
-// worksOf are the works of an Application's component by cluster.
+// worksOf returns the works of a single-component Application, by cluster.
 func worksOf(t *testing.T, app *corev1alpha1.Application) map[string]metav1.PartialObjectMetadata {
 	t.Helper()
 	works := &metav1.PartialObjectMetadataList{}
 	works.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
 	testkit.Must(t, shared.client.List(t.Context(), works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(app.UID)}))
-	found := map[string]metav1.PartialObjectMetadata{}
+	byCluster := map[string]metav1.PartialObjectMetadata{}
 	for _, work := range works.Items {
-		if _, double := found[work.Namespace]; double {
+		if _, duplicate := byCluster[work.Namespace]; duplicate {
 			t.Errorf("cluster %s has several works for one component", work.Namespace)
 		}
-		found[work.Namespace] = work
+		byCluster[work.Namespace] = work
 	}
-	return found
+	return byCluster
 }
 
 func pretty(value any) string {

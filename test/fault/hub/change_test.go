@@ -31,7 +31,7 @@ spec:
   final: {prerequisites: [released, healthy]}
 `
 
-// component is one with a Space for dev and one for prod.
+// component is a base Space with variants for dev and prod.
 type component struct {
 	*testing.T
 	hub  changes.Hub
@@ -70,15 +70,15 @@ func newComponent(t *testing.T) *component {
 			c.publish(name, "r0", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}})
 			continue
 		}
-		space.Spec.Upstream, space.Spec.Target = "base", &corev1alpha1.ApplicationPlacement{Clusters: answering()[10*i : 10*i+10]}
+		space.Spec.Upstream, space.Spec.Target = "base", &corev1alpha1.ApplicationPlacement{Clusters: reachableClusters()[10*i : 10*i+10]}
 		_, err := c.hub.CreateVariant(t.Context(), space, true)
 		testkit.Must(t, err)
 	}
 	return c
 }
 
-// Whatever the last write of the leader is while a change is on its way, the next one goes on from there, and nothing is done twice.
-func TestALeaderIsKilledWhileAChangeMoves(t *testing.T) {
+// The next leader resumes a ChangeOrder after any write of a killed leader, without repeating a step.
+func TestLeaderKilledDuringChangeOrder(t *testing.T) {
 	leader := startManager(t, "first")
 	c := newComponent(t)
 	for i, last := range []struct{ method, resource string }{
@@ -106,18 +106,18 @@ func TestALeaderIsKilledWhileAChangeMoves(t *testing.T) {
 		testkit.Must(t, shared.client.Create(t.Context(), order))
 		select {
 		case <-leader.Done():
-		case <-time.After(patience):
-			t.Fatalf("the leader never does %s %s", last.method, last.resource)
+		case <-time.After(waitTimeout):
+			t.Fatalf("the leader never sent %s %s", last.method, last.resource)
 		}
 		leader = startManager(t, fmt.Sprintf("after-%d", n))
 		c.checkOnce(order, last.method+" "+last.resource)
 	}
 }
 
-// checkOnce waits for the end of an order, and looks for what was done twice.
+// checkOnce waits for an order to complete, and checks for duplicate revisions and records.
 func (c *component) checkOnce(order *changev1alpha1.ChangeOrder, killedAt string) {
 	c.Helper()
-	testkit.Until(c.T, patience, order.Name+" is complete, after a kill at "+killedAt, func() string {
+	testkit.Until(c.T, waitTimeout, order.Name+" is complete, after a kill at "+killedAt, func() string {
 		testkit.Must(c.T, shared.client.Get(c.Context(), client.ObjectKeyFromObject(order), order))
 		if !changes.IsComplete(order) {
 			return changes.Message(order)
@@ -127,18 +127,18 @@ func (c *component) checkOnce(order *changev1alpha1.ChangeOrder, killedAt string
 	revisions, records := &packagev1alpha1.PackageRevisionList{}, &changev1alpha1.ChangeRecordList{}
 	testkit.Must(c.T, shared.client.List(c.Context(), revisions, client.InNamespace(namespace), client.MatchingLabels{changev1alpha1.OrderLabel: order.Name}))
 	if len(revisions.Items) != 2 {
-		c.Errorf("%s: %s has made %d revisions, want one for each Space", killedAt, order.Name, len(revisions.Items))
+		c.Errorf("%s: %s created %d revisions, want one for each Space", killedAt, order.Name, len(revisions.Items))
 	}
 	testkit.Must(c.T, shared.client.List(c.Context(), records, client.InNamespace(namespace)))
-	told := map[string]int{}
+	counts := map[string]int{}
 	for _, record := range records.Items {
 		if record.Spec.Order == order.Name {
-			told[string(record.Spec.Type)+" "+record.Spec.Stage]++
+			counts[string(record.Spec.Type)+" "+record.Spec.Stage]++
 		}
 	}
-	for _, what := range []string{"Planned ", "Promoted dev", "Promoted prod", "Ended "} {
-		if told[what] != 1 {
-			c.Errorf("%s: the log of %s has %q %d times: %v", killedAt, order.Name, what, told[what], told)
+	for _, entry := range []string{"Planned ", "Promoted dev", "Promoted prod", "Ended "} {
+		if counts[entry] != 1 {
+			c.Errorf("%s: the log of %s has %q %d times: %v", killedAt, order.Name, entry, counts[entry], counts)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 // parallel is how many works of an Application a manager writes at a time.
 const parallel = 16
 
-// startTwo runs a manager that leads and one that waits.
+// startTwo starts a leader and a standby manager.
 func startTwo(t *testing.T) (leader, next *manager) {
 	t.Helper()
 	leader = startManager(t, "leader")
@@ -31,12 +31,12 @@ func createsWork(r *http.Request) bool {
 	return r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/manifestworks")
 }
 
-// The last write of the leader succeeds, and nobody learns of it.
-func TestALeaderIsKilledWhileItDispatches(t *testing.T) {
+// The leader's last write succeeds, but it dies before the response.
+func TestLeaderKilledDuringDispatch(t *testing.T) {
 	leader, next := startTwo(t)
-	var made atomic.Int32
+	var created atomic.Int32
 	leader.gate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
-		if createsWork(r) && made.Add(1) == clusters/2 {
+		if createsWork(r) && created.Add(1) == clusters/2 {
 			gate.ForwardUnseen(r, forward)
 			if err := leader.Kill(); err != nil {
 				t.Error(err)
@@ -45,11 +45,11 @@ func TestALeaderIsKilledWhileItDispatches(t *testing.T) {
 		}
 		forward.ServeHTTP(w, r)
 	})
-	app := create(t, "killed", answering(), "web")
+	app := create(t, "killed", reachableClusters(), "web")
 	select {
 	case <-leader.Done():
-	case <-time.After(patience):
-		t.Fatalf("the leader makes %d works, not enough to be killed at", made.Load())
+	case <-time.After(waitTimeout):
+		t.Fatalf("the leader created only %d works, too few to trigger the kill", created.Load())
 	}
 	killed := time.Now()
 	if written := next.worksWritten(); len(written) > 0 {
@@ -58,8 +58,8 @@ func TestALeaderIsKilledWhileItDispatches(t *testing.T) {
 	awaitReady(t, app)
 	t.Logf("the next manager took %s to take over, and to finish", time.Since(killed).Round(time.Second))
 	works := worksOf(t, app)
-	if len(works) != clusters-silent {
-		t.Errorf("there are works for %d clusters, want %d", len(works), clusters-silent)
+	if len(works) != clusters-unreachable {
+		t.Errorf("there are works for %d clusters, want %d", len(works), clusters-unreachable)
 	}
 	for cluster, work := range works {
 		if work.Generation != 1 {
@@ -68,14 +68,14 @@ func TestALeaderIsKilledWhileItDispatches(t *testing.T) {
 	}
 }
 
-// The leader is stopped while it makes works. When it goes on, another manager has made them, and changed them since.
-func TestALeaderThatWasStoppedWritesNothingMore(t *testing.T) {
+// The leader is frozen while it creates works. It resumes after the next leader has created and updated them.
+func TestFrozenLeaderStopsWriting(t *testing.T) {
 	leader, next := startTwo(t)
-	var made atomic.Int32
+	var created atomic.Int32
 	arrived, release := make(chan struct{}), make(chan struct{})
 	leader.gate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if createsWork(r) {
-			switch n := made.Add(1); {
+			switch n := created.Add(1); {
 			case n == clusters/2+parallel:
 				close(arrived)
 				fallthrough
@@ -85,11 +85,11 @@ func TestALeaderThatWasStoppedWritesNothingMore(t *testing.T) {
 		}
 		forward.ServeHTTP(w, r)
 	})
-	app := create(t, "stopped", answering(), "web")
+	app := create(t, "stopped", reachableClusters(), "web")
 	select {
 	case <-arrived:
-	case <-time.After(patience):
-		t.Fatalf("the leader makes %d works, not enough to be stopped at", made.Load())
+	case <-time.After(waitTimeout):
+		t.Fatalf("the leader created only %d works, too few to trigger the freeze", created.Load())
 	}
 	testkit.Must(t, syscall.Kill(leader.Pid(), syscall.SIGSTOP))
 	before := len(leader.worksWritten())
@@ -103,8 +103,8 @@ func TestALeaderThatWasStoppedWritesNothingMore(t *testing.T) {
 	close(release)
 	select {
 	case <-leader.Done():
-	case <-time.After(patience):
-		t.Error("a manager that has lost its lease goes on running")
+	case <-time.After(waitTimeout):
+		t.Error("a manager that has lost its lease keeps running")
 	}
 	if written := leader.worksWritten()[before:]; len(written) > 0 {
 		t.Errorf("a manager that has lost its lease wrote: %q", written)

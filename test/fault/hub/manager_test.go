@@ -16,8 +16,8 @@ import (
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
-// patience is how long a test waits for what it knows must come.
-const patience = 10 * time.Minute
+// waitTimeout limits each wait.
+const waitTimeout = 10 * time.Minute
 
 // manager is a hub manager behind a gate.
 type manager struct {
@@ -26,17 +26,17 @@ type manager struct {
 	log  string
 }
 
-// startManager runs a manager, which works when it gets the lease.
+// startManager starts a manager with leader election.
 func startManager(t *testing.T, name string) *manager {
 	t.Helper()
 	config := rest.CopyConfig(shared.config)
-	config.Impersonate.UserName = "system:serviceaccount:" + fleet.HubNamespace + ":wheelwright-hub" // admission policies know it
-	between, err := gate.New(config, nil)
+	config.Impersonate.UserName = "system:serviceaccount:" + fleet.HubNamespace + ":wheelwright-hub" // the admission policies require this name
+	proxy, err := gate.New(config, nil)
 	testkit.Must(t, err)
-	m := &manager{gate: between, log: filepath.Join(shared.dir, t.Name()+"-"+name+".log")}
+	m := &manager{gate: proxy, log: filepath.Join(shared.dir, t.Name()+"-"+name+".log")}
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
-	testkit.Must(t, between.WriteKubeconfig(kubeconfig))
-	m.Process, err = process.Start(shared.life, process.Spec{
+	testkit.Must(t, proxy.WriteKubeconfig(kubeconfig))
+	m.Process, err = process.Start(shared.ctx, process.Spec{
 		Name: "manager " + name, Path: shared.binary, LogFile: m.log,
 		Args: []string{"--kubeconfig=" + kubeconfig, "--leader-elect", "--health-probe-bind-address=0"},
 		Env:  []string{"POD_NAMESPACE=" + fleet.HubNamespace, "HOME=" + shared.dir, "TMPDIR=" + shared.dir},
@@ -44,36 +44,36 @@ func startManager(t *testing.T, name string) *manager {
 	testkit.Must(t, err)
 	t.Cleanup(func() {
 		testkit.Must(t, m.Kill())
-		between.Close()
+		proxy.Close()
 	})
 	return m
 }
 
-// awaitLog waits until the manager says something.
-func (m *manager) awaitLog(t *testing.T, what string) {
+// awaitLog waits until the manager logs message.
+func (m *manager) awaitLog(t *testing.T, message string) {
 	t.Helper()
-	testkit.Until(t, patience, "a manager says "+what, func() string {
+	testkit.Until(t, waitTimeout, "a manager logs "+message, func() string {
 		content, err := os.ReadFile(m.log)
 		testkit.Must(t, err)
-		if !bytes.Contains(content, []byte(what)) {
+		if !bytes.Contains(content, []byte(message)) {
 			return "see " + m.log
 		}
 		return ""
 	})
 }
 
-// worksWritten are the writes of works that a manager asked for, those of addons left out.
+// worksWritten returns the manager's write requests for works, excluding addon works.
 func (m *manager) worksWritten() []string {
 	_, writes := m.gate.Counts()
-	var found []string
+	var matched []string
 	for _, write := range writes {
-		if isOfWork(write) {
-			found = append(found, write)
+		if isWorkPath(write) {
+			matched = append(matched, write)
 		}
 	}
-	return found
+	return matched
 }
 
-func isOfWork(path string) bool {
+func isWorkPath(path string) bool {
 	return strings.Contains(path, "/manifestworks") && !strings.Contains(path, "/addon-")
 }

@@ -19,8 +19,9 @@ import (
 	"wheelwright.dev/wheelwright/test/gate"
 )
 
-// The leader claims the number of a revision that is published, and is killed before it can say so. The next one publishes it under the same number.
-func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
+// The leader is killed after it claims a revision number, but before it records that. The next leader must use the same
+// number.
+func TestLeaderKilledDuringPublish(t *testing.T) {
 	leader, _ := startTwo(t)
 	var publishes atomic.Bool
 	leader.gate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
@@ -51,20 +52,20 @@ func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
 	testkit.Must(t, shared.client.Update(t.Context(), web))
 	select {
 	case <-leader.Done():
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatal("the leader claims no number")
 	}
 	awaitPackage(t, web)
 	if web.Status.Revision != 1 || web.Status.Resources != "blueprints.web.v1" {
-		t.Errorf("it is published as %+v", web.Status)
+		t.Errorf("got status %+v", web.Status)
 	}
-	testkit.Until(t, patience, "the old contents are gone", func() string {
+	testkit.Until(t, waitTimeout, "the old contents are gone", func() string {
 		contents := &v1alpha1.PackageRevisionResourcesList{}
 		testkit.Must(t, shared.client.List(t.Context(), contents, client.InNamespace(namespace)))
 		var left []string
-		for _, one := range contents.Items {
-			if metav1.IsControlledBy(&one, web) {
-				left = append(left, one.Name)
+		for _, item := range contents.Items {
+			if metav1.IsControlledBy(&item, web) {
+				left = append(left, item.Name)
 			}
 		}
 		if len(left) != 1 {
@@ -76,11 +77,11 @@ func TestALeaderIsKilledWhileItPublishesAPackage(t *testing.T) {
 
 func awaitPackage(t *testing.T, revision *v1alpha1.PackageRevision) {
 	t.Helper()
-	testkit.Until(t, patience, revision.Name+" is "+string(revision.Spec.Lifecycle), func() string {
+	testkit.Until(t, waitTimeout, revision.Name+" is "+string(revision.Spec.Lifecycle), func() string {
 		testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(revision), revision))
 		ready := meta.FindStatusCondition(revision.Status.Conditions, condition.Ready)
 		if ready == nil || revision.Status.ObservedGeneration != revision.Generation || ready.Status != metav1.ConditionTrue || revision.Status.Lifecycle != revision.Spec.Lifecycle {
-			return "it is not"
+			return "not yet"
 		}
 		return ""
 	})

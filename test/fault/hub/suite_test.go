@@ -1,6 +1,6 @@
-// Package hub runs the real hub managers as processes against a real control plane with simulated clusters, and does to them what
-// happens to managers: the one that leads is killed in the middle of its work, or stopped and continued when another one leads, and
-// clusters fall silent. Nothing may be lost, done twice or held up by it.
+// Package hub injects faults into real hub manager processes on a control plane with simulated clusters: the leader is
+// killed or frozen mid-operation, and clusters become unreachable. No operation may be lost, repeated or blocked. Start
+// with leader_test.go.
 package hub
 
 import (
@@ -28,17 +28,17 @@ import (
 )
 
 const (
-	// clusters are joined, of which the last silent ones never answer.
-	clusters = 200
-	silent   = clusters / 20
+	// clusters is the size of the fleet. The last unreachable clusters never report.
+	clusters    = 200
+	unreachable = clusters / 20
 	// namespace of all Applications.
 	namespace = "fault"
 )
 
-// suite is what the tests share.
+// suite holds the state that all tests share.
 type suite struct {
-	// life of the processes that tests start ends with the suite, also where that is interrupted.
-	life   context.Context
+	// ctx bounds the lifetime of started processes, even if the suite is interrupted.
+	ctx    context.Context
 	dir    string
 	binary string
 	config *rest.Config
@@ -58,7 +58,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	if err != nil {
 		return 1, err
 	}
-	shared.life, shared.dir = ctx, dir
+	shared.ctx, shared.dir = ctx, dir
 	shared.binary = filepath.Join(binaries, "hub")
 	running, err := fleet.Up(ctx, assets, binaries, fleet.Options{Dir: dir})
 	if err != nil {
@@ -68,7 +68,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	shared.config = rest.CopyConfig(running.Hub().Config)
 	shared.config.QPS = -1
 	return withClusters(ctx, func() (int, error) {
-		// The tests run managers of their own.
+		// The tests start their own managers.
 		if err := running.Pods(running.Hub().Name).Pause(ctx); err != nil {
 			return 1, err
 		}
@@ -86,7 +86,7 @@ func withClusters(ctx context.Context, tests func() (int, error)) (int, error) {
 		return 1, err
 	}
 	names := simulated.Names(clusters)
-	agents, err := simulated.NewAgents(shared.config, names[clusters-silent:]...)
+	agents, err := simulated.NewAgents(shared.config, names[clusters-unreachable:]...)
 	if err != nil {
 		return 1, err
 	}
@@ -96,21 +96,21 @@ func withClusters(ctx context.Context, tests func() (int, error)) (int, error) {
 	if err := simulated.EnableAddon(ctx, shared.client, names); err != nil {
 		return 1, err
 	}
-	life, end := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- agents.Run(life) }()
+	agentsCtx, cancel := context.WithCancel(ctx)
+	done := make(chan error, 1)
+	go func() { done <- agents.Run(agentsCtx) }()
 	code := 1
 	if err = awaitAddons(ctx); err == nil {
 		code, err = tests()
 	}
-	end()
-	return code, errors.Join(err, <-ended)
+	cancel()
+	return code, errors.Join(err, <-done)
 }
 
-// awaitAddons waits until the agent is installed wherever somebody answers: those works are none of the tests'.
+// awaitAddons waits until the agent is installed on all reachable clusters, so that its works do not affect the tests.
 func awaitAddons(ctx context.Context) error {
 	installed := 0
-	err := wait.PollUntilContextTimeout(ctx, time.Second, patience, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, time.Second, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		addons := &addonv1alpha1.ManagedClusterAddOnList{}
 		if err := shared.client.List(ctx, addons); err != nil {
 			return false, err
@@ -121,10 +121,10 @@ func awaitAddons(ctx context.Context) error {
 				installed++
 			}
 		}
-		return installed == clusters-silent, nil
+		return installed == clusters-unreachable, nil
 	})
 	if err != nil {
-		return fmt.Errorf("%d clusters of %d have the agent: %w", installed, clusters-silent, err)
+		return fmt.Errorf("%d clusters of %d have the agent: %w", installed, clusters-unreachable, err)
 	}
 	return nil
 }

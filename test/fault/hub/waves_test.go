@@ -22,19 +22,19 @@ import (
 // wave is how many clusters may be changed at a time.
 const wave = 20
 
-// The leader is killed in the middle of a wave, after a write that nobody learns of. The next one goes on there, and never has more clusters
-// under way than may be.
-func TestALeaderIsKilledInTheMiddleOfAWave(t *testing.T) {
+// The leader is killed mid-wave, before it sees the response to a write. The next leader must continue within
+// maxConcurrency.
+func TestLeaderKilledDuringWave(t *testing.T) {
 	leader, next := startTwo(t)
-	app := create(t, "waves", answering(), "web")
+	app := create(t, "waves", reachableClusters(), "web")
 	awaitReady(t, app)
 	writes := &waveWrites{t: t, app: app.DeepCopy()}
 	next.gate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		forward.ServeHTTP(w, r)
-		writes.note(r)
+		writes.record(r)
 	})
 	leader.gate.Set(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
-		if writes.note(r) == wave*3/2 {
+		if writes.record(r) == wave*3/2 {
 			gate.ForwardUnseen(r, forward)
 			if err := leader.Kill(); err != nil {
 				t.Error(err)
@@ -51,8 +51,8 @@ func TestALeaderIsKilledInTheMiddleOfAWave(t *testing.T) {
 	testkit.Must(t, shared.client.Patch(t.Context(), app, client.MergeFrom(before)))
 	select {
 	case <-leader.Done():
-	case <-time.After(patience):
-		t.Fatalf("the leader changes %d works, not enough to be killed at", writes.count)
+	case <-time.After(waitTimeout):
+		t.Fatalf("the leader patched only %d works, too few to trigger the kill", writes.count)
 	}
 	awaitReady(t, app)
 	for cluster, work := range worksOf(t, app) {
@@ -60,24 +60,24 @@ func TestALeaderIsKilledInTheMiddleOfAWave(t *testing.T) {
 			t.Errorf("the work of cluster %s was written %d times", cluster, work.Generation)
 		}
 	}
-	t.Logf("at most %d clusters were under way at a time", writes.most)
-	if writes.most == 0 || writes.most > wave {
-		t.Errorf("%d clusters were under way at a time, and %d may be", writes.most, wave)
+	t.Logf("at most %d clusters were in flight at a time", writes.peak)
+	if writes.peak == 0 || writes.peak > wave {
+		t.Errorf("%d clusters were in flight at a time, want 1 to %d", writes.peak, wave)
 	}
 }
 
-// waveWrites are the changes of an Application's works that managers asked for.
+// waveWrites tracks the managers' patches of an Application's works.
 type waveWrites struct {
 	t     *testing.T
 	app   *corev1alpha1.Application
 	mutex sync.Mutex
 	count int
-	// most is how many works were changed and not answered for at a time.
-	most int
+	// peak is the highest number of works that were updated but not yet applied.
+	peak int
 }
 
-// note counts a change of a work, and looks how many clusters are under way. It returns 0 for all other requests.
-func (w *waveWrites) note(r *http.Request) int {
+// record counts a work patch, updates peak, and returns the count. It returns 0 for other requests.
+func (w *waveWrites) record(r *http.Request) int {
 	if r.Method != http.MethodPatch || !strings.Contains(r.URL.Path, "/manifestworks/component-waves-web") {
 		return 0
 	}
@@ -85,15 +85,15 @@ func (w *waveWrites) note(r *http.Request) int {
 	if err := shared.client.List(w.t.Context(), works, client.MatchingLabels{dispatch.OwnerUIDLabel: string(w.app.UID)}); err != nil {
 		w.t.Error(err)
 	}
-	underWay := 0
+	inFlight := 0
 	for _, work := range works.Items {
 		if applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied); applied == nil || applied.ObservedGeneration != work.Generation {
-			underWay++
+			inFlight++
 		}
 	}
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	w.count++
-	w.most = max(w.most, underWay)
+	w.peak = max(w.peak, inFlight)
 	return w.count
 }

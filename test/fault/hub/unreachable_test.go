@@ -15,24 +15,25 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// applications go to all clusters at once.
+// applications is the number of Applications that are delivered concurrently to all clusters.
 const applications = 20
 
-// One cluster in twenty never answers, and of half of these the hub knows. All others get everything, the steps of an order among it.
-func TestSilentClustersDelayNobody(t *testing.T) {
+// One cluster in twenty never reports, and half of those are marked unavailable. The others must receive everything,
+// including dependent components.
+func TestUnreachableClustersDoNotDelayOthers(t *testing.T) {
 	startManager(t, "only").awaitLog(t, "successfully acquired lease")
-	everywhere := simulated.Names(clusters)
-	for _, name := range everywhere[clusters-silent/2:] {
-		loseSightOf(t, name)
+	all := simulated.Names(clusters)
+	for _, name := range all[clusters-unreachable/2:] {
+		markUnreachable(t, name)
 	}
-	began := time.Now()
-	apps := []*corev1alpha1.Application{create(t, "ordered", everywhere, "first", "second")}
+	start := time.Now()
+	apps := []*corev1alpha1.Application{create(t, "ordered", all, "first", "second")}
 	for n := range applications - 1 {
-		apps = append(apps, create(t, fmt.Sprintf("app-%02d", n), everywhere, "web"))
+		apps = append(apps, create(t, fmt.Sprintf("app-%02d", n), all, "web"))
 	}
 	for _, app := range apps {
-		want := int32(len(app.Spec.Components) * len(answering()))
-		testkit.Until(t, patience, app.Name+" is healthy where somebody answers", func() string {
+		want := int32(len(app.Spec.Components) * len(reachableClusters()))
+		testkit.Until(t, waitTimeout, app.Name+" is healthy on all reachable clusters", func() string {
 			testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 			if app.Status.Counts.Healthy != want {
 				return pretty(app.Status.Counts)
@@ -40,11 +41,11 @@ func TestSilentClustersDelayNobody(t *testing.T) {
 			return ""
 		})
 	}
-	t.Logf("%d Applications are healthy on %d clusters after %s", applications, len(answering()), time.Since(began).Round(time.Second))
+	t.Logf("%d Applications are healthy on %d clusters after %s", applications, len(reachableClusters()), time.Since(start).Round(time.Second))
 }
 
-// loseSightOf tells the hub that nobody hears of a cluster.
-func loseSightOf(t *testing.T, name string) {
+// markUnreachable sets a cluster's Available condition to Unknown.
+func markUnreachable(t *testing.T, name string) {
 	t.Helper()
 	cluster := &clusterv1.ManagedCluster{}
 	testkit.Must(t, shared.client.Get(t.Context(), client.ObjectKey{Name: name}, cluster))
