@@ -21,13 +21,13 @@ import (
 const examples = "../../../examples/change/"
 
 // The numbered steps are those of "Changes since the backup" in docs/ocm.md.
-func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
+func TestChangeAfterSnapshotSurvivesRestore(t *testing.T) {
 	r, ctx := newRestored(t), t.Context()
 	r.createSpaces()
 	r.await("the first revision runs", r.hasMemory("64Mi"))
 	r.order("more", "main", "128Mi")
 	restore := r.snapshot()
-	r.team("changeorder promote more --to dev")
+	r.runCommands("changeorder promote more --to dev")
 	r.await("the change runs", r.hasMemory("128Mi"), r.isReady("shop", true))
 	before, err := r.deployment()
 	testkit.Must(r.t, err)
@@ -40,15 +40,15 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 	testkit.Must(r.t, r.hubClient.Delete(ctx, &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "more"}}))
 	// 2. List what it has published.
 	r.await("the hub finds the revision in git", func() string {
-		found := &packagev1alpha1.PackageRevisionList{}
-		err := r.hubClient.List(ctx, found, client.HasLabels{changev1alpha1.StoppedLabel})
-		if err != nil || len(found.Items) != 1 || found.Items[0].Name != "shop.shop-dev.v2" || found.Items[0].Status.Revision != 2 {
-			return fmt.Sprintf("%+v (%v)", found.Items, err)
+		revisions := &packagev1alpha1.PackageRevisionList{}
+		err := r.hubClient.List(ctx, revisions, client.HasLabels{changev1alpha1.StoppedLabel})
+		if err != nil || len(revisions.Items) != 1 || revisions.Items[0].Name != "shop.shop-dev.v2" || revisions.Items[0].Status.Revision != 2 {
+			return fmt.Sprintf("%+v (%v)", revisions.Items, err)
 		}
 		return ""
 	})
 	// 3. Publish a copy.
-	r.team("pkg upgrade shop.shop-dev.v2 --from shop.shop.v2 --to shop.shop.v2 --workspace copy", "pkg propose shop.shop-dev.copy", "pkg approve shop.shop-dev.copy")
+	r.runCommands("pkg upgrade shop.shop-dev.v2 --from shop.shop.v2 --to shop.shop.v2 --workspace copy", "pkg propose shop.shop-dev.copy", "pkg approve shop.shop-dev.copy")
 	// 4. Delete the window, and sign again after the release.
 	testkit.Must(r.t, r.hubClient.Delete(ctx, window))
 	r.await("the Space releases the copy", func() string {
@@ -66,12 +66,12 @@ func TestAChangeAfterTheSnapshotSurvivesTheRestore(t *testing.T) {
 	}
 
 	r.order("next", "more", "256Mi")
-	r.team("changeorder promote next --to dev")
+	r.runCommands("changeorder promote next --to dev")
 	r.await("the next change runs", r.hasMemory("256Mi"), r.isReady("shop", true))
 }
 
-// team runs commands of wheel in the test's namespace.
-func (r *restored) team(commands ...string) {
+// runCommands runs wheel commands in the test's namespace.
+func (r *restored) runCommands(commands ...string) {
 	r.t.Helper()
 	for _, command := range commands {
 		r.wheel(append(strings.Fields(command), "-n", namespace)...)
@@ -89,29 +89,29 @@ func (r *restored) createSpaces() {
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "shop"},
 		Spec:       packagev1alpha1.RepositorySpec{Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url}},
 	}))
-	r.team("pkg init shop --repository shop", "pkg init workflow --repository shop")
+	r.runCommands("pkg init shop --repository shop", "pkg init workflow --repository shop")
 	r.publish("shop.shop.main", r.edited("shop", "application.yaml", bytes.Clone)) // a push writes into the folder
 	r.publish("shop.workflow.main", r.edited("workflow", "workflow.yaml", func(text []byte) []byte {
 		upToDev, _, _ := bytes.Cut(text, []byte("    - name: staging"))
 		return upToDev
 	}))
-	r.team("variant create shop --package shop --repository shop --label Component=shop,Stage=Base",
+	r.runCommands("variant create shop --package shop --repository shop --label Component=shop,Stage=Base",
 		"variant create workflow --package workflow --repository shop",
 		"variant create shop-dev --from shop --label Stage=Development --publish --clusters "+cluster)
 }
 
 // order publishes a revision of the base with another memory limit, and creates a ChangeOrder for it.
 func (r *restored) order(name, previous, memory string) {
-	r.team(fmt.Sprintf("pkg edit shop.shop.%s --workspace %s", previous, name))
+	r.runCommands(fmt.Sprintf("pkg edit shop.shop.%s --workspace %s", previous, name))
 	r.publish("shop.shop."+name, r.edited("shop", "application.yaml", func(text []byte) []byte {
 		return bytes.ReplaceAll(text, []byte("64Mi"), []byte(memory))
 	}))
-	r.team("changeorder create " + name + " --space shop --workflow workflow")
+	r.runCommands("changeorder create " + name + " --space shop --workflow workflow")
 }
 
 func (r *restored) publish(draft, dir string) {
 	r.wheel("pkg", "push", dir, "--revision", draft, "-n", namespace)
-	r.team("pkg propose "+draft, "pkg approve "+draft)
+	r.runCommands("pkg propose "+draft, "pkg approve "+draft)
 }
 
 // edited returns a copy of an example package with one file changed.
@@ -125,17 +125,17 @@ func (r *restored) edited(example, file string, edit func([]byte) []byte) (dir s
 }
 
 func (r *restored) deployment() (*appsv1.Deployment, error) {
-	found := &appsv1.Deployment{}
-	return found, r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: "shop-web"}, found)
+	live := &appsv1.Deployment{}
+	return live, r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: "shop-web"}, live)
 }
 
 func (r *restored) hasMemory(want string) func() string {
 	return func() string {
-		found, err := r.deployment()
+		live, err := r.deployment()
 		if err != nil {
 			return err.Error()
 		}
-		if got := found.Spec.Template.Spec.Containers[0].Resources.Limits.Memory().String(); got != want {
+		if got := live.Spec.Template.Spec.Containers[0].Resources.Limits.Memory().String(); got != want {
 			return "the memory limit is " + got
 		}
 		return ""

@@ -1,4 +1,5 @@
-// Package restore brings a hub back from a backup that is older than what its clusters have, and looks at what becomes of them.
+// Package restore tests restoring a hub from a backup that is older than the state of its clusters. Start with
+// restoreApplications.
 package restore
 
 import (
@@ -31,9 +32,9 @@ import (
 )
 
 const (
-	cluster   = "dev-eu"
-	namespace = "fault"
-	patience  = 2 * time.Minute
+	cluster     = "dev-eu"
+	namespace   = "fault"
+	waitTimeout = 2 * time.Minute
 )
 
 var (
@@ -63,7 +64,7 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	return code, err
 }
 
-// restored is a fleet whose hub goes back in time.
+// restored is a fleet whose hub is restored from a backup.
 type restored struct {
 	t           *testing.T
 	fleet       *fleet.Embedded
@@ -71,9 +72,9 @@ type restored struct {
 	spokeClient client.Client
 }
 
-// The hub goes back to before a change, and to before an Application was made. Its clusters stay where they are, and the hub says of
-// nothing that it is healthy, until somebody has everything signed anew. What the backup lacks is taken up again as it runs.
-func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
+// The backup predates one change and one Application. The clusters keep their state, and the hub reports nothing
+// healthy until a user re-signs. The missing Application is then adopted without being recreated.
+func TestRestoreDoesNotRollBackClusters(t *testing.T) {
 	t.Parallel()
 	t.Run("Snapshot", func(t *testing.T) { restoreApplications(t, (*restored).snapshot) })
 	t.Run("DataDirectory", func(t *testing.T) { restoreApplications(t, (*restored).copyData) })
@@ -82,37 +83,37 @@ func TestAHubThatWentBackInTimeTakesNoClusterAlong(t *testing.T) {
 func restoreApplications(t *testing.T, backup func(*restored) (restore func())) {
 	r := newRestored(t)
 	r.apply("changed", "1")
-	r.await("1 is there", r.runs("changed", "1"), r.isReady("changed", true))
+	r.await("1 is delivered", r.runs("changed", "1"), r.isReady("changed", true))
 	restore := backup(r)
 	r.apply("changed", "2")
 	r.apply("later", "1")
-	r.await("2 is there", r.runs("changed", "2"), r.isReady("changed", true), r.isReady("later", true))
+	r.await("2 is delivered", r.runs("changed", "2"), r.isReady("changed", true), r.isReady("later", true))
 	later := r.component("later").UID
 
 	restore()
 
-	// What the hub brings is refused, and the hub knows that it does not know.
-	r.await("the cluster refuses what is older", func() string {
-		found := meta.FindStatusCondition(r.component("changed").Status.Conditions, condition.Verified)
-		if found == nil || found.Status != metav1.ConditionFalse {
-			return fmt.Sprintf("%+v", found)
+	// The agent rejects the older revision, and the hub does not report it ready.
+	r.await("the cluster rejects the older revision", func() string {
+		verified := meta.FindStatusCondition(r.component("changed").Status.Conditions, condition.Verified)
+		if verified == nil || verified.Status != metav1.ConditionFalse {
+			return fmt.Sprintf("%+v", verified)
 		}
-		t.Logf("the cluster says: %s", found.Message)
+		t.Logf("the agent reports: %s", verified.Message)
 		return ""
 	}, r.isReady("changed", false))
 	if missing := r.runs("changed", "2")() + r.runs("later", "1")(); missing != "" {
-		t.Errorf("the cluster went back in time with its hub: %s", missing)
+		t.Errorf("the cluster was rolled back with its hub: %s", missing)
 	}
 
-	// What a person does.
+	// The administrator's recovery steps.
 	r.apply("later", "1")
 	r.wheel("hub", "re-sign")
 	r.await("the cluster follows", r.runs("changed", "1"), r.isReady("changed", true), r.isReady("later", true))
-	if now := r.component("later").UID; now != later {
-		t.Errorf("what the backup lacked was made anew: it was %s and is %s", later, now)
+	if current := r.component("later").UID; current != later {
+		t.Errorf("the Component that the backup lacked was recreated: it was %s and is %s", later, current)
 	}
 	r.apply("changed", "3")
-	r.await("life goes on", r.runs("changed", "3"), r.isReady("changed", true))
+	r.await("the next change is delivered", r.runs("changed", "3"), r.isReady("changed", true))
 }
 
 // newRestored starts a fleet for one test.
@@ -139,7 +140,7 @@ func newRestored(t *testing.T) *restored {
 // wheel runs the program against the hub.
 func (r *restored) wheel(args ...string) {
 	r.t.Helper()
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, filepath.Join(binaries, "wheel"), args...)
 	command.Env = append(os.Environ(), "KUBECONFIG="+r.fleet.Kubeconfig())
@@ -148,17 +149,17 @@ func (r *restored) wheel(args ...string) {
 	}
 }
 
-// await waits until nothing is missing of several things.
+// await waits until each function in missing returns "".
 func (r *restored) await(what string, missing ...func() string) {
 	r.t.Helper()
-	for _, one := range missing {
-		if left := testkit.Await(patience, one); left != "" {
-			r.t.Fatalf("waited %s until %s: %s", patience, what, left)
+	for _, check := range missing {
+		if left := testkit.Await(waitTimeout, check); left != "" {
+			r.t.Fatalf("waited %s until %s: %s", waitTimeout, what, left)
 		}
 	}
 }
 
-// apply makes an Application of one component, which has a value, or changes it.
+// apply creates or updates a single-component Application with the given config value.
 func (r *restored) apply(name, value string) {
 	r.t.Helper()
 	app := fmt.Sprintf(`
@@ -178,12 +179,12 @@ spec:
 
 func (r *restored) component(app string) *corev1alpha1.Component {
 	r.t.Helper()
-	found := &corev1alpha1.Component{}
-	testkit.Must(r.t, r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app + "-web"}, found))
-	return found
+	live := &corev1alpha1.Component{}
+	testkit.Must(r.t, r.spokeClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app + "-web"}, live))
+	return live
 }
 
-// runs tells what is missing until an Application's component runs with a value.
+// runs returns a check for await that an Application's component has value.
 func (r *restored) runs(app, value string) func() string {
 	return func() string {
 		config := &corev1.ConfigMap{}
@@ -195,14 +196,14 @@ func (r *restored) runs(app, value string) func() string {
 	}
 }
 
-// isReady tells what is missing until the hub says whether an Application is ready.
+// isReady returns a check for await that an Application's Ready condition matches ready.
 func (r *restored) isReady(app string, ready bool) func() string {
 	return func() string {
-		found := &corev1alpha1.Application{}
-		err := r.hubClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app}, found)
-		said := meta.FindStatusCondition(found.Status.Conditions, condition.Ready)
-		if err != nil || said == nil || said.ObservedGeneration != found.Generation || (said.Status == metav1.ConditionTrue) != ready {
-			return fmt.Sprintf("%s: %+v (%v); ", app, said, err)
+		live := &corev1alpha1.Application{}
+		err := r.hubClient.Get(r.t.Context(), client.ObjectKey{Namespace: namespace, Name: app}, live)
+		got := meta.FindStatusCondition(live.Status.Conditions, condition.Ready)
+		if err != nil || got == nil || got.ObservedGeneration != live.Generation || (got.Status == metav1.ConditionTrue) != ready {
+			return fmt.Sprintf("%s: %+v (%v); ", app, got, err)
 		}
 		return ""
 	}
