@@ -82,7 +82,7 @@ func repository(optional bool) map[string]string {
 	}
 }
 
-func TestAKustomizationAndAChartAreHandedOver(t *testing.T) {
+func TestHandoverFromFlux(t *testing.T) {
 	git, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, git.Stop()) })
@@ -105,11 +105,11 @@ func TestAKustomizationAndAChartAreHandedOver(t *testing.T) {
 	for namespace := range spaces {
 		running[namespace] = priortool.Decode(t, namespace, priortool.Workload("web:1", true))
 		for _, object := range running[namespace] {
-			testkit.Retry(t, patience, func(ctx context.Context) error {
+			testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 				return shared.spokeClient.Get(ctx, client.ObjectKeyFromObject(object), object)
 			})
 		}
-		testkit.Until(t, patience, "a pod exists", func() string {
+		testkit.Until(t, waitTimeout, "a pod exists", func() string {
 			if pods[namespace] = podsIn(t, namespace); len(pods[namespace]) == 0 {
 				return "there is none"
 			}
@@ -138,7 +138,7 @@ func TestAKustomizationAndAChartAreHandedOver(t *testing.T) {
 	}
 	for _, source := range []*unstructured.Unstructured{kustomization, helmRelease} {
 		testkit.Must(t, shared.spokeClient.Delete(t.Context(), source))
-		testkit.Retry(t, patience, func(ctx context.Context) error {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 			if err := shared.spokeClient.Get(ctx, client.ObjectKeyFromObject(source), source); !apierrors.IsNotFound(err) {
 				return fmt.Errorf("%s is not gone: %v", source.GetKind(), err)
 			}
@@ -148,13 +148,13 @@ func TestAKustomizationAndAChartAreHandedOver(t *testing.T) {
 	awaitHistory(t, "charted", "1 superseded", "2 superseded", "3 deployed")
 	for namespace, manager := range map[string]string{"plain": flux.Kustomize, "charted": flux.Helm} {
 		priortool.WantAdopted(t, shared.spokeClient, running[namespace], manager)
-		if now := podsIn(t, namespace); !slices.Equal(now, pods[namespace]) {
-			t.Errorf("the pods in %s were %v, and are %v", namespace, pods[namespace], now)
+		if current := podsIn(t, namespace); !slices.Equal(current, pods[namespace]) {
+			t.Errorf("the pods in %s were %v, and are %v", namespace, pods[namespace], current)
 		}
 	}
 	awaitWheel(t, shared.fleet.Kubeconfig(), "diff --live -A --context "+shared.spoke.Name, 0, "unchanged on the cluster: 8 objects")
 
-	t.Log("Fields that Flux had set go when a commit removes them.")
+	t.Log("Fields that Flux had set are deleted when a commit removes them.")
 	_, err = git.Commit(t.Context(), "shop", "Remove the optional fields", repository(false))
 	testkit.Must(t, err)
 	for namespace := range spaces {
@@ -170,11 +170,11 @@ func patch(t *testing.T, object *unstructured.Unstructured, merge string) {
 
 func awaitRelease(t *testing.T, namespace string, revision int64) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		space := &changev1alpha1.Space{}
 		err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "shop"}, space)
-		if now := space.Status; err != nil || now.Release == nil || now.Release.Revision != revision || !meta.IsStatusConditionTrue(now.Conditions, condition.Ready) {
-			return fmt.Errorf("revision %d in %s is not ready: %+v (%v)", revision, namespace, now, err)
+		if current := space.Status; err != nil || current.Release == nil || current.Release.Revision != revision || !meta.IsStatusConditionTrue(current.Conditions, condition.Ready) {
+			return fmt.Errorf("revision %d in %s is not ready: %+v (%v)", revision, namespace, current, err)
 		}
 		return nil
 	})
@@ -191,7 +191,7 @@ func podsIn(t *testing.T, namespace string) (uids []types.UID) {
 
 func awaitHistory(t *testing.T, namespace string, want ...string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		records := &corev1.SecretList{}
 		err := shared.spokeClient.List(ctx, records, client.InNamespace(namespace), client.MatchingLabels{"owner": "helm", "name": "charted-web"})
 		var got []string
@@ -205,10 +205,10 @@ func awaitHistory(t *testing.T, namespace string, want ...string) {
 	})
 }
 
-// awaitWheel repeats a command until it has an exit code and prints a text.
+// awaitWheel reruns a command until it exits with code and prints text.
 func awaitWheel(t *testing.T, kubeconfig, arguments string, code int, text string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		wheel := exec.CommandContext(ctx, shared.wheel, strings.Fields(arguments)...)
 		wheel.Env = append(os.Environ(), "KUBECONFIG="+kubeconfig)
 		output, err := wheel.CombinedOutput()

@@ -1,4 +1,5 @@
-// Package flux hands over what Flux's own controllers run on a local fleet. FLUX is the folder with their programs and CRDs.
+// Package flux tests the handover from Flux's real controllers on a local fleet; see TestHandoverFromFlux. FLUX is the
+// directory with their binaries and CRDs.
 package flux
 
 import (
@@ -22,8 +23,8 @@ import (
 	"wheelwright.dev/wheelwright/test/internal/flux"
 )
 
-// patience bounds each wait.
-const patience = 2 * time.Minute
+// waitTimeout bounds each wait.
+const waitTimeout = 2 * time.Minute
 
 var shared struct {
 	wheel                  string
