@@ -1,5 +1,5 @@
-// Package fuzzing is what every fuzz target holds the code against: whatever comes in, it ends in time and within memory,
-// and what is refused is refused in words that its author can use.
+// Package fuzzing provides the checks that all fuzz targets share: Within enforces time and memory limits, and Refused
+// checks that errors are useful to the author of the input.
 package fuzzing
 
 import (
@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	// maxTime is generous: what takes longer than this is a hang to whoever waits for it.
+	// maxTime is the duration after which an execution counts as a hang.
 	maxTime = 20 * time.Second
-	// maxHeap is what one execution may add to the heap before it is taken for a bomb.
+	// maxHeap limits the heap growth of one execution.
 	maxHeap = 2 << 30
 )
 
-// Within runs one execution. A panic in it fails the test. One that does not end, or that eats all memory, cannot be
-// stopped: it ends the process, with the places where it was, and the fuzzer then keeps the input.
+// Within calls run, and fails the test if it panics. A run that exceeds the time or memory limit cannot be canceled, so
+// Within crashes the process with all stack traces, and the fuzzer saves the input.
 func Within(t *testing.T, run func()) {
 	t.Helper()
 	done := make(chan struct{})
@@ -38,27 +38,27 @@ func Within(t *testing.T, run func()) {
 		}()
 		run()
 	}()
-	late := time.NewTimer(maxTime)
-	defer late.Stop()
-	look := time.NewTicker(50 * time.Millisecond)
-	defer look.Stop()
+	deadline := time.NewTimer(maxTime)
+	defer deadline.Stop()
+	poll := time.NewTicker(50 * time.Millisecond)
+	defer poll.Stop()
 	for {
 		select {
 		case <-done:
 			return
-		case <-late.C:
-			end(fmt.Sprintf("it still runs after %s", maxTime))
-		case <-look.C:
+		case <-deadline.C:
+			crash(fmt.Sprintf("it still runs after %s", maxTime))
+		case <-poll.C:
 			if heap() > before+maxHeap {
-				end(fmt.Sprintf("it uses more than %d MiB", maxHeap>>20))
+				crash(fmt.Sprintf("it uses more than %d MiB", maxHeap>>20))
 			}
 		}
 	}
 }
 
-func end(why string) {
+func crash(reason string) {
 	debug.SetTraceback("all")
-	panic(why)
+	panic(reason)
 }
 
 func heap() uint64 {
@@ -67,8 +67,8 @@ func heap() uint64 {
 	return sample[0].Value.Uint64()
 }
 
-// internals are what no message shows, since it tells its reader nothing: traces of Go, and names of Wheelwright's own that
-// nobody wrote.
+// internals matches implementation details that messages must not contain: Go runtime output and Wheelwright's
+// generated names.
 var internals = map[string]*regexp.Regexp{
 	"panic":       regexp.MustCompile(`\bpanic`),
 	"goroutine":   regexp.MustCompile(`goroutine \d`),
@@ -78,18 +78,18 @@ var internals = map[string]*regexp.Regexp{
 	"cuelang.org": regexp.MustCompile(`cuelang\.org/go`),
 }
 
-// Refused checks that err, which input brought about, is a *cue.Error with words that its author can use.
+// Refused checks that err, which input caused, is a *cue.Error with readable messages.
 func Refused(t *testing.T, err error, input ...string) {
 	t.Helper()
-	fault := (*cue.Error)(nil)
-	if !errors.As(err, &fault) {
-		t.Errorf("the error is no *cue.Error but a %T: %v", err, err)
+	cueErr := (*cue.Error)(nil)
+	if !errors.As(err, &cueErr) {
+		t.Errorf("the error is not a *cue.Error but a %T: %v", err, err)
 		return
 	}
-	if len(fault.Problems) == 0 {
+	if len(cueErr.Problems) == 0 {
 		t.Errorf("the error names no problem: %q", err)
 	}
-	for _, problem := range fault.Problems {
+	for _, problem := range cueErr.Problems {
 		if strings.TrimSpace(problem.Message) == "" {
 			t.Errorf("a problem has no message: %#v", problem)
 		}
@@ -97,19 +97,19 @@ func Refused(t *testing.T, err error, input ...string) {
 	Readable(t, err.Error(), input...)
 }
 
-// Readable checks that a text shows nothing internal that is not in the input.
+// Readable checks that text contains no implementation details, unless they occur in input.
 func Readable(t *testing.T, text string, input ...string) {
 	t.Helper()
-	given := strings.Join(input, "\n")
+	joined := strings.Join(input, "\n")
 	for hint, internal := range internals {
-		if internal.MatchString(text) && !strings.Contains(given, hint) {
-			t.Errorf("the message shows what is internal, %s: %q", internal.FindString(text), text)
+		if internal.MatchString(text) && !strings.Contains(joined, hint) {
+			t.Errorf("the message leaks the internal detail %s: %q", internal.FindString(text), text)
 		}
 	}
 	if strings.TrimSpace(text) == "" {
 		t.Error("the message is empty")
 	}
-	if utf8.ValidString(given) && !utf8.ValidString(text) {
-		t.Errorf("the message is no text: %q", text)
+	if utf8.ValidString(joined) && !utf8.ValidString(text) {
+		t.Errorf("the message is not valid UTF-8: %q", text)
 	}
 }
