@@ -1,5 +1,5 @@
-// Package gate stands between a program and an API server, for tests of what the program does when the two do not meet: it sees each
-// request, and can answer otherwise, hold it up or drop it.
+// Package gate provides a fault-injecting proxy between a program and an API server. It records requests, and can
+// delay, drop or answer them. Start with New and Gate.Set.
 package gate
 
 import (
@@ -18,25 +18,25 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// Fault decides what becomes of a request: it is forwarded, answered in another way, or dropped. Nil forwards.
+// Fault handles a request: it can forward it, respond itself, or drop it. A nil Fault forwards.
 type Fault func(w http.ResponseWriter, r *http.Request, forward http.Handler)
 
-// Gate lends whoever comes through it the rights of a client config.
+// Gate is a proxy that forwards all requests with the credentials of a client config.
 type Gate struct {
 	server  *httptest.Server
 	forward http.Handler
-	narrow  func(*http.Request)
+	rewrite func(*http.Request)
 
 	mutex    sync.Mutex
 	fault    Fault
 	requests int
 	writes   []string
-	// open are the requests that are not answered yet.
-	open map[*http.Request]string
+	// inFlight holds the unfinished requests.
+	inFlight map[*http.Request]string
 }
 
-// New opens a gate to the API server of a config. Each request is given to narrow first, which may change it; nil changes none.
-func New(config *rest.Config, narrow func(*http.Request)) (*Gate, error) {
+// New starts a proxy for the API server of config. If rewrite is not nil, it can modify each request first.
+func New(config *rest.Config, rewrite func(*http.Request)) (*Gate, error) {
 	transport, err := rest.TransportFor(config)
 	if err != nil {
 		return nil, err
@@ -45,10 +45,10 @@ func New(config *rest.Config, narrow func(*http.Request)) (*Gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if narrow == nil {
-		narrow = func(*http.Request) {}
+	if rewrite == nil {
+		rewrite = func(*http.Request) {}
 	}
-	g := &Gate{narrow: narrow, open: map[*http.Request]string{}}
+	g := &Gate{rewrite: rewrite, inFlight: map[*http.Request]string{}}
 	g.forward = &httputil.ReverseProxy{
 		Rewrite:       func(r *httputil.ProxyRequest) { r.SetURL(target) },
 		Transport:     transport,
@@ -62,16 +62,16 @@ func New(config *rest.Config, narrow func(*http.Request)) (*Gate, error) {
 	return g, nil
 }
 
-// Close ends all connections. It must come after the end of the programs.
+// Close stops the proxy. Its clients must have exited.
 func (g *Gate) Close() {
 	g.Cut()
 	g.server.Close()
 }
 
-// Cut ends all connections that are open now.
+// Cut closes all open connections.
 func (g *Gate) Cut() { g.server.CloseClientConnections() }
 
-// WriteKubeconfig writes a kubeconfig file that leads through the gate.
+// WriteKubeconfig writes a kubeconfig that points to the proxy.
 func (g *Gate) WriteKubeconfig(path string) error {
 	config := clientcmdapi.NewConfig()
 	config.Clusters["gate"] = &clientcmdapi.Cluster{Server: g.server.URL}
@@ -81,67 +81,67 @@ func (g *Gate) WriteKubeconfig(path string) error {
 }
 
 func (g *Gate) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	g.narrow(r)
+	g.rewrite(r)
 	g.mutex.Lock()
 	g.requests++
 	if IsWrite(r) {
 		g.writes = append(g.writes, r.Method+" "+r.URL.Path)
 	}
-	decide := g.fault
-	g.open[r] = r.Method + " " + r.URL.String()
+	fault := g.fault
+	g.inFlight[r] = r.Method + " " + r.URL.String()
 	g.mutex.Unlock()
 	defer func() {
 		g.mutex.Lock()
 		defer g.mutex.Unlock()
-		delete(g.open, r)
+		delete(g.inFlight, r)
 	}()
-	if decide == nil {
+	if fault == nil {
 		g.forward.ServeHTTP(w, r)
 		return
 	}
-	decide(w, r, g.forward)
+	fault(w, r, g.forward)
 }
 
-// Set puts a fault in place, or none.
+// Set installs a fault, or removes it if next is nil.
 func (g *Gate) Set(next Fault) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	g.fault = next
 }
 
-// Counts are the requests since the gate was made, and the writes among them.
+// Counts returns the total number of requests, and the method and path of each write.
 func (g *Gate) Counts() (requests int, writes []string) {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
 	return g.requests, append([]string(nil), g.writes...)
 }
 
-// Pending are the requests that are not answered yet, watches left out.
+// Pending returns the in-flight requests, excluding watches.
 func (g *Gate) Pending() []string {
 	g.mutex.Lock()
 	defer g.mutex.Unlock()
-	var found []string
-	for r, what := range g.open {
+	var pending []string
+	for r, description := range g.inFlight {
 		if !IsWatch(r) {
-			found = append(found, what)
+			pending = append(pending, description)
 		}
 	}
-	return found
+	return pending
 }
 
-// Drop ends the connection of the request that is being served, without an answer.
+// Drop aborts the current request's connection without a response.
 func Drop() { panic(http.ErrAbortHandler) }
 
-// ForwardUnseen forwards a request whose answer nobody gets.
+// ForwardUnseen forwards a request and discards the response.
 func ForwardUnseen(r *http.Request, forward http.Handler) {
 	defer func() { _ = recover() }() // the API server may be gone
 	forward.ServeHTTP(httptest.NewRecorder(), r.WithContext(context.WithoutCancel(r.Context())))
 }
 
-// IsWatch tells watches from all else.
+// IsWatch reports whether r is a watch request.
 func IsWatch(r *http.Request) bool { return r.URL.Query().Has("watch") }
 
-// IsWrite leaves out events, which are made behind a program's back, and leases.
+// IsWrite reports whether r is a write. It ignores leases, and events, which are sent asynchronously.
 func IsWrite(r *http.Request) bool {
 	return r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") && !strings.Contains(r.URL.Path, "/leases")
 }
