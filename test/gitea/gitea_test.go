@@ -64,7 +64,7 @@ spec:
     spec: {containers: [{name: web, image: %q}]}
 `
 
-func TestFromAPushToItsStatuses(t *testing.T) {
+func TestWebhooksAndCommitStatuses(t *testing.T) {
 	gitea, hub := startGitea(t), shared.fleet.Hub()
 	hubClient, err := live.Connect(hub.Config)
 	testkit.Must(t, err)
@@ -87,7 +87,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 		rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get"}})
 	testkit.Must(t, apply.Stream(t.Context(), hub.Config, strings.NewReader(fmt.Sprintf(space, gitea.repo, admin))))
 	awaitImages(t, "web:1", "web:1")
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		err := hubClient.Get(ctx, client.ObjectKey{Namespace: "shop", Name: "shop"}, shop)
 		if sent := meta.FindStatusCondition(shop.Status.Conditions, condition.CommitStatusSent); err == nil && (sent == nil || !strings.Contains(sent.Message, "refuses the credentials")) {
 			err = fmt.Errorf("the condition is %+v", sent)
@@ -95,7 +95,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 		return err
 	})
 	if why := wheel(t, "why space shop -n shop"); !strings.Contains(why, "Commit statuses:") {
-		t.Errorf("wheel why says %s", why)
+		t.Errorf("wheel why printed %s", why)
 	}
 	testkit.Must(t, hubClient.Patch(t.Context(), shop, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"git": {"commitStatus": {"secretRef": {"name": "write"}}}}}`))))
 	gitea.await(first, "dev", "success dev: 1 of 1 healthy")
@@ -112,7 +112,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 	gitea.await(second, "prod", "success prod: 1 of 1 healthy")
 	awaitImages(t, "web:2", "web:2")
 
-	t.Log("An invalid commit fails, and one that nobody promotes is superseded.")
+	t.Log("An invalid commit fails, and an unpromoted one is superseded.")
 	unrelated := gitea.push("Add a README", "README.md", "The shop")
 	broken := gitea.push("Break the syntax", "deploy/shop.yaml", "kind: [")
 	gitea.await(broken, "dev", "failure dev: not delivered: invalid")
@@ -129,7 +129,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 	sent := func() string {
 		return fmt.Sprint(gitea.statuses(first), gitea.statuses(second), gitea.statuses(broken), gitea.statuses(third))
 	}
-	testkit.Retry(t, patience, func(ctx context.Context) error { // a request whose result is not stored yet would be repeated
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { // a request whose result is not stored yet would be repeated
 		err := hubClient.Get(ctx, client.ObjectKeyFromObject(shop), shop)
 		for _, commit := range shop.Status.CommitStatus.Commits {
 			for _, status := range commit.Statuses {
@@ -143,7 +143,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 	before, leader := sent(), &appsv1.Deployment{}
 	leader.Namespace, leader.Name = fleet.HubNamespace, fleet.HubDeployment
 	testkit.Must(t, hubClient.Patch(t.Context(), leader, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"replicas": 0}}`))))
-	testkit.UntilTrue(t, patience, "the leader has stopped", func() bool { return len(shared.fleet.Pods("hub").Pods()) == 0 })
+	testkit.UntilTrue(t, waitTimeout, "the leader has stopped", func() bool { return len(shared.fleet.Pods("hub").Pods()) == 0 })
 	wheel(t, "changeorder abort shop-4 --reason unwanted -n shop")
 	gitea.await(fourth, "prod", "failure prod: not delivered: ChangeOrder shop-4 was aborted")
 	if after := sent(); after != before || len(gitea.statuses(unrelated)) > 0 {
@@ -151,7 +151,7 @@ func TestFromAPushToItsStatuses(t *testing.T) {
 	}
 }
 
-// startStandby starts a second replica of the hub, the only one with a receiver, and returns the address of that.
+// startStandby starts a second hub replica, the only one with a webhook receiver, and returns the receiver's URL.
 func startStandby(t *testing.T) string {
 	receiver, _ := freeAddress(t)
 	probes, _ := freeAddress(t)
@@ -171,7 +171,7 @@ func startStandby(t *testing.T) string {
 			"--webhook-bind-address=" + receiver, "--webhook-secrets=" + secrets,
 		},
 	})
-	testkit.Retry(t, patience, func(ctx context.Context) error { return get(ctx, "http://"+probes+"/readyz") })
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return get(ctx, "http://"+probes+"/readyz") })
 	return "http://" + receiver + "/push"
 }
 
@@ -192,7 +192,7 @@ func awaitImages(t *testing.T, images ...string) {
 	for i, spoke := range shared.fleet.Spokes() {
 		spokeClient, err := live.Connect(spoke.Config)
 		testkit.Must(t, err)
-		testkit.Retry(t, patience, func(ctx context.Context) error {
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 			running := &appsv1.Deployment{}
 			err := spokeClient.Get(ctx, client.ObjectKey{Namespace: "shop", Name: "shop"}, running)
 			if err == nil && running.Spec.Template.Spec.Containers[0].Image != images[i] {

@@ -19,8 +19,8 @@ import (
 
 const user, password = "acme", "only-for-this-test"
 
-// nobody runs Gitea if the test runs as root, which Gitea does not support.
-const nobody = 65534
+// nobodyUID is the user that runs Gitea if the test runs as root, which Gitea does not support.
+const nobodyUID = 65534
 
 // config keeps Gitea on this machine: it listens and sends webhooks only on loopback, and fetches nothing.
 const config = `WORK_PATH = %[1]s
@@ -78,15 +78,15 @@ func startGitea(t *testing.T) *server {
 	testkit.Must(t, os.WriteFile(file, fmt.Appendf(nil, config, dir, port), 0o600))
 	command := []string{shared.gitea, "--config", file, "--work-path", dir}
 	if os.Geteuid() == 0 {
-		testkit.Must(t, os.Chown(dir, nobody, nobody), os.Chown(file, nobody, nobody))
-		command = append([]string{"setpriv", fmt.Sprint("--reuid=", nobody), fmt.Sprint("--regid=", nobody), "--clear-groups", "--pdeathsig=keep"}, command...)
+		testkit.Must(t, os.Chown(dir, nobodyUID, nobodyUID), os.Chown(file, nobodyUID, nobodyUID))
+		command = append([]string{"setpriv", fmt.Sprint("--reuid=", nobodyUID), fmt.Sprint("--regid=", nobodyUID), "--clear-groups", "--pdeathsig=keep"}, command...)
 	}
 	gitea := func(name string, args ...string) *process.Process {
 		env := []string{"HOME=" + dir, "PATH=" + filepath.Dir(shared.gitea) + ":" + os.Getenv("PATH")}
 		return start(t, process.Spec{Name: name, Path: command[0], Args: append(command[1:len(command):len(command)], args...), Env: env, Dir: dir})
 	}
 	gitea("gitea", "web")
-	testkit.Retry(t, patience, func(ctx context.Context) error { return get(ctx, s.url+"/api/healthz") })
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return get(ctx, s.url+"/api/healthz") })
 	<-gitea("gitea-admin", "admin", "user", "create", "--username", user, "--password", password, "--email", "acme@example.com", "--must-change-password=false").Done()
 	call[struct{}](s, http.MethodPost, "/user/repos", `{"name": "shop", "private": true, "default_branch": "main"}`)
 	s.git("init", "--quiet", "--initial-branch=main")
@@ -159,7 +159,7 @@ type status struct {
 	Context, Status, Description string
 }
 
-// statuses returns all that were ever set on a commit.
+// statuses returns the status history of a commit.
 func (s *server) statuses(commit string) []status {
 	return call[[]status](s, http.MethodGet, "/repos/acme/shop/statuses/"+commit+"?limit=50", "")
 }
@@ -167,11 +167,11 @@ func (s *server) statuses(commit string) []status {
 // await waits until the last status of a stage begins with a state and a description.
 func (s *server) await(commit, stage, want string) {
 	s.Helper()
-	testkit.Eventually(s, patience, func() string {
+	testkit.Eventually(s, waitTimeout, func() string {
 		var last status
-		for _, one := range s.statuses(commit) {
-			if one.Context == "wheelwright/shop/shop/"+stage && one.ID > last.ID {
-				last = one
+		for _, entry := range s.statuses(commit) {
+			if entry.Context == "wheelwright/shop/shop/"+stage && entry.ID > last.ID {
+				last = entry
 			}
 		}
 		if !strings.HasPrefix(last.Status+" "+last.Description, want) {

@@ -1,5 +1,5 @@
 // Package gitea tests webhooks and commit statuses on a fleet, with a real Gitea on loopback. It needs gitea on the PATH, or its path in
-// the variable GITEA.
+// the variable GITEA. Start with TestWebhooksAndCommitStatuses.
 package gitea
 
 import (
@@ -22,8 +22,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
-// patience bounds each wait.
-const patience = 2 * time.Minute
+// waitTimeout bounds each wait.
+const waitTimeout = 2 * time.Minute
 
 var shared struct {
 	dir, binaries, gitea string
