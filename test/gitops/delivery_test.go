@@ -49,7 +49,7 @@ const checks = `soak: 6s, checks: [{name: errors, query: 'last_over_time(store_e
 // broken becomes healthy, and answers half of its requests with errors.
 const broken = "web:broken"
 
-func TestTheDemonstration(t *testing.T) {
+func TestDemo(t *testing.T) {
 	t.Parallel()
 	steps := terminal.NewSteps(os.Stderr)
 	defer steps.Close()
@@ -106,7 +106,7 @@ func TestFromCommitToProduction(t *testing.T) {
 func addStandby(t *testing.T) {
 	hub := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: fleet.HubNamespace, Name: fleet.HubDeployment}}
 	patch(t, "hub", hub, `{"spec": {"replicas": 2}}`)
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if pods := shared.fleet.Pods("hub").Pods(); len(pods) != 2 || !pods[0].Ready || !pods[1].Ready {
 			return fmt.Errorf("the hub's pods are %+v", pods)
 		}
@@ -161,7 +161,7 @@ func setUpStore(t *testing.T) (commit func(image string)) {
 func awaitImages(t *testing.T, images ...string) {
 	t.Helper()
 	for i, spoke := range shared.fleet.Spokes() {
-		testkit.Retry(t, patience, func(context.Context) error {
+		testkit.Retry(t, waitTimeout, func(context.Context) error {
 			running, space := &appsv1.Deployment{}, &changev1alpha1.Space{}
 			if err := shared.clients["hub"].Get(t.Context(), client.ObjectKey{Namespace: store, Name: store + "-" + spoke.Name}, space); err != nil {
 				return err
@@ -180,11 +180,11 @@ func awaitImages(t *testing.T, images ...string) {
 	}
 }
 
-// awaitOrder waits until an order has ended, which it must with this reason.
+// awaitOrder waits until an order has ended, and checks its reason.
 func awaitOrder(t *testing.T, name, reason string) *changev1alpha1.ChangeOrder {
 	t.Helper()
 	order := &changev1alpha1.ChangeOrder{}
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if err := shared.clients["hub"].Get(t.Context(), client.ObjectKey{Namespace: store, Name: name}, order); err != nil || order.Status.Phase.HasEnded() {
 			return err
 		}
@@ -200,25 +200,25 @@ func describe(typ, kind, name, reason, message string) string {
 	return fmt.Sprintf("%s %s %s %s: %s", typ, kind, name, reason, message)
 }
 
-// events are Wheelwright's in the store's namespace, sorted, and each as often as it has occurred.
+// events returns Wheelwright's Events in the store namespace, sorted, and repeated by their count.
 func events(t *testing.T, cluster string) []string {
 	list := &corev1.EventList{}
 	testkit.Must(t, shared.clients[cluster].List(t.Context(), list, client.InNamespace(store)))
-	var found []string
+	var lines []string
 	for _, event := range list.Items {
 		if strings.HasPrefix(event.Source.Component, "wheelwright-") {
 			line := describe(event.Type, event.InvolvedObject.Kind, event.InvolvedObject.Name, event.Reason, event.Message)
-			found = append(found, slices.Repeat([]string{line}, int(event.Count))...)
+			lines = append(lines, slices.Repeat([]string{line}, int(event.Count))...)
 		}
 	}
-	slices.Sort(found)
-	return found
+	slices.Sort(lines)
+	return lines
 }
 
-// awaitEvent waits until the hub has exactly one such Event.
+// awaitEvent waits until the hub has exactly one Event with prefix.
 func awaitEvent(t *testing.T, prefix string) {
 	t.Helper()
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if all := "\n" + strings.Join(events(t, "hub"), "\n"); strings.Count(all, "\n"+prefix+":") != 1 {
 			return fmt.Errorf("want one Event %q among:%s", prefix, all)
 		}
@@ -228,7 +228,7 @@ func awaitEvent(t *testing.T, prefix string) {
 
 // checkEventsAreLogged compares the Events with the logs of both replicas.
 func checkEventsAreLogged(t *testing.T) {
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		var logged []string
 		for _, pod := range shared.fleet.Pods("hub").Pods() {
 			log, err := os.ReadFile(pod.LogFile)

@@ -12,7 +12,7 @@ import (
 )
 
 // The hub manager has only the permissions of its chart here, so the impersonation is real.
-func TestDeployTheFleetExample(t *testing.T) {
+func TestDeployFleetExample(t *testing.T) {
 	git, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, git.Stop()) })

@@ -51,7 +51,7 @@ func checkMetrics(t *testing.T, server prometheus) {
 		`sum(wheelwright_gate_wait_seconds_sum{gate=~"Soak|Checks"}) > 6`,
 		`time() - wheelwright_source_last_fetch_timestamp_seconds{namespace="store"} < 30`,
 	)
-	causeTheRest(t)
+	triggerRemainingMetrics(t)
 	server.await(t, `count(`+agentFailures+` > 0) == 4`, `wheelwright_agent_step_duration_seconds_sum > 0`)
 
 	dashboard, _, err := unstructured.NestedString(monitoring(t, charts.Hub, fleet.HubNamespace)["ConfigMap"].Object, "data", "wheelwright.json")
@@ -85,8 +85,9 @@ func checkMetrics(t *testing.T, server prometheus) {
 	promtool(t, "", exposition.String(), "check", "metrics") // the naming rules
 }
 
-// causeTheRest brings about what no healthy delivery does: failures on a cluster, drift, a proposal and a deletion that waits.
-func causeTheRest(t *testing.T) {
+// triggerRemainingMetrics causes the states that a healthy delivery lacks: agent failures, drift, a proposal and a
+// blocked deletion.
+func triggerRemainingMetrics(t *testing.T) {
 	testkit.Must(t, apply.Stream(t.Context(), shared.fleet.Spokes()[1].Config, strings.NewReader("---"+failing)))
 	patch(t, "staging", &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Namespace: store, Name: store}}, `{"spec": {"replicas": 5}}`)
 

@@ -39,7 +39,7 @@ type monorepo struct {
 	files   map[string]string
 }
 
-func TestAMonorepo(t *testing.T) {
+func TestMonorepo(t *testing.T) {
 	m := newMonorepo(t)
 
 	t.Log("One command bootstraps the fleet. Prod's shop waits for its approval, and billing for the shop.")
@@ -155,11 +155,11 @@ func (m *monorepo) awaitComplete(orders ...string) {
 	}
 }
 
-func (m *monorepo) awaitOrder(key string, holds func(changev1alpha1.ChangeOrderStatus) bool) {
+func (m *monorepo) awaitOrder(key string, reached func(changev1alpha1.ChangeOrderStatus) bool) {
 	m.Helper()
-	testkit.Retry(m, 2*patience, func(ctx context.Context) error {
+	testkit.Retry(m, 2*waitTimeout, func(ctx context.Context) error {
 		order := &changev1alpha1.ChangeOrder{}
-		if err := m.clients["hub"].Get(ctx, keyOf(key), order); err != nil || holds(order.Status) {
+		if err := m.clients["hub"].Get(ctx, keyOf(key), order); err != nil || reached(order.Status) {
 			return err
 		}
 		return fmt.Errorf("ChangeOrder %s is %s: %+v", key, order.Status.Phase, order.Status.Conditions)
@@ -192,10 +192,10 @@ func (m *monorepo) expect(cluster string, deployments ...string) {
 
 func (m *monorepo) awaitDeployment(cluster, want string) {
 	m.Helper()
-	testkit.Retry(m, 2*patience, func(context.Context) error { return m.compare(cluster, want) })
+	testkit.Retry(m, 2*waitTimeout, func(context.Context) error { return m.compare(cluster, want) })
 }
 
-// step is something that happened on a cluster, at a revision of its etcd. The embedded fleet keeps all kinds of a cluster in one etcd.
+// step is an event on a cluster, with its etcd revision. The embedded fleet stores all kinds of a cluster in one etcd.
 type step struct {
 	name     string
 	revision int
@@ -214,7 +214,7 @@ func (m *monorepo) record(list client.ObjectList) func(name string) step {
 	testkit.Must(m, meta.SetList(list, nil))
 	return func(name string) step {
 		m.Helper()
-		ctx, cancel := context.WithTimeout(m.Context(), patience)
+		ctx, cancel := context.WithTimeout(m.Context(), waitTimeout)
 		defer cancel()
 		events, err := m.clients["new"].Watch(ctx, list, &client.ListOptions{Raw: &metav1.ListOptions{ResourceVersion: since}})
 		testkit.Must(m, err)
@@ -231,8 +231,8 @@ func (m *monorepo) record(list client.ObjectList) func(name string) step {
 			default:
 				m.Fatalf("the watch ended before %q, with %v", name, event)
 			}
-			for state, holds := range map[string]bool{base + " created": true, base + " ready": isReady} {
-				if holds && first[state] == 0 {
+			for state, reached := range map[string]bool{base + " created": true, base + " ready": isReady} {
+				if reached && first[state] == 0 {
 					first[state] = m.revisionOf(event.Object.(client.Object))
 				}
 			}

@@ -85,7 +85,7 @@ func (m *monorepo) preview(edits map[string]string, flags string, code int, part
 			testkit.Must(m, os.WriteFile(file, []byte(text), 0o600))
 		}
 	}
-	testkit.Retry(m, patience, func(ctx context.Context) error {
+	testkit.Retry(m, waitTimeout, func(ctx context.Context) error {
 		wheel := exec.CommandContext(ctx, shared.wheel, append([]string{"diff", "--git", dir, "--as", "reviewer"}, strings.Fields(flags)...)...)
 		wheel.Env = append(os.Environ(), "KUBECONFIG="+m.fleet.Hub().Kubeconfig)
 		output, err := wheel.CombinedOutput()

@@ -68,7 +68,7 @@ func scrapeConfig(t *testing.T, cluster fleet.Cluster, chart, namespace string) 
 	testkit.Must(t, yaml.Unmarshal(encoded, &spec))
 	endpoint, secret := spec.Endpoints[0], &corev1.Secret{}
 	credentials := endpoint.Authorization.Credentials
-	testkit.Retry(t, patience, func(context.Context) error {
+	testkit.Retry(t, waitTimeout, func(context.Context) error {
 		if err := shared.clients[cluster.Name].Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: credentials.Name}, secret); err != nil || secret.Data[credentials.Key] == nil {
 			return fmt.Errorf("there is no token in Secret %s (%v)", credentials.Name, err)
 		}
@@ -130,7 +130,7 @@ func (p prometheus) has(ctx context.Context, query string) error {
 func (p prometheus) await(t *testing.T, queries ...string) {
 	t.Helper()
 	for _, query := range queries {
-		testkit.Retry(t, patience, func(ctx context.Context) error { return p.has(ctx, query) })
+		testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return p.has(ctx, query) })
 	}
 }
 

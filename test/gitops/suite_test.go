@@ -1,5 +1,5 @@
-// Package gitops tests the way from a commit to production and its monitoring, on a fleet with a real git server and a real Prometheus. It
-// needs prometheus and promtool on the PATH.
+// Package gitops tests delivery from a commit to production, and its monitoring, on a fleet with a real git server and
+// Prometheus. It needs prometheus and promtool on the PATH. Start with TestFromCommitToProduction.
 package gitops
 
 import (
@@ -25,16 +25,16 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
-// patience bounds each wait.
-const patience = 2 * time.Minute
+// waitTimeout bounds each wait.
+const waitTimeout = 2 * time.Minute
 
 var shared struct {
 	dir   string
 	wheel string
 	fleet *fleet.Embedded
-	// clients are by the name of the cluster: hub, dev, staging and prod.
+	// clients is keyed by cluster name: hub, dev, staging and prod.
 	clients map[string]client.WithWatch
-	// prometheus is the address that the hub knows. The test that needs it starts the server.
+	// prometheus is the address configured in the hub. The test that needs the server starts it.
 	prometheus string
 }
 
