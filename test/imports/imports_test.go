@@ -1,4 +1,4 @@
-// Package imports checks the import rules of docs/architecture.md.
+// Package imports checks the import rules of docs/architecture.md, which the variable direct encodes.
 package imports
 
 import (
@@ -45,17 +45,17 @@ var direct = map[string][]string{
 // tools may import everything, and only tests import them.
 var tools = []string{"test", "hack"}
 
-// below returns the layers that a layer may import. It includes the layer itself only if the rules have a cycle.
-func below(layer string) []string {
-	found := slices.Clone(direct[layer])
-	for i := 0; i < len(found); i++ {
-		for _, next := range direct[found[i]] {
-			if !slices.Contains(found, next) {
-				found = append(found, next)
+// importable returns the layers that a layer may import. It includes the layer itself only if the rules have a cycle.
+func importable(layer string) []string {
+	layers := slices.Clone(direct[layer])
+	for i := 0; i < len(layers); i++ {
+		for _, next := range direct[layers[i]] {
+			if !slices.Contains(layers, next) {
+				layers = append(layers, next)
 			}
 		}
 	}
-	return found
+	return layers
 }
 
 // graph has the packages of this module that each package imports, without those of its tests.
@@ -106,23 +106,23 @@ func layerOf(pkg string) string {
 
 // violations returns the imports that the rules forbid, and the packages that are in no layer.
 func (g graph) violations() []string {
-	var found []string
+	var violations []string
 	for _, pkg := range slices.Sorted(maps.Keys(g)) {
 		from := layerOf(pkg)
 		if _, known := direct[from]; !known {
-			found = append(found, pkg+" is in no layer")
+			violations = append(violations, pkg+" is in no layer")
 			continue
 		}
 		for _, imported := range g[pkg] {
-			if to := layerOf(imported); to != from && !slices.Contains(below(from), to) {
-				found = append(found, pkg+" → "+imported)
+			if to := layerOf(imported); to != from && !slices.Contains(importable(from), to) {
+				violations = append(violations, pkg+" → "+imported)
 			}
 		}
 	}
-	return found
+	return violations
 }
 
-func TestImportsGoInOneDirection(t *testing.T) {
+func TestImportRules(t *testing.T) {
 	imports := read(t, os.DirFS("../.."))
 	if !slices.Contains(imports["cmd/hub"], "hub") {
 		t.Fatalf("the sources were not read: cmd/hub imports %v", imports["cmd/hub"])
@@ -134,13 +134,13 @@ func TestImportsGoInOneDirection(t *testing.T) {
 
 func TestLayersHaveNoCycle(t *testing.T) {
 	for layer := range direct {
-		if slices.Contains(below(layer), layer) {
+		if slices.Contains(importable(layer), layer) {
 			t.Errorf("%s may import a layer that may import it", layer)
 		}
 	}
 }
 
-func TestViolationsAreFound(t *testing.T) {
+func TestViolations(t *testing.T) {
 	imports := graph{
 		"addon": {"dispatch", "hub/rollout"}, "hub": {"addon", "hub/keys", "internal/component/record", "agent/hash", "test/courier"},
 		"agent": {"internal/component/record", "shared/sign", "internal/packages/content"}, "internal/component/record": {"agent/hash"},
@@ -156,7 +156,7 @@ func TestViolationsAreFound(t *testing.T) {
 }
 
 // CUE is large, and many programs and tests need only the signatures or the format of works.
-func TestTheContractDoesNotLinkCUE(t *testing.T) {
+func TestDispatchDoesNotLinkCUE(t *testing.T) {
 	command := exec.CommandContext(t.Context(), "go", "list", "-deps", "./dispatch", "./dispatch/ocm", "./shared/sign")
 	command.Dir = "../.."
 	out, err := command.CombinedOutput()
