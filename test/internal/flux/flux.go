@@ -1,5 +1,6 @@
-// Package flux runs Flux's source, kustomize and Helm controllers as local processes, on an API server of the local fleet. They listen on
-// loopback only. Flux is not part of this repository: docs/handover.md says which files its folder needs.
+// Package flux runs Flux's source, kustomize and Helm controllers as local processes for a cluster of the local fleet;
+// see Start. They listen on loopback only. Flux is not part of this repository: docs/handover.md lists the required
+// files.
 package flux
 
 import (
@@ -20,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// Namespace is that of the controllers. Start creates it.
+// Namespace is the controllers' namespace. Start creates it.
 const Namespace = "flux-system"
 
 // The controllers, by the names of their programs.
@@ -49,7 +50,7 @@ type Flux struct {
 	Processes map[string]*process.Process
 }
 
-// Start installs the CRDs, and returns when all controllers are ready. They are killed when ctx ends.
+// Start installs the CRDs, and returns when all controllers are ready. They are killed when ctx is canceled.
 func Start(ctx context.Context, options Options) (*Flux, error) {
 	crds, err := apply.Folder(os.DirFS(filepath.Join(options.Programs, "crds")))
 	if err != nil {
@@ -98,7 +99,7 @@ func awaitReady(ctx context.Context, controller *process.Process, url string) er
 	err := wait.PollUntilContextTimeout(ctx, 100*time.Millisecond, startTimeout, true, func(ctx context.Context) (bool, error) {
 		select {
 		case <-controller.Done():
-			return false, errors.Join(errors.New("it has ended"), controller.Err())
+			return false, errors.Join(errors.New("the process exited"), controller.Err())
 		default:
 		}
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
@@ -117,7 +118,7 @@ func awaitReady(ctx context.Context, controller *process.Process, url string) er
 	return nil
 }
 
-// Stop ends the controllers, and leaves their objects. It returns the errors of those that have ended by themselves.
+// Stop stops the controllers and leaves their objects. It returns the errors of controllers that exited early.
 func (f *Flux) Stop(ctx context.Context) (err error) {
 	for _, controller := range f.Processes {
 		err = errors.Join(err, controller.Stop(context.WithoutCancel(ctx)), controller.Err())
