@@ -1,4 +1,5 @@
-// Package released provides the sources and programs of a released commit, from this repository's history.
+// Package released builds a released commit from this repository's history, and caches its sources and binaries. Start
+// with Checkout.
 package released
 
 import (
@@ -87,7 +88,7 @@ func build(ctx context.Context, repository, hash, dir string) error {
 	return err
 }
 
-// removeUnused ignores errors: what cannot be removed only takes space.
+// removeUnused evicts old releases. It ignores errors, which only waste disk space.
 func removeUnused(cache string) {
 	entries, _ := os.ReadDir(cache)
 	for _, entry := range entries {

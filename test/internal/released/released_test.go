@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAMissingCommitIsExplained(t *testing.T) {
+func TestMissingCommitError(t *testing.T) {
 	full := t.TempDir()
 	git := func(args ...string) string {
 		out, err := Output(t.Context(), full, "git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com"}, args...)...)
