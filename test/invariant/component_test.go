@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// ready is a status that breaks nothing.
+// ready returns a Component with a valid status.
 func ready() *corev1alpha1.Component {
 	component := &corev1alpha1.Component{}
 	component.Generation, component.Spec.Revision = 3, "r3"
@@ -36,11 +36,11 @@ func set(component *corev1alpha1.Component, typ string, status metav1.ConditionS
 func TestOfComponent(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*corev1alpha1.Component)
-		// want is a part of what is found broken, or "" for nothing.
+		// want is a substring of a violation, or "" for none.
 		want string
 	}{
-		"sound":           {func(*corev1alpha1.Component) {}, ""},
-		"never looked at": {func(c *corev1alpha1.Component) { c.Status = corev1alpha1.ComponentStatus{} }, ""},
+		"valid":            {func(*corev1alpha1.Component) {}, ""},
+		"never reconciled": {func(c *corev1alpha1.Component) { c.Status = corev1alpha1.ComponentStatus{} }, ""},
 		"healthy and not ready": {func(c *corev1alpha1.Component) {
 			set(c, condition.Ready, metav1.ConditionFalse)
 			set(c, condition.Stalled, metav1.ConditionTrue)
@@ -54,7 +54,7 @@ func TestOfComponent(t *testing.T) {
 			set(c, condition.Ready, metav1.ConditionFalse)
 			set(c, condition.Progressing, metav1.ConditionTrue)
 		}, "status.health is true and Healthy is not"},
-		"two healths":           {func(c *corev1alpha1.Component) { c.Status.Health = append(c.Status.Health, c.Status.Health[0]) }, "more than one entry"},
+		"two health entries":    {func(c *corev1alpha1.Component) { c.Status.Health = append(c.Status.Health, c.Status.Health[0]) }, "more than one entry"},
 		"of another revision":   {func(c *corev1alpha1.Component) { c.Status.Health[0].Revision = "r2" }, "is of revision r2"},
 		"of another generation": {func(c *corev1alpha1.Component) { c.Status.Conditions[1].ObservedGeneration = 2 }, "is of generation 2"},
 		"no reason":             {func(c *corev1alpha1.Component) { c.Status.Conditions[1].Reason = "" }, "has no reason"},
@@ -66,12 +66,12 @@ func TestOfComponent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			component := ready()
 			tc.change(component)
-			broken := OfComponent(component, func(int64) string { return "r3" })
+			violations := OfComponent(component, func(int64) string { return "r3" })
 			switch {
-			case tc.want == "" && len(broken) > 0:
-				t.Errorf("got %q, want nothing", broken)
-			case tc.want != "" && !strings.Contains(strings.Join(broken, "\n"), tc.want):
-				t.Errorf("got %q, want %q among it", broken, tc.want)
+			case tc.want == "" && len(violations) > 0:
+				t.Errorf("got %q, want nothing", violations)
+			case tc.want != "" && !strings.Contains(strings.Join(violations, "\n"), tc.want):
+				t.Errorf("got %q, want %q among them", violations, tc.want)
 			}
 		})
 	}

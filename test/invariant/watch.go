@@ -13,11 +13,11 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// rewatch is how soon a watch that ended is begun anew.
-const rewatch = 100 * time.Millisecond
+// rewatchDelay is the delay before a closed watch is restarted.
+const rewatchDelay = 100 * time.Millisecond
 
-// Watch checks every status of a Component that a cluster shows until the function that it returns is called. That gives what was
-// broken. Versions that come and go while the API server is away are not seen.
+// Watch checks every Component status on a cluster until finish is called, which returns the violations. It can miss
+// versions while the API server is unavailable.
 func Watch(ctx context.Context, cluster client.WithWatch) (finish func() error) {
 	ctx, cancel := context.WithCancel(ctx)
 	seen := &history{revisions: map[types.UID]map[int64]string{}}
@@ -26,7 +26,7 @@ func Watch(ctx context.Context, cluster client.WithWatch) (finish func() error) 
 		for ctx.Err() == nil {
 			seen.follow(ctx, cluster)
 			select {
-			case <-time.After(rewatch):
+			case <-time.After(rewatchDelay):
 			case <-ctx.Done():
 			}
 		}
@@ -34,20 +34,20 @@ func Watch(ctx context.Context, cluster client.WithWatch) (finish func() error) 
 	return func() error {
 		cancel()
 		group.Wait()
-		return errors.Join(seen.broken...)
+		return errors.Join(seen.violations...)
 	}
 }
 
-// history is what spec.revision was at each generation, and what was found broken.
+// history records spec.revision at each generation, and the violations.
 type history struct {
-	revisions map[types.UID]map[int64]string
-	broken    []error
+	revisions  map[types.UID]map[int64]string
+	violations []error
 }
 
 func (h *history) follow(ctx context.Context, cluster client.WithWatch) {
 	events, err := cluster.Watch(ctx, &corev1alpha1.ComponentList{})
 	if err != nil {
-		return // it is tried again
+		return // the caller retries
 	}
 	defer events.Stop()
 	for event := range events.ResultChan() {
@@ -66,10 +66,10 @@ func (h *history) check(component *corev1alpha1.Component) {
 	known[component.Generation] = component.Spec.Revision
 	revision := func(generation int64) string { return known[generation] }
 	if _, seen := known[component.Status.ObservedGeneration]; !seen {
-		revision = nil // it was made before this watch began
+		revision = nil // that generation predates the watch
 	}
-	for _, broken := range OfComponent(component, revision) {
-		h.broken = append(h.broken, fmt.Errorf("component %s/%s at resource version %s: %s",
-			component.Namespace, component.Name, component.ResourceVersion, broken))
+	for _, violation := range OfComponent(component, revision) {
+		h.violations = append(h.violations, fmt.Errorf("component %s/%s at resource version %s: %s",
+			component.Namespace, component.Name, component.ResourceVersion, violation))
 	}
 }
