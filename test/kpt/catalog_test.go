@@ -23,7 +23,7 @@ import (
 
 // Every example and test of the catalog that needs only built-in functions has the values and comments that the catalog expects, or fails where the
 // catalog's function reports an error.
-func TestExamplesOfTheCatalog(t *testing.T) {
+func TestCatalogExamples(t *testing.T) {
 	root := checkout(t, "CATALOG")
 	workers := function.NewWorkers(worker.Options{})
 	defer workers.Close()
@@ -36,7 +36,7 @@ func TestExamplesOfTheCatalog(t *testing.T) {
 		for _, folder := range folders {
 			folder = filepath.Dir(folder)
 			name := strings.TrimPrefix(folder, root+"/")
-			step := evaluated(t, folder)
+			step := readEvalStep(t, folder)
 			if !usesOnly(t, runtime, folder, step) {
 				continue
 			}
@@ -63,20 +63,20 @@ var (
 	argument   = regexp.MustCompile(`\s(\w[\w-]*)=(?:'([^']*)'|"\$\(cat (\S+)\)"|(\S+))`)
 )
 
-// evaluated returns the function of an example, or nil if the example renders its Kptfile. Scripts are read, not run.
-func evaluated(t *testing.T, folder string) *evalStep {
+// readEvalStep returns the function of an example, or nil if the example renders its Kptfile. Scripts are read, not run.
+func readEvalStep(t *testing.T, folder string) *evalStep {
 	t.Helper()
 	var config struct {
 		Image string            `json:"image"`
 		Args  map[string]string `json:"args"`
 	}
-	if err := yaml.Unmarshal([]byte(optional(t, folder, ".expected/config.yaml")), &config); err != nil {
+	if err := yaml.Unmarshal([]byte(readOptional(t, folder, ".expected/config.yaml")), &config); err != nil {
 		t.Fatal(err)
 	}
 	if config.Image != "" {
 		return &evalStep{Image: config.Image, ConfigMap: config.Args}
 	}
-	script := optional(t, folder, ".expected/exec.sh")
+	script := readOptional(t, folder, ".expected/exec.sh")
 	images := imageFlag.FindAllStringSubmatch(script, -1)
 	if len(images) == 0 {
 		return nil
@@ -89,13 +89,13 @@ func evaluated(t *testing.T, folder string) *evalStep {
 	for _, match := range argument.FindAllStringSubmatch(" "+arguments, -1) {
 		step.ConfigMap[match[1]] = match[2] + match[4]
 		if match[3] != "" {
-			step.ConfigMap[match[1]] = optional(t, folder, match[3])
+			step.ConfigMap[match[1]] = readOptional(t, folder, match[3])
 		}
 	}
 	return step
 }
 
-func optional(t *testing.T, folder, name string) string {
+func readOptional(t *testing.T, folder, name string) string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(folder, name))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -110,7 +110,7 @@ func usesOnly(t *testing.T, runtime function.Runtime, folder string, step *evalS
 	var steps []kptfile.Function
 	if step != nil {
 		steps = append(steps, kptfile.Function{Image: step.Image})
-	} else if text := optional(t, folder, content.KptfileName); text != "" {
+	} else if text := readOptional(t, folder, content.KptfileName); text != "" {
 		if read, err := kptfile.Read(content.Files{content.KptfileName: text}); err == nil {
 			steps = slices.Concat(read.Pipeline.Mutators, read.Pipeline.Validators)
 		}
@@ -123,7 +123,7 @@ func usesOnly(t *testing.T, runtime function.Runtime, folder string, step *evalS
 
 func compareExample(t *testing.T, runtime function.Runtime, folder string, step *evalStep) {
 	files, want := read(t, folder), patched(t, folder)
-	if strings.Contains(optional(t, folder, ".expected/exec.sh"), "kpt pkg init") {
+	if strings.Contains(readOptional(t, folder, ".expected/exec.sh"), "kpt pkg init") {
 		files[content.ContextFile] = function.NewContext("example")
 	}
 	if step != nil { // the step is the only pipeline
@@ -141,8 +141,8 @@ func compareExample(t *testing.T, runtime function.Runtime, folder string, step 
 		files[content.KptfileName] = empty + "pipeline:\n  mutators:\n  " + strings.ReplaceAll(string(text), "\n", "\n  ")
 	}
 	rendered, _, err := render.Render(t.Context(), files, runtime)
-	fails := strings.Contains(optional(t, folder, ".expected/config.yaml"), "exitCode: 1") ||
-		strings.Contains(optional(t, folder, ".expected/results.yaml"), "severity: error")
+	fails := strings.Contains(readOptional(t, folder, ".expected/config.yaml"), "exitCode: 1") ||
+		strings.Contains(readOptional(t, folder, ".expected/results.yaml"), "severity: error")
 	if fails != (err != nil) {
 		t.Fatalf("the catalog's function fails: %v; the error here: %v", fails, err)
 	}

@@ -1,14 +1,14 @@
 package kpt
 
 const (
-	options    = "the test is about options of kpt's command line"
-	programs   = "functions that are programs of the machine, or WebAssembly, are not run"
-	runner     = "the function needs a function runner"
-	taken      = "an object that a function puts at a place that another one has comes after the others in the file"
-	otherFiles = "YAML files without Kubernetes objects are left alone, since packages have values of charts and the like"
+	options        = "the test is about options of kpt's command line"
+	programs       = "exec and WebAssembly functions are not run"
+	runner         = "the function needs a function runner"
+	duplicateIndex = "an object with a duplicate path and index is appended to its file"
+	otherFiles     = "YAML files without Kubernetes objects are left alone, since packages have values of charts and the like"
 )
 
-// differences are packages that are not rendered as kpt does, and why.
+// differences maps the packages that render differently from kpt to the reason.
 var differences = map[string]string{
 	"basicpipeline-out-of-place":          options,
 	"out-of-place-dir":                    options,
@@ -16,7 +16,7 @@ var differences = map[string]string{
 	"out-of-place-fnchain-stdout":         options,
 	"out-of-place-fnchain-stdout-results": options,
 	"out-of-place-fnchain-unwrap":         options, "out-of-place-stdout": options, "out-of-place-unwrap": options,
-	"path-index-duplicate": taken, "preserve-comments": runner,
+	"path-index-duplicate": duplicateIndex, "preserve-comments": runner,
 	"basicpipeline-wasm":           programs,
 	"exec-function-stderr":         programs,
 	"exec-function-with-args":      programs,

@@ -1,5 +1,5 @@
-// Package kpt compares rendering with kpt's own results. KPT names a checkout of kpt, whose end-to-end tests have packages and what kpt made of them.
-// CATALOG names a checkout of its function catalog, which has examples with their results.
+// Package kpt compares rendering and merging with kpt's results. KPT is a checkout of kpt, whose end-to-end tests have
+// packages and their expected output. CATALOG is a checkout of its function catalog. Start with TestRenderMatchesKpt.
 package kpt
 
 import (
@@ -38,14 +38,14 @@ func checkout(t *testing.T, variable string) string {
 	return os.Getenv(variable)
 }
 
-// expected is what kpt's tests say of a package.
+// expected is the config.yaml of a kpt test case.
 type expected struct {
 	ExitCode int    `json:"exitCode"`
 	StdErr   string `json:"stdErr"`
 	Skip     bool   `json:"skip"`
 }
 
-func TestPackagesRenderAsWithKpt(t *testing.T) {
+func TestRenderMatchesKpt(t *testing.T) {
 	root := filepath.Join(checkout(t, "KPT"), "e2e", "testdata", "fn-render")
 	cases, err := filepath.Glob(filepath.Join(root, "*", ".expected"))
 	nested, _ := filepath.Glob(filepath.Join(root, "*", "*", ".expected")) // the same error as before
@@ -107,25 +107,25 @@ func read(t *testing.T, folder string) content.Files {
 	return files
 }
 
-// patched returns the package as kpt left it.
+// patched returns the package with kpt's expected diff applied.
 func patched(t *testing.T, folder string) content.Files {
 	t.Helper()
-	made := t.TempDir()
-	if err := os.CopyFS(made, os.DirFS(folder)); err != nil {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(folder)); err != nil {
 		t.Fatal(err)
 	}
-	patch := filepath.Join(made, ".expected", "diff.patch")
+	patch := filepath.Join(dir, ".expected", "diff.patch")
 	if info, err := os.Stat(patch); err == nil && info.Size() > 0 {
 		command := exec.CommandContext(t.Context(), "git", "apply", "--whitespace=nowarn", patch)
-		command.Dir = made
+		command.Dir = dir
 		if out, err := command.CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
 		}
 	}
-	return read(t, made)
+	return read(t, dir)
 }
 
-// values are the objects of all files, without what only kpt notes in Kptfiles.
+// values decodes the objects of all files, omitting the Kptfile status that only kpt writes.
 func values(t *testing.T, files content.Files) map[string][]any {
 	t.Helper()
 	decoded := map[string][]any{}

@@ -19,8 +19,8 @@ import (
 // randomEdits is how many upgrades are compared.
 const randomEdits = 500
 
-// Upgrades give what the library behind kpt's own gives, if the new upstream is taken where both sides changed the same value: that is all that kpt can do.
-func TestUpgradesMergeAsWithKpt(t *testing.T) {
+// Upgrades must match kpt's merge library when conflicts resolve to upstream, which is kpt's only strategy.
+func TestUpgradeMatchesKpt(t *testing.T) {
 	objects := objectsOf(t, checkout(t, "KPT"))
 	random := rand.New(rand.NewPCG(1, 2))
 	conflicts := 0
@@ -32,9 +32,9 @@ func TestUpgradesMergeAsWithKpt(t *testing.T) {
 			t.Fatal(err)
 		}
 		sides := merge.Sides{Base: content.Files{"a.yaml": base}, Ours: content.Files{"a.yaml": ours}, Theirs: content.Files{"a.yaml": theirs}}
-		if _, found, err := merge.Upgrade(sides, merge.Options{}); err != nil {
+		if _, conflicting, err := merge.Upgrade(sides, merge.Options{}); err != nil {
 			t.Fatal(err)
-		} else if len(found) > 0 {
+		} else if len(conflicting) > 0 {
 			conflicts++
 		}
 		merged, _, err := merge.Upgrade(sides, merge.Options{Conflict: v1alpha1.ConflictTheirs})
@@ -42,96 +42,96 @@ func TestUpgradesMergeAsWithKpt(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := merged["a.yaml"]; !reflect.DeepEqual(value(t, want), value(t, got)) {
-			t.Errorf("upgrade %d: kpt gives\n%s\nand this is\n%s\nbase:\n%s\nours:\n%s\ntheirs:\n%s", n, want, got, base, ours, theirs)
+			t.Errorf("upgrade %d: want\n%s\ngot\n%s\nbase:\n%s\nours:\n%s\ntheirs:\n%s", n, want, got, base, ours, theirs)
 		}
 	}
 	t.Logf("%d upgrades of %d objects, of which %d have conflicts", randomEdits, len(objects), conflicts)
 }
 
-// objectsOf returns all objects of kpt's example packages that have some fields.
+// objectsOf returns the objects of kpt's example packages that have more than three editable fields.
 func objectsOf(t *testing.T, root string) []*content.Resource {
 	t.Helper()
-	var found []*content.Resource
+	var result []*content.Resource
 	for _, pattern := range []string{"package-examples/*/*.yaml", "package-examples/*/*/*.yaml", "e2e/testdata/fn-render/*/*.yaml"} {
 		names, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, name := range names {
-			read, err := os.ReadFile(name)
+			data, err := os.ReadFile(name)
 			if err != nil {
 				t.Fatal(err)
 			}
-			resources, err := content.Parse("a.yaml", string(read))
+			resources, err := content.Parse("a.yaml", string(data))
 			if err != nil {
 				continue // some are wrong on purpose
 			}
 			for _, resource := range resources {
 				if len(scalars(resource.YNode(), "")) > 3 {
-					found = append(found, resource)
+					result = append(result, resource)
 				}
 			}
 		}
 	}
-	if len(found) < 50 {
-		t.Fatalf("KPT must name a checkout of kpt: there are %d objects in %s", len(found), root)
+	if len(result) < 50 {
+		t.Fatalf("KPT must name a checkout of kpt: there are %d objects in %s", len(result), root)
 	}
-	return found
+	return result
 }
 
 type scalar struct {
 	parent *yaml.Node
-	at     int
+	index  int
 }
 
-// scalars are the values that can be changed: not those that say which object it is, or which element of a list, and no nulls, which kpt takes for
-// fields that are not there, so that it loses what somebody put in their place.
+// scalars returns the editable values. It excludes object identities and list merge keys, and nulls, which kpt treats
+// as absent and whose edits it loses.
 func scalars(node *yaml.Node, path string) []scalar {
-	var found []scalar
+	var result []scalar
 	for i, child := range node.Content {
-		below := path
+		childPath := path
 		if node.Kind == yaml.MappingNode {
 			if i%2 == 0 {
 				continue
 			}
-			below = path + "." + node.Content[i-1].Value
+			childPath = path + "." + node.Content[i-1].Value
 		}
-		switch last := filepath.Ext(below); {
+		switch last := filepath.Ext(childPath); {
 		case child.Kind != yaml.ScalarNode:
-			found = append(found, scalars(child, below)...)
-		case below == ".apiVersion" || below == ".kind" || last == ".name" || last == ".namespace" || last == ".containerPort" || last == ".port" || last == ".protocol" || last == ".mountPath" || last == ".key":
+			result = append(result, scalars(child, childPath)...)
+		case childPath == ".apiVersion" || childPath == ".kind" || last == ".name" || last == ".namespace" || last == ".containerPort" || last == ".port" || last == ".protocol" || last == ".mountPath" || last == ".key":
 		case node.Kind == yaml.MappingNode && child.Tag != yaml.NodeTagNull:
-			found = append(found, scalar{node, i})
+			result = append(result, scalar{node, i})
 		}
 	}
-	return found
+	return result
 }
 
-// edited returns a copy of the object in which some values are others, or gone.
+// edited returns a copy of object with random values changed or removed.
 func edited(object *content.Resource, random *rand.Rand) *content.Resource {
-	made := &content.Resource{RNode: object.Copy(), File: object.File}
+	clone := &content.Resource{RNode: object.Copy(), File: object.File}
 	for range 1 + random.IntN(3) {
-		all := scalars(made.YNode(), "")
+		all := scalars(clone.YNode(), "")
 		if len(all) == 0 {
 			break
 		}
 		chosen := all[random.IntN(len(all))]
 		if random.IntN(4) == 0 && len(chosen.parent.Content) > 2 {
-			chosen.parent.Content = append(chosen.parent.Content[:chosen.at-1:chosen.at-1], chosen.parent.Content[chosen.at+1:]...)
+			chosen.parent.Content = append(chosen.parent.Content[:chosen.index-1:chosen.index-1], chosen.parent.Content[chosen.index+1:]...)
 			continue
 		}
-		chosen.parent.Content[chosen.at] = yaml.NewStringRNode(fmt.Sprint("changed-", random.IntN(3))).YNode()
+		chosen.parent.Content[chosen.index] = yaml.NewStringRNode(fmt.Sprint("changed-", random.IntN(3))).YNode()
 	}
-	return made
+	return clone
 }
 
 func text(t *testing.T, object *content.Resource) string {
 	t.Helper()
-	written, err := object.String()
+	encoded, err := object.String()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return written
+	return encoded
 }
 
 func value(t *testing.T, text string) any {
