@@ -1,4 +1,4 @@
-// Package packages_test compares the speed of wheel pkg with that of the baseline release.
+// Package packages_test compares the speed of wheel pkg with the baseline release, in BenchmarkAgainstRelease.
 package packages_test
 
 import (
