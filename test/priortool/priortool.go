@@ -1,5 +1,5 @@
-// Package priortool leaves objects on a cluster as Flux, Argo CD and Fleet do: with their field managers and marks, and with the object that
-// makes the tool reconcile them. No controller runs. test/flux checks the same against Flux itself.
+// Package priortool creates objects as Flux, Argo CD and Fleet would: with their field managers, labels and
+// annotations, and their source object. No controller runs; test/flux tests against Flux itself. Start with Tool.
 package priortool
 
 import (
@@ -25,9 +25,9 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-const patience = 3 * time.Minute
+const waitTimeout = 3 * time.Minute
 
-// Tool is one way of a tool to deliver objects. Its source has the name of the namespace that it is in.
+// Tool simulates one delivery mode of a tool. Its source object is named after its namespace.
 type Tool struct {
 	Name, Manager string
 	serverSide    bool
@@ -89,7 +89,7 @@ func (tool Tool) source(t testing.TB, namespace string) *unstructured.Unstructur
 func (tool Tool) Start(t testing.TB, cluster client.Client, namespace string) {
 	t.Helper()
 	testkit.Must(t, client.IgnoreAlreadyExists(cluster.Create(t.Context(), tool.CRD(t))))
-	testkit.Retry(t, patience, func(ctx context.Context) error { return cluster.Create(ctx, tool.source(t, namespace)) })
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error { return cluster.Create(ctx, tool.source(t, namespace)) })
 }
 
 // Suspend makes the source inactive.
@@ -131,16 +131,17 @@ func (tool Tool) addMarks(source string, object *unstructured.Unstructured) {
 	}
 }
 
-// Release makes two revisions of a Helm release for the source of a namespace, and returns its objects. The records go where config says.
-func (tool Tool) Release(t testing.TB, cluster client.Client, config *action.Configuration, source, target, name string, of *chart.Chart) (objects []*unstructured.Unstructured) {
+// Release creates two revisions of a Helm release for a namespace's source, and returns its objects. config determines
+// where the records are stored.
+func (tool Tool) Release(t testing.TB, cluster client.Client, config *action.Configuration, source, target, name string, helmChart *chart.Chart) (objects []*unstructured.Unstructured) {
 	t.Helper()
 	config.KubeClient.(*kube.Client).Namespace = target
 	install, upgrade := action.NewInstall(config), action.NewUpgrade(config)
 	install.ReleaseName, install.Namespace, install.DisableOpenAPIValidation, install.PostRenderer = name, target, true, marker{tool, source}
 	upgrade.Namespace, upgrade.DisableOpenAPIValidation, upgrade.PostRenderer = target, true, install.PostRenderer
-	_, err := install.Run(of, nil)
+	_, err := install.Run(helmChart, nil)
 	testkit.Must(t, err)
-	record, err := upgrade.Run(name, of, nil)
+	record, err := upgrade.Run(name, helmChart, nil)
 	testkit.Must(t, err)
 	built, err := config.KubeClient.Build(strings.NewReader(record.Manifest), false)
 	testkit.Must(t, err)
@@ -150,10 +151,11 @@ func (tool Tool) Release(t testing.TB, cluster client.Client, config *action.Con
 	return objects
 }
 
-// renameManager gives the tool the fields of the manager that created an object. The name of Helm's manager is global to the process.
+// renameManager transfers an object's fields to the tool's manager. Helm's manager name cannot be set instead, because
+// it is global to the process.
 func (tool Tool) renameManager(t testing.TB, cluster client.Client, info *resource.Info) *unstructured.Unstructured {
 	live := info.Object.(*unstructured.Unstructured)
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		if err := cluster.Get(ctx, client.ObjectKeyFromObject(live), live); err != nil {
 			return err
 		}
@@ -203,7 +205,7 @@ func Decode(t testing.TB, namespace, manifest string) []*unstructured.Unstructur
 	return objects
 }
 
-// Current returns an object as it is now.
+// Current returns the live state of object.
 func Current(t testing.TB, cluster client.Client, object *unstructured.Unstructured) *unstructured.Unstructured {
 	t.Helper()
 	live := &unstructured.Unstructured{}
