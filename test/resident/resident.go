@@ -1,4 +1,4 @@
-// Package resident reads from Linux which processes run in a folder, and what processes have in memory.
+// Package resident reads Linux's /proc to find processes (Processes) and measure their memory (WithChildren).
 package resident
 
 import (
@@ -10,26 +10,26 @@ import (
 	"strings"
 )
 
-// Processes are the command lines that name a folder, by process id.
+// Processes returns the command lines that contain folder, by PID.
 func Processes(folder string) map[int]string {
-	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // it fails only for another pattern
-	found := map[int]string{}
+	files, _ := filepath.Glob("/proc/[0-9]*/cmdline") // fails only for a malformed pattern
+	commands := map[int]string{}
 	for _, file := range files {
 		line, err := os.ReadFile(file)
 		if err != nil || !strings.Contains(string(line), folder) {
-			continue // or it has ended
+			continue // the process may have exited
 		}
 		if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); err == nil {
-			found[pid] = strings.ReplaceAll(string(line), "\x00", " ")
+			commands[pid] = strings.ReplaceAll(string(line), "\x00", " ")
 		}
 	}
-	return found
+	return commands
 }
 
-// WithChildren is what a process and its children have in memory, in bytes: the worker processes of a program are part of what
-// it needs. What they share, as the program's own text, counts once.
+// WithChildren returns the proportional set size of a process and its children, such as workers, in bytes. Shared pages
+// count once.
 func WithChildren(pid int) (uint64, error) {
-	sum, err := of(strconv.Itoa(pid))
+	sum, err := pss(strconv.Itoa(pid))
 	if err != nil {
 		return 0, err
 	}
@@ -40,18 +40,18 @@ func WithChildren(pid int) (uint64, error) {
 	for _, list := range lists {
 		children, err := os.ReadFile(list)
 		if err != nil {
-			continue // the thread has ended
+			continue // the thread has exited
 		}
 		for _, child := range strings.Fields(string(children)) {
-			if one, err := of(child); err == nil { // or it has ended
-				sum += one
+			if size, err := pss(child); err == nil { // the child may have exited
+				sum += size
 			}
 		}
 	}
 	return sum, nil
 }
 
-func of(process string) (uint64, error) {
+func pss(process string) (uint64, error) {
 	file, err := os.Open(filepath.Join("/proc", process, "smaps_rollup"))
 	if err != nil {
 		return 0, fmt.Errorf("memory can be watched on Linux only: %w", err)
