@@ -25,8 +25,8 @@ import (
 	"wheelwright.dev/wheelwright/dispatch"
 )
 
-// answering is how many answers of each kind are written at a time.
-const answering = 8
+// concurrency is the number of concurrent reconciles of each controller.
+const concurrency = 8
 
 // Agents simulate the agents of all clusters of a hub: OCM's for works, and Wheelwright's own.
 type Agents struct {
@@ -34,15 +34,16 @@ type Agents struct {
 	Stepwise bool
 
 	manager   ctrl.Manager
-	hubClient client.Client // reads from a cache, and of works their metadata alone
+	hubClient client.Client // cached; metadata only for works
 	offline   sets.Set[string]
 
 	mutex sync.Mutex
-	// answered is the generation of each work that was answered last.
-	answered map[types.UID]int64
+	// reported holds the last reported generation of each work.
+	reported map[types.UID]int64
 }
 
-// NewAgents prepares the agents. Those of offline clusters answer for no work, as after a power cut that the hub has not noticed yet.
+// NewAgents returns the agents. Offline clusters report no work status, as in an outage that the hub has not noticed
+// yet.
 func NewAgents(hubConfig *rest.Config, offline ...string) (*Agents, error) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(workv1.Install(scheme), addonv1alpha1.Install(scheme)); err != nil {
@@ -52,24 +53,24 @@ func NewAgents(hubConfig *rest.Config, offline ...string) (*Agents, error) {
 	config.QPS = -1
 	manager, err := ctrl.NewManager(config, ctrl.Options{Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"}})
 	if err != nil {
-		return nil, fmt.Errorf("making the simulated agents: %w", err)
+		return nil, fmt.Errorf("creating the simulated agents: %w", err)
 	}
-	a := &Agents{manager: manager, hubClient: manager.GetClient(), offline: sets.New(offline...), answered: map[types.UID]int64{}}
-	again := true // there may be agents of another hub in this process
-	options := controller.Options{MaxConcurrentReconciles: answering, SkipNameValidation: &again}
+	a := &Agents{manager: manager, hubClient: manager.GetClient(), offline: sets.New(offline...), reported: map[types.UID]int64{}}
+	skipNameValidation := true // the process may also run agents for another hub
+	options := controller.Options{MaxConcurrentReconciles: concurrency, SkipNameValidation: &skipNameValidation}
 	return a, errors.Join(
 		ctrl.NewControllerManagedBy(manager).Named("work-agents").WithOptions(options).
-			For(&workv1.ManifestWork{}, builder.OnlyMetadata).Complete(reconcile.Func(a.answerWork)),
+			For(&workv1.ManifestWork{}, builder.OnlyMetadata).Complete(reconcile.Func(a.reconcileWork)),
 		ctrl.NewControllerManagedBy(manager).Named("addon-agents").WithOptions(options).
-			For(&addonv1alpha1.ManagedClusterAddOn{}).Complete(reconcile.Func(a.answerAddon)),
+			For(&addonv1alpha1.ManagedClusterAddOn{}).Complete(reconcile.Func(a.reconcileAddon)),
 	)
 }
 
-// Run answers until ctx ends.
+// Run runs the agents until ctx is canceled.
 func (a *Agents) Run(ctx context.Context) error { return a.manager.Start(ctx) }
 
-// answerWork says of a new generation of a work that all of it is on the cluster, and healthy.
-func (a *Agents) answerWork(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+// reconcileWork reports each new generation of a work as applied and healthy.
+func (a *Agents) reconcileWork(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	work := &metav1.PartialObjectMetadata{}
 	work.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
 	if err := a.hubClient.Get(ctx, request.NamespacedName, work); err != nil {
@@ -89,18 +90,18 @@ func (a *Agents) answerWork(ctx context.Context, request reconcile.Request) (rec
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	a.answered[work.UID] = work.Generation
+	a.reported[work.UID] = work.Generation
 	return reconcile.Result{}, nil
 }
 
 func (a *Agents) isNew(work *metav1.PartialObjectMetadata) bool {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	return a.answered[work.UID] != work.Generation
+	return a.reported[work.UID] != work.Generation
 }
 
-// answerAddon says of an addon that its agent lives.
-func (a *Agents) answerAddon(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
+// reconcileAddon marks an addon as available.
+func (a *Agents) reconcileAddon(ctx context.Context, request reconcile.Request) (reconcile.Result, error) {
 	addon := &addonv1alpha1.ManagedClusterAddOn{}
 	if err := a.hubClient.Get(ctx, request.NamespacedName, addon); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
@@ -112,7 +113,7 @@ func (a *Agents) answerAddon(ctx context.Context, request reconcile.Request) (re
 	addon.Status.Conditions = append(addon.Status.Conditions, condition(addonv1alpha1.ManagedClusterAddOnConditionAvailable, 0))
 	err := a.hubClient.Status().Patch(ctx, addon, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 	if apierrors.IsConflict(err) {
-		return reconcile.Result{}, nil // the event of who was faster comes
+		return reconcile.Result{}, nil // the conflicting write triggers another reconcile
 	}
 	return reconcile.Result{}, client.IgnoreNotFound(err)
 }

@@ -1,5 +1,3 @@
-// Package simulated joins clusters to a real hub that are nothing but their answers: for measurements and faults of the hub with
-// fleets that no machine could run. A cluster reports its works applied and healthy, and its addon available, as its agents would.
 package simulated
 
 import (
@@ -18,13 +16,13 @@ import (
 )
 
 const (
-	// joining is how many clusters are made at a time.
-	joining = 16
-	// silence is how long a cluster may be silent, in seconds: simulated ones never renew their leases.
-	silence = 24 * 60 * 60
+	// joinConcurrency is the number of clusters that are created concurrently.
+	joinConcurrency = 16
+	// leaseSeconds is long because simulated clusters never renew their leases.
+	leaseSeconds = 24 * 60 * 60
 )
 
-// Names of n clusters.
+// Names returns the names of n clusters.
 func Names(n int) []string {
 	names := make([]string, 0, n)
 	for i := range n {
@@ -33,21 +31,21 @@ func Names(n int) []string {
 	return names
 }
 
-// Join makes clusters that are available, in the ManagedClusterSet default, and their namespaces.
+// Join creates available clusters in the default ManagedClusterSet, and their namespaces.
 func Join(ctx context.Context, hubClient client.Client, names []string) error {
 	return JoinWithClaims(ctx, hubClient, names)
 }
 
 // JoinWithClaims is Join for clusters that report ClusterClaims, such as the capabilities of their agents.
 func JoinWithClaims(ctx context.Context, hubClient client.Client, names []string, claims ...clusterv1.ManagedClusterClaim) error {
-	return each(ctx, names, func(ctx context.Context, name string) error {
+	return forEach(ctx, names, func(ctx context.Context, name string) error {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{clusterv1.ClusterNameLabelKey: name}}}
 		if err := hubClient.Create(ctx, namespace); err != nil {
-			return fmt.Errorf("making the namespace of cluster %s: %w", name, err)
+			return fmt.Errorf("creating the namespace of cluster %s: %w", name, err)
 		}
 		cluster := &clusterv1.ManagedCluster{
 			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{clusterv1beta2.ClusterSetLabel: "default"}},
-			Spec:       clusterv1.ManagedClusterSpec{HubAcceptsClient: true, LeaseDurationSeconds: silence},
+			Spec:       clusterv1.ManagedClusterSpec{HubAcceptsClient: true, LeaseDurationSeconds: leaseSeconds},
 		}
 		if err := hubClient.Create(ctx, cluster); err != nil {
 			return fmt.Errorf("joining cluster %s: %w", name, err)
@@ -65,9 +63,9 @@ func JoinWithClaims(ctx context.Context, hubClient client.Client, names []string
 	})
 }
 
-// EnableAddon asks for Wheelwright's addon on clusters.
+// EnableAddon enables Wheelwright's addon on clusters.
 func EnableAddon(ctx context.Context, hubClient client.Client, names []string) error {
-	return each(ctx, names, func(ctx context.Context, name string) error {
+	return forEach(ctx, names, func(ctx context.Context, name string) error {
 		addon := &addonv1alpha1.ManagedClusterAddOn{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: dispatch.AddonName}}
 		if err := hubClient.Create(ctx, addon); err != nil {
 			return fmt.Errorf("enabling the addon on cluster %s: %w", name, err)
@@ -76,9 +74,9 @@ func EnableAddon(ctx context.Context, hubClient client.Client, names []string) e
 	})
 }
 
-func each(ctx context.Context, names []string, do func(context.Context, string) error) error {
+func forEach(ctx context.Context, names []string, do func(context.Context, string) error) error {
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(joining)
+	group.SetLimit(joinConcurrency)
 	for _, name := range names {
 		group.Go(func() error { return do(ctx, name) })
 	}

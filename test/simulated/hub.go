@@ -26,7 +26,7 @@ import (
 	valdv1 "wheelwright.dev/wheelwright/shared/api/vald/v1"
 )
 
-// NewClient makes a client for the kinds of a hub and of its clusters.
+// NewClient returns a client for the kinds of a hub and its clusters.
 func NewClient(config *rest.Config) (client.WithWatch, error) {
 	scheme := runtime.NewScheme()
 	err := errors.Join(
@@ -40,7 +40,8 @@ func NewClient(config *rest.Config) (client.WithWatch, error) {
 	return client.NewWithWatch(config, client.Options{Scheme: scheme})
 }
 
-// PrepareHub makes what Applications need: a namespace that may reach the clusters, and the quickstart's definition.
+// PrepareHub creates the prerequisites of Applications: a namespace bound to the clusters, and the quickstart's
+// definition.
 func PrepareHub(ctx context.Context, hubClient client.Client, namespace string) error {
 	definition, err := Definition()
 	if err != nil {
@@ -61,7 +62,7 @@ func PrepareHub(ctx context.Context, hubClient client.Client, namespace string) 
 	return nil
 }
 
-// Definition is the quickstart's, of type webservice.
+// Definition returns the quickstart's webservice definition.
 func Definition() (*corev1alpha1.ComponentDefinition, error) {
 	content, err := examples.Quickstart.ReadFile("quickstart/definition.yaml")
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Answer writes the status of a work as its cluster would once everything is applied: with one boolean, where the work asks for it.
+// Answer writes the status of an applied work, with health feedback if the work has a revision.
 func Answer(ctx context.Context, hubClient client.Client, work *metav1.PartialObjectMetadata, healthy bool) error {
 	return report(ctx, hubClient, work, status(work, healthy))
 }
@@ -28,7 +28,7 @@ const StatusWrites = 3
 // replicaSetLabel marks the works of a ManifestWorkReplicaSet.
 const replicaSetLabel = "work.open-cluster-management.io/manifestworkreplicaset"
 
-// steps are the statuses of a work on its way to healthy.
+// steps returns the successive statuses of a work that becomes healthy.
 func steps(work *metav1.PartialObjectMetadata) []workv1.ManifestWorkStatus {
 	healthy := status(work, true)
 	available := *healthy.DeepCopy()
@@ -46,7 +46,7 @@ func steps(work *metav1.PartialObjectMetadata) []workv1.ManifestWorkStatus {
 	return []workv1.ManifestWorkStatus{applied, available, healthy}
 }
 
-// IsAnswered tells whether a cluster has written the last status for the current generation of a work that has a feedback rule.
+// IsAnswered reports whether a cluster has written the last status for the current generation of a work that has a feedback rule.
 func IsAnswered(work *workv1.ManifestWork) bool {
 	applied := meta.FindStatusCondition(work.Status.Conditions, workv1.WorkApplied)
 	manifests := work.Status.ResourceStatus.Manifests
@@ -58,25 +58,25 @@ func report(ctx context.Context, hubClient client.Client, work *metav1.PartialOb
 	if err != nil {
 		return err
 	}
-	answered := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: work.Namespace, Name: work.Name}}
-	answered.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
-	if err := hubClient.Status().Patch(ctx, answered, client.RawPatch(types.MergePatchType, patch)); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("answering for work %s/%s: %w", work.Namespace, work.Name, err)
+	target := &metav1.PartialObjectMetadata{ObjectMeta: metav1.ObjectMeta{Namespace: work.Namespace, Name: work.Name}}
+	target.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
+	if err := hubClient.Status().Patch(ctx, target, client.RawPatch(types.MergePatchType, patch)); client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("writing the status of work %s/%s: %w", work.Namespace, work.Name, err)
 	}
 	return nil
 }
 
 func status(work *metav1.PartialObjectMetadata, healthy bool) workv1.ManifestWorkStatus {
 	applied := []metav1.Condition{condition(workv1.WorkApplied, work.Generation), condition(workv1.WorkAvailable, work.Generation)}
-	found := workv1.ManifestWorkStatus{Conditions: applied}
+	result := workv1.ManifestWorkStatus{Conditions: applied}
 	revision := dispatch.Revision(work)
 	if revision == "" {
-		return found
+		return result
 	}
 	// Only kinds of the group core have a revision here. The object is named as "Kind namespace/name".
 	kind, key, _ := strings.Cut(work.Annotations[dispatch.ObjectAnnotation], " ")
 	namespace, name, _ := strings.Cut(key, "/")
-	found.ResourceStatus.Manifests = []workv1.ManifestCondition{{
+	result.ResourceStatus.Manifests = []workv1.ManifestCondition{{
 		ResourceMeta: workv1.ManifestResourceMeta{
 			Group: corev1alpha1.GroupVersion.Group, Version: corev1alpha1.GroupVersion.Version, Kind: kind,
 			Resource: strings.ToLower(kind) + "s", Namespace: namespace, Name: name,
@@ -86,5 +86,5 @@ func status(work *metav1.PartialObjectMetadata, healthy bool) workv1.ManifestWor
 			Name: dispatch.FeedbackName(revision), Value: workv1.FieldValue{Type: workv1.Boolean, Boolean: &healthy},
 		}}},
 	}}
-	return found
+	return result
 }
