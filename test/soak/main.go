@@ -1,5 +1,3 @@
-// Command soak renders again and again, no two times the same, and watches the memory of everything that takes part: this
-// process and its worker processes. It fails when the second half needs more than the first.
 package main
 
 import (
@@ -18,13 +16,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// grace is how much more the second half may need than the first, as a factor: the allocator does not give everything back
-// at once.
-const grace = 1.15
+// tolerance is the allowed ratio of peak memory in the second half to the first. The allocator releases memory with a
+// delay.
+const tolerance = 1.15
 
 func main() {
 	evaluate.ServeIfWorker()
-	renders := flag.Int("renders", 1_000_000, "How many renders.")
+	renders := flag.Int("renders", 1_000_000, "Number of renders.")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -40,18 +38,18 @@ func run(ctx context.Context, renders int) error {
 	evaluator := evaluate.New(evaluate.Options{})
 	defer evaluator.Close()
 	measured := &memory{}
-	began := time.Now()
-	// The first tenth fills caches, starts the workers and is not held against the rest.
+	start := time.Now()
+	// The first tenth warms up caches and workers, and is not measured.
 	for part := range parts {
-		var used *uint64
+		var peak *uint64
 		switch {
 		case part >= parts/10+(parts-parts/10)/2:
-			used = &measured.second
+			peak = &measured.second
 		case part >= parts/10:
-			used = &measured.first
+			peak = &measured.first
 		}
 		err := steps.Run(fmt.Sprintf("renders up to %d", renders*(part+1)/parts), func() error {
-			return measured.during(used, func() error {
+			return measured.during(peak, func() error {
 				return render(ctx, evaluator, renders*part/parts, renders*(part+1)/parts)
 			})
 		})
@@ -60,15 +58,15 @@ func run(ctx context.Context, renders int) error {
 		}
 	}
 	const mebibyte = 1 << 20
-	fmt.Printf("%d renders in %v, %.0f a second; most memory in the first half %d MiB, in the second %d MiB\n",
-		renders, time.Since(began).Round(time.Second), float64(renders)/time.Since(began).Seconds(), measured.first/mebibyte, measured.second/mebibyte)
-	if float64(measured.second) > grace*float64(measured.first) {
+	fmt.Printf("%d renders in %v, %.0f a second; peak memory in the first half %d MiB, in the second %d MiB\n",
+		renders, time.Since(start).Round(time.Second), float64(renders)/time.Since(start).Seconds(), measured.first/mebibyte, measured.second/mebibyte)
+	if float64(measured.second) > tolerance*float64(measured.first) {
 		return errors.New("memory grows")
 	}
 	return nil
 }
 
-// parts are what is shown and measured one by one.
+// parts is the number of batches, each reported and measured separately.
 const parts = 20
 
 func render(ctx context.Context, evaluator *evaluate.Evaluator, from, to int) error {

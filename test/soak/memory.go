@@ -7,11 +7,11 @@ import (
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
-// memory is the most that was resident at once, in bytes, in each half.
+// memory holds the peak resident memory of each half, in bytes.
 type memory struct{ first, second uint64 }
 
-// during runs work and notes in most, if that is not nil, what is resident meanwhile.
-func (*memory) during(most *uint64, work func() error) error {
+// during runs work, and records the peak resident memory in peak unless it is nil.
+func (*memory) during(peak *uint64, work func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- work() }()
 	ticker := time.NewTicker(50 * time.Millisecond)
@@ -21,12 +21,12 @@ func (*memory) during(most *uint64, work func() error) error {
 		case err := <-done:
 			return err
 		case <-ticker.C:
-			now, err := resident.WithChildren(os.Getpid())
+			current, err := resident.WithChildren(os.Getpid())
 			if err != nil {
 				return err
 			}
-			if most != nil {
-				*most = max(*most, now)
+			if peak != nil {
+				*peak = max(*peak, current)
 			}
 		}
 	}

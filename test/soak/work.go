@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// Definitions of both shapes, and a trait. Each render brings a field name that none before it had: CUE never forgets one.
+// Definitions of both shapes, and a trait. Each render uses a new field name, because CUE never frees field names.
 const (
 	kep = `
 parameters: {image: string, config: [string]: string}
@@ -28,7 +28,7 @@ patch: metadata: labels: {for key, value in parameter.labels {(key): value}}
 parameter: labels: [string]: string`
 )
 
-// newDefinitionEvery is how many renders pass until a definition that none had before comes by.
+// newDefinitionEvery is the number of renders between new definitions.
 const newDefinitionEvery = 500
 
 func renderOne(ctx context.Context, evaluator *evaluate.Evaluator, n int) error {
@@ -37,14 +37,14 @@ func renderOne(ctx context.Context, evaluator *evaluate.Evaluator, n int) error 
 	if n%2 == 1 {
 		work.Type, source = "v1", v1
 		work.Traits = []evaluate.Trait{{
-			Type: "labels", Definition: definition.Trait{Definition: defined("labels", labels)},
+			Type: "labels", Definition: definition.Trait{Definition: newDefinition("labels", labels)},
 			Properties: fmt.Appendf(nil, `{"labels":{"label-%d":"x"}}`, n),
 		}}
 	}
 	if n%newDefinitionEvery == 0 {
 		source += fmt.Sprintf("\n#unused: n%d: 1", n)
 	}
-	work.Definition = defined(work.Type, source)
+	work.Definition = newDefinition(work.Type, source)
 	work.Properties = fmt.Appendf(nil, `{"image":"web:%d","config":{"key-%d":"value"}}`, n, n)
 	rendering, err := evaluator.Render(ctx, work)
 	if err != nil {
@@ -54,16 +54,16 @@ func renderOne(ctx context.Context, evaluator *evaluate.Evaluator, n int) error 
 		return nil
 	}
 	work.Context.Status = map[string]map[string]any{"workload": {"readyReplicas": n % 3}}
-	judgement, err := evaluator.Judge(ctx, work, rendering)
-	if err == nil && judgement.Healthy != (n%3 > 0) {
-		err = fmt.Errorf("it is healthy: %v", judgement.Healthy)
+	health, err := evaluator.Judge(ctx, work, rendering)
+	if err == nil && health.Healthy != (n%3 > 0) {
+		err = fmt.Errorf("unexpected result %v", health.Healthy)
 	}
 	if err != nil {
-		return fmt.Errorf("judging %d: %w", n, err)
+		return fmt.Errorf("health of render %d: %w", n, err)
 	}
 	return nil
 }
 
-func defined(name, source string) definition.Definition {
+func newDefinition(name, source string) definition.Definition {
 	return definition.Definition{Name: name, APIVersion: definition.DefaultAPIVersion, Files: map[string]string{"template.cue": source}}
 }
