@@ -29,7 +29,7 @@ const store, storeClusters = "store", 30
 // deployer uses wheel as a team does.
 type deployer struct{ wheel, kubeconfig, dir string }
 
-// deployAll leaves deployments in each state that the matrix tells apart.
+// deployAll creates a deployment in each state that the matrix distinguishes.
 func (d deployer) deployAll(ctx context.Context) error {
 	if err := apply.Stream(ctx, shared.hubConfig, strings.NewReader(`
 {apiVersion: v1, kind: Namespace, metadata: {name: store}}
@@ -38,7 +38,7 @@ func (d deployer) deployAll(ctx context.Context) error {
 `)); err != nil {
 		return err
 	}
-	if err := d.deployRejected(ctx); err != nil { // which also creates the Repository
+	if err := d.deployRejected(ctx); err != nil { // also creates the Repository
 		return err
 	}
 	if err := awaitAgents(ctx); err != nil {
@@ -67,17 +67,17 @@ func (d deployer) deployRejected(ctx context.Context) error {
 		return err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- d.run(ctx, "deploy", "bad", dir, "--clusters", "dev-eu") }()
+	done := make(chan error, 1)
+	go func() { done <- d.run(ctx, "deploy", "bad", dir, "--clusters", "dev-eu") }()
 	err = awaitSpace(ctx, "bad", func(space *changev1alpha1.Space) bool { return space.Status.Release != nil })
-	cancel() // the command waits for a health that never comes
-	if failure := <-ended; err != nil {
+	cancel() // the deployment never becomes healthy
+	if failure := <-done; err != nil {
 		return errors.Join(err, failure)
 	}
 	return nil
 }
 
-// staged is a chart in dev, staging and prod. Its second version is promoted as far as it reaches.
+// staged is a chart in dev, staging and prod. Its second version is promoted to promoteTo, and stops at reaches.
 type staged struct {
 	name               string
 	versions           []string
@@ -156,7 +156,7 @@ func (d deployer) run(ctx context.Context, args ...string) error {
 // awaitAgents is needed because wheel deploy does not wait for clusters that are unavailable.
 func awaitAgents(ctx context.Context) error {
 	for _, name := range simulated.Names(clusters)[clusters-storeClusters:] {
-		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+		err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
 			addon := &addonv1alpha1.ManagedClusterAddOn{}
 			err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: name, Name: dispatch.AddonName}, addon)
 			return err == nil && dispatch.CheckOpen(name, addon) == nil && meta.IsStatusConditionTrue(addon.Status.Conditions, addonv1alpha1.ManagedClusterAddOnConditionAvailable), err
@@ -176,12 +176,12 @@ func runs(revision int64) func(*changev1alpha1.Space) bool {
 	}
 }
 
-func awaitSpace(ctx context.Context, name string, holds func(*changev1alpha1.Space) bool) error {
+func awaitSpace(ctx context.Context, name string, matches func(*changev1alpha1.Space) bool) error {
 	var space *changev1alpha1.Space
-	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, patience, true, func(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, 200*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
 		space = &changev1alpha1.Space{}
 		err := shared.hubClient.Get(ctx, client.ObjectKey{Namespace: store, Name: name}, space)
-		return err == nil && holds(space), client.IgnoreNotFound(err)
+		return err == nil && matches(space), client.IgnoreNotFound(err)
 	})
 	if err != nil {
 		return fmt.Errorf("waiting for Space %s, with the status %+v: %w", name, space.Status, err)

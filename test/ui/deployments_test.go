@@ -13,29 +13,30 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// shows waits until the element of a selector has a text.
+// shows waits until an element that matches selector contains text.
 func shows(selector, text string) chromedp.Action[chromedp.Void] {
 	return until(fmt.Sprintf(`[...document.querySelectorAll(%q)].some(found => found.textContent.includes(%q))`, selector, text))
 }
 
-// confirm opens a page, clicks the button of a verb and confirms the question. It returns the text of the question.
+// confirm opens a page, clicks the button for verb and submits the confirmation. It returns the text of the
+// confirmation page.
 func confirm(t *testing.T, ctx context.Context, path, verb, reason string) string {
 	t.Helper()
 	button := chromedp.CSS(fmt.Sprintf(`.actions a[href*="/%s"]`, verb))
 	do(t, ctx, chromedp.Navigate(address(path)), chromedp.WaitVisible(button), chromedp.Click(button), chromedp.WaitVisible(chromedp.CSS("form[method=post] button")))
-	picture(t, ctx, "confirm-"+verb)
-	question := read[string](t, ctx, `document.getElementById("main").textContent`)
+	screenshot(t, ctx, "confirm-"+verb)
+	prompt := read[string](t, ctx, `document.getElementById("main").textContent`)
 	if reason != "" {
 		do(t, ctx, chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`document.querySelector("input[name=reason]").value = %q`, reason)))
 	}
-	do(t, ctx, chromedp.Click(chromedp.CSS("form[method=post] button")), chromedp.WaitVisible(chromedp.CSS("h1 .health, .actions > a.button"))) // which no question has
-	return question
+	do(t, ctx, chromedp.Click(chromedp.CSS("form[method=post] button")), chromedp.WaitVisible(chromedp.CSS("h1 .health, .actions > a.button"))) // absent from confirmation pages
+	return prompt
 }
 
-func TestTheMatrixShowsWhatProdLacks(t *testing.T) {
+func TestMatrixShowsLaggingStages(t *testing.T) {
 	ctx := tab(t, 1400, 900, "light")
 	do(t, ctx, chromedp.Navigate(address("/deployments?q=store/")), shows(".matrix .decision", "needs approval"), shows(".list .failed", "failed"))
-	picture(t, ctx, "matrix")
+	screenshot(t, ctx, "matrix")
 	got := read[[]string](t, ctx, `[...document.querySelectorAll(".matrix tbody tr")].map(line =>
 		[...line.querySelectorAll(".cell")].map(cell => cell.querySelector(".version").textContent + (cell.matches(".lacking") ? " behind" : "")).join(", "))`)
 	want := []string{
@@ -49,15 +50,15 @@ func TestTheMatrixShowsWhatProdLacks(t *testing.T) {
 	}
 }
 
-func TestARejectedObjectFailsAtOnceWithItsCause(t *testing.T) {
+func TestRejectedObjectShowsCause(t *testing.T) {
 	ctx := tab(t, 1300, 900, "light")
 	for path, entry := range map[string]string{"/": ".attention li", "/applications": "tr", "/deployments": "tr"} {
 		do(t, ctx, chromedp.Navigate(address(path)), shows(entry+":has(.health.failed)", `Invalid value: "not valid"`))
-		picture(t, ctx, "cause"+strings.ReplaceAll(path, "/", "-"))
+		screenshot(t, ctx, "cause"+strings.ReplaceAll(path, "/", "-"))
 	}
 }
 
-func TestOpenOrdersComeFirstAndWordsDoNotBreak(t *testing.T) {
+func TestChangesOrderAndWordWrap(t *testing.T) {
 	ctx := tab(t, 1300, 900, "light")
 	do(t, ctx, chromedp.Navigate(address("/changes")), shows("tbody tr:first-child", "needs approval"), shows("tbody tr:last-child", "Complete"))
 	broken := read[[]string](t, ctx, `[...document.querySelectorAll("td")].flatMap(cell => [...cell.childNodes]).filter(node => node instanceof Text).flatMap(node =>
@@ -72,7 +73,7 @@ func TestOpenOrdersComeFirstAndWordsDoNotBreak(t *testing.T) {
 	}
 }
 
-func TestAnApplicationLeadsToItsSpaceSourceAndObjects(t *testing.T) {
+func TestApplicationLinks(t *testing.T) {
 	ctx := tab(t, 1400, 900, "light")
 	for _, link := range []struct{ selector, target, shows string }{
 		{`.facts a[href^="/spaces/"]`, ".pipeline", "cart-1.5.0"},
@@ -84,12 +85,12 @@ func TestAnApplicationLeadsToItsSpaceSourceAndObjects(t *testing.T) {
 	}
 }
 
-func TestUndoAndPauseActOnTheSpace(t *testing.T) {
+func TestUndoAndPauseSpace(t *testing.T) {
 	ctx := tab(t, 1400, 900, "light")
-	if question := confirm(t, ctx, "/applications/store/notes", "undo", ""); !strings.Contains(question, "wheel rollout undo space notes -n store") {
-		t.Errorf("the question lacks the command: %s", question)
+	if prompt := confirm(t, ctx, "/applications/store/notes", "undo", ""); !strings.Contains(prompt, "wheel rollout undo space notes -n store") {
+		t.Errorf("the confirmation lacks the command: %s", prompt)
 	}
-	picture(t, ctx, "result")
+	screenshot(t, ctx, "result")
 	do(t, ctx, shows("p.because", "rolls back to revision 1"), chromedp.Click(chromedp.CSS(".actions a")), chromedp.WaitVisible(chromedp.CSS(".facts")))
 	do(t, ctx, shows(".facts", "notes-1.0.0"), shows("h1", "healthy"))
 	for _, verb := range []string{"pause", "resume"} {
@@ -98,7 +99,7 @@ func TestUndoAndPauseActOnTheSpace(t *testing.T) {
 	}
 }
 
-func TestAStageIsRejected(t *testing.T) {
+func TestRejectStage(t *testing.T) {
 	ctx := tab(t, 1400, 900, "light")
 	confirm(t, ctx, "/changes/team/less-memory-again", "reject", "not <b>today</b>")
 	do(t, ctx, shows("p.because", "has rejected stage dev: not <b>today</b>"))

@@ -19,24 +19,24 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// tab opens a page, and fails the test for each error that the browser reports, such as one of the content security policy.
+// tab opens a browser tab, and fails the test on any console error, such as a Content Security Policy violation.
 func tab(t *testing.T, width, height int64, scheme string) context.Context {
 	t.Helper()
-	ctx, end := chromedp.NewContext(shared.browser)
-	said, stopped := chromedp.Console(ctx), make(chan struct{})
+	ctx, closeTab := chromedp.NewContext(shared.browser)
+	messages, stopped := chromedp.Console(ctx), make(chan struct{})
 	go func() {
 		defer close(stopped)
-		for message, err := range said {
+		for message, err := range messages {
 			if err == nil && (message.IsException() || message.Type == "error") {
-				t.Errorf("the browser says: %s", message)
+				t.Errorf("console error: %s", message)
 			}
 		}
 	}()
 	t.Cleanup(func() {
-		end()
+		closeTab()
 		<-stopped
 	})
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	t.Cleanup(cancel)
 	do(t, ctx, chromedp.EmulateViewport(width, height))
 	_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
@@ -49,7 +49,7 @@ func do(t *testing.T, ctx context.Context, steps ...chromedp.Action[chromedp.Voi
 	testkit.Must(t, chromedp.Do(ctx, steps...))
 }
 
-// read returns what a script says of the page.
+// read evaluates script in the page and returns the result.
 func read[T any](t *testing.T, ctx context.Context, script string) T {
 	t.Helper()
 	value, err := chromedp.Run(ctx, chromedp.Evaluate[T](script))
@@ -60,13 +60,13 @@ func read[T any](t *testing.T, ctx context.Context, script string) T {
 func address(path string) string {
 	link, err := url.Parse(shared.link)
 	if err != nil {
-		panic(err) // it worked before
+		panic(err) // the link has already been opened
 	}
 	return "http://" + link.Host + path
 }
 
-// picture saves what a tab shows.
-func picture(t *testing.T, ctx context.Context, name string) {
+// screenshot saves a screenshot of a tab.
+func screenshot(t *testing.T, ctx context.Context, name string) {
 	t.Helper()
 	image, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
 	testkit.Must(t, err)
@@ -74,7 +74,7 @@ func picture(t *testing.T, ctx context.Context, name string) {
 	testkit.Must(t, os.WriteFile(filepath.Join("pictures", name+".png"), image, 0o600))
 }
 
-// Each page shows what it is about, without an error, and nothing sticks out of a laptop or a phone.
+// Each page renders its content without errors or horizontal overflow, on a laptop and a phone.
 func TestPages(t *testing.T) {
 	for name, page := range map[string]struct{ path, shows string }{
 		"fleet":        {"/", "Needs attention"},
@@ -108,12 +108,12 @@ func TestPages(t *testing.T) {
 			t.Run(name+screen.name, func(t *testing.T) {
 				ctx := tab(t, screen.width, screen.height, screen.scheme)
 				do(t, ctx, chromedp.Navigate(address(page.path)), chromedp.WaitVisible(chromedp.CSS("h1")))
-				picture(t, ctx, name+screen.name)
+				screenshot(t, ctx, name+screen.name)
 				if text := read[string](t, ctx, `document.getElementById("main").textContent`); !strings.Contains(text, page.shows) {
-					t.Errorf("it does not show %q: %s", page.shows, text)
+					t.Errorf("the page does not show %q: %s", page.shows, text)
 				}
 				if read[bool](t, ctx, "document.documentElement.scrollWidth > innerWidth") {
-					t.Error("it is wider than the screen")
+					t.Error("the page is wider than the screen")
 				}
 			})
 		}
@@ -121,50 +121,50 @@ func TestPages(t *testing.T) {
 }
 
 // A thousand clusters fit on one screen.
-func TestTheFleetFitsOneScreen(t *testing.T) {
+func TestFleetFitsOneScreen(t *testing.T) {
 	ctx := tab(t, 1400, 900, "light")
 	type squares struct {
 		Count  int
 		Bottom float64
 	}
 	do(t, ctx, chromedp.Navigate(address("/")), chromedp.WaitVisible(chromedp.CSS(".squares a")))
-	found := read[squares](t, ctx, `(() => {
+	got := read[squares](t, ctx, `(() => {
 		const all = [...document.querySelectorAll(".squares a")];
 		return {Count: all.length, Bottom: Math.max(...all.map(a => a.getBoundingClientRect().bottom))};
 	})()`)
-	if found.Count < clusters || found.Bottom > 900 {
-		t.Errorf("%d clusters end at %.0f of 900 pixels", found.Count, found.Bottom)
+	if got.Count < clusters || got.Bottom > 900 {
+		t.Errorf("%d clusters end at %.0f of 900 pixels", got.Count, got.Bottom)
 	}
 }
 
-// What happens on a cluster is on the page without loading it again, and arrows move among the squares.
-func TestThePageIsLive(t *testing.T) {
+// Health changes appear without a reload, and the arrow keys move between clusters.
+func TestLiveUpdatesAndKeyboard(t *testing.T) {
 	ctx, name := tab(t, 1400, 900, "light"), simulated.Names(clusters)[200]
 	square := fmt.Sprintf("document.querySelector('.squares a[href=\"/clusters/%s\"]')", name)
 	do(t, ctx, chromedp.Navigate(address("/")), until(square+".className === 'healthy'"))
 	do(t, ctx, chromedp.Evaluate[chromedp.Void]("window.stays = true; "+square+".focus()"))
-	testkit.Must(t, answer(ctx, name, false))
+	testkit.Must(t, reportHealth(ctx, name, false))
 	do(t, ctx, until(square+".className === 'progressing'"))
 	if !read[bool](t, ctx, "window.stays && document.activeElement === "+square) {
-		t.Error("the page was loaded anew, or has lost the focus")
+		t.Error("the page was reloaded, or has lost the focus")
 	}
-	testkit.Must(t, answer(ctx, name, true))
+	testkit.Must(t, reportHealth(ctx, name, true))
 	do(t, ctx, until(square+".className === 'healthy'"), chromedp.KeyEvent(kb.ArrowRight), chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.ArrowUp), chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible(chromedp.CSS("h1 .health")))
 	if got, want := read[string](t, ctx, "location.pathname"), "/clusters/"+simulated.Names(clusters)[201]; got != want {
 		t.Errorf("the keys lead to %s, want %s", got, want)
 	}
 }
 
-// A person is asked first, and then it is done with their rights.
-func TestAnActionIsConfirmed(t *testing.T) {
+// An action asks for confirmation, and then runs with the user's permissions.
+func TestActionConfirmation(t *testing.T) {
 	ctx, app := tab(t, 1400, 900, "light"), &corev1alpha1.Application{}
 	for _, verb := range []string{"Pause", "Resume"} {
 		do(t, ctx, chromedp.Navigate(address("/applications/fleet/service-01")), until(`document.querySelector(".actions a")?.textContent === "`+verb+`"`),
 			chromedp.Click(chromedp.CSS(".actions a")), chromedp.WaitVisible(chromedp.CSS("form button")))
 		if text := read[string](t, ctx, `document.getElementById("main").textContent`); !strings.Contains(text, "wheel rollout "+strings.ToLower(verb)+" application service-01 -n fleet") {
-			t.Errorf("it does not say what it does: %s", text)
+			t.Errorf("the confirmation lacks the command: %s", text)
 		}
-		do(t, ctx, chromedp.Click(chromedp.CSS("form button")), chromedp.WaitVisible(chromedp.CSS("svg.bar"))) // which only the Application has
+		do(t, ctx, chromedp.Click(chromedp.CSS("form button")), chromedp.WaitVisible(chromedp.CSS("svg.bar"))) // only on the Application page
 		testkit.Must(t, shared.hubClient.Get(ctx, client.ObjectKey{Namespace: "fleet", Name: "service-01"}, app))
 		if app.Spec.Paused != (verb == "Pause") {
 			t.Errorf("after %s, paused is %t", verb, app.Spec.Paused)
@@ -172,23 +172,23 @@ func TestAnActionIsConfirmed(t *testing.T) {
 	}
 }
 
-// What was not done stays on the page, though the fleet goes on: another question in its place would be answered by the next click.
-func TestARefusedActionIsSaid(t *testing.T) {
-	ctx, end := chromedp.NewContext(shared.browser) // whose console has an error: the refusal
-	defer end()
-	ctx, cancel := context.WithTimeout(ctx, patience)
+// A refresh must not replace the error page with a new confirmation, which the next click would submit.
+func TestActionErrorSurvivesRefresh(t *testing.T) {
+	ctx, closeTab := chromedp.NewContext(shared.browser) // not tab, because the rejection logs a console error
+	defer closeTab()
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	do(t, ctx, chromedp.Navigate(address("/do/application/fleet/service-02/pause")), chromedp.WaitVisible(chromedp.CSS("form button")))
 	do(t, ctx, chromedp.Evaluate[chromedp.Void](`document.querySelector("input[name=about]").value = "something else"`))
-	const said = `document.querySelector("h1").textContent === "The request failed"`
+	const showsError = `document.querySelector("h1").textContent === "The request failed"`
 	do(t, ctx, chromedp.Click(chromedp.CSS("form button")), chromedp.WaitVisible(chromedp.CSS("p.because + p a")), chromedp.Evaluate[chromedp.Void]("void refresh().then(() => window.refreshed = true)"))
 	do(t, ctx, until("window.refreshed"))
-	if !read[bool](t, ctx, said) {
+	if !read[bool](t, ctx, showsError) {
 		t.Errorf("the page shows %s", read[string](t, ctx, `document.getElementById("main").textContent`))
 	}
 }
 
-// until waits for the page to be so.
+// until waits until the JavaScript condition is true.
 func until(condition string) chromedp.Action[chromedp.Void] {
-	return chromedp.Poll[chromedp.Void](condition, chromedp.WithPollingTimeout(patience))
+	return chromedp.Poll[chromedp.Void](condition, chromedp.WithPollingTimeout(waitTimeout))
 }

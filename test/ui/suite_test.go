@@ -1,4 +1,5 @@
-// Package ui looks at the dashboard in a real Chromium, on a real fleet that has a thousand simulated clusters too. It leaves pictures of all pages.
+// Package ui tests the dashboard in Chromium, on a real fleet with a thousand additional simulated clusters. It saves
+// screenshots of all pages. Start with TestPages.
 package ui
 
 import (
@@ -43,13 +44,13 @@ import (
 )
 
 const (
-	// clusters that are simulated, and applications that each run on some of them.
-	clusters, applications, each = 1000, 20, 100
-	namespace                    = "fleet"
-	patience                     = 2 * time.Minute
+	// The size of the simulated fleet.
+	clusters, applications, clustersPerApp = 1000, 20, 100
+	namespace                              = "fleet"
+	waitTimeout                            = 2 * time.Minute
 )
 
-// suite is what the tests share.
+// suite holds the state that all tests share.
 type suite struct {
 	hubClient client.WithWatch
 	hubConfig *rest.Config
@@ -83,16 +84,16 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	if err != nil {
 		return 1, err
 	}
-	agents, err := simulated.NewAgents(running.Hub().Config, "dev-eu", "prod-eu") // which have their own
+	agents, err := simulated.NewAgents(running.Hub().Config, "dev-eu", "prod-eu") // these have real agents
 	if err != nil {
 		return 1, err
 	}
-	life, end := context.WithCancel(ctx)
-	ended := make(chan error, 1)
-	go func() { ended <- agents.Run(life) }()
+	agentsCtx, cancel := context.WithCancel(ctx)
+	done := make(chan error, 1)
+	go func() { done <- agents.Run(agentsCtx) }()
 	defer func() {
-		end()
-		err = errors.Join(err, <-ended)
+		cancel()
+		err = errors.Join(err, <-done)
 	}()
 	if err := prepare(ctx, running, deployer{filepath.Join(binaries, "wheel"), filepath.Join(dir, "kubeconfig"), dir}); err != nil {
 		return 1, err
@@ -108,7 +109,7 @@ func prepare(ctx context.Context, running *fleet.Embedded, team deployer) error 
 		return err
 	}
 	names := simulated.Names(clusters)
-	capabilities := clusterv1.ManagedClusterClaim{Name: capability.ClaimName, Value: capability.Claim()} // which charts need
+	capabilities := clusterv1.ManagedClusterClaim{Name: capability.ClaimName, Value: capability.Claim()} // required for charts
 	if err := join(ctx, names[clusters-storeClusters:], capabilities); err != nil {
 		return err
 	}
@@ -128,7 +129,7 @@ func prepare(ctx context.Context, running *fleet.Embedded, team deployer) error 
 	for n := range applications {
 		app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: fmt.Sprintf("service-%02d", n)}}
 		app.Spec.Components, app.Spec.Definitions = shop.Spec.Components, shop.Spec.Definitions
-		app.Spec.Placement.Clusters = names[n*(clusters-each)/applications : n*(clusters-each)/applications+each]
+		app.Spec.Placement.Clusters = names[n*(clusters-clustersPerApp)/applications : n*(clusters-clustersPerApp)/applications+clustersPerApp]
 		if err := shared.hubClient.Create(ctx, app); err != nil {
 			return err
 		}
@@ -138,18 +139,18 @@ func prepare(ctx context.Context, running *fleet.Embedded, team deployer) error 
 		return err
 	}
 	vald.Namespace = namespace
-	if err := errors.Join(shared.hubClient.Create(ctx, vald), order(ctx)); err != nil {
+	if err := errors.Join(shared.hubClient.Create(ctx, vald), createWaitingOrder(ctx)); err != nil {
 		return err
 	}
-	return disturb(ctx, names)
+	return injectFailures(ctx, names)
 }
 
 func join(ctx context.Context, names []string, claims ...clusterv1.ManagedClusterClaim) error {
 	return errors.Join(simulated.JoinWithClaims(ctx, shared.hubClient, names, claims...), simulated.EnableAddon(ctx, shared.hubClient, names))
 }
 
-// order makes one that waits for a person.
-func order(ctx context.Context) error {
+// createWaitingOrder creates a ChangeOrder that waits for promotion.
+func createWaitingOrder(ctx context.Context) error {
 	hub := changes.Hub{Hub: packages.Hub{Client: shared.hubClient, Namespace: "team"}}
 	user, err := hub.User(ctx)
 	if err != nil {
@@ -161,20 +162,21 @@ func order(ctx context.Context) error {
 	return err
 }
 
-// disturb waits until all is healthy, and then breaks a few clusters and cuts off others.
-func disturb(ctx context.Context, names []string) error {
-	err := wait.PollUntilContextTimeout(ctx, time.Second, 5*patience, true, func(ctx context.Context) (bool, error) {
+// injectFailures waits until all Applications are healthy, and then makes some clusters unhealthy and others
+// unreachable.
+func injectFailures(ctx context.Context, names []string) error {
+	err := wait.PollUntilContextTimeout(ctx, time.Second, 5*waitTimeout, true, func(ctx context.Context) (bool, error) {
 		apps := &corev1alpha1.ApplicationList{}
 		if err := shared.hubClient.List(ctx, apps, client.InNamespace(namespace)); err != nil {
 			return false, err
 		}
-		return !slices.ContainsFunc(apps.Items, func(app corev1alpha1.Application) bool { return app.Status.Counts.Healthy < each }), nil
+		return !slices.ContainsFunc(apps.Items, func(app corev1alpha1.Application) bool { return app.Status.Counts.Healthy < clustersPerApp }), nil
 	})
 	if err != nil {
 		return fmt.Errorf("waiting for the Applications: %w", err)
 	}
 	for _, name := range names[400:403] {
-		if err := answer(ctx, name, false); err != nil {
+		if err := reportHealth(ctx, name, false); err != nil {
 			return err
 		}
 	}
@@ -193,8 +195,8 @@ func disturb(ctx context.Context, names []string) error {
 	return nil
 }
 
-// answer says for a cluster that its components are healthy or not.
-func answer(ctx context.Context, cluster string, healthy bool) error {
+// reportHealth writes health feedback for all components of a cluster.
+func reportHealth(ctx context.Context, cluster string, healthy bool) error {
 	works := &metav1.PartialObjectMetadataList{}
 	works.SetGroupVersionKind(dispatch.WorkGroupVersionKind)
 	if err := shared.hubClient.List(ctx, works, client.InNamespace(cluster), client.HasLabels{dispatch.KindLabel}); err != nil {
@@ -234,9 +236,9 @@ func browse(ctx context.Context, wheel, kubeconfig string, tests func() (int, er
 	if shared.link == "" {
 		return 1, errors.New("wheel dashboard prints no link")
 	}
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.WindowSize(1400, 900)) // it runs as root, too
-	allocator, end := chromedp.NewExecAllocator(ctx, options...)
-	defer end()
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, chromedp.WindowSize(1400, 900)) // the tests may run as root
+	allocator, cancel := chromedp.NewExecAllocator(ctx, options...)
+	defer cancel()
 	browser, closeBrowser := chromedp.NewContext(allocator)
 	defer closeBrowser()
 	if err := chromedp.Do(browser, chromedp.Navigate(shared.link)); err != nil {
