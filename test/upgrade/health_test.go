@@ -9,7 +9,7 @@ import (
 // correctedNamespace has the only workload whose health an upgrade may change.
 const correctedNamespace = "corrected"
 
-// correctedHealth leaves a rollout with a Job that cannot start. Earlier agents call it healthy, and the current one does not.
+// correctedHealth leaves a rollout with a Job that cannot start. Earlier agents report it healthy, and the current one does not.
 func correctedHealth(t *testing.T) func(*testing.T) {
 	const app, main = correctedNamespace + "/task", correctedNamespace + "/task-main"
 	bindNamespace(t, correctedNamespace)
@@ -32,7 +32,7 @@ func correctedHealth(t *testing.T) func(*testing.T) {
 			t.Errorf("the upgrade caused a rollback: %s", rollback)
 		}
 		if len(dev.list(t, job, client.InNamespace(correctedNamespace))) != 1 || len(prod.list(t, job, client.InNamespace(correctedNamespace))) != 0 {
-			t.Error("the Job is not on the first cluster alone")
+			t.Error("want the Job only on the first cluster")
 		}
 	}
 }

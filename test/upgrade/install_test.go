@@ -21,14 +21,14 @@ import (
 func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 	t.Helper()
 	leader := func(c *cluster) string { return field(c.get(t, lease, c.deployment().String()), "spec.holderIdentity") }
-	former := map[*cluster]string{}
-	for _, one := range restarted {
-		former[one] = leader(one)
+	oldLeaders := map[*cluster]string{}
+	for _, c := range restarted {
+		oldLeaders[c] = leader(c)
 	}
 	testkit.Must(t, os.MkdirAll(filepath.Join(fleetDir, "bin"), 0o755))
-	for program, of := range map[string]version{"bin/hub": manager, "bin/agent": agent} {
+	for program, v := range map[string]version{"bin/hub": manager, "bin/agent": agent} {
 		link := filepath.Join(fleetDir, program)
-		testkit.Must(t, os.Symlink(of.path(program), link+".next"))
+		testkit.Must(t, os.Symlink(v.path(program), link+".next"))
 		testkit.Must(t, os.Rename(link+".next", link))
 	}
 	var kustomization struct{ Resources []string }
@@ -47,14 +47,14 @@ func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 	if manager == old {
 		testkit.Must(t, addon.Enable(t.Context(), hub.Config, dispatch.AddonName, []string{dev.Name, prod.Name}, fleet.AgentNamespace))
 	}
-	for _, one := range restarted {
+	for _, c := range restarted {
 		testkit.Retry(t, time.Minute, func(context.Context) error {
-			if now := leader(one); now == "" || now == former[one] {
-				return fmt.Errorf("the leader on %s is still %q", one.Name, now)
+			if holder := leader(c); holder == "" || holder == oldLeaders[c] {
+				return fmt.Errorf("the leader on %s is still %q", c.Name, holder)
 			}
 			return nil
 		})
-		testkit.Must(t, one.pods.AwaitReady(t.Context()))
+		testkit.Must(t, c.pods.AwaitReady(t.Context()))
 	}
 	for _, spoke := range spokes() {
 		spoke.await(t, deployment, spoke.deployment().String(), "spec.template.spec.containers", agent.image)
@@ -62,7 +62,7 @@ func install(t *testing.T, manager, agent version, restarted ...*cluster) {
 	}
 }
 
-// useKubeconfig points wheel at the fleet. The context approver is a second user, since nobody may approve their own order.
+// useKubeconfig points wheel at the fleet. The context approver is a second user, since users cannot approve their own order.
 func useKubeconfig(t *testing.T) {
 	config, err := clientcmd.LoadFromFile(filepath.Join(fleetDir, "kubeconfig"))
 	testkit.Must(t, err)

@@ -24,13 +24,13 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// snapshot has what an upgrade must not change, by "NAMESPACE/NAME KIND CLUSTER". Jobs and steps show a workflow that ran again, and
-// Secrets a new Helm revision.
+// snapshot holds the state that an upgrade must not change, by "NAMESPACE/NAME KIND CLUSTER". Jobs and steps reveal a
+// workflow that ran again, and Secrets a new Helm revision.
 type snapshot map[string]string
 
 func takeSnapshot(t *testing.T) snapshot {
 	t.Helper()
-	taken := snapshot{}
+	result := snapshot{}
 	for _, spoke := range spokes() {
 		for _, kind := range []schema.GroupVersionKind{deployment, statefulSet, job, service, configMap, secret, component} {
 			for _, object := range spoke.list(t, kind) {
@@ -42,21 +42,21 @@ func takeSnapshot(t *testing.T) snapshot {
 					state += ", change " + field(&object, "status.event.id") + field(&object, "status.lifecycle.id") +
 						", state " + field(&object, "status.workflow") + ", steps " + steps(&object)
 				}
-				taken[fmt.Sprintf("%s %s %s", client.ObjectKeyFromObject(&object), kind.Kind, spoke.Name)] = state
+				result[fmt.Sprintf("%s %s %s", client.ObjectKeyFromObject(&object), kind.Kind, spoke.Name)] = state
 			}
 		}
 	}
 	for _, object := range hub.list(t, work, client.MatchingLabels{dispatch.KindLabel: dispatch.KindObject}) {
 		_, key, _ := strings.Cut(object.GetAnnotations()[dispatch.ObjectAnnotation], " ")
-		taken[key+" ManifestWork "+object.GetNamespace()] = fmt.Sprintf("uid %s, generation %d", object.GetUID(), object.GetGeneration())
+		result[key+" ManifestWork "+object.GetNamespace()] = fmt.Sprintf("uid %s, generation %d", object.GetUID(), object.GetGeneration())
 	}
-	return taken.without("kube-", "open-cluster-management")
+	return result.without("kube-", "open-cluster-management")
 }
 
 func steps(component *unstructured.Unstructured) (text string) {
 	all, _, _ := unstructured.NestedSlice(component.Object, "status", "workflowRun", "steps")
-	for _, one := range all {
-		step := one.(map[string]any)
+	for _, item := range all {
+		step := item.(map[string]any)
 		text += fmt.Sprintln(step["id"], step["phase"], step["startedAt"], step["finishedAt"])
 	}
 	return text
@@ -73,11 +73,11 @@ func (s snapshot) without(prefixes ...string) snapshot {
 // check fails if anything changed except the keys with the given prefixes, and returns the new snapshot.
 func (s snapshot) check(t *testing.T, changed ...string) snapshot {
 	t.Helper()
-	now := takeSnapshot(t)
-	if diff := cmp.Diff(s.without(changed...), now.without(changed...)); diff != "" {
+	after := takeSnapshot(t)
+	if diff := cmp.Diff(s.without(changed...), after.without(changed...)); diff != "" {
 		t.Errorf("unexpected changes (-before +after):\n%s", diff)
 	}
-	return now
+	return after
 }
 
 // awaitReconciled returns once the agents have reconciled every Component. They acknowledge a request with an unknown verb, and do nothing.
@@ -101,23 +101,23 @@ func watchHealth(t *testing.T) (stop func()) {
 		group.Wait()
 	}
 	t.Cleanup(stop)
-	for one, kind := range map[*cluster]schema.GroupVersionKind{hub: application, dev: component, prod: component} {
-		// An informer outlasts the update of a CRD, which ends all its watches.
+	for c, kind := range map[*cluster]schema.GroupVersionKind{hub: application, dev: component, prod: component} {
+		// Use an informer, because updating a CRD closes all its watches.
 		_, informer := cache.NewInformerWithOptions(cache.InformerOptions{
 			ObjectType: &unstructured.Unstructured{},
 			ListerWatcher: &cache.ListWatch{
 				ListWithContextFunc: func(ctx context.Context, _ metav1.ListOptions) (runtime.Object, error) {
 					list := listOf(kind)
-					return list, one.client.List(ctx, list)
+					return list, c.client.List(ctx, list)
 				},
 				WatchFuncWithContext: func(ctx context.Context, options metav1.ListOptions) (watch.Interface, error) {
-					return one.client.Watch(ctx, listOf(kind), &client.ListOptions{Raw: &options})
+					return c.client.Watch(ctx, listOf(kind), &client.ListOptions{Raw: &options})
 				},
 			},
 			Handler: cache.ResourceEventHandlerFuncs{UpdateFunc: func(a, b any) {
 				before, after := a.(*unstructured.Unstructured), b.(*unstructured.Unstructured)
 				if before.GetGeneration() == after.GetGeneration() && isReady(before) && !isReady(after) && after.GetNamespace() != correctedNamespace {
-					t.Errorf("%s %s on %s lost its health: %s", kind.Kind, client.ObjectKeyFromObject(after), one.Name, field(after, "status.conditions"))
+					t.Errorf("%s %s on %s lost its health: %s", kind.Kind, client.ObjectKeyFromObject(after), c.Name, field(after, "status.conditions"))
 				}
 			}},
 		})

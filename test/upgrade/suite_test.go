@@ -1,4 +1,5 @@
-// Package upgrade upgrades a running fleet from a release to this checkout. FROM is the release's commit, by default the latest.
+// Package upgrade tests upgrading a running fleet from a release to this checkout. FROM is the release's commit, by
+// default the latest. Start with TestUpgrade.
 package upgrade
 
 import (
@@ -64,18 +65,18 @@ func run(ctx context.Context, dir string, tests func() (int, error)) (code int, 
 	}
 	defer func() { err = errors.Join(err, running.Err(), running.Stop(ctx)) }()
 	hub, dev, prod = &cluster{Cluster: running.Hub()}, &cluster{Cluster: running.Spokes()[0]}, &cluster{Cluster: running.Spokes()[1]}
-	for _, one := range append(spokes(), hub) {
-		if err = one.connect(); err != nil {
+	for _, c := range append(spokes(), hub) {
+		if err = c.connect(); err != nil {
 			return 1, err
 		}
-		one.pods, err = pods.Follow(one.Config, one.deployment().Namespace, one.deployment().Name, pods.Options{
+		c.pods, err = pods.Follow(c.Config, c.deployment().Namespace, c.deployment().Name, pods.Options{
 			Binaries: map[string]string{"/hub": filepath.Join(dir, "bin/hub"), "/agent": filepath.Join(dir, "bin/agent")},
-			LogDir:   filepath.Join(dir, one.Name, "logs"),
+			LogDir:   filepath.Join(dir, c.Name, "logs"),
 		})
 		if err != nil {
 			return 1, err
 		}
-		defer func() { err = errors.Join(err, one.pods.Stop(ctx)) }()
+		defer func() { err = errors.Join(err, c.pods.Stop(ctx)) }()
 	}
 	return tests()
 }

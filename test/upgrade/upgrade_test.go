@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A scenario fills the fleet with one kind of thing, using the old release, and returns what to do with it after the upgrade.
+// A scenario sets up one feature with the old release, and returns the checks to run after the upgrade.
 type scenario struct {
 	name string
 	// needs is a file that only releases with this feature have.
@@ -31,8 +31,8 @@ var scenarios = []scenario{
 }
 
 func TestUpgrade(t *testing.T) {
-	began := time.Now()
-	stage := func(name string) { t.Logf("%4.0fs %s", time.Since(began).Seconds(), name) }
+	start := time.Now()
+	stage := func(name string) { t.Logf("%4.0fs %s", time.Since(start).Seconds(), name) }
 	useKubeconfig(t)
 	install(t, old, old, hub, dev, prod)
 	hub.apply(t, old.path("examples/quickstart/definition.yaml"))
@@ -42,11 +42,11 @@ func TestUpgrade(t *testing.T) {
 	// A rotation briefly closes the clusters, and released hubs miss the reopening for an Application that is created at that moment.
 	changeFrontend(t, "web:rotated")
 	finish := map[string]func(*testing.T){}
-	for _, one := range scenarios {
-		finish[one.name] = func(t *testing.T) { t.Skip("the release does not have this feature") }
-		if old.has(one.needs) {
-			stage("start " + one.name)
-			finish[one.name] = one.start(t)
+	for _, s := range scenarios {
+		finish[s.name] = func(t *testing.T) { t.Skip("the release does not have this feature") }
+		if old.has(s.needs) {
+			stage("start " + s.name)
+			finish[s.name] = s.start(t)
 		}
 	}
 	awaitReconciled(t, "filled")
@@ -71,9 +71,9 @@ func TestUpgrade(t *testing.T) {
 	t.Run("OldCommandLine", oldCommandLine)
 	stopWatching()
 
-	for _, one := range scenarios {
-		t.Run(one.name, finish[one.name])
-		state = state.check(t, one.changes...)
+	for _, s := range scenarios {
+		t.Run(s.name, finish[s.name])
+		state = state.check(t, s.changes...)
 	}
 	stage("rotate the keys with the old wheel")
 	old.wheel(t, "keys rotate")

@@ -130,9 +130,9 @@ func rolloutInMidWave(t *testing.T) func(*testing.T) {
 func vald(t *testing.T) func(*testing.T) {
 	for _, spoke := range spokes() {
 		testkit.Must(t, valdoperator.Install(t.Context(), spoke.Config))
-		ended := make(chan error, 1)
-		go func() { ended <- valdoperator.Run(t.Context(), spoke.Config) }()
-		t.Cleanup(func() { testkit.Must(t, <-ended) })
+		done := make(chan error, 1)
+		go func() { done <- valdoperator.Run(t.Context(), spoke.Config) }()
+		t.Cleanup(func() { testkit.Must(t, <-done) })
 	}
 	bindNamespace(t, "search")
 	hub.apply(t, old.path("examples/vald/search.yaml"))
