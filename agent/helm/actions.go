@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/workflow"
 )
 
-// What `#do` calls the actions.
+// Names of the actions, as used in `#do`.
 const (
 	Install       = "helm-install"
 	Upgrade       = "helm-upgrade"
@@ -25,11 +25,11 @@ const (
 	MigrateSchema = "helm-migrate-schema"
 )
 
-// Options are what the agent's operator decides.
+// Options holds the operator's settings for Helm.
 type Options struct {
-	// ChartDirectories are where charts of the agent's own disk may lie. None allows none.
+	// ChartDirectories lists the directories that local charts may be loaded from. If empty, local charts are rejected.
 	ChartDirectories []string
-	// PlainHTTPHosts are repositories and registries that are asked without TLS, each as host or host:port.
+	// PlainHTTPHosts lists the repositories and registries that are accessed without TLS, as host or host:port.
 	PlainHTTPHosts []string
 	// LinkLocal allows charts from link-local addresses, such as those of cloud metadata services.
 	LinkLocal bool
@@ -39,7 +39,7 @@ type Options struct {
 
 const defaultMaxChartSize = 20 << 20
 
-// Helm gives the actions.
+// Helm provides the Helm actions of workflows.
 type Helm struct {
 	options Options
 	pool    *background.Pool
@@ -56,25 +56,25 @@ type Helm struct {
 	postponed *lru.Cache
 	// held are the steps that wait for another tool.
 	held heldSteps
-	// retryDelay is the function of that name, except in tests.
+	// retryDelay is replaced in tests.
 	retryDelay func(waits int, retryAfter time.Duration) time.Duration
 	// jobs is nil until UseRecorder is called.
 	jobs *jobrun.Recorder
 }
 
-// New makes a Helm whose operations run in pool. What others wrote for them is read in processes first. With another hasher, a later agent
-// does not know its own releases.
+// New returns a Helm that runs its operations in pool, and parses untrusted input in worker processes first. The
+// hasher's key must be stable, or a restarted agent does not recognize its releases.
 func New(pool *background.Pool, processes reader.Processes, hasher keyedhash.Hasher, options Options) *Helm {
 	if options.MaxChartSize <= 0 {
 		options.MaxChartSize = defaultMaxChartSize
 	}
 	return &Helm{
-		options: options, pool: pool, workers: reader.Workers{Processes: patient{processes}}, hasher: hasher,
+		options: options, pool: pool, workers: reader.Workers{Processes: blockingProcesses{processes}}, hasher: hasher,
 		preparation: preparationLimit, postponed: newPostponed(), retryDelay: retryDelay,
 	}
 }
 
-// Actions are those that engine.Options takes.
+// Actions returns the actions for engine.Options.
 func (h *Helm) Actions() map[string]workflow.Action {
 	return map[string]workflow.Action{
 		Install:       h.action(Install, installParameters, (*operation).deploy),
@@ -86,10 +86,10 @@ func (h *Helm) Actions() map[string]workflow.Action {
 
 // action runs do in the background. One release has one operation at a time.
 func (h *Helm) action(
-	name string, read func(workflow.Request) (*parameters, error), do func(*operation) (map[string]any, error),
+	name string, parse func(workflow.Request) (*parameters, error), do func(*operation) (map[string]any, error),
 ) workflow.Action {
 	return func(ctx context.Context, request workflow.Request) (workflow.Outcome, error) {
-		parameters, err := read(request)
+		parameters, err := parse(request)
 		if err == nil && (request.Client == nil || request.Config == nil) {
 			err = errors.New("no client was given to reach the cluster with")
 		}
@@ -107,12 +107,12 @@ func (h *Helm) action(
 	}
 }
 
-// work is an operation for the pool. It reads planned when it starts.
+// work wraps an operation for the pool. It reads planned when it starts.
 func (h *Helm) work(name string, planned *operation, do func(*operation) (map[string]any, error)) background.Work {
 	identity := planned.request.Identity
 	return background.Work{
 		Identity: identity, Name: fmt.Sprintf("%s of release %s", name, planned.name()), Subject: planned.name(),
-		// Helm bounds each part by the timeout: hooks before, waiting, hooks after, and taking it back.
+		// Helm applies the timeout to each phase: pre-hooks, waiting, post-hooks and rollback.
 		Limit: h.preparation + 4*planned.parameters.timeout, Doing: planned.journal.read,
 		Finished: func() { h.monitor.recordsChanged(identity.Component) },
 		Do: func(ctx context.Context) (map[string]any, error) {
@@ -126,9 +126,9 @@ func (h *Helm) work(name string, planned *operation, do func(*operation) (map[st
 	}
 }
 
-// plainHTTP says whether a host is asked without TLS.
+// plainHTTP reports whether a host is accessed without TLS.
 func (o Options) plainHTTP(host string) bool { return slices.Contains(o.PlainHTTPHosts, host) }
 
-func refused(format string, args ...any) error {
+func permanentf(format string, args ...any) error {
 	return &workflow.FailureError{Err: fmt.Errorf(format, args...)}
 }

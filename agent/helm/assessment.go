@@ -23,7 +23,7 @@ type Assessment struct {
 	Repaired []object.Key
 	// Workloads are the healthy objects that run pods.
 	Workloads []health.Workload
-	// Unassessed is that of health.Verdict.
+	// Unassessed is as in health.Verdict.
 	Unassessed []object.Key
 	// RecheckAfter is when a delayed repair or test is due, or 0.
 	RecheckAfter time.Duration
@@ -51,8 +51,8 @@ func (a *Assessment) Expect(names []string) {
 	}
 }
 
-func (a *Assessment) needsDeploy(name, why string) {
-	verdict := health.Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf("Helm release %s %s.", name, why)}
+func (a *Assessment) needsDeploy(name, cause string) {
+	verdict := health.Verdict{Reason: condition.ReasonUnhealthy, Message: fmt.Sprintf("Helm release %s %s.", name, cause)}
 	a.Problems = append(a.Problems, Problem{Release: name, Verdict: verdict, NeedsDeploy: true})
 }
 
@@ -69,10 +69,10 @@ func (a *Assessment) recheckIn(delay time.Duration) {
 	}
 }
 
-func (a *Assessment) add(one *monitoredRelease) {
+func (a *Assessment) add(monitored *monitoredRelease) {
 	var first *health.Verdict
 	var objects []health.Object
-	for _, member := range one.objects {
+	for _, member := range monitored.objects {
 		result := member.result
 		first = cmp.Or(first, result.problem)
 		if result.live != nil {
@@ -90,10 +90,10 @@ func (a *Assessment) add(one *monitoredRelease) {
 		a.recheckIn(result.recheckAfter)
 	}
 	unsigned := ""
-	if !one.trusted {
+	if !monitored.trusted {
 		unsigned = " (it is not signed, so check it and run wheel migrate helm-releases first, or set takeOver: true)"
 	}
-	switch record := one.record; {
+	switch record := monitored.record; {
 	case record.status != release.StatusDeployed:
 		a.needsDeploy(record.release, fmt.Sprintf("has the status %s at revision %d%s", record.status, record.revision, unsigned))
 	case record.correctDrift && !record.byStep:
@@ -106,5 +106,5 @@ func (a *Assessment) add(one *monitoredRelease) {
 	for _, listed := range a.Releases {
 		room -= len(listed.Objects)
 	}
-	a.Releases = append(a.Releases, one.summary(room))
+	a.Releases = append(a.Releases, monitored.summary(room))
 }

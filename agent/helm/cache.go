@@ -17,8 +17,8 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// A Component's cache is a series of Secrets in its namespace. They are signed, because whoever can write Secrets could otherwise have
-// another chart installed with the agent's permissions.
+// A Component's chart cache is a series of Secrets in its namespace. They are signed, because anyone who can write
+// Secrets could otherwise get another chart installed with the agent's permissions.
 const (
 	cacheType corev1.SecretType = "wheelwright.dev/chart-cache"
 	// maxCachePart leaves room in the 1 MiB of a Secret.
@@ -26,7 +26,7 @@ const (
 	maxCacheParts = 64
 )
 
-// downloads are what was fetched for a chart.
+// downloads holds everything that was fetched for a chart.
 type downloads struct {
 	Archive []byte
 	// Schemas are the documents that values.schema.json refers to, by URL.
@@ -65,7 +65,7 @@ func (o *operation) readCache(ctx context.Context) *downloads {
 		if o.request.Client.Get(ctx, client.ObjectKeyFromObject(part), part) != nil {
 			return empty
 		}
-		parts, _ = strconv.Atoi(string(part.Data["parts"])) // the signature decides
+		parts, _ = strconv.Atoi(string(part.Data["parts"])) // a bad count fails the signature check
 		content, signature = append(content, part.Data["content"]...), string(part.Data["signature"])
 	}
 	cached := &downloads{Schemas: map[string][]byte{}}
@@ -110,7 +110,7 @@ func (o *operation) writeCache(fetched *downloads) error {
 	return nil
 }
 
-// dropCache deletes the Component's cache. The garbage collector deletes what it leaves, with the Component.
+// dropCache deletes the Component's cache. Any remaining parts are garbage-collected with the Component.
 func (o *operation) dropCache() {
 	for index := range maxCacheParts {
 		err := o.request.Client.Delete(o.ctx, o.cachePart(index))

@@ -21,19 +21,19 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// configuration is Helm's own for one operation, but for the records of releases. They are kept in the Secrets that it gives too, as Helm does
-// unless it is told otherwise, so that people see them with helm list.
-func configuration(
-	ctx context.Context, rights *rest.Config, namespace string, log action.DebugLog,
+// newConfiguration returns the Helm configuration for one operation, and a client for its release records. These are
+// Secrets, as by Helm's default, so that helm list shows the releases.
+func newConfiguration(
+	ctx context.Context, restConfig *rest.Config, namespace string, log action.DebugLog,
 ) (*action.Configuration, typedcorev1.SecretInterface, error) {
-	bound := rest.CopyConfig(rights)
+	bound := rest.CopyConfig(restConfig)
 	bound.Wrap(func(next http.RoundTripper) http.RoundTripper { return contextTransport{ctx, next} })
 	client, err := discovery.NewDiscoveryClientForConfig(bound)
 	if err != nil {
-		return nil, nil, fmt.Errorf("making a discovery client: %w", err)
+		return nil, nil, fmt.Errorf("creating a discovery client: %w", err)
 	}
 	cached := memory.NewMemCacheClient(client)
-	clients := getter{
+	clients := restClientGetter{
 		config: bound, discovery: cached, mapper: restmapper.NewDeferredDiscoveryRESTMapper(cached), namespace: namespace,
 	}
 	config := &action.Configuration{}
@@ -42,34 +42,34 @@ func configuration(
 	}
 	secrets, err := kubernetes.NewForConfig(bound)
 	if err != nil {
-		return nil, nil, fmt.Errorf("making a client for releases: %w", err)
+		return nil, nil, fmt.Errorf("creating a client for releases: %w", err)
 	}
 	return config, secrets.CoreV1().Secrets(namespace), nil
 }
 
-// getter gives Helm the workflow's rights, and nothing of the agent's environment.
-type getter struct {
+// restClientGetter provides Helm with the workflow's credentials, and ignores the agent's environment.
+type restClientGetter struct {
 	config    *rest.Config
 	discovery discovery.CachedDiscoveryInterface
 	mapper    meta.ResettableRESTMapper
 	namespace string
 }
 
-func (g getter) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(g.config), nil }
+func (g restClientGetter) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(g.config), nil }
 
-func (g getter) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error) {
+func (g restClientGetter) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error) {
 	return g.discovery, nil
 }
 
-func (g getter) ToRESTMapper() (meta.RESTMapper, error) { return g.mapper, nil }
+func (g restClientGetter) ToRESTMapper() (meta.RESTMapper, error) { return g.mapper, nil }
 
-// ToRawKubeConfigLoader is asked for the namespace alone.
-func (g getter) ToRawKubeConfigLoader() clientcmd.ClientConfig {
+// ToRawKubeConfigLoader provides only the namespace, which is all that Helm reads from it.
+func (g restClientGetter) ToRawKubeConfigLoader() clientcmd.ClientConfig {
 	overrides := &clientcmd.ConfigOverrides{Context: clientcmdapi.Context{Namespace: g.namespace}}
 	return clientcmd.NewDefaultClientConfig(clientcmdapi.Config{}, overrides)
 }
 
-// contextTransport ties all requests of Helm, which knows no contexts, to the context of the operation.
+// contextTransport binds Helm's requests, which carry no context, to the context of the operation.
 type contextTransport struct {
 	ctx  context.Context
 	next http.RoundTripper
@@ -77,7 +77,7 @@ type contextTransport struct {
 
 func (t contextTransport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if t.ctx.Err() != nil {
-		return ended(request)
+		return canceledResponse(request)
 	}
 	ctx, cancel := context.WithCancel(request.Context())
 	stop := context.AfterFunc(t.ctx, cancel)
@@ -86,30 +86,31 @@ func (t contextTransport) RoundTrip(request *http.Request) (*http.Response, erro
 	if err != nil {
 		release()
 		if t.ctx.Err() != nil {
-			return ended(request)
+			return canceledResponse(request)
 		}
 		return nil, err
 	}
-	response.Body = &body{response.Body, release}
+	response.Body = &releasingBody{response.Body, release}
 	return response, nil
 }
 
-// body lets go of the context when it is closed.
-type body struct {
+// releasingBody releases the request's context when it is closed.
+type releasingBody struct {
 	io.ReadCloser
 	release func()
 }
 
-func (b *body) Close() error {
+func (b *releasingBody) Close() error {
 	defer b.release()
 	return b.ReadCloser.Close()
 }
 
-// ended is an answer rather than an error, since Helm asks again after errors of the connection, until its timeout.
-func ended(request *http.Request) (*http.Response, error) {
+// canceledResponse returns a 403 response instead of an error, because Helm retries connection errors until its
+// timeout.
+func canceledResponse(request *http.Request) (*http.Response, error) {
 	encoded, err := json.Marshal(metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}, Status: metav1.StatusFailure,
-		Message: "the operation was ended", Reason: metav1.StatusReasonForbidden, Code: http.StatusForbidden,
+		Message: "the operation was canceled", Reason: metav1.StatusReasonForbidden, Code: http.StatusForbidden,
 	})
 	if err != nil {
 		return nil, err

@@ -29,7 +29,7 @@ import (
 const FieldManager = "wheelwright-helm"
 
 const (
-	// establishInterval is how often a CRD is looked at. API servers take milliseconds to serve one.
+	// establishInterval is the poll interval for a new CRD. API servers take milliseconds to serve one.
 	establishInterval = 100 * time.Millisecond
 	// originAnnotation holds the crdOrigin of a CRD. It outlives the release and its history, as the CRD does.
 	originAnnotation = "workflow.wheelwright.dev/chart"
@@ -76,7 +76,7 @@ func (c *fetchedChart) crds(values map[string]any) ([]chartCRD, error) {
 		err = chartutil.ProcessDependenciesWithMerge(enabled, values)
 	}
 	if err != nil {
-		return nil, refused("selecting the subcharts of chart %s: %w", c.Name(), err)
+		return nil, permanentf("selecting the subcharts of chart %s: %w", c.Name(), err)
 	}
 	var crds []chartCRD
 	for _, file := range enabled.CRDObjects() {
@@ -94,7 +94,7 @@ func (c *fetchedChart) crds(values map[string]any) ([]chartCRD, error) {
 				err = json.Unmarshal(crd.content, &crd.PartialObjectMetadata)
 			}
 			if err != nil {
-				return nil, refused("%s of chart %s is not YAML: %w", file.Filename, c.Name(), err)
+				return nil, permanentf("%s of chart %s is not YAML: %w", file.Filename, c.Name(), err)
 			}
 			crds = append(crds, crd)
 		}
@@ -197,7 +197,7 @@ func (o *operation) applyCRDs(crds []chartCRD) error {
 	for _, crd := range crds {
 		object := &unstructured.Unstructured{}
 		if err := object.UnmarshalJSON(crd.content); err != nil {
-			return refused("%s is invalid: %w", crd.file, err)
+			return permanentf("%s is invalid: %w", crd.file, err)
 		}
 		if crd.origin != nil {
 			crd.origin.annotate(object)

@@ -35,15 +35,16 @@ const (
 // UseBoard lets releases and their objects pass between Components. It must be called before the first action runs.
 func (h *Helm) UseBoard(board *custody.Board) { h.board, h.blocked = board, lru.New(maxBlocked) }
 
-// blockedError ends an operation that waits for another Component. It is remembered, because each attempt may download the chart.
+// blockedError aborts an operation that waits for another Component. It is cached, because each attempt may download
+// the chart.
 type blockedError struct {
-	why string
-	// version is that of the Board when the operation began.
+	message string
+	// version is the Board's version at the start of the operation.
 	version int64
 	until   time.Time
 }
 
-func (e *blockedError) Error() string { return e.why }
+func (e *blockedError) Error() string { return e.message }
 
 // advanceUnblocked calls advance, unless its last attempt was blocked and nothing has changed since.
 func (h *Helm) advanceUnblocked(planned operation, deploys bool, advance func(version int64) (workflow.Outcome, error)) (workflow.Outcome, error) {
@@ -73,11 +74,11 @@ func (h *Helm) advanceUnblocked(planned operation, deploys bool, advance func(ve
 	if !h.board.Await(owner, blocked.version) {
 		recheck = time.Millisecond
 	}
-	return workflow.Outcome{Progress: workflow.Progress{Message: blocked.why, RecheckAfter: recheck}}, nil
+	return workflow.Outcome{Progress: workflow.Progress{Message: blocked.message, RecheckAfter: recheck}}, nil
 }
 
 func (o *operation) block(format string, args ...any) error {
-	return &blockedError{why: fmt.Sprintf(format, args...), version: o.version, until: time.Now().Add(blockedRecheck)}
+	return &blockedError{message: fmt.Sprintf(format, args...), version: o.version, until: time.Now().Add(blockedRecheck)}
 }
 
 func (o *operation) owner() object.Owner {
@@ -93,7 +94,8 @@ func (o *operation) guard() *custody.Guard {
 	return guard
 }
 
-// withRelease returns releases with the objects of the operation's one. A managed release replaces all others.
+// withRelease returns a copy of releases with the objects of this operation's release. A managed release replaces all
+// others.
 func (o *operation) withRelease(releases map[string]sets.Set[object.Key], objects sets.Set[object.Key]) map[string]sets.Set[object.Key] {
 	next := map[string]sets.Set[object.Key]{}
 	if !o.parameters.Managed {
@@ -103,7 +105,7 @@ func (o *operation) withRelease(releases map[string]sets.Set[object.Key], object
 	return next
 }
 
-// announce tells the other Components which objects the release is going to have.
+// announce publishes the release's desired objects on the board.
 func (o *operation) announce(objects kube.ResourceList) {
 	keys := keysOf(objects)
 	o.helm.board.Update(o.owner(), func(intent *custody.Intent) {
@@ -113,8 +115,8 @@ func (o *operation) announce(objects kube.ResourceList) {
 
 func keysOf(objects kube.ResourceList) sets.Set[object.Key] {
 	keys := sets.New[object.Key]()
-	for _, one := range objects {
-		keys.Insert(keyOf(one))
+	for _, info := range objects {
+		keys.Insert(keyOf(info))
 	}
 	return keys
 }
@@ -128,9 +130,10 @@ func keyOf(info *resource.Info) object.Key {
 	return key
 }
 
-// inherit adopts the records of a release that its Component has released. The latest one goes last, because it decides the owner.
+// inherit adopts the records of a release that another Component has handed over. The latest record is updated last,
+// because it determines the owner.
 func (o *operation) inherit(history []*release.Release) error {
-	if len(history) == 0 || o.helm.board == nil || o.ours(history[len(history)-1]) {
+	if len(history) == 0 || o.helm.board == nil || o.ownedByComponent(history[len(history)-1]) {
 		return nil
 	}
 	last := history[len(history)-1]
@@ -192,10 +195,10 @@ func (a adopter) Run(manifest *bytes.Buffer) (_ *bytes.Buffer, err error) {
 	}
 	a.announce(objects)
 	added := a.withoutDeployed(objects)
-	if !a.parameters.TakeOver { // Helm checks no others
+	if !a.parameters.TakeOver { // Helm checks the ownership of added objects only
 		objects = added
 	}
-	existing, err := a.present(cloneAll(objects))
+	existing, err := a.getLive(cloneAll(objects))
 	if err != nil {
 		return nil, err
 	}
@@ -232,18 +235,18 @@ func (a adopter) withoutDeployed(objects kube.ResourceList) kube.ResourceList {
 	if err != nil {
 		return objects
 	}
-	had := keysOf(before)
-	return objects.Filter(func(object *resource.Info) bool { return !had.Has(keyOf(object)) })
+	deployed := keysOf(before)
+	return objects.Filter(func(object *resource.Info) bool { return !deployed.Has(keyOf(object)) })
 }
 
 func (a adopter) freeNodePorts(objects kube.ResourceList) error {
-	for _, one := range objects {
-		if !custody.NeedsNodePorts(contentOf(one)) {
+	for _, info := range objects {
+		if !custody.NeedsNodePorts(contentOf(info)) {
 			continue
 		}
-		_, err := a.guard().FreeNodePorts(a.ctx, contentOf(one))
+		_, err := a.guard().FreeNodePorts(a.ctx, contentOf(info))
 		if wait := (*custody.WaitError)(nil); errors.As(err, &wait) {
-			return a.block("%s cannot be created: %s", keyOf(one), wait.Why)
+			return a.block("%s cannot be created: %s", keyOf(info), wait.Why)
 		}
 		if err != nil {
 			return err
@@ -252,8 +255,8 @@ func (a adopter) freeNodePorts(objects kube.ResourceList) error {
 	return nil
 }
 
-func (a adopter) adoptObject(one *resource.Info) error {
-	live, key, board := contentOf(one), keyOf(one), a.helm.board
+func (a adopter) adoptObject(info *resource.Info) error {
+	live, key, board := contentOf(info), keyOf(info), a.helm.board
 	_, isTracked := object.OwnerOf(live.GetLabels())
 	if !isTracked && releaseOf(live) == a.name() {
 		return nil
@@ -272,7 +275,7 @@ func (a adopter) adoptObject(one *resource.Info) error {
 	default:
 		return a.block("%s belongs to Component %s: remove it there, rename it, or set takeOver: true", key, former.Name)
 	}
-	return a.relabel(one, func(adopted client.Object) {
+	return a.relabel(info, func(adopted client.Object) {
 		labels := adopted.GetLabels()
 		for _, label := range []string{corev1alpha1.ComponentUIDLabel, corev1alpha1.ComponentNameLabel,
 			corev1alpha1.ComponentNamespaceLabel, corev1alpha1.OutputLabel, corev1alpha1.StepLabel} {
@@ -284,14 +287,14 @@ func (a adopter) adoptObject(one *resource.Info) error {
 }
 
 // relabel changes the metadata of an object, unless it has changed since it was read.
-func (o *operation) relabel(one *resource.Info, change func(client.Object)) error {
-	changed := contentOf(one).DeepCopy()
+func (o *operation) relabel(info *resource.Info, change func(client.Object)) error {
+	changed := contentOf(info).DeepCopy()
 	change(changed)
-	patch := client.MergeFromWithOptions(contentOf(one), client.MergeFromWithOptimisticLock{})
+	patch := client.MergeFromWithOptions(contentOf(info), client.MergeFromWithOptimisticLock{})
 	if err := o.request.Client.Patch(o.ctx, changed, patch); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("changing the owner of %s: %w", keyOf(one), err)
+		return fmt.Errorf("changing the owner of %s: %w", keyOf(info), err)
 	}
-	one.Object = changed
+	info.Object = changed
 	return nil
 }
 
@@ -304,61 +307,63 @@ type spared struct {
 
 type sparedObject struct {
 	info   *resource.Info
-	why    error
+	cause  error
 	isHook bool
 }
 
-// deletable returns the objects that exist, still belong to the release and may be deleted now. Every deletion by Helm passes through it.
+// deletable returns the objects that exist, still belong to the release and may be deleted now. Every deletion by Helm
+// passes through it.
 func (o *operation) deletable(objects kube.ResourceList) (kube.ResourceList, error) {
-	live, err := o.present(cloneAll(objects))
+	live, err := o.getLive(cloneAll(objects))
 	if err != nil {
 		return nil, err
 	}
 	guard := o.guard()
-	guard.Going, guard.Alone = keysOf(live.Filter(mayGo)), o.isNamespaceGoing()
+	guard.Going, guard.Alone = keysOf(live.Filter(isPrunable)), o.isNamespaceTerminating()
 	o.spared.mutex.Lock()
 	defer o.spared.mutex.Unlock()
 	var deletable kube.ResourceList
 	hooks := keysOf(objects.Filter(isHook))
-	for _, one := range live {
-		_, isTracked := object.OwnerOf(contentOf(one).GetLabels())
-		owner := releaseOf(contentOf(one))
-		if _, isSpared := o.spared.objects[keyOf(one)]; isSpared || isTracked || owner != "" && owner != o.name() {
+	for _, info := range live {
+		_, isTracked := object.OwnerOf(contentOf(info).GetLabels())
+		owner := releaseOf(contentOf(info))
+		if _, isSpared := o.spared.objects[keyOf(info)]; isSpared || isTracked || owner != "" && owner != o.name() {
 			continue
 		}
-		switch why := o.checkDeletion(guard, one, hooks.Has(keyOf(one))); {
-		case why == nil:
-			deletable.Append(one)
-		case errors.As(why, new(*custody.WaitError)), errors.As(why, new(*custody.RetainedError)):
-			o.spared.objects[keyOf(one)] = sparedObject{one, why, hooks.Has(keyOf(one))}
-		case client.IgnoreNotFound(why) != nil:
-			return nil, fmt.Errorf("checking whether %s may be deleted: %w", keyOf(one), why)
+		switch cause := o.checkDeletion(guard, info, hooks.Has(keyOf(info))); {
+		case cause == nil:
+			deletable.Append(info)
+		case errors.As(cause, new(*custody.WaitError)), errors.As(cause, new(*custody.RetainedError)):
+			o.spared.objects[keyOf(info)] = sparedObject{info, cause, hooks.Has(keyOf(info))}
+		case client.IgnoreNotFound(cause) != nil:
+			return nil, fmt.Errorf("checking whether %s may be deleted: %w", keyOf(info), cause)
 		}
 	}
 	return deletable, nil
 }
 
-func (o *operation) checkDeletion(guard *custody.Guard, one *resource.Info, isHook bool) error {
-	key := keyOf(one)
+func (o *operation) checkDeletion(guard *custody.Guard, info *resource.Info, isHook bool) error {
+	key := keyOf(info)
 	switch isData := key.Group == "" && (key.Kind == "PersistentVolumeClaim" || key.Kind == "PersistentVolume" || key.Kind == "Namespace"); {
 	case isData && o.renamed:
 		return &custody.RetainedError{Why: "(its release was replaced by one with another name or namespace)"}
-	case isCRD(one) && o.protectsCRDs():
+	case isCRD(info) && o.protectsCRDs():
 		return &custody.RetainedError{Why: "(the CRDs of a chart are never deleted)"}
-	case annotationsOf(one)[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain:
+	case annotationsOf(info)[corev1alpha1.GCStrategyAnnotation] == corev1alpha1.GCRetain:
 		return &custody.RetainedError{Why: "(it has the annotation " + corev1alpha1.GCStrategyAnnotation + ": retain)"}
 	case isHook: // it is about to be created again, so no successor is waited for
-		return guard.CheckCascade(o.ctx, key, contentOf(one))
-	case retain.Is(contentOf(one)):
-		return &custody.RetainedError{Why: "(it has " + retain.Why(contentOf(one)) + ")"}
+		return guard.CheckCascade(o.ctx, key, contentOf(info))
+	case retain.Is(contentOf(info)):
+		return &custody.RetainedError{Why: "(it has " + retain.Why(contentOf(info)) + ")"}
 	}
-	if err := guard.Check(o.ctx, key, contentOf(one), false); err != nil || contentOf(one).GetDeletionTimestamp() != nil {
+	if err := guard.Check(o.ctx, key, contentOf(info), false); err != nil || contentOf(info).GetDeletionTimestamp() != nil {
 		return err
 	}
 	return o.users.Check(o.ctx, key)
 }
 
-// spareUsed keeps deletions from taking what pods still use, until stop is called. The Component's tracker prunes those objects later.
+// spareUsed protects objects that pods still use from deletion, until stop is called. The Component's tracker prunes
+// them later.
 func (o *operation) spareUsed(current kube.ResourceList) (stop func()) {
 	if guard := o.guard(); o.helm.board != nil {
 		manifests := contentsOf(current)
@@ -373,20 +378,21 @@ func (o *operation) spareUsed(current kube.ResourceList) (stop func()) {
 	return func() { o.users = nil }
 }
 
-func (o *operation) isNamespaceGoing() bool {
+func (o *operation) isNamespaceTerminating() bool {
 	namespace := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}}
 	return o.helm.board.Leaves(o.ctx, o.owner()) &&
 		o.guard().Agent.Get(o.ctx, client.ObjectKey{Name: o.owner().Namespace}, namespace) == nil && namespace.DeletionTimestamp != nil
 }
 
-func (o *operation) isSpared(one *resource.Info) bool {
+func (o *operation) isSpared(info *resource.Info) bool {
 	o.spared.mutex.Lock()
 	defer o.spared.mutex.Unlock()
-	_, isSpared := o.spared.objects[keyOf(one)]
+	_, isSpared := o.spared.objects[keyOf(info)]
 	return isSpared
 }
 
-// handOverSpared reports the retained objects, and passes those that may be deleted later to the Component's tracker, except for these.
+// handOverSpared reports the retained objects, and moves the other spared objects to the Component's tracker for later
+// pruning. It skips the objects in except.
 func (o *operation) handOverSpared(except kube.ResourceList) error {
 	if o.helm.board == nil {
 		return nil
@@ -394,30 +400,30 @@ func (o *operation) handOverSpared(except kube.ResourceList) error {
 	o.spared.mutex.Lock()
 	defer o.spared.mutex.Unlock()
 	kept := keysOf(except)
-	for key, one := range o.spared.objects {
-		if kept.Has(key) || one.isHook {
+	for key, entry := range o.spared.objects {
+		if kept.Has(key) || entry.isHook {
 			continue
 		}
 		// The objects of a CRD may have been deleted since.
-		if why := (*custody.RetainedError)(nil); errors.As(one.why, &why) && (!isCRD(one.info) || o.protectsCRDs()) {
-			o.helm.board.Report(o.owner(), key, why)
+		if retained := (*custody.RetainedError)(nil); errors.As(entry.cause, &retained) && (!isCRD(entry.info) || o.protectsCRDs()) {
+			o.helm.board.Report(o.owner(), key, retained)
 			continue
 		}
-		live, err := o.present(kube.ResourceList{one.info})
+		live, err := o.getLive(kube.ResourceList{entry.info})
 		if err != nil {
 			return err
 		}
-		if _, isTracked := object.OwnerOf(contentOf(one.info).GetLabels()); len(live) == 0 || isTracked || releaseOf(contentOf(one.info)) != o.name() {
+		if _, isTracked := object.OwnerOf(contentOf(entry.info).GetLabels()); len(live) == 0 || isTracked || releaseOf(contentOf(entry.info)) != o.name() {
 			continue
 		}
-		err = o.relabel(one.info, func(deferred client.Object) {
+		err = o.relabel(entry.info, func(deferred client.Object) {
 			deferred.SetLabels(withEntry(withEntry(withEntry(deferred.GetLabels(), corev1alpha1.ComponentUIDLabel, string(o.owner().UID)),
 				corev1alpha1.ComponentNameLabel, o.owner().Name), corev1alpha1.ComponentNamespaceLabel, o.owner().Namespace))
 		})
 		if err != nil {
 			return err
 		}
-		o.helm.board.Defer(o.owner(), object.Tracked(contentOf(one.info)))
+		o.helm.board.Defer(o.owner(), object.Tracked(contentOf(entry.info)))
 	}
 	return nil
 }

@@ -11,26 +11,26 @@ import (
 	"helm.sh/helm/v3/pkg/release"
 )
 
-// leaveValidationToTheServer keeps Helm from asking, for each object of a chart, whether the API server validates fields, which
-// all since Kubernetes 1.25 do. Helm decodes the OpenAPI document of the object's whole group for that, megabytes at a time,
-// and then leaves the validation to the server anyway.
-const leaveValidationToTheServer = true
+// validatedByServer keeps Helm from checking, for each object, whether the API server validates fields, as all do since
+// Kubernetes 1.25. That check decodes megabytes of OpenAPI documents, only to leave the validation to the server
+// anyway.
+const validatedByServer = true
 
 // validatedByWorker turns off Helm's validation of values, which follows references in a schema to any URL or local file.
 const validatedByWorker = true
 
-// deployFromRecords is deploy with the records in the Component's namespace. There is no difference between installing and upgrading but for a release that
-// is not there: the workflow of a create event may run again after a person restarted it, and that of an upgrade event may be
-// the first one that gets so far.
+// deployFromRecords is deploy for a release whose records are in the Component's namespace. Install and upgrade differ
+// only if the release is missing: a user may restart a create workflow, and an upgrade workflow may be the first to get
+// this far.
 func (o *operation) deployFromRecords() (map[string]any, error) {
-	history, err := o.wholeHistory()
+	history, err := o.completeHistory()
 	if err != nil {
 		return nil, err
 	}
 	if err := o.inherit(history); err != nil {
 		return nil, err
 	}
-	if done, err := o.adopt(history); done != nil || err != nil {
+	if done, err := o.resumeAttempt(history); done != nil || err != nil {
 		return done, err
 	}
 	if err := o.checkRecordReleased(history); err != nil {
@@ -39,7 +39,8 @@ func (o *operation) deployFromRecords() (map[string]any, error) {
 	if err := o.checkPatches(); err != nil {
 		return nil, err
 	}
-	// What an earlier try left is known by its record alone, which stays until there is a chart to make another one from.
+	// Fetch the chart first: the record of an earlier attempt is the only list of its objects, so it must stay until it
+	// can be replaced.
 	if o.source, err = o.chart(len(history) == 0); err != nil {
 		return nil, err
 	}
@@ -56,7 +57,7 @@ func (o *operation) deployFromRecords() (map[string]any, error) {
 		return nil, err
 	}
 	if install := o.parameters.Install; last == nil && install != nil && !*install {
-		return nil, refused("release %s does not exist: use helm-install, or leave out install: false", o.name())
+		return nil, permanentf("release %s does not exist: use helm-install, or leave out install: false", o.name())
 	}
 	if err := o.createTarget(); err != nil {
 		return nil, err
@@ -74,8 +75,8 @@ func (o *operation) deployFromRecords() (map[string]any, error) {
 	return o.finish(deployed, history)
 }
 
-// finish gives what the step returns, once nothing is left of earlier tries that the revision does not have. Helm itself compares it only
-// with the last one that was deployed.
+// finish prunes the leftovers of earlier attempts, and returns the step's results. Helm itself prunes only against the
+// last deployed revision.
 func (o *operation) finish(deployed *release.Release, earlier []*release.Release) (map[string]any, error) {
 	if len(earlier) > 0 {
 		o.cleanUpTests(earlier)
@@ -93,7 +94,7 @@ func (o *operation) finish(deployed *release.Release, earlier []*release.Release
 		}
 	}
 	deployed.Labels[cleanLabel] = strconv.Itoa(deployed.Version)
-	// This also makes up for Helm, which takes an install for done even where it could not write that down.
+	// This also covers an install that Helm reports as successful although it failed to record it.
 	if err := o.config.Releases.Update(deployed); err != nil {
 		return nil, fmt.Errorf("recording that revision %d of release %s is deployed: %w", deployed.Version, o.name(), err)
 	}
@@ -105,11 +106,11 @@ func (o *operation) finish(deployed *release.Release, earlier []*release.Release
 	return o.returns(deployed)
 }
 
-// adopt finds what an earlier try at this step has come to. What was rolled back stays so: another try would only be rolled back
-// once more.
-func (o *operation) adopt(history []*release.Release) (map[string]any, error) {
+// resumeAttempt returns the result of an earlier attempt at this step, if there is one. A rollback is final, since a
+// retry would only be rolled back again.
+func (o *operation) resumeAttempt(history []*release.Release) (map[string]any, error) {
 	for i, record := range history {
-		if !o.mine(record) {
+		if !o.ownedByStep(record) {
 			continue
 		}
 		switch status := record.Info.Status; {
@@ -121,21 +122,21 @@ func (o *operation) adopt(history []*release.Release) (map[string]any, error) {
 			if err := o.finishRollback(history); err != nil {
 				return nil, err
 			}
-			return nil, refused("release %s: revision %d failed and was replaced by revision %d: %s",
+			return nil, permanentf("release %s: revision %d failed and was replaced by revision %d: %s",
 				o.name(), record.Version, history[len(history)-1].Version, record.Info.Description)
 		}
 	}
 	return nil, nil
 }
 
-// finishRollback makes the revision again that rolls back what failed, where the agent was killed before it was deployed.
+// finishRollback repeats a rollback that was interrupted when the agent was killed.
 func (o *operation) finishRollback(history []*release.Release) error {
 	last := history[len(history)-1]
-	if last.Info.Status == release.StatusDeployed || !o.ours(last) {
+	if last.Info.Status == release.StatusDeployed || !o.ownedByComponent(last) {
 		return nil
 	}
-	// A rollback has the hooks of the revision that it goes back to, and runs few of them.
-	if err := o.takeBack(last, runsAt(release.HookPreRollback, release.HookPostRollback)); err != nil {
+	// A rollback has all hooks of its target revision, but runs only the rollback hooks.
+	if err := o.discardRevision(last, runsAt(release.HookPreRollback, release.HookPostRollback)); err != nil {
 		return err
 	}
 	for _, record := range slices.Backward(history[:len(history)-1]) {
@@ -153,7 +154,7 @@ func (o *operation) finishRollback(history []*release.Release) error {
 	return nil
 }
 
-// settle makes sure that nothing is under way on the release, and gives the revision to build on, or nil.
+// settle cleans up any unfinished operation on the release, and returns the revision to build on, or nil.
 func (o *operation) settle(history []*release.Release) (*release.Release, error) {
 	if len(history) == 0 {
 		return nil, nil
@@ -165,19 +166,19 @@ func (o *operation) settle(history []*release.Release) (*release.Release, error)
 	status := last.Info.Status
 	unfinished := status.IsPending() || status == release.StatusFailed
 	switch {
-	case unfinished && o.mine(last): // It is made again from the start, under the same number.
-		if err := o.takeBack(last, func(*release.Hook) bool { return true }); err != nil {
+	case unfinished && o.ownedByStep(last): // redo it from scratch, under the same number
+		if err := o.discardRevision(last, func(*release.Hook) bool { return true }); err != nil {
 			return nil, err
 		}
 		return o.settle(history[:len(history)-1])
 	case unfinished:
-		if err := o.breakLock(last); err != nil || !o.ours(last) {
+		if err := o.breakLock(last); err != nil || !o.ownedByComponent(last) {
 			return last, err
 		}
-		return last, o.clearHooks(last, o.goesBeforeUpgrade)
+		return last, o.clearHooks(last, o.isClearedBeforeUpgrade)
 	case status == release.StatusUninstalling: // for a managed release, a move may have been reverted, which must not cost its data
 		return nil, o.uninstallOther(o.parameters.Release, o.parameters.Managed)
-	case status == release.StatusSuperseded && !last.Info.Deleted.IsZero(): // by an install that was taken back
+	case status == release.StatusSuperseded && !last.Info.Deleted.IsZero(): // superseded by an install that was discarded
 		last.SetStatus(release.StatusUninstalled, "Its replacement was not finished.")
 		if err := o.config.Releases.Update(last); err != nil {
 			return nil, fmt.Errorf("recording that release %s is still uninstalled: %w", o.name(), err)
@@ -186,9 +187,9 @@ func (o *operation) settle(history []*release.Release) (*release.Release, error)
 	return last, nil
 }
 
-// takeBack removes a revision that was not finished, as if it had never been tried.
-func (o *operation) takeBack(record *release.Release, goes func(*release.Hook) bool) error {
-	if err := o.clearHooks(record, goes); err != nil {
+// discardRevision removes an unfinished revision and the objects of its selected hooks.
+func (o *operation) discardRevision(record *release.Release, selected func(*release.Hook) bool) error {
+	if err := o.clearHooks(record, selected); err != nil {
 		return err
 	}
 	if _, err := o.config.Releases.Delete(record.Name, record.Version); err != nil {
@@ -197,8 +198,8 @@ func (o *operation) takeBack(record *release.Release, goes func(*release.Hook) b
 	return nil
 }
 
-// breakLock ends a pending revision that nobody works on. One of this Component is the rest of an agent that was killed: within
-// this one, the pool lets one operation at a time onto a release. Anybody else gets the time that the step itself would have.
+// breakLock marks an abandoned pending revision as failed. If it is this Component's, a killed agent left it, because
+// the pool serializes the operations on a release. Any other client is allowed the step's timeout.
 func (o *operation) breakLock(pending *release.Release) error {
 	if !pending.Info.Status.IsPending() {
 		return nil
@@ -212,7 +213,7 @@ func (o *operation) breakLock(pending *release.Release) error {
 // checkUnlocked fails while another client may still be working on a revision.
 func (o *operation) checkUnlocked(record *release.Release) error {
 	age := time.Since(record.Info.LastDeployed.Time)
-	if record.Info.Status.IsPending() && !o.ours(record) && age < o.parameters.timeout {
+	if record.Info.Status.IsPending() && !o.ownedByComponent(record) && age < o.parameters.timeout {
 		return fmt.Errorf("release %s is in status %s since %s: another operation is in progress",
 			o.name(), record.Info.Status, age.Round(time.Second))
 	}
@@ -240,7 +241,7 @@ func (o *operation) apply(last *release.Release, history []*release.Release) (*r
 	upgrade.DisableHooks, upgrade.MaxHistory = o.parameters.DisableHooks, *o.parameters.MaxHistory
 	upgrade.ResetValues, upgrade.Labels = true, o.labels()
 	upgrade.Description, upgrade.TakeOwnership = o.description(), o.parameters.TakeOver
-	upgrade.DisableOpenAPIValidation = leaveValidationToTheServer
+	upgrade.DisableOpenAPIValidation = validatedByServer
 	upgrade.SkipSchemaValidation = validatedByWorker
 	upgrade.PostRenderer = adopter{operation: o, last: last}
 	return upgrade.Run(o.parameters.Release, o.source.Chart, o.values())
@@ -261,13 +262,13 @@ func (o *operation) newInstall() *action.Install {
 	install.DisableHooks, install.SkipCRDs = o.parameters.DisableHooks, o.parameters.SkipCRDs || o.source.crdsApplied
 	install.Labels, install.Description = o.labels(), o.description()
 	install.TakeOwnership = o.parameters.TakeOver
-	install.DisableOpenAPIValidation = leaveValidationToTheServer
+	install.DisableOpenAPIValidation = validatedByServer
 	install.SkipSchemaValidation = validatedByWorker
 	install.PostRenderer = adopter{operation: o, install: install}
 	return install
 }
 
-// values are never nil, since Helm writes into them.
+// values never returns nil, since Helm writes into the map.
 func (o *operation) values() map[string]any {
 	if o.parameters.Values == nil {
 		return map[string]any{}

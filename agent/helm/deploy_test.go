@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 )
 
-func TestAReleaseIsInstalledThenUpgradedThenUninstalled(t *testing.T) {
+func TestReleaseLifecycle(t *testing.T) {
 	s := newSpoke(t)
 	first := s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	want := fmt.Sprintf(`{"appVersion":"app-1.0.0","chart":"shop","chartVersion":"1.0.0","namespace":%[1]q,`+
@@ -27,7 +27,7 @@ func TestAReleaseIsInstalledThenUpgradedThenUninstalled(t *testing.T) {
 		`{"apiVersion":"v1","kind":"ConfigMap","name":"db-settings","namespace":%[1]q}],`+
 		`"resourcesOmitted":0,"revision":1,"status":"deployed"}`, s.component.Namespace)
 	if got, _ := json.Marshal(first); string(got) != want {
-		t.Errorf("it returns\n%s, want\n%s", got, want)
+		t.Errorf("got\n%s, want\n%s", got, want)
 	}
 	upgrade := map[string]any{
 		"chart": s.save(newChart("2.0.0")), "values": map[string]any{"size": int64(12345678901)}, "namespace": s.component.Namespace,
@@ -37,7 +37,7 @@ func TestAReleaseIsInstalledThenUpgradedThenUninstalled(t *testing.T) {
 		t.Errorf("the upgrade returns %v", second)
 	}
 	if data := s.configMap("db-settings"); data["size"] != "12345678901" || data["kind"] != "upgrade" {
-		t.Errorf("the chart made %v, want the whole number that was given", data)
+		t.Errorf("got settings %v, want the exact integer", data)
 	}
 	s.wantRecords("db", "1 superseded", "2 deployed")
 
@@ -49,7 +49,7 @@ func TestAReleaseIsInstalledThenUpgradedThenUninstalled(t *testing.T) {
 	s.must(helm.Uninstall, "delete again", nil)
 }
 
-// Reading what the API server says of its kinds takes longer than everything else that Helm does.
+// Reading OpenAPI documents would take longer than everything else that Helm does.
 func TestNoOpenAPIDocumentIsRead(t *testing.T) {
 	s := newSpoke(t)
 	var read atomic.Int32
@@ -69,21 +69,21 @@ func TestNoOpenAPIDocumentIsRead(t *testing.T) {
 	}
 }
 
-func TestAStepThatIsAskedAgainAfterItWasDoneReturnsTheSame(t *testing.T) {
+func TestFinishedStepIsIdempotent(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0"))}
 	first := s.must(helm.Install, "create", parameters)
 	s.restart()
 	if again := s.must(helm.Install, "create", parameters); fmt.Sprint(again) != fmt.Sprint(first) {
-		t.Errorf("it returns %v, want %v as before", again, first)
+		t.Errorf("got %v, want %v as before", again, first)
 	}
 	s.wantRecords("db", "1 deployed")
 }
 
-func TestBothActionsMakeTheReleaseWhateverWasBefore(t *testing.T) {
+func TestInstallAndUpgradeAreInterchangeable(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0"))}
-	s.must(helm.Upgrade, "upgrade of what is not there", parameters)
+	s.must(helm.Upgrade, "upgrade of a missing release", parameters)
 	s.wantRecords("db", "1 deployed")
 	s.must(helm.Install, "create once more", parameters)
 	s.wantRecords("db", "1 superseded", "2 deployed")
@@ -91,11 +91,11 @@ func TestBothActionsMakeTheReleaseWhateverWasBefore(t *testing.T) {
 		"does not exist", "helm-install")
 }
 
-func TestHistoryIsBoundedAndKeptWhereItIsAskedFor(t *testing.T) {
+func TestMaxHistoryAndKeepHistory(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0")), "maxHistory": int64(2)}
-	for _, event := range []string{"1", "2", "3", "4"} {
-		s.must(helm.Upgrade, event, parameters)
+	for _, changeID := range []string{"1", "2", "3", "4"} {
+		s.must(helm.Upgrade, changeID, parameters)
 	}
 	s.wantRecords("db", "3 superseded", "4 deployed")
 	s.must(helm.Uninstall, "delete", map[string]any{"keepHistory": true})
@@ -104,7 +104,7 @@ func TestHistoryIsBoundedAndKeptWhereItIsAskedFor(t *testing.T) {
 	s.wantRecords("db", "4 superseded", "5 deployed")
 }
 
-func TestAReleaseThatWasUninstalledHoldsNothingAnyMore(t *testing.T) {
+func TestUninstalledReleaseOwnsNoObjects(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	s.must(helm.Uninstall, "move", map[string]any{"keepHistory": true})
@@ -112,23 +112,23 @@ func TestAReleaseThatWasUninstalledHoldsNothingAnyMore(t *testing.T) {
 	s.must(helm.Uninstall, "next change", map[string]any{"keepHistory": true})
 	s.must(helm.Uninstall, "delete", nil)
 	if s.configMap("db-settings") == nil {
-		t.Error("an object that somebody else made under the same name is gone")
+		t.Error("a foreign object with the same name was deleted")
 	}
 }
 
-// invalid is a template of an object that the API server refuses.
-func invalid() *chart.File {
+// invalidTemplate returns a template whose object the API server rejects.
+func invalidTemplate() *chart.File {
 	text := "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: NOT_A_NAME\n"
 	return &chart.File{Name: "templates/invalid.yaml", Data: []byte(text)}
 }
 
-func TestAChartThatFailsIsTriedAgainUnderTheSameRevision(t *testing.T) {
+func TestRetryReusesFailedRevision(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
-	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalid()))}
+	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate()))}
 	for range 2 {
 		if _, err := s.finish(helm.Upgrade, "upgrade", broken); err == nil || !strings.Contains(err.Error(), "NOT_A_NAME") {
-			t.Fatalf("the error is %v, want one that says what is wrong", err)
+			t.Fatalf("the error is %v, want it to name the invalid object", err)
 		}
 		s.wantRecords("db", "1 deployed", "2 failed")
 	}
@@ -136,9 +136,9 @@ func TestAChartThatFailsIsTriedAgainUnderTheSameRevision(t *testing.T) {
 	s.wantRecords("db", "1 superseded", "2 failed", "3 deployed")
 }
 
-func TestAnInstallThatFailedIsKnownUntilItIsMadeAgain(t *testing.T) {
+func TestFailedRecordSurvivesFetchError(t *testing.T) {
 	s := newSpoke(t)
-	broken := map[string]any{"chart": s.save(newChart("1.0.0", invalid()))}
+	broken := map[string]any{"chart": s.save(newChart("1.0.0", invalidTemplate()))}
 	s.fails(helm.Install, "create", broken, "NOT_A_NAME")
 	if err := os.RemoveAll(filepath.Join(s.charts, "1.0.0")); err != nil {
 		t.Fatal(err)
@@ -147,11 +147,11 @@ func TestAnInstallThatFailedIsKnownUntilItIsMadeAgain(t *testing.T) {
 	s.wantRecords("db", "1 failed")
 	s.must(helm.Uninstall, "delete", nil)
 	if s.configMap("db-settings") != nil {
-		t.Error("what the install made is left behind")
+		t.Error("the objects of the failed install were not deleted")
 	}
 }
 
-func TestAnUninstallAfterAnUpgradeThatFailedTakesWhatRuns(t *testing.T) {
+func TestUninstallAfterFailedUpgrade(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	s.fails(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(withoutExtra("2.0.0", invalidHook("pre-upgrade")))}, "NOT_A_NAME")
@@ -163,25 +163,25 @@ func TestAnUninstallAfterAnUpgradeThatFailedTakesWhatRuns(t *testing.T) {
 	}
 }
 
-func TestWhatOnlyAnUpgradeThatFailedMadeGoesWithTheNextOne(t *testing.T) {
+func TestUpgradePrunesFailedRevision(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(withoutExtra("1.0.0"))})
 	s.fails(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(newChart("2.0.0", invalidHook("post-upgrade")))}, "NOT_A_NAME")
 	if s.configMap("db-extra") == nil {
-		t.Fatal("the upgrade failed before it made anything")
+		t.Fatal("the upgrade failed before it created anything")
 	}
 	s.must(helm.Upgrade, "next upgrade", map[string]any{"chart": s.save(withoutExtra("3.0.0"))})
 	if s.configMap("db-extra") != nil || s.configMap("db-settings") == nil {
-		t.Error("what the chart describes is not what is there")
+		t.Error("the live objects do not match the chart")
 	}
 }
 
-func TestAnUpgradeThatFailsIsRolledBackOnceWhereItIsAskedFor(t *testing.T) {
+func TestRollbackOnFailureRunsOnce(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
-	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalid())), "rollbackOnFailure": true}
+	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate())), "rollbackOnFailure": true}
 	if _, err := s.finish(helm.Upgrade, "upgrade", broken); err == nil || !strings.Contains(err.Error(), "NOT_A_NAME") {
-		t.Fatalf("the error is %v, want one that says what is wrong", err)
+		t.Fatalf("the error is %v, want it to name the invalid object", err)
 	}
 	for range 2 {
 		s.wantRecords("db", "1 superseded", "2 failed", "3 deployed")
@@ -189,11 +189,11 @@ func TestAnUpgradeThatFailsIsRolledBackOnceWhereItIsAskedFor(t *testing.T) {
 		s.refuses(helm.Upgrade, "upgrade", broken, "revision 2 failed", "NOT_A_NAME")
 	}
 	if data := s.configMap("db-settings"); data["version"] != "1.0.0" {
-		t.Errorf("the chart made %v, want what the first revision made", data)
+		t.Errorf("got settings %v, want those of revision 1", data)
 	}
 }
 
-func TestAReleaseOfSomebodyElseIsLeftAlone(t *testing.T) {
+func TestForeignReleaseRequiresTakeOver(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"release": "theirs", "chart": s.save(newChart("1.0.0"))}
 	s.must(helm.Install, "create", parameters)
@@ -202,9 +202,9 @@ func TestAReleaseOfSomebodyElseIsLeftAlone(t *testing.T) {
 	s.refuses(helm.Uninstall, "delete", map[string]any{"release": "theirs"}, "belongs to Component db")
 	s.wantRecords("theirs", "1 deployed")
 
-	byHand := s.history("theirs")[0]
-	byHand.Version, byHand.Labels = 2, nil
-	if err := s.storage().Create(byHand); err != nil {
+	manual := s.history("theirs")[0]
+	manual.Version, manual.Labels = 2, nil
+	if err := s.storage().Create(manual); err != nil {
 		t.Fatal(err)
 	}
 	s.refuses(helm.Upgrade, "upgrade", parameters, "was not made by Wheelwright")
@@ -213,9 +213,9 @@ func TestAReleaseOfSomebodyElseIsLeftAlone(t *testing.T) {
 	s.must(helm.Uninstall, "delete", map[string]any{"release": "theirs"})
 }
 
-func TestAPendingReleaseIsFreedOnceNobodyWorksOnIt(t *testing.T) {
-	theirs := func(record *release.Release) { record.Labels = nil }
-	theirsForLong := func(record *release.Release) {
+func TestAbandonedPendingReleaseIsUnlocked(t *testing.T) {
+	foreign := func(record *release.Release) { record.Labels = nil }
+	staleForeign := func(record *release.Release) {
 		record.Labels = nil
 		record.Info.LastDeployed = helmtime.Time{Time: time.Now().AddDate(0, 0, -1)}
 	}
@@ -227,12 +227,12 @@ func TestAPendingReleaseIsFreedOnceNobodyWorksOnIt(t *testing.T) {
 		wantError string
 		want      []string
 	}{
-		"an install of an earlier event": {status: release.StatusPendingInstall, change: ours, want: replaced},
-		"an upgrade of an earlier event": {status: release.StatusPendingUpgrade, change: ours, want: replaced},
-		"a rollback of an earlier event": {status: release.StatusPendingRollback, change: ours, want: replaced},
-		"somebody else's, for long":      {status: release.StatusPendingUpgrade, change: theirsForLong, want: replaced},
-		"somebody else's, just now": {
-			status: release.StatusPendingUpgrade, change: theirs,
+		"an install of an earlier change": {status: release.StatusPendingInstall, change: ours, want: replaced},
+		"an upgrade of an earlier change": {status: release.StatusPendingUpgrade, change: ours, want: replaced},
+		"a rollback of an earlier change": {status: release.StatusPendingRollback, change: ours, want: replaced},
+		"foreign and stale":               {status: release.StatusPendingUpgrade, change: staleForeign, want: replaced},
+		"foreign and recent": {
+			status: release.StatusPendingUpgrade, change: foreign,
 			wantError: "another operation is in progress", want: []string{"1 pending-upgrade"},
 		},
 	} {
@@ -255,25 +255,25 @@ func TestAPendingReleaseIsFreedOnceNobodyWorksOnIt(t *testing.T) {
 	}
 }
 
-func TestParametersThatCannotBeAreRefusedBeforeAnythingIsAsked(t *testing.T) {
+func TestInvalidParameters(t *testing.T) {
 	s := newSpoke(t)
 	for name, test := range map[string]struct {
 		action     string
 		parameters map[string]any
 		want       string
 	}{
-		"no chart":             {helm.Install, map[string]any{}, "has no chart"},
-		"an unknown field":     {helm.Install, map[string]any{"chart": "x", "vaules": map[string]any{}}, "no parameter vaules"},
-		"the other's field":    {helm.Install, map[string]any{"chart": "x", "install": true}, "no parameter install"},
-		"another's field":      {helm.Uninstall, map[string]any{"chart": "x"}, "no parameter chart"},
-		"another namespace":    {helm.Install, map[string]any{"chart": "x", "namespace": "kube-system"}, "not the Component's"},
-		"a bad release name":   {helm.Install, map[string]any{"chart": "x", "release": "Big_Name"}, "Big_Name"},
-		"a bad timeout":        {helm.Install, map[string]any{"chart": "x", "timeout": "soon"}, "not a duration"},
-		"a long timeout":       {helm.Uninstall, map[string]any{"timeout": "61m"}, "at most 1h"},
-		"no history":           {helm.Install, map[string]any{"chart": "x", "maxHistory": int64(0)}, "maxHistory"},
-		"values of a kind":     {helm.Install, map[string]any{"chart": "x", "values": "a=b"}, "values must be a struct"},
-		"a wrong type":         {helm.Install, map[string]any{"chart": int64(3)}, "parameters are wrong"},
-		"no versions to go by": {helm.MigrateSchema, map[string]any{"chart": "x"}, "fromVersion"},
+		"no chart":           {helm.Install, map[string]any{}, "has no chart"},
+		"an unknown field":   {helm.Install, map[string]any{"chart": "x", "vaules": map[string]any{}}, "no parameter vaules"},
+		"an upgrade field":   {helm.Install, map[string]any{"chart": "x", "install": true}, "no parameter install"},
+		"an install field":   {helm.Uninstall, map[string]any{"chart": "x"}, "no parameter chart"},
+		"another namespace":  {helm.Install, map[string]any{"chart": "x", "namespace": "kube-system"}, "not the Component's"},
+		"a bad release name": {helm.Install, map[string]any{"chart": "x", "release": "Big_Name"}, "Big_Name"},
+		"a bad timeout":      {helm.Install, map[string]any{"chart": "x", "timeout": "soon"}, "not a duration"},
+		"a long timeout":     {helm.Uninstall, map[string]any{"timeout": "61m"}, "at most 1h"},
+		"no history":         {helm.Install, map[string]any{"chart": "x", "maxHistory": int64(0)}, "maxHistory"},
+		"non-map values":     {helm.Install, map[string]any{"chart": "x", "values": "a=b"}, "values must be a struct"},
+		"a wrong type":       {helm.Install, map[string]any{"chart": int64(3)}, "parameters are wrong"},
+		"no versions":        {helm.MigrateSchema, map[string]any{"chart": "x"}, "fromVersion"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s.t = t

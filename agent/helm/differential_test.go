@@ -43,7 +43,7 @@ data:
   compared: "{{ gt .Values.replicas 1.0 }}"
 `
 
-func TestTheHelmTypeInstallsWhatHelmInstalls(t *testing.T) {
+func TestHelmTypeMatchesUpstreamHelm(t *testing.T) {
 	t.Parallel()
 	file := func(text string) string {
 		name := filepath.Join(t.TempDir(), "values.yaml")
@@ -106,7 +106,7 @@ func compareWithHelm(t *testing.T, archive []byte, options values.Options) {
 	testkit.Must(t, err)
 	want := documentsOf(t, byHelm)
 
-	if run := newShipped(t, s).run(s, change).Run; run.Phase != workflow.PhaseSucceeded {
+	if run := newShippedSteps(t, s).run(s, change).Run; run.Phase != workflow.PhaseSucceeded {
 		t.Fatal(run.Message)
 	}
 	if diff := cmp.Diff(want, documentsOf(t, s.history("db")[0])); diff != "" {
@@ -155,7 +155,7 @@ func documentsOf(t *testing.T, record *release.Release) (documents []string) {
 }
 
 // An older agent has no context.capabilities, and rejects step parameters that it does not know.
-func TestTheHelmTypeAsksOlderAgentsForNothingNew(t *testing.T) {
+func TestHelmTypeSupportsOlderAgents(t *testing.T) {
 	properties := func(kind, parameters string) string {
 		def, _ := builtin.Find(kind, "helm")
 		element, err := engine.Workers{Processes: processes}.Element(t.Context(), engine.Query{

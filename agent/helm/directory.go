@@ -14,8 +14,8 @@ import (
 	"wheelwright.dev/wheelwright/agent/outbound"
 )
 
-// fromDirectory reads a chart, as a folder or packed, from one of the directories that the operator allows. No path and no
-// symbolic link leads out of them. A .helmignore is not read.
+// fromDirectory reads a chart directory or archive from one of the allowed directories. Neither paths nor symbolic
+// links can escape them. It ignores .helmignore.
 func (s *source) fromDirectory() (reader.Chart, error) {
 	path := s.reference.Chart
 	for _, directory := range s.options.ChartDirectories {
@@ -30,41 +30,41 @@ func (s *source) fromDirectory() (reader.Chart, error) {
 		if !filepath.IsLocal(local) {
 			continue
 		}
-		found, err := s.within(directory, local)
+		found, err := s.readWithin(directory, local)
 		if !os.IsNotExist(err) {
 			return found, err
 		}
 	}
-	return reader.Chart{}, refused("it is not in a directory that the agent allows for charts: "+
+	return reader.Chart{}, permanentf("it is not in a directory that the agent allows for charts: "+
 		"use a repository or an oci:// reference, or deliver the chart in a package (%d directories are allowed)", len(s.options.ChartDirectories))
 }
 
-func (s *source) within(directory, local string) (found reader.Chart, err error) {
+func (s *source) readWithin(directory, local string) (loaded reader.Chart, err error) {
 	root, err := os.OpenRoot(directory)
 	if err != nil {
-		return found, err
+		return loaded, err
 	}
 	defer root.Close()
 	info, err := root.Stat(local)
 	if err != nil {
-		return found, err
+		return loaded, err
 	}
 	if info.IsDir() {
-		found.Files, err = s.files(root, local)
-		return found, err
+		loaded.Files, err = s.readFiles(root, local)
+		return loaded, err
 	}
 	file, err := root.Open(local)
 	if err != nil {
-		return found, err
+		return loaded, err
 	}
 	defer file.Close()
-	found.Archive, err = outbound.ReadAll(file, s.options.MaxChartSize)
-	return found, err
+	loaded.Archive, err = outbound.ReadAll(file, s.options.MaxChartSize)
+	return loaded, err
 }
 
-func (s *source) files(root *os.Root, folder string) ([]*loader.BufferedFile, error) {
+func (s *source) readFiles(root *os.Root, folder string) ([]*loader.BufferedFile, error) {
 	var files []*loader.BufferedFile
-	left := s.options.MaxChartSize
+	remaining := s.options.MaxChartSize
 	folder = filepath.ToSlash(filepath.Clean(folder))
 	err := fs.WalkDir(root.FS(), folder, func(path string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
@@ -78,14 +78,14 @@ func (s *source) files(root *os.Root, folder string) ([]*loader.BufferedFile, er
 			return err
 		}
 		defer file.Close()
-		content, err := outbound.ReadAll(file, left)
+		content, err := outbound.ReadAll(file, remaining)
 		if errors.Is(err, outbound.ErrTooLarge) {
 			return fmt.Errorf("%w: its files have more than %d bytes", outbound.ErrTooLarge, s.options.MaxChartSize)
 		}
 		if err != nil {
 			return err
 		}
-		left -= int64(len(content))
+		remaining -= int64(len(content))
 		files = append(files, &loader.BufferedFile{Name: strings.TrimPrefix(path, folder+"/"), Data: content})
 		return nil
 	})

@@ -1,13 +1,14 @@
-// Package helm is the workflow actions that install, upgrade and uninstall Helm releases, by Helm's SDK.
+// Package helm implements the workflow actions that install, upgrade and uninstall releases with the Helm SDK, and
+// monitors the health and drift of those releases. Start with Helm.Actions and deploy.go, or with Monitor.Assess.
 //
-// A release belongs to the Component whose step made it: its records carry the Component's UID, and the identity of the step.
-// So a step that runs again, after the agent was killed in its middle, finds what it did: a revision that it deployed is its
-// result, and one that it left unfinished is taken back and made again under the same number. A step never makes two
-// revisions.
+// A release belongs to the Component whose step created it: its records carry the Component's UID and the step's
+// identity. This makes steps idempotent. If the agent is killed and a step runs again, a revision that it deployed is
+// its result, and an unfinished one is discarded and redone under the same number.
 //
-// All of it goes through the rights that the workflow has, templates that look things up included. Charts come from where the
-// step says, within bounds that the agent's operator sets.
+// Helm uses the workflow's permissions, including for lookups in templates. The step selects the chart's source, within
+// limits that the agent's operator sets.
 //
-// Records are Secrets of the Component's namespace, and Helm does what they say. So with the agent's own rights, it goes only by those
-// that are signed with a keyed hash: they were written with these rights, or taken over as they were.
+// Records are Secrets in the Component's namespace, and Helm acts on their content. With the agent's own permissions,
+// it therefore accepts only records that are signed with a keyed hash, which the agent either wrote or explicitly took
+// over.
 package helm

@@ -13,29 +13,29 @@ func (s *source) remote() *chartrepo.Client {
 	}
 }
 
-// fromRepository fetches a packed chart from a chart repository. Without a version it is the latest that is no pre-release.
+// fromRepository fetches a chart archive from a chart repository. The default version is the latest stable one.
 func (s *source) fromRepository(ctx context.Context) ([]byte, error) {
 	index, err := s.remote().Index(ctx, s.reference.Repository)
 	if err != nil {
-		return nil, refusedIfInvalid(err)
+		return nil, permanentIfInvalid(err)
 	}
 	entry, err := s.workers.Find(ctx, s.component, index, s.reference.Chart, s.reference.Version)
 	if err != nil {
 		return nil, err
 	}
 	archive, err := s.remote().FromRepository(ctx, s.reference.Repository, entry)
-	return archive, refusedIfInvalid(err)
+	return archive, permanentIfInvalid(err)
 }
 
 // fromRegistry fetches a packed chart from an OCI registry.
 func (s *source) fromRegistry(ctx context.Context) (archive []byte, manifests []string, err error) {
 	archive, manifests, err = s.remote().FromRegistry(ctx, s.reference.Chart, s.reference.Version)
-	return archive, manifests, refusedIfInvalid(err)
+	return archive, manifests, permanentIfInvalid(err)
 }
 
-func refusedIfInvalid(err error) error {
+func permanentIfInvalid(err error) error {
 	if errors.As(err, new(chartrepo.InvalidError)) {
-		return refused("%w", err)
+		return permanentf("%w", err)
 	}
 	return err
 }

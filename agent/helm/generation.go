@@ -22,7 +22,7 @@ func (c *kubeClient) keepGenerations(original, target kube.ResourceList) error {
 			continue
 		}
 		next := target.Get(previous)
-		found, err := o.present(cloneAll(kube.ResourceList{previous}))
+		found, err := o.getLive(cloneAll(kube.ResourceList{previous}))
 		if err != nil {
 			return err
 		}
@@ -72,12 +72,12 @@ func (r releaseRef) withMarksOf(live, manifest *unstructured.Unstructured) *unst
 	return marked
 }
 
-// label is mark without annotations.
+// label is like mark, but sets no annotations.
 func (r releaseRef) label(owned client.Object) {
 	owned.SetLabels(labels.Merge(owned.GetLabels(), labels.Set{managedByLabel: "Helm", helmrecord.NameLabel: r.name, helmrecord.StorageLabel: r.storage}))
 }
 
-// markAdopted is mark for a live object whose generation must stay.
+// markAdopted is like mark, but preserves the generation of a live object.
 func (r releaseRef) markAdopted(owned client.Object) {
 	if live, ok := owned.(*unstructured.Unstructured); ok && r.fitsLabels(live) {
 		r.label(owned)

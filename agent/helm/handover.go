@@ -23,10 +23,10 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/objectwatch"
 )
 
-// maxHeld is how long a step waits for a tool before it starts anew, and finds out whether that object is still in its way.
+// maxHeld is how long a step waits for a tool before it restarts, to check whether the object still blocks it.
 const maxHeld = 10 * time.Minute
 
-// heldError ends an operation, because another tool still reconciles an object of the release.
+// heldError aborts an operation because another tool still reconciles an object of the release.
 type heldError struct {
 	*takeover.ActiveError
 	object *unstructured.Unstructured
@@ -62,7 +62,8 @@ func (m *Monitor) AwaitsHandover(component types.UID, changeID string) (waits bo
 	return waits
 }
 
-// advanceReleased calls advance, unless the tool that ended the step's last try still reconciles the object. A try may download the chart.
+// advanceReleased calls advance, unless the tool that blocked the step's last attempt still reconciles the object. Each
+// attempt may download the chart.
 func (h *Helm) advanceReleased(ctx context.Context, request workflow.Request, advance func() (workflow.Outcome, error)) (workflow.Outcome, error) {
 	for {
 		if remembered, found := h.held.Load(request.Identity); found {
@@ -86,7 +87,8 @@ func (h *Helm) advanceReleased(ctx context.Context, request workflow.Request, ad
 	}
 }
 
-// newFinder reads with the agent's permissions, because an account rarely may read the objects of the tools.
+// newFinder returns a Finder with the agent's permissions, because ServiceAccounts can rarely read the objects of other
+// tools.
 func (h *Helm) newFinder(request workflow.Request) *takeover.Finder {
 	reader := request.Client
 	if h.monitor != nil {
@@ -125,12 +127,12 @@ func (o *operation) checkRecordReleased(history []*release.Release) error {
 	return o.checkReleased(objects)
 }
 
-// isDeployedByStep reports whether a step of the Component has finished a revision. The labels alone do not tell: Helm copies them.
+// isDeployedByStep reports whether a step of the Component has finished a revision. The labels are not enough: Helm copies them.
 func (o *operation) isDeployedByStep(record *release.Release) bool {
-	return record != nil && o.ours(record) && record.Labels[cleanLabel] == strconv.Itoa(record.Version)
+	return record != nil && o.ownedByComponent(record) && record.Labels[cleanLabel] == strconv.Itoa(record.Version)
 }
 
-// prepareAdoption notes which of the existing objects the release takes from others, once these have let go of them.
+// prepareAdoption records which existing objects the release adopts, and checks that their tools have released them.
 func (a adopter) prepareAdoption(existing, added kube.ResourceList) error {
 	if err := a.findRecordsElsewhere(existing); err != nil || !a.parameters.TakeOver {
 		return err
@@ -146,15 +148,16 @@ func (a adopter) prepareAdoption(existing, added kube.ResourceList) error {
 	return a.checkReleased(existing)
 }
 
-// takeFields ends the ownership of the previous tool over the adopted objects among those that were just applied. What it wrote without a
-// release record, and the chart does not render, is removed: no comparison of manifests would ever find that.
+// takeFields transfers field ownership from the previous tool, for the adopted objects that were just applied. It
+// removes fields that the tool wrote outside of a release and the chart does not render, which no comparison of
+// manifests would find.
 func (o *operation) takeFields(manifests kube.ResourceList) error {
 	for _, manifest := range manifests {
 		if !o.withManagers.Has(keyOf(manifest)) {
 			continue
 		}
 		err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
-			found, err := o.present(cloneAll(kube.ResourceList{manifest}))
+			found, err := o.getLive(cloneAll(kube.ResourceList{manifest}))
 			if err != nil || len(found) == 0 {
 				return err
 			}

@@ -29,27 +29,27 @@ func idleWorkload(image string, optional bool) string {
 	return strings.Replace(priortool.Workload(image, optional), "spec:\n", "spec:\n  replicas: 0\n", 1)
 }
 
-func (s *spoke) adopting(target string, of *chart.Chart, takeOver bool) map[string]any {
-	return s.packaged(of, map[string]any{"targetNamespace": target, "takeOver": takeOver, "correctDrift": true})
+func (s *spoke) adopting(target string, chrt *chart.Chart, takeOver bool) map[string]any {
+	return s.packaged(chrt, map[string]any{"targetNamespace": target, "takeOver": takeOver, "correctDrift": true})
 }
 
-func (s *spoke) awaitHeld(parameters map[string]any, by priortool.Tool) {
+func (s *spoke) awaitHeld(parameters map[string]any, tool priortool.Tool) {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the step waits for "+by.Name, func() string {
-		outcome, err := s.ask(helm.Upgrade, "adopt", parameters)
+	testkit.Until(s.t, waitTimeout, "the step waits for "+tool.Name, func() string {
+		outcome, err := s.call(helm.Upgrade, "adopt", parameters)
 		if err != nil || outcome.Done {
 			s.t.Fatalf("the step has ended while the tool is active: %v", err)
 		}
-		if !strings.Contains(outcome.Message, "is still reconciled by "+by.Name) {
+		if !strings.Contains(outcome.Message, "is still reconciled by "+tool.Name) {
 			return outcome.Message
 		}
 		return ""
 	})
 }
 
-func TestAReleaseIsAdoptedUnchangedOnceItsToolStops(t *testing.T) {
+func TestAdoptionWaitsForTool(t *testing.T) {
 	t.Parallel()
-	// The three namespaces of a release are that of the Component (c), of its records (r), and its target. Equal letters are one namespace.
+	// The letters name the namespaces of the Component (c), the records (r) and the target (t).
 	for name, test := range map[string]struct {
 		tool            priortool.Tool
 		records, target string
@@ -100,13 +100,13 @@ func TestAReleaseIsAdoptedUnchangedOnceItsToolStops(t *testing.T) {
 			live := priortool.Current(t, spokeClient, running[0])
 			if marks := fmt.Sprint(live.GetLabels(), live.GetAnnotations()); strings.Contains(marks, "dev/release-name") || strings.Contains(marks, "argocd") ||
 				strings.Contains(marks, "fluxcd") || strings.Contains(marks, "cattle") || live.GetAnnotations()["meta.helm.sh/release-name"] != "db" {
-				t.Errorf("the changed Deployment has not only Helm's marks: %s", marks)
+				t.Errorf("the changed Deployment has metadata other than Helm's: %s", marks)
 			}
 		})
 	}
 }
 
-func TestAnAdoptedChartLosesUnrenderedFieldsAndIsRepairedAndUninstalled(t *testing.T) {
+func TestAdoptedReleaseLifecycle(t *testing.T) {
 	t.Parallel()
 	s, tool := newSpoke(t), priortool.ArgoClientSide
 	namespace := s.component.Namespace
@@ -133,7 +133,7 @@ func TestAnAdoptedChartLosesUnrenderedFieldsAndIsRepairedAndUninstalled(t *testi
 	}
 }
 
-func TestAFailedAdoptionUninstallsNothing(t *testing.T) {
+func TestFailedAdoptionUninstallsNothing(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	running := priortool.ArgoClientSide.Deliver(t, spokeClient, s.component.Namespace, idleWorkload("web:1", true))

@@ -33,10 +33,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// patience only ends a wait that hangs. With the race detector on a busy machine, one step with a large chart can take over a minute.
-const patience = 5 * time.Minute
+// waitTimeout only catches hangs. With the race detector on a busy machine, one step with a large chart can take over a
+// minute.
+const waitTimeout = 5 * time.Minute
 
-// spoke is one Component's view of the cluster, and an agent that works for it.
+// spoke is a test fixture with one Component, its namespace, and an agent.
 type spoke struct {
 	t         *testing.T
 	component workflow.Component
@@ -67,7 +68,7 @@ func newSpoke(t *testing.T) *spoke {
 	return s
 }
 
-// restart gives the spoke a new agent, which knows nothing of what the last one did.
+// restart replaces the agent, dropping all in-memory state.
 func (s *spoke) restart() {
 	if s.pool != nil {
 		s.pool.Close()
@@ -77,31 +78,30 @@ func (s *spoke) restart() {
 	s.helm = helm.New(s.pool, s.processes, keyedhash.New([]byte("a key of tests")), s.options)
 }
 
-// withAccount gives the Component the permissions of an account, which may do everything, in place of the agent's.
+// withAccount makes the Component impersonate an unrestricted account.
 func (s *spoke) withAccount() {
 	s.config.Impersonate = rest.ImpersonationConfig{UserName: "deployer", Groups: []string{"system:masters"}}
 }
 
-// identity is that of a step of an event.
-func (s *spoke) identity(event, step string) workflow.Identity {
-	return workflow.Identity{Component: s.component, ChangeID: event, Step: step}
+func (s *spoke) identity(changeID, step string) workflow.Identity {
+	return workflow.Identity{Component: s.component, ChangeID: changeID, Step: step}
 }
 
-// ask asks an action once, as one pass does.
-func (s *spoke) ask(action, event string, parameters map[string]any) (workflow.Outcome, error) {
+// call invokes an action once, as a reconcile does.
+func (s *spoke) call(action, changeID string, parameters map[string]any) (workflow.Outcome, error) {
 	s.t.Helper()
 	return s.helm.Actions()[action](s.t.Context(), workflow.Request{
-		Identity: s.identity(event, action), Parameters: parameters, Client: spokeClient, Config: s.config, Chart: s.archive,
+		Identity: s.identity(changeID, action), Parameters: parameters, Client: spokeClient, Config: s.config, Chart: s.archive,
 	})
 }
 
-// finish asks until the action is done or has failed.
-func (s *spoke) finish(action, event string, parameters map[string]any) (map[string]any, error) {
+// finish polls an action until it is done or has failed.
+func (s *spoke) finish(action, changeID string, parameters map[string]any) (map[string]any, error) {
 	s.t.Helper()
 	var returns map[string]any
 	var failure error
-	testkit.Until(s.t, patience, action+" ends", func() string {
-		outcome, err := s.ask(action, event, parameters)
+	testkit.Until(s.t, waitTimeout, action+" ends", func() string {
+		outcome, err := s.call(action, changeID, parameters)
 		returns, failure = outcome.Returns, err
 		if err == nil && !outcome.Done {
 			return outcome.Message
@@ -111,22 +111,22 @@ func (s *spoke) finish(action, event string, parameters map[string]any) (map[str
 	return returns, failure
 }
 
-// must finishes without an error.
-func (s *spoke) must(action, event string, parameters map[string]any) map[string]any {
+// must runs an action and requires it to succeed.
+func (s *spoke) must(action, changeID string, parameters map[string]any) map[string]any {
 	s.t.Helper()
-	returns, err := s.finish(action, event, parameters)
+	returns, err := s.finish(action, changeID, parameters)
 	if err != nil {
 		s.t.Fatalf("%s: %v", action, err)
 	}
 	return returns
 }
 
-// refuses finishes with an error that no other try would change, and that says all of the words.
-func (s *spoke) refuses(action, event string, parameters map[string]any, words ...string) {
+// refuses runs an action and requires a permanent error that contains all words.
+func (s *spoke) refuses(action, changeID string, parameters map[string]any, words ...string) {
 	s.t.Helper()
-	_, err := s.finish(action, event, parameters)
+	_, err := s.finish(action, changeID, parameters)
 	if final := (*workflow.FailureError)(nil); !errors.As(err, &final) {
-		s.t.Fatalf("%s gives %v, want a failure for good", action, err)
+		s.t.Fatalf("%s returned %v, want a permanent failure", action, err)
 	}
 	for _, word := range words {
 		if !strings.Contains(err.Error(), word) {
@@ -135,7 +135,7 @@ func (s *spoke) refuses(action, event string, parameters map[string]any, words .
 	}
 }
 
-// records are the revisions of the release, as "1 deployed".
+// records returns the revisions of a release in the form "1 deployed".
 func (s *spoke) records(name string) []string {
 	s.t.Helper()
 	var list []string
@@ -165,7 +165,7 @@ func (s *spoke) history(name string) []*release.Release {
 	return history
 }
 
-// storage is Helm's own.
+// storage returns Helm's plain release storage.
 func (s *spoke) storage() *storage.Storage {
 	s.t.Helper()
 	clients, err := kubernetes.NewForConfig(spokeConfig)
@@ -177,7 +177,7 @@ func (s *spoke) storage() *storage.Storage {
 	return storage.Init(secrets)
 }
 
-// configMap is its data, or nil where there is none.
+// configMap returns the data of a ConfigMap, or nil if it does not exist.
 func (s *spoke) configMap(name string) map[string]string {
 	s.t.Helper()
 	config := &corev1.ConfigMap{}
@@ -226,9 +226,9 @@ metadata:
   name: {{ .Release.Name }}-extra
 `
 
-// newChart is a chart with two ConfigMaps, and notes.
+// newChart returns a chart with two ConfigMaps and notes.
 func newChart(version string, more ...*chart.File) *chart.Chart {
-	made := &chart.Chart{
+	chrt := &chart.Chart{
 		Metadata: &chart.Metadata{APIVersion: "v2", Name: "shop", Version: version, AppVersion: "app-" + version},
 		Values:   map[string]any{"size": "small"},
 		Templates: []*chart.File{
@@ -237,41 +237,41 @@ func newChart(version string, more ...*chart.File) *chart.Chart {
 			{Name: "templates/NOTES.txt", Data: []byte("thanks for {{ .Chart.Version }}")},
 		},
 	}
-	made.Raw = []*chart.File{{Name: "values.yaml", Data: []byte("size: small\n")}}
+	chrt.Raw = []*chart.File{{Name: "values.yaml", Data: []byte("size: small\n")}}
 	for _, file := range more {
 		if strings.HasPrefix(file.Name, "templates/") {
-			made.Templates = append(made.Templates, file)
+			chrt.Templates = append(chrt.Templates, file)
 		} else {
-			made.Files = append(made.Files, file)
+			chrt.Files = append(chrt.Files, file)
 		}
 	}
-	return made
+	return chrt
 }
 
-// withoutExtra is such a chart with one ConfigMap less.
+// withoutExtra is like newChart, but omits the second ConfigMap.
 func withoutExtra(version string, more ...*chart.File) *chart.Chart {
-	made := newChart(version, more...)
-	made.Templates = append(made.Templates[:1], made.Templates[2:]...)
-	return made
+	chrt := newChart(version, more...)
+	chrt.Templates = append(chrt.Templates[:1], chrt.Templates[2:]...)
+	return chrt
 }
 
-// save puts a chart into the directory that the operator allows, as a folder, and gives its path there.
-func (s *spoke) save(made *chart.Chart) string {
+// save writes a chart to the allowed directory, and returns its relative path.
+func (s *spoke) save(chrt *chart.Chart) string {
 	s.t.Helper()
-	folder := filepath.Join(s.charts, made.Metadata.Version)
+	folder := filepath.Join(s.charts, chrt.Metadata.Version)
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		s.t.Fatal(err)
 	}
-	if err := chartutil.SaveDir(made, folder); err != nil {
+	if err := chartutil.SaveDir(chrt, folder); err != nil {
 		s.t.Fatal(err)
 	}
-	return filepath.Join(made.Metadata.Version, made.Name())
+	return filepath.Join(chrt.Metadata.Version, chrt.Name())
 }
 
-// pack gives a chart as an archive.
-func pack(t *testing.T, made *chart.Chart) []byte {
+// pack returns a chart as an archive.
+func pack(t *testing.T, chrt *chart.Chart) []byte {
 	t.Helper()
-	path, err := chartutil.Save(made, t.TempDir())
+	path, err := chartutil.Save(chrt, t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}

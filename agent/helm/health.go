@@ -122,7 +122,7 @@ func (c *releaseCheck) assess(ctx context.Context, member *monitoredObject) (obj
 	if c.repairs() && member.job == nil {
 		return c.repair(ctx, member, live)
 	}
-	return c.judge(ctx, member, live)
+	return c.assessLive(ctx, member, live)
 }
 
 // watch must precede read, so that no change is missed.
@@ -160,21 +160,21 @@ func (c *releaseCheck) read(ctx context.Context, member *monitoredObject) (*unst
 	return live, nil
 }
 
-// judge applies the rules for outputs without a health expression.
-func (c *releaseCheck) judge(ctx context.Context, member *monitoredObject, live *unstructured.Unstructured) (objectResult, error) {
+// assessLive applies the same rules as for outputs without a health expression.
+func (c *releaseCheck) assessLive(ctx context.Context, member *monitoredObject, live *unstructured.Unstructured) (objectResult, error) {
 	if live == nil && c.release.record.correctDrift && !c.release.trusted {
 		return unhealthy(member, 0, "is missing, and is not restored because this agent did not sign the release: check it and run wheel migrate helm-releases"), nil
 	}
 	if live == nil {
 		return unhealthy(member, 0, "is missing"), nil
 	}
-	judged := health.Object{Output: cue.Output{Object: live}, Live: live}
-	if err := c.monitor.inspector.Inspect(ctx, c.rules, &judged); err != nil {
+	obj := health.Object{Output: cue.Output{Object: live}, Live: live}
+	if err := c.monitor.inspector.Inspect(ctx, c.rules, &obj); err != nil {
 		return objectResult{}, err
 	}
-	verdict, err := health.JudgeSome([]health.Object{judged})
+	verdict, err := health.JudgeSome([]health.Object{obj})
 	if err != nil || verdict.Healthy {
-		return objectResult{workload: health.WorkloadOf(judged), unassessed: len(verdict.Unassessed) > 0}, err
+		return objectResult{workload: health.WorkloadOf(obj), unassessed: len(verdict.Unassessed) > 0}, err
 	}
 	return objectResult{problem: &verdict, live: live, recheckAfter: verdict.RecheckAfter}, nil
 }

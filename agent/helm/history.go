@@ -17,34 +17,34 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// copiedFromLabel is on the records that were copied from another namespace, and names it.
+// copiedFromLabel holds the source namespace of a copied record.
 const copiedFromLabel = "workflow.wheelwright.dev/copied-from"
 
-// elsewhereError ends an install, because the release exists, and has its records in another namespace.
-type elsewhereError struct{ namespace string }
+// foreignStorageError aborts an install because the release exists with its records in another namespace.
+type foreignStorageError struct{ namespace string }
 
-func (e *elsewhereError) Error() string { return "its records are in namespace " + e.namespace }
+func (e *foreignStorageError) Error() string { return "its records are in namespace " + e.namespace }
 
-// deploy makes the release be as the step asks. Only the objects that a chart renders can lead to records in another namespace, so an
-// install may have to start anew as an upgrade.
+// deploy installs or upgrades the release. Records in another namespace can only be found through the rendered objects,
+// so an install may have to restart as an upgrade.
 func (o *operation) deploy() (map[string]any, error) {
 	returns, err := o.deployFromRecords()
-	var elsewhere *elsewhereError
-	if !errors.As(err, &elsewhere) {
+	var foreign *foreignStorageError
+	if !errors.As(err, &foreign) {
 		return returns, err
 	}
 	if !o.parameters.TakeOver {
 		return nil, o.conflict("release %s is installed already, with its records in namespace %s: set takeOver: true to adopt it with its history",
-			o.parameters.Release, elsewhere.namespace)
+			o.parameters.Release, foreign.namespace)
 	}
 	o.patched, o.rendered = nil, ""
-	if err := o.copyRecords(elsewhere.namespace); err != nil {
+	if err := o.copyRecords(foreign.namespace); err != nil {
 		return nil, err
 	}
 	return o.deployFromRecords()
 }
 
-// findRecordsElsewhere returns an *elsewhereError if a release without records has existing objects, and another tool has its records in
+// findRecordsElsewhere returns a *foreignStorageError if a release without records has existing objects, and another tool has its records in
 // Flux's storage namespace or in the target namespace.
 func (o *operation) findRecordsElsewhere(existing kube.ResourceList) error {
 	if len(o.stored) > 0 {
@@ -76,10 +76,10 @@ func (o *operation) findRecordsElsewhere(existing kube.ResourceList) error {
 				return err
 			}
 		}
-		return &elsewhereError{namespace}
+		return &foreignStorageError{namespace}
 	}
 	if storage != "" && o.request.Warn != nil {
-		o.request.Warn("HistoryNotFound", fmt.Sprintf("Flux installed release %s, but its records are not in namespace %s: its history starts anew.",
+		o.request.Warn("HistoryNotFound", fmt.Sprintf("Flux installed release %s, but its records are not in namespace %s: it starts without history.",
 			o.parameters.Release, storage))
 	}
 	return nil
@@ -100,8 +100,8 @@ func (o *operation) recordLabels() map[string]string {
 	return map[string]string{"owner": "helm", "name": o.parameters.Release}
 }
 
-// wholeHistory is history, after a copy that was interrupted is completed.
-func (o *operation) wholeHistory() ([]*release.Release, error) {
+// completeHistory is like history, but first finishes an interrupted copy.
+func (o *operation) completeHistory() ([]*release.Release, error) {
 	history, err := o.history()
 	if err != nil || len(history) == 0 || !o.parameters.TakeOver {
 		return history, err
@@ -123,7 +123,7 @@ func (o *operation) copyRecords(from string) error {
 	if err != nil {
 		return err
 	}
-	records, err := driver.NewSecrets(o.tried(clients.CoreV1().Secrets(from))).Query(o.recordLabels())
+	records, err := driver.NewSecrets(o.vetted(clients.CoreV1().Secrets(from))).Query(o.recordLabels())
 	if errors.Is(err, driver.ErrReleaseNotFound) || err == nil && len(records) == 0 {
 		return nil
 	}

@@ -22,87 +22,88 @@ import (
 // The lengths of a name that the API server generates, and of its suffix.
 const maxGeneratedName, generatedSuffix = 63, 5
 
-// clearHooks deletes what hooks of a revision made in a try that came to no good end, of those that goes says. The next operation runs them
-// again, and Helm makes room only for what has the same name, where the hook's delete policy says so. Else they would pile up, or be in the
-// way.
-func (o *operation) clearHooks(record *release.Release, goes func(*release.Hook) bool) error {
-	var made kube.ResourceList
+// clearHooks deletes the objects that the selected hooks created in a failed or interrupted attempt. The next operation
+// reruns the hooks, and Helm deletes an old object only if the name matches and the delete policy allows it. Leftovers
+// would pile up or conflict.
+func (o *operation) clearHooks(record *release.Release, selected func(*release.Hook) bool) error {
+	var created kube.ResourceList
 	for _, hook := range record.Hooks {
-		if !hasMade(hook) || isReplaced(hook) || !goes(hook) {
+		if !mayHaveCreated(hook) || isReplaced(hook) || !selected(hook) {
 			continue
 		}
 		objects, err := o.kube.buildStored(hook.Manifest)
 		if err != nil {
 			return fmt.Errorf("reading hook %s of release %s: %w", hook.Name, o.name(), err)
 		}
-		live, err := o.present(cloneAll(objects))
+		live, err := o.getLive(cloneAll(objects))
 		if apierrors.IsForbidden(err) && hook.LastRun.Phase == release.HookPhaseFailed && o.ctx.Err() == nil {
-			continue // it is out of the Component's reach, which is why it failed
+			continue // the hook failed because the Component has no access to it
 		}
 		if err != nil {
 			return err
 		}
-		if wasInterrupted(hook) && !isWork(hook) {
-			objects = live.Filter(func(object *resource.Info) bool { return isSince(object, hook.LastRun.StartedAt.Time) })
+		if wasInterrupted(hook) && !isJobOrPod(hook) {
+			objects = live.Filter(func(object *resource.Info) bool { return createdSince(object, hook.LastRun.StartedAt.Time) })
 		}
-		made = append(made, objects...)
+		created = append(created, objects...)
 	}
-	if len(made) == 0 {
+	if len(created) == 0 {
 		return nil
 	}
-	if _, errs := o.config.KubeClient.Delete(made); len(errs) > 0 {
-		return fmt.Errorf("deleting what hooks of release %s created in the last try: %w", o.name(), errors.Join(errs...))
+	if _, errs := o.config.KubeClient.Delete(created); len(errs) > 0 {
+		return fmt.Errorf("deleting the leftover hook objects of release %s: %w", o.name(), errors.Join(errs...))
 	}
-	if err := o.config.KubeClient.(kube.InterfaceExt).WaitForDelete(made, o.parameters.timeout); err != nil {
-		return fmt.Errorf("what hooks of release %s created in the last try is not deleted yet: %w", o.name(), err)
+	if err := o.config.KubeClient.(kube.InterfaceExt).WaitForDelete(created, o.parameters.timeout); err != nil {
+		return fmt.Errorf("the leftover hook objects of release %s are not deleted yet: %w", o.name(), err)
 	}
 	return nil
 }
 
-// hasMade tells whether a hook's object may be there because the hook ran. A Job or Pod may be there though it failed; of other kinds, one
-// that failed found somebody else's object in its way.
-func hasMade(hook *release.Hook) bool {
+// mayHaveCreated reports whether a hook may have created its object. A failed Job or Pod may exist; for other kinds, a
+// failure means that a foreign object had the name.
+func mayHaveCreated(hook *release.Hook) bool {
 	switch {
-	case hook.Kind == "CustomResourceDefinition": // with which all objects of its kind would go
+	case hook.Kind == "CustomResourceDefinition": // deleting it would delete all of its custom resources
 		return false
-	case isWork(hook):
+	case isJobOrPod(hook):
 		return !hook.LastRun.StartedAt.IsZero()
 	}
 	return hook.LastRun.Phase == release.HookPhaseSucceeded || wasInterrupted(hook)
 }
 
-// wasInterrupted tells whether nothing was recorded of the hook after it began. Nobody knows then whether it came to make its object.
+// wasInterrupted reports whether a hook started but has no result. It may or may not have created its object.
 func wasInterrupted(hook *release.Hook) bool { return hook.LastRun.Phase == release.HookPhaseRunning }
 
-// isSince tells whether the object was made at that time or later. API servers know the second alone.
-func isSince(object *resource.Info, start time.Time) bool {
+// createdSince reports whether the object was created at or after start. Timestamps have a precision of one second.
+func createdSince(object *resource.Info, start time.Time) bool {
 	accessor, err := meta.Accessor(object.Object)
 	return err == nil && !accessor.GetCreationTimestamp().Time.Before(start.Truncate(time.Second))
 }
 
-func isWork(hook *release.Hook) bool { return hook.Kind == "Job" || hook.Kind == "Pod" }
+func isJobOrPod(hook *release.Hook) bool { return hook.Kind == "Job" || hook.Kind == "Pod" }
 
-// isReplaced tells whether Helm itself makes room for the hook's next object, right before it creates that. Until then the chart may read
-// the last one by lookup, for example to keep a password.
+// isReplaced reports whether Helm deletes the hook's old object itself, just before it recreates it. Until then the
+// chart may read it with lookup, for example to keep a password.
 func isReplaced(hook *release.Hook) bool {
-	return !isForTheTry(hook) && slices.Contains(hook.DeletePolicies, release.HookBeforeHookCreation)
+	return !isTransient(hook) && slices.Contains(hook.DeletePolicies, release.HookBeforeHookCreation)
 }
 
-// isForTheTry tells whether nobody needs the hook's object once the operation is over.
-func isForTheTry(hook *release.Hook) bool {
-	return isWork(hook) || slices.Contains(hook.DeletePolicies, release.HookSucceeded)
+// isTransient reports whether the hook's object is unneeded after the operation.
+func isTransient(hook *release.Hook) bool {
+	return isJobOrPod(hook) || slices.Contains(hook.DeletePolicies, release.HookSucceeded)
 }
 
-// runsAt gives the hooks of these events.
+// runsAt returns a predicate that matches the hooks of these events.
 func runsAt(events ...release.HookEvent) func(*release.Hook) bool {
 	return func(hook *release.Hook) bool {
 		return slices.ContainsFunc(hook.Events, func(event release.HookEvent) bool { return slices.Contains(events, event) })
 	}
 }
 
-// goesBeforeUpgrade keeps what an upgrade would not make again, such as a Secret with a generated key that is made before an install.
-func (o *operation) goesBeforeUpgrade(hook *release.Hook) bool {
-	return isForTheTry(hook) || !o.parameters.DisableHooks && runsAt(release.HookPreUpgrade, release.HookPostUpgrade)(hook)
+// isClearedBeforeUpgrade excludes hooks that an upgrade would not recreate, such as a pre-install Secret with a
+// generated key.
+func (o *operation) isClearedBeforeUpgrade(hook *release.Hook) bool {
+	return isTransient(hook) || !o.parameters.DisableHooks && runsAt(release.HookPreUpgrade, release.HookPostUpgrade)(hook)
 }
 
 func isHook(object *resource.Info) bool { return annotationsOf(object)[release.HookAnnotation] != "" }
@@ -119,7 +120,7 @@ func nameHook(hook *unstructured.Unstructured, releaseName string) {
 	hook.SetName(prefix[:min(len(prefix), maxGeneratedName-generatedSuffix)] + shortHash(content)[:generatedSuffix])
 }
 
-// createHook creates the objects of one hook. It skips a delete hook that can never be created, because nobody can correct a stored one.
+// createHook creates the objects of one hook. It skips a delete hook that can never be created, because a stored hook cannot be fixed.
 func (c *kubeClient) createHook(objects kube.ResourceList) (*kube.Result, error) {
 	o := c.operation
 	// Whatever its delete policy, a hook with a generateName does not expect its last run to be in the way.
@@ -138,7 +139,7 @@ func (c *kubeClient) createHook(objects kube.ResourceList) (*kube.Result, error)
 		c.skippedHooks = append(c.skippedHooks, objects...)
 		return &kube.Result{}, nil
 	case !isRejected(err): // after a timeout or a lost connection, it may be running
-		o.trace.noteDisruption()
+		o.trace.markDisruptive()
 	}
 	return result, err
 }
@@ -159,10 +160,10 @@ func (c *kubeClient) WatchUntilReady(objects kube.ResourceList, timeout time.Dur
 	return nil
 }
 
-func (o *operation) skipHook(why error) {
-	ctrl.Log.WithName("helm").Error(why, "Skipping a delete hook that cannot be created", "release", o.name())
+func (o *operation) skipHook(cause error) {
+	ctrl.Log.WithName("helm").Error(cause, "Skipping a delete hook that cannot be created", "release", o.name())
 	if o.request.Warn != nil {
-		o.request.Warn("HookSkipped", fmt.Sprintf("A delete hook of release %s was skipped: %v.", o.name(), why))
+		o.request.Warn("HookSkipped", fmt.Sprintf("A delete hook of release %s was skipped: %v.", o.name(), cause))
 	}
 }
 

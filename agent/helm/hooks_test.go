@@ -19,11 +19,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// inVain is the timeout of what is waited for in vain.
-const inVain = "5s"
+// shortTimeout is for waits that are expected to time out.
+const shortTimeout = "5s"
 
-// hook is a template of a Job that runs at an event of the release and that no node can run. Its name is another one in each rendering.
-func hook(event string) *chart.File {
+// stuckHook returns an unschedulable hook Job, with a new name in each rendering.
+func stuckHook(event string) *chart.File {
 	return &chart.File{Name: "templates/gate.yaml", Data: []byte(`apiVersion: batch/v1
 kind: Job
 metadata:
@@ -38,15 +38,15 @@ spec:
 `)}
 }
 
-// invalidHook is one that fails at once.
+// invalidHook returns a hook that fails immediately.
 func invalidHook(event string) *chart.File {
-	made := invalid()
-	made.Data = append(made.Data, `  annotations: {"helm.sh/hook": `+event+"}\n"...)
-	return made
+	file := invalidTemplate()
+	file.Data = append(file.Data, `  annotations: {"helm.sh/hook": `+event+"}\n"...)
+	return file
 }
 
-// key is a template of a ConfigMap that the hook needs. It is in the way of another one, and has the value of the last one.
-func key(event string) *chart.File {
+// keyHook returns a hook ConfigMap that conflicts with an existing one, and looks up its previous value.
+func keyHook(event string) *chart.File {
 	return &chart.File{Name: "templates/key.yaml", Data: []byte(`apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -57,9 +57,9 @@ data:
 `)}
 }
 
-// keptKey is one that stays until it is replaced.
-func keptKey(event string) *chart.File {
-	kept := key(event)
+// keptKeyHook is like keyHook, but its object stays until it is replaced.
+func keptKeyHook(event string) *chart.File {
+	kept := keyHook(event)
 	kept.Data = bytes.ReplaceAll(kept.Data, []byte("hook-succeeded"), []byte("before-hook-creation"))
 	return kept
 }
@@ -71,22 +71,22 @@ func (s *spoke) wantHooks(want int) {
 		s.t.Fatal(err)
 	}
 	if len(jobs.Items) != want {
-		s.t.Errorf("%d Jobs of hooks are there, want %d", len(jobs.Items), want)
+		s.t.Errorf("got %d hook Jobs, want %d", len(jobs.Items), want)
 	}
 }
 
-// fails finishes with an error that says all of the words.
-func (s *spoke) fails(action, event string, parameters map[string]any, words ...string) {
+// fails runs an action and requires an error that contains all words.
+func (s *spoke) fails(action, changeID string, parameters map[string]any, words ...string) {
 	s.t.Helper()
-	_, err := s.finish(action, event, parameters)
+	_, err := s.finish(action, changeID, parameters)
 	for _, word := range words {
 		if err == nil || !strings.Contains(err.Error(), word) {
-			s.t.Errorf("%s gives %v, want an error with %q", action, err, word)
+			s.t.Errorf("%s returned %v, want an error with %q", action, err, word)
 		}
 	}
 }
 
-func TestTriesThatWaitForAHookInVainLeaveNoHooksBehind(t *testing.T) {
+func TestTimedOutHooksAreCleanedUp(t *testing.T) {
 	t.Parallel()
 	for name, prepare := range map[string]func(*spoke){
 		"install": func(*spoke) {},
@@ -97,7 +97,7 @@ func TestTriesThatWaitForAHookInVainLeaveNoHooksBehind(t *testing.T) {
 			s := newSpoke(t)
 			prepare(s)
 			event := "pre-" + name
-			stuck := map[string]any{"chart": s.save(newChart("2.0.0", hook(event), key(event))), "timeout": inVain}
+			stuck := map[string]any{"chart": s.save(newChart("2.0.0", stuckHook(event), keyHook(event))), "timeout": shortTimeout}
 			for range 2 {
 				s.fails(helm.Upgrade, "first event", stuck, "waiting for hook Job gate-")
 				s.wantHooks(1)
@@ -106,42 +106,42 @@ func TestTriesThatWaitForAHookInVainLeaveNoHooksBehind(t *testing.T) {
 			s.must(helm.Upgrade, "next event", map[string]any{"chart": s.save(newChart("3.0.0"))})
 			s.wantHooks(0)
 			if s.configMap("key") != nil {
-				t.Error("what a hook made is left behind")
+				t.Error("the hook's object was not deleted")
 			}
 		})
 	}
 }
 
-// An upgrade runs no hooks of an install, so that nothing would make the object again.
-func TestWhatAnInstallThatFailedMadeForGoodStaysForTheNextChange(t *testing.T) {
+// An upgrade runs no install hooks, so nothing would recreate the object.
+func TestInstallHookSurvivesFailedInstall(t *testing.T) {
 	s := newSpoke(t)
-	kept := keptKey("pre-install")
-	s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", kept, invalid()))}, "NOT_A_NAME")
+	kept := keptKeyHook("pre-install")
+	s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", kept, invalidTemplate()))}, "NOT_A_NAME")
 	s.must(helm.Install, "corrected", map[string]any{"chart": s.save(newChart("1.0.1", kept))})
 	if s.configMap("key") == nil {
-		t.Error("what the hook made is gone")
+		t.Error("the hook's object was deleted")
 	}
 }
 
-func TestAnInstallOverAKeptHistoryStaysOneWhenItIsTriedAgain(t *testing.T) {
+func TestRetriedInstallOverKeptHistory(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	s.must(helm.Uninstall, "delete", map[string]any{"keepHistory": true})
-	s.fails(helm.Install, "create again", map[string]any{"chart": s.save(newChart("2.0.0", invalid()))}, "NOT_A_NAME")
-	s.must(helm.Install, "create again", map[string]any{"chart": s.save(newChart("2.0.1", keptKey("pre-install")))})
+	s.fails(helm.Install, "create again", map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate()))}, "NOT_A_NAME")
+	s.must(helm.Install, "create again", map[string]any{"chart": s.save(newChart("2.0.1", keptKeyHook("pre-install")))})
 	if s.configMap("key") == nil || s.configMap("db-settings")["kind"] != "install" {
-		t.Error("it was an upgrade")
+		t.Error("the retry ran as an upgrade")
 	}
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
 
-func TestWhatAChartReadsOfItsLastHookIsThereAfterAFailure(t *testing.T) {
+func TestHookLookupSurvivesFailure(t *testing.T) {
 	s := newSpoke(t)
-	kept := keptKey(`"pre-install,pre-upgrade"`)
+	kept := keptKeyHook(`"pre-install,pre-upgrade"`)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", kept))})
 	want := s.configMap("key")["value"]
 	for range 2 {
-		s.fails(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(newChart("2.0.0", kept, invalid()))}, "NOT_A_NAME")
+		s.fails(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(newChart("2.0.0", kept, invalidTemplate()))}, "NOT_A_NAME")
 	}
 	s.must(helm.Upgrade, "corrected", map[string]any{"chart": s.save(newChart("2.0.1", kept))})
 	if got := s.configMap("key")["value"]; got != want || got == "" {
@@ -149,45 +149,45 @@ func TestWhatAChartReadsOfItsLastHookIsThereAfterAFailure(t *testing.T) {
 	}
 }
 
-func TestWhatIsInTheWayOfAHookIsNotDeleted(t *testing.T) {
+func TestHookConflictKeepsForeignObject(t *testing.T) {
 	s := newSpoke(t)
 	s.createConfigMap("key", map[string]string{"a": "b"})
 	for range 2 {
-		s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", key("pre-install")))}, "already exists")
+		s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", keyHook("pre-install")))}, "already exists")
 	}
 	if fmt.Sprint(s.configMap("key")) != "map[a:b]" {
-		t.Errorf("it is now %v", s.configMap("key"))
+		t.Errorf("the foreign ConfigMap changed to %v", s.configMap("key"))
 	}
 }
 
-func TestAHookThatWasInterruptedIsNotInItsOwnWay(t *testing.T) {
+func TestInterruptedHookIsRetried(t *testing.T) {
 	for name, kill := range map[string]struct {
-		write int32
-		heard bool
-	}{"right after its object was made": {3, true}, "before its object is deleted": {4, false}} {
+		write     int32
+		delivered bool
+	}{"right after its object was created": {3, true}, "before its object is deleted": {4, false}} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpoke(t)
-			s.dieAt(kill.write, kill.heard)
-			create := map[string]any{"chart": s.save(newChart("1.0.0", key("pre-install")))}
+			s.dieAt(kill.write, kill.delivered)
+			create := map[string]any{"chart": s.save(newChart("1.0.0", keyHook("pre-install")))}
 			s.fails(helm.Install, "create", create, errKilled.Error())
 			if s.configMap("key") == nil {
-				t.Fatal("the hook made nothing")
+				t.Fatal("the hook created nothing")
 			}
 			s.restart()
 			s.must(helm.Install, "create", create)
 			if s.configMap("key") != nil {
-				t.Error("what the hook made is left behind")
+				t.Error("the hook's object was not deleted")
 			}
 		})
 	}
 }
 
-func TestAnUninstallNamesWhatItWaitsFor(t *testing.T) {
+func TestUninstallTimeoutNamesObject(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", hook("pre-delete"), key("pre-delete")))})
+	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", stuckHook("pre-delete"), keyHook("pre-delete")))})
 	for range 2 {
-		s.fails(helm.Uninstall, "delete", map[string]any{"timeout": inVain}, "waiting for hook Job gate-")
+		s.fails(helm.Uninstall, "delete", map[string]any{"timeout": shortTimeout}, "waiting for hook Job gate-")
 		s.wantHooks(1)
 	}
 	held := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.component.Namespace, Name: "db-settings"}}
@@ -200,14 +200,14 @@ func TestAnUninstallNamesWhatItWaitsFor(t *testing.T) {
 	}
 	hold(`["example.com/held"]`)
 	for range 2 {
-		s.fails(helm.Uninstall, "delete", map[string]any{"timeout": inVain, "disableHooks": true}, "waiting for ConfigMap db-settings to be deleted")
+		s.fails(helm.Uninstall, "delete", map[string]any{"timeout": shortTimeout, "disableHooks": true}, "waiting for ConfigMap db-settings to be deleted")
 	}
 	hold("null")
 	s.must(helm.Uninstall, "delete", map[string]any{"disableHooks": true})
 	s.wantRecords("db")
 }
 
-func TestATryThatWaitsForAnObjectInVainNamesIt(t *testing.T) {
+func TestWaitTimeoutNamesObject(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	volume := &chart.File{Name: "templates/volume.yaml", Data: []byte(`apiVersion: v1
@@ -215,9 +215,9 @@ kind: PersistentVolumeClaim
 metadata: {name: disk}
 spec: {accessModes: [ReadWriteOnce], storageClassName: none, resources: {requests: {storage: 1Gi}}}
 `)}
-	stuck := map[string]any{"chart": s.save(newChart("1.0.0", volume)), "timeout": inVain, "wait": true}
-	testkit.Until(s.t, patience, "it says what it waits for", func() string {
-		outcome, err := s.ask(helm.Install, "create", stuck)
+	stuck := map[string]any{"chart": s.save(newChart("1.0.0", volume)), "timeout": shortTimeout, "wait": true}
+	testkit.Until(s.t, waitTimeout, "the message names the claim", func() string {
+		outcome, err := s.call(helm.Install, "create", stuck)
 		if err != nil || !strings.Contains(outcome.Message, "PersistentVolumeClaim is not bound: "+s.component.Namespace+"/disk") {
 			return fmt.Sprint(outcome.Message, err)
 		}
@@ -226,15 +226,15 @@ spec: {accessModes: [ReadWriteOnce], storageClassName: none, resources: {request
 	s.fails(helm.Install, "create", stuck, "PersistentVolumeClaim is not bound: "+s.component.Namespace+"/disk")
 }
 
-// TestRetriesOfAStepBoundTheTriesThatRunIntoTheirTime goes through the step definition, with an engine that knows nothing in each pass.
-func TestRetriesOfAStepBoundTheTriesThatRunIntoTheirTime(t *testing.T) {
+// This test goes through the step definition, with a new engine for each reconcile.
+func TestTimeoutsCountTowardRetries(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	properties := fmt.Sprintf(`{chart: %q, timeout: %q}`, s.save(newChart("1.0.0", hook("pre-install"))), inVain)
+	properties := fmt.Sprintf(`{chart: %q, timeout: %q}`, s.save(newChart("1.0.0", stuckHook("pre-install"))), shortTimeout)
 	stuck := definition.Definition{Name: "gate", Files: map[string]string{
 		"workflow.cue": `workflow: create: [{type: "helm-upgrade", retries: 1, properties: ` + properties + `}]`,
 	}}
-	run := newShipped(t, s).run(s, engine.Change{ID: "create", Kind: workflow.Create, Definition: stuck}).Run
+	run := newShippedSteps(t, s).run(s, engine.Change{ID: "create", Kind: workflow.Create, Definition: stuck}).Run
 	if run.Phase != workflow.PhaseFailed || run.Steps[0].Failures != 2 || !strings.Contains(run.Message, "waiting for hook Job gate-") {
 		t.Errorf("after %d tries it is %s: %s", run.Steps[0].Failures, run.Phase, run.Message)
 	}

@@ -40,7 +40,7 @@ const (
 type monitoredRelease struct {
 	record recordInfo
 	ref    releaseRef
-	// description says why the tests have failed, if they have.
+	// description holds the cause of a test failure, if any.
 	description string
 	// trusted is false if the Component has the agent's permissions and the record is not signed.
 	trusted bool
@@ -65,7 +65,7 @@ type monitoredObject struct {
 	ignored ignore.Paths
 	// compared is set if result includes a check for drift.
 	compared bool
-	// resourceVersion is that of the live object that result is for, or "".
+	// resourceVersion is the version of the live object that was assessed, or "".
 	resourceVersion string
 
 	repairs repairHistory

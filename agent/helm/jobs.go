@@ -53,7 +53,7 @@ func (c *kubeClient) prepareJob(previous, job *resource.Info, version string) (i
 	if previous != nil {
 		previousVersion = jobrun.Version(contentOf(previous))
 	}
-	found, err := o.present(cloneAll(kube.ResourceList{job}))
+	found, err := o.getLive(cloneAll(kube.ResourceList{job}))
 	if err != nil {
 		return false, err
 	}
@@ -85,7 +85,7 @@ func (o *operation) isNeverDeployed() (bool, error) {
 	return true, err
 }
 
-// deleteJob waits for running pods too, so that two versions never run at once.
+// deleteJob waits for running pods too, so that two versions never overlap.
 func (c *kubeClient) deleteJob(job *resource.Info) error {
 	o, live := c.operation, contentOf(job)
 	uid, policy := live.GetUID(), metav1.DeletePropagationBackground
@@ -101,7 +101,7 @@ func (c *kubeClient) deleteJob(job *resource.Info) error {
 	return nil
 }
 
-// updateJob takes the place of Helm's update, which would create the Job if it were cleaned up at that moment.
+// updateJob replaces Helm's update, which would recreate a Job that is cleaned up concurrently.
 func (c *kubeClient) updateJob(previous, job *resource.Info, live *unstructured.Unstructured) error {
 	o, before, after := c.operation, &unstructured.Unstructured{}, contentOf(job)
 	ignored, err := o.request.Ignored.Of(o.ctx, after)
@@ -135,7 +135,8 @@ func mutablePart(job *unstructured.Unstructured) []byte {
 	return encoded
 }
 
-// assessJob records a Job, and judges one that is gone by its recorded result. Jobs are never repaired. live is nil if it is missing.
+// assessJob records a Job's result, and uses the record once the Job is gone. Jobs are never repaired. live is nil if
+// the Job is missing.
 func (c *releaseCheck) assessJob(ctx context.Context, member *monitoredObject, live *unstructured.Unstructured) (objectResult, error) {
 	runs, version := c.subject.Runs, jobrun.Version(member.job)
 	var run jobrun.Run
@@ -146,8 +147,8 @@ func (c *releaseCheck) assessJob(ctx context.Context, member *monitoredObject, l
 		if run, isKnown, err = runs.Recall(ctx, object.KeyOf(member.stub), version); err == nil && !isKnown && c.isDeployed() {
 			run, err = runs.Assume(ctx, member.job, version)
 		}
-	case !c.isDeployed() || releaseOf(live) == "": // it may not be this manifest's
-		return c.judge(ctx, member, live)
+	case !c.isDeployed() || releaseOf(live) == "": // it may come from another manifest
+		return c.assessLive(ctx, member, live)
 	default:
 		run, err = runs.Observe(ctx, live, cmp.Or(jobrun.VersionOf(live), version))
 	}
@@ -155,9 +156,9 @@ func (c *releaseCheck) assessJob(ctx context.Context, member *monitoredObject, l
 		return objectResult{}, err
 	}
 	if run.Result == "" || live != nil && live.GetDeletionTimestamp() == nil {
-		return c.judge(ctx, member, live)
+		return c.assessLive(ctx, member, live)
 	}
-	result, err := c.judge(ctx, member, run.Job(member.job))
+	result, err := c.assessLive(ctx, member, run.Job(member.job))
 	result.expired = true
 	return result, err
 }

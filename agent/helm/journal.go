@@ -6,24 +6,24 @@ import (
 	"sync"
 )
 
-// journal knows what Helm waits for. Helm's errors do not say it when the time is up; its log does.
+// journal tracks what Helm is waiting for. Helm logs this, but omits it from timeout errors.
 type journal struct {
 	mutex sync.Mutex
 	last  string
 }
 
-// forDeletion is what is waited for while objects go. Helm names none of them.
-const forDeletion = "waiting for objects to be deleted"
+// waitingForDeletion is generic, because Helm does not log the objects' names.
+const waitingForDeletion = "waiting for objects to be deleted"
 
-// log takes a line of Helm's log.
+// log implements action.DebugLog.
 func (j *journal) log(format string, args ...any) {
 	line := fmt.Sprintf(format, args...)
 	switch {
 	case strings.HasPrefix(format, "creating "), strings.HasPrefix(format, "checking "):
 		j.write("")
 	case strings.HasSuffix(format, "resources to be deleted with timeout of %v"):
-		j.write(forDeletion)
-	case strings.HasPrefix(format, "Watching for changes to"): // of its hooks alone
+		j.write(waitingForDeletion)
+	case strings.HasPrefix(format, "Watching for changes to"): // logged only for hooks
 		if words := strings.Fields(line); len(words) > 5 {
 			j.write(fmt.Sprintf("waiting for hook %s %s", words[4], words[5]))
 		}
@@ -44,7 +44,7 @@ func (j *journal) read() string {
 	return j.last
 }
 
-// explain adds to an error of Helm what was waited for, where the time for that was up.
+// explain appends the last wait to a timeout error.
 func (j *journal) explain(err error) error {
 	last := j.read()
 	if last == "" {

@@ -19,9 +19,9 @@ import (
 
 var errKilled = errors.New("the agent was killed")
 
-// dieAt lets the agent's way to the cluster end at its nth writing request: before it reaches the server, or right after, when
-// nobody hears the answer any more. It says whether it came to that.
-func (s *spoke) dieAt(n int32, heard bool) *atomic.Bool {
+// dieAt simulates a crash at the nth write request. If delivered is set, that request reaches the server and only its
+// response is lost. The result reports whether the crash has happened.
+func (s *spoke) dieAt(n int32, delivered bool) *atomic.Bool {
 	var writes atomic.Int32
 	dead := &atomic.Bool{}
 	s.config = rest.CopyConfig(spokeConfig)
@@ -34,7 +34,7 @@ func (s *spoke) dieAt(n int32, heard bool) *atomic.Bool {
 				return next.RoundTrip(request)
 			}
 			dead.Store(true)
-			if heard {
+			if delivered {
 				if response, err := next.RoundTrip(request); err == nil {
 					response.Body.Close()
 				}
@@ -45,14 +45,14 @@ func (s *spoke) dieAt(n int32, heard bool) *atomic.Bool {
 	return dead
 }
 
-// killedEverywhere runs act on spokes that prepare made, with agents that die at every point there is, and a new agent after
-// each. It gives the number of points.
-func killedEverywhere(t *testing.T, prepare, act, check func(*spoke)) {
-	for _, heard := range []bool{false, true} {
+// killAtEachWrite crashes act at each of its writes in turn, on a freshly prepared spoke. It then restarts the agent,
+// repeats act, and calls check.
+func killAtEachWrite(t *testing.T, prepare, act, check func(*spoke)) {
+	for _, delivered := range []bool{false, true} {
 		for n := int32(1); ; n++ {
 			s := newSpoke(t)
 			prepare(s)
-			dead := s.dieAt(n, heard)
+			dead := s.dieAt(n, delivered)
 			act(s)
 			if !dead.Load() {
 				if n < 4 {
@@ -64,70 +64,70 @@ func killedEverywhere(t *testing.T, prepare, act, check func(*spoke)) {
 			act(s)
 			check(s)
 			if t.Failed() {
-				t.Fatalf("after the agent was killed at write %d, heard by the server: %v", n, heard)
+				t.Fatalf("after the agent was killed at write %d, delivered to the server: %v", n, delivered)
 			}
 		}
 	}
 }
 
-// try finishes, whatever comes of it.
-func (s *spoke) try(action, event string, parameters map[string]any) {
-	_, err := s.finish(action, event, parameters)
+// try runs an action, and tolerates only errors from a simulated crash.
+func (s *spoke) try(action, changeID string, parameters map[string]any) {
+	_, err := s.finish(action, changeID, parameters)
 	if err != nil && !strings.Contains(err.Error(), errKilled.Error()) &&
-		!strings.Contains(err.Error(), "failed to delete") { // Helm says no more when deleting fails
-		s.t.Errorf("%s fails though nothing is wrong with it: %v", action, err)
+		!strings.Contains(err.Error(), "failed to delete") { // Helm hides the cause of a failed deletion
+		s.t.Errorf("%s failed unexpectedly: %v", action, err)
 	}
 }
 
-func TestAnInstallThatIsKilledAnywhereMakesOneRevision(t *testing.T) {
-	killedEverywhere(t, func(*spoke) {}, func(s *spoke) {
+func TestKilledInstallCreatesOneRevision(t *testing.T) {
+	killAtEachWrite(t, func(*spoke) {}, func(s *spoke) {
 		s.try(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	}, func(s *spoke) {
 		s.wantRecords("db", "1 deployed")
 		if data := s.configMap("db-settings"); data["version"] != "1.0.0" {
-			t.Errorf("the chart made %v", data)
+			t.Errorf("got settings %v", data)
 		}
 	})
 }
 
-func TestAnUpgradeThatIsKilledAnywhereMakesOneRevision(t *testing.T) {
+func TestKilledUpgradeCreatesOneRevision(t *testing.T) {
 	next := withoutExtra("2.0.0", &chart.File{
 		Name: "templates/more.yaml", Data: []byte("apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}-more\n"),
 	})
-	killedEverywhere(t, func(s *spoke) {
+	killAtEachWrite(t, func(s *spoke) {
 		s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	}, func(s *spoke) {
 		s.try(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(next)})
 	}, func(s *spoke) {
 		s.wantRecords("db", "1 superseded", "2 deployed")
 		if s.configMap("db-settings")["version"] != "2.0.0" || s.configMap("db-extra") != nil {
-			t.Error("what the chart describes is not what is there")
+			t.Error("the live objects do not match the chart")
 		}
 	})
 }
 
-func TestARollbackThatIsKilledAnywhereIsFinished(t *testing.T) {
+func TestKilledRollbackIsFinished(t *testing.T) {
 	var last error
-	killedEverywhere(t, func(s *spoke) {
+	killAtEachWrite(t, func(s *spoke) {
 		s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	}, func(s *spoke) {
-		parameters := map[string]any{"chart": s.save(newChart("2.0.0", invalid())), "rollbackOnFailure": true}
-		for range 2 { // the second try sees what the first one has come to
+		parameters := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate())), "rollbackOnFailure": true}
+		for range 2 { // the second attempt finds the result of the first
 			_, last = s.finish(helm.Upgrade, "upgrade", parameters)
 		}
 	}, func(s *spoke) {
 		if final := (*workflow.FailureError)(nil); !errors.As(last, &final) || !strings.Contains(last.Error(), "NOT_A_NAME") {
-			t.Errorf("the error is %v, want one that says for good what is wrong", last)
+			t.Errorf("the error is %v, want a permanent failure that names the invalid object", last)
 		}
 		s.wantRecords("db", "1 superseded", "2 failed", "3 deployed")
 		if data := s.configMap("db-settings"); data["version"] != "1.0.0" {
-			t.Errorf("the chart made %v, want what the first revision made", data)
+			t.Errorf("got settings %v, want those of revision 1", data)
 		}
 	})
 }
 
-func TestAnUninstallThatIsKilledAnywhereLeavesNothing(t *testing.T) {
-	killedEverywhere(t, func(s *spoke) {
+func TestKilledUninstallLeavesNothing(t *testing.T) {
+	killAtEachWrite(t, func(s *spoke) {
 		s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	}, func(s *spoke) {
 		s.try(helm.Uninstall, "delete", nil)
@@ -139,7 +139,7 @@ func TestAnUninstallThatIsKilledAnywhereLeavesNothing(t *testing.T) {
 	})
 }
 
-func TestWhatAnAgentThatWasKilledLeftPendingIsFreedByTheNextEvent(t *testing.T) {
+func TestNextChangeUnlocksPendingRelease(t *testing.T) {
 	s := newSpoke(t)
 	s.dieAt(1, true)
 	s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))}, errKilled.Error())
@@ -149,7 +149,7 @@ func TestWhatAnAgentThatWasKilledLeftPendingIsFreedByTheNextEvent(t *testing.T) 
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
 
-func TestAnInstallWhoseEndCannotBeRecordedIsNotDone(t *testing.T) {
+func TestInstallFailsIfRecordUpdateFails(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0"))}
 	s.config = rest.CopyConfig(spokeConfig)
@@ -163,7 +163,7 @@ func TestAnInstallWhoseEndCannotBeRecordedIsNotDone(t *testing.T) {
 	})
 	_, err := s.finish(helm.Install, "create", parameters)
 	if err == nil || !strings.Contains(err.Error(), "recording that revision") {
-		t.Errorf("the error is %v, want one that says that there is no record", err)
+		t.Errorf("the error is %v, want a failure to record the revision", err)
 	}
 	s.wantRecords("db", "1 pending-install")
 	s.config = rest.CopyConfig(spokeConfig)
@@ -171,13 +171,13 @@ func TestAnInstallWhoseEndCannotBeRecordedIsNotDone(t *testing.T) {
 	s.wantRecords("db", "1 deployed")
 }
 
-func TestAnUninstallThatCannotReadTheRecordsIsNotDone(t *testing.T) {
+func TestUninstallFailsIfRecordsAreUnreadable(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	var reads atomic.Int32
 	s.config.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
-			if strings.HasSuffix(request.URL.Path, "/secrets") && reads.Add(1) > 2 { // the step's own come first
+			if strings.HasSuffix(request.URL.Path, "/secrets") && reads.Add(1) > 2 { // the first two reads are the step's, not Helm's
 				return nil, errors.New("not now")
 			}
 			return next.RoundTrip(request)
@@ -189,12 +189,12 @@ func TestAnUninstallThatCannotReadTheRecordsIsNotDone(t *testing.T) {
 	s.wantRecords("db")
 }
 
-func TestWhatAnUpgradeCannotDeleteGoesLater(t *testing.T) {
+func TestFailedPruneIsRetried(t *testing.T) {
 	revisions := map[string]func(*spoke){
 		"one revision": func(s *spoke) { s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))}) },
 		"revisions that failed": func(s *spoke) {
 			s.fails(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0", invalidHook("post-install")))}, "NOT_A_NAME")
-			s.fails(helm.Upgrade, "repair", map[string]any{"chart": s.save(withoutExtra("1.0.1", invalid()))}, "NOT_A_NAME")
+			s.fails(helm.Upgrade, "repair", map[string]any{"chart": s.save(withoutExtra("1.0.1", invalidTemplate()))}, "NOT_A_NAME")
 		},
 	}
 	later := map[string]func(*spoke, map[string]any){
@@ -227,8 +227,8 @@ func TestWhatAnUpgradeCannotDeleteGoesLater(t *testing.T) {
 	}
 }
 
-// stuck lets requests that create ConfigMaps hang until they are ended, and tells when the first one does.
-func (s *spoke) stuck() <-chan struct{} {
+// hangCreates blocks ConfigMap creations until they are canceled. The channel is closed when the first one blocks.
+func (s *spoke) hangCreates() <-chan struct{} {
 	hangs := make(chan struct{})
 	var once sync.Once
 	s.config = rest.CopyConfig(spokeConfig)
@@ -245,20 +245,20 @@ func (s *spoke) stuck() <-chan struct{} {
 	return hangs
 }
 
-// begun asks until the install hangs.
-func (s *spoke) begun(event string, parameters map[string]any, hangs <-chan struct{}) {
+// startHungInstall starts an install and waits until it blocks.
+func (s *spoke) startHungInstall(changeID string, parameters map[string]any, hangs <-chan struct{}) {
 	s.t.Helper()
-	if outcome, err := s.ask(helm.Install, event, parameters); err != nil || outcome.Done || outcome.RecheckAfter == 0 {
-		s.t.Fatalf("the first pass gives %+v, %v; it must ask for another one", outcome, err)
+	if outcome, err := s.call(helm.Install, changeID, parameters); err != nil || outcome.Done || outcome.RecheckAfter == 0 {
+		s.t.Fatalf("the first call returned %+v, %v; want a recheck", outcome, err)
 	}
 	<-hangs
 	s.wantRecords("db", "1 pending-install")
 }
 
-func TestAnAgentThatEndsLetsGoOfTheRelease(t *testing.T) {
+func TestShutdownUnlocksRelease(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0"))}
-	s.begun("create", parameters, s.stuck())
+	s.startHungInstall("create", parameters, s.hangCreates())
 	s.pool.Close()
 	s.wantRecords("db", "1 failed")
 	s.restart()
@@ -266,11 +266,11 @@ func TestAnAgentThatEndsLetsGoOfTheRelease(t *testing.T) {
 	s.wantRecords("db", "1 deployed")
 }
 
-func TestATerminatedOperationLetsGoOfTheRelease(t *testing.T) {
+func TestCancelUnlocksRelease(t *testing.T) {
 	s := newSpoke(t)
-	s.begun("create", map[string]any{"chart": s.save(newChart("1.0.0"))}, s.stuck())
+	s.startHungInstall("create", map[string]any{"chart": s.save(newChart("1.0.0"))}, s.hangCreates())
 	s.pool.Cancel(s.component.UID)
-	testkit.Until(s.t, patience, "the release is free", func() string {
+	testkit.Until(s.t, waitTimeout, "the release is free", func() string {
 		if records := fmt.Sprint(s.records("db")); records != "[1 failed]" {
 			return records
 		}
@@ -278,29 +278,29 @@ func TestATerminatedOperationLetsGoOfTheRelease(t *testing.T) {
 	})
 }
 
-func TestALaterEventEndsTheOperationOfAnEarlierOne(t *testing.T) {
+func TestNewChangeCancelsOperation(t *testing.T) {
 	s := newSpoke(t)
-	s.begun("create", map[string]any{"chart": s.save(newChart("1.0.0"))}, s.stuck())
+	s.startHungInstall("create", map[string]any{"chart": s.save(newChart("1.0.0"))}, s.hangCreates())
 	s.config = rest.CopyConfig(spokeConfig)
 	s.must(helm.Upgrade, "upgrade", map[string]any{"chart": s.save(newChart("2.0.0"))})
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
 
-func TestTheTimeoutDoesNotCoverFetchingAndRendering(t *testing.T) {
+func TestTimeoutExcludesPreparation(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0")), "timeout": "1ns"})
 	s.wantRecords("db", "1 deployed")
 }
 
-func TestAnOperationEndsAtItsTimeout(t *testing.T) {
+func TestOperationTimeout(t *testing.T) {
 	s := newSpoke(t)
 	parameters := map[string]any{"chart": s.save(newChart("1.0.0")), "timeout": "100ms"}
 	s.helm.AllowNoPreparation()
-	_ = s.stuck()
+	_ = s.hangCreates()
 	_, err := s.finish(helm.Install, "create", parameters)
 	final := (*workflow.FailureError)(nil)
 	if err == nil || errors.As(err, &final) || !strings.Contains(err.Error(), "before it finished") {
-		t.Errorf("the error is %v, want one that is tried again", err)
+		t.Errorf("the error is %v, want a retryable error", err)
 	}
 	for _, record := range s.records("db") {
 		if strings.Contains(record, "pending") {

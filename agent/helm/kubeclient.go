@@ -35,7 +35,7 @@ func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 	}
 	c.annotateCRDs(objects)
 	c.markStorage(objects)
-	if len(objects) > 0 { // a hook that was spared instead of deleted is there already
+	if len(objects) > 0 { // a hook object that was spared still exists
 		var err error
 		objects, err = c.withoutStartedJobs(nil, objects.Filter(func(object *resource.Info) bool { return !c.operation.isSpared(object) }))
 		if err != nil || len(objects) == 0 {
@@ -45,7 +45,7 @@ func (c *kubeClient) Create(objects kube.ResourceList) (*kube.Result, error) {
 	if slices.ContainsFunc(objects, isHook) {
 		return c.createHook(objects)
 	}
-	c.operation.noteWrite()
+	c.operation.beforeWrite()
 	return c.Client.Create(objects)
 }
 
@@ -74,7 +74,7 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	if err != nil {
 		return &kube.Result{}, err
 	}
-	o.noteWrite()
+	o.beforeWrite()
 	if isRollback { // Helm rejects an existing object that the last revision lacks, such as one that was spared
 		target = target.Difference(target.Filter(isConverted)) // their fields may mean nothing in the served version
 		original = append(original.Intersect(target), cloneAll(target.Difference(original))...)
@@ -106,14 +106,14 @@ func (c *kubeClient) update(update updateFunc, original, target kube.ResourceLis
 	return result, c.deleteDropped(dropped)
 }
 
-// deleteDropped takes the place of the deletions in Helm's update, which nothing can intercept. As there, an object that cannot be deleted
-// fails no upgrade by itself: finish tries again, and reports it.
+// deleteDropped replaces the deletions in Helm's update, which cannot be intercepted. As in Helm, a failed deletion
+// does not fail the upgrade here: finish retries and reports it.
 func (c *kubeClient) deleteDropped(dropped kube.ResourceList) error {
-	live, err := c.operation.present(cloneAll(dropped))
+	live, err := c.operation.getLive(cloneAll(dropped))
 	if err != nil {
 		return err
 	}
-	if _, errs := c.Delete(live.Filter(mayGo)); len(errs) > 0 {
+	if _, errs := c.Delete(live.Filter(isPrunable)); len(errs) > 0 {
 		c.Log("Failed to delete objects: %v", errors.Join(errs...))
 	}
 	return nil
@@ -129,7 +129,7 @@ func (c *kubeClient) revertFailed(target kube.ResourceList) error {
 		return err
 	}
 	// Both a read and an update replace the objects in their list with the live ones.
-	existing, err := c.operation.present(cloneAll(target.Intersect(failed)))
+	existing, err := c.operation.getLive(cloneAll(target.Intersect(failed)))
 	if err != nil {
 		return err
 	}
@@ -145,8 +145,8 @@ func (c *kubeClient) revertFailed(target kube.ResourceList) error {
 	return err
 }
 
-// preserveIgnored gives ignored fields their live values on both sides of Helm's comparison, so that its patch omits them. It
-// also keeps what platforms and controllers have added.
+// preserveIgnored sets ignored fields to their live values on both sides of Helm's comparison, so that its patch omits
+// them. It also keeps entries that platforms and controllers have added.
 func (c *kubeClient) preserveIgnored(original, target kube.ResourceList) error {
 	o := c.operation
 	before, after := ignore.Fields{}.With(contentsOf(original)...), o.request.Ignored.With(contentsOf(target)...)
@@ -235,7 +235,7 @@ func (c *kubeClient) DeleteWithPropagationPolicy(objects kube.ResourceList, poli
 
 // WaitForDelete waits only for the objects that are being deleted: others were spared, or have a new owner.
 func (c *kubeClient) WaitForDelete(objects kube.ResourceList, timeout time.Duration) error {
-	live, err := c.operation.present(cloneAll(objects))
+	live, err := c.operation.getLive(cloneAll(objects))
 	if err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// The one control plane of this package, and its worker processes.
+// The control plane and worker processes that all tests share.
 var (
 	spokeConfig *rest.Config
 	spokeClient client.Client
@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	processes = evaluate.New(evaluate.Options{})
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
-	logrus.SetOutput(io.Discard) // the registry's
+	logrus.SetOutput(io.Discard) // used by the OCI registry
 	os.Exit(testplane.Run(m, embedded.Options{Name: "spoke"}, func(plane *embedded.ControlPlane) (err error) {
 		spokeConfig = plane.RESTConfig()
 		spokeConfig.QPS = -1

@@ -56,7 +56,7 @@ func (o *operation) checkPinned(history []*release.Release) error {
 		return nil
 	}
 	if actual := o.source.Metadata.Version; !p.isRemote() && strings.TrimPrefix(actual, "v") != strings.TrimPrefix(p.Version, "v") {
-		return refused("chart %s has version %s, not %s: change or remove version", p.Chart, actual, p.Version)
+		return permanentf("chart %s has version %s, not %s: change or remove version", p.Chart, actual, p.Version)
 	}
 	if !p.isRemote() || p.Digest != "" {
 		return nil
@@ -70,7 +70,7 @@ func (o *operation) checkPinned(history []*release.Release) error {
 		if pinned == archive {
 			return nil
 		}
-		return refused("version %s of chart %s was republished since revision %d of release %s: to accept the new content, set digest: %s",
+		return permanentf("version %s of chart %s was republished since revision %d of release %s: to accept the new content, set digest: %s",
 			p.Version, p.Chart, record.Version, o.name(), digestOf(o.source.raw.Archive))
 	}
 	return nil
@@ -78,11 +78,11 @@ func (o *operation) checkPinned(history []*release.Release) error {
 
 func (o *operation) neverDeployed(history []*release.Release) bool {
 	return !slices.ContainsFunc(history, func(record *release.Release) bool {
-		return !o.ours(record) || slices.Contains(deployedOnce, record.Info.Status)
+		return !o.ownedByComponent(record) || slices.Contains(deployedOnce, record.Info.Status)
 	})
 }
 
-// remove is the action helm-uninstall.
+// remove implements helm-uninstall.
 func (o *operation) remove() (map[string]any, error) {
 	if !o.parameters.Managed {
 		return o.uninstall()
@@ -116,7 +116,7 @@ func (o *operation) uninstallOwned(replacement string) error {
 	return nil
 }
 
-// uninstallOther uninstalls a release in an operation of its own. One that is replaced leaves its data behind.
+// uninstallOther uninstalls a release in a separate operation. A replaced release keeps its data.
 func (o *operation) uninstallOther(name string, isReplaced bool) error {
 	parameters := *o.parameters
 	parameters.Release = name

@@ -23,8 +23,8 @@ import (
 )
 
 // packaged attaches a chart to the Component, and returns the parameters with which the helm type deploys it.
-func (s *spoke) packaged(made *chart.Chart, more map[string]any) map[string]any {
-	archive := pack(s.t, made)
+func (s *spoke) packaged(chrt *chart.Chart, more map[string]any) map[string]any {
+	archive := pack(s.t, chrt)
 	s.archive = func(context.Context) ([]byte, error) { return archive, nil }
 	parameters := map[string]any{"chart": "./chart", "managed": true, "upgradeCRDs": true}
 	maps.Copy(parameters, more)
@@ -48,11 +48,11 @@ func TestCRDsAreUpgradedButNeverDowngradedOrDeleted(t *testing.T) {
 				return newChart(version, &chart.File{Name: directory + "/cart.yaml", Data: crd(group, served...).Data})
 			}
 			s.must(helm.Upgrade, "install", s.packaged(with("1.0.0", "v1"), nil))
-			for i, made := range []*chart.Chart{
+			for i, chrt := range []*chart.Chart{
 				with("3.0.0", "v1", "v2"), with("1.0.0", "v1"), with("1.0.0", "v1"), with("1.0.0", "v1"), with("2.0.0", "v1"),
 				newChart("4.0.0"), with("3.0.0", "v1", "v2"),
 			} {
-				s.must(helm.Upgrade, fmt.Sprint(i), s.packaged(made, map[string]any{"maxHistory": 1}))
+				s.must(helm.Upgrade, fmt.Sprint(i), s.packaged(chrt, map[string]any{"maxHistory": 1}))
 				s.wantVersions(group, "v1 v2")
 			}
 			broken := with("5.0.0", "v1", "v2", "v3")
@@ -67,7 +67,7 @@ func TestCRDsAreUpgradedButNeverDowngradedOrDeleted(t *testing.T) {
 	}
 }
 
-func TestCRDsOfAChartThatChangesWithoutANewVersion(t *testing.T) {
+func TestCRDChangeWithoutVersionBump(t *testing.T) {
 	s := newSpoke(t)
 	group := s.group()
 	first, second := newChart("1.0.0", crd(group, "v1")), newChart("1.0.0", crd(group, "v1", "v2"))
@@ -96,10 +96,10 @@ func TestCRDsOfDisabledSubchartsAreNotApplied(t *testing.T) {
 	s.wantVersions(group, "v1 v2")
 }
 
-func TestAChartLargerThanHelmsRecordIsDeployed(t *testing.T) {
+func TestChartLargerThanRecordLimit(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	s.processes = evaluate.New(evaluate.Options{Deadline: patience}) // the race detector slows megabytes of YAML down tenfold
+	s.processes = evaluate.New(evaluate.Options{Deadline: waitTimeout}) // the race detector slows megabytes of YAML down tenfold
 	defer s.processes.Close()
 	s.restart()
 	group := s.group()
@@ -118,7 +118,7 @@ func TestAChartLargerThanHelmsRecordIsDeployed(t *testing.T) {
 	s.wantRecords("db", "1 superseded", "2 deployed")
 }
 
-func TestAMissingOrDamagedArchivePrunesNothing(t *testing.T) {
+func TestBadArchivePrunesNothing(t *testing.T) {
 	s := newSpoke(t)
 	parameters := s.packaged(newChart("1.0.0"), map[string]any{"version": "1.0.0"})
 	s.must(helm.Upgrade, "install", parameters)
@@ -135,7 +135,7 @@ func TestAMissingOrDamagedArchivePrunesNothing(t *testing.T) {
 	}
 }
 
-func TestAVersionMeansOneChart(t *testing.T) {
+func TestVersionPinsChartContent(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	s.withPlainHTTP(server.host())
 	with := func(version, digest string) map[string]any {
@@ -161,7 +161,7 @@ func TestAVersionMeansOneChart(t *testing.T) {
 	s.must(helm.Upgrade, "unpinned", with("1.0.0", ""))
 }
 
-func TestAChartIsFoundBehindAnImageIndex(t *testing.T) {
+func TestChartBehindImageIndex(t *testing.T) {
 	s, oci := newSpoke(t), newRegistry(t, "", "")
 	must := func(described ocispec.Descriptor, err error) ocispec.Descriptor {
 		t.Helper()
@@ -187,37 +187,37 @@ func TestAChartIsFoundBehindAnImageIndex(t *testing.T) {
 	s.refuses(helm.Upgrade, "other", map[string]any{"chart": oci.chart, "version": "1.0.0", "digest": other.Digest.String()}, "its digest is")
 }
 
-func TestSchemaReferencesUseTheAgentsClient(t *testing.T) {
+func TestSchemaReferencesUseAgentClient(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false)
 	server.files["size.json"], server.files["sizes.json"] = []byte(`{"$ref":"sizes.json"}`), []byte("\ufeff"+`{"enum":["small"]}`)
-	made := newChart("1.0.0")
-	made.Schema = fmt.Appendf(nil, `{"$schema":"http://json-schema.org/draft-07/schema#","properties":{"size":{"$ref":"%s/size.json"}}}`, server.URL)
-	s.fails(helm.Upgrade, "restricted", s.packaged(made, nil), "plain http", "skipSchemaValidation")
-	s.must(helm.Upgrade, "skipped", s.packaged(made, map[string]any{"skipSchemaValidation": true}))
+	chrt := newChart("1.0.0")
+	chrt.Schema = fmt.Appendf(nil, `{"$schema":"http://json-schema.org/draft-07/schema#","properties":{"size":{"$ref":"%s/size.json"}}}`, server.URL)
+	s.fails(helm.Upgrade, "restricted", s.packaged(chrt, nil), "plain http", "skipSchemaValidation")
+	s.must(helm.Upgrade, "skipped", s.packaged(chrt, map[string]any{"skipSchemaValidation": true}))
 	s.withPlainHTTP(server.host())
-	s.must(helm.Upgrade, "valid", s.packaged(made, nil))
-	if requests := server.asked.Load(); requests != 2 {
+	s.must(helm.Upgrade, "valid", s.packaged(chrt, nil))
+	if requests := server.requests.Load(); requests != 2 {
 		t.Errorf("%d requests for two documents", requests)
 	}
-	s.refuses(helm.Upgrade, "invalid", s.packaged(made, map[string]any{"values": map[string]any{"size": "huge"}}), "/size", "small")
-	made.Schema = fmt.Appendf(nil, `{"$ref":"file://%s/schema.json"}`, s.charts)
-	s.refuses(helm.Upgrade, "file", s.packaged(made, nil), "only HTTP references")
+	s.refuses(helm.Upgrade, "invalid", s.packaged(chrt, map[string]any{"values": map[string]any{"size": "huge"}}), "/size", "small")
+	chrt.Schema = fmt.Appendf(nil, `{"$ref":"file://%s/schema.json"}`, s.charts)
+	s.refuses(helm.Upgrade, "file", s.packaged(chrt, nil), "only HTTP references")
 }
 
-func TestAFixRevertsWhatAFailedRevisionChanged(t *testing.T) {
+func TestFixRevertsFailedRevision(t *testing.T) {
 	s := newSpoke(t)
 	broken := newChart("1.0.0", invalidHook(`"post-install,post-upgrade"`))
 	broken.Templates[0].Data = []byte(settings + "  mistake: x\n")
 	for _, kind := range []string{"install", "upgrade"} {
 		s.fails(helm.Upgrade, "broken "+kind, s.packaged(broken, nil), "post-"+kind)
-		s.must(helm.Upgrade, "fixed "+kind, s.packaged(newChart("1.0.1", keptKey("post-install")), nil))
+		s.must(helm.Upgrade, "fixed "+kind, s.packaged(newChart("1.0.1", keptKeyHook("post-install")), nil))
 		if got := s.configMap("db-settings"); got["kind"] != kind || got["mistake"] != "" || s.configMap("key") == nil {
 			t.Errorf("after a failed %s, the settings are %v, and the install hook created %v", kind, got, s.configMap("key"))
 		}
 	}
 }
 
-func TestAnUninstallKeepsTheComponentsNamespace(t *testing.T) {
+func TestUninstallKeepsComponentNamespace(t *testing.T) {
 	s := newSpoke(t)
 	own := &chart.File{Name: "templates/namespace.yaml", Data: []byte("apiVersion: v1\nkind: Namespace\nmetadata:\n  name: {{ .Release.Namespace }}")}
 	s.must(helm.Upgrade, "install", s.packaged(newChart("1.0.0", own), map[string]any{"takeOver": true}))
@@ -228,9 +228,9 @@ func TestAnUninstallKeepsTheComponentsNamespace(t *testing.T) {
 	}
 }
 
-func TestRenamingAReleaseLosesNoData(t *testing.T) {
+func TestReleaseRenameKeepsData(t *testing.T) {
 	s := newSpoke(t)
-	made := newChart("1.0.0", &chart.File{Name: "templates/data.yaml", Data: []byte(`apiVersion: v1
+	chrt := newChart("1.0.0", &chart.File{Name: "templates/data.yaml", Data: []byte(`apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: {{ .Release.Name }}}
 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
@@ -239,10 +239,10 @@ apiVersion: v1
 kind: ConfigMap
 metadata: {name: fixed}
 `)})
-	s.must(helm.Upgrade, "install", s.packaged(made, nil))
-	s.fails(helm.Upgrade, "conflict", s.packaged(made, map[string]any{"release": "new"}), "fixed", "takeOver")
+	s.must(helm.Upgrade, "install", s.packaged(chrt, nil))
+	s.fails(helm.Upgrade, "conflict", s.packaged(chrt, map[string]any{"release": "new"}), "fixed", "takeOver")
 	s.wantRecords("db", "1 deployed")
-	s.must(helm.Upgrade, "rename", s.packaged(made, map[string]any{"release": "new", "takeOver": true}))
+	s.must(helm.Upgrade, "rename", s.packaged(chrt, map[string]any{"release": "new", "takeOver": true}))
 	s.wantRecords("db")
 	claim := &corev1.PersistentVolumeClaim{}
 	err := spokeClient.Get(t.Context(), client.ObjectKey{Namespace: s.component.Namespace, Name: "db"}, claim)

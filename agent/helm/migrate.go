@@ -1,8 +1,8 @@
 package helm
 
-// migrate applies the CRDs of the chart that the Component moves to. Helm installs those of a chart's crds folder once and
-// never changes them again, so the objects of a new API line would be refused. Nothing is removed, and no object is rewritten:
-// the API server itself refuses a CRD without a version that objects are still stored in.
+// migrate applies the CRDs of the target chart. Helm never upgrades the crds directory, so objects of a new API version
+// would be rejected. Nothing is removed, and no object is rewritten: the API server rejects a CRD that drops a stored
+// version.
 func (o *operation) migrate() (map[string]any, error) {
 	names := []any{}
 	returns := func() map[string]any {
@@ -21,7 +21,7 @@ func (o *operation) migrate() (map[string]any, error) {
 	}
 	for _, crd := range crds {
 		if crd.Kind != crdKind.Kind {
-			return nil, refused("%s of chart %s contains a %s: only CustomResourceDefinitions can be migrated", crd.file, fetched.Name(), crd.Kind)
+			return nil, permanentf("%s of chart %s contains a %s: only CustomResourceDefinitions can be migrated", crd.file, fetched.Name(), crd.Kind)
 		}
 		names = append(names, crd.Name)
 	}

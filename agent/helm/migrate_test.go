@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/testplane"
 )
 
-// crd is a chart's CRD that has these versions.
+// crd returns a file for the crds directory with the given versions.
 func crd(group string, versions ...string) *chart.File {
 	text := fmt.Sprintf(`apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
@@ -37,7 +37,7 @@ spec:
 	return &chart.File{Name: "crds/cart.yaml", Data: []byte(text)}
 }
 
-// versions are those that the cluster serves.
+// versions returns the versions of the live CRD.
 func (s *spoke) versions(group string) string {
 	s.t.Helper()
 	found := &unstructured.Unstructured{}
@@ -59,15 +59,15 @@ func (s *spoke) versions(group string) string {
 func (s *spoke) group() string {
 	group := s.component.Namespace + ".example.com"
 	s.t.Cleanup(func() {
-		gone := &unstructured.Unstructured{}
-		gone.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
-		gone.SetName("carts." + group)
-		_ = spokeClient.Delete(context.Background(), gone)
+		obj := &unstructured.Unstructured{}
+		obj.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
+		obj.SetName("carts." + group)
+		_ = spokeClient.Delete(context.Background(), obj)
 	})
 	return group
 }
 
-func TestMigratingTheSchemaAppliesTheCRDsThatHelmWouldNot(t *testing.T) {
+func TestMigrateSchemaUpgradesCRDs(t *testing.T) {
 	s := newSpoke(t)
 	group := s.group()
 	cart := &chart.File{Name: "templates/cart.yaml", Data: fmt.Appendf(nil,
@@ -86,21 +86,21 @@ func TestMigratingTheSchemaAppliesTheCRDsThatHelmWouldNot(t *testing.T) {
 	}
 	returns := s.must(helm.MigrateSchema, "migrate", migrate)
 	if want := fmt.Sprintf("map[crds:[carts.%s] fromVersion:v1 toVersion:v2]", group); fmt.Sprint(returns) != want {
-		t.Errorf("it returns %v, want %s", returns, want)
+		t.Errorf("got %v, want %s", returns, want)
 	}
 	if got := s.versions(group); got != "v1 v2" {
 		t.Errorf("the cluster serves %s", got)
 	}
-	s.must(helm.MigrateSchema, "migrate", migrate) // asked again, after an agent was killed
+	s.must(helm.MigrateSchema, "migrate", migrate) // as after an agent restart
 	s.must(helm.Upgrade, "upgrade", upgrade)
 	s.must(helm.Uninstall, "delete", nil)
 }
 
-func TestMigratingTheSchemaDoesNothingThatIsNotAskedFor(t *testing.T) {
+func TestMigrateSchemaValidation(t *testing.T) {
 	s := newSpoke(t)
 	same := map[string]any{"fromVersion": "v1", "toVersion": "v1", "fromParams": map[string]any{}, "toParams": map[string]any{}}
 	if returns := s.must(helm.MigrateSchema, "same", same); len(returns["crds"].([]any)) > 0 {
-		t.Errorf("it returns %v", returns)
+		t.Errorf("got %v", returns)
 	}
 	s.refuses(helm.MigrateSchema, "no chart", map[string]any{"fromVersion": "v1", "toVersion": "v2"}, "has no chart")
 	secret := &chart.File{Name: "crds/secret.yaml", Data: []byte("apiVersion: v1\nkind: Secret\nmetadata:\n  name: x\n")}
@@ -109,7 +109,7 @@ func TestMigratingTheSchemaDoesNothingThatIsNotAskedFor(t *testing.T) {
 		"contains a Secret")
 }
 
-func TestHelmHasTheRightsOfTheWorkflowAndNoMore(t *testing.T) {
+func TestHelmUsesWorkflowPermissions(t *testing.T) {
 	s := newSpoke(t)
 	namespace := s.component.Namespace
 	for _, object := range []client.Object{
@@ -130,18 +130,18 @@ func TestHelmHasTheRightsOfTheWorkflowAndNoMore(t *testing.T) {
 		User:               "weak",
 		ResourceAttributes: &authorizationv1.ResourceAttributes{Namespace: namespace, Verb: "list", Resource: "secrets"},
 	})
-	weak := rest.CopyConfig(spokeConfig)
-	weak.Impersonate.UserName = "weak"
-	s.config = weak
+	restricted := rest.CopyConfig(spokeConfig)
+	restricted.Impersonate.UserName = "weak"
+	s.config = restricted
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	for name, template := range map[string]string{
-		"makes":    "apiVersion: v1\nkind: Service\nmetadata:\n  name: x\nspec:\n  ports: [{port: 80}]\n",
+		"creates":  "apiVersion: v1\nkind: Service\nmetadata:\n  name: x\nspec:\n  ports: [{port: 80}]\n",
 		"looks up": `{{ lookup "v1" "Namespace" "" "kube-system" }}`,
 	} {
 		broken := newChart("2.0.0", &chart.File{Name: "templates/more.yaml", Data: []byte(template)})
 		_, err := s.finish(helm.Upgrade, name, map[string]any{"chart": s.save(broken)})
 		if err == nil || !strings.Contains(err.Error(), "forbidden") {
-			t.Errorf("a chart that %s what its Component may not gives %v", name, err)
+			t.Errorf("a chart that %s a forbidden object returned %v", name, err)
 		}
 	}
 }

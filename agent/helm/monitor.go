@@ -119,8 +119,8 @@ func (m *Monitor) Forget(component types.UID) {
 	m.mutex.Unlock()
 	if state != nil {
 		cancelAll(state.watches)
-		for _, one := range state.releases {
-			one.close()
+		for _, monitored := range state.releases {
+			monitored.close()
 		}
 	}
 }
@@ -151,9 +151,9 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 	})
 	var group errgroup.Group
 	group.SetLimit(parallelReads)
-	for _, one := range state.releases {
-		check := &releaseCheck{monitor: m, subject: subject, release: one, rules: rules, recordsUnchanged: unchanged}
-		for _, member := range one.objects {
+	for _, monitored := range state.releases {
+		check := &releaseCheck{monitor: m, subject: subject, release: monitored, rules: rules, recordsUnchanged: unchanged}
+		for _, member := range monitored.objects {
 			group.Go(func() error {
 				member.err = check.refresh(ctx, member)
 				return nil
@@ -162,12 +162,12 @@ func (m *Monitor) Assess(ctx context.Context, subject Subject) (*Assessment, err
 	}
 	err = group.Wait()
 	assessment := &Assessment{}
-	for _, one := range state.releases {
-		assessment.add(one)
-		if one.isReadyForTests() {
-			assessment.addTests(m.helm.testProblem(subject, one))
+	for _, monitored := range state.releases {
+		assessment.add(monitored)
+		if monitored.isReadyForTests() {
+			assessment.addTests(m.helm.testProblem(subject, monitored))
 		}
-		for _, member := range one.objects {
+		for _, member := range monitored.objects {
 			err = cmp.Or(err, member.err) // in manifest order, because a changing message would cause endless status updates
 		}
 	}
@@ -205,7 +205,7 @@ func (m *Monitor) reload(ctx context.Context, subject Subject, state *monitoredC
 	user := subject.Actor.Config.Impersonate.UserName
 	var releases []*monitoredRelease
 	for _, record := range records {
-		known := slices.IndexFunc(state.releases, func(one *monitoredRelease) bool { return one.record == record })
+		known := slices.IndexFunc(state.releases, func(monitored *monitoredRelease) bool { return monitored.record == record })
 		if known >= 0 && user == state.user {
 			releases = append(releases, state.releases[known])
 		} else if record.status != release.StatusUninstalled {

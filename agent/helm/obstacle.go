@@ -42,12 +42,13 @@ var (
 // obstacle is a failure of a managed step that is retried without a limit.
 type obstacle struct {
 	error
-	// isGone checks the cause without changing anything. It is nil if only another try can tell.
+	// isGone checks the cause without side effects. It is nil if only a retry can check it.
 	isGone func(context.Context) bool
 	// watched are the resources whose changes can remove the cause.
 	watched    []schema.GroupVersionResource
 	retryAfter time.Duration
-	// disruptive is set if the try ran a hook or was rolled back. The next one then waits for isGone, however long that takes.
+	// disruptive is set if the attempt ran a hook or was rolled back. The next attempt then waits for isGone, however
+	// long that takes.
 	disruptive bool
 }
 
@@ -58,15 +59,16 @@ func (o *operation) retriesWithoutLimit() bool {
 	return o.parameters.Managed && !o.request.HasRetryLimit
 }
 
-// conflict is an error about the ownership of a release, which somebody can resolve on the cluster.
+// conflict returns an ownership error, which a user can resolve on the cluster. Only managed steps retry it.
 func (o *operation) conflict(format string, args ...any) error {
 	if o.parameters.Managed {
 		return fmt.Errorf(format, args...)
 	}
-	return refused(format, args...)
+	return permanentf(format, args...)
 }
 
-// classify returns an *obstacle for the error of a try, unless it is final or must count toward the step's retries.
+// classify wraps the error of an attempt in an *obstacle, unless it is permanent or must count toward the step's
+// retries.
 func (o *operation) classify(err error) error {
 	if err == nil || !o.retriesWithoutLimit() || errors.As(err, new(*workflow.FailureError)) || errors.As(err, new(*blockedError)) ||
 		errors.As(err, new(*heldError)) {
@@ -82,14 +84,15 @@ func (o *operation) classify(err error) error {
 	return found
 }
 
-// disownRolledBack lets the step make another revision after Helm has rolled back its first one, which otherwise ends the step.
+// disownRolledBack lets the step create another revision after Helm has rolled back its first one, which otherwise
+// fails the step.
 func (o *operation) disownRolledBack() error {
 	if !o.parameters.RollbackOnFailure {
 		return nil
 	}
 	history, err := o.history()
 	for i, record := range history {
-		if o.mine(record) && record.Info.Status == release.StatusFailed && i < len(history)-1 {
+		if o.ownedByStep(record) && record.Info.Status == release.StatusFailed && i < len(history)-1 {
 			record.Labels[corev1alpha1.StepLabel] = ""
 			err = errors.Join(err, o.config.Releases.Update(record))
 		}
@@ -97,7 +100,7 @@ func (o *operation) disownRolledBack() error {
 	return err
 }
 
-// obstacle finds the cause of an error among what the try ran into.
+// obstacle matches an error with the failures that the attempt recorded.
 func (t *trace) obstacle(err error, config *rest.Config) *obstacle {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
@@ -113,13 +116,13 @@ func (t *trace) obstacle(err error, config *rest.Config) *obstacle {
 		found.isGone = func(ctx context.Context) bool {
 			return !slices.ContainsFunc(denials, func(d denial) bool { return d.persists(ctx, config) })
 		}
-	case apierrors.IsForbidden(err): // to a request of the agent's own client
+	case apierrors.IsForbidden(err): // from a request that did not go through Helm
 		found.watched = rbacResources
 	}
 	return found
 }
 
-// areServed uses the same discovery as Helm, so that the next try finds what it found.
+// areServed reports whether all kinds are served. It uses the same discovery as Helm, so that the next attempt agrees.
 func areServed(ctx context.Context, config *rest.Config, kinds []schema.GroupVersionKind) bool {
 	config = rest.CopyConfig(config)
 	config.Timeout = probeTimeout

@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	// grace is how long Helm may take to notice that it was ended. It cannot reach the cluster any more by then.
-	grace = 5 * time.Second
-	// cleanupLimit bounds what is done about a release after its operation was ended.
+	// cancelGrace is how long Helm may take to return after a cancellation. It can no longer reach the cluster by then.
+	cancelGrace = 5 * time.Second
+	// cleanupLimit bounds the cleanup after a canceled operation.
 	cleanupLimit = 10 * time.Second
 	// preparationLimit is the time for what Helm's timeout does not cover: downloading the chart, waiting for a worker, and rendering.
 	preparationLimit = downloadLimit + time.Minute
@@ -40,7 +40,7 @@ type operation struct {
 	parameters *parameters
 	config     *action.Configuration
 	kube       *kubeClient
-	// signed are the Secrets with the records of releases. It is nil for an account, whose records need no signature.
+	// signed stores the release records. It is nil for a ServiceAccount, whose records need no signature.
 	signed  *signedSecrets
 	journal *journal
 	trace   *trace
@@ -51,7 +51,7 @@ type operation struct {
 	failed *release.Release
 	// renamed is set while a release is uninstalled because one with another name or target namespace replaces it.
 	renamed bool
-	// version is that of the Board when the operation began.
+	// version is the Board's version at the start of the operation.
 	version int64
 	spared  *spared
 	// adopted are the existing objects that the revision takes over, and withManagers those of them with another tool's field manager.
@@ -73,10 +73,10 @@ type operation struct {
 	deleteError error
 }
 
-// bind sets Helm up so that its way to the cluster ends with ctx.
+// bind returns a copy of the operation whose Helm clients are canceled with ctx.
 func (o operation) bind(ctx context.Context) (*operation, error) {
 	o.reads = &sharedReads{}
-	config, secrets, err := configuration(ctx, o.reads.wrap(o.trace.observe(o.request.Config)), o.request.Identity.Component.Namespace, o.journal.log)
+	config, secrets, err := newConfiguration(ctx, o.reads.wrap(o.trace.observe(o.request.Config)), o.request.Identity.Component.Namespace, o.journal.log)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (o operation) bind(ctx context.Context) (*operation, error) {
 	return &o, nil
 }
 
-// run does it. Helm knows no contexts, so it runs beside this; once the context has ended it has no way to the cluster.
+// run calls do in a goroutine, since Helm does not support contexts. After a cancellation, Helm's requests fail.
 func (o *operation) run(do func(*operation) (map[string]any, error)) (map[string]any, error) {
 	type result struct {
 		returns map[string]any
@@ -95,7 +95,7 @@ func (o *operation) run(do func(*operation) (map[string]any, error)) (map[string
 	}
 	results := make(chan result, 1)
 	go func() {
-		returns, err := guarded(o, do)
+		returns, err := callWithRecover(o, do)
 		results <- result{returns, err}
 	}()
 	select {
@@ -112,14 +112,14 @@ func (o *operation) run(do func(*operation) (map[string]any, error)) (map[string
 			if done.err == nil {
 				return done.returns, nil
 			}
-		case <-time.After(grace):
+		case <-time.After(cancelGrace):
 		}
 	}
 	err := fmt.Errorf("it was stopped before it finished: %w", context.Cause(o.ctx))
-	return nil, errors.Join(o.journal.explain(err), o.letGo())
+	return nil, errors.Join(o.journal.explain(err), o.unlock())
 }
 
-func guarded(o *operation, do func(*operation) (map[string]any, error)) (returns map[string]any, err error) {
+func callWithRecover(o *operation, do func(*operation) (map[string]any, error)) (returns map[string]any, err error) {
 	defer func() {
 		if failure := recover(); failure != nil {
 			err = fmt.Errorf("Helm panicked: %v", failure)
@@ -128,26 +128,26 @@ func guarded(o *operation, do func(*operation) (map[string]any, error)) (returns
 	return do(o)
 }
 
-// letGo ends a revision that the operation left pending: to Helm that is a lock, and it would be kept for ever.
-func (o *operation) letGo() error {
+// unlock marks a revision that the operation left pending as failed. Helm would otherwise treat it as a lock forever.
+func (o *operation) unlock() error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(o.ctx), cleanupLimit)
 	defer cancel()
-	again, err := o.bind(ctx)
+	cleanup, err := o.bind(ctx)
 	if err != nil {
 		return err
 	}
-	history, err := again.history()
+	history, err := cleanup.history()
 	if err != nil || len(history) == 0 {
 		return err
 	}
 	last := history[len(history)-1]
-	if !last.Info.Status.IsPending() || !again.ours(last) {
+	if !last.Info.Status.IsPending() || !cleanup.ownedByComponent(last) {
 		return nil
 	}
-	return again.fail(last)
+	return cleanup.fail(last)
 }
 
-// history are the records of the release, oldest first.
+// history returns the records of the release, oldest first.
 func (o *operation) history() ([]*release.Release, error) {
 	if err := o.checkSignatures(); err != nil {
 		return nil, err
@@ -160,11 +160,11 @@ func (o *operation) history() ([]*release.Release, error) {
 		return nil, fmt.Errorf("reading the records of release %s: %w", o.name(), err)
 	}
 	releaseutil.SortByRevision(history)
-	o.noteStored(history)
+	o.rememberManifests(history)
 	return history, nil
 }
 
-// fail ends a revision that nobody works on any more, as Helm itself does with one that went wrong.
+// fail marks an abandoned revision as failed, as Helm does after an error.
 func (o *operation) fail(record *release.Release) error {
 	record.SetStatus(release.StatusFailed, "It was interrupted.")
 	if err := o.config.Releases.Update(record); err != nil {
@@ -173,13 +173,13 @@ func (o *operation) fail(record *release.Release) error {
 	return nil
 }
 
-// mine says whether this very step made the revision.
-func (o *operation) mine(record *release.Release) bool {
-	return o.ours(record) && record.Labels[corev1alpha1.StepLabel] == o.request.Identity.Hash()
+// ownedByStep reports whether this step created the revision.
+func (o *operation) ownedByStep(record *release.Release) bool {
+	return o.ownedByComponent(record) && record.Labels[corev1alpha1.StepLabel] == o.request.Identity.Hash()
 }
 
-// ours says whether the Component made the revision.
-func (o *operation) ours(record *release.Release) bool {
+// ownedByComponent reports whether the Component created the revision.
+func (o *operation) ownedByComponent(record *release.Release) bool {
 	return record.Labels[corev1alpha1.ComponentUIDLabel] == string(o.request.Identity.Component.UID)
 }
 
@@ -190,20 +190,20 @@ func (o *operation) labels() map[string]string {
 	}
 	return map[string]string{
 		corev1alpha1.ComponentUIDLabel: string(component.UID),
-		// For people. A name may be longer than a label's value; it is the UID that counts.
+		// Informational, and truncated to fit a label value. The UID identifies the owner.
 		corev1alpha1.ComponentNameLabel: strings.TrimRight(component.Name[:min(len(component.Name), 63)], "-."),
 		corev1alpha1.StepLabel:          o.request.Identity.Hash(),
 		correctDriftLabel:               strconv.FormatBool(o.parameters.CorrectDrift),
 		chartLabel:                      o.chartID(),
 		exactLabel:                      "true",
 		helmrecord.TestTimeoutLabel:     testTimeout,
-		helmrecord.TestResultLabel:      "", // Helm would copy that of the last revision
+		helmrecord.TestResultLabel:      "", // Helm would copy the last revision's result
 	}
 }
 
 // checkOwner refuses a release that is not the Component's.
 func (o *operation) checkOwner(record *release.Release) error {
-	if o.ours(record) || o.parameters.TakeOver {
+	if o.ownedByComponent(record) || o.parameters.TakeOver {
 		return nil
 	}
 	owner := "was not made by Wheelwright"

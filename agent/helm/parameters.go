@@ -21,13 +21,13 @@ import (
 
 const (
 	defaultTimeout    = 5 * time.Minute
-	maxTimeout        = time.Hour // others wait for operations that take long
+	maxTimeout        = time.Hour // a long operation blocks others
 	defaultMaxHistory = 10
 )
 
-// parameters are the fields beside #do, of all the actions. Each action takes some of them.
+// parameters holds the fields next to #do. Each action accepts a subset.
 type parameters struct {
-	// Release is the Component's name where it is empty.
+	// Release defaults to the Component's name.
 	Release string `json:"release"`
 	// Namespace can only be the Component's.
 	Namespace string `json:"namespace"`
@@ -35,7 +35,7 @@ type parameters struct {
 	TargetNamespace string `json:"targetNamespace"`
 	CreateNamespace bool   `json:"createNamespace"`
 	chartReference
-	// Values are kept apart, since a whole number must stay one.
+	// Values bypass JSON decoding, which would turn integers into floats.
 	Values map[string]any `json:"-"`
 	// FloatValues makes the numbers in Values floats, as in a values file, except those at the pointers in IntegerValues.
 	FloatValues   bool     `json:"floatValues"`
@@ -47,15 +47,15 @@ type parameters struct {
 	TestTimeout string `json:"testTimeout"`
 	// Timeout bounds each part of the operation, as it does in Helm.
 	Timeout string `json:"timeout"`
-	// Wait waits until Helm finds the objects ready. Wheelwright judges health by itself, after dispatch.
+	// Wait makes Helm wait until the objects are ready. Wheelwright assesses health separately, after dispatch.
 	Wait              bool `json:"wait"`
 	RollbackOnFailure bool `json:"rollbackOnFailure"`
 	SkipCRDs          bool `json:"skipCRDs"`
 	DisableHooks      bool `json:"disableHooks"`
 	MaxHistory        *int `json:"maxHistory"`
-	// Install lets helm-upgrade install a release that is not there. Nil means that it does.
+	// Install lets helm-upgrade install a missing release. Default: true.
 	Install *bool `json:"install"`
-	// TakeOver allows a release that another Component, or a person, made.
+	// TakeOver allows adopting a release of another Component or a user.
 	TakeOver    bool `json:"takeOver"`
 	KeepHistory bool `json:"keepHistory"`
 
@@ -72,14 +72,14 @@ type parameters struct {
 	timeout, testTimeout time.Duration
 }
 
-// chartReference says where a chart comes from.
+// chartReference identifies the source of a chart.
 type chartReference struct {
 	// Chart is the name in the repository, an oci:// reference, or a path in one of the agent's chart directories.
 	Chart string `json:"chart"`
 	// Repository is the URL of a chart repository.
 	Repository string `json:"repository"`
 	Version    string `json:"version"`
-	// Digest is that of the archive, or of the OCI manifest.
+	// Digest is the digest of the archive or of the OCI manifest.
 	Digest string `json:"digest"`
 	// CredentialsSecretRef names a Secret of the Component's namespace with username and password.
 	CredentialsSecretRef *secretReference `json:"credentialsSecretRef"`
@@ -116,52 +116,52 @@ func upgradeParameters(request workflow.Request) (*parameters, error) {
 }
 
 func deployParameters(request workflow.Request, known ...[]string) (*parameters, error) {
-	read, err := readParameters(request, known...)
+	params, err := readParameters(request, known...)
 	if err == nil {
-		err = read.chartReference.check()
+		err = params.chartReference.check()
 	}
-	if err == nil && read.Managed {
-		err = read.chartReference.checkExact()
+	if err == nil && params.Managed {
+		err = params.chartReference.checkExact()
 	}
-	return read, err
+	return params, err
 }
 
 func uninstallParameters(request workflow.Request) (*parameters, error) {
-	read, err := readParameters(request, commonFields, uninstallFields)
+	params, err := readParameters(request, commonFields, uninstallFields)
 	if err != nil && request.Parameters["managed"] == true {
 		// The helm type passes on the properties of the last change. If that failed on them, they must not block the deletion too.
 		request.Parameters = maps.Clone(request.Parameters)
 		delete(request.Parameters, "timeout")
 		return readParameters(request, commonFields, uninstallFields)
 	}
-	return read, err
+	return params, err
 }
 
-// migrateParameters takes the chart from toParams where it is not said otherwise: those are what the Component asks for now.
+// migrateParameters defaults the chart to the one in toParams, the Component's new properties.
 func migrateParameters(request workflow.Request) (*parameters, error) {
-	read, err := readParameters(request, commonFields, chartFields, migrateFields)
+	params, err := readParameters(request, commonFields, chartFields, migrateFields)
 	if err != nil {
 		return nil, err
 	}
-	if read.FromVersion == "" || read.ToVersion == "" {
+	if params.FromVersion == "" || params.ToVersion == "" {
 		return nil, errors.New("it needs fromVersion and toVersion")
 	}
-	if read.Chart == "" {
-		read.Chart, _ = read.ToParams["chart"].(string)
-		read.Repository, _ = read.ToParams["repository"].(string)
-		read.Version, _ = read.ToParams["version"].(string)
+	if params.Chart == "" {
+		params.Chart, _ = params.ToParams["chart"].(string)
+		params.Repository, _ = params.ToParams["repository"].(string)
+		params.Version, _ = params.ToParams["version"].(string)
 	}
-	if values, ok := read.ToParams["values"].(map[string]any); ok && read.Values == nil {
-		read.Values = values
+	if values, ok := params.ToParams["values"].(map[string]any); ok && params.Values == nil {
+		params.Values = values
 	}
-	read.SkipSchemaValidation = true // the values only select subcharts, and may be incomplete
-	if read.FromVersion == read.ToVersion {
-		return read, nil
+	params.SkipSchemaValidation = true // the values only select subcharts, and may be incomplete
+	if params.FromVersion == params.ToVersion {
+		return params, nil
 	}
-	return read, read.chartReference.check()
+	return params, params.chartReference.check()
 }
 
-// readParameters refuses fields that the action does not know: a misspelt one would else be left out in silence.
+// readParameters decodes the parameters. It rejects unknown fields, so that a typo is not silently ignored.
 func readParameters(request workflow.Request, known ...[]string) (*parameters, error) {
 	fields := maps.Clone(request.Parameters)
 	allowed := slices.Concat(known...)
@@ -170,29 +170,29 @@ func readParameters(request workflow.Request, known ...[]string) (*parameters, e
 			return nil, fmt.Errorf("it has no parameter %s", name)
 		}
 	}
-	read := &parameters{}
-	if values, given := fields["values"]; given && values != nil {
+	params := &parameters{}
+	if values, found := fields["values"]; found && values != nil {
 		typed, ok := values.(map[string]any)
 		if !ok {
 			return nil, errors.New("values must be a struct, as in a chart's values.yaml")
 		}
-		read.Values = runtime.DeepCopyJSON(typed)
+		params.Values = runtime.DeepCopyJSON(typed)
 		delete(fields, "values")
 	}
 	encoded, err := json.Marshal(fields)
 	if err != nil {
 		return nil, fmt.Errorf("its parameters cannot be encoded: %w", err)
 	}
-	if err := json.NewDecoder(bytes.NewReader(encoded)).Decode(read); err != nil {
+	if err := json.NewDecoder(bytes.NewReader(encoded)).Decode(params); err != nil {
 		return nil, fmt.Errorf("its parameters are wrong: %s", strings.TrimPrefix(err.Error(), "json: "))
 	}
-	if read.FloatValues {
-		read.Values = helmvalues.WithTypes(read.Values, read.IntegerValues)
+	if params.FloatValues {
+		params.Values = helmvalues.WithTypes(params.Values, params.IntegerValues)
 	}
-	return read, read.complete(request.Identity.Component)
+	return params, params.complete(request.Identity.Component)
 }
 
-// complete checks what all actions have, and fills in what is left out.
+// complete validates the common parameters and sets defaults.
 func (p *parameters) complete(component workflow.Component) error {
 	if p.Release == "" {
 		p.Release = component.Name

@@ -15,11 +15,11 @@ func (o *operation) patch(documents []string) (chartpatch.Result, error) {
 	return o.helm.workers.Patch(o.ctx, string(o.request.Identity.Component.UID), o.parameters.Patches, o.target(), documents)
 }
 
-// checkPatches rejects a patch that no chart can take, before anything is downloaded.
+// checkPatches rejects invalid patches before anything is downloaded.
 func (o *operation) checkPatches() error {
 	_, err := o.patch(nil)
 	if errors.As(err, new(*reader.InvalidPatchError)) {
-		return refused("%w", err)
+		return permanentf("%w", err)
 	}
 	return err
 }

@@ -20,10 +20,10 @@ func mergePatch(name, fields string) map[string]any {
 func TestPatchesChangeObjectsAndHooks(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	made := newChart("1.0.0", crd(s.group(), "v1"),
+	chrt := newChart("1.0.0", crd(s.group(), "v1"),
 		templateFile("hook", "{apiVersion: v1, kind: ConfigMap, metadata: {name: hook, annotations: {helm.sh/hook: 'pre-install,pre-upgrade'}}}"))
 	with := func(patches ...any) map[string]any {
-		return s.packaged(made, map[string]any{"patches": append([]any{}, patches...)})
+		return s.packaged(chrt, map[string]any{"patches": append([]any{}, patches...)})
 	}
 	s.must(helm.Upgrade, "install", with(
 		mergePatch("hook", "data: {a: b}"), mergePatch("db-extra", "$patch: delete"),

@@ -25,7 +25,7 @@ const maxSharedBytes = 8 << 20
 // after a fresh read. Decisions to adopt or delete an object, and all waiting, must stay outside of start and stop.
 type sharedReads struct {
 	mutex sync.Mutex
-	// paths are those of the objects of the update. It is nil outside of one.
+	// paths holds the URL paths of the objects being updated. It is nil outside of an update.
 	paths     map[string]bool
 	responses map[string]sharedResponse
 	size      int
@@ -49,7 +49,7 @@ func (s *sharedReads) start(ctx context.Context, objects kube.ResourceList) {
 	objects = objects.Filter(func(object *resource.Info) bool { return object.Name != "" })
 	paths := map[string]bool{}
 	for _, object := range objects {
-		paths[readOf(object).URL().Path] = true
+		paths[readRequest(object).URL().Path] = true
 	}
 	s.mutex.Lock()
 	s.paths, s.responses, s.size = paths, map[string]sharedResponse{}, 0
@@ -60,9 +60,9 @@ func (s *sharedReads) start(ctx context.Context, objects kube.ResourceList) {
 		if failed.Err() != nil || s.isFull() {
 			break
 		}
-		group.Go(func() error { return client.IgnoreNotFound(readOf(object).Do(ctx).Error()) })
+		group.Go(func() error { return client.IgnoreNotFound(readRequest(object).Do(ctx).Error()) })
 	}
-	_ = group.Wait() // whoever needs the object reads it again, and reports the error
+	_ = group.Wait() // a later read of the object reports the error
 }
 
 func (s *sharedReads) stop() {
@@ -100,8 +100,8 @@ func (s *sharedReads) keep(path string, response sharedResponse) {
 	}
 }
 
-// readOf is the request with which Helm reads an object.
-func readOf(object *resource.Info) *rest.Request {
+// readRequest returns the request with which Helm reads an object.
+func readRequest(object *resource.Info) *rest.Request {
 	return object.Client.Get().NamespaceIfScoped(object.Namespace, object.Mapping.Scope.Name() == meta.RESTScopeNameNamespace).
 		Resource(object.Mapping.Resource.Resource).Name(object.Name)
 }

@@ -36,7 +36,7 @@ type recordInfo struct {
 	revision                int
 	status                  release.Status
 	correctDrift            bool
-	// byStep is false for a revision that a user made. Helm copies the labels of the previous one to it.
+	// byStep is false for a revision that a user created. Helm copies the labels of the previous one to it.
 	byStep bool
 	exact  bool
 	// testTimeout is 0 unless the revision is to be tested.
@@ -99,7 +99,7 @@ func storeCompacted(store func(string, *release.Release) error, key string, reco
 	record.Chart = &chart.Chart{Metadata: record.Chart.Metadata, Lock: record.Chart.Lock, Values: record.Chart.Values}
 	err := store(key, record)
 	if isTooLarge(err) {
-		return refused("its manifest of %d bytes does not fit into Helm's 1 MiB record after compression: "+
+		return permanentf("its manifest of %d bytes does not fit into Helm's 1 MiB record after compression: "+
 			"move large CRDs to the crds directory, or split the chart", len(record.Manifest))
 	}
 	return err

@@ -27,8 +27,8 @@ func (c *kubeClient) recreating(update updateFunc, isRollback bool) updateFunc {
 					err, keyOf(object), corev1alpha1.RecreateAnnotation)
 			}
 		}
-		if why := c.deleteToRecreate(rejected); why != nil {
-			return first, fmt.Errorf("%w; %w", err, why)
+		if deleteErr := c.deleteToRecreate(rejected); deleteErr != nil {
+			return first, fmt.Errorf("%w; %w", err, deleteErr)
 		}
 		second, err := update(original, desired, force)
 		// After a failure, Helm deletes what counts as created. The recreated objects belong to the earlier revision too.
@@ -44,7 +44,7 @@ func allowsRecreation(object *resource.Info) bool {
 // deleteToRecreate returns when the objects are gone. It deletes none of them unless all may be deleted.
 func (c *kubeClient) deleteToRecreate(objects kube.ResourceList) error {
 	o := c.operation
-	live, err := o.present(cloneAll(objects))
+	live, err := o.getLive(cloneAll(objects))
 	if err != nil || len(live) == 0 {
 		return err
 	}
@@ -68,7 +68,7 @@ func (o *operation) checkRecreation(live *resource.Info) error {
 		return errors.New("it does not belong to the release yet")
 	case isCRD(live):
 		return errors.New("deleting a CRD would delete its custom resources")
-	case !mayGo(live):
+	case !isPrunable(live):
 		return fmt.Errorf("it has the annotation %s: %s", kube.ResourcePolicyAnno, kube.KeepPolicy)
 	}
 	return o.guard().CheckCascade(o.ctx, keyOf(live), contentOf(live))

@@ -24,7 +24,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 )
 
-// ociRegistry is a real one, on loopback.
+// ociRegistry is a real OCI registry on loopback.
 type ociRegistry struct {
 	host, chart, user, password string
 }
@@ -56,7 +56,7 @@ func newRegistry(t *testing.T, user, password string) *ociRegistry {
 }
 
 // push uses Helm's own client.
-func (r *ociRegistry) push(t *testing.T, made *chart.Chart) {
+func (r *ociRegistry) push(t *testing.T, chrt *chart.Chart) {
 	t.Helper()
 	authorizer := auth.Client{
 		Client:     &http.Client{Transport: &http.Transport{DisableKeepAlives: true}},
@@ -66,44 +66,44 @@ func (r *ociRegistry) push(t *testing.T, made *chart.Chart) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := client.Push(pack(t, made), strings.TrimPrefix(r.chart, "oci://")+":"+made.Metadata.Version); err != nil {
+	if _, err := client.Push(pack(t, chrt), strings.TrimPrefix(r.chart, "oci://")+":"+chrt.Metadata.Version); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func TestAChartComesFromARegistry(t *testing.T) {
+func TestInstallFromRegistry(t *testing.T) {
 	s, oci := newSpoke(t), newRegistry(t, "", "")
 	oci.push(t, newChart("1.0.0+build"))
 	s.withPlainHTTP(oci.host)
 	returns := s.must(helm.Install, "create", map[string]any{"chart": oci.chart, "version": "1.0.0+build"})
 	if returns["chartVersion"] != "1.0.0+build" {
-		t.Errorf("it returns %v", returns)
+		t.Errorf("got %v", returns)
 	}
 	s.refuses(helm.Install, "no version", map[string]any{"chart": oci.chart}, "needs a version")
 	if _, err := s.finish(helm.Install, "none", map[string]any{"chart": oci.chart, "version": "3.0.0"}); err == nil {
-		t.Error("a version that is not there is installed")
+		t.Error("installing a missing version succeeded")
 	}
 }
 
-func TestARegistryIsGivenCredentials(t *testing.T) {
+func TestRegistryCredentials(t *testing.T) {
 	s, oci := newSpoke(t), newRegistry(t, "reader", "p4ssw0rd")
 	oci.push(t, newChart("1.0.0"))
 	s.withPlainHTTP(oci.host)
 	parameters := map[string]any{"chart": oci.chart, "version": "1.0.0"}
 	if _, err := s.finish(helm.Install, "create", parameters); err == nil {
-		t.Error("the registry gives the chart to anybody")
+		t.Error("the install succeeded without credentials")
 	}
 	s.secret("credentials", map[string]string{"username": "reader", "password": "p4ssw0rd"})
 	parameters["credentialsSecretRef"] = map[string]any{"name": "credentials"}
 	s.must(helm.Install, "create", parameters)
 }
 
-func TestAnIndexRefersToARegistry(t *testing.T) {
+func TestIndexWithOCIReferences(t *testing.T) {
 	t.Parallel()
 	s, public, private := newSpoke(t), newRegistry(t, "", ""), newRegistry(t, "reader", "p4ssw0rd")
-	made := newChart("1.0.0+build")
-	public.push(t, made)
-	private.push(t, made)
+	chrt := newChart("1.0.0+build")
+	public.push(t, chrt)
+	private.push(t, chrt)
 	s.secret("credentials", map[string]string{"username": "reader", "password": "p4ssw0rd"})
 	repository := newServer(t, false)
 	home := repository.Listener.Addr().String()
@@ -123,7 +123,7 @@ func TestAnIndexRefersToARegistry(t *testing.T) {
 		{name: "no reference", url: "oci://" + public.host, failure: "invalid oci:// URL"},
 	} {
 		repository.index(t, &repo.IndexFile{APIVersion: "v1", Entries: map[string]repo.ChartVersions{
-			"shop": {{Metadata: made.Metadata, URLs: []string{test.url}, Digest: test.digest}},
+			"shop": {{Metadata: chrt.Metadata, URLs: []string{test.url}, Digest: test.digest}},
 		}})
 		_, err := s.finish(helm.Install, test.name, map[string]any{
 			"chart": "shop", "repository": repository.URL, "credentialsSecretRef": map[string]any{"name": "credentials"},

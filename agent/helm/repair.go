@@ -14,7 +14,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/metrics"
 )
 
-// operationRecheck is how soon an object is assessed again that a Helm operation is changing.
+// operationRecheck is the requeue delay for an object that a Helm operation is changing.
 const operationRecheck = time.Second
 
 // repairHistory counts the consecutive repairs of an object.
@@ -26,14 +26,14 @@ type repairHistory struct {
 
 // contested returns the result of an object during the backoff. It is unhealthy even if it matches, because it will not stay so.
 func contested(member *monitoredObject) (objectResult, bool) {
-	left := member.repairs.Remaining(time.Now())
+	remaining := member.repairs.Remaining(time.Now())
 	switch {
-	case left <= 0:
+	case remaining <= 0:
 		return objectResult{}, false
 	case member.repairs.field == "":
-		return unhealthy(member, left, "is deleted repeatedly: stop the client that deletes it, or disable it in the chart's values"), true
+		return unhealthy(member, remaining, "is deleted repeatedly: stop the client that deletes it, or disable it in the chart's values"), true
 	}
-	return unhealthy(member, left, "drifts repeatedly at %s: stop the client that changes it, or add the field to ignoreFields", member.repairs.field), true
+	return unhealthy(member, remaining, "drifts repeatedly at %s: stop the client that changes it, or add the field to ignoreFields", member.repairs.field), true
 }
 
 // repair restores an object from the manifest, and returns its health afterwards. live is nil if the object is missing.
@@ -42,14 +42,14 @@ func (c *releaseCheck) repair(ctx context.Context, member *monitoredObject, live
 		return result, nil
 	}
 	if live != nil && !isPatchable(live) {
-		return c.judge(ctx, member, live)
+		return c.assessLive(ctx, member, live)
 	}
 	restored, field, err := c.plan(ctx, member, live)
 	if err != nil {
 		return objectResult{}, fmt.Errorf("restoring it: %w", err)
 	}
 	if restored == nil {
-		return c.judge(ctx, member, live)
+		return c.assessLive(ctx, member, live)
 	}
 	if result, isHeld, err := c.heldByTool(ctx, member, live, restored); isHeld || err != nil {
 		return result, err
@@ -71,7 +71,7 @@ func (c *releaseCheck) repair(ctx context.Context, member *monitoredObject, live
 	if result, waits := contested(member); waits {
 		return result, nil
 	}
-	return c.judge(ctx, member, restored)
+	return c.assessLive(ctx, member, restored)
 }
 
 // isPatchable is false for objects that are only recreated: Pods are immutable, and a CRD may be newer than the manifest.

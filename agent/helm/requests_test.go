@@ -66,21 +66,21 @@ data:
 
 // services returns the parameters for a chart with count times a Deployment, a Service and a ConfigMap. The first three have the image.
 func (s *spoke) services(count int, image string) map[string]any {
-	made := &chart.Chart{Metadata: &chart.Metadata{APIVersion: "v2", Name: "app", Version: "1.0.0"}}
+	chrt := &chart.Chart{Metadata: &chart.Metadata{APIVersion: "v2", Name: "app", Version: "1.0.0"}}
 	for n := range count {
 		if n == 3 {
 			image = "web:1"
 		}
 		name := fmt.Sprint("web-", n)
-		made.Templates = append(made.Templates, template(name, strings.NewReplacer("NAME", name, "IMAGE", image).Replace(serviceTemplate)))
+		chrt.Templates = append(chrt.Templates, template(name, strings.NewReplacer("NAME", name, "IMAGE", image).Replace(serviceTemplate)))
 	}
-	return s.packaged(made, map[string]any{"correctDrift": true})
+	return s.packaged(chrt, map[string]any{"correctDrift": true})
 }
 
 // awaitRollouts waits until the controller of Deployments has nothing more to write.
 func (s *spoke) awaitRollouts() {
 	s.t.Helper()
-	testkit.Until(s.t, patience, "the rollouts end", func() string {
+	testkit.Until(s.t, waitTimeout, "the rollouts end", func() string {
 		list := &appsv1.DeploymentList{}
 		testkit.Must(s.t, spokeClient.List(s.t.Context(), list, client.InNamespace(s.component.Namespace)))
 		for _, deployment := range list.Items {
@@ -101,7 +101,7 @@ func (s *spoke) intercept(do func(*http.Request, http.RoundTripper) (*http.Respo
 	})
 }
 
-func TestAnUpgradeReadsMostObjectsOnce(t *testing.T) {
+func TestUpgradeReadsMostObjectsOnce(t *testing.T) {
 	m := newSpoke(t).newMonitor()
 	m.must(helm.Upgrade, "install", m.services(30, "web:1"))
 	m.awaitRollouts()
@@ -139,7 +139,7 @@ func TestAnUpgradeReadsMostObjectsOnce(t *testing.T) {
 	wantAtMost("its assessment", 3+30)
 }
 
-func TestAnUpgradeSeesWhatItsOwnWritesCause(t *testing.T) {
+func TestWriteInvalidatesSharedReads(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Upgrade, "install", s.services(5, "web:1"))
 	named := func(name string) *appsv1.Deployment {
@@ -163,7 +163,7 @@ func TestAnUpgradeSeesWhatItsOwnWritesCause(t *testing.T) {
 	}
 }
 
-func TestANewRevisionIsNotHealthyBecauseAWatchLags(t *testing.T) {
+func TestLaggingWatchDoesNotHideProblems(t *testing.T) {
 	for _, mayList := range []bool{true, false} {
 		t.Run(fmt.Sprint("may list: ", mayList), func(t *testing.T) {
 			s := newSpoke(t)
@@ -200,7 +200,7 @@ func TestANewRevisionIsNotHealthyBecauseAWatchLags(t *testing.T) {
 	}
 }
 
-func TestObjectsThatARevisionLeavesUnchangedAreStillRepaired(t *testing.T) {
+func TestUnchangedObjectsAreStillRepaired(t *testing.T) {
 	m := newSpoke(t).newMonitor()
 	for _, image := range []string{"web:1", "web:2"} {
 		m.must(helm.Upgrade, image, m.services(10, image))
@@ -209,7 +209,7 @@ func TestObjectsThatARevisionLeavesUnchangedAreStillRepaired(t *testing.T) {
 	}
 	edited := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: m.component.Namespace, Name: "web-5"}}
 	testkit.Must(t, spokeClient.Patch(t.Context(), edited, client.RawPatch(types.MergePatchType, []byte(`{"data":{"value":"drift"}}`))))
-	testkit.Until(t, patience, "the ConfigMap is repaired", func() string {
+	testkit.Until(t, waitTimeout, "the ConfigMap is repaired", func() string {
 		m.problem()
 		return strings.TrimPrefix(m.configMap("web-5")["value"], "good")
 	})

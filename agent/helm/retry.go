@@ -13,21 +13,21 @@ import (
 )
 
 const (
-	firstRetry = time.Second
-	lastRetry  = 5 * time.Minute
-	// retryJitter keeps the clusters of a fleet from asking a registry at the same time.
+	minRetryDelay = time.Second
+	maxRetryDelay = 5 * time.Minute
+	// retryJitter keeps the clusters of a fleet from hitting a registry simultaneously.
 	retryJitter = 0.25
-	// maxDisruptions bounds the tries with hooks that do not count toward a step's retries.
+	// maxDisruptions bounds the attempts with hooks that do not count toward a step's retries.
 	maxDisruptions = 10
 	// A cause is checked from firstProbe to lastProbe after a change, because discovery and authorization lag behind the watch.
 	firstProbe, lastProbe = 500 * time.Millisecond, 8 * time.Second
 	maxPostponed          = 1024
 )
 
-// postponed is a step that waits for its next try. It is kept in memory, so a restarted agent tries at once.
+// postponed is a step in backoff. It is kept in memory, so a restarted agent retries immediately.
 type postponed struct {
 	*obstacle
-	// waits counts the delays since the cause last changed, and disruptions all tries that were disruptive.
+	// waits counts the delays since the cause last changed, and disruptions counts all disruptive attempts.
 	waits, disruptions int
 	// delay ends at its deadline, or with errCauseGone.
 	delay  context.Context
@@ -42,10 +42,10 @@ func newPostponed() *lru.Cache {
 
 // retryDelay doubles with each wait, and is never shorter than a server asked for.
 func retryDelay(waits int, retryAfter time.Duration) time.Duration {
-	return wait.Jitter(max(min(firstRetry<<min(waits, 16), lastRetry), retryAfter), retryJitter)
+	return wait.Jitter(max(min(minRetryDelay<<min(waits, 16), maxRetryDelay), retryAfter), retryJitter)
 }
 
-// advancePaced calls advance, unless the step's last try ran into an obstacle and the next one is not due.
+// advancePaced calls advance, unless the step is backing off after an obstacle.
 func (h *Helm) advancePaced(request workflow.Request, advance func() (workflow.Outcome, error)) (workflow.Outcome, error) {
 	key := request.Identity.Hash() + request.Config.Impersonate.UserName // another account may have the permission
 	var step postponed
@@ -77,7 +77,7 @@ func (h *Helm) advancePaced(request workflow.Request, advance func() (workflow.O
 	return workflow.Outcome{}, h.postpone(key, step, request)
 }
 
-// postpone starts the next delay of a step. Nothing outlives the delay, so a step that is given up needs no cleanup.
+// postpone starts the next delay of a step. Nothing outlives the delay, so an abandoned step needs no cleanup.
 func (h *Helm) postpone(key string, step postponed, request workflow.Request) error {
 	delay, release := context.WithTimeout(context.Background(), h.retryDelay(step.waits, step.retryAfter))
 	step.delay, step.cancel = context.WithCancelCause(delay)

@@ -23,24 +23,24 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// retries finishes a try with an error that is retried without a limit.
-func (s *spoke) retries(action, event string, parameters map[string]any, text string) *workflow.RetryError {
+// retries runs one attempt and requires a RetryError that contains text.
+func (s *spoke) retries(action, changeID string, parameters map[string]any, text string) *workflow.RetryError {
 	s.t.Helper()
-	_, err := s.finish(action, event, parameters)
+	_, err := s.finish(action, changeID, parameters)
 	var retry *workflow.RetryError
 	if !errors.As(err, &retry) || !strings.Contains(err.Error(), text) {
-		s.t.Fatalf("%s gives %v (%[2]T), want a RetryError with %q", action, err, text)
+		s.t.Fatalf("%s returned %v (%[2]T), want a RetryError with %q", action, err, text)
 	}
 	return retry
 }
 
-// recovers asks until the action is done, and accepts no error but those that are retried without a limit.
-func (s *spoke) recovers(action, event string, parameters map[string]any) {
+// recovers polls an action until it is done, and tolerates only RetryErrors.
+func (s *spoke) recovers(action, changeID string, parameters map[string]any) {
 	s.t.Helper()
 	testkit.Until(s.t, time.Minute, action+" recovers", func() string {
-		outcome, err := s.ask(action, event, parameters)
+		outcome, err := s.call(action, changeID, parameters)
 		if err != nil && !errors.As(err, new(*workflow.RetryError)) {
-			s.t.Fatalf("%s gives %v", action, err)
+			s.t.Fatalf("%s returned %v", action, err)
 		}
 		if err != nil || !outcome.Done {
 			return fmt.Sprint(outcome.Message, err)
@@ -49,13 +49,13 @@ func (s *spoke) recovers(action, event string, parameters map[string]any) {
 	})
 }
 
-// retryOnlyOnEvents leaves it to the watches to start the next try.
+// retryOnlyOnEvents makes the backoff so long that only watch events trigger a retry.
 func (s *spoke) retryOnlyOnEvents() {
 	s.helm.RetryEvery(time.Hour)
 	s.helm.NewMonitor(identity.Actor{Client: spokeClient, Config: spokeConfig}, s.processes)
 }
 
-// allow gives the Component an account, and lets it use some verbs on resources of the core group.
+// allow makes the Component impersonate a restricted account, and grants it verbs on a core resource.
 func (s *spoke) allow(resource string, verbs ...string) {
 	s.t.Helper()
 	s.config.Impersonate = rest.ImpersonationConfig{UserName: "limited", Groups: []string{"system:authenticated"}}
@@ -82,10 +82,10 @@ func template(name, text string) *chart.File {
 }
 
 // runCounter is a hook that counts its runs.
-func runCounter(event string) *chart.File {
+func runCounter(hookEvent string) *chart.File {
 	return template("runs", `apiVersion: v1
 kind: ConfigMap
-metadata: {name: runs, annotations: {helm.sh/hook: "`+event+`", helm.sh/hook-weight: "-1"}}
+metadata: {name: runs, annotations: {helm.sh/hook: "`+hookEvent+`", helm.sh/hook-weight: "-1"}}
 data:
   count: "{{ dig "data" "count" "0" (lookup "v1" "ConfigMap" .Release.Namespace "runs") | add1 }}"
 `)
@@ -108,7 +108,7 @@ func TestRetryDelays(t *testing.T) {
 	}
 }
 
-func TestADownloadWaitsForRetryAfter(t *testing.T) {
+func TestDownloadHonorsRetryAfter(t *testing.T) {
 	t.Parallel()
 	for _, isRegistry := range []bool{false, true} {
 		s, server := newSpoke(t), newServer(t, false)
@@ -127,13 +127,13 @@ func TestADownloadWaitsForRetryAfter(t *testing.T) {
 				t.Errorf("the next try is in %s", retry.After)
 			}
 		}
-		if requests := server.asked.Load(); requests != 1 {
+		if requests := server.requests.Load(); requests != 1 {
 			t.Errorf("the server got %d requests", requests)
 		}
 	}
 }
 
-func TestADownloadIsRetriedWithoutALimit(t *testing.T) {
+func TestDownloadRetriesAreUnlimited(t *testing.T) {
 	t.Parallel()
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	var failures atomic.Int32
@@ -149,7 +149,7 @@ func TestADownloadIsRetriedWithoutALimit(t *testing.T) {
 	s.recovers(helm.Upgrade, "install", map[string]any{"chart": "shop", "repository": server.URL, "version": "1.0.0", "managed": true})
 }
 
-func TestAMissingKindIsRetriedWhenItsCRDAppears(t *testing.T) {
+func TestNewCRDTriggersRetry(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	s.retryOnlyOnEvents()
@@ -159,7 +159,7 @@ func TestAMissingKindIsRetriedWhenItsCRDAppears(t *testing.T) {
 	s.recovers(helm.Upgrade, "install", parameters)
 }
 
-func TestAMissingPermissionIsRetriedWhenItIsGranted(t *testing.T) {
+func TestGrantedPermissionTriggersRetry(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	s.retryOnlyOnEvents()
@@ -176,7 +176,7 @@ func TestAMissingPermissionIsRetriedWhenItIsGranted(t *testing.T) {
 	s.wantRecords("db")
 }
 
-func TestHooksAndRollbacksAreNotRepeatedWhileAPermissionIsMissing(t *testing.T) {
+func TestDisruptiveRetryWaitsForPermission(t *testing.T) {
 	t.Parallel()
 	for _, rollsBack := range []bool{false, true} {
 		s := newSpoke(t)
@@ -196,7 +196,7 @@ func TestHooksAndRollbacksAreNotRepeatedWhileAPermissionIsMissing(t *testing.T) 
 		})
 		account := template("account", "apiVersion: v1\nkind: ServiceAccount\nmetadata: {name: db}\n")
 		parameters := s.packaged(newChart("2.0.0", runCounter("pre-upgrade"), account), map[string]any{"rollbackOnFailure": rollsBack})
-		testkit.Until(t, patience, "the permission is checked again", func() string {
+		testkit.Until(t, waitTimeout, "the permission is checked again", func() string {
 			if err := s.retries(helm.Upgrade, "upgrade", parameters, `cannot create resource "serviceaccounts"`); dryRuns.Load() < 3 {
 				return err.Error()
 			}
@@ -210,16 +210,16 @@ func TestHooksAndRollbacksAreNotRepeatedWhileAPermissionIsMissing(t *testing.T) 
 	}
 }
 
-func TestAFailureAfterAHookCountsTowardTheRetries(t *testing.T) {
+func TestFailureAfterHookCountsTowardRetries(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	_, err := s.finish(helm.Upgrade, "install", s.packaged(newChart("1.0.0", runCounter("pre-install"), invalid()), nil))
+	_, err := s.finish(helm.Upgrade, "install", s.packaged(newChart("1.0.0", runCounter("pre-install"), invalidTemplate()), nil))
 	if err == nil || errors.As(err, new(*workflow.RetryError)) || errors.As(err, new(*workflow.FailureError)) {
 		t.Errorf("got %v (%[1]T), want an ordinary error", err)
 	}
 }
 
-func TestTheCacheSparesDownloadsAndIsVerified(t *testing.T) {
+func TestChartCache(t *testing.T) {
 	t.Parallel()
 	noise := &chart.File{Name: "noise", Data: make([]byte, 1100<<10)} // for two Secrets
 	_, _ = rand.Read(noise.Data)
@@ -233,7 +233,7 @@ func TestTheCacheSparesDownloadsAndIsVerified(t *testing.T) {
 		s.must(helm.Upgrade, size, map[string]any{
 			"chart": "shop", "repository": server.URL, "version": version, "managed": true, "values": map[string]any{"size": size},
 		})
-		requests, got := server.asked.Swap(0)+schemas.asked.Swap(0), s.configMap("db-settings")
+		requests, got := server.requests.Swap(0)+schemas.requests.Swap(0), s.configMap("db-settings")
 		if requests != wantRequests || len(s.cache()) != wantSecrets || got["size"] != size || got["version"] != version {
 			t.Errorf("%s: %d requests and %d Secrets gave %v, want %d and %d", size, requests, len(s.cache()), got, wantRequests, wantSecrets)
 		}

@@ -22,7 +22,7 @@ const (
 	maxResources = 48 << 10
 )
 
-// returns is what later steps read, made from the record alone: a step that finds its revision done returns the same.
+// returns builds the step's results. They depend only on the record, so a repeated step returns the same values.
 func (o *operation) returns(record *release.Release) (map[string]any, error) {
 	resources, omitted, err := o.resources(record.Manifest)
 	if err != nil {
@@ -41,7 +41,7 @@ func (o *operation) returns(record *release.Release) (map[string]any, error) {
 	}, nil
 }
 
-// resources are the objects of a manifest in their order, and how many of them found no room.
+// resources lists the objects of a manifest in order, and counts those that exceed maxResources.
 func (o *operation) resources(manifest string) (list []any, omitted int, err error) {
 	mapper, err := o.config.RESTClientGetter.ToRESTMapper()
 	if err != nil {
@@ -77,7 +77,7 @@ func (o *operation) resources(manifest string) (list []any, omitted int, err err
 	return list, omitted, nil
 }
 
-// namespaceOf is empty for what lives in none. What the cluster does not know is taken for what lives in one.
+// namespaceOf returns "" for a cluster-scoped object. An unknown kind is assumed to be namespaced.
 func (o *operation) namespaceOf(mapper meta.RESTMapper, object *unstructured.Unstructured) string {
 	kind := schema.FromAPIVersionAndKind(object.GetAPIVersion(), object.GetKind())
 	mapping, err := mapper.RESTMapping(kind.GroupKind(), kind.Version)

@@ -18,11 +18,11 @@ import (
 	"wheelwright.dev/wheelwright/internal/component/helmrecord"
 )
 
-// openRecords gives Helm the Secrets of the namespace for its records of releases. With the agent's own permissions, Helm goes by signed ones
-// alone. An account needs no such care: whoever can write Secrets in its namespace can act as the account anyway.
+// openRecords sets up Helm's release storage. With the agent's own permissions, only signed records are accepted. A
+// ServiceAccount needs no signatures: anyone who can write Secrets in its namespace can act as it anyway.
 func (o *operation) openRecords(secrets typedcorev1.SecretInterface) {
 	component := o.request.Identity.Component
-	secrets = o.tried(secrets)
+	secrets = o.vetted(secrets)
 	if o.request.Config.Impersonate.UserName == "" {
 		o.signed = &signedSecrets{SecretInterface: secrets, hasher: o.helm.hasher, namespace: component.Namespace}
 		secrets = o.signed
@@ -32,9 +32,9 @@ func (o *operation) openRecords(secrets typedcorev1.SecretInterface) {
 	o.config.Releases = storage.Init(&completingDriver{Driver: &compactingDriver{Driver: records}, complete: o.completeRendering})
 }
 
-// tried returns Secrets whose records a worker reads first.
-func (o *operation) tried(secrets typedcorev1.SecretInterface) typedcorev1.SecretInterface {
-	return triedSecrets{secrets, func(record *corev1.Secret) error {
+// vetted wraps secrets so that a worker parses each untrusted record first.
+func (o *operation) vetted(secrets typedcorev1.SecretInterface) typedcorev1.SecretInterface {
+	return vettedSecrets{secrets, func(record *corev1.Secret) error {
 		if helmrecord.IsSigned(o.helm.hasher, record) {
 			return nil // it is trusted, and a trial parses the whole manifest twice
 		}
@@ -52,22 +52,22 @@ func (o *operation) checkSignatures() error {
 	if err != nil {
 		return fmt.Errorf("reading the records of release %s: %w", o.name(), err)
 	}
-	for i := range slices.Backward(records.Items) { // an error is to name the newest one
+	for i := range slices.Backward(records.Items) { // so that an error names the newest record
 		record := &records.Items[i]
 		if o.signed.check(record) == nil {
 			continue
 		}
 		if !o.parameters.TakeOver {
-			return o.notSigned(record)
+			return o.unsignedError(record)
 		}
-		if _, err := o.signed.Update(o.ctx, record, metav1.UpdateOptions{}); err != nil { // a conflict if somebody has changed it since
+		if _, err := o.signed.Update(o.ctx, record, metav1.UpdateOptions{}); err != nil { // conflicts if it was modified since the list
 			return fmt.Errorf("taking over release %s: signing Secret %s: %w", o.name(), record.Name, err)
 		}
 	}
 	return nil
 }
 
-func (o *operation) notSigned(record *corev1.Secret) error {
+func (o *operation) unsignedError(record *corev1.Secret) error {
 	if err := o.checkOwner(&release.Release{Labels: record.Labels}); err != nil {
 		return err
 	}
@@ -75,8 +75,8 @@ func (o *operation) notSigned(record *corev1.Secret) error {
 		"release name, or check its records and set takeOver: true or run wheel migrate helm-releases", o.name(), record.Labels["version"], record.Name)
 }
 
-// signedSecrets sign what is written to them, and give signed records alone. Helm does whatever a record says: it runs the hooks, deletes the
-// objects, and rolls back to them. Whoever can write Secrets can write records.
+// signedSecrets signs records on write and verifies them on read. Anyone who can write Secrets can forge a record, and
+// Helm would run its hooks, delete its objects, and roll back to it.
 type signedSecrets struct {
 	typedcorev1.SecretInterface
 	hasher    keyedhash.Hasher

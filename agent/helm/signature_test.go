@@ -17,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 )
 
-// disown leaves the release as if it had been made with Helm's own program.
+// disown makes the release look as if the Helm CLI had installed it.
 func (s *spoke) disown() {
 	s.t.Helper()
 	for _, record := range s.history("db") {
@@ -28,12 +28,11 @@ func (s *spoke) disown() {
 	}
 }
 
-// configMapIn is a manifest.
-func configMapIn(namespace, name string) string {
+func configMapManifest(namespace, name string) string {
 	return "---\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: " + name + ", namespace: " + namespace + "}\n"
 }
 
-// record is the Secret with the record of a revision.
+// record returns the Secret that stores a revision.
 func (s *spoke) record(version int) *corev1.Secret {
 	s.t.Helper()
 	record := &corev1.Secret{}
@@ -44,10 +43,10 @@ func (s *spoke) record(version int) *corev1.Secret {
 	return record
 }
 
-func TestAForgedRecordGetsNothingDoneWithTheAgentsPermissions(t *testing.T) {
+func TestForgedRecordIsRejected(t *testing.T) {
 	for name, forge := range map[string]func(own, forged *corev1.Secret) (written *corev1.Secret){
-		"a new one": func(_, forged *corev1.Secret) *corev1.Secret { return forged },
-		"one that is signed for another name": func(own, forged *corev1.Secret) *corev1.Secret {
+		"unsigned": func(_, forged *corev1.Secret) *corev1.Secret { return forged },
+		"signed for another name": func(own, forged *corev1.Secret) *corev1.Secret {
 			forged.Data, forged.Annotations = own.Data, own.Annotations
 			return forged
 		},
@@ -67,16 +66,16 @@ func TestAForgedRecordGetsNothingDoneWithTheAgentsPermissions(t *testing.T) {
 			forged := s.history("db")[0]
 			forged.Version = 2
 			forged.Hooks = []*release.Hook{{
-				Name: "forged", Kind: "ConfigMap", Manifest: configMapIn(s.component.Namespace, "forged"),
+				Name: "forged", Kind: "ConfigMap", Manifest: configMapManifest(s.component.Namespace, "forged"),
 				Events: []release.HookEvent{release.HookPreDelete, release.HookPostDelete, release.HookPreUpgrade, release.HookPreRollback},
 			}}
 			if err := s.storage().Create(forged); err != nil {
 				t.Fatal(err)
 			}
-			made := s.record(2)
-			written := forge(s.record(1), made)
-			if written.Name != made.Name {
-				if err := spokeClient.Delete(t.Context(), made); err != nil {
+			created := s.record(2)
+			written := forge(s.record(1), created)
+			if written.Name != created.Name {
+				if err := spokeClient.Delete(t.Context(), created); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -84,23 +83,23 @@ func TestAForgedRecordGetsNothingDoneWithTheAgentsPermissions(t *testing.T) {
 				t.Fatal(err)
 			}
 			want := []string{"in Secret " + written.Name, "not written with the agent's permissions", "takeOver: true"}
-			broken := map[string]any{"chart": s.save(newChart("2.0.0", invalid())), "rollbackOnFailure": true}
+			broken := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate())), "rollbackOnFailure": true}
 			s.refuses(helm.Upgrade, "upgrade", broken, want...)
 			s.refuses(helm.Uninstall, "delete", nil, want...)
 			if s.configMap("forged") != nil || s.configMap("db-settings")["version"] != "1.0.0" {
-				t.Error("something was done")
+				t.Error("the forged record had an effect")
 			}
 		})
 	}
 }
 
-func TestAReleaseIsTakenOverWithItsHistory(t *testing.T) {
+func TestTakeOverKeepsHistory(t *testing.T) {
 	s := newSpoke(t)
 	for _, version := range []string{"1.0.0", "2.0.0"} {
 		s.must(helm.Upgrade, version, map[string]any{"chart": s.save(newChart(version))})
 	}
 	s.disown()
-	broken := map[string]any{"chart": s.save(newChart("3.0.0", invalid())), "rollbackOnFailure": true}
+	broken := map[string]any{"chart": s.save(newChart("3.0.0", invalidTemplate())), "rollbackOnFailure": true}
 	s.refuses(helm.Upgrade, "upgrade", broken, "was not made by Wheelwright", "takeOver: true")
 	broken["takeOver"] = true
 	s.fails(helm.Upgrade, "take over", broken, "NOT_A_NAME")
@@ -113,7 +112,7 @@ func TestAReleaseIsTakenOverWithItsHistory(t *testing.T) {
 	s.wantRecords("db", "1 superseded", "2 superseded", "3 failed", "4 superseded", "5 superseded", "6 deployed")
 }
 
-func TestATakeOverLeavesAloneWhatOnlyOldRevisionsHad(t *testing.T) {
+func TestTakeOverIgnoresOldRevisions(t *testing.T) {
 	for name, prepare := range map[string]func(*spoke){"the agent's permissions": func(*spoke) {}, "an account": (*spoke).withAccount} {
 		t.Run(name, func(t *testing.T) {
 			s := newSpoke(t)
@@ -136,8 +135,8 @@ func TestATakeOverLeavesAloneWhatOnlyOldRevisionsHad(t *testing.T) {
 	}
 }
 
-func TestATakeOverThatIsKilledAnywhereIsFinished(t *testing.T) {
-	killedEverywhere(t, func(s *spoke) {
+func TestKilledTakeOverIsFinished(t *testing.T) {
+	killAtEachWrite(t, func(s *spoke) {
 		s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 		s.disown()
 	}, func(s *spoke) {
@@ -145,13 +144,13 @@ func TestATakeOverThatIsKilledAnywhereIsFinished(t *testing.T) {
 	}, func(s *spoke) {
 		s.wantRecords("db", "1 superseded", "2 deployed")
 		if s.configMap("db-settings")["version"] != "2.0.0" || s.configMap("db-extra") != nil {
-			t.Error("what the chart describes is not what is there")
+			t.Error("the live objects do not match the chart")
 		}
 	})
 }
 
-// program sets Helm up as its own program does.
-func (s *spoke) program() *action.Configuration {
+// cliConfig returns the configuration that the Helm CLI would use.
+func (s *spoke) cliConfig() *action.Configuration {
 	s.t.Helper()
 	flags := genericclioptions.NewConfigFlags(true)
 	cache := s.t.TempDir()
@@ -164,12 +163,12 @@ func (s *spoke) program() *action.Configuration {
 	return config
 }
 
-func TestARetryLeavesARollbackByAPersonAlone(t *testing.T) {
+func TestRetryKeepsManualRollback(t *testing.T) {
 	s := newSpoke(t)
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
-	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalid())), "takeOver": true}
+	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate())), "takeOver": true}
 	s.fails(helm.Upgrade, "upgrade", broken, "NOT_A_NAME")
-	rollback := action.NewRollback(s.program())
+	rollback := action.NewRollback(s.cliConfig())
 	rollback.Version = 1
 	if err := rollback.Run("db"); err != nil {
 		t.Fatal(err)
@@ -177,6 +176,6 @@ func TestARetryLeavesARollbackByAPersonAlone(t *testing.T) {
 	s.refuses(helm.Upgrade, "upgrade", broken, "revision 2 failed and was replaced by revision 3", "NOT_A_NAME")
 	s.wantRecords("db", "1 superseded", "2 failed", "3 deployed")
 	if data := s.configMap("db-settings"); data["version"] != "1.0.0" {
-		t.Errorf("the chart made %v, want what the first revision made", data)
+		t.Errorf("got settings %v, want those of revision 1", data)
 	}
 }

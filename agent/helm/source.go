@@ -35,7 +35,7 @@ var chartName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]*$`)
 
 var digestSyntax = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-// check finds what is wrong with a reference before anything is asked of anybody.
+// check validates the reference without any network access.
 func (r chartReference) check() error {
 	switch {
 	case r.Chart == "":
@@ -76,7 +76,7 @@ type source struct {
 	client    *http.Client
 	username  string
 	password  string
-	// downloads start as what the cache has.
+	// downloads is initialized from the cache.
 	downloads *downloads
 }
 
@@ -97,28 +97,28 @@ func (o *operation) chart(installOnly bool) (*fetchedChart, error) {
 	if err != nil {
 		return nil, err
 	}
-	source.client.Transport = observer{source.client.Transport, o.trace.noteRetryAfter}
+	source.client.Transport = observer{source.client.Transport, o.trace.recordRetryAfter}
 	source.downloads = o.readCache(o.ctx)
 	fetched, err := source.load(o.ctx, reader.Trial{
 		Release: o.parameters.Release, Namespace: o.target(), Values: o.values(),
 		InstallOnly: installOnly, Validate: !o.parameters.SkipSchemaValidation, FetchSchema: source.schema,
 	})
 	if errors.Is(err, outbound.ErrTooLarge) || errors.Is(err, reader.ErrSchema) {
-		return nil, refused("chart %s: %w", o.parameters.Chart, err)
+		return nil, permanentf("chart %s: %w", o.parameters.Chart, err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("chart %s: %w", o.parameters.Chart, err)
 	}
 	if kind := fetched.Metadata.Type; kind != "" && kind != "application" {
-		return nil, refused("chart %s is of type %s: only applications can be installed", fetched.Name(), kind)
+		return nil, permanentf("chart %s is of type %s: only applications can be installed", fetched.Name(), kind)
 	}
 	if err := action.CheckDependencies(fetched.Chart, fetched.Metadata.Dependencies); err != nil {
-		return nil, refused("chart %s is incomplete: %w; run helm dependency build before you publish it", fetched.Name(), err)
+		return nil, permanentf("chart %s is incomplete: %w; run helm dependency build before you publish it", fetched.Name(), err)
 	}
 	return fetched, nil
 }
 
-// newSource resolves the Secrets that the reference names, with the rights of the request.
+// newSource resolves the Secrets that the reference names, with the permissions of the request.
 func (h *Helm) newSource(ctx context.Context, request workflow.Request, reference chartReference) (*source, error) {
 	result := &source{
 		options: h.options, workers: h.workers, component: string(request.Identity.Component.UID), reference: reference, packaged: request.Chart,
@@ -207,10 +207,10 @@ func (r chartReference) checkDigest(archive []byte, manifests []string) error {
 		return nil
 	}
 	if archive == nil {
-		return refused("a directory has no digest: remove digest, or use a chart archive")
+		return permanentf("a directory has no digest: remove digest, or use a chart archive")
 	}
 	if actual := digestOf(archive); actual != r.Digest {
-		return refused("its digest is %s, not %s: check whether the version was republished, and update digest", actual, r.Digest)
+		return permanentf("its digest is %s, not %s: check whether the version was republished, and update digest", actual, r.Digest)
 	}
 	return nil
 }

@@ -19,22 +19,22 @@ import (
 	"wheelwright.dev/wheelwright/agent/helm"
 )
 
-// server is a chart repository, or whatever handler makes of it.
+// server is a fake chart repository. handler, if set, can intercept requests.
 type server struct {
 	*httptest.Server
 	files map[string][]byte
-	// user and password are asked for where user is not empty.
+	// user and password are required if user is set.
 	user, password string
 	handler        func(http.ResponseWriter, *http.Request) bool
-	asked          atomic.Int32
-	// authorized are the requests that came with credentials.
+	requests       atomic.Int32
+	// authorized counts the requests with credentials.
 	authorized atomic.Int32
 }
 
 func (s *server) ServeHTTP(w http.ResponseWriter, request *http.Request) {
-	s.asked.Add(1)
-	user, password, given := request.BasicAuth()
-	if given {
+	s.requests.Add(1)
+	user, password, hasAuth := request.BasicAuth()
+	if hasAuth {
 		s.authorized.Add(1)
 	}
 	if s.user != "" && (user != s.user || password != s.password) {
@@ -52,16 +52,16 @@ func (s *server) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	_, _ = w.Write(content)
 }
 
-// newServer is a chart repository of these charts. With TLS it has a certificate that nobody knows.
+// newServer starts a repository of these charts. With TLS, its certificate is self-signed.
 func newServer(t *testing.T, encrypted bool, charts ...*chart.Chart) *server {
 	t.Helper()
 	s := &server{files: map[string][]byte{}}
 	index := repo.NewIndexFile()
-	for _, one := range charts {
-		packed := pack(t, one)
-		name := fmt.Sprintf("%s-%s.tgz", one.Name(), one.Metadata.Version)
+	for _, chrt := range charts {
+		packed := pack(t, chrt)
+		name := fmt.Sprintf("%s-%s.tgz", chrt.Name(), chrt.Metadata.Version)
 		s.files[name] = packed
-		if err := index.MustAdd(one.Metadata, name, "", digest(packed)); err != nil {
+		if err := index.MustAdd(chrt.Metadata, name, "", digest(packed)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -86,13 +86,13 @@ func (s *server) index(t *testing.T, index *repo.IndexFile) {
 
 func (s *server) host() string { return s.Listener.Addr().String() }
 
-// withPlainHTTP makes an agent whose operator allows these hosts without TLS.
+// withPlainHTTP restarts the agent with these hosts allowed without TLS.
 func (s *spoke) withPlainHTTP(hosts ...string) {
 	s.options.PlainHTTPHosts = hosts
 	s.restart()
 }
 
-func TestAChartComesFromARepository(t *testing.T) {
+func TestInstallFromRepository(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"), newChart("1.2.0"), newChart("2.0.0-rc.1"))
 	s.withPlainHTTP(server.host())
 	for version, want := range map[string]string{
@@ -102,21 +102,21 @@ func TestAChartComesFromARepository(t *testing.T) {
 			"chart": "shop", "repository": server.URL, "version": version,
 		})
 		if returns["chartVersion"] != want {
-			t.Errorf("version %q gives %v, want %s", version, returns["chartVersion"], want)
+			t.Errorf("version %q returned %v, want %s", version, returns["chartVersion"], want)
 		}
 	}
 }
 
-func TestARepositoryIsReachedByTLSWithCredentials(t *testing.T) {
+func TestRepositoryTLSAndCredentials(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, true, newChart("1.0.0"))
 	server.user, server.password = "reader", "p4ssw0rd"
 	parameters := map[string]any{"chart": "shop", "repository": server.URL, "version": "1.0.0"}
-	fails := func(event, want string) {
+	fails := func(changeID, want string) {
 		t.Helper()
-		if _, err := s.finish(helm.Install, event, parameters); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: the error is %v, want %q", event, err, want)
+		if _, err := s.finish(helm.Install, changeID, parameters); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: the error is %v, want %q", changeID, err, want)
 		} else if strings.Contains(err.Error(), "p4ss") {
-			t.Errorf("%s: the error tells the password: %v", event, err)
+			t.Errorf("%s: the error leaks the password: %v", changeID, err)
 		}
 	}
 	fails("no CA", "certificate")
@@ -137,41 +137,41 @@ func TestARepositoryIsReachedByTLSWithCredentials(t *testing.T) {
 	s.must(helm.Upgrade, "insecure", parameters)
 }
 
-func TestCredentialsStayOnTheHostOfTheRepository(t *testing.T) {
-	s, elsewhere := newSpoke(t), newServer(t, false, newChart("1.0.0"))
+func TestCredentialsAreNotSentToOtherHosts(t *testing.T) {
+	s, mirror := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	server := newServer(t, false, newChart("1.0.0"))
 	server.user, server.password = "reader", "secret"
 	index := repo.NewIndexFile()
-	if err := index.MustAdd(newChart("1.0.0").Metadata, "shop-1.0.0.tgz", elsewhere.URL, ""); err != nil {
+	if err := index.MustAdd(newChart("1.0.0").Metadata, "shop-1.0.0.tgz", mirror.URL, ""); err != nil {
 		t.Fatal(err)
 	}
 	server.index(t, index)
-	s.withPlainHTTP(server.host(), elsewhere.host())
+	s.withPlainHTTP(server.host(), mirror.host())
 	s.secret("credentials", map[string]string{"username": "reader", "password": "secret"})
 	s.must(helm.Install, "create", map[string]any{
 		"chart": "shop", "repository": server.URL, "credentialsSecretRef": map[string]any{"name": "credentials"},
 	})
-	if elsewhere.asked.Load() == 0 || elsewhere.authorized.Load() > 0 {
-		t.Errorf("the other host was asked %d times, %d times with credentials", elsewhere.asked.Load(), elsewhere.authorized.Load())
+	if mirror.requests.Load() == 0 || mirror.authorized.Load() > 0 {
+		t.Errorf("the other host was asked %d times, %d times with credentials", mirror.requests.Load(), mirror.authorized.Load())
 	}
 }
 
-func TestASlowRepositoryBlocksNobody(t *testing.T) {
+func TestSlowRepositoryDoesNotBlock(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	s.withPlainHTTP(server.host())
 	reached, freed := make(chan struct{}), make(chan struct{})
 	server.handler = func(http.ResponseWriter, *http.Request) bool {
-		if server.asked.Load() == 1 {
+		if server.requests.Load() == 1 {
 			close(reached)
 			<-freed
 		}
 		return false
 	}
 	parameters := map[string]any{"chart": "shop", "repository": server.URL}
-	for range 3 { // each of these has returned while the server holds its answer
-		outcome, err := s.ask(helm.Install, "create", parameters)
+	for range 3 { // each call returns while the server blocks
+		outcome, err := s.call(helm.Install, "create", parameters)
 		if err != nil || outcome.Done || !strings.Contains(outcome.Message, "in progress") {
-			t.Fatalf("a pass gives %+v, %v", outcome, err)
+			t.Fatalf("got %+v, %v", outcome, err)
 		}
 	}
 	<-reached
@@ -182,7 +182,7 @@ func TestASlowRepositoryBlocksNobody(t *testing.T) {
 	s.must(helm.Install, "create", parameters)
 }
 
-func TestAChartThatIsTooLargeIsRefused(t *testing.T) {
+func TestOversizedChartIsRejected(t *testing.T) {
 	s := newSpoke(t)
 	noise := make([]byte, 64<<10)
 	if _, err := rand.Read(noise); err != nil {
@@ -213,10 +213,10 @@ func TestAChartThatIsTooLargeIsRefused(t *testing.T) {
 		}
 		return false
 	}
-	s.refuses(helm.Install, "an answer without end", map[string]any{"chart": "shop", "repository": server.URL}, "too large")
+	s.refuses(helm.Install, "an endless response", map[string]any{"chart": "shop", "repository": server.URL}, "too large")
 }
 
-func TestPathsLeadNowhereElse(t *testing.T) {
+func TestChartPathsCannotEscape(t *testing.T) {
 	s := newSpoke(t)
 	outside := t.TempDir()
 	s2 := *s
@@ -234,14 +234,14 @@ func TestPathsLeadNowhereElse(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, test := range map[string]struct{ chart, want string }{
-		"a path upwards":         {up, "not in a directory that the agent allows"},
+		"path traversal":         {up, "not in a directory that the agent allows"},
 		"an absolute path":       {filepath.Join(outside, "9.9.9/shop"), "not in a directory that the agent allows"},
 		"a link to a folder":     {"link/9.9.9/shop", "escapes"},
 		"a link to a file":       {inside, "not a regular file"},
-		"an address of a file":   {"file://" + filepath.Join(outside, "9.9.9/shop"), "a scheme that is not allowed"},
-		"a name upwards":         {"oci://../x", "reference"},
-		"what is not there":      {"none", "not in a directory that the agent allows"},
-		"a chart of a web page":  {"https://example.com/x.tgz", "a scheme that is not allowed"},
+		"a file URL":             {"file://" + filepath.Join(outside, "9.9.9/shop"), "a scheme that is not allowed"},
+		"OCI path traversal":     {"oci://../x", "reference"},
+		"a missing chart":        {"none", "not in a directory that the agent allows"},
+		"an HTTPS URL":           {"https://example.com/x.tgz", "a scheme that is not allowed"},
 		"a registry in the path": {"oci://host/x:1.0.0", "version"},
 	} {
 		parameters := map[string]any{"chart": test.chart, "version": "1.0.0"}
@@ -255,7 +255,7 @@ func TestPathsLeadNowhereElse(t *testing.T) {
 	s.refuses(helm.Install, "no directory", map[string]any{"chart": s.save(newChart("2.0.0"))}, "0 directories are allowed")
 }
 
-func TestARepositoryMayNotSendTheAgentAnywhere(t *testing.T) {
+func TestUnsafeRepositoryURLsAreRejected(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	index := repo.NewIndexFile()
 	if err := index.MustAdd(newChart("1.0.0").Metadata, "passwd", "file:///etc", ""); err != nil {
@@ -291,6 +291,6 @@ func TestARepositoryMayNotSendTheAgentAnywhere(t *testing.T) {
 	s.refuses(helm.Install, "name", map[string]any{"chart": "../shop", "repository": "https://host"}, "not a valid name")
 	_, err := s.finish(helm.Install, "plain", map[string]any{"chart": "shop", "repository": "http://example.com"})
 	if err == nil || !strings.Contains(err.Error(), "plain http:// is not allowed") {
-		t.Errorf("plain HTTP gives %v", err)
+		t.Errorf("plain HTTP returned %v", err)
 	}
 }

@@ -25,20 +25,20 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// shipped are the step definitions that come with the agent, and the actions under them.
-type shipped struct {
+// shippedSteps runs workflows with the agent's bundled step definitions and their actions.
+type shippedSteps struct {
 	t       *testing.T
 	actions map[string]workflow.Action
 }
 
-func newShipped(t *testing.T, s *spoke) *shipped {
+func newShippedSteps(t *testing.T, s *spoke) *shippedSteps {
 	t.Helper()
-	result := &shipped{t: t, actions: s.helm.Actions()}
+	result := &shippedSteps{t: t, actions: s.helm.Actions()}
 	maps.Copy(result.actions, notify.New(s.pool, notify.Options{}).Actions())
 	return result
 }
 
-func (s *shipped) LoadStep(_ context.Context, name string) (definition.Definition, error) {
+func (s *shippedSteps) LoadStep(_ context.Context, name string) (definition.Definition, error) {
 	if found, ok := steps.Find(name); ok {
 		return found, nil
 	}
@@ -46,38 +46,38 @@ func (s *shipped) LoadStep(_ context.Context, name string) (definition.Definitio
 }
 
 // The built-in steps do nothing here.
-func (s *shipped) Dispatch(context.Context, map[string]any) (workflow.Progress, error) {
+func (s *shippedSteps) Dispatch(context.Context, map[string]any) (workflow.Progress, error) {
 	return workflow.Progress{Done: true}, nil
 }
 
-func (s *shipped) DispatchDelete(context.Context) (workflow.Progress, error) {
+func (s *shippedSteps) DispatchDelete(context.Context) (workflow.Progress, error) {
 	return workflow.Progress{Done: true}, nil
 }
 
-func (s *shipped) Healthy(context.Context, []string) (workflow.Progress, error) {
+func (s *shippedSteps) Healthy(context.Context, []string) (workflow.Progress, error) {
 	return workflow.Progress{Done: true}, nil
 }
 
-func (s *shipped) Apply(context.Context, string, []*unstructured.Unstructured) (workflow.Progress, error) {
+func (s *shippedSteps) Apply(context.Context, string, []*unstructured.Unstructured) (workflow.Progress, error) {
 	return workflow.Progress{Done: true}, nil
 }
 
-func (s *shipped) Outputs(context.Context) (map[string]any, error) { return nil, nil }
+func (s *shippedSteps) Outputs(context.Context) (map[string]any, error) { return nil, nil }
 
-// run makes passes, each of a new engine, until the event has ended.
-func (s *shipped) run(on *spoke, event engine.Change) engine.Result {
+// run advances a change until it has finished, with a new engine each time.
+func (s *shippedSteps) run(target *spoke, change engine.Change) engine.Result {
 	s.t.Helper()
-	event.Component, event.Client, event.Config, event.Actions, event.Loader = on.component, spokeClient, on.config, s, s
+	change.Component, change.Client, change.Config, change.Actions, change.Loader = target.component, spokeClient, target.config, s, s
 	var result engine.Result
-	testkit.Until(on.t, patience, event.ID+" ends", func() string {
+	testkit.Until(target.t, waitTimeout, change.ID+" ends", func() string {
 		workflows, err := engine.New(engine.Options{Actions: s.actions})
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		if result, err = workflows.Run(s.t.Context(), event); err != nil {
+		if result, err = workflows.Run(s.t.Context(), change); err != nil {
 			s.t.Fatal(err)
 		}
-		event.Run = &result.Run
+		change.Run = &result.Run
 		if !result.Run.Finished() {
 			encoded, _ := json.Marshal(result.Run)
 			return string(encoded)
@@ -87,17 +87,17 @@ func (s *shipped) run(on *spoke, event engine.Change) engine.Result {
 	return result
 }
 
-// example is the component definition under examples/helm-chart.
+// example returns the component definition in examples/helm-chart.
 func example(t *testing.T) definition.Definition {
 	t.Helper()
-	read, err := definition.FromDirectory(os.DirFS("../../examples/helm-chart/definitions/component"), "helm-chart")
+	def, err := definition.FromDirectory(os.DirFS("../../examples/helm-chart/definitions/component"), "helm-chart")
 	if err != nil {
 		t.Fatal(err)
 	}
-	return read
+	return def
 }
 
-func (s *shipped) wantSucceeded(result engine.Result, steps ...string) {
+func (s *shippedSteps) wantSucceeded(result engine.Result, steps ...string) {
 	s.t.Helper()
 	var names []string
 	for _, step := range result.Run.Steps {
@@ -114,46 +114,46 @@ func (s *shipped) wantSucceeded(result engine.Result, steps ...string) {
 	}
 }
 
-func TestTheExampleLivesThroughAllOfItsEvents(t *testing.T) {
+func TestExampleLifecycle(t *testing.T) {
 	s, oci := newSpoke(t), newRegistry(t, "", "")
-	made, err := loader.Load("../../examples/helm-chart/chart")
+	chrt, err := loader.Load("../../examples/helm-chart/chart")
 	if err != nil {
 		t.Fatal(err)
 	}
 	oci.chart = "oci://" + oci.host + "/charts/hello"
-	oci.push(t, made)
+	oci.push(t, chrt)
 	s.withPlainHTTP(oci.host)
-	steps := newShipped(t, s)
+	steps := newShippedSteps(t, s)
 	parameters := func(replicas int64) map[string]any {
 		return map[string]any{"chart": oci.chart, "version": "1.0.0", "values": map[string]any{"replicas": replicas}}
 	}
-	event := engine.Change{ID: "create", Kind: workflow.Create, Definition: example(t), Context: workflow.Context{
+	change := engine.Change{ID: "create", Kind: workflow.Create, Definition: example(t), Context: workflow.Context{
 		TargetParams: parameters(1), CurrentParams: parameters(1), TargetAPIVersion: "v1", CurrentAPIVersion: "v1",
 	}}
-	result := steps.run(s, event)
+	result := steps.run(s, change)
 	steps.wantSucceeded(result, "helm-install", "set-workflow-state", "dispatch")
 	if kinds, _ := json.Marshal(result.Workflow["resources"]); result.Workflow["releaseName"] != "db" ||
 		!strings.Contains(string(kinds), `"kind":"Deployment"`) {
 		t.Errorf("context.workflow is %v", result.Workflow)
 	}
 
-	event.ID, event.Kind, event.Context.ParamsChanged = "upgrade", workflow.Upgrade, true
-	event.Context.TargetParams, event.Context.TargetAPIVersion, event.Context.Workflow = parameters(3), "v2", result.Workflow
-	steps.wantSucceeded(steps.run(s, event), "helm-migrate-schema", "helm-upgrade", "set-workflow-state", "dispatch")
+	change.ID, change.Kind, change.Context.ParamsChanged = "upgrade", workflow.Upgrade, true
+	change.Context.TargetParams, change.Context.TargetAPIVersion, change.Context.Workflow = parameters(3), "v2", result.Workflow
+	steps.wantSucceeded(steps.run(s, change), "helm-migrate-schema", "helm-upgrade", "set-workflow-state", "dispatch")
 	deployment := &appsv1.Deployment{}
 	if err := spokeClient.Get(t.Context(), client.ObjectKey{Namespace: s.component.Namespace, Name: "db"}, deployment); err != nil {
 		t.Fatal(err)
 	}
 	if *deployment.Spec.Replicas != 3 {
-		t.Errorf("the upgrade makes %d replicas", *deployment.Spec.Replicas)
+		t.Errorf("the upgraded Deployment has %d replicas", *deployment.Spec.Replicas)
 	}
 
-	event.ID, event.Kind = "delete", workflow.Delete
-	steps.wantSucceeded(steps.run(s, event), "helm-uninstall", "dispatch-delete", "notify")
+	change.ID, change.Kind = "delete", workflow.Delete
+	steps.wantSucceeded(steps.run(s, change), "helm-uninstall", "dispatch-delete", "notify")
 	s.wantRecords("db")
 }
 
-func TestEveryParameterOfAShippedStepReachesItsAction(t *testing.T) {
+func TestShippedStepsPassAllParameters(t *testing.T) {
 	const properties = `chart: "none", repository: "https://example.invalid", version: "1.0.0", credentialsSecretRef: {name: "a"},
 		caSecretRef: {name: "a"}, insecureSkipTLSVerify: true, release: "other", timeout: "1m"`
 	const deploy = properties + `, values: {deep: {er: 1}}, wait: true, rollbackOnFailure: true, skipCRDs: true, disableHooks: true,
@@ -167,7 +167,7 @@ func TestEveryParameterOfAShippedStepReachesItsAction(t *testing.T) {
 		notify.Name:        {`message: "x", urlSecretRef: {name: "a", key: "b"}, headers: {a: "b"}, body: {c: 1}`, "urlSecretRef"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			steps := newShipped(t, s)
+			steps := newShippedSteps(t, s)
 			source := fmt.Sprintf("workflow: create: [{type: %q, retries: 0, properties: {%s}}]", name, test.properties)
 			result := steps.run(s, engine.Change{ID: name, Kind: workflow.Create, Definition: definition.Definition{
 				Name: "x", Files: map[string]string{"workflow.cue": source},
@@ -180,7 +180,7 @@ func TestEveryParameterOfAShippedStepReachesItsAction(t *testing.T) {
 	}
 }
 
-func TestTheChartsFilesInTheExampleAreAChart(t *testing.T) {
+func TestExampleChartInstalls(t *testing.T) {
 	s := newSpoke(t)
 	folder, err := filepath.Abs("../../examples/helm-chart")
 	if err != nil {
@@ -190,7 +190,7 @@ func TestTheChartsFilesInTheExampleAreAChart(t *testing.T) {
 	s.restart()
 	returns := s.must(helm.Install, "create", map[string]any{"chart": "chart", "wait": true})
 	if returns["notes"] != "db serves 1 copies of its page.\n" || len(returns["resources"].([]any)) != 3 {
-		t.Errorf("it returns %v", returns)
+		t.Errorf("got %v", returns)
 	}
 	s.must(helm.Uninstall, "delete", nil)
 }

@@ -37,7 +37,7 @@ func (c *kubeClient) Build(reader io.Reader, validate bool) (kube.ResourceList, 
 	}
 	objects, err := c.Client.Build(strings.NewReader(manifest), validate)
 	if err != nil {
-		c.operation.trace.noteMissing(c.operation.unservedKinds(manifest))
+		c.operation.trace.recordMissing(c.operation.unservedKinds(manifest))
 	}
 	for _, object := range objects {
 		nameHook(contentOf(object), c.operation.parameters.Release)
@@ -47,7 +47,7 @@ func (c *kubeClient) Build(reader io.Reader, validate bool) (kube.ResourceList, 
 }
 
 // buildStored returns the objects of a stored manifest that can exist, each in a version that the cluster serves. No edit of the chart
-// changes a stored manifest, so an error about its content would block the release for good.
+// changes a stored manifest, so an error about its content would block the release forever.
 func (c *kubeClient) buildStored(manifest string) (kube.ResourceList, error) {
 	var served bytes.Buffer
 	var converted []bool
@@ -138,7 +138,7 @@ func (o *operation) servedVersion(kind schema.GroupVersionKind) (schema.GroupVer
 	return mapping.GroupVersionKind, nil
 }
 
-// checkDiscovered tells an aggregated API that is down from one that was removed. The objects of the former still exist.
+// checkDiscovered fails if an aggregated API is down rather than removed, because its objects then still exist.
 func (o *operation) checkDiscovered(version schema.GroupVersion) error {
 	client, err := o.config.RESTClientGetter.ToDiscoveryClient()
 	if err != nil {
@@ -171,8 +171,8 @@ func (o *operation) unservedKinds(manifest string) []schema.GroupVersionKind {
 	return kinds
 }
 
-// noteStored lets Build recognize the manifests of these revisions.
-func (o *operation) noteStored(history []*release.Release) {
+// rememberManifests lets Build recognize the manifests of these revisions.
+func (o *operation) rememberManifests(history []*release.Release) {
 	for _, record := range history {
 		o.stored = append(o.stored, record.Manifest)
 	}

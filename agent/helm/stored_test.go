@@ -34,7 +34,7 @@ spec: {group: %[1]s, scope: Namespaced, names: {kind: Toy, plural: toys},
 versions: [{name: v1, served: %[3]v, storage: true, %[2]s}, {name: v1beta1, served: %[4]v, storage: false, %[2]s}]}}`,
 		s.toyGroup(), schema, slices.Contains(served, "v1"), slices.Contains(served, "v1beta1")), &crd.Object))
 	testkit.Must(s.t, spokeClient.Patch(s.t.Context(), crd, client.Apply, client.FieldOwner("test")))
-	testkit.Until(s.t, patience, "discovery follows the CRD", func() string {
+	testkit.Until(s.t, waitTimeout, "discovery follows the CRD", func() string {
 		_, lists, _ := discovery.NewDiscoveryClientForConfigOrDie(spokeConfig).ServerGroupsAndResources()
 		var found []string
 		for _, list := range lists {
@@ -49,8 +49,8 @@ versions: [{name: v1, served: %[3]v, storage: true, %[2]s}, {name: v1beta1, serv
 	})
 }
 
-// ball returns the spec of the Toy, or "gone".
-func (s *spoke) ball() string {
+// toySpec returns the spec of the Toy, or "gone".
+func (s *spoke) toySpec() string {
 	s.t.Helper()
 	toy := &unstructured.Unstructured{Object: map[string]any{"apiVersion": s.toyGroup() + "/v1", "kind": "Toy"}}
 	err := spokeClient.Get(s.t.Context(), client.ObjectKey{Namespace: s.component.Namespace, Name: "ball"}, toy)
@@ -61,7 +61,7 @@ func (s *spoke) ball() string {
 	return fmt.Sprint(toy.Object["spec"])
 }
 
-func TestARemovedAPIVersionBlocksNothing(t *testing.T) {
+func TestRemovedAPIVersionDoesNotBlock(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		next func(*spoke)
@@ -76,7 +76,7 @@ func TestARemovedAPIVersionBlocksNothing(t *testing.T) {
 			s.fails(helm.Upgrade, "next", s.packaged(newChart("1.0.0", s.toy("v1beta1", "spec: {color: red}")), nil), "no matches for kind")
 		}, "map[color:red]"},
 		"rollback": {func(s *spoke) {
-			parameters := s.packaged(newChart("3.0.0", s.toy("v1", "spec: {color: red}"), invalid()), map[string]any{"rollbackOnFailure": true})
+			parameters := s.packaged(newChart("3.0.0", s.toy("v1", "spec: {color: red}"), invalidTemplate()), map[string]any{"rollbackOnFailure": true})
 			s.fails(helm.Upgrade, "next", parameters, "has been rolled back")
 		}, "map[color:red]"},
 	} {
@@ -86,16 +86,16 @@ func TestARemovedAPIVersionBlocksNothing(t *testing.T) {
 			s.serveToys("v1", "v1beta1")
 			toy := s.toy("v1beta1", "spec: {color: red}")
 			s.must(helm.Upgrade, "install", s.packaged(newChart("1.0.0", toy), nil))
-			s.fails(helm.Upgrade, "broken", s.packaged(newChart("2.0.0", toy, invalid()), nil), "NOT_A_NAME")
+			s.fails(helm.Upgrade, "broken", s.packaged(newChart("2.0.0", toy, invalidTemplate()), nil), "NOT_A_NAME")
 			s.serveToys("v1")
-			if test.next(s); s.ball() != test.want {
-				t.Errorf("the Toy is %s, want %s", s.ball(), test.want)
+			if test.next(s); s.toySpec() != test.want {
+				t.Errorf("the Toy is %s, want %s", s.toySpec(), test.want)
 			}
 		})
 	}
 }
 
-func TestARemovedKindBlocksNothing(t *testing.T) {
+func TestRemovedKindDoesNotBlock(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	s.serveToys("v1")
@@ -113,7 +113,7 @@ func TestARemovedKindBlocksNothing(t *testing.T) {
 	s.must(helm.Upgrade, "upgrade", s.packaged(newChart("2.0.0"), nil))
 }
 
-func TestAnInvalidStoredHookBlocksNothing(t *testing.T) {
+func TestInvalidStoredHookDoesNotBlock(t *testing.T) {
 	t.Parallel()
 	for name, hook := range map[string]string{
 		"no name":        "apiVersion: batch/v1\nkind: Job\nmetadata: {%s}",
@@ -125,11 +125,11 @@ func TestAnInvalidStoredHookBlocksNothing(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newSpoke(t)
-			at := func(event string) *chart.File {
+			hookAt := func(event string) *chart.File {
 				return template("hook", fmt.Sprintf(hook, "annotations: {helm.sh/hook: "+event+", helm.sh/hook-delete-policy: hook-succeeded}"))
 			}
-			s.fails(helm.Upgrade, "broken", s.packaged(newChart("1.0.0", at("pre-install")), nil), "pre-install")
-			s.must(helm.Upgrade, "corrected", s.packaged(newChart("2.0.0", at("pre-delete"), runCounter("pre-delete")), nil))
+			s.fails(helm.Upgrade, "broken", s.packaged(newChart("1.0.0", hookAt("pre-install")), nil), "pre-install")
+			s.must(helm.Upgrade, "corrected", s.packaged(newChart("2.0.0", hookAt("pre-delete"), runCounter("pre-delete")), nil))
 			s.must(helm.Uninstall, "delete", map[string]any{"managed": true})
 			if s.wantRecords("db"); s.configMap("runs") == nil {
 				t.Error("the valid delete hook did not run")
@@ -138,7 +138,7 @@ func TestAnInvalidStoredHookBlocksNothing(t *testing.T) {
 	}
 }
 
-func TestAHookWithAGeneratedNameFollowsItsDeletePolicy(t *testing.T) {
+func TestGeneratedHookFollowsDeletePolicy(t *testing.T) {
 	t.Parallel()
 	for policy, want := range map[string]int{"hook-succeeded": 0, "hook-failed": 1, "before-hook-creation": 1} {
 		s := newSpoke(t)
@@ -150,15 +150,15 @@ metadata:
   annotations: {helm.sh/hook: "pre-install,pre-upgrade", helm.sh/hook-delete-policy: `+policy+`}`)
 		s.must(helm.Upgrade, "install", s.packaged(newChart("1.0.0", hook), nil))
 		s.must(helm.Upgrade, "upgrade", s.packaged(newChart("2.0.0", hook), nil))
-		left := &corev1.ConfigMapList{}
-		testkit.Must(t, spokeClient.List(t.Context(), left, client.InNamespace(s.component.Namespace), client.MatchingLabels{"role": "hook"}))
-		if len(left.Items) != want {
-			t.Errorf("with %s, %d objects are left, want %d", policy, len(left.Items), want)
+		remaining := &corev1.ConfigMapList{}
+		testkit.Must(t, spokeClient.List(t.Context(), remaining, client.InNamespace(s.component.Namespace), client.MatchingLabels{"role": "hook"}))
+		if len(remaining.Items) != want {
+			t.Errorf("with %s, %d objects are left, want %d", policy, len(remaining.Items), want)
 		}
 	}
 }
 
-func TestAnImmutableObjectIsRecreatedOnlyIfItAsks(t *testing.T) {
+func TestRecreateRequiresAnnotation(t *testing.T) {
 	t.Parallel()
 	const recreate = `core.wheelwright.dev/recreate-on-immutable: "true"`
 	s := newSpoke(t)

@@ -32,7 +32,7 @@ func (o *operation) ref() releaseRef {
 	return releaseRef{storage: o.request.Identity.Component.Namespace, target: o.kube.Namespace, name: o.parameters.Release}
 }
 
-// targetExists reads with the agent's permissions, because an account rarely may read namespaces.
+// targetExists reads with the agent's permissions, because ServiceAccounts can rarely read namespaces.
 func (o *operation) targetExists() (bool, error) {
 	namespace := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Namespace"}}
 	err := o.guard().Agent.Get(o.ctx, client.ObjectKey{Name: o.kube.Namespace}, namespace)
@@ -96,10 +96,10 @@ func (o *operation) leaveFormerTarget(history []*release.Release) ([]*release.Re
 	if err := o.checkOwner(last); err != nil {
 		return nil, err
 	}
-	if install := o.parameters.Install; !o.ours(last) || !o.parameters.Managed || install != nil && !*install {
+	if install := o.parameters.Install; !o.ownedByComponent(last) || !o.parameters.Managed || install != nil && !*install {
 		return nil, o.conflict("release %s is installed in namespace %s, not in %s: set targetNamespace: %[2]s, or uninstall it", o.name(), former, o.target())
 	}
-	if err := o.rehearseInstall(); err != nil {
+	if err := o.dryRunInstall(); err != nil {
 		return nil, fmt.Errorf("release %s stays in namespace %s, because it cannot be installed in %s: %w", o.name(), former, o.target(), err)
 	}
 	return nil, o.uninstallOther(o.parameters.Release, true)
@@ -109,8 +109,8 @@ func (o *operation) namespaceOfRecord(record *release.Release) string {
 	return cmp.Or(record.Namespace, o.request.Identity.Component.Namespace)
 }
 
-// rehearseInstall finds what would make an install fail, as far as that is possible while the release still runs elsewhere.
-func (o *operation) rehearseInstall() error {
+// dryRunInstall checks that an install would succeed, as far as possible while the release still runs elsewhere.
+func (o *operation) dryRunInstall() error {
 	if err := o.createTarget(); err != nil {
 		return err
 	}
@@ -181,8 +181,8 @@ func (o *operation) checkMayCreate(objects kube.ResourceList) error {
 	return nil
 }
 
-// claim decides what Helm cannot, because it knows a release only by its target namespace and name: an object may be of another release
-// with the same two, or of this release under its former target.
+// claim resolves ownership that is ambiguous to Helm, which identifies a release only by target namespace and name. An
+// object may belong to another release with the same pair, or to this release under its former target.
 func (o *operation) claim(live *resource.Info) error {
 	ref, annotations := o.ref(), annotationsOf(live)
 	isOurs, helmAccepts := releaseOf(contentOf(live)) == o.name(), ref.matchesForHelm(annotations)
@@ -200,15 +200,16 @@ func (o *operation) claim(live *resource.Info) error {
 	return nil
 }
 
-// claimTakenOver marks the objects of a revision that someone else made for another namespace, so that they can be pruned and uninstalled.
+// claimTakenOver marks the objects of a foreign revision in another namespace, so that they can be pruned and
+// uninstalled.
 func (o *operation) claimTakenOver(record *release.Release) error {
 	ref := o.ref()
-	if o.ours(record) || ref.storage == ref.target {
+	if o.ownedByComponent(record) || ref.storage == ref.target {
 		return nil
 	}
 	objects, err := o.build(record)
 	if err == nil {
-		objects, err = o.present(objects)
+		objects, err = o.getLive(objects)
 	}
 	if err != nil {
 		return err
@@ -246,7 +247,7 @@ func (r releaseRef) matchesForHelm(annotations map[string]string) bool {
 	return annotations[releaseNameAnnotation] == r.name && annotations[releaseNamespaceAnnotation] == r.target
 }
 
-// mark adds the metadata that Helm sets when it applies a manifest, and where the records are if that is not where Helm would look.
+// mark adds Helm's ownership metadata, plus the storage namespace if it differs from the target.
 func (r releaseRef) mark(owned client.Object) {
 	labels := withEntry(owned.GetLabels(), managedByLabel, "Helm")
 	delete(labels, helmrecord.NameLabel)

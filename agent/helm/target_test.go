@@ -17,47 +17,47 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// in is a view of another namespace, for reading.
+// in returns a read-only view of another namespace.
 func (s *spoke) in(namespace string) *spoke {
 	other := *s
 	other.component.Namespace = namespace
 	return &other
 }
 
-func (s *spoke) targeting(namespace string, made *chart.Chart, more ...string) map[string]any {
-	parameters := s.packaged(made, map[string]any{"targetNamespace": namespace, "correctDrift": true})
+func (s *spoke) targeting(namespace string, chrt *chart.Chart, more ...string) map[string]any {
+	parameters := s.packaged(chrt, map[string]any{"targetNamespace": namespace, "correctDrift": true})
 	for _, flag := range more {
 		parameters[flag] = true
 	}
 	return parameters
 }
 
-func TestAReleaseMovesBetweenTargetNamespaces(t *testing.T) {
+func TestReleaseMovesBetweenNamespaces(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	first, second, role := s.component.Namespace+"-a", s.component.Namespace+"-b", strings.ToLower(rand.Text())
-	made := newChart("1.0.0",
+	chrt := newChart("1.0.0",
 		templateFile("where", "{apiVersion: v1, kind: ConfigMap, metadata: {name: where}, data: {namespace: {{ .Release.Namespace }} }}"),
 		templateFile("hook", "{apiVersion: v1, kind: ConfigMap, metadata: {name: hook, annotations: {helm.sh/hook: pre-install}}}"),
 		templateFile("last", "{apiVersion: v1, kind: ConfigMap, metadata: {name: last, annotations: {helm.sh/hook: pre-delete}}}"),
 		templateFile("role", "{apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: "+role+", annotations: {helm.sh/resource-policy: keep}}}"),
 		templateFile("claim", "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}"))
-	s.retries(helm.Upgrade, "missing", s.targeting(first+"-typo", made), "set createNamespace: true") // its delete hook has no place
-	returns := s.must(helm.Upgrade, "install", s.targeting(first, made, "createNamespace"))
+	s.retries(helm.Upgrade, "missing", s.targeting(first+"-typo", chrt), "set createNamespace: true") // its delete hook has no namespace to run in
+	returns := s.must(helm.Upgrade, "install", s.targeting(first, chrt, "createNamespace"))
 	if returns["namespace"] != first || s.in(first).configMap("where")["namespace"] != first || s.configMap("where") != nil || s.in(first).history("db") != nil {
 		t.Errorf("the release is not in %s with its records in %s: %v", first, s.component.Namespace, returns)
 	}
-	s.must(helm.Upgrade, "prune", s.targeting(first, withoutExtra("2.0.0", made.Templates[3:]...)))
+	s.must(helm.Upgrade, "prune", s.targeting(first, withoutExtra("2.0.0", chrt.Templates[3:]...)))
 	if s.in(first).configMap("db-extra") != nil {
 		t.Error("an object is not pruned")
 	}
 
-	s.retries(helm.Upgrade, "typo", s.targeting(second, made), "stays in namespace "+first)
+	s.retries(helm.Upgrade, "typo", s.targeting(second, chrt), "stays in namespace "+first)
 	s.refuses(helm.Upgrade, "unmanaged", map[string]any{"chart": "./chart"}, "set targetNamespace: "+first)
 	if s.in(first).configMap("where") == nil {
 		t.Fatal("a move that cannot succeed has uninstalled the release")
 	}
-	s.must(helm.Upgrade, "move", s.targeting(second, made, "createNamespace"))
+	s.must(helm.Upgrade, "move", s.targeting(second, chrt, "createNamespace"))
 	s.wantRecords("db", "1 deployed")
 	claim, kept := &corev1.PersistentVolumeClaim{}, &rbacv1.ClusterRole{}
 	testkit.Must(t, spokeClient.Get(t.Context(), client.ObjectKey{Namespace: first, Name: "data"}, claim), spokeClient.Get(t.Context(), client.ObjectKey{Name: role}, kept))
@@ -74,13 +74,13 @@ func TestAReleaseMovesBetweenTargetNamespaces(t *testing.T) {
 	}
 }
 
-func TestATargetNamespaceNeedsTheComponentsPermissions(t *testing.T) {
+func TestTargetNamespaceRequiresPermissions(t *testing.T) {
 	t.Parallel()
 	s, tenant := newSpoke(t), newSpoke(t)
-	target, made := tenant.component.Namespace, newChart("1.0.0")
+	target, chrt := tenant.component.Namespace, newChart("1.0.0")
 	s.allow("*", "*")
 	await := func(event string, parameters map[string]any, want string) { // a new permission takes a moment
-		testkit.Until(t, patience, event+" gives "+want, func() string {
+		testkit.Until(t, waitTimeout, event+" returns "+want, func() string {
 			if _, err := s.finish(helm.Upgrade, event, parameters); !strings.Contains(fmt.Sprint(err), want) {
 				return fmt.Sprint(err)
 			}
@@ -88,43 +88,43 @@ func TestATargetNamespaceNeedsTheComponentsPermissions(t *testing.T) {
 		})
 	}
 	const success = "<nil>"
-	await("install", s.packaged(made, nil), success)
-	s.retries(helm.Upgrade, "create", s.targeting(target+"-new", made, "createNamespace"), "cannot create resource")
+	await("install", s.packaged(chrt, nil), success)
+	s.retries(helm.Upgrade, "create", s.targeting(target+"-new", chrt, "createNamespace"), "cannot create resource")
 	tenant.allow("configmaps", "get")
-	await("move", s.targeting(target, made), "may not create it")
+	await("move", s.targeting(target, chrt), "may not create it")
 	if s.configMap("db-settings") == nil || tenant.configMap("db-settings") != nil {
 		t.Fatal("the release has moved without the permission")
 	}
 	tenant.allow("configmaps", "*")
-	await("granted", s.targeting(target, made, "createNamespace"), success) // it exists, so it needs no permission for namespaces
+	await("granted", s.targeting(target, chrt, "createNamespace"), success) // it exists, so it needs no permission for namespaces
 	if s.configMap("db-settings") != nil || tenant.configMap("db-settings") == nil {
 		t.Error("the release has not moved")
 	}
 }
 
 // To Helm, these are all the same release.
-func TestReleasesWithOneNameAndTargetLeaveEachOtherAlone(t *testing.T) {
+func TestSameNameAndTargetConflict(t *testing.T) {
 	t.Parallel()
 	first, second, home := newSpoke(t), newSpoke(t), newSpoke(t)
-	target, made := home.component.Namespace, newChart("1.0.0")
-	first.must(helm.Upgrade, "install", first.targeting(target, made))
+	target, chrt := home.component.Namespace, newChart("1.0.0")
+	first.must(helm.Upgrade, "install", first.targeting(target, chrt))
 	for _, other := range []*spoke{second, home} {
-		other.retries(helm.Upgrade, "install", other.targeting(target, made), "belongs to release "+first.component.Namespace+"/db")
+		other.retries(helm.Upgrade, "install", other.targeting(target, chrt), "belongs to release "+first.component.Namespace+"/db")
 		other.wantRecords("db")
 	}
-	home.must(helm.Upgrade, "take", home.targeting(target, made, "takeOver"))
-	second.retries(helm.Upgrade, "again", second.targeting(target, made), "belongs to release "+target+"/db")
+	home.must(helm.Upgrade, "take", home.targeting(target, chrt, "takeOver"))
+	second.retries(helm.Upgrade, "again", second.targeting(target, chrt), "belongs to release "+target+"/db")
 	first.newMonitor().await("was taken over by Helm release " + target + "/db")
 	first.must(helm.Uninstall, "delete", map[string]any{"managed": true})
 	if home.configMap("db-settings") == nil {
 		t.Error("the uninstall has deleted an object of the release that took it over")
 	}
 	home.must(helm.Uninstall, "delete", map[string]any{"managed": true})
-	second.must(helm.Upgrade, "free", second.targeting(target, made))
+	second.must(helm.Upgrade, "free", second.targeting(target, chrt))
 }
 
 // Flux stores a release in the namespace of its HelmRelease, whatever its target.
-func TestAReleaseThatIsStoredApartFromItsTargetIsTakenOver(t *testing.T) {
+func TestTakeOverWithSeparateStorageNamespace(t *testing.T) {
 	t.Parallel()
 	s, target := newSpoke(t), newSpoke(t)
 	config, err := helm.Configuration(t.Context(), spokeConfig, s.component.Namespace)

@@ -34,7 +34,7 @@ import (
 
 const testOperation = "helm-test"
 
-// testResult is how the tests of a revision have ended. It is empty until then.
+// testResult is the result of a revision's tests. It is empty until they finish.
 type testResult string
 
 const (
@@ -53,10 +53,10 @@ func testResultOf(labels map[string]string, revision int) testResult {
 	return testResult(result)
 }
 
-// testFailure is a test that ran and did not pass. Any other error is no verdict on the release, so the tests run again.
-type testFailure struct{ why string }
+// testFailure is a test that ran and failed. Any other error is inconclusive, so the tests run again.
+type testFailure struct{ message string }
 
-func (f *testFailure) Error() string { return f.why }
+func (f *testFailure) Error() string { return f.message }
 
 // testProblem returns why the tests keep a release from being healthy, or nil. It starts them if they are due.
 func (h *Helm) testProblem(subject Subject, monitored *monitoredRelease) (_ *Problem, recheckAfter time.Duration) {
@@ -83,13 +83,13 @@ func (h *Helm) testProblem(subject Subject, monitored *monitoredRelease) (_ *Pro
 	if retry := (*workflow.RetryError)(nil); errors.As(err, &retry) {
 		return problem(condition.ReasonUnhealthy, "could not run its tests, and tries again: %v", retry.Err), retry.After
 	} else if err != nil { // Helm has panicked
-		return problem(condition.ReasonUnhealthy, "could not run its tests: %v", err), lastRetry
+		return problem(condition.ReasonUnhealthy, "could not run its tests: %v", err), maxRetryDelay
 	}
 	return problem(condition.ReasonProgressing, "is running its tests"), outcome.RecheckAfter
 }
 
-// advanceTests runs the tests as an operation of the Component's current change, without a step: they outlast its workflow, and the next
-// change ends them. When they end, the Component is enqueued.
+// advanceTests runs the tests as an operation of the Component's current change, without a step: they outlast its
+// workflow, and the next change cancels them. The Component is enqueued when they finish.
 func (h *Helm) advanceTests(subject Subject, record recordInfo) (workflow.Outcome, error) {
 	request := workflow.Request{
 		Identity: workflow.Identity{Component: subject.Component, ChangeID: subject.ChangeID, Attempt: subject.Attempt, Call: record.secret},
@@ -115,7 +115,7 @@ func (h *Helm) advanceTests(subject Subject, record recordInfo) (workflow.Outcom
 }
 
 func (h *Helm) stopTests(component workflow.Component) {
-	h.pool.CancelWhere(func(of workflow.Identity) bool { return of.Component.UID == component.UID && of.Step == "" })
+	h.pool.CancelWhere(func(id workflow.Identity) bool { return id.Component.UID == component.UID && id.Step == "" })
 }
 
 // test runs the tests of a revision, and stores the result in its record.
@@ -129,7 +129,7 @@ func (o *operation) test(revision int) error {
 	}
 	record := history[len(history)-1]
 	switch {
-	case record.Version != revision || record.Info.Status != release.StatusDeployed || !o.ours(record):
+	case record.Version != revision || record.Info.Status != release.StatusDeployed || !o.ownedByComponent(record):
 		return errors.New("the release has changed")
 	case testResultOf(record.Labels, revision) != "":
 		return nil
@@ -144,7 +144,7 @@ func (o *operation) test(revision int) error {
 	record, err = tests.Run(o.parameters.Release)
 	result := testsPassed
 	if failure := (*testFailure)(nil); errors.As(err, &failure) {
-		result, record.Info.Description = testsFailed, failure.why
+		result, record.Info.Description = testsFailed, failure.message
 	} else if err != nil {
 		return err
 	}
@@ -155,7 +155,8 @@ func (o *operation) test(revision int) error {
 	return nil
 }
 
-// awaitTest takes the place of Helm's wait, for which a test that is deleted has passed, and each test has its own timeout.
+// awaitTest replaces Helm's wait, which counts a deleted test as passed and applies the timeout to each test
+// separately.
 func (o *operation) awaitTest(test *resource.Info) error {
 	key := keyOf(test)
 	if !jobrun.IsJob(key) && test.Mapping.Resource != corev1.SchemeGroupVersion.WithResource("pods") {
@@ -166,7 +167,7 @@ func (o *operation) awaitTest(test *resource.Info) error {
 	if test.ResourceVersion == "" { // it was retained instead of replaced
 		return fmt.Errorf("%s is left from an earlier run: delete it", key)
 	}
-	// The watch starts at the creation, so it also sees the end of a Job that is cleaned up at once.
+	// The watch starts at the creation, so it sees the result even of a Job that is cleaned up immediately.
 	watcher := &cache.ListWatch{WatchFuncWithContext: func(_ context.Context, options metav1.ListOptions) (watch.Interface, error) {
 		return resource.NewHelper(test.Client, test.Mapping).WatchSingle(test.Namespace, test.Name, options.ResourceVersion)
 	}}
@@ -175,14 +176,14 @@ func (o *operation) awaitTest(test *resource.Info) error {
 		if event.Type == watch.Error || !isObject {
 			return false, fmt.Errorf("watching %s: %w", key, apierrors.FromObject(event.Object))
 		}
-		ended, why := outcomeOfTest(live)
+		finished, message := testStatus(live)
 		switch isDeleted := event.Type == watch.Deleted || live.GetDeletionTimestamp() != nil; {
 		case isDeleted: // a container that is stopped can exit with any code
 			return false, fmt.Errorf("%s was deleted before it finished", key)
-		case why != "":
-			return false, &testFailure{fmt.Sprintf("%s %s", key, why)}
+		case message != "":
+			return false, &testFailure{fmt.Sprintf("%s %s", key, message)}
 		}
-		return ended, nil
+		return finished, nil
 	})
 	if err != nil && o.ctx.Err() == nil && ctx.Err() != nil {
 		return &testFailure{fmt.Sprintf("%s did not finish within the testTimeout of %s", key, o.parameters.timeout)}
@@ -190,14 +191,14 @@ func (o *operation) awaitTest(test *resource.Info) error {
 	return err
 }
 
-// outcomeOfTest reports whether a Pod or Job has ended, and why it has failed, or "".
-func outcomeOfTest(live *unstructured.Unstructured) (ended bool, why string) {
+// testStatus reports whether a Pod or Job has finished, with a message if it failed.
+func testStatus(live *unstructured.Unstructured) (finished bool, message string) {
 	if live.GetKind() != "Pod" {
 		result := jobrun.ResultOf(live)
 		if result == corev1alpha1.JobFailed {
-			why = "has failed"
+			message = "has failed"
 		}
-		return result != "", why
+		return result != "", message
 	}
 	pod := &corev1.Pod{}
 	_ = runtime.DefaultUnstructuredConverter.FromUnstructured(live.Object, pod) // the API server has validated it
@@ -212,32 +213,32 @@ func outcomeOfTest(live *unstructured.Unstructured) (ended bool, why string) {
 	return true, fmt.Sprintf("has failed (%s)", cmp.Or(pod.Status.Reason, "no reason is given"))
 }
 
-// deleteTests deletes what runs of the selected tests have left, whatever their delete policies.
+// deleteTests deletes the leftover objects of the selected tests, regardless of their delete policies.
 func (o *operation) deleteTests(record *release.Release, selected func(*release.Hook) bool) error {
-	var left kube.ResourceList
+	var leftovers kube.ResourceList
 	for _, hook := range record.Hooks {
 		if !reader.IsTest(hook) || hook.Kind == crdKind.Kind || !selected(hook) {
 			continue
 		}
 		objects, err := o.kube.buildStored(hook.Manifest)
 		if err == nil {
-			objects, err = o.present(objects)
+			objects, err = o.getLive(objects)
 		}
 		if err != nil {
 			return err
 		}
-		// The name may have passed to an object that is no test.
-		left = append(left, objects.Filter(func(live *resource.Info) bool {
+		// The name may now belong to an object that is not a test.
+		leftovers = append(leftovers, objects.Filter(func(live *resource.Info) bool {
 			return strings.Contains(strings.ToLower(annotationsOf(live)[release.HookAnnotation]), string(release.HookTest))
 		})...)
 	}
-	if len(left) == 0 {
+	if len(leftovers) == 0 {
 		return nil
 	}
-	if _, errs := o.kube.Delete(left); len(errs) > 0 {
+	if _, errs := o.kube.Delete(leftovers); len(errs) > 0 {
 		return fmt.Errorf("deleting the objects of an earlier run: %w", errors.Join(errs...))
 	}
-	if err := o.kube.WaitForDelete(left, o.parameters.timeout); err != nil {
+	if err := o.kube.WaitForDelete(leftovers, o.parameters.timeout); err != nil {
 		return fmt.Errorf("the objects of an earlier run are not deleted yet: %w", err)
 	}
 	return nil

@@ -28,7 +28,7 @@ func (s *spoke) newMonitor() monitored {
 	return monitored{s, monitor}
 }
 
-// problem is "" if the releases are healthy.
+// problem returns the first problem, or "" if the releases are healthy.
 func (m monitored) problem() string {
 	reader, err := client.New(m.config, client.Options{Mapper: spokeClient.RESTMapper()})
 	testkit.Must(m.t, err)
@@ -47,7 +47,7 @@ func (m monitored) problem() string {
 // await waits for a problem with this text, or for health if it is empty.
 func (m monitored) await(text string) {
 	m.t.Helper()
-	testkit.Until(m.t, patience, fmt.Sprintf("the problem is %q", text), func() string {
+	testkit.Until(m.t, waitTimeout, fmt.Sprintf("the problem is %q", text), func() string {
 		if got := m.problem(); !strings.Contains(got, text) || text == "" && got != "" {
 			return fmt.Sprintf("it is %q", got)
 		}
@@ -64,7 +64,7 @@ func (s *spoke) pod(name string) *corev1.Pod {
 // awaitTest waits for a run of a test other than before. The release must not be healthy meanwhile.
 func (m monitored) awaitTest(name string, before types.UID) (pod *corev1.Pod) {
 	m.t.Helper()
-	testkit.Until(m.t, patience, "the test starts", func() string {
+	testkit.Until(m.t, waitTimeout, "the test starts", func() string {
 		problem := m.problem()
 		if problem == "" {
 			m.t.Fatal("the release is healthy before its test has passed")
@@ -81,7 +81,7 @@ func (s *spoke) setStatus(pod *corev1.Pod, status string) {
 	testkit.Must(s.t, spokeClient.Status().Patch(s.t.Context(), pod, client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))))
 }
 
-// testPod is never scheduled, so it ends when the test says so.
+// testPod returns a test hook that is never scheduled, so only setStatus finishes it.
 func testPod(name string) *chart.File {
 	return templateFile("test", `{apiVersion: v1, kind: Pod, metadata: {name: "`+name+`", annotations: {helm.sh/hook: test, helm.sh/hook-delete-policy: hook-succeeded}},
 spec: {schedulerName: none, restartPolicy: Never, containers: [{name: probe, image: probe}]}}`)
@@ -91,13 +91,13 @@ func TestTestsRunOncePerRevision(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	m := s.newMonitor()
-	tested := func(made *chart.Chart, timeout string) map[string]any {
-		return s.packaged(made, map[string]any{"test": true, "testTimeout": timeout})
+	tested := func(chrt *chart.Chart, timeout string) map[string]any {
+		return s.packaged(chrt, map[string]any{"test": true, "testTimeout": timeout})
 	}
-	made := newChart("1.0.0", testPod("test-{{ .Release.Revision }}"))
+	chrt := newChart("1.0.0", testPod("test-{{ .Release.Revision }}"))
 	s.retries(helm.Upgrade, "none", tested(newChart("1.0.0"), "1h"), "renders no tests")
-	s.refuses(helm.Upgrade, "long", tested(made, "2h"), "testTimeout")
-	s.must(helm.Upgrade, "install", tested(made, "1h"))
+	s.refuses(helm.Upgrade, "long", tested(chrt, "2h"), "testTimeout")
+	s.must(helm.Upgrade, "install", tested(chrt, "1h"))
 
 	// Neither a test that is deleted nor one that the agent stops waiting for has passed.
 	pod := m.awaitTest("test-1", "")
@@ -113,7 +113,7 @@ func TestTestsRunOncePerRevision(t *testing.T) {
 		t.Errorf("a restart has lost the result: %s", m.problem())
 	}
 
-	s.must(helm.Upgrade, "failing", tested(made, "1h"))
+	s.must(helm.Upgrade, "failing", tested(chrt, "1h"))
 	s.setStatus(m.awaitTest("test-2", ""), `{"phase":"Failed","containerStatuses":[{"name":"probe","image":"probe","imageID":"","ready":false,"restartCount":0,"state":{"terminated":{"exitCode":7}}}]}`)
 	const failure = "test-2 has failed, because container probe exited with code 7"
 	m.await(failure)
@@ -122,27 +122,27 @@ func TestTestsRunOncePerRevision(t *testing.T) {
 		t.Errorf("a restart has lost the result, or the failed test is gone: %s", m.problem())
 	}
 
-	s.must(helm.Upgrade, "hanging", tested(made, "1s"))
+	s.must(helm.Upgrade, "hanging", tested(chrt, "1s"))
 	m.await("test-3 did not finish within the testTimeout of 1s")
 	if s.pod("test-2").UID != "" {
 		t.Error("the test of an earlier revision is left")
 	}
-	s.must(helm.Upgrade, "off", s.packaged(made, nil))
+	s.must(helm.Upgrade, "off", s.packaged(chrt, nil))
 	if problem := m.problem(); problem != "" || s.pod("test-4").UID != "" {
 		t.Errorf("tests that are turned off count: %s", problem)
 	}
 }
 
-func TestTestsWaitForHealthAndForWhatTheyNeed(t *testing.T) {
+func TestTestsWaitForPrerequisites(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	m := s.newMonitor()
-	made := newChart("1.0.0", templateFile("test", `{apiVersion: v1, kind: Pod, metadata: {name: needy, annotations: {helm.sh/hook: test}},
+	chrt := newChart("1.0.0", templateFile("test", `{apiVersion: v1, kind: Pod, metadata: {name: needy, annotations: {helm.sh/hook: test}},
 spec: {schedulerName: none, serviceAccountName: late, restartPolicy: Never, containers: [{name: probe, image: probe}]}}
 ---
 {apiVersion: batch/v1, kind: Job, metadata: {name: brief, annotations: {helm.sh/hook: test, helm.sh/hook-weight: "1"}},
 spec: {ttlSecondsAfterFinished: 0, template: {spec: {restartPolicy: Never, containers: [{name: probe, image: probe}]}}}}`))
-	s.must(helm.Upgrade, "install", s.packaged(made, map[string]any{"test": true}))
+	s.must(helm.Upgrade, "install", s.packaged(chrt, map[string]any{"test": true}))
 	extra := &corev1.ConfigMap{}
 	testkit.Must(t, spokeClient.Get(t.Context(), client.ObjectKey{Namespace: s.component.Namespace, Name: "db-extra"}, extra), spokeClient.Delete(t.Context(), extra))
 	if problem := m.problem(); !strings.Contains(problem, "db-extra is missing") {
@@ -160,7 +160,7 @@ spec: {ttlSecondsAfterFinished: 0, template: {spec: {restartPolicy: Never, conta
 	}
 }
 
-func TestAForgedTestResultIsNotSigned(t *testing.T) {
+func TestForgedTestResultIsRejected(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
 	parameters := s.packaged(newChart("1.0.0", testPod("test")), map[string]any{"test": true})
@@ -171,11 +171,11 @@ func TestAForgedTestResultIsNotSigned(t *testing.T) {
 	s.newMonitor().await("did not sign")
 }
 
-func TestRepairsKeepTheFinalNewlineOfADocument(t *testing.T) {
+func TestRepairKeepsFinalNewline(t *testing.T) {
 	t.Parallel()
 	s := newSpoke(t)
-	made := newChart("1.0.0", templateFile("script", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: script}\ndata:\n  run: |\n    exit 0\n"))
-	s.must(helm.Upgrade, "install", s.packaged(made, map[string]any{"correctDrift": true}))
+	chrt := newChart("1.0.0", templateFile("script", "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: script}\ndata:\n  run: |\n    exit 0\n"))
+	s.must(helm.Upgrade, "install", s.packaged(chrt, map[string]any{"correctDrift": true}))
 	if s.newMonitor().await(""); s.configMap("script")["run"] != "exit 0\n" {
 		t.Errorf("the script is %q", s.configMap("script")["run"])
 	}

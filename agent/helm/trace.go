@@ -21,13 +21,14 @@ import (
 )
 
 const (
-	// maxDenials bounds the requests that are kept of one try, with their bodies.
+	// maxDenials bounds the requests, including bodies, that are kept per attempt.
 	maxDenials = 16
 	// maxRetryAfter bounds the time that a server can ask for. Docker Hub counts pulls over six hours.
 	maxRetryAfter = 6 * time.Hour
 )
 
-// trace records what one try of a step ran into. Helm turns most errors into text, so it is taken from the responses.
+// trace records the failures of one attempt at a step. It inspects HTTP responses, because Helm flattens most errors to
+// text.
 type trace struct {
 	mutex   sync.Mutex
 	denials []denial
@@ -35,7 +36,7 @@ type trace struct {
 	// immutable are the objects whose patch changed an immutable field.
 	immutable  sets.Set[objectPath]
 	retryAfter time.Duration
-	// disruptive is set once the try has done something that must not be repeated without end.
+	// disruptive is set once the attempt has had side effects that must not be repeated indefinitely.
 	disruptive bool
 }
 
@@ -46,7 +47,7 @@ var objectURL = regexp.MustCompile(`/(?:api|apis/([^/]+))/[^/]+(?:/namespaces/([
 // observe returns a configuration whose failed requests are recorded.
 func (t *trace) observe(config *rest.Config) *rest.Config {
 	config = rest.CopyConfig(config)
-	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return observer{next, t.noteFailure} })
+	config.Wrap(func(next http.RoundTripper) http.RoundTripper { return observer{next, t.recordFailure} })
 	return config
 }
 
@@ -64,7 +65,7 @@ func (o observer) RoundTrip(request *http.Request) (*http.Response, error) {
 	return response, err
 }
 
-func (t *trace) noteFailure(request *http.Request, response *http.Response) {
+func (t *trace) recordFailure(request *http.Request, response *http.Response) {
 	isDenied := isDenial(request.Method, response.StatusCode)
 	if !isDenied && response.StatusCode != http.StatusUnprocessableEntity {
 		return
@@ -102,8 +103,8 @@ func (t *trace) takeImmutable(object *resource.Info) bool {
 	return t.immutable.Has(path)
 }
 
-// noteRetryAfter records how long a repository or registry asks to be left alone.
-func (t *trace) noteRetryAfter(_ *http.Request, response *http.Response) {
+// recordRetryAfter records the Retry-After delay of a repository or registry.
+func (t *trace) recordRetryAfter(_ *http.Request, response *http.Response) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.retryAfter = max(t.retryAfter, parseRetryAfter(response.Header.Get("Retry-After"), time.Now()))
@@ -120,21 +121,22 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 	return 0
 }
 
-func (t *trace) noteMissing(kinds []schema.GroupVersionKind) {
+func (t *trace) recordMissing(kinds []schema.GroupVersionKind) {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.missing = append(t.missing, kinds...)
 }
 
-func (t *trace) noteDisruption() {
+func (t *trace) markDisruptive() {
 	t.mutex.Lock()
 	defer t.mutex.Unlock()
 	t.disruptive = true
 }
 
-// noteWrite is called before objects of the release are written. If a failure is rolled back, each try changes the workloads twice.
-func (o *operation) noteWrite() {
+// beforeWrite is called before objects of the release are written. With rollbacks, each failed attempt changes the
+// workloads twice.
+func (o *operation) beforeWrite() {
 	if o.parameters.RollbackOnFailure {
-		o.trace.noteDisruption()
+		o.trace.markDisruptive()
 	}
 }

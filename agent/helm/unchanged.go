@@ -37,7 +37,7 @@ func (r *monitoredRelease) keepUnchanged(ctx context.Context, reader client.Read
 	}
 	candidates := map[listScope][]int{}
 	for i, member := range r.objects {
-		if j, found := before[object.KeyOf(member.stub)]; found && previous.objects[j].canStandFor(member) {
+		if j, found := before[object.KeyOf(member.stub)]; found && previous.objects[j].isReusableFor(member) {
 			scope := listScope{member.stub.GroupVersionKind(), member.stub.GetNamespace()}
 			candidates[scope] = append(candidates[scope], i)
 		}
@@ -57,16 +57,17 @@ func (r *monitoredRelease) keepUnchanged(ctx context.Context, reader client.Read
 	}
 }
 
-// canStandFor reports whether a healthy result also holds for the next revision, if the live object is the same. That of a Job, a claim or
-// a custom resource also depends on other objects: the tracker, a StorageClass or a CRD.
-func (o *monitoredObject) canStandFor(next *monitoredObject) bool {
+// isReusableFor reports whether a healthy result also holds for the next revision, given the same live object. The
+// results of Jobs, claims and custom resources also depend on the tracker, a StorageClass or a CRD.
+func (o *monitoredObject) isReusableFor(next *monitoredObject) bool {
 	kind := o.stub.GroupVersionKind()
 	return o.current.Load() && o.resourceVersion != "" && o.result.problem == nil &&
 		kind == next.stub.GroupVersionKind() && bytes.Equal(o.manifest, next.manifest) &&
 		o.job == nil && kind.Kind != "PersistentVolumeClaim" && scheme.Scheme.Recognizes(kind)
 }
 
-// resourceVersions returns those of Helm's objects by name. It is empty after an error, because an account need not be allowed to list.
+// resourceVersions returns the versions of Helm-managed objects by name. It returns nil on error, because an account
+// may lack the list permission.
 func (s listScope) resourceVersions(ctx context.Context, reader client.Reader, limit int) map[string]string {
 	list := &metav1.PartialObjectMetadataList{}
 	list.SetGroupVersionKind(s.kind.GroupVersion().WithKind(s.kind.Kind + "List"))

@@ -20,14 +20,14 @@ import (
 // maxNamed bounds the objects that a message names.
 const maxNamed = 5
 
-// cleanLabel is on the record of a revision once nothing is left of earlier ones that it does not have. Its value is the revision's number,
-// since Helm copies labels to later records.
+// cleanLabel marks a revision after the leftovers of earlier ones are pruned. Its value is the revision number, since
+// Helm copies labels to later records.
 const cleanLabel = helmrecord.CleanLabel
 
 // deployedOnce are the states of revisions that Helm has finished.
 var deployedOnce = []release.Status{release.StatusDeployed, release.StatusSuperseded, release.StatusUninstalled}
 
-// uninstall removes the release, and its history once all of its objects are gone. A release that is not there is done with.
+// uninstall removes the release, and its history once all objects are gone. A missing release is not an error.
 func (o *operation) uninstall() (map[string]any, error) {
 	history, err := o.history()
 	if err != nil {
@@ -48,22 +48,23 @@ func (o *operation) uninstall() (map[string]any, error) {
 		return nil, err
 	}
 	o.cleanUpTests(history)
-	defer o.nameLeft(history)
+	defer o.journalRemaining(history)
 	if last.Info.Status != release.StatusUninstalled {
 		if err := o.clearHooks(last, runsAt(release.HookPreDelete, release.HookPostDelete)); err != nil {
 			return nil, err
 		}
-		// The history is kept until the objects are gone, as the one note of what they are.
+		// Keep the history until the objects are gone, since it is the only list of them.
 		if err := o.runUninstall(true); err != nil {
 			return nil, err
 		}
 	}
-	// Helm deletes the objects of the newest record alone. It waits for them, but takes a release for uninstalled if that fails.
-	left, err := o.deleteObjects(history, nil)
+	// Helm deletes only the objects of the newest record, and marks the release as uninstalled even if its wait for
+	// them fails.
+	remaining, err := o.deleteObjects(history, nil)
 	if err != nil {
 		return nil, err
 	}
-	if err := o.config.KubeClient.(kube.InterfaceExt).WaitForDelete(left, o.parameters.timeout); err != nil {
+	if err := o.config.KubeClient.(kube.InterfaceExt).WaitForDelete(remaining, o.parameters.timeout); err != nil {
 		return nil, fmt.Errorf("objects of release %s are still there: %w", o.name(), err)
 	}
 	if err := o.handOverSpared(nil); err != nil {
@@ -92,7 +93,7 @@ func (o *operation) runUninstall(keepHistory bool) error {
 	return nil
 }
 
-// deleteObjects deletes the objects that the release holds, except these, and gives them.
+// deleteObjects deletes and returns the release's objects that are not in except.
 func (o *operation) deleteObjects(history []*release.Release, except kube.ResourceList) (kube.ResourceList, error) {
 	objects, err := o.objectsOf(history, except)
 	if err != nil || len(objects) == 0 {
@@ -104,8 +105,9 @@ func (o *operation) deleteObjects(history []*release.Release, except kube.Resour
 	return objects, nil
 }
 
-// objectsOf are the objects that the release holds, except these: those of the newest revision that left nothing of earlier ones, and of
-// all since. What somebody else's deployed revision left, Helm has dealt with already, and the Component may not even be allowed to read it.
+// objectsOf returns the release's objects that are not in except, from the newest clean revision onward. It also stops
+// at a deployed foreign revision: Helm has already pruned its predecessors, and the Component may not be allowed to
+// read their objects.
 func (o *operation) objectsOf(history []*release.Release, except kube.ResourceList) (kube.ResourceList, error) {
 	found := except
 	for _, record := range slices.Backward(history) {
@@ -113,12 +115,12 @@ func (o *operation) objectsOf(history []*release.Release, except kube.ResourceLi
 		if err != nil {
 			return nil, err
 		}
-		found = append(found, objects.Difference(found)...) // the newest says whether an object is to be kept
-		if record.Labels[cleanLabel] == strconv.Itoa(record.Version) || !o.ours(record) && slices.Contains(deployedOnce, record.Info.Status) {
+		found = append(found, objects.Difference(found)...) // the newest manifest decides the keep policy
+		if record.Labels[cleanLabel] == strconv.Itoa(record.Version) || !o.ownedByComponent(record) && slices.Contains(deployedOnce, record.Info.Status) {
 			break
 		}
 	}
-	return o.held(found[len(except):])
+	return o.ownedObjects(found[len(except):])
 }
 
 func (o *operation) build(record *release.Release) (kube.ResourceList, error) {
@@ -129,18 +131,18 @@ func (o *operation) build(record *release.Release) (kube.ResourceList, error) {
 	return objects, nil
 }
 
-// held are those of the objects that are there, are not to be kept, and have Helm's marks of the release. Once it let go of them, others
-// may have made their own under the same names.
-func (o *operation) held(objects kube.ResourceList) (kube.ResourceList, error) {
-	found, err := o.present(objects.Filter(mayGo))
+// ownedObjects returns the objects that exist, have no keep policy, and carry the release's ownership metadata. Others
+// may have reused the name of an object that the release dropped.
+func (o *operation) ownedObjects(objects kube.ResourceList) (kube.ResourceList, error) {
+	found, err := o.getLive(objects.Filter(isPrunable))
 	return found.Filter(func(object *resource.Info) bool {
 		return releaseOf(contentOf(object)) == o.name() &&
-			mayGo(object) // a person may have said since that it is to be kept
+			isPrunable(object) // a user may have annotated the live object
 	}), err
 }
 
-// present are those of the objects that are there, as they are now.
-func (o *operation) present(objects kube.ResourceList) (kube.ResourceList, error) {
+// getLive refreshes the objects from the API server, and returns those that exist.
+func (o *operation) getLive(objects kube.ResourceList) (kube.ResourceList, error) {
 	var found kube.ResourceList
 	for _, object := range objects {
 		err := object.Get()
@@ -155,7 +157,7 @@ func (o *operation) present(objects kube.ResourceList) (kube.ResourceList, error
 	return found, nil
 }
 
-func mayGo(object *resource.Info) bool {
+func isPrunable(object *resource.Info) bool {
 	return annotationsOf(object)[kube.ResourcePolicyAnno] != kube.KeepPolicy
 }
 
@@ -167,17 +169,17 @@ func annotationsOf(object *resource.Info) map[string]string {
 	return accessor.GetAnnotations()
 }
 
-// nameLeft notes which objects were waited for in vain.
-func (o *operation) nameLeft(history []*release.Release) {
-	if o.journal.read() != forDeletion {
+// journalRemaining adds the names of the objects that are still terminating to the journal.
+func (o *operation) journalRemaining(history []*release.Release) {
+	if o.journal.read() != waitingForDeletion {
 		return
 	}
-	left, err := o.objectsOf(history, nil)
-	if left = left.Filter(func(object *resource.Info) bool { return !o.isSpared(object) }); err != nil || len(left) == 0 {
+	remaining, err := o.objectsOf(history, nil)
+	if remaining = remaining.Filter(func(object *resource.Info) bool { return !o.isSpared(object) }); err != nil || len(remaining) == 0 {
 		return
 	}
 	var names []string
-	for _, object := range left[:min(len(left), maxNamed)] {
+	for _, object := range remaining[:min(len(remaining), maxNamed)] {
 		names = append(names, object.Mapping.GroupVersionKind.Kind+" "+object.Name)
 	}
 	o.journal.write(fmt.Sprintf("waiting for %s to be deleted", strings.Join(names, ", ")))

@@ -16,60 +16,61 @@ import (
 	"wheelwright.dev/wheelwright/shared/worker"
 )
 
-// busyInterval is how often processes that are busy are asked again.
+// busyInterval is the poll interval while all workers are busy.
 const busyInterval = time.Second
 
-// patient waits for processes that are busy.
-type patient struct{ reader.Processes }
+// blockingProcesses waits for a free worker instead of returning worker.ErrBusy.
+type blockingProcesses struct{ reader.Processes }
 
-func (p patient) Ask(ctx context.Context, key, name string, question []byte) (answered []byte, err error) {
+func (p blockingProcesses) Ask(ctx context.Context, key, name string, request []byte) (response []byte, err error) {
 	err = wait.PollUntilContextCancel(ctx, busyInterval, true, func(ctx context.Context) (bool, error) {
 		var err error
-		if answered, err = p.Processes.Ask(ctx, key, name, question); errors.Is(err, worker.ErrBusy) {
+		if response, err = p.Processes.Ask(ctx, key, name, request); errors.Is(err, worker.ErrBusy) {
 			return false, nil
 		}
 		return true, err
 	})
-	return answered, err
+	return response, err
 }
 
-// triedSecrets have no record of a release that this process cannot read. Whoever may write Secrets can make one.
-type triedSecrets struct {
+// vettedSecrets rejects release records that this process cannot parse safely. Anyone who can write Secrets can craft
+// one.
+type vettedSecrets struct {
 	typedcorev1.SecretInterface
-	try func(record *corev1.Secret) error
-	// tried are those that can be read, by UID and resource version.
-	tried *sync.Map
+	vet func(record *corev1.Secret) error
+	// passed caches the accepted records by UID and resource version.
+	passed *sync.Map
 }
 
-func (t triedSecrets) Get(ctx context.Context, name string, options metav1.GetOptions) (*corev1.Secret, error) {
-	secret, err := t.SecretInterface.Get(ctx, name, options)
+func (v vettedSecrets) Get(ctx context.Context, name string, options metav1.GetOptions) (*corev1.Secret, error) {
+	secret, err := v.SecretInterface.Get(ctx, name, options)
 	if err != nil {
 		return nil, err
 	}
-	return secret, t.check(secret)
+	return secret, v.check(secret)
 }
 
-func (t triedSecrets) List(ctx context.Context, options metav1.ListOptions) (*corev1.SecretList, error) {
-	secrets, err := t.SecretInterface.List(ctx, options)
+func (v vettedSecrets) List(ctx context.Context, options metav1.ListOptions) (*corev1.SecretList, error) {
+	secrets, err := v.SecretInterface.List(ctx, options)
 	if err != nil {
 		return nil, err
 	}
 	for i := range secrets.Items {
-		if err := t.check(&secrets.Items[i]); err != nil {
+		if err := v.check(&secrets.Items[i]); err != nil {
 			return nil, err
 		}
 	}
 	return secrets, nil
 }
 
-func (t triedSecrets) check(secret *corev1.Secret) error {
+func (v vettedSecrets) check(secret *corev1.Secret) error {
 	version := string(secret.UID) + "/" + secret.ResourceVersion
-	if _, known := t.tried.Load(version); known {
+	if _, known := v.passed.Load(version); known {
 		return nil
 	}
-	if err := t.try(secret); err != nil {
+	if err := v.vet(secret); err != nil {
 		return fmt.Errorf("reading Secret %s/%s: %w", secret.Namespace, secret.Name, err)
 	}
-	t.tried.Store(version, nil)
+	v.passed.Store(version, nil)
 	return nil
 }

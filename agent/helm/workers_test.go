@@ -18,12 +18,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// bomb is YAML that is small until the aliases in a field are replaced by what they refer to.
+// bomb returns YAML that is small until its aliases are expanded.
 func bomb(field string) string {
 	return "a: &a " + strings.Repeat("x", 1<<20) + "\n" + field + ": [" + strings.Repeat("*a, ", 200_000) + "*a]\n"
 }
 
-func TestWhatTakesAllMemoryIsRefused(t *testing.T) {
+func TestMemoryBombsAreRejected(t *testing.T) {
 	s, server := newSpoke(t), newServer(t, false, newChart("1.0.0"))
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
 	s.processes = evaluate.New(evaluate.Options{Deadline: time.Second})
@@ -62,7 +62,7 @@ func TestWhatTakesAllMemoryIsRefused(t *testing.T) {
 	}
 }
 
-// forgeries are records that are small until Helm reads them.
+// forgeries returns records that are small until Helm parses them.
 func forgeries(t *testing.T, forged *release.Release) map[string][]byte {
 	encode := func(manifest string) []byte {
 		forged.Manifest = manifest
@@ -83,15 +83,15 @@ func forgeries(t *testing.T, forged *release.Release) map[string][]byte {
 	return map[string][]byte{
 		"an object":           pack(encode(bomb("b"))),
 		"without compression": encode(shorter),
-		// Helm trims documents where it sorts them, and does not where it applies them.
+		// Helm trims documents when it sorts them, but not when it applies them.
 		"valid if not trimmed": pack(encode("x: 1\n---\n  " + strings.Replace(bomb("b"), "\n", "\n  ", 1))),
 		"valid if trimmed":     pack(encode("  x: 1\ny: 2\n---\n" + bomb("b"))),
 		"followed by spaces":   append(pack(encode("")), bytes.Repeat(pack(bytes.Repeat([]byte(" "), 1<<20)), 700)...),
 	}
 }
 
-// Helm reads records in goroutines of its own too, where a panic would end the agent.
-func TestARecordWithoutWhatHelmTakesToBeThereIsRefused(t *testing.T) {
+// Helm also reads records in its own goroutines, where a panic would crash the agent.
+func TestIncompleteRecordIsRejected(t *testing.T) {
 	s := newSpoke(t)
 	s.withAccount()
 	s.must(helm.Install, "create", map[string]any{"chart": s.save(newChart("1.0.0"))})
@@ -100,12 +100,12 @@ func TestARecordWithoutWhatHelmTakesToBeThereIsRefused(t *testing.T) {
 	if err := spokeClient.Create(t.Context(), record); err != nil {
 		t.Fatal(err)
 	}
-	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalid())), "rollbackOnFailure": true}
+	broken := map[string]any{"chart": s.save(newChart("2.0.0", invalidTemplate())), "rollbackOnFailure": true}
 	for content, want := range map[string]string{
 		`{"name":"db","chart":{}}`:                           "it has no info",
 		`{"info":{},"chart":{}}`:                             "it has no chart",
 		`{"info":{},"chart":{"metadata":{}},"hooks":[null]}`: "it has a hook that is null",
-		`[]`: "it is no record of a release",
+		`[]`: "it is not a release record",
 	} {
 		record.Data = map[string][]byte{"release": []byte(base64.StdEncoding.EncodeToString([]byte(content)))}
 		if err := spokeClient.Update(t.Context(), record); err != nil {
