@@ -33,14 +33,14 @@ func (c Chart) Load() (*chart.Chart, error) {
 	return loader.LoadFiles(files)
 }
 
-// try takes what Helm takes to install the chart, and to upgrade to it.
-func (q question) try() answer {
-	loaded, values, err := q.load()
+// trialRender spends the time and memory that Helm would need to install and upgrade the chart.
+func (r request) trialRender() response {
+	loaded, values, err := r.load()
 	if err != nil {
-		return answer{}
+		return response{}
 	}
-	if q.Validate {
-		if result := validate(loaded, values, q.Schemas); result.MissingSchema != "" || result.Invalid != "" {
+	if r.Validate {
+		if result := validate(loaded, values, r.Schemas); result.MissingSchema != "" || result.Invalid != "" {
 			return result
 		}
 	}
@@ -49,12 +49,12 @@ func (q question) try() answer {
 		objects = append(objects, objectsToApply(string(crd.File.Data))...)
 	}
 	for _, upgrades := range []bool{false, true} {
-		if upgrades && q.InstallOnly {
+		if upgrades && r.InstallOnly {
 			break
 		}
-		options := chartutil.ReleaseOptions{Name: q.Release, Namespace: q.Namespace, Revision: 1, IsInstall: !upgrades, IsUpgrade: upgrades}
-		// What templates require of looked up objects is not there, and must not end the trial.
-		rendered, err := rendering{release: options, lenient: true}.render(loaded, values)
+		options := chartutil.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: !upgrades, IsUpgrade: upgrades}
+		// lookup finds nothing here, so a failing required must not abort the trial.
+		rendered, err := renderer{release: options, lenient: true}.render(loaded, values)
 		if err != nil {
 			continue
 		}
@@ -62,18 +62,18 @@ func (q question) try() answer {
 			objects = append(objects, objectsIn(text)...)
 		}
 	}
-	runtime.KeepAlive(objects) // as Helm holds all at once
-	return answer{}
+	runtime.KeepAlive(objects) // Helm also holds all of them in memory
+	return response{}
 }
 
-// objectsToApply are the objects of a manifest as Helm's client reads them, up to the first one that is invalid. It does not trim documents,
-// so that it can find other ones than Helm itself does.
+// objectsToApply decodes a manifest as Helm's client does, up to the first invalid object. It does not trim documents,
+// so the result can differ from objectsIn.
 func objectsToApply(manifest string) [][]byte {
 	objects, _ := decodeManifest(manifest)
 	return objects
 }
 
-// decodeManifest is objectsToApply, and also returns why an object is invalid.
+// decodeManifest is like objectsToApply, but also returns the error.
 func decodeManifest(manifest string) ([][]byte, error) {
 	var objects [][]byte
 	stream := utilyaml.NewYAMLOrJSONDecoder(strings.NewReader(manifest), 4096)
@@ -88,7 +88,7 @@ func decodeManifest(manifest string) ([][]byte, error) {
 	}
 }
 
-// objectsIn are the documents of a manifest as JSON, in which aliases are what they refer to. Those that are no YAML are left out.
+// objectsIn converts the documents of a manifest to JSON, which expands aliases. It skips invalid YAML.
 func objectsIn(manifest string) [][]byte {
 	var objects [][]byte
 	for _, document := range releaseutil.SplitManifests(manifest) {

@@ -20,8 +20,8 @@ type sorted struct {
 	objects map[string][]byte
 }
 
-// sortManifests has the result of releaseutil.SortManifests, but keeps what it parses, which is most of the cost of a large chart.
-// Helm still decides about hooks, and about any document that is not one ordinary object.
+// sortManifests is equivalent to releaseutil.SortManifests, but keeps the parsed objects, which are most of the cost of
+// a large chart. Hooks, and documents that are not a single ordinary object, are still delegated to Helm.
 func sortManifests(rendered map[string]string) (sorted, error) {
 	result := sorted{objects: map[string][]byte{}}
 	for _, template := range slices.Sorted(maps.Keys(rendered)) {

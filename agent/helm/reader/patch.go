@@ -25,29 +25,30 @@ func (w Workers) Patch(ctx context.Context, key string, patches []corev1alpha1.H
 	if len(patches) == 0 {
 		return chartpatch.Result{Documents: documents}, nil
 	}
-	got, err := w.ask(ctx, key, "the patches of the chart", question{Patches: patches, Namespace: namespace, Documents: documents})
-	if got.Invalid != "" {
-		return chartpatch.Result{}, &InvalidPatchError{got.Invalid}
+	resp, err := w.call(ctx, key, "the patches of the chart", request{Patches: patches, Namespace: namespace, Documents: documents})
+	if resp.Invalid != "" {
+		return chartpatch.Result{}, &InvalidPatchError{resp.Invalid}
 	}
-	return got.Patched, err
+	return resp.Patched, err
 }
 
-func (q question) patch() (answer, error) {
-	if err := chartpatch.Validate(q.Patches); err != nil {
-		return answer{Invalid: err.Error()}, nil
+func (r request) patch() (response, error) {
+	if err := chartpatch.Validate(r.Patches); err != nil {
+		return response{Invalid: err.Error()}, nil
 	}
-	patched, err := chartpatch.Apply(q.Patches, q.Namespace, q.Documents)
-	return answer{Patched: patched}, err
+	patched, err := chartpatch.Apply(r.Patches, r.Namespace, r.Documents)
+	return response{Patched: patched}, err
 }
 
-// patchPreview patches the manifests in place, and returns the patched hooks. It notes what the agent would reject in made.
-func (q question) patchPreview(manifests []releaseutil.Manifest, hooks []*release.Hook, made *Preview) ([]*release.Hook, error) {
-	if len(q.Patches) > 0 {
+// patchPreview patches the manifests in place, and returns the patched hooks. It sets preview.Unmet if the agent would
+// reject them.
+func (r request) patchPreview(manifests []releaseutil.Manifest, hooks []*release.Hook, preview *Preview) ([]*release.Hook, error) {
+	if len(r.Patches) > 0 {
 		documents := chartpatch.HookDocuments(hooks)
 		for _, manifest := range manifests {
 			documents = append(documents, manifest.Content+"\n")
 		}
-		patched, err := chartpatch.Apply(q.Patches, q.Namespace, documents)
+		patched, err := chartpatch.Apply(r.Patches, r.Namespace, documents)
 		if err != nil {
 			return nil, err
 		}
@@ -58,11 +59,11 @@ func (q question) patchPreview(manifests []releaseutil.Manifest, hooks []*releas
 			return nil, err
 		}
 		if err := chartpatch.CheckMatched(patched); err != nil {
-			made.Unmet = err.Error()
+			preview.Unmet = err.Error()
 		}
 	}
-	if q.Test && made.Unmet == "" && !slices.ContainsFunc(hooks, IsTest) {
-		made.Unmet = ErrNoTests.Error()
+	if r.Test && preview.Unmet == "" && !slices.ContainsFunc(hooks, IsTest) {
+		preview.Unmet = ErrNoTests.Error()
 	}
 	return hooks, nil
 }

@@ -24,8 +24,8 @@ import (
 type Assumptions struct {
 	KubeVersion string
 	IsUpgrade   bool
-	// Alternative changes all else that only the cluster knows: the optional APIs that the chart asks for are served, and the time
-	// and the revision differ. What differs between two previews, with and without it, cannot be predicted.
+	// Alternative varies everything else that depends on the cluster: optional APIs are served, and the time and
+	// revision differ. Output that differs between previews with and without it is unpredictable.
 	Alternative bool
 	// Strict assumes that lookup finds nothing, as helm template does. Preview.Lookups and Preview.Lenient are then never set.
 	Strict bool
@@ -56,53 +56,53 @@ type Document struct {
 
 // Preview renders a chart as an install or an upgrade would. Schemas that refer to other documents are not validated.
 func (w Workers) Preview(ctx context.Context, key string, chart Chart, trial Trial, assumed Assumptions) (Preview, error) {
-	asked, err := trial.question(chart, &assumed)
+	req, err := trial.request(chart, &assumed)
 	if err != nil {
 		return Preview{}, err
 	}
-	got, err := w.ask(ctx, key, "the chart", asked)
-	return got.Preview, err
+	resp, err := w.call(ctx, key, "the chart", req)
+	return resp.Preview, err
 }
 
 // Preview is Workers.Preview in this process, without limits on time and memory. Use it only for the caller's own charts.
 func (c Chart) Preview(trial Trial, assumed Assumptions) (Preview, error) {
-	asked, err := trial.question(c, &assumed)
+	req, err := trial.request(c, &assumed)
 	if err != nil {
 		return Preview{}, err
 	}
-	return asked.preview()
+	return req.preview()
 }
 
-func (q question) preview() (Preview, error) {
-	loaded, values, err := q.load()
+func (r request) preview() (Preview, error) {
+	loaded, values, err := r.load()
 	if err != nil {
 		return Preview{}, err
 	}
-	if q.Validate {
+	if r.Validate {
 		if result := validate(loaded, values, nil); result.Invalid != "" {
 			return Preview{}, fmt.Errorf("%w: %s", ErrSchema, result.Invalid)
 		}
 	}
-	made := Preview{Name: loaded.Name(), Version: loaded.Metadata.Version}
-	rendered, err := q.render(loaded, values, &made)
+	out := Preview{Name: loaded.Name(), Version: loaded.Metadata.Version}
+	rendered, err := r.render(loaded, values, &out)
 	if err != nil {
-		return made, err
+		return out, err
 	}
 	maps.DeleteFunc(rendered, func(name, _ string) bool { return isNotes(name) })
 	output, err := sortManifests(rendered)
 	hooks, manifests := output.hooks, output.manifests
 	if err == nil {
-		hooks, err = q.patchPreview(manifests, hooks, &made)
+		hooks, err = r.patchPreview(manifests, hooks, &out)
 	}
 	for _, crd := range loaded.CRDObjects() {
-		if err := made.add(string(crd.File.Data), "", nil); err != nil {
-			made.InvalidCRDs = fmt.Sprintf("reading %s: %v", crd.Filename, err)
+		if err := out.add(string(crd.File.Data), "", nil); err != nil {
+			out.InvalidCRDs = fmt.Sprintf("reading %s: %v", crd.Filename, err)
 		}
 	}
 	for _, manifest := range manifests {
 		if object, isParsed := output.objects[manifest.Content]; isParsed {
-			made.Documents = append(made.Documents, Document{JSON: object, Template: manifest.Name})
-		} else if failed := made.add(manifest.Content, manifest.Name, nil); failed != nil {
+			out.Documents = append(out.Documents, Document{JSON: object, Template: manifest.Name})
+		} else if failed := out.add(manifest.Content, manifest.Name, nil); failed != nil {
 			err = errors.Join(err, failed)
 		}
 	}
@@ -111,9 +111,9 @@ func (q question) preview() (Preview, error) {
 		for _, event := range hook.Events {
 			events = append(events, event.String())
 		}
-		err = errors.Join(err, made.add(hook.Manifest, hook.Path, events))
+		err = errors.Join(err, out.add(hook.Manifest, hook.Path, events))
 	}
-	return made, err
+	return out, err
 }
 
 func isNotes(template string) bool { return strings.HasSuffix(template, "NOTES.txt") }
@@ -128,49 +128,49 @@ func (p *Preview) add(manifest, template string, hooks []string) error {
 	return err
 }
 
-func (q question) render(loaded *chart.Chart, values map[string]any, made *Preview) (map[string]string, error) {
-	version, err := chartutil.ParseKubeVersion(q.Assumed.KubeVersion)
+func (r request) render(loaded *chart.Chart, values map[string]any, out *Preview) (map[string]string, error) {
+	version, err := chartutil.ParseKubeVersion(r.Assumed.KubeVersion)
 	if err != nil {
-		return nil, fmt.Errorf("reading the Kubernetes version %q: %w", q.Assumed.KubeVersion, err)
+		return nil, fmt.Errorf("reading the Kubernetes version %q: %w", r.Assumed.KubeVersion, err)
 	}
-	if wanted := loaded.Metadata.KubeVersion; wanted != "" && !chartutil.IsCompatibleRange(wanted, version.String()) {
-		return nil, fmt.Errorf("it requires Kubernetes %s, and the cluster has %s", wanted, version)
+	if constraint := loaded.Metadata.KubeVersion; constraint != "" && !chartutil.IsCompatibleRange(constraint, version.String()) {
+		return nil, fmt.Errorf("it requires Kubernetes %s, and the cluster has %s", constraint, version)
 	}
 	capabilities := &chartutil.Capabilities{KubeVersion: *version, APIVersions: stableAPIs(), HelmVersion: chartutil.DefaultCapabilities.HelmVersion}
-	options := chartutil.ReleaseOptions{Name: q.Release, Namespace: q.Namespace, Revision: 1, IsInstall: !q.Assumed.IsUpgrade, IsUpgrade: q.Assumed.IsUpgrade}
+	options := chartutil.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: !r.Assumed.IsUpgrade, IsUpgrade: r.Assumed.IsUpgrade}
 	if options.IsUpgrade {
 		options.Revision = 2
 	}
-	if q.Assumed.Alternative && options.IsUpgrade {
+	if r.Assumed.Alternative && options.IsUpgrade {
 		options.Revision++
 	}
 	eachTemplate(loaded, func(name string, file *chart.File) {
-		if q.Assumed.Alternative {
+		if r.Assumed.Alternative {
 			capabilities.APIVersions = append(capabilities.APIVersions, optionalAPIs(file.Data)...)
-			file.Data = atAnotherTime(file.Data)
+			file.Data = shiftNow(file.Data)
 		}
-		if !q.Assumed.Strict && !strings.HasPrefix(path.Base(name), "_") {
+		if !r.Assumed.Strict && !strings.HasPrefix(path.Base(name), "_") {
 			file.Data = fmt.Appendf(nil, `{{$_ := lookup %q %q "" "-"}}%s{{$_ := lookup %q "" "" "-"}}`, enter, name, file.Data, leave)
 		}
 	})
-	if q.Assumed.Strict {
-		return rendering{release: options, capabilities: capabilities}.render(loaded, values)
+	if r.Assumed.Strict {
+		return renderer{release: options, capabilities: capabilities}.render(loaded, values)
 	}
 	cluster := &emptyCluster{lookups: map[string]bool{}}
-	rendered, err := rendering{release: options, capabilities: capabilities, cluster: cluster}.render(loaded, values)
-	if made.Lenient = err != nil && len(cluster.lookups) > 0; made.Lenient {
-		rendered, err = rendering{release: options, capabilities: capabilities, lenient: true}.render(loaded, values)
+	rendered, err := renderer{release: options, capabilities: capabilities, cluster: cluster}.render(loaded, values)
+	if out.Lenient = err != nil && len(cluster.lookups) > 0; out.Lenient {
+		rendered, err = renderer{release: options, capabilities: capabilities, lenient: true}.render(loaded, values)
 	}
-	made.Lookups = slices.DeleteFunc(slices.Sorted(maps.Keys(cluster.lookups)), isNotes)
+	out.Lookups = slices.DeleteFunc(slices.Sorted(maps.Keys(cluster.lookups)), isNotes)
 	return rendered, err
 }
 
-func eachTemplate(of *chart.Chart, do func(name string, file *chart.File)) {
-	for i, file := range of.Templates {
-		of.Templates[i] = &chart.File{Name: file.Name, Data: file.Data} // the aliases of a subchart share their files
-		do(path.Join(of.ChartFullPath(), file.Name), of.Templates[i])
+func eachTemplate(chrt *chart.Chart, do func(name string, file *chart.File)) {
+	for i, file := range chrt.Templates {
+		chrt.Templates[i] = &chart.File{Name: file.Name, Data: file.Data} // the aliases of a subchart share their files
+		do(path.Join(chrt.ChartFullPath(), file.Name), chrt.Templates[i])
 	}
-	for _, dependency := range of.Dependencies() {
+	for _, dependency := range chrt.Dependencies() {
 		dependency.Templates = slices.Clone(dependency.Templates)
 		eachTemplate(dependency, do)
 	}
@@ -183,7 +183,7 @@ var (
 	nowCall       = regexp.MustCompile(`([\s({=])now([\s|)}])`)
 )
 
-// stableAPIs are those that every cluster serves, with and without kinds, as in Helm's discovery.
+// stableAPIs returns the APIs that every cluster serves, with and without kinds, as in Helm's discovery.
 func stableAPIs() chartutil.VersionSet {
 	served := map[string]bool{"apiextensions.k8s.io/v1": true, "apiextensions.k8s.io/v1/CustomResourceDefinition": true, "apiregistration.k8s.io/v1": true}
 	for kind := range scheme.Scheme.AllKnownTypes() {
@@ -194,7 +194,7 @@ func stableAPIs() chartutil.VersionSet {
 	return slices.Sorted(maps.Keys(served))
 }
 
-// optionalAPIs are those that a template names, and that are not part of Kubernetes.
+// optionalAPIs returns the non-Kubernetes APIs that a template mentions.
 func optionalAPIs(template []byte) (apis []string) {
 	for _, match := range quotedAPI.FindAllSubmatch(template, -1) {
 		if !scheme.Scheme.IsGroupRegistered(string(match[2])) {
@@ -204,11 +204,12 @@ func optionalAPIs(template []byte) (apis []string) {
 	return apis
 }
 
-func atAnotherTime(template []byte) []byte {
+func shiftNow(template []byte) []byte {
 	return action.ReplaceAllFunc(template, func(text []byte) []byte { return nowCall.ReplaceAll(text, []byte("${1}(now.AddDate 1 1 1)${2}")) })
 }
 
-// Helm's engine does not tell which template calls a function, so each one reports its start and its end by a lookup of these versions.
+// Helm's engine does not expose which template calls a function, so each template signals its start and end with a
+// lookup of these versions.
 const enter, leave = "wheelwright/enter", "wheelwright/leave"
 
 // emptyCluster has no objects, and records which templates look for one.

@@ -1,5 +1,3 @@
-// Package reader reads and renders what others wrote for Helm, in worker processes: a few lines of a template, or of YAML, can take all
-// memory.
 package reader
 
 import (
@@ -17,25 +15,26 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Processes are worker processes that answer by Answer. What takes too much is an *evaluate.LimitError. Key says who asks.
+// Processes sends requests to worker processes, which handle them with Answer. key identifies the caller. A request
+// that exceeds a limit fails with an *evaluate.LimitError.
 type Processes interface {
-	Ask(ctx context.Context, key, name string, question []byte) ([]byte, error)
+	Ask(ctx context.Context, key, name string, request []byte) ([]byte, error)
 }
 
 // Workers read and render in Processes.
 type Workers struct{ Processes Processes }
 
-// prefix tells the questions of this package from others.
+// prefix distinguishes this package's requests from others.
 const prefix = "helm "
 
-// question has an Index, a Record, or a Chart.
-type question struct {
-	// Index of a repository, in which Version of the chart Name is looked for.
+// request is the input of a worker. It has an Index, a Record, a Chart, or Patches.
+type request struct {
+	// Index is a repository index, in which to find Version of the chart Name.
 	Index         []byte
 	Name, Version string
 	Record        []byte
 	Chart         Chart
-	// Release and Namespace are those that the chart is rendered for, with Values, which are JSON.
+	// Release, Namespace and Values (as JSON) are the inputs for rendering the chart.
 	Release, Namespace                 string
 	Values                             []byte
 	InstallOnly, Validate, WantObjects bool
@@ -53,7 +52,7 @@ type question struct {
 	Exact bool
 }
 
-type answer struct {
+type response struct {
 	Version Version
 	Record  Record
 	Preview Preview
@@ -63,13 +62,13 @@ type answer struct {
 	MissingSchema, Invalid string
 }
 
-// Version is what the index of a repository says of a version of a chart.
+// Version is a chart version's entry in a repository index.
 type Version = chartrepo.Version
 
-// Find looks a version of a chart up in the index of a repository. Without a version it is the latest that is no pre-release.
+// Find looks up a chart version in a repository index. The default is the latest stable version.
 func (w Workers) Find(ctx context.Context, key string, index []byte, chart, version string) (Version, error) {
-	got, err := w.ask(ctx, key, "the repository's index", question{Index: index, Name: chart, Version: version})
-	return got.Version, err
+	resp, err := w.call(ctx, key, "the repository's index", request{Index: index, Name: chart, Version: version})
+	return resp.Version, err
 }
 
 // Try is Check without validation.
@@ -93,38 +92,38 @@ type Trial struct {
 	Test    bool
 }
 
-func (t Trial) question(chart Chart, assumed *Assumptions) (question, error) {
+func (t Trial) request(chart Chart, assumed *Assumptions) (request, error) {
 	values, err := json.Marshal(t.Values)
 	if err != nil {
-		return question{}, fmt.Errorf("encoding the values of a chart: %w", err)
+		return request{}, fmt.Errorf("encoding the values of a chart: %w", err)
 	}
-	return question{
+	return request{
 		Chart: chart, Release: t.Release, Namespace: t.Namespace, Values: values, Integers: helmvalues.Integers(t.Values),
 		InstallOnly: t.InstallOnly, Validate: t.Validate, Schemas: map[string][]byte{}, Assumed: assumed,
 		Patches: t.Patches, Test: t.Test,
 	}, nil
 }
 
-// Check makes sure that a chart can be read and rendered, and can also validate values. What else is wrong with it is left for Helm to
-// say. Objects that templates look up are not there. The error wraps ErrSchema if they are rejected.
+// Check verifies that a chart can be loaded and rendered within the limits, with lookup finding nothing. Other errors
+// are left for Helm to report. If trial.Validate is set and the values are invalid, the error wraps ErrSchema.
 func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial) error {
-	asked, err := trial.question(chart, nil)
+	req, err := trial.request(chart, nil)
 	if err != nil {
 		return err
 	}
-	for size := 0; size <= MaxSchemaSize && len(asked.Schemas) <= maxSchemas; {
-		got, err := w.ask(ctx, key, "the chart", asked)
-		if got.Invalid != "" {
-			return fmt.Errorf("%w: %s", ErrSchema, got.Invalid)
+	for size := 0; size <= MaxSchemaSize && len(req.Schemas) <= maxSchemas; {
+		resp, err := w.call(ctx, key, "the chart", req)
+		if resp.Invalid != "" {
+			return fmt.Errorf("%w: %s", ErrSchema, resp.Invalid)
 		}
-		if err != nil || got.MissingSchema == "" {
+		if err != nil || resp.MissingSchema == "" {
 			return err
 		}
-		document, err := trial.FetchSchema(ctx, got.MissingSchema)
+		document, err := trial.FetchSchema(ctx, resp.MissingSchema)
 		if err != nil {
-			return fmt.Errorf("downloading %s for values.schema.json: %w; %s", got.MissingSchema, err, skipHint)
+			return fmt.Errorf("downloading %s for values.schema.json: %w; %s", resp.MissingSchema, err, skipHint)
 		}
-		asked.Schemas[got.MissingSchema] = document
+		req.Schemas[resp.MissingSchema] = document
 		size += len(document)
 	}
 	return fmt.Errorf("%w: it refers to more than %d documents or %d bytes; %s", ErrSchema, maxSchemas, MaxSchemaSize, skipHint)
@@ -132,91 +131,91 @@ func (w Workers) Check(ctx context.Context, key string, chart Chart, trial Trial
 
 // Objects returns the objects in the record of a release as JSON, in Helm's install order and without hooks.
 func (w Workers) Objects(ctx context.Context, key string, record []byte) ([][]byte, error) {
-	read, err := w.Release(ctx, key, record, true)
-	return read.Objects, err
+	parsed, err := w.Release(ctx, key, record, true)
+	return parsed.Objects, err
 }
 
 // Release reads the record of a release. Without exact, a block scalar at the end of a document loses its final newline, as it did for
 // earlier agents.
 func (w Workers) Release(ctx context.Context, key string, record []byte, exact bool) (Record, error) {
-	got, err := w.ask(ctx, key, recordName, question{Record: record, WantObjects: true, Exact: exact})
-	return got.Record, err
+	resp, err := w.call(ctx, key, recordName, request{Record: record, WantObjects: true, Exact: exact})
+	return resp.Record, err
 }
 
-// TryRecord makes sure that the record of a release, as it is in its Secret, can be read.
+// TryRecord verifies that a release record, as stored in its Secret, can be parsed within the limits.
 func (w Workers) TryRecord(ctx context.Context, key string, record []byte) error {
-	_, err := w.ask(ctx, key, recordName, question{Record: record})
+	_, err := w.call(ctx, key, recordName, request{Record: record})
 	return err
 }
 
-// Read reads the record of a release and holds it against a spec.
+// Read parses a release record and compares it with a spec.
 func (w Workers) Read(ctx context.Context, key string, record []byte, spec map[string]any) (Record, error) {
 	encoded, err := json.Marshal(spec)
 	if err != nil {
 		return Record{}, fmt.Errorf("encoding a spec: %w", err)
 	}
-	got, err := w.ask(ctx, key, recordName, question{Record: record, Values: encoded})
-	return got.Record, err
+	resp, err := w.call(ctx, key, recordName, request{Record: record, Values: encoded})
+	return resp.Record, err
 }
 
 const recordName = "the record of a Helm release"
 
-func (w Workers) ask(ctx context.Context, key, name string, asked question) (answer, error) {
+func (w Workers) call(ctx context.Context, key, name string, req request) (response, error) {
 	encoded := bytes.NewBufferString(prefix)
-	if err := gob.NewEncoder(encoded).Encode(asked); err != nil {
-		return answer{}, fmt.Errorf("encoding %s: %w", name, err)
+	if err := gob.NewEncoder(encoded).Encode(req); err != nil {
+		return response{}, fmt.Errorf("encoding %s: %w", name, err)
 	}
-	answered, err := w.Processes.Ask(ctx, "helm "+key, name, encoded.Bytes())
+	output, err := w.Processes.Ask(ctx, "helm "+key, name, encoded.Bytes())
 	if err != nil {
-		return answer{}, err
+		return response{}, err
 	}
-	var got answer
-	if err := gob.NewDecoder(bytes.NewReader(answered)).Decode(&got); err != nil {
-		return answer{}, fmt.Errorf("decoding what %s came to: %w", name, err)
+	var resp response
+	if err := gob.NewDecoder(bytes.NewReader(output)).Decode(&resp); err != nil {
+		return response{}, fmt.Errorf("decoding the result for %s: %w", name, err)
 	}
-	if got.Failure != "" {
-		return answer{}, errors.New(got.Failure)
+	if resp.Failure != "" {
+		return response{}, errors.New(resp.Failure)
 	}
-	return got, nil
+	return resp, nil
 }
 
 func init() {
-	workers.RegisterHandler(prefix, func(question []byte) []byte {
-		answered, _ := Answer(question)
-		return answered
+	workers.RegisterHandler(prefix, func(input []byte) []byte {
+		output, _ := Answer(input)
+		return output
 	})
 }
 
-// Answer answers a question of Workers in a worker process, and gives false for those of others.
+// Answer handles a request of Workers in a worker process. It returns false for the requests of other packages.
 func Answer(encoded []byte) ([]byte, bool) {
 	rest, ours := bytes.CutPrefix(encoded, []byte(prefix))
 	if !ours {
 		return nil, false
 	}
-	var asked question
-	var got answer
-	err := gob.NewDecoder(bytes.NewReader(rest)).Decode(&asked)
+	var req request
+	var resp response
+	err := gob.NewDecoder(bytes.NewReader(rest)).Decode(&req)
 	switch {
 	case err != nil:
-	case asked.Index != nil:
-		got.Version, err = chartrepo.Find(asked.Index, asked.Name, asked.Version)
-	case asked.Assumed != nil:
-		got.Preview, err = asked.preview()
-	case asked.Chart.Archive != nil || asked.Chart.Files != nil:
-		got = asked.try()
-	case asked.Patches != nil:
-		got, err = asked.patch()
-	case asked.Values != nil || asked.WantObjects:
-		got.Record, err = read(asked.Record, asked.Values, asked.Exact)
+	case req.Index != nil:
+		resp.Version, err = chartrepo.Find(req.Index, req.Name, req.Version)
+	case req.Assumed != nil:
+		resp.Preview, err = req.preview()
+	case req.Chart.Archive != nil || req.Chart.Files != nil:
+		resp = req.trialRender()
+	case req.Patches != nil:
+		resp, err = req.patch()
+	case req.Values != nil || req.WantObjects:
+		resp.Record, err = parseRecord(req.Record, req.Values, req.Exact)
 	default:
-		err = tryRecord(asked.Record)
+		err = tryRecord(req.Record)
 	}
 	if err != nil {
-		got = answer{Failure: err.Error()}
+		resp = response{Failure: err.Error()}
 	}
-	var answered bytes.Buffer
-	if err := gob.NewEncoder(&answered).Encode(got); err != nil { // it has strings and bytes alone
+	var output bytes.Buffer
+	if err := gob.NewEncoder(&output).Encode(resp); err != nil { // it has only strings and bytes
 		panic(err)
 	}
-	return answered.Bytes(), true
+	return output.Bytes(), true
 }

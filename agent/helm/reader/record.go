@@ -20,23 +20,24 @@ import (
 	"wheelwright.dev/wheelwright/shared/spechash"
 )
 
-// Record is what is known of a release by its record.
+// Record is the parsed record of a release.
 type Record struct {
 	Status release.Status
 	// Namespace is the target namespace, and Description is what helm history shows.
 	Namespace, Description string
-	// Objects are those that the chart rendered, but for hooks, as JSON.
+	// Objects holds the rendered objects as JSON, without hooks.
 	Objects [][]byte
-	// Carries tells whether it was made from the spec that was given.
+	// Carries is true if the release matches the given spec.
 	Carries bool
 }
 
-// tryRecord takes what Helm takes to go by the record, and refuses one without what Helm, or this agent, takes to be there.
+// tryRecord does the parsing that Helm would do, and rejects a record that lacks fields which Helm or the agent
+// dereferences.
 func tryRecord(record []byte) error {
 	stored, err := decode(record)
 	switch {
 	case err != nil:
-		return fmt.Errorf("it is no record of a release: %w", err)
+		return fmt.Errorf("it is not a release record: %w", err)
 	case stored.Info == nil:
 		return errors.New("it has no info")
 	case stored.Chart == nil || stored.Chart.Metadata == nil:
@@ -52,7 +53,7 @@ func tryRecord(record []byte) error {
 	return nil
 }
 
-func read(record, spec []byte, exact bool) (Record, error) {
+func parseRecord(record, spec []byte, exact bool) (Record, error) {
 	stored, err := decode(record)
 	if err != nil {
 		return Record{}, err
@@ -80,11 +81,11 @@ func read(record, spec []byte, exact bool) (Record, error) {
 	if err := json.Unmarshal(spec, &values); err != nil {
 		return Record{}, err
 	}
-	found.Carries, err = carries(stored, values)
+	found.Carries, err = matchesSpec(stored, values)
 	return found, err
 }
 
-// decode is the other way round than Helm's own encoding. Helm reads records without compression too.
+// decode reverses Helm's record encoding. Like Helm, it also accepts uncompressed records.
 func decode(record []byte) (*release.Release, error) {
 	content, err := base64.StdEncoding.DecodeString(string(record))
 	if err != nil {
@@ -99,24 +100,24 @@ func decode(record []byte) (*release.Release, error) {
 	return stored, json.Unmarshal(content, stored)
 }
 
-// carries tells whether a release was made from a spec. An operator makes no new revision where another spec renders the same objects,
-// so that the values which are recorded may be older ones; the chart, which is recorded too, tells whether that matters.
-func carries(stored *release.Release, spec map[string]any) (bool, error) {
-	wanted, err := spechash.Of(spec)
+// matchesSpec reports whether a release reflects a spec. An operator creates no revision if a new spec renders the same
+// objects, so the recorded values may be older. In that case the recorded chart is rendered with both.
+func matchesSpec(stored *release.Release, spec map[string]any) (bool, error) {
+	desired, err := spechash.Of(spec)
 	if err != nil {
 		return false, err
 	}
 	recorded, err := spechash.Of(stored.Config)
-	if err != nil || recorded == wanted {
+	if err != nil || recorded == desired {
 		return err == nil, err
 	}
 	if stored.Chart == nil {
 		return false, nil
 	}
-	upgrade := rendering{release: chartutil.ReleaseOptions{Name: stored.Name, Namespace: stored.Namespace, Revision: stored.Version, IsUpgrade: true}}
+	upgrade := renderer{release: chartutil.ReleaseOptions{Name: stored.Name, Namespace: stored.Namespace, Revision: stored.Version, IsUpgrade: true}}
 	before, err := upgrade.render(stored.Chart, stored.Config)
 	if err != nil {
-		return false, nil // what cannot be rendered is not what runs
+		return false, nil // a chart that fails to render cannot match
 	}
 	after, err := upgrade.render(stored.Chart, spec)
 	return err == nil && maps.Equal(before, after), nil

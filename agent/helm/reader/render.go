@@ -11,19 +11,19 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/helmvalues"
 )
 
-// load returns the chart of a question without its disabled subcharts, and its values.
-func (q question) load() (*chart.Chart, map[string]any, error) {
+// load returns the request's chart without its disabled subcharts, and its values.
+func (r request) load() (*chart.Chart, map[string]any, error) {
 	values := map[string]any{}
-	loaded, err := q.Chart.Load()
-	if err = errors.Join(err, utiljson.Unmarshal(q.Values, &values)); err != nil {
+	loaded, err := r.Chart.Load()
+	if err = errors.Join(err, utiljson.Unmarshal(r.Values, &values)); err != nil {
 		return nil, nil, err
 	}
-	values = helmvalues.WithTypes(values, q.Integers)
+	values = helmvalues.WithTypes(values, r.Integers)
 	return loaded, values, chartutil.ProcessDependenciesWithMerge(loaded, values)
 }
 
-// rendering is how templates are run without installing their chart.
-type rendering struct {
+// renderer renders templates without installing their chart.
+type renderer struct {
 	release chartutil.ReleaseOptions
 	// capabilities are Helm's defaults if nil.
 	capabilities *chartutil.Capabilities
@@ -34,7 +34,7 @@ type rendering struct {
 }
 
 // render returns the output of each template, by path.
-func (r rendering) render(loaded *chart.Chart, values map[string]any) (map[string]string, error) {
+func (r renderer) render(loaded *chart.Chart, values map[string]any) (map[string]string, error) {
 	scope, err := chartutil.ToRenderValuesWithSchemaValidation(loaded, values, r.release, r.capabilities, skipValidation)
 	if err != nil {
 		return nil, err

@@ -21,12 +21,12 @@ const (
 	skipValidation = true
 )
 
-// validate checks values against the schemas of a chart and its enabled subcharts. Workers make no requests: the answer names the
-// first referenced document that is missing, and the agent asks again with it.
-func validate(loaded *chart.Chart, overrides map[string]any, documents map[string][]byte) answer {
+// validate checks values against the schemas of a chart and its enabled subcharts. Workers download nothing: the
+// response names the first missing document, and the agent repeats the request with it.
+func validate(loaded *chart.Chart, overrides map[string]any, documents map[string][]byte) response {
 	missing, err := helmschema.Validate(loaded, overrides, documents, skipHint)
 	if err != nil {
-		return answer{Invalid: err.Error()}
+		return response{Invalid: err.Error()}
 	}
-	return answer{MissingSchema: missing}
+	return response{MissingSchema: missing}
 }
