@@ -1,5 +1,3 @@
-// Package identity gives the clients that the agent acts with for Components: its own rights for what the hub dispatched, and
-// those of a service account for what a person applied.
 package identity
 
 import (
@@ -13,18 +11,18 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// maxAccounts bounds the clients that are kept. One that is made anew costs no connection, only a little work.
+// maxAccounts bounds the client cache. Recreating a client is cheap and needs no new connection.
 const maxAccounts = 256
 
-// Actor acts on the cluster with somebody's rights.
+// Actor accesses the cluster with the permissions of one identity.
 type Actor struct {
-	// Client reads past every cache.
+	// Client bypasses the cache.
 	Client client.Client
-	// Config has the same rights, for libraries that bring a client of their own.
+	// Config has the same permissions, for libraries that create their own clients.
 	Config *rest.Config
 }
 
-// Accounts makes Actors. It is safe for concurrent use.
+// Accounts creates and caches Actors. It is safe for concurrent use.
 type Accounts struct {
 	agent  Actor
 	scheme *runtime.Scheme
@@ -32,43 +30,44 @@ type Accounts struct {
 	actors *lru.Cache // types.NamespacedName to Actor
 }
 
-// New makes Accounts over the agent's own config. Connections are shared by all that have its transport.
+// New returns Accounts based on the agent's config. All Actors share its connections.
 func New(config *rest.Config, scheme *runtime.Scheme, mapper meta.RESTMapper) (*Accounts, error) {
-	made := &Accounts{scheme: scheme, mapper: mapper, actors: lru.New(maxAccounts)}
+	accounts := &Accounts{scheme: scheme, mapper: mapper, actors: lru.New(maxAccounts)}
 	var err error
-	if made.agent, err = made.actor(config); err != nil {
-		return nil, fmt.Errorf("making the client that the agent acts with: %w", err)
+	if accounts.agent, err = accounts.newActor(config); err != nil {
+		return nil, fmt.Errorf("creating the client that the agent acts with: %w", err)
 	}
-	return made, nil
+	return accounts, nil
 }
 
-// Agent acts with the agent's own rights.
+// Agent returns the Actor with the agent's own permissions.
 func (a *Accounts) Agent() Actor { return a.agent }
 
-// ServiceAccount acts with the rights of a service account, whether it exists or not: without any binding it may do nothing.
+// ServiceAccount returns an Actor that impersonates account. The account need not exist: without bindings it has no
+// permissions.
 func (a *Accounts) ServiceAccount(account types.NamespacedName) (Actor, error) {
-	if kept, ok := a.actors.Get(account); ok {
-		return kept.(Actor), nil
+	if cached, ok := a.actors.Get(account); ok {
+		return cached.(Actor), nil
 	}
 	config := rest.CopyConfig(a.agent.Config)
 	// The API server adds the groups of service accounts itself.
 	config.Impersonate = rest.ImpersonationConfig{UserName: "system:serviceaccount:" + account.Namespace + ":" + account.Name}
-	made, err := a.actor(config)
+	actor, err := a.newActor(config)
 	if err != nil {
-		return Actor{}, fmt.Errorf("making the client that acts as ServiceAccount %s: %w", account, err)
+		return Actor{}, fmt.Errorf("creating the client that acts as ServiceAccount %s: %w", account, err)
 	}
-	a.actors.Add(account, made)
-	return made, nil
+	a.actors.Add(account, actor)
+	return actor, nil
 }
 
-func (a *Accounts) actor(config *rest.Config) (Actor, error) {
+func (a *Accounts) newActor(config *rest.Config) (Actor, error) {
 	httpClient, err := rest.HTTPClientFor(config)
 	if err != nil {
 		return Actor{}, err
 	}
-	made, err := client.New(config, client.Options{HTTPClient: httpClient, Scheme: a.scheme, Mapper: a.mapper})
+	kubeClient, err := client.New(config, client.Options{HTTPClient: httpClient, Scheme: a.scheme, Mapper: a.mapper})
 	if err != nil {
 		return Actor{}, err
 	}
-	return Actor{Client: made, Config: config}, nil
+	return Actor{Client: kubeClient, Config: config}, nil
 }

@@ -7,7 +7,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Describe says whose rights a Component has and why, as the condition Verified does.
+// Describe returns the reason and message of the Verified condition, which explain the Component's permissions.
 func (i Identity) Describe() (reason, message string) {
 	switch {
 	case i.Dispatched && i.Account.Name != "" && i.Parent == nil:
@@ -25,7 +25,8 @@ func (i Identity) Describe() (reason, message string) {
 	return condition.ReasonStandalone, fmt.Sprintf("A user applied it, and it has the permissions of ServiceAccount %s.", i.Account)
 }
 
-// Hint adds to a message that the API server refused something for lack of a right who is to get it. It is "" for all other errors.
+// Hint returns a message suffix that explains how to grant a missing permission, or "" if err is not a permission
+// error.
 func (i Identity) Hint(err error) string {
 	if err == nil {
 		return ""

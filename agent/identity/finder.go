@@ -18,22 +18,22 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// defaultAccount is what a Component acts as that was applied by hand and names no ServiceAccount.
+// defaultAccount is the ServiceAccount of a standalone Component that names none.
 const defaultAccount = "default"
 
-// Identity is where a Component comes from, and whose rights it has therefore. One that was applied by hand never has the agent's.
+// Identity is a Component's origin and the resulting permissions. A standalone Component never gets the agent's.
 type Identity struct {
-	// Dispatched is set where the hub sent it, or sent the Component that it is part of.
+	// Dispatched is set if the hub sent the Component or one of its ancestors.
 	Dispatched bool
 	// Root is the Component that the hub sent, if Dispatched is set.
 	Root types.NamespacedName
-	// Parent is the Component that it is part of, or nil.
+	// Parent is the Component that rendered this one, or nil.
 	Parent *object.Owner
-	// Altered is set where it is of the hub's making, and it, or one that it is part of, has another spec than was rendered for it.
+	// Altered is set if the spec of a dispatched Component, or of an ancestor, differs from what its parent rendered.
 	Altered bool
-	// Account is whose rights it has, unless it has the agent's.
+	// Account is the impersonated ServiceAccount. It is empty for the agent's own permissions.
 	Account types.NamespacedName
-	// Actor acts with these rights.
+	// Actor has these permissions.
 	Actor Actor
 }
 
@@ -43,51 +43,51 @@ type Finder struct {
 	SpokeClient client.Reader
 	Trackers    *tracker.Store
 	Accounts    *Accounts
-	// Trust decides what comes from the hub. Where it is nil, whatever has a revision is believed to.
+	// Trust verifies that Components come from the hub. If it is nil, any Component with a revision is trusted.
 	Trust Trust
-	// Hasher is what the specs in trackers are hashed with.
+	// Hasher computes the spec hashes in trackers.
 	Hasher keyedhash.Hasher
 }
 
-// Find follows a Component up to the one that a person or the hub made. Labels alone prove nothing, since anyone may set them: the tracker
-// of the one above must hold this one. The identity has no Actor yet. What is read is noted in read.
+// Find walks up to the root Component, which a user or the hub created. Anyone can set labels, so each parent's tracker
+// must list its child. The result has no Actor yet. The versions of all objects read are added to read.
 func (f *Finder) Find(ctx context.Context, component *corev1alpha1.Component, read versions.Read) (Identity, error) {
-	var found Identity
-	passed := map[types.UID]bool{}
+	var id Identity
+	visited := map[types.UID]bool{}
 	for {
 		fromHub, err := f.isFromHub(ctx, component)
 		if fromHub || err != nil {
-			if found.Dispatched = fromHub; fromHub {
-				found.Root = client.ObjectKeyFromObject(component)
+			if id.Dispatched = fromHub; fromHub {
+				id.Root = client.ObjectKeyFromObject(component)
 			}
-			return found, err
+			return id, err
 		}
-		if passed[component.UID] {
-			return Identity{}, nil // labels that lead round in a circle lead nowhere
+		if visited[component.UID] {
+			return Identity{}, nil // the owner labels form a cycle
 		}
-		passed[component.UID] = true
-		above, held, err := f.madeBy(ctx, component, read)
-		if above == nil || err != nil {
-			found.Altered = false // it has no rights but those of its account, whatever it is
-			return found, err
+		visited[component.UID] = true
+		ancestor, entry, err := f.parentOf(ctx, component, read)
+		if ancestor == nil || err != nil {
+			id.Altered = false // irrelevant, since it has only its account's permissions
+			return id, err
 		}
-		found.Altered = found.Altered || !f.isRendered(held, component.Spec)
-		if found.Parent == nil {
-			parent := object.OwnerFor(above)
-			found.Parent = &parent
+		id.Altered = id.Altered || !f.isRendered(entry, component.Spec)
+		if id.Parent == nil {
+			parent := object.OwnerFor(ancestor)
+			id.Parent = &parent
 		}
-		component = above
+		component = ancestor
 	}
 }
 
-// isRendered tells whether spec is what was rendered, or what was rendered before and may not have been replaced yet.
-func (f *Finder) isRendered(held corev1alpha1.TrackedResource, spec corev1alpha1.ComponentSpec) bool {
+// isRendered reports whether spec matches the current rendering, or an earlier one that may not have been replaced yet.
+func (f *Finder) isRendered(entry corev1alpha1.TrackedResource, spec corev1alpha1.ComponentSpec) bool {
 	hash := f.Hasher.Rehash(object.SpecHash(spec))
-	return hash == held.SpecHash || hash != "" && slices.Contains(strings.Split(held.FormerSpecHashes, ","), hash)
+	return hash == entry.SpecHash || hash != "" && slices.Contains(strings.Split(entry.FormerSpecHashes, ","), hash)
 }
 
-// madeBy is the Component that a Component is part of, and what the tracker of that one holds of it; or nil.
-func (f *Finder) madeBy(
+// parentOf returns a Component's parent, or nil, and the Component's entry in the parent's tracker.
+func (f *Finder) parentOf(
 	ctx context.Context, component *corev1alpha1.Component, read versions.Read,
 ) (*corev1alpha1.Component, corev1alpha1.TrackedResource, error) {
 	none := corev1alpha1.TrackedResource{}
@@ -95,10 +95,10 @@ func (f *Finder) madeBy(
 	if !owned {
 		return nil, none, nil
 	}
-	above, key := &corev1alpha1.Component{}, types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}
-	err := f.SpokeClient.Get(ctx, key, above)
-	read.Note(versions.Component, key, above.ResourceVersion)
-	if apierrors.IsNotFound(err) || err == nil && above.UID != owner.UID {
+	parent, key := &corev1alpha1.Component{}, types.NamespacedName{Namespace: owner.Namespace, Name: owner.Name}
+	err := f.SpokeClient.Get(ctx, key, parent)
+	read.Note(versions.Component, key, parent.ResourceVersion)
+	if apierrors.IsNotFound(err) || err == nil && parent.UID != owner.UID {
 		return nil, none, nil
 	}
 	if err != nil {
@@ -113,26 +113,26 @@ func (f *Finder) madeBy(
 		return nil, none, nil
 	}
 	read.Note(versions.Tracker, key, ledger.Version())
-	wanted := object.Key{Group: versions.Component.Group, Kind: versions.Component.Kind, Namespace: component.Namespace, Name: component.Name}
+	childKey := object.Key{Group: versions.Component.Group, Kind: versions.Component.Kind, Namespace: component.Namespace, Name: component.Name}
 	for _, resource := range ledger.Resources {
-		if object.KeyOfTracked(resource) == wanted {
-			return above, resource, nil
+		if object.KeyOfTracked(resource) == childKey {
+			return parent, resource, nil
 		}
 	}
 	return nil, none, nil
 }
 
-// Act completes an identity by the rights that it gives the Component. A part of what the hub dispatched may name an account, so as to have
-// no more than that one's.
-func (f *Finder) Act(component *corev1alpha1.Component, found Identity) (Identity, error) {
-	if found.Dispatched && component.Spec.ServiceAccountName == "" {
-		found.Actor = f.Accounts.Agent()
-		return found, nil
+// Act sets the Account and Actor of an identity. A dispatched Component may name a ServiceAccount to restrict its
+// permissions.
+func (f *Finder) Act(component *corev1alpha1.Component, id Identity) (Identity, error) {
+	if id.Dispatched && component.Spec.ServiceAccountName == "" {
+		id.Actor = f.Accounts.Agent()
+		return id, nil
 	}
-	found.Account = types.NamespacedName{
+	id.Account = types.NamespacedName{
 		Namespace: component.Namespace, Name: cmp.Or(component.Spec.ServiceAccountName, defaultAccount),
 	}
 	var err error
-	found.Actor, err = f.Accounts.ServiceAccount(found.Account)
-	return found, err
+	id.Actor, err = f.Accounts.ServiceAccount(id.Account)
+	return id, err
 }

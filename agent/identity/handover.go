@@ -20,7 +20,7 @@ func (f *Finder) Handover(component *corev1alpha1.Component) (handover.Statement
 	}
 	return handover.Open(annotation, func(envelope *corev1alpha1.Envelope) (*sign.Statement, error) {
 		keys, verifies := f.Trust.(checker)
-		if !verifies || component.DeletionTimestamp != nil { // nobody signs it again, and then it can only delay the deletion
+		if !verifies || component.DeletionTimestamp != nil { // it is never re-signed, and can now only delay the deletion
 			return sign.Unverified(envelope)
 		}
 		return keys.Check(trust.Claim{Kind: handover.Kind, Object: component, Revision: component.Spec.Revision, Signed: envelope})

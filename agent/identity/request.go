@@ -5,7 +5,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Request returns the request that the hub signed in an Observation, or nil if it asks something else.
+// Request returns the request that the hub signed in an Observation, or nil if it has none.
 func (f *Finder) Request(observation *corev1alpha1.Observation) (*corev1alpha1.ObservedRequest, error) {
 	signed, err := f.Question(observation)
 	return signed.Request, err

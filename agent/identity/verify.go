@@ -14,41 +14,41 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// Trust decides whether what claims to come from the hub does.
+// Trust verifies that objects come from the hub.
 type Trust interface {
-	// Accept gives what the hub stated about an object, or a *trust.Refusal, or trust.ErrUnowned.
+	// Accept returns the hub's signed statement about an object. The error may be a *trust.Refusal or trust.ErrUnowned.
 	Accept(ctx context.Context, claim trust.Claim) (*sign.Statement, error)
-	// HasAccepted tells whether an object is one that was accepted.
+	// HasAccepted reports whether an object was accepted before.
 	HasAccepted(ctx context.Context, kind string, object metav1.Object) (bool, error)
 }
 
-// ClaimsHub tells whether a Component must be signed: it has what only the hub gives, or OCM's work agent applied it. One that is
-// rendered by another Component has that one's identity.
+// ClaimsHub reports whether a Component must be signed: it has fields that only the hub sets, or OCM's work agent
+// applied it. A child Component inherits its parent's identity instead.
 func ClaimsHub(component *corev1alpha1.Component) bool {
 	return component.Spec.Revision != "" || component.Spec.Signed != nil ||
 		slices.ContainsFunc(component.OwnerReferences, func(owner metav1.OwnerReference) bool { return owner.Kind == trust.AppliedWork })
 }
 
-// Verify gives the spec that counts: what the hub signed, in the place of what a Component shows. The error may be a *trust.Refusal or
-// trust.ErrUnowned; any other one is worth another try.
+// Verify returns the effective spec, which for a dispatched Component is the signed one. Errors other than
+// *trust.Refusal and trust.ErrUnowned are retryable.
 func (f *Finder) Verify(ctx context.Context, component *corev1alpha1.Component) (corev1alpha1.ComponentSpec, error) {
-	shown := component.Spec
-	if !ClaimsHub(component) || f.Trust == nil && shown.Signed == nil {
-		return shown, nil
+	unsigned := component.Spec
+	if !ClaimsHub(component) || f.Trust == nil && unsigned.Signed == nil {
+		return unsigned, nil
 	}
 	statement, err := f.accept(ctx, component)
 	if err != nil {
-		return shown, err
+		return unsigned, err
 	}
 	signed := corev1alpha1.ComponentSpec{}
 	if err := statement.DecodeSpec(&signed); err != nil {
-		return shown, &trust.Refusal{Reason: condition.ReasonUntrusted, Message: err.Error()}
+		return unsigned, &trust.Refusal{Reason: condition.ReasonUntrusted, Message: err.Error()}
 	}
-	signed.Revision, signed.Signed = statement.Revision, shown.Signed
+	signed.Revision, signed.Signed = statement.Revision, unsigned.Signed
 	return signed, nil
 }
 
-// accept gives what the hub stated. Where nothing needs to be signed, definitions still travel in what is.
+// accept returns the hub's statement. Even without verification, the envelope carries the definitions.
 func (f *Finder) accept(ctx context.Context, component *corev1alpha1.Component) (*sign.Statement, error) {
 	if f.Trust == nil {
 		return sign.Unverified(component.Spec.Signed)
@@ -58,7 +58,8 @@ func (f *Finder) accept(ctx context.Context, component *corev1alpha1.Component) 
 	})
 }
 
-// isFromHub tells whether the hub sent a Component itself. A revision alone proves nothing, unless nothing needs to be signed here.
+// isFromHub reports whether the hub sent a Component directly. A revision is sufficient only if verification is
+// disabled.
 func (f *Finder) isFromHub(ctx context.Context, component *corev1alpha1.Component) (bool, error) {
 	if component.Spec.Revision == "" {
 		return false, nil
@@ -66,6 +67,6 @@ func (f *Finder) isFromHub(ctx context.Context, component *corev1alpha1.Componen
 	if f.Trust != nil {
 		return f.Trust.HasAccepted(ctx, versions.Component.Kind, component)
 	}
-	_, part := object.OwnerOf(component.Labels)
-	return !part, nil
+	_, isChild := object.OwnerOf(component.Labels)
+	return !isChild, nil
 }
