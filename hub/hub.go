@@ -1,4 +1,4 @@
-// Package hub puts Wheelwright's hub controllers together.
+// Package hub wires up Wheelwright's hub controllers. Start with Setup, which adds all of them to a manager.
 package hub
 
 import (
@@ -54,29 +54,29 @@ import (
 	"wheelwright.dev/wheelwright/shared/evaluate"
 )
 
-// Options of Setup.
+// Options configures Setup.
 type Options struct {
 	// Workers is how many objects each controller reconciles at a time.
 	Workers int
 	// ProgressDeadline is how long applied content may be unhealthy before it counts as failed.
 	ProgressDeadline time.Duration
-	// SettlingTime is how long a cluster must have been out of a selection before it loses what was delivered to it.
+	// SettlingTime is how long a cluster must stay deselected before its works are deleted.
 	SettlingTime time.Duration
-	// AnswerHolds is that of ocm.Options.
+	// AnswerHolds is passed to ocm.Options.
 	AnswerHolds time.Duration
-	// HealthRules are those of application.Options.
+	// HealthRules is passed to application.Options.
 	HealthRules *[]corev1alpha1.HealthRule
-	// DependencyHosts are those that the dependencies of packages may be downloaded from. Nil allows none.
+	// DependencyHosts lists the hosts that package dependencies may be downloaded from. Nil allows none.
 	DependencyHosts *dependency.Hosts
-	// Keys sign what is dispatched.
+	// Keys holds the keys that sign works.
 	Keys *keys.Keeper
-	// Vald is what the hub decides for all ValdOperatorReleases.
+	// Vald is the hub-wide configuration of ValdOperatorReleases.
 	Vald *vald.Config
-	// AgentImage is what the addon installs on clusters.
+	// AgentImage is the image that the addon installs on clusters.
 	AgentImage string
 	// AgentClusterAdmin grants the agent cluster-admin on all clusters.
 	AgentClusterAdmin bool
-	// DefaultServiceAccount is that of application.Options.
+	// DefaultServiceAccount is passed to application.Options.
 	DefaultServiceAccount string
 	// Protection is the default for Applications and Spaces.
 	Protection application.Protection
@@ -84,14 +84,14 @@ type Options struct {
 	EnforceWorkflow bool
 	// Prometheus has the servers that the checks of ChangeWorkflows may query. It can be nil.
 	Prometheus *promquery.Servers
-	// GitDir and InsecureGit are those of packages.Options.
+	// GitDir and InsecureGit are passed to git.NewRemotes.
 	GitDir      string
 	InsecureGit bool
 	// WebhookAddress serves the receiver of push webhooks, unless it is empty. WebhookSecrets is a directory with one secret in each file.
 	WebhookAddress, WebhookSecrets string
 	// FunctionRunner is the address of a function runner, for functions of packages that are not built in. It may be empty.
 	FunctionRunner string
-	// Evaluation bounds what evaluating definitions may take. Default: that of package evaluate.
+	// Evaluation limits the resources for evaluating definitions. Package evaluate supplies the defaults.
 	Evaluation evaluate.Options
 }
 
@@ -106,7 +106,7 @@ func AddToScheme(scheme *runtime.Scheme) error {
 // ServeIfWorker is evaluate.ServeIfWorker.
 func ServeIfWorker() { evaluate.ServeIfWorker() }
 
-// CacheOptions is what the manager's cache must be limited to: the works and ControllerRevisions of Wheelwright.
+// CacheOptions restricts the manager's cache to Wheelwright's works and ControllerRevisions.
 func CacheOptions() map[client.Object]cache.ByObject {
 	return map[client.Object]cache.ByObject{
 		&workv1.ManifestWork{}:       {Label: withLabel(dispatch.KindLabel), Transform: ocm.Trim},
@@ -225,7 +225,7 @@ func setupPackages(ctx context.Context, mgr ctrl.Manager, checker application.Ch
 	})
 }
 
-// setupGitHosts adds what reports to git hosts, and what they call.
+// setupGitHosts adds the commit status reporter and the push webhook receiver.
 func setupGitHosts(mgr ctrl.Manager, options Options) error {
 	if err := commitstatus.Setup(mgr, options.InsecureGit, options.Workers); err != nil || options.WebhookAddress == "" {
 		return err
@@ -233,7 +233,7 @@ func setupGitHosts(mgr ctrl.Manager, options Options) error {
 	return webhook.Setup(mgr, options.WebhookAddress, options.WebhookSecrets)
 }
 
-// setupAddon adds what brings the agent to clusters, and what lets it go.
+// setupAddon adds the controllers that install and remove the agent.
 func setupAddon(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, options Options) error {
 	installer, err := addon.NewManager(addon.Options{
 		Config: mgr.GetConfig(), HubReader: mgr.GetClient(), Keys: options.Keys, Image: options.AgentImage, ClusterAdmin: options.AgentClusterAdmin,
@@ -248,7 +248,7 @@ func setupAddon(mgr ctrl.Manager, dispatcher *ocm.Dispatcher, options Options) e
 	return addon.SetupDetach(mgr, dispatcher)
 }
 
-// addProbes: alive while the process answers, ready when the caches that every decision reads from are filled.
+// addProbes adds a liveness ping, and a readiness check that waits for the caches to sync.
 func addProbes(mgr ctrl.Manager) error {
 	synced := func(request *http.Request) error {
 		ctx, cancel := context.WithTimeout(request.Context(), time.Second)
