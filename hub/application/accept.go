@@ -15,10 +15,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// problem is what is wrong with a spec.
+// problem is a validation failure of a spec.
 type problem = variants.Problem
 
-// accepted is what the clusters of an Application are to have.
+// accepted is the desired state built from an accepted spec.
 type accepted struct {
 	locks    locks
 	warnings string
@@ -39,22 +39,22 @@ func (a *accepted) build(builder *variants.Builder) (err error) {
 	return err
 }
 
-// accept checks a new spec, keeps what it renders with before anything is dispatched, and builds what is dispatched. It returns all that is
-// wrong with the spec. The Application has the account that it acts as, whichever one it names.
+// accept validates a new spec, stores its definitions before anything is dispatched, and builds its content. It returns
+// all validation problems. app has the effective ServiceAccount, and specAccount is the one in the spec.
 func (r *Reconciler) accept(
-	ctx context.Context, app *corev1alpha1.Application, named string, fleet rollout.Fleet, chosen rollout.Selection,
+	ctx context.Context, app *corev1alpha1.Application, specAccount string, fleet rollout.Fleet, selection rollout.Selection,
 ) (accepted, []problem, error) {
-	known := r.memory.Of(app.UID)
-	if known.build.isOf(app) {
-		return known.build.accepted, nil, nil
+	cached := r.memory.Of(app.UID)
+	if cached.build.matches(app) {
+		return cached.build.accepted, nil, nil
 	}
 	resolved, problems := variants.WithParameters(app)
-	of, misnamed := variants.NewResolver(resolved)
+	resolver, misnamed := variants.NewResolver(resolved)
 	held, unknown, err := r.reader().heldLocks(ctx, resolved)
 	if err != nil {
 		return accepted{}, nil, err
 	}
-	found, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(resolved), held)
+	definitions, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(resolved), held)
 	if err != nil {
 		return accepted{}, nil, err
 	}
@@ -63,9 +63,9 @@ func (r *Reconciler) accept(
 		return accepted{}, nil, err
 	}
 	problems = slices.Concat(problems, misnamed, unknown, missing, unstored)
-	builder := variants.NewBuilder(of, found, r.checker, r.now)
+	builder := variants.NewBuilder(resolver, definitions, r.checker, r.now)
 	if app.Status.AcceptedGeneration != app.Generation {
-		wrong, err := checkSpec(ctx, resolved, builder, len(problems) == 0, fleet, chosen)
+		invalid, err := checkSpec(ctx, resolved, builder, len(problems) == 0, fleet, selection)
 		if err != nil {
 			return accepted{}, nil, err
 		}
@@ -73,27 +73,28 @@ func (r *Reconciler) accept(
 		if err != nil {
 			return accepted{}, nil, err
 		}
-		problems = slices.Concat(problems, wrong, cycle)
+		problems = slices.Concat(problems, invalid, cycle)
 	}
 	if len(problems) > 0 {
 		return accepted{}, problems, nil
 	}
-	made := accepted{warnings: specWarnings(found)}
-	if made.locks, err = r.lockDefinitions(ctx, app, found); err != nil {
+	result := accepted{warnings: specWarnings(definitions)}
+	if result.locks, err = r.lockDefinitions(ctx, app, definitions); err != nil {
 		return accepted{}, nil, err
 	}
-	if err := made.build(builder); err != nil {
+	if err := result.build(builder); err != nil {
 		return accepted{}, nil, err
 	}
-	if made.revision, err = r.keepRevision(ctx, app, named, made.locks); err != nil {
+	if result.revision, err = r.storeRevision(ctx, app, specAccount, result.locks); err != nil {
 		return accepted{}, nil, err
 	}
-	known.build = &build{app.Generation, app.Spec.ServiceAccountName, made}
-	return made, nil, nil
+	cached.build = &build{app.Generation, app.Spec.ServiceAccountName, result}
+	return result, nil, nil
 }
 
-// heldLocks are the definitions that components keep: all of them while the accepted spec stands, then those of components that have not
-// changed, or those of the revision that the spec names. So no edit of a definition changes a cluster by itself.
+// heldLocks returns the locks that stay in effect: all of them while the accepted spec is unchanged, and otherwise the
+// locks of unchanged components or of the pinned revision. Editing a definition therefore never changes a cluster by
+// itself.
 func (r reader) heldLocks(ctx context.Context, app *corev1alpha1.Application) (locks, []problem, error) {
 	held := locksOf(app.Status).withLegacyComponents(app)
 	switch {
@@ -109,7 +110,7 @@ func (r reader) heldLocks(ctx context.Context, app *corev1alpha1.Application) (l
 		return locks{}, nil, err
 	}
 	before := withRevision(app, last)
-	return held.renamed(before, app).without(changedComponents(before, app)).current(own(app)), nil, nil
+	return held.renamed(before, app).without(changedComponents(before, app)).current(ownDefinitions(app)), nil, nil
 }
 
 func (r reader) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) (locks, []problem, error) {
@@ -120,20 +121,20 @@ func (r reader) pinnedLocks(ctx context.Context, app *corev1alpha1.Application) 
 	if content != nil {
 		return locksOfRevision(content), nil, nil
 	}
-	kept, err := History(ctx, r.cached, app)
+	history, err := History(ctx, r.cached, app)
 	if err != nil {
 		return locks{}, nil, err
 	}
-	numbers := make([]string, len(kept))
-	for i := range kept {
-		numbers[i] = fmt.Sprint(kept[i].Revision)
+	numbers := make([]string, len(history))
+	for i := range history {
+		numbers[i] = fmt.Sprint(history[i].Revision)
 	}
 	return locks{}, []problem{{Reason: condition.ReasonDefinitionNotFound, Message: fmt.Sprintf("spec.definitionRevision is %d, but the stored revisions are %s",
 			*app.Spec.DefinitionRevision, rollout.Quoted(numbers))}},
 		nil
 }
 
-// changedComponents are those that are new, or whose type, properties, content or traits are others than before. A new null in the
+// changedComponents returns the components that are new, or whose type, properties, content or traits changed. A new null in the
 // overrides of a chart's values counts too, because an earlier version of the helm type would drop it.
 func changedComponents(before, after *corev1alpha1.Application) []string {
 	encode := func(app *corev1alpha1.Application, component corev1alpha1.ApplicationComponent) string {
@@ -142,32 +143,32 @@ func changedComponents(before, after *corev1alpha1.Application) []string {
 		encoded, _ := json.Marshal([]any{component.Type, component.Properties, component.Content, component.Traits, nulls}) // it was decoded from JSON
 		return string(encoded)
 	}
-	was := map[string]string{}
+	previous := map[string]string{}
 	for _, component := range before.Spec.Components {
-		was[variants.ComponentName(before, component.Name)] = encode(before, component)
+		previous[variants.ComponentName(before, component.Name)] = encode(before, component)
 	}
 	var changed []string
 	for _, component := range after.Spec.Components {
-		if was[variants.ComponentName(after, component.Name)] != encode(after, component) {
+		if previous[variants.ComponentName(after, component.Name)] != encode(after, component) {
 			changed = append(changed, component.Name)
 		}
 	}
 	return changed
 }
 
-func checkSpec(ctx context.Context, app *corev1alpha1.Application, builder *variants.Builder, loaded bool, fleet rollout.Fleet, chosen rollout.Selection) ([]problem, error) {
-	more := append(variants.CheckDependencies(app), variants.CheckNames(app)...)
+func checkSpec(ctx context.Context, app *corev1alpha1.Application, builder *variants.Builder, loaded bool, fleet rollout.Fleet, selection rollout.Selection) ([]problem, error) {
+	problems := append(variants.CheckDependencies(app), variants.CheckNames(app)...)
 	if loaded {
-		wrong, err := builder.Check(ctx, clustersOf(fleet, chosen.Clusters))
+		invalid, err := builder.Check(ctx, clustersOf(fleet, selection.Clusters))
 		if err != nil {
 			return nil, err
 		}
-		more = append(more, wrong...)
+		problems = append(problems, invalid...)
 	}
-	if misplaced := chosen.Problem; misplaced != nil && misplaced.Reason != condition.ReasonNoClusters {
-		more = append(more, problem(*misplaced))
+	if misplaced := selection.Problem; misplaced != nil && misplaced.Reason != condition.ReasonNoClusters {
+		problems = append(problems, problem(*misplaced))
 	}
-	return more, nil
+	return problems, nil
 }
 
 // nextRetry is when a variant of a selected cluster is to be validated again, or zero.

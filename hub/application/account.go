@@ -15,12 +15,12 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// defaultAccountAnnotation of a work is the account of its Component, where the hub has given it that by default. The hub may have another default
-// now.
+// defaultAccountAnnotation records the ServiceAccount that the hub assigned to a work's Component by default. The
+// default may have changed since.
 const defaultAccountAnnotation = "core.wheelwright.dev/default-account"
 
-// byDefault are objects that have an account by default.
-func byDefault(objects []rollout.Object, account string) []rollout.Object {
+// markDefaultAccount returns a copy of objects, annotated with the default account that they use.
+func markDefaultAccount(objects []rollout.Object, account string) []rollout.Object {
 	marked := slices.Clone(objects)
 	for i := range marked {
 		marked[i].Annotations = labels.Merge(marked[i].Annotations, labels.Set{defaultAccountAnnotation: account})
@@ -30,8 +30,8 @@ func byDefault(objects []rollout.Object, account string) []rollout.Object {
 
 var namespaceKind = corev1.SchemeGroupVersion.WithKind("Namespace")
 
-// withAccount is the Application with the account whose rights its Components have: its own or the hub's default, unless an
-// administrator lets its namespace have the agent's rights.
+// withAccount returns the Application with its effective ServiceAccount: its own, or else the hub's default unless an
+// administrator has granted its namespace the agent's permissions.
 func (r *Reconciler) withAccount(ctx context.Context, app *corev1alpha1.Application) (*corev1alpha1.Application, error) {
 	if r.defaultAccount == "" || app.Spec.ServiceAccountName != "" {
 		return app, nil
@@ -44,12 +44,12 @@ func (r *Reconciler) withAccount(ctx context.Context, app *corev1alpha1.Applicat
 	if namespace.Labels[corev1alpha1.AgentRightsLabel] == "true" {
 		return app, nil
 	}
-	acting := *app
-	acting.Spec.ServiceAccountName = r.defaultAccount
-	return &acting, nil
+	effective := *app
+	effective.Spec.ServiceAccountName = r.defaultAccount
+	return &effective, nil
 }
 
-// applicationsOf are the Applications of a namespace that changed.
+// applicationsOf maps a Namespace to its Applications.
 func (r *Reconciler) applicationsOf(ctx context.Context, namespace client.Object) []reconcile.Request {
 	return r.list(ctx, nil, client.InNamespace(namespace.GetName()))
 }

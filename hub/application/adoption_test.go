@@ -14,16 +14,16 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// webOf is the content of definition web that a component uses.
+// webOf returns the hash of the web definition that a component has locked.
 func webOf(app *corev1alpha1.Application, component string) string {
-	if lock := findLock(locksOf(app.Status).of(component).components, "web"); lock != nil {
+	if lock := findLock(locksOf(app.Status).forComponent(component).components, "web"); lock != nil {
 		return lock.Hash
 	}
 	return ""
 }
 
-// The hub has other definitions than before. What an edit does not speak of keeps those that it has.
-func TestAComponentAdoptsDefinitionsWhenItChanges(t *testing.T) {
+// After the hub's definitions change, only edited components adopt them.
+func TestChangedComponentAdoptsDefinitions(t *testing.T) {
 	component := func(app *corev1alpha1.Application, name string) *corev1alpha1.ApplicationComponent {
 		for i := range app.Spec.Components {
 			if app.Spec.Components[i].Name == name {
@@ -32,7 +32,7 @@ func TestAComponentAdoptsDefinitionsWhenItChanges(t *testing.T) {
 		}
 		return nil
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		edit              func(*corev1alpha1.Application)
 		front, back, more string
 	}{
@@ -69,14 +69,14 @@ func TestAComponentAdoptsDefinitionsWhenItChanges(t *testing.T) {
 					Traits: []corev1alpha1.ComponentTrait{trait("label", `{"team":"a"}`)},
 				})
 			})
-			before := s.everywhere()
+			before := s.rollOut()
 			s.redefine("web")
 			if log := s.settle(); log != "" {
 				t.Errorf("the definition alone changes clusters: %s", log)
 			}
-			s.edit(row.edit)
-			app := s.everywhere()
-			for component, want := range map[string]string{"front": row.front, "back": row.back, "more": row.more} {
+			s.edit(tc.edit)
+			app := s.rollOut()
+			for component, want := range map[string]string{"front": tc.front, "back": tc.back, "more": tc.more} {
 				used := map[string]string{"": "", webOf(before, "front"): "old"}
 				if got, known := used[webOf(app, component)]; got != want && (known || want != "new") {
 					t.Errorf("%s uses the %q definition, want the %q one", component, got, want)
@@ -86,18 +86,18 @@ func TestAComponentAdoptsDefinitionsWhenItChanges(t *testing.T) {
 			for _, newer := range app.Status.NewerDefinitions {
 				waits += len(newer.Components)
 			}
-			if old := strings.Count(row.front+row.back, "old"); waits != old {
+			if old := strings.Count(tc.front+tc.back, "old"); waits != old {
 				t.Errorf("a newer definition waits for %d components, want %d: %+v", waits, old, app.Status.NewerDefinitions)
 			}
 		})
 	}
 }
 
-// Objects of a backup that are created again have no status and other UIDs, so that nobody knows which definitions they had. People say when
-// their clusters get the present ones.
-func TestARestoredApplicationChangesNoClusterWhileItIsPaused(t *testing.T) {
+// A restored Application has no status and a new UID, so its locks are lost. Users decide when its clusters get the
+// current definitions.
+func TestRestoredPausedApplicationWritesNothing(t *testing.T) {
 	s := newShop(t)
-	restored := s.everywhere()
+	restored := s.rollOut()
 	s.redefine("web")
 	s.edit(func(app *corev1alpha1.Application) { app.Finalizers = nil })
 	if err := s.hubClient.Delete(t.Context(), restored); err != nil {
@@ -114,14 +114,13 @@ func TestARestoredApplicationChangesNoClusterWhileItIsPaused(t *testing.T) {
 	}
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Paused = false })
 	if _, log := s.reconcile(); log != "+a/store-front" {
-		t.Errorf("then it does %q, want one cluster after the other", log)
+		t.Errorf("after resuming, wrote %q, want one cluster after the other", log)
 	}
 }
 
-// What a refresh would change is known before, and nothing is written for it.
-func TestARefreshCanBeSeenBefore(t *testing.T) {
+func TestRefreshPreview(t *testing.T) {
 	s := newShop(t)
-	app := s.everywhere()
+	app := s.rollOut()
 	if refreshed, err := Refresh(t.Context(), s.hubClient, app); err != nil || len(refreshed) != 0 {
 		t.Errorf("with the newest definitions: %+v, %v", refreshed, err)
 	}
@@ -150,7 +149,7 @@ func (s *shop) redefine(name string) {
 	}
 }
 
-// settle reconciles twice, and gives what was written to clusters.
+// settle reconciles twice, and returns what was written to clusters.
 func (s *shop) settle() string {
 	_, first := s.reconcile()
 	_, second := s.reconcile()

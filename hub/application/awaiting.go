@@ -17,7 +17,7 @@ import (
 // maxAwaiting is the length limit of status.awaitingAction, and of the clusters in each entry.
 const maxAwaiting = 50
 
-// awaitingAction lists the Components that wait for a user. A work reports that of its own Component. The answers to diagnostic queries add
+// awaitingAction lists the Components that wait for a user. A work reports this for its own Component. The answers to diagnostic queries add
 // nested Components, and works that an earlier hub wrote.
 func awaitingAction(namespace string, works rollout.Works, causes map[ocm.CauseQuery]ocm.Diagnosis) []corev1alpha1.AwaitingClusters {
 	type group struct {
@@ -25,8 +25,8 @@ func awaitingAction(namespace string, works rollout.Works, causes map[ocm.CauseQ
 		deleting     bool
 	}
 	clusters := map[group][]string{}
-	for cluster, there := range works {
-		for _, work := range there {
+	for cluster, clusterWorks := range works {
+		for _, work := range clusterWorks {
 			if work.Healthy || work.AwaitedAction == "" && len(causes) == 0 {
 				continue
 			}

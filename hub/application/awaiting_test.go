@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAwaitingActionIsBoundedAndHasOnlyKnownReasons(t *testing.T) {
+func TestAwaitingAction(t *testing.T) {
 	work := func(name, reason string) dispatch.Work {
 		return dispatch.Work{Object: "Component shop/" + name, AwaitedAction: reason, Annotations: map[string]string{dispatch.RevisionAnnotation: "r2"}}
 	}

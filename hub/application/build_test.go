@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/sign"
 )
 
-// incompressible is text that gets no shorter than its random bits: a quarter less.
+// incompressible returns random base64 text, which compresses by only a quarter.
 func incompressible(size int) string {
 	random := make([]byte, size)
 	_, _ = rand.Read(random) // never fails
@@ -35,8 +35,8 @@ func textProperties(t *testing.T, text string) *runtime.RawExtension {
 	return &runtime.RawExtension{Raw: raw}
 }
 
-// built is what an Application's only component comes to.
-func built(t *testing.T, app *corev1alpha1.Application) *dispatch.Content {
+// buildContent returns the content of an Application's only component.
+func buildContent(t *testing.T, app *corev1alpha1.Application) *dispatch.Content {
 	t.Helper()
 	found := variants.Definitions{
 		Components: map[string]definition.Definition{"web": definition.FromObject(componentDefinition("web", webSource))},
@@ -49,8 +49,8 @@ func built(t *testing.T, app *corev1alpha1.Application) *dispatch.Content {
 	return all["front"]
 }
 
-// packed is a component as its work carries it: what is shown, and what is signed.
-func packed(t *testing.T, content *dispatch.Content) (shown, signed corev1alpha1.ComponentSpec) {
+// packSpecs returns the visible and the signed spec of a packed component.
+func packSpecs(t *testing.T, content *dispatch.Content) (shown, signed corev1alpha1.ComponentSpec) {
 	t.Helper()
 	work, err := dispatch.Pack(dispatch.Delivery{Cluster: "dev-eu", Content: content}, dispatch.Terms{Ring: sign.NewRing()}, 1)
 	if err != nil {
@@ -74,21 +74,21 @@ func packed(t *testing.T, content *dispatch.Content) (shown, signed corev1alpha1
 	return component.Spec, signed
 }
 
-// What people can read is shown on the cluster, and what is larger travels once. All of it is signed.
-func TestLargeValuesTravelOnce(t *testing.T) {
+// Small values stay visible on the cluster. Large values are sent only in the signed statement.
+func TestLargeValuesAreSentOnce(t *testing.T) {
 	large := strings.Repeat("one line of many\n", 10_000)
 	for name, c := range map[string]struct {
-		properties, ofTrait          string
+		properties, traitProperties  string
 		hidesProperties, hidesTraits bool
 	}{
-		"both small":       {properties: "a", ofTrait: "b"},
-		"large properties": {properties: large, ofTrait: "b", hidesProperties: true},
-		"large trait":      {properties: "a", ofTrait: large, hidesTraits: true},
+		"both small":       {properties: "a", traitProperties: "b"},
+		"large properties": {properties: large, traitProperties: "b", hidesProperties: true},
+		"large trait":      {properties: "a", traitProperties: large, hidesTraits: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			app := applicationWith("web", corev1alpha1.ComponentTrait{Type: "label", Properties: textProperties(t, c.ofTrait)})
+			app := applicationWith("web", corev1alpha1.ComponentTrait{Type: "label", Properties: textProperties(t, c.traitProperties)})
 			app.Spec.Components[0].Properties, app.Spec.Components[0].ProgressDeadlineSeconds = textProperties(t, c.properties), ptr.To[int32](1200)
-			shown, signed := packed(t, built(t, app))
+			shown, signed := packSpecs(t, buildContent(t, app))
 			if shown.Type != "web" || (shown.Properties == nil) != c.hidesProperties || (shown.Traits == nil) != c.hidesTraits {
 				t.Errorf("the cluster shows %.300v", shown)
 			}
@@ -101,8 +101,8 @@ func TestLargeValuesTravelOnce(t *testing.T) {
 	}
 }
 
-// How much arrives depends on how far it can be compressed. The limits are those of docs/definitions.md.
-func TestHowMuchFitsIntoAWork(t *testing.T) {
+// The maximum size depends on compressibility. docs/definitions.md documents these limits.
+func TestWorkSizeLimit(t *testing.T) {
 	for name, c := range map[string]struct {
 		text string
 		fits bool
@@ -113,7 +113,7 @@ func TestHowMuchFitsIntoAWork(t *testing.T) {
 	} {
 		app := applicationWith("web")
 		app.Spec.Components[0].Properties = textProperties(t, c.text)
-		if err := built(t, app).CheckSize(); (err == nil) != c.fits {
+		if err := buildContent(t, app).CheckSize(); (err == nil) != c.fits {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -22,7 +22,8 @@ import (
 // claimsIndex finds the Applications that may read claims or annotations of clusters. A change of labels concerns all Applications anyway.
 const claimsIndex = "readsClaimsOrAnnotations"
 
-// mayReadClaims looks at the text, since parameters and patches can put a directive together. It may be true without need.
+// mayReadClaims searches the spec as text, because parameters and patches can assemble a directive. False positives are
+// possible.
 func mayReadClaims(object client.Object) []string {
 	app := object.(*corev1alpha1.Application)
 	reads := app.Status.Rollback != nil // the spec does not show what is delivered

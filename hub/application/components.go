@@ -11,8 +11,8 @@ import (
 func Components(app *corev1alpha1.Application) ([]*corev1alpha1.Component, error) {
 	resolved, problems := variants.WithParameters(app)
 	var errs []error
-	for _, one := range problems {
-		errs = append(errs, errors.New(one.Message))
+	for _, p := range problems {
+		errs = append(errs, errors.New(p.Message))
 	}
 	components := make([]*corev1alpha1.Component, len(resolved.Spec.Components))
 	for i, component := range resolved.Spec.Components {

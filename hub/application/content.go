@@ -18,7 +18,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// missingRecheck is how soon missing chunks are looked for again. They are too large to be watched.
+// missingRecheck is the polling interval for missing chunks, which are too large to watch.
 const missingRecheck = 5 * time.Second
 
 func (r *Reconciler) chunks() chunk.Store {
@@ -33,7 +33,7 @@ func FitsInline(app *corev1alpha1.Application) (bool, error) {
 		if len(variants.RawProperties(component.Properties)) > cue.MaxPropertiesBytes {
 			return false, nil
 		}
-		found[component.Name] = own(app)
+		found[component.Name] = ownDefinitions(app)
 	}
 	built, err := variants.Contents(app, found)
 	return err == nil && len(variants.CheckSizes(app, built)) == 0, err
@@ -63,13 +63,13 @@ func (r *Reconciler) collectChunks(ctx context.Context, key client.ObjectKey) er
 		if err := r.hubReader.Get(ctx, key, app); err != nil || !app.DeletionTimestamp.IsZero() {
 			return nil, client.IgnoreNotFound(err)
 		}
-		kept, err := History(ctx, r.hubReader, app)
+		history, err := History(ctx, r.hubReader, app)
 		if err != nil {
 			return nil, err
 		}
 		digests := variants.DigestsOf(app.Spec.Components...)
-		for i := range kept {
-			revision, err := ReadRevision(&kept[i])
+		for i := range history {
+			revision, err := ReadRevision(&history[i])
 			if err != nil {
 				return nil, err
 			}
@@ -79,7 +79,7 @@ func (r *Reconciler) collectChunks(ctx context.Context, key client.ObjectKey) er
 	})
 }
 
-// parentOf returns the work that the work of a chunk belongs to, and any other work as it is.
+// parentOf returns the parent of a chunk work. Other works are returned unchanged.
 func (r *Reconciler) parentOf(ctx context.Context, work client.Object) client.Object {
 	key, parent := client.ObjectKey{Namespace: work.GetNamespace(), Name: work.GetAnnotations()[dispatch.ParentAnnotation]}, &workv1.ManifestWork{}
 	if key.Name == "" || r.hubClient.Get(ctx, key, parent) != nil {

@@ -33,11 +33,11 @@ type Reconciler struct {
 	checker   Checker
 	recorder  record.EventRecorder
 	writer    *owner.Writer[*corev1alpha1.Application]
-	memory    owner.Memory[remembered]
+	memory    owner.Memory[appCache]
 	// diagnostics and secrets may be nil.
 	diagnostics Diagnostics
 	secrets     Secrets
-	// defaultAccount is the ServiceAccount of Applications that name none, or "" for the agent's rights.
+	// defaultAccount is the ServiceAccount of Applications that name none, or "" for the agent's permissions.
 	defaultAccount string
 	protection     Protection
 	healthRules    []corev1alpha1.HealthRule
@@ -48,7 +48,7 @@ func (r *Reconciler) reader() reader {
 	return reader{cached: r.hubClient, live: r.hubReader, healthRules: r.healthRules}
 }
 
-// Reconcile brings one Application one step further and writes its status.
+// Reconcile advances the rollout of an Application and updates its status.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	changed, all := r.engine.TakeChanges(request.NamespacedName)
 	app := &corev1alpha1.Application{}
@@ -66,41 +66,41 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return owner.RequeueOnConflict(err)
 	}
 	var failure error
-	found := r.reconcileChanges(ctx, app, changed, all)
-	incremental := found != nil
+	result := r.reconcileChanges(ctx, app, changed, all)
+	incremental := result != nil
 	if !incremental {
-		found, failure = r.reconcile(ctx, app)
+		result, failure = r.reconcile(ctx, app)
 	}
-	if found == nil {
+	if result == nil {
 		return ctrl.Result{}, failure
 	}
 	if errors.Is(failure, chunk.ErrMissing) {
 		r.memory.Of(app.UID).build = nil // the next reconcile reports ContentMissing, and the Space stores the chunks again
 	}
 	accepted := app.Status.AcceptedGeneration
-	status := nextStatus(app, *found)
-	setRollback(&status, app, *found)
-	nextQuery := r.diagnose(ctx, app, *found, &status)
+	status := nextStatus(app, *result)
+	setRollback(&status, app, *result)
+	nextQuery := r.diagnose(ctx, app, *result, &status)
 	if r.secrets != nil {
 		r.secrets.Report(app, &status)
 	}
 	failure = errors.Join(failure, r.setDriftPause(ctx, app, &status))
 	after, err := r.writeStatus(ctx, app, status, incremental)
 	if err == nil && app.Status.AcceptedGeneration != accepted {
-		err = r.dropFormer(ctx, app)
+		err = r.pruneHistory(ctx, app)
 	}
 	if err := errors.Join(failure, err); err != nil {
 		return owner.RequeueOnConflict(err)
 	}
-	return r.requeue(app, after, rollout.Earlier(found.deadline, nextQuery)), nil
+	return r.requeue(app, after, rollout.Earlier(result.deadline, nextQuery)), nil
 }
 
-// reconcile does the work of an Application that is not being deleted. It returns what it found even where some clusters
-// could not be written, and nothing where nothing could be found out.
-func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Application) (*outcome, error) {
-	r.memory.Of(app.UID).last = nil // what it has found is not in force any more, even where this one fails
+// reconcile runs a full reconcile of an Application that is not being deleted. It returns a result even if some writes
+// failed, and nil if there is no status to report.
+func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Application) (*reconcileResult, error) {
+	r.memory.Of(app.UID).last = nil // invalidate the previous result, even if this reconcile fails
 	defer r.engine.WatchClusters(ownerOf(app))()
-	named := app.Spec.ServiceAccountName
+	specAccount := app.Spec.ServiceAccountName
 	app, err := r.withAccount(ctx, r.protection.applyTo(app))
 	if err != nil {
 		return nil, err
@@ -108,82 +108,82 @@ func (r *Reconciler) reconcile(ctx context.Context, app *corev1alpha1.Applicatio
 	if app.Spec.Retirement != nil {
 		return r.retire(ctx, app)
 	}
-	// 1. Clusters.
-	fleet, chosen, err := rollout.Select(ctx, r.hubClient, app.Namespace, app.Spec.Placement)
+	// 1. Select the clusters.
+	fleet, selection, err := rollout.Select(ctx, r.hubClient, app.Namespace, app.Spec.Placement)
 	if err != nil {
 		return nil, err
 	}
-	// 2. What they are to have. A new spec is accepted as a whole or not at all.
-	wanted, problems, err := r.accept(ctx, app, named, fleet, chosen)
+	// 2. Build the desired state. A new spec is accepted as a whole or not at all.
+	desired, problems, err := r.accept(ctx, app, specAccount, fleet, selection)
 	if app.Status.AcceptedGeneration != app.Generation && apierror.IsRefusal(err) { // such as a quota on its revisions
-		return &outcome{rejected: &problem{Reason: condition.ReasonDispatchFailed, Message: err.Error()}}, err
+		return &reconcileResult{rejected: &problem{Reason: condition.ReasonDispatchFailed, Message: err.Error()}}, err
 	}
-	given, back := wanted, rollback{}
+	target, rollbackState := desired, rollback{}
 	if err == nil && len(problems) == 0 {
-		given, back, problems, err = r.toDeliver(ctx, app, wanted)
+		target, rollbackState, problems, err = r.toDeliver(ctx, app, desired)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if len(problems) > 0 {
 		r.engine.RestartSettling(app.UID)
-		all := variants.Summarize(problems)
-		refused := &outcome{rejected: &all}
-		if all.Reason == condition.ReasonContentMissing {
+		summary := variants.Summarize(problems)
+		refused := &reconcileResult{rejected: &summary}
+		if summary.Reason == condition.ReasonContentMissing {
 			refused.deadline = r.now().Add(missingRecheck)
 		}
 		return refused, r.keepAll(ctx, app)
 	}
-	newer, err := r.newerDefinitions(ctx, wanted.locks)
+	newer, err := r.newerDefinitions(ctx, desired.locks)
 	if err != nil {
 		return nil, err
 	}
-	return r.deliver(ctx, app, named, given, fleet, chosen, &outcome{
-		misplaced: chosen.Problem, locks: wanted.locks, warnings: wanted.warnings, newer: newer, clusters: len(chosen.Clusters), revision: wanted.revision,
-		rollback: back,
+	return r.deliver(ctx, app, specAccount, target, fleet, selection, &reconcileResult{
+		misplaced: selection.Problem, locks: desired.locks, warnings: desired.warnings, newer: newer, clusters: len(selection.Clusters), revision: desired.revision,
+		rollback: rollbackState,
 	})
 }
 
-// deliver is the second half of reconcile. It completes the outcome.
+// deliver is the second half of reconcile. It fills in the result.
 func (r *Reconciler) deliver(
-	ctx context.Context, app *corev1alpha1.Application, named string, given accepted, fleet rollout.Fleet, chosen rollout.Selection, all *outcome,
-) (*outcome, error) {
-	// 3. Deliver, as far as the rollout strategy and dependencies allow, and read back.
+	ctx context.Context, app *corev1alpha1.Application, specAccount string, target accepted, fleet rollout.Fleet, selection rollout.Selection, result *reconcileResult,
+) (*reconcileResult, error) {
+	// 3. Deliver as far as the rollout strategy and dependencies allow, and read the feedback.
 	works, err := r.engine.Works(ctx, ownerOf(app))
 	if err != nil {
 		return nil, err
 	}
-	plan := r.newPlan(app, given)
-	plan.Members, plan.Fleet = chosen.Members(), fleet
-	if err := r.place(ctx, app, named, given, &plan, works); err != nil {
+	plan := r.newPlan(app, target)
+	plan.Members, plan.Fleet = selection.Members(), fleet
+	if err := r.place(ctx, app, specAccount, target, &plan, works); err != nil {
 		return nil, err
 	}
 	if err := r.addPrerequisites(ctx, app, &plan); err != nil {
 		return nil, err
 	}
-	if plan.RollsBack = all.rollback.active != nil; plan.RollsBack {
-		hurry(&plan, works, given.revision)
+	if plan.RollsBack = result.rollback.active != nil; plan.RollsBack {
+		markUrgent(&plan, works, target.revision)
 	}
 	progress, failure := r.engine.Roll(ctx, plan, works)
-	// 4. Take away what is wanted no longer.
-	left, err := r.remove(ctx, app, fleet, works, progress)
-	failure = errors.Join(failure, err, r.dropRecords(ctx, app, works))
-	all.progress, all.left, all.retry = progress, left, given.nextRetry()
-	all.deadline = rollout.Earlier(nextDeadline(progress, left), all.retry)
-	// 5. Roll back what has failed, in the next reconcile.
-	if all.rollback.active == nil {
-		if all.rollback, err = r.decideRollback(ctx, app, named, plan, all); err != nil || all.rollback.begins {
-			all.deadline = r.now()
-			return all, errors.Join(failure, err)
+	// 4. Prune works that are no longer desired.
+	remaining, err := r.remove(ctx, app, fleet, works, progress)
+	failure = errors.Join(failure, err, r.pruneRecords(ctx, app, works))
+	result.progress, result.left, result.retry = progress, remaining, target.nextRetry()
+	result.deadline = rollout.Earlier(nextDeadline(progress, remaining), result.retry)
+	// 5. Decide on a rollback, which the next reconcile performs.
+	if result.rollback.active == nil {
+		if result.rollback, err = r.decideRollback(ctx, app, specAccount, plan, result); err != nil || result.rollback.begins {
+			result.deadline = r.now()
+			return result, errors.Join(failure, err)
 		}
 	}
 	if failure == nil {
-		r.memory.Of(app.UID).last = newLastReconcile(app, plan, all)
+		r.memory.Of(app.UID).last = newLastReconcile(app, plan, result)
 	}
-	return all, failure
+	return result, failure
 }
 
-// reconcileDelete withdraws everything and lets the Application go when all of it is confirmed gone.
+// reconcileDelete withdraws all works, and removes the finalizer once they are confirmed gone.
 func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Application) (ctrl.Result, error) {
 	if !r.writer.IsKept(app) {
 		return ctrl.Result{}, r.endDiagnosis(ctx, client.ObjectKeyFromObject(app))
@@ -203,26 +203,26 @@ func (r *Reconciler) reconcileDelete(ctx context.Context, app *corev1alpha1.Appl
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	left, err := r.engine.TeardownExcept(ctx, ownerOf(app), fleet, dependencies(app), works, held)
+	remaining, err := r.engine.TeardownExcept(ctx, ownerOf(app), fleet, dependencies(app), works, held)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	if len(left) > 0 {
-		cause, nextQuery := r.diagnoseDeletion(ctx, app, left, fleet)
-		after, err := r.writeStatus(ctx, app, withDependents(deletingStatus(app, left, cause), held), false)
+	if len(remaining) > 0 {
+		cause, nextQuery := r.diagnoseDeletion(ctx, app, remaining, fleet)
+		after, err := r.writeStatus(ctx, app, withDependents(deletingStatus(app, remaining, cause), held), false)
 		if err != nil {
 			return owner.RequeueOnConflict(err)
 		}
 		return owner.Requeue(after, nextQuery, r.now()), nil
 	}
-	if err := errors.Join(r.endDiagnosis(ctx, client.ObjectKeyFromObject(app)), r.drop(ctx, app, nil)); err != nil {
+	if err := errors.Join(r.endDiagnosis(ctx, client.ObjectKeyFromObject(app)), r.prune(ctx, app, nil)); err != nil {
 		return ctrl.Result{}, err
 	}
 	r.memory.Forget(app.UID)
 	return owner.RequeueOnConflict(r.writer.Release(ctx, app))
 }
 
-// writeStatus adds the deliveries, and returns how long to wait for a write that was put off.
+// writeStatus adds the delivery summary and writes the status. If the write is deferred, it returns the delay.
 func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Application, next corev1alpha1.ApplicationStatus, incremental bool) (time.Duration, error) {
 	setDeprecatedFields(&next)
 	isSignificant := significant(app.Status, next)
@@ -231,9 +231,9 @@ func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Applicat
 			return wait, nil
 		}
 	}
-	unlisted := r.setDeliveries(ctx, app, &next)
+	listErr := r.setDeliveries(ctx, app, &next)
 	if equality.Semantic.DeepEqual(app.Status, next) {
-		return 0, unlisted
+		return 0, listErr
 	}
 	before := app.DeepCopy()
 	app.Status = next
@@ -241,10 +241,10 @@ func (r *Reconciler) writeStatus(ctx context.Context, app *corev1alpha1.Applicat
 	if wait == 0 {
 		r.memory.Of(app.UID).summarized = r.now() // so that the next summary is not built before it can be written
 	}
-	return wait, errors.Join(unlisted, err)
+	return wait, errors.Join(listErr, err)
 }
 
-// significant tells a change of state from a change of counts.
+// significant reports whether the state changed, rather than only the counts.
 func significant(before, next corev1alpha1.ApplicationStatus) bool {
 	return before.ObservedGeneration != next.ObservedGeneration || before.AcceptedGeneration != next.AcceptedGeneration ||
 		owner.Differ(before.Conditions, next.Conditions) || !equality.Semantic.DeepEqual(before.DriftPause, next.DriftPause)

@@ -21,34 +21,34 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// maxComposed bounds the types of components that the definitions of one component may lead to.
+// maxComposed limits the number of component types that one component's definitions can pull in.
 const maxComposed = 64
 
-// loadDefinitions returns, for each component, the definitions that held locks for it, and the hub's own where there is no lock. With them
-// come those of the components that they make. What cannot be loaded is a problem of the spec, not an error.
+// loadDefinitions returns the definitions of each component and its nested components: the locked version if held has
+// one, and otherwise the current one. A definition that cannot be loaded is a spec problem, not an error.
 func (r reader) loadDefinitions(ctx context.Context, app *corev1alpha1.Application, held locks) (map[string]variants.Definitions, []problem, error) {
-	found, known := map[string]variants.Definitions{}, map[string]variants.Definitions{}
+	byComponent, byKey := map[string]variants.Definitions{}, map[string]variants.Definitions{}
 	var problems []problem
 	for _, component := range app.Spec.Components {
-		of := loader{reader: r, namespace: app.Namespace, own: own(app), locks: held.of(component.Name)}
-		same := of.key(component)
-		if _, done := known[same]; !done {
-			wrong, err := of.load(ctx, component)
+		l := loader{reader: r, namespace: app.Namespace, own: ownDefinitions(app), locks: held.forComponent(component.Name)}
+		key := l.key(component)
+		if _, done := byKey[key]; !done {
+			invalid, err := l.load(ctx, component)
 			if err != nil {
 				return nil, nil, err
 			}
-			for _, one := range wrong {
-				one.Message = fmt.Sprintf("component %q: %s", component.Name, one.Message)
-				problems = append(problems, one)
+			for _, p := range invalid {
+				p.Message = fmt.Sprintf("component %q: %s", component.Name, p.Message)
+				problems = append(problems, p)
 			}
-			known[same] = of.found
+			byKey[key] = l.found
 		}
-		found[component.Name] = known[same]
+		byComponent[component.Name] = byKey[key]
 	}
-	return found, problems, nil
+	return byComponent, problems, nil
 }
 
-// loader loads what one component renders with.
+// loader loads the definitions of one component.
 type loader struct {
 	reader
 	namespace string
@@ -77,20 +77,20 @@ func (l *loader) load(ctx context.Context, component corev1alpha1.ApplicationCom
 		return nil, err
 	}
 	for i, trait := range component.Traits {
-		wrong, err := l.loadTraitType(ctx, trait.Type)
+		invalid, err := l.loadTraitType(ctx, trait.Type)
 		if err != nil {
 			return nil, err
 		}
-		for _, one := range wrong {
-			one.Message = fmt.Sprintf("traits[%d]: %s", i, one.Message)
-			problems = append(problems, one)
+		for _, p := range invalid {
+			p.Message = fmt.Sprintf("traits[%d]: %s", i, p.Message)
+			problems = append(problems, p)
 		}
 	}
 	missing, err := l.loadHealthRules(ctx)
 	return append(problems, problemsOf(missing)...), err
 }
 
-// loadType loads the definition of a type, and those of its steps and of the components that it makes.
+// loadType loads the definition of a type, and the definitions of its steps and nested components.
 func (l *loader) loadType(ctx context.Context, typ string) ([]problem, error) {
 	if _, done := l.found.Components[typ]; done {
 		return nil, nil
@@ -100,97 +100,97 @@ func (l *loader) loadType(ctx context.Context, typ string) ([]problem, error) {
 				"its definitions include components of more than %d types: reduce the number of types", maxComposed)}},
 			nil
 	}
-	loaded, wrong, err := l.loadComponent(ctx, typ)
-	if err != nil || wrong != nil {
-		return problemsOf(wrong), err
+	loaded, invalid, err := l.loadComponent(ctx, typ)
+	if err != nil || invalid != nil {
+		return problemsOf(invalid), err
 	}
 	l.found.Components[typ] = loaded
-	ofSteps, err := l.loadSteps(ctx, typ)
+	stepProblems, err := l.loadSteps(ctx, typ)
 	if err != nil {
 		return nil, err
 	}
-	ofComposed, err := l.loadComposed(ctx, loaded)
-	return append(ofSteps, ofComposed...), err
+	nestedProblems, err := l.loadComposed(ctx, loaded)
+	return append(stepProblems, nestedProblems...), err
 }
 
 func (l *loader) loadTraitType(ctx context.Context, typ string) ([]problem, error) {
 	if _, done := l.found.Traits[typ]; done {
 		return nil, nil
 	}
-	loaded, wrong, err := l.loadTrait(ctx, typ)
-	if err != nil || wrong != nil {
-		return problemsOf(wrong), err
+	loaded, invalid, err := l.loadTrait(ctx, typ)
+	if err != nil || invalid != nil {
+		return problemsOf(invalid), err
 	}
 	l.found.Traits[typ] = loaded
 	return l.loadComposed(ctx, loaded.Definition)
 }
 
-// loadComposed loads the definitions of the components that a definition makes.
-func (l *loader) loadComposed(ctx context.Context, of definition.Definition) ([]problem, error) {
+// loadComposed loads the definitions of the nested components that a definition creates.
+func (l *loader) loadComposed(ctx context.Context, def definition.Definition) ([]problem, error) {
 	var problems []problem
-	components, traits := cue.Composes(of)
+	components, traits := cue.Composes(def)
 	for _, part := range []struct {
 		kind  string
 		types []string
 		load  func(context.Context, string) ([]problem, error)
 	}{{"components", components, l.loadType}, {"traits", traits, l.loadTraitType}} {
 		for _, typ := range part.types {
-			wrong, err := part.load(ctx, typ)
+			invalid, err := part.load(ctx, typ)
 			if err != nil {
 				return nil, err
 			}
-			for _, one := range wrong {
-				one.Message = fmt.Sprintf("definition %s creates %s of type %s: %s", of.Name, part.kind, typ, one.Message)
-				problems = append(problems, one)
+			for _, p := range invalid {
+				p.Message = fmt.Sprintf("definition %s creates %s of type %s: %s", def.Name, part.kind, typ, p.Message)
+				problems = append(problems, p)
 			}
 		}
 	}
 	return problems, nil
 }
 
-func problemsOf(wrong *problem) []problem {
-	if wrong == nil {
+func problemsOf(invalid *problem) []problem {
+	if invalid == nil {
 		return nil
 	}
-	return []problem{*wrong}
+	return []problem{*invalid}
 }
 
 func (l *loader) loadComponent(ctx context.Context, typ string) (definition.Definition, *problem, error) {
 	if lock := findLock(l.locks.components, typ); lock != nil {
 		snapshot := &corev1alpha1.DefinitionSnapshot{}
-		wrong, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
-		return definition.FromSnapshot(snapshot), wrong, err
+		invalid, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
+		return definition.FromSnapshot(snapshot), invalid, err
 	}
 	object := &corev1alpha1.ComponentDefinition{}
 	reference, err := definition.ParseReference(typ)
 	if own, found := l.own.Components[reference.ObjectName()]; found && err == nil {
 		return own, checkLine("ComponentDefinition", reference, own), nil
 	}
-	reference, wrong, err := l.readLive(ctx, "ComponentDefinition", typ, object)
+	reference, invalid, err := l.readLive(ctx, "ComponentDefinition", typ, object)
 	loaded := definition.FromObject(object)
-	if wrong == nil && err == nil {
-		wrong = checkLine("ComponentDefinition", reference, loaded)
+	if invalid == nil && err == nil {
+		invalid = checkLine("ComponentDefinition", reference, loaded)
 	}
-	return loaded, wrong, err
+	return loaded, invalid, err
 }
 
 func (l *loader) loadTrait(ctx context.Context, typ string) (definition.Trait, *problem, error) {
 	if lock := findLock(l.locks.traits, typ); lock != nil {
 		snapshot := corev1alpha1.TraitSnapshot{}
-		wrong, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, &snapshot)
-		return definition.FromTraitSnapshot(snapshot), wrong, err
+		invalid, err := revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, &snapshot)
+		return definition.FromTraitSnapshot(snapshot), invalid, err
 	}
 	object := &corev1alpha1.TraitDefinition{}
 	reference, err := definition.ParseReference(typ)
 	if own, found := l.own.Traits[reference.ObjectName()]; found && err == nil {
 		return own, checkLine("TraitDefinition", reference, own.Definition), nil
 	}
-	reference, wrong, err := l.readLive(ctx, "TraitDefinition", typ, object)
+	reference, invalid, err := l.readLive(ctx, "TraitDefinition", typ, object)
 	loaded := definition.FromTraitObject(object)
-	if wrong == nil && err == nil {
-		wrong = checkLine("TraitDefinition", reference, loaded.Definition)
+	if invalid == nil && err == nil {
+		invalid = checkLine("TraitDefinition", reference, loaded.Definition)
 	}
-	return loaded, wrong, err
+	return loaded, invalid, err
 }
 
 // readLive reads the definition that a type names into object.
@@ -204,8 +204,8 @@ func (r reader) readLive(ctx context.Context, kind, typ string, object client.Ob
 		if builtin.Get(reference.ObjectName(), object) {
 			return reference, nil, nil
 		}
-		wrong, err := r.unknownDefinition(ctx, kind, reference)
-		return reference, wrong, err
+		invalid, err := r.unknownDefinition(ctx, kind, reference)
+		return reference, invalid, err
 	}
 	if err != nil {
 		return reference, nil, fmt.Errorf("reading %s %s: %w", kind, reference.ObjectName(), err)
@@ -222,7 +222,7 @@ func checkLine(kind string, reference definition.Reference, loaded definition.De
 
 }
 
-// unknownDefinition names what there is instead, so that a typo explains itself.
+// unknownDefinition reports a missing definition, and lists the available ones to make a typo obvious.
 func (r reader) unknownDefinition(ctx context.Context, kind string, reference definition.Reference) (*problem, error) {
 	list, builtIn := client.ObjectList(&corev1alpha1.ComponentDefinitionList{}), builtin.Names(builtin.Component)
 	if kind == "TraitDefinition" {

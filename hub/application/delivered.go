@@ -16,7 +16,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Delivered is a Component that some clusters have been given.
+// Delivered is a Component as delivered to a set of clusters.
 type Delivered struct {
 	// FullName is its name on the clusters.
 	FullName string
@@ -71,7 +71,7 @@ type rebuilder struct {
 
 type loadedRevision struct {
 	number int64
-	// account is the one that it names.
+	// account is the ServiceAccount that the revision specifies.
 	account string
 	// builder is nil if its definitions are not stored any more.
 	builder *variants.Builder
@@ -119,8 +119,8 @@ func (b *rebuilder) find(ctx context.Context, group deliveries.Group) ([]*dispat
 }
 
 func (b *rebuilder) load(ctx context.Context, stored *appsv1.ControllerRevision) (*loadedRevision, error) {
-	if known := b.loaded[stored.Revision]; known != nil {
-		return known, nil
+	if cached := b.loaded[stored.Revision]; cached != nil {
+		return cached, nil
 	}
 	content, err := ReadRevision(stored)
 	if err != nil {
@@ -139,7 +139,7 @@ func (b *rebuilder) load(ctx context.Context, stored *appsv1.ControllerRevision)
 }
 
 // try returns the contents of a group if a revision yields its digest with these settings.
-func (b *rebuilder) try(revision *loadedRevision, group deliveries.Group, with settings) ([]*dispatch.Content, error) {
+func (b *rebuilder) try(revision *loadedRevision, group deliveries.Group, s settings) ([]*dispatch.Content, error) {
 	name := dispatch.WorkName("Component", b.app.Namespace, group.FullName)
 	contents, hashes := make([]*dispatch.Content, len(group.Clusters)), make([]string, len(group.Clusters))
 	for i, cluster := range group.Clusters {
@@ -147,7 +147,7 @@ func (b *rebuilder) try(revision *loadedRevision, group deliveries.Group, with s
 		if !recorded && revision.uniform == nil {
 			return nil, nil
 		}
-		built, err := b.build(revision, entry, with)
+		built, err := b.build(revision, entry, s)
 		if err != nil || built[name] == nil {
 			return nil, err
 		}
@@ -160,24 +160,24 @@ func (b *rebuilder) try(revision *loadedRevision, group deliveries.Group, with s
 }
 
 // build returns nothing for inputs that cannot be resolved.
-func (b *rebuilder) build(revision *loadedRevision, entry revisions.Entry, with settings) (map[string]*dispatch.Content, error) {
-	key := buildKey{revision.number, entry.Key, with}
-	if known, found := b.built[key]; found {
-		return known, nil
+func (b *rebuilder) build(revision *loadedRevision, entry revisions.Entry, s settings) (map[string]*dispatch.Content, error) {
+	key := buildKey{revision.number, entry.Key, s}
+	if cached, found := b.built[key]; found {
+		return cached, nil
 	}
 	app := revision.uniform
 	if app == nil {
-		var wrong *problem
-		if app, wrong = revision.builder.Resolve(entry.Inputs); wrong != nil {
+		var invalid *problem
+		if app, invalid = revision.builder.Resolve(entry.Inputs); invalid != nil {
 			return nil, nil
 		}
 	}
-	as, err := withEachAccount(app, revision.builder.Found, sets.New(with.account), with.protected)
+	byAccount, err := withEachAccount(app, revision.builder.Found, sets.New(s.account), s.protected)
 	if err != nil {
 		return nil, err
 	}
 	b.built[key] = map[string]*dispatch.Content{}
-	for _, object := range as[with.account] {
+	for _, object := range byAccount[s.account] {
 		b.built[key][object.Content.WorkName()] = object.Content
 	}
 	return b.built[key], nil

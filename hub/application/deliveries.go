@@ -10,16 +10,17 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// summaryInterval is the least time between two summaries that only events of single clusters cause. Each reads all works.
+// summaryInterval is the minimum time between summaries in incremental reconciles, because each summary reads all
+// works.
 const summaryInterval = time.Second
 
-// summaryWait is how long an incremental reconcile must put off its status, or 0 if it is its turn.
+// summaryWait returns how long an incremental reconcile must defer its status write, or 0.
 func (r *Reconciler) summaryWait(app *corev1alpha1.Application) time.Duration {
-	known, now := r.memory.Of(app.UID), r.now()
-	if wait := summaryInterval - now.Sub(known.summarized); wait > 0 {
+	cached, now := r.memory.Of(app.UID), r.now()
+	if wait := summaryInterval - now.Sub(cached.summarized); wait > 0 {
 		return wait
 	}
-	known.summarized = now
+	cached.summarized = now
 	return 0
 }
 
@@ -30,8 +31,8 @@ func (r *Reconciler) setDeliveries(ctx context.Context, app *corev1alpha1.Applic
 		return err
 	}
 	all := make([]deliveries.Work, 0, len(works)*len(app.Spec.Components))
-	for cluster, there := range works {
-		for _, work := range there {
+	for cluster, clusterWorks := range works {
+		for _, work := range clusterWorks {
 			all = append(all, deliveries.Work{
 				Cluster: cluster, Hash: work.Annotations[dispatch.ContentHashAnnotation], Healthy: work.Healthy, Written: work.WrittenAt(),
 				Source: deliveries.Source{

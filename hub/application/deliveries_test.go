@@ -22,7 +22,7 @@ import (
 func (s *shop) checkRebuilt(what string, app *corev1alpha1.Application) {
 	s.t.Helper()
 	got, want := map[string]string{}, map[string]string{}
-	for cluster, works := range s.by.Works {
+	for cluster, works := range s.dispatcher.Works {
 		for _, work := range works {
 			if !work.Deleting {
 				want[cluster+"/"+work.Object] = work.Annotations[dispatch.ContentHashAnnotation]
@@ -41,13 +41,13 @@ func (s *shop) checkRebuilt(what string, app *corev1alpha1.Application) {
 }
 
 // Rollouts stall and overtake each other, so the clusters have a mix of revisions, definitions, values, accounts and protection.
-func TestWhatWasDeliveredIsRebuiltFromTheStatus(t *testing.T) {
+func TestRebuildDelivered(t *testing.T) {
 	for seed := range uint64(6) {
 		s, random := newShop(t), rand.New(rand.NewPCG(seed, 0))
 		s.upgradeAgents("a", "b", "c")
 		s.label("region", "eu", "a", "b", "c")
 		s.edit(func(app *corev1alpha1.Application) { app.Spec.RevisionHistoryLimit = ptr.To[int32](0) })
-		s.everywhere()
+		s.rollOut()
 		cluster := func() string { return string(rune('a' + random.IntN(3))) }
 		changes := map[string]func(){
 			"image": func() { s.edit(setImage(fmt.Sprint("image-", random.IntN(4)))) },
@@ -59,9 +59,9 @@ func TestWhatWasDeliveredIsRebuiltFromTheStatus(t *testing.T) {
 			},
 			"no override":     func() { s.spec("overrides: []") },
 			"label":           func() { s.label("region", fmt.Sprint("region-", random.IntN(3)), cluster()) },
-			"health":          func() { s.by.Sick[cluster()] = random.IntN(2) == 0 },
+			"health":          func() { s.dispatcher.Sick[cluster()] = random.IntN(2) == 0 },
 			"account":         func() { s.spec(fmt.Sprintf("serviceAccountName: %q", []string{"", "robot"}[random.IntN(2)])) },
-			"default account": func() { s.entitle(false) },
+			"default account": func() { s.grantAgentPermissions(false) },
 			"protection":      func() { s.spec("deletionProtection: true") },
 			"pause":           func() { s.spec(fmt.Sprint("paused: ", random.IntN(3) == 0)) },
 			"refused":         func() { s.spec("components: [{name: front, type: unknown}]") },
@@ -83,39 +83,39 @@ func TestWhatWasDeliveredIsRebuiltFromTheStatus(t *testing.T) {
 }
 
 // Works of early releases name no revision, and those that were adopted after a restore name one of the former Application.
-func TestWorksThatNameAnotherRevisionAreRebuilt(t *testing.T) {
+func TestRebuildDeliveredWithUnknownRevision(t *testing.T) {
 	for _, named := range []string{"", "17"} {
 		s := regionalShop(t)
 		s.spec("paused: true")
-		for _, works := range s.by.Works {
+		for _, works := range s.dispatcher.Works {
 			for _, work := range works {
 				work.Annotations["rollout.wheelwright.dev/revision"], work.Annotations["rollout.wheelwright.dev/variant"] = named, named
 			}
 		}
-		s.checkRebuilt("revision "+named, s.everywhere())
+		s.checkRebuilt("revision "+named, s.rollOut())
 	}
 }
 
-func TestContentThatNoRevisionHasIsNotGuessed(t *testing.T) {
+func TestRebuildDeliveredSkipsUnknownContent(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.spec("paused: true")
-	for _, work := range s.by.Works["b"] {
+	for _, work := range s.dispatcher.Works["b"] {
 		work.Annotations[dispatch.ContentHashAnnotation] = "v1:other"
 	}
-	all, err := RebuildDelivered(t.Context(), s.hubClient, s.everywhere())
+	all, err := RebuildDelivered(t.Context(), s.hubClient, s.rollOut())
 	if err != nil || len(all) != 2 || len(all[0].Contents) != 2 || all[1].Contents != nil || !slices.Equal(all[1].Clusters, []string{"b"}) {
 		t.Errorf("got %+v, %v", all, err)
 	}
 }
 
-func TestEventsOfClustersShareOneSummary(t *testing.T) {
+func TestDeliverySummaryIsRateLimited(t *testing.T) {
 	s := newShop(t)
-	before := s.everywhere()
+	before := s.rollOut()
 	key, summaries := client.ObjectKeyFromObject(before), 0
-	works, err := s.by.Owned(t.Context(), ownerOf(before))
+	works, err := s.dispatcher.Owned(t.Context(), ownerOf(before))
 	testkit.Must(t, err)
-	s.by.OnOwned = func(dispatch.Owner) []dispatch.Work {
+	s.dispatcher.OnOwned = func(dispatch.Owner) []dispatch.Work {
 		summaries++
 		return works
 	}

@@ -51,50 +51,50 @@ func (r *Reconciler) askCause(ctx context.Context, asker types.NamespacedName, q
 	return ocm.Diagnosis{Cause: cause}, err
 }
 
-// diagnose adds the causes that clusters report to a finished status, and returns when to look again, or zero. It changes no
+// diagnose adds the causes that clusters report to a finished status, and returns when to requeue, or zero. It changes no
 // state or reason, and its failures do not fail the reconcile, so that it cannot affect a rollout.
-func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application, found outcome, status *corev1alpha1.ApplicationStatus) time.Time {
+func (r *Reconciler) diagnose(ctx context.Context, app *corev1alpha1.Application, result reconcileResult, status *corev1alpha1.ApplicationStatus) time.Time {
 	if r.diagnostics == nil {
 		return time.Time{}
 	}
-	readings := status.UnhealthyComponents
-	if found.rejected != nil {
-		readings = nil // they are not updated while the spec is invalid
+	entries := status.UnhealthyComponents
+	if result.rejected != nil {
+		entries = nil // they are not updated while the spec is invalid
 	}
-	causes, next, err := r.askCauses(ctx, app, readings)
+	causes, next, err := r.askCauses(ctx, app, entries)
 	r.memory.Of(app.UID).causes = causes
 	if err != nil {
 		r.recorder.Eventf(app, corev1.EventTypeWarning, "DiagnosisFailed", "Cannot ask clusters why components are not healthy: %v", err)
 		next = rollout.Earlier(next, r.now().Add(diagnoseRetry))
 	}
-	for i, reading := range status.UnhealthyComponents {
-		answer := causes[queryOf(app, reading)]
+	for i, entry := range status.UnhealthyComponents {
+		answer := causes[queryOf(app, entry)]
 		status.UnhealthyComponents[i].Cause, status.UnhealthyComponents[i].CannotApply = answer.Cause, answer.CannotApply
 	}
 	if len(causes) > 0 {
 		summary := *status
-		summary.UnhealthyComponents = []corev1alpha1.ComponentReading{headline(readings)}
-		setReady(setter(status, app.Generation), found, summary)
+		summary.UnhealthyComponents = []corev1alpha1.ComponentReading{headline(entries)}
+		setReady(setter(status, app.Generation), result, summary)
 	}
 	return next
 }
 
-// askCauses keeps a few queries open about the readings that only their cluster can explain, and withdraws all others.
+// askCauses keeps a few queries open for the entries that only their cluster can explain, and withdraws all others.
 func (r *Reconciler) askCauses(
-	ctx context.Context, app *corev1alpha1.Application, readings []corev1alpha1.ComponentReading,
+	ctx context.Context, app *corev1alpha1.Application, entries []corev1alpha1.ComponentReading,
 ) (map[ocm.CauseQuery]ocm.Diagnosis, time.Time, error) {
 	asker := client.ObjectKeyFromObject(app)
 	open, err := r.diagnostics.CauseQueries(ctx, asker)
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	candidates, err := r.unexplained(ctx, app, readings)
+	candidates, err := r.unexplained(ctx, app, entries)
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	known, now := r.memory.Of(app.UID), r.now()
-	known.queriesDue = dueTimes(candidates, known.queriesDue, now)
-	chosen, next := chooseQueries(candidates, open, known.queriesDue, now)
+	cached, now := r.memory.Of(app.UID), r.now()
+	cached.queriesDue = dueTimes(candidates, cached.queriesDue, now)
+	chosen, next := chooseQueries(candidates, open, cached.queriesDue, now)
 
 	failure := r.withdrawExcept(ctx, open, chosen)
 	causes := map[ocm.CauseQuery]ocm.Diagnosis{}
@@ -105,26 +105,26 @@ func (r *Reconciler) askCauses(
 	return causes, next, failure
 }
 
-// unexplained returns a query for each reading of a delivered revision whose agent can be asked.
-func (r *Reconciler) unexplained(ctx context.Context, app *corev1alpha1.Application, readings []corev1alpha1.ComponentReading) ([]ocm.CauseQuery, error) {
+// unexplained returns a query for each entry with a delivered revision and an agent that supports diagnostics.
+func (r *Reconciler) unexplained(ctx context.Context, app *corev1alpha1.Application, entries []corev1alpha1.ComponentReading) ([]ocm.CauseQuery, error) {
 	var queries []ocm.CauseQuery
-	for _, reading := range readings {
-		switch reading.Reason {
+	for _, entry := range entries {
+		switch entry.Reason {
 		case condition.ReasonProgressing, condition.ReasonProgressDeadlineExceeded, dispatch.ReasonNotProcessed:
-			answers, err := r.diagnostics.AnswersCauses(ctx, reading.Cluster)
+			answers, err := r.diagnostics.AnswersCauses(ctx, entry.Cluster)
 			if err != nil {
 				return nil, err
 			}
 			if answers {
-				queries = append(queries, queryOf(app, reading))
+				queries = append(queries, queryOf(app, entry))
 			}
 		}
 	}
 	return queries, nil
 }
 
-func queryOf(app *corev1alpha1.Application, reading corev1alpha1.ComponentReading) ocm.CauseQuery {
-	return ocm.CauseQuery{Cluster: reading.Cluster, Component: variants.ComponentName(app, reading.Component), Revision: reading.Revision}
+func queryOf(app *corev1alpha1.Application, entry corev1alpha1.ComponentReading) ocm.CauseQuery {
+	return ocm.CauseQuery{Cluster: entry.Cluster, Component: variants.ComponentName(app, entry.Component), Revision: entry.Revision}
 }
 
 // dueTimes starts the delay of new candidates, and forgets those that have recovered.
@@ -186,13 +186,14 @@ func (r *Reconciler) withdrawExcept(ctx context.Context, open map[ocm.CauseQuery
 	return failure
 }
 
-// headline is the reading that the Ready condition quotes: the worst, or an equally bad one with its cause as the message.
-func headline(readings []corev1alpha1.ComponentReading) corev1alpha1.ComponentReading {
-	for _, reading := range readings {
-		if reading.Cause != "" && reading.Reason == readings[0].Reason {
-			reading.Message = reading.Cause
-			return reading
+// headline returns the entry that the Ready condition quotes: the worst, or an equally bad one with its cause as the
+// message.
+func headline(entries []corev1alpha1.ComponentReading) corev1alpha1.ComponentReading {
+	for _, entry := range entries {
+		if entry.Cause != "" && entry.Reason == entries[0].Reason {
+			entry.Message = entry.Cause
+			return entry
 		}
 	}
-	return readings[0]
+	return entries[0]
 }

@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// fakeDiagnostics answers at once. Cluster a has an agent that cannot be asked.
+// fakeDiagnostics answers immediately. The agent of cluster a does not support diagnostics.
 type fakeDiagnostics struct {
 	open    map[ocm.CauseQuery]dispatch.Work
 	failure error
@@ -43,35 +43,35 @@ func (f *fakeDiagnostics) Withdraw(_ context.Context, work dispatch.Work) error 
 	return nil
 }
 
-func TestClustersAreAskedOnlyWhileAComponentStaysUnhealthy(t *testing.T) {
+func TestDiagnoseOnlyWhileUnhealthy(t *testing.T) {
 	s, clusters := newShop(t), &fakeDiagnostics{open: map[ocm.CauseQuery]dispatch.Work{}}
 	s.diagnostics = clusters
 	check := func(when string, wait time.Duration, queries int) {
 		t.Helper()
 		s.now = s.now.Add(wait)
-		ready := meta.FindStatusCondition(s.everywhere().Status.Conditions, condition.Ready)
+		ready := meta.FindStatusCondition(s.rollOut().Status.Conditions, condition.Ready)
 		if len(clusters.open) != queries || strings.Contains(ready.Message, "front on b: the disk is full") != (queries > 0) {
 			t.Fatalf("%s: got the queries %v, want %d; Ready says: %s", when, clusters.open, queries, ready.Message)
 		}
 	}
 	check("healthy", time.Hour, 0)
-	s.by.Sick["a"], s.by.Sick["b"] = true, true
+	s.dispatcher.Sick["a"], s.dispatcher.Sick["b"] = true, true
 	check("briefly unhealthy", time.Hour, 0)
 	check("still unhealthy", diagnoseAfter, 1)
 	s.start()
 	s.diagnostics = clusters
 	check("after a restart", 0, 1)
-	clear(s.by.Sick)
+	clear(s.dispatcher.Sick)
 	check("recovered", 0, 0)
 
 	clusters.failure = errors.New("unavailable")
 	s.edit(setImage("b"))
-	if got, want := *s.everywhere().Status.Rollout, (corev1alpha1.ApplicationRollout{Revision: 2, StableRevision: 2, Updated: 3, Healthy: 3}); got != want {
+	if got, want := *s.rollOut().Status.Rollout, (corev1alpha1.ApplicationRollout{Revision: 2, StableRevision: 2, Updated: 3, Healthy: 3}); got != want {
 		t.Errorf("failing diagnostics held up the rollout: %+v", got)
 	}
 }
 
-func TestQueriesAreFewAndCoverAllComponents(t *testing.T) {
+func TestChooseQueries(t *testing.T) {
 	for components, want := range map[int]int{1: maxQueriesPerComponent, 8: maxQueriesPerApplication} {
 		var candidates []ocm.CauseQuery
 		for i := range components * 6 {

@@ -12,15 +12,15 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// ofDriftPause maps a request that pauses drift repair to its Application. Its expiry is an event too, since the request then ends.
-func (r *Reconciler) ofDriftPause(_ context.Context, request client.Object) []reconcile.Request {
+// requestsForDriftPause maps a request that pauses drift repair to its Application. Its expiry is an event too, since the request then ends.
+func (r *Reconciler) requestsForDriftPause(_ context.Context, request client.Object) []reconcile.Request {
 	spec := request.(*corev1alpha1.WorkflowRequest).Spec
 	if spec.Action != corev1alpha1.ActionPauseDriftRepair {
 		return nil
 	}
-	found := []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: request.GetNamespace(), Name: spec.Application}}}
-	r.engine.NoticeAll(found)
-	return found
+	requests := []reconcile.Request{{NamespacedName: types.NamespacedName{Namespace: request.GetNamespace(), Name: spec.Application}}}
+	r.engine.NoticeAll(requests)
+	return requests
 }
 
 func (r *Reconciler) setDriftPause(ctx context.Context, app *corev1alpha1.Application, status *corev1alpha1.ApplicationStatus) error {

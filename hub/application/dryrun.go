@@ -13,7 +13,7 @@ import (
 
 // Planned is what the hub would deliver for an Application once its rollout has ended.
 type Planned struct {
-	// Refused says why the hub would not accept the spec. Nothing else is set then.
+	// Refused explains why the hub would not accept the spec. Nothing else is set then.
 	Refused string
 	// NoClusters is set if the placement selects none, so that all clusters keep what they have.
 	NoClusters string
@@ -28,13 +28,13 @@ func DryRun(ctx context.Context, scratch client.Client, checker Checker, app *co
 	r := &Reconciler{hubClient: scratch, hubReader: scratch, checker: checker, now: time.Now}
 	app = app.DeepCopy()
 	app.Generation = app.Status.AcceptedGeneration + 1
-	fleet, chosen, err := rollout.Select(ctx, scratch, app.Namespace, app.Spec.Placement)
+	fleet, selection, err := rollout.Select(ctx, scratch, app.Namespace, app.Spec.Placement)
 	if err != nil {
 		return nil, err
 	}
-	wanted, problems, err := r.accept(ctx, app, app.Spec.ServiceAccountName, fleet, chosen)
+	desired, problems, err := r.accept(ctx, app, app.Spec.ServiceAccountName, fleet, selection)
 	if err == nil && len(problems) == 0 {
-		wanted, _, problems, err = r.toDeliver(ctx, app, wanted)
+		desired, _, problems, err = r.toDeliver(ctx, app, desired)
 	}
 	if err != nil {
 		return nil, err
@@ -42,24 +42,24 @@ func DryRun(ctx context.Context, scratch client.Client, checker Checker, app *co
 	if len(problems) > 0 {
 		return &Planned{Refused: variants.Summarize(problems).Message}, nil
 	}
-	planned := &Planned{Fleet: fleet, Members: chosen.Members()}
-	if chosen.Problem != nil {
-		planned.NoClusters = chosen.Problem.Message
+	planned := &Planned{Fleet: fleet, Members: selection.Members()}
+	if selection.Problem != nil {
+		planned.NoClusters = selection.Problem.Message
 	}
-	built, uniform := map[string]*variants.Variant{}, &variants.Variant{Objects: r.newPlan(app, wanted).Objects}
+	built, uniform := map[string]*variants.Variant{}, &variants.Variant{Objects: r.newPlan(app, desired).Objects}
 	for i := range planned.Members {
-		member, gets := &planned.Members[i], uniform
-		if wanted.variants != nil {
-			in := wanted.variants.InputsOf(fleet.Clusters[member.Cluster])
+		member, variant := &planned.Members[i], uniform
+		if desired.variants != nil {
+			in := desired.variants.InputsOf(fleet.Clusters[member.Cluster])
 			key := in.Key()
 			if built[key] == nil {
-				if built[key], err = wanted.variants.Variant(ctx, in); err != nil {
+				if built[key], err = desired.variants.Variant(ctx, in); err != nil {
 					return nil, err
 				}
 			}
-			gets = built[key]
+			variant = built[key]
 		}
-		member.Objects, member.Blocked = gets.Objects, (*rollout.Problem)(gets.Blocked)
+		member.Objects, member.Blocked = variant.Objects, (*rollout.Problem)(variant.Blocked)
 	}
 	return planned, nil
 }

@@ -27,49 +27,49 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-func TestAnUpdatedTallyEqualsANewOne(t *testing.T) {
+func TestIncrementalTallyMatchesFullTally(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 0))
 	phases := []rollout.Phase{rollout.Waiting, rollout.Progressing, rollout.Succeeded, rollout.Failed, rollout.Offline, rollout.Blocked}
-	readings := []dispatch.Reading{
-		reading(dispatch.Healthy, condition.ReasonHealthy), reading(dispatch.Unhealthy, condition.ReasonProgressing),
-		reading(dispatch.Unknown, condition.ReasonWaitingForRollout), reading(dispatch.Unknown, condition.ReasonClaimed),
-		reading(dispatch.Unknown, dispatch.ReasonAgentOutdated), reading(dispatch.Unknown, condition.ReasonWaitingForDependency),
+	samples := []dispatch.Reading{
+		newFeedback(dispatch.Healthy, condition.ReasonHealthy), newFeedback(dispatch.Unhealthy, condition.ReasonProgressing),
+		newFeedback(dispatch.Unknown, condition.ReasonWaitingForRollout), newFeedback(dispatch.Unknown, condition.ReasonClaimed),
+		newFeedback(dispatch.Unknown, dispatch.ReasonAgentOutdated), newFeedback(dispatch.Unknown, condition.ReasonWaitingForDependency),
 	}
-	found := outcome{clusters: 30}
-	for i := range found.clusters {
+	result := reconcileResult{clusters: 30}
+	for i := range result.clusters {
 		name := fmt.Sprintf("c%02d", i)
-		found.progress.Members = append(found.progress.Members, rollout.Member{Cluster: name, Phase: rollout.Succeeded})
-		found.progress.Standings = append(found.progress.Standings, on(name, "web", readings[0]), on(name, "db", readings[0]))
+		result.progress.Members = append(result.progress.Members, rollout.Member{Cluster: name, Phase: rollout.Succeeded})
+		result.progress.Standings = append(result.progress.Standings, statusOn(name, "web", samples[0]), statusOn(name, "db", samples[0]))
 	}
-	updated := newTally(found.progress)
+	updated := newTally(result.progress)
 	status := func(tally *tally) corev1alpha1.ApplicationStatus {
-		found.tally = tally
-		made := nextStatus(&corev1alpha1.Application{}, found)
-		for i := range made.Conditions {
-			made.Conditions[i].LastTransitionTime = metav1.Time{}
+		result.tally = tally
+		next := nextStatus(&corev1alpha1.Application{}, result)
+		for i := range next.Conditions {
+			next.Conditions[i].LastTransitionTime = metav1.Time{}
 		}
-		return made
+		return next
 	}
 	for step := range 200 {
-		i := random.IntN(found.clusters)
-		member, standings := &found.progress.Members[i], found.progress.Standings[2*i:2*i+2]
+		i := random.IntN(result.clusters)
+		member, statuses := &result.progress.Members[i], result.progress.Standings[2*i:2*i+2]
 		member.Phase = phases[random.IntN(len(phases))]
-		for n := range standings {
-			standings[n].Reading, standings[n].Blocked = readings[random.IntN(len(readings))], member.Phase == rollout.Blocked
+		for n := range statuses {
+			statuses[n].Reading, statuses[n].Blocked = samples[random.IntN(len(samples))], member.Phase == rollout.Blocked
 		}
-		updated.set(member.Cluster, member.Phase, standings)
+		updated.set(member.Cluster, member.Phase, statuses)
 		if diff := cmp.Diff(status(nil), status(updated)); diff != "" {
 			t.Fatalf("step %d (-new +updated):\n%s", step, diff)
 		}
 	}
 }
 
-func TestABlockedClusterIsNamedInTheStatus(t *testing.T) {
-	blocked := on("b", "web", reading(dispatch.Unknown, "Missing"))
+func TestStatusReportsBlockedCluster(t *testing.T) {
+	blocked := statusOn("b", "web", newFeedback(dispatch.Unknown, "Missing"))
 	blocked.Blocked = true
-	next := nextStatus(&corev1alpha1.Application{}, outcome{clusters: 2, revision: 3, progress: rollout.Progress{
+	next := nextStatus(&corev1alpha1.Application{}, reconcileResult{clusters: 2, revision: 3, progress: rollout.Progress{
 		Members:   []rollout.Member{{Cluster: "a", Phase: rollout.Succeeded}, {Cluster: "b", Phase: rollout.Blocked}},
-		Standings: []rollout.Standing{on("a", "web", reading(dispatch.Healthy, condition.ReasonHealthy)), blocked},
+		Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Healthy, condition.ReasonHealthy)), blocked},
 	}})
 	if want := (corev1alpha1.ApplicationRollout{Revision: 3, StableRevision: 3, Updated: 1, Healthy: 1, Waiting: 1}); !cmp.Equal(*next.Rollout, want) {
 		t.Errorf("the rollout is %+v", *next.Rollout)
@@ -85,23 +85,23 @@ func TestABlockedClusterIsNamedInTheStatus(t *testing.T) {
 // A deadline and the delayed write of a status are requeues, which must not read the whole fleet either.
 func TestWavesAndRequeuesAreIncremental(t *testing.T) {
 	s := newShop(t)
-	key := client.ObjectKeyFromObject(s.everywhere())
-	s.by.Sick["a"] = true
+	key := client.ObjectKeyFromObject(s.rollOut())
+	s.dispatcher.Sick["a"] = true
 	s.edit(func(app *corev1alpha1.Application) {
 		setImage("b")(app)
 		app.Spec.Placement.RolloutStrategy.Progressive.ProgressDeadline = "10m"
 	})
 	s.reconcile()
-	s.by.Sick["a"], s.by.Reads = false, 0
+	s.dispatcher.Sick["a"], s.dispatcher.Reads = false, 0
 	s.engine.Notice(key, rollout.Change{Cluster: "a", Work: "component"})
 	result, err := s.Reconcile(t.Context(), ctrl.Request{NamespacedName: key})
 	if err != nil || result.RequeueAfter != time.Second {
 		t.Fatalf("the counts are not delayed: %+v, %v", result, err)
 	}
-	if app, log := s.reconcile(); log != "+b/store-front" || s.by.Reads != 3 || app.Status.Rollout.Healthy != 1 { // a, a from the API server, b
-		t.Errorf("%q with %d readings, and %+v", log, s.by.Reads, app.Status.Rollout)
+	if app, log := s.reconcile(); log != "+b/store-front" || s.dispatcher.Reads != 3 || app.Status.Rollout.Healthy != 1 { // a, a from the API server, b
+		t.Errorf("%q with %d reads, and %+v", log, s.dispatcher.Reads, app.Status.Rollout)
 	}
-	s.by.Sick["b"], s.now = true, s.now.Add(10*time.Minute)
+	s.dispatcher.Sick["b"], s.now = true, s.now.Add(10*time.Minute)
 	app, _ := s.reconcile()
 	if got := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut); got.Reason != condition.ReasonTooManyFailures {
 		t.Errorf("after the deadline: %+v", got)
@@ -127,7 +127,7 @@ func (c *cachedApplication) Get(ctx context.Context, key client.ObjectKey, into 
 // cost next to nothing here, which makes the ratio worse than on a real hub.
 func BenchmarkFeedback(b *testing.B) {
 	deadline := clusterv1alpha1.RolloutConfig{ProgressDeadline: "10m"}
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		name     string
 		strategy *clusterv1alpha1.RolloutStrategy
 	}{
@@ -139,8 +139,8 @@ func BenchmarkFeedback(b *testing.B) {
 	} {
 		for _, components := range []int{1, 100} {
 			for _, clusters := range []int{100, 1000} {
-				b.Run(fmt.Sprintf("strategy=%s/components=%d/clusters=%d", row.name, components, clusters), func(b *testing.B) {
-					benchmarkFeedback(b, row.strategy, components, clusters)
+				b.Run(fmt.Sprintf("strategy=%s/components=%d/clusters=%d", tc.name, components, clusters), func(b *testing.B) {
+					benchmarkFeedback(b, tc.strategy, components, clusters)
 				})
 			}
 		}
@@ -166,7 +166,7 @@ func benchmarkFeedback(b *testing.B, strategy *clusterv1alpha1.RolloutStrategy, 
 		cluster.Status.Conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: metav1.ConditionTrue}}
 		objects = append(objects, cluster)
 	}
-	s := &shop{Reconciler: hubWith(b, objects...), t: b, by: courier.New(), now: time.Unix(1_000_000, 0)}
+	s := &shop{Reconciler: hubWith(b, objects...), t: b, dispatcher: courier.New(), now: time.Unix(1_000_000, 0)}
 	cached := &cachedApplication{Client: s.hubClient}
 	s.hubClient = cached
 	s.start()
@@ -175,7 +175,7 @@ func benchmarkFeedback(b *testing.B, strategy *clusterv1alpha1.RolloutStrategy, 
 	request, used, events := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(app)}, time.Duration(0), 0
 	for round := 0; b.Loop(); round++ {
 		for _, name := range names {
-			s.by.Sick[name] = true
+			s.dispatcher.Sick[name] = true
 		}
 		s.edit(func(app *corev1alpha1.Application) {
 			setImage(fmt.Sprint(round))(app)
@@ -186,7 +186,7 @@ func benchmarkFeedback(b *testing.B, strategy *clusterv1alpha1.RolloutStrategy, 
 		used -= processorTime(b)
 		for _, name := range names {
 			for report := range 3 {
-				s.by.Sick[name] = report < 2
+				s.dispatcher.Sick[name] = report < 2
 				s.engine.Notice(request.NamespacedName, rollout.Change{Cluster: name, Work: "component"})
 				if _, err := s.Reconcile(b.Context(), request); err != nil {
 					b.Fatal(err)

@@ -9,9 +9,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// BlockedError says why a cluster cannot get an Application. The cluster keeps what it runs.
+// BlockedError explains why an Application cannot be delivered to a cluster. The cluster keeps its current revision.
 type BlockedError struct {
-	// Reason is that of the Application's status, such as condition.ReasonClusterValueMissing.
+	// Reason is the reason in the Application's status, such as condition.ReasonClusterValueMissing.
 	Reason  string
 	Message string
 }
@@ -23,16 +23,16 @@ func (e *BlockedError) Error() string { return e.Message }
 // is a *BlockedError if it is about this cluster.
 func ForCluster(app *corev1alpha1.Application, cluster *clusterv1.ManagedCluster) (*corev1alpha1.Application, error) {
 	resolved, problems := variants.WithParameters(app)
-	of, misnamed := variants.NewResolver(resolved)
+	resolver, misnamed := variants.NewResolver(resolved)
 	if problems = append(problems, misnamed...); len(problems) > 0 {
 		return nil, errors.New(variants.Summarize(problems).Message)
 	}
-	if same := of.Uniform(); same != nil {
-		return same, nil
+	if uniform := resolver.Uniform(); uniform != nil {
+		return uniform, nil
 	}
-	resolved, wrong := of.Resolve(of.InputsOf(cluster))
-	if wrong != nil {
-		return nil, &BlockedError{wrong.Reason, wrong.Message}
+	resolved, invalid := resolver.Resolve(resolver.InputsOf(cluster))
+	if invalid != nil {
+		return nil, &BlockedError{invalid.Reason, invalid.Message}
 	}
 	return resolved, nil
 }

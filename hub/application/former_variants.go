@@ -19,27 +19,27 @@ import (
 type formerVariants struct {
 	*variants.Builder
 	rebuild func(*corev1alpha1.Application) (rebuilt, error)
-	// kept are the rebuilt variants, by the key of their inputs.
-	kept map[string]rebuilt
+	// cache holds the rebuilt variants, by the key of their inputs.
+	cache map[string]rebuilt
 }
 
-// of returns nothing for inputs that cannot be resolved.
-func (f *formerVariants) of(one revisions.Entry) (rebuilt, error) {
-	if known, found := f.kept[one.Key]; found {
+// get rebuilds the variant of an entry. It returns the zero value if the inputs cannot be resolved.
+func (f *formerVariants) get(entry revisions.Entry) (rebuilt, error) {
+	if known, found := f.cache[entry.Key]; found {
 		return known, nil
 	}
-	app, wrong := f.Resolve(one.Inputs)
-	if wrong != nil {
+	app, invalid := f.Resolve(entry.Inputs)
+	if invalid != nil {
 		return rebuilt{}, nil
 	}
-	made, err := f.rebuild(app)
+	built, err := f.rebuild(app)
 	if err == nil {
-		f.kept[one.Key] = made
+		f.cache[entry.Key] = built
 	}
-	return made, err
+	return built, err
 }
 
-// formerOn completes what all clusters have in common with the variants that one cluster has, or gets because it joins.
+// formerOn extends the shared previous revisions with the variants that one cluster has, or receives when it joins.
 func (r *Reconciler) formerOn(
 	ctx context.Context, app *corev1alpha1.Application, shared rollout.Former, varying map[int64]*formerVariants, cluster string, works []dispatch.Work,
 ) (rollout.Former, error) {
@@ -47,50 +47,50 @@ func (r *Reconciler) formerOn(
 	if err != nil {
 		return rollout.Former{}, err
 	}
-	found := rollout.Former{Stable: shared.Stable, Objects: shared.Objects, Contents: rollout.Contents{}}
+	result := rollout.Former{Stable: shared.Stable, Objects: shared.Objects, Contents: rollout.Contents{}}
 	if shared.Protected != nil {
-		found.Protected = rollout.Contents{}
+		result.Protected = rollout.Contents{}
 	}
 	for _, work := range works {
 		from := rebuilt{contents: shared.Contents, protected: shared.Protected}
-		if one, revision, known := stored.Of(work); known && varying[revision] != nil {
-			if from, err = varying[revision].of(one); err != nil {
+		if entry, revision, ok := stored.Of(work); ok && varying[revision] != nil {
+			if from, err = varying[revision].get(entry); err != nil {
 				return rollout.Former{}, err
 			}
 			if strconv.FormatInt(revision, 10) == shared.Stable {
-				found.Objects, found.Variant = from.objects, one.Variant()
+				result.Objects, result.Variant = from.objects, entry.Variant()
 			}
 		}
 		key := [2]string{work.Name, work.Annotations[dispatch.ContentHashAnnotation]}
-		if kept, known := from.contents[key]; known {
-			found.Contents[key] = kept
+		if object, ok := from.contents[key]; ok {
+			result.Contents[key] = object
 		}
-		if kept, known := from.protected[key]; known {
-			found.Protected[key] = kept
+		if object, ok := from.protected[key]; ok {
+			result.Protected[key] = object
 		}
 	}
 	if stable, _ := strconv.ParseInt(shared.Stable, 10, 64); len(works) == 0 && varying[stable] != nil {
-		found.Objects, found.Variant, err = r.forJoining(ctx, app, stable, varying[stable], cluster)
+		result.Objects, result.Variant, err = r.forJoining(ctx, app, stable, varying[stable], cluster)
 	}
-	return found, err
+	return result, err
 }
 
 // forJoining returns the objects of a revision for a cluster that has nothing yet, or nil if that cluster cannot have it.
 func (r *Reconciler) forJoining(
-	ctx context.Context, app *corev1alpha1.Application, revision int64, of *formerVariants, name string,
+	ctx context.Context, app *corev1alpha1.Application, revision int64, stored *formerVariants, name string,
 ) (objects []rollout.Object, variant string, err error) {
 	cluster := &clusterv1.ManagedCluster{}
 	if err := r.hubClient.Get(ctx, client.ObjectKey{Name: name}, cluster); err != nil {
 		return nil, "", client.IgnoreNotFound(fmt.Errorf("reading ManagedCluster %s: %w", name, err))
 	}
-	in := of.InputsOf(cluster)
-	if checked, err := of.Variant(ctx, in); err != nil || checked.Blocked != nil {
+	in := stored.InputsOf(cluster)
+	if checked, err := stored.Variant(ctx, in); err != nil || checked.Blocked != nil {
 		return nil, "", err
 	}
 	entries, err := r.record(ctx, app, revision, map[string]variants.Inputs{name: in})
 	if err != nil {
 		return nil, "", err
 	}
-	made, err := of.of(entries[name])
-	return made.objects, entries[name].Variant(), err
+	built, err := stored.get(entries[name])
+	return built.objects, entries[name].Variant(), err
 }

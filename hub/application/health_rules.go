@@ -57,7 +57,7 @@ func (l *loader) loadHealthRules(ctx context.Context) (*problem, error) {
 	return nil, nil
 }
 
-// newerHealthRules reports the components that have other rules of the hub than its current ones.
+// newerHealthRules reports the components whose locked hub rules differ from the current ones.
 func newerHealthRules(used locks, current []corev1alpha1.HealthRule) []corev1alpha1.NewerDefinition {
 	outdated, wanted := sets.New[string](), healthRulesLock(current)
 	if len(current) > 0 {

@@ -19,7 +19,7 @@ func ignoreKind(kind string) []corev1alpha1.HealthRule {
 // deliveredRules rolls out, and returns the kinds of the rules in the Component that the clusters get.
 func (s *shop) deliveredRules() string {
 	s.t.Helper()
-	app := s.everywhere()
+	app := s.rollOut()
 	component, err := s.memory.Of(app.UID).build.contents["front"].Component()
 	if err != nil {
 		s.t.Fatal(err)
@@ -33,7 +33,7 @@ func (s *shop) deliveredRules() string {
 
 func TestHubHealthRulesAreLockedLikeDefinitions(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	restartWith := func(rules []corev1alpha1.HealthRule, want string) {
 		t.Helper()
 		s.start()
@@ -42,7 +42,7 @@ func TestHubHealthRulesAreLockedLikeDefinitions(t *testing.T) {
 		if log, got := s.settle(), s.deliveredRules(); log != "" || got != want {
 			t.Errorf("new rules on the hub wrote %q with the rules %q, want no write and %q", log, got, want)
 		}
-		if newer := s.everywhere().Status.NewerDefinitions; len(newer) != 1 || newer[0].Kind != corev1alpha1.HealthRulesKind {
+		if newer := s.rollOut().Status.NewerDefinitions; len(newer) != 1 || newer[0].Kind != corev1alpha1.HealthRulesKind {
 			t.Errorf("newer definitions: %+v", newer)
 		}
 	}
@@ -55,7 +55,7 @@ func TestHubHealthRulesAreLockedLikeDefinitions(t *testing.T) {
 	}
 	restartWith(ignoreKind("First"), "")
 	expect("a change", setImage("b"), "First")
-	first := s.everywhere().Status
+	first := s.rollOut().Status
 	if len(first.NewerDefinitions) > 0 {
 		t.Errorf("newer definitions after the rules were adopted: %+v", first.NewerDefinitions)
 	}
@@ -68,7 +68,7 @@ func TestHubHealthRulesAreLockedLikeDefinitions(t *testing.T) {
 
 func TestInvalidHealthRuleIsRefused(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Components[0].HealthRules = []corev1alpha1.HealthRule{{Kind: "Pod", Current: "status.phase =="}}
 	})

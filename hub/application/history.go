@@ -22,28 +22,28 @@ import (
 
 // Labels of the ControllerRevisions of an Application.
 const (
-	// ApplicationUIDLabel marks all of them: those that hold its former revisions, and those that hold the definitions which they have locked.
+	// ApplicationUIDLabel marks all of them: stored revisions and locked definitions.
 	ApplicationUIDLabel = revisions.UIDLabel
 	// RevisionLabel marks those that hold an ApplicationRevision.
 	RevisionLabel = revisions.NumberLabel
 )
 
-// defaultHistoryLimit is for Applications from before there was a limit.
+// defaultHistoryLimit applies to Applications that predate spec.revisionHistoryLimit.
 const defaultHistoryLimit = 10
 
-// History lists the revisions of an Application that are kept, the oldest first.
+// History lists the stored revisions of an Application, oldest first.
 func History(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Application) ([]appsv1.ControllerRevision, error) {
 	return revisions.List(ctx, hubReader, app)
 }
 
-// ReadRevision decodes what a revision holds.
-func ReadRevision(of *appsv1.ControllerRevision) (*corev1alpha1.ApplicationRevision, error) {
-	return revisions.Decode(of)
+// ReadRevision decodes a stored revision.
+func ReadRevision(stored *appsv1.ControllerRevision) (*corev1alpha1.ApplicationRevision, error) {
+	return revisions.Decode(stored)
 }
 
-// keepRevision keeps what is accepted, and returns its number. What differs from the revision before in its placement alone is the same
-// one. The account is the one that the spec names, since the hub's default may be another one soon.
-func (r *Reconciler) keepRevision(ctx context.Context, app *corev1alpha1.Application, account string, locked locks) (int64, error) {
+// storeRevision stores the accepted spec and returns its revision number. A placement change alone creates no revision.
+// account comes from the spec, because the hub's default can change.
+func (r *Reconciler) storeRevision(ctx context.Context, app *corev1alpha1.Application, account string, locked locks) (int64, error) {
 	return r.store().Keep(ctx, app, &corev1alpha1.ApplicationRevision{
 		Components: app.Spec.Components, Parameters: app.Spec.Parameters, Overrides: app.Spec.Overrides, ServiceAccountName: account, Secrets: variants.SecretNames(app),
 		DefinitionLocks: locked.components, TraitLocks: locked.traits, StepLocks: locked.steps, HealthRuleLocks: locked.healthRules,
@@ -76,81 +76,83 @@ func hasComponentsOf(app *corev1alpha1.Application, content *corev1alpha1.Applic
 // builderOf loads a stored revision with its definitions.
 func (r *Reconciler) builderOf(ctx context.Context, app *corev1alpha1.Application, content *corev1alpha1.ApplicationRevision) (*variants.Builder, []problem, error) {
 	former := withRevision(app, content)
-	of, misnamed := variants.NewResolver(former)
-	found, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(former), locksOfRevision(content))
-	return variants.NewBuilder(of, found, r.checker, r.now), append(misnamed, missing...), err
+	resolver, misnamed := variants.NewResolver(former)
+	definitions, missing, err := r.reader().loadDefinitions(ctx, variants.WithAllTraits(former), locksOfRevision(content))
+	return variants.NewBuilder(resolver, definitions, r.checker, r.now), append(misnamed, missing...), err
 }
 
-// rebuilt is a former revision.
+// rebuilt is the content of a previous revision.
 type rebuilt struct {
-	// objects are what a cluster gets that joins.
+	// objects are delivered to clusters that join.
 	objects []rollout.Object
-	// contents are what a cluster keeps that has the revision already.
+	// contents are kept by clusters that already have the revision.
 	contents rollout.Contents
-	// protected is that of rollout.Former.
+	// protected becomes rollout.Former.Protected.
 	protected rollout.Contents
 	// variants replaces the other fields if the clusters differ.
 	variants *formerVariants
 }
 
-// former is what clusters have that keep it. A revision that cannot be built any more stays as it is where it is.
+// former rebuilds the stored revisions, for clusters that still run them. Works of a revision that can no longer be
+// built are left unchanged.
 func (r *Reconciler) former(ctx context.Context, app *corev1alpha1.Application) (rollout.Former, error) {
-	found := rollout.Former{Contents: rollout.Contents{}}
-	nameless := *app
-	nameless.Spec.ServiceAccountName = ""
-	acting, err := r.withAccount(ctx, &nameless)
+	result := rollout.Former{Contents: rollout.Contents{}}
+	withoutAccount := *app
+	withoutAccount.Spec.ServiceAccountName = ""
+	effective, err := r.withAccount(ctx, &withoutAccount)
 	if err != nil {
-		return found, err
+		return result, err
 	}
-	kept, err := History(ctx, r.hubClient, app)
+	history, err := History(ctx, r.hubClient, app)
 	if err != nil {
-		return found, err
+		return result, err
 	}
 	works, err := r.engine.Works(ctx, ownerOf(app))
 	if err != nil {
-		return found, err
+		return result, err
 	}
-	present, defaults := acting.Spec.ServiceAccountName, works.ValuesOf(defaultAccountAnnotation)
+	currentDefault, defaults := effective.Spec.ServiceAccountName, works.ValuesOf(defaultAccountAnnotation)
 	wasProtected := works.ValuesOf(variants.ProtectedAnnotation).Has("true")
 	if variants.IsProtected(app) {
-		found.Protected = rollout.Contents{}
+		result.Protected = rollout.Contents{}
 	}
-	known, all := r.memory.Of(app.UID), make(map[string]rebuilt, len(kept))
+	cached, all := r.memory.Of(app.UID), make(map[string]rebuilt, len(history))
 	varying, written := map[int64]*formerVariants{}, works.Revisions()
-	for i := range kept {
-		key := strings.Join(append([]string{kept[i].Name, app.Spec.ServiceAccountName, present, fmt.Sprint(variants.IsProtected(app), wasProtected)}, sets.List(defaults)...), "/")
-		built, there := known.formers[key]
-		if !there {
-			if built, err = r.rebuild(ctx, app, &kept[i], present, defaults, wasProtected); err != nil {
-				return found, err
+	for i := range history {
+		key := strings.Join(append([]string{history[i].Name, app.Spec.ServiceAccountName, currentDefault, fmt.Sprint(variants.IsProtected(app), wasProtected)}, sets.List(defaults)...), "/")
+		built, ok := cached.previous[key]
+		if !ok {
+			if built, err = r.rebuild(ctx, app, &history[i], currentDefault, defaults, wasProtected); err != nil {
+				return result, err
 			}
 		}
 		all[key] = built
 		if built.variants != nil {
-			if varying[kept[i].Revision] = built.variants; !written.Has(strconv.FormatInt(kept[i].Revision, 10)) {
-				clear(built.variants.kept)
+			if varying[history[i].Revision] = built.variants; !written.Has(strconv.FormatInt(history[i].Revision, 10)) {
+				clear(built.variants.cache)
 			}
 		}
-		maps.Copy(found.Contents, built.contents)
-		maps.Copy(found.Protected, built.protected)
-		if rolled := app.Status.Rollout; rolled != nil && rolled.StableRevision == kept[i].Revision {
-			found.Objects, found.Stable = built.objects, strconv.FormatInt(kept[i].Revision, 10)
+		maps.Copy(result.Contents, built.contents)
+		maps.Copy(result.Protected, built.protected)
+		if rolled := app.Status.Rollout; rolled != nil && rolled.StableRevision == history[i].Revision {
+			result.Objects, result.Stable = built.objects, strconv.FormatInt(history[i].Revision, 10)
 		}
 	}
-	known.formers = all
-	if shared := found; len(varying) > 0 {
-		found.For = func(ctx context.Context, cluster string, works []dispatch.Work) (rollout.Former, error) {
+	cached.previous = all
+	if shared := result; len(varying) > 0 {
+		result.For = func(ctx context.Context, cluster string, works []dispatch.Work) (rollout.Former, error) {
 			return r.formerOn(ctx, app, shared, varying, cluster, works)
 		}
 	}
-	return found, nil
+	return result, nil
 }
 
-// rebuild builds a revision with each account that clusters may have it with: the hub's default and its exemptions come and go. They keep
-// the account, unless it is the agent's or one of the defaults that they have got, and the present default is another one. One that the
-// Application has come to name is its own. Deletion protection is not part of a revision either.
+// rebuild builds a revision with every account that clusters may run it with, because the hub's default and its
+// exemptions change over time. Clusters keep their account, unless it is the agent's or an earlier default, and the
+// current default differs. An account that the spec now names no longer counts as a default. Deletion protection is not
+// part of a revision either.
 func (r *Reconciler) rebuild(
-	ctx context.Context, app *corev1alpha1.Application, revision *appsv1.ControllerRevision, present string, defaults sets.Set[string], wasProtected bool,
+	ctx context.Context, app *corev1alpha1.Application, revision *appsv1.ControllerRevision, currentDefault string, defaults sets.Set[string], wasProtected bool,
 ) (rebuilt, error) {
 	content, err := ReadRevision(revision)
 	if err != nil {
@@ -161,69 +163,69 @@ func (r *Reconciler) rebuild(
 		return rebuilt{}, err
 	}
 	rebuild := func(former *corev1alpha1.Application) (rebuilt, error) {
-		return r.rebuildVariant(app, former, builder.Found, content.ServiceAccountName, present, defaults, wasProtected)
+		return r.rebuildVariant(app, former, builder.Found, content.ServiceAccountName, currentDefault, defaults, wasProtected)
 	}
-	if same := builder.Uniform(); same != nil {
-		return rebuild(same)
+	if uniform := builder.Uniform(); uniform != nil {
+		return rebuild(uniform)
 	}
 	return rebuilt{variants: &formerVariants{builder, rebuild, map[string]rebuilt{}}}, nil
 }
 
-// rebuildVariant is rebuild for former, the Application as some clusters got it. named is the account that its revision names.
+// rebuildVariant rebuilds one variant, former. specAccount is the account that its revision specifies.
 func (r *Reconciler) rebuildVariant(
-	app, former *corev1alpha1.Application, found map[string]variants.Definitions, named, present string, defaults sets.Set[string], wasProtected bool,
+	app, former *corev1alpha1.Application, definitions map[string]variants.Definitions, specAccount, currentDefault string, defaults sets.Set[string], wasProtected bool,
 ) (rebuilt, error) {
-	own, accounts := app.Spec.ServiceAccountName, defaults.Union(sets.New("", r.defaultAccount, named))
-	plain, err := withEachAccount(former, found, accounts, false)
+	own, accounts := app.Spec.ServiceAccountName, defaults.Union(sets.New("", r.defaultAccount, specAccount))
+	plain, err := withEachAccount(former, definitions, accounts, false)
 	var protected map[string][]rollout.Object
 	if err == nil && (wasProtected || variants.IsProtected(app)) {
-		protected, err = withEachAccount(former, found, accounts, true)
+		protected, err = withEachAccount(former, definitions, accounts, true)
 	}
 	if err != nil {
 		return rebuilt{}, err
 	}
 	replace := func(contents rollout.Contents, from, to map[string][]rollout.Object) {
 		for account, objects := range from {
-			by := to[account]
-			if present != "" && (account == "" || defaults.Has(account)) && (account != own || own == present) {
-				by = byDefault(to[present], present)
+			replacements := to[account]
+			if currentDefault != "" && (account == "" || defaults.Has(account)) && (account != own || own == currentDefault) {
+				replacements = markDefaultAccount(to[currentDefault], currentDefault)
 			}
-			contents.Replace(objects, by)
+			contents.Replace(objects, replacements)
 		}
 	}
-	made, as := rebuilt{contents: rollout.Contents{}}, plain
-	replace(made.contents, plain, plain)
-	replace(made.contents, protected, protected)
+	result, byAccount := rebuilt{contents: rollout.Contents{}}, plain
+	replace(result.contents, plain, plain)
+	replace(result.contents, protected, protected)
 	if variants.IsProtected(app) {
-		made.protected, as = maps.Clone(made.contents), protected
-		replace(made.protected, plain, protected)
+		result.protected, byAccount = maps.Clone(result.contents), protected
+		replace(result.protected, plain, protected)
 	}
-	made.objects = as[named]
-	if present != "" && named == "" {
-		made.objects = byDefault(as[present], present)
+	result.objects = byAccount[specAccount]
+	if currentDefault != "" && specAccount == "" {
+		result.objects = markDefaultAccount(byAccount[currentDefault], currentDefault)
 	}
-	return made, nil
+	return result, nil
 }
 
 // withEachAccount builds the objects of an Application by account.
 func withEachAccount(
-	app *corev1alpha1.Application, found map[string]variants.Definitions, accounts sets.Set[string], protected bool,
+	app *corev1alpha1.Application, definitions map[string]variants.Definitions, accounts sets.Set[string], protected bool,
 ) (map[string][]rollout.Object, error) {
-	as := make(map[string][]rollout.Object, len(accounts))
+	byAccount := make(map[string][]rollout.Object, len(accounts))
 	for account := range accounts {
 		app := variants.WithComponents(app, app.Spec.Components)
 		app.Spec.ServiceAccountName, app.Spec.DeletionProtection = account, &protected
-		built, err := variants.Contents(app, found)
+		built, err := variants.Contents(app, definitions)
 		if err != nil {
 			return nil, err
 		}
-		as[account], _ = rollout.Order(variants.Objects(app, built))
+		byAccount[account], _ = rollout.Order(variants.Objects(app, built))
 	}
-	return as, nil
+	return byAccount, nil
 }
 
-// inUse are the revisions that are kept whatever the limit: the newest and the stable one, the one that the spec takes its definitions from,
-// and those that works were written for. Without these, the works could neither be signed anew nor lose revoked rights.
+// inUse returns the revisions that are exempt from the history limit: the newest, the stable and the pinned one, and
+// any that works were written for. These works could otherwise neither be re-signed nor lose revoked permissions.
 func (r *Reconciler) inUse(ctx context.Context, app *corev1alpha1.Application) (sets.Set[int64], error) {
 	used := sets.New(app.Status.Rollout.Revision, app.Status.Rollout.StableRevision)
 	if app.Spec.DefinitionRevision != nil {
@@ -231,41 +233,41 @@ func (r *Reconciler) inUse(ctx context.Context, app *corev1alpha1.Application) (
 	}
 	works, err := r.engine.Works(ctx, ownerOf(app))
 	for revision := range works.Revisions() {
-		number, _ := strconv.ParseInt(revision, 10, 64) // 0 where the work is from before there was such an annotation
+		number, _ := strconv.ParseInt(revision, 10, 64) // 0 if the work predates the annotation
 		used.Insert(number)
 	}
 	return used, err
 }
 
-// dropFormer deletes the revisions that are more than the limit allows and not in use, and definitions that no other one has. What the cache
-// has not heard of yet must not lose its definitions.
-func (r *Reconciler) dropFormer(ctx context.Context, app *corev1alpha1.Application) error {
-	isTidy, err := r.hasNothingToDrop(ctx, app)
+// pruneHistory deletes unused revisions beyond the limit, and definitions that no remaining revision locks. A revision
+// that is not in the cache yet must not lose its definitions.
+func (r *Reconciler) pruneHistory(ctx context.Context, app *corev1alpha1.Application) error {
+	isTidy, err := r.hasNothingToPrune(ctx, app)
 	if err != nil {
 		return err
 	}
 	if isTidy {
 		return r.collectChunks(ctx, client.ObjectKeyFromObject(app))
 	}
-	kept, err := History(ctx, r.hubReader, app)
+	history, err := History(ctx, r.hubReader, app)
 	if err != nil {
 		return err
 	}
-	used, err := r.usedAmong(ctx, app, kept)
+	used, err := r.usedAmong(ctx, app, history)
 	if err != nil {
 		return err
 	}
-	return r.drop(ctx, app, used)
+	return r.prune(ctx, app, used)
 }
 
-// hasNothingToDrop reports whether the cache has the accepted revision, and only ControllerRevisions that are used. That saves a live list,
+// hasNothingToPrune reports whether the cache has the accepted revision, and only ControllerRevisions that are used. That saves a live list,
 // during which the rollout would wait.
-func (r *Reconciler) hasNothingToDrop(ctx context.Context, app *corev1alpha1.Application) (bool, error) {
-	kept, err := History(ctx, r.hubClient, app)
-	if err != nil || len(kept) == 0 || kept[len(kept)-1].Revision != app.Status.Rollout.Revision {
+func (r *Reconciler) hasNothingToPrune(ctx context.Context, app *corev1alpha1.Application) (bool, error) {
+	history, err := History(ctx, r.hubClient, app)
+	if err != nil || len(history) == 0 || history[len(history)-1].Revision != app.Status.Rollout.Revision {
 		return false, err
 	}
-	used, err := r.usedAmong(ctx, app, kept)
+	used, err := r.usedAmong(ctx, app, history)
 	if err != nil {
 		return false, err
 	}
@@ -274,16 +276,16 @@ func (r *Reconciler) hasNothingToDrop(ctx context.Context, app *corev1alpha1.App
 		return false, fmt.Errorf("listing the ControllerRevisions of Application %s/%s: %w", app.Namespace, app.Name, err)
 	}
 	numbers := sets.New[string]() // cluster values stay as long as their revision does
-	for i := range kept {
-		numbers.Insert(kept[i].Labels[RevisionLabel])
+	for i := range history {
+		numbers.Insert(history[i].Labels[RevisionLabel])
 	}
-	return !slices.ContainsFunc(all.Items, func(one appsv1.ControllerRevision) bool {
-		return !used.Has(one.Name) && !numbers.Has(one.Labels[revisions.ValuesLabel])
+	return !slices.ContainsFunc(all.Items, func(item appsv1.ControllerRevision) bool {
+		return !used.Has(item.Name) && !numbers.Has(item.Labels[revisions.ValuesLabel])
 	}), nil
 }
 
-// usedAmong returns what must stay of an Application that has these revisions.
-func (r *Reconciler) usedAmong(ctx context.Context, app *corev1alpha1.Application, kept []appsv1.ControllerRevision) (sets.Set[string], error) {
+// usedAmong returns the names of the ControllerRevisions to keep, given the Application's history.
+func (r *Reconciler) usedAmong(ctx context.Context, app *corev1alpha1.Application, history []appsv1.ControllerRevision) (sets.Set[string], error) {
 	limit := defaultHistoryLimit
 	if app.Spec.RevisionHistoryLimit != nil {
 		limit = int(*app.Spec.RevisionHistoryLimit)
@@ -296,15 +298,15 @@ func (r *Reconciler) usedAmong(ctx context.Context, app *corev1alpha1.Applicatio
 	for _, lock := range locksOf(app.Status).all() {
 		used.Insert(lock.RevisionName)
 	}
-	for i := range kept {
-		if i < len(kept)-1-limit && !inUse.Has(kept[i].Revision) {
+	for i := range history {
+		if i < len(history)-1-limit && !inUse.Has(history[i].Revision) {
 			continue
 		}
-		content, err := ReadRevision(&kept[i])
+		content, err := ReadRevision(&history[i])
 		if err != nil {
 			return nil, err
 		}
-		used.Insert(revisions.Names(&kept[i])...)
+		used.Insert(revisions.Names(&history[i])...)
 		for _, lock := range locksOfRevision(content).all() {
 			used.Insert(lock.RevisionName)
 		}
@@ -312,8 +314,8 @@ func (r *Reconciler) usedAmong(ctx context.Context, app *corev1alpha1.Applicatio
 	return used, nil
 }
 
-// drop deletes the ControllerRevisions of an Application that are not used, and the chunks that only these referred to.
-func (r *Reconciler) drop(ctx context.Context, app *corev1alpha1.Application, used sets.Set[string]) error {
+// prune deletes an Application's unused ControllerRevisions, and the chunks that only they referenced.
+func (r *Reconciler) prune(ctx context.Context, app *corev1alpha1.Application, used sets.Set[string]) error {
 	if err := r.store().Prune(ctx, app, used); err != nil {
 		return err
 	}

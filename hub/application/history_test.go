@@ -13,24 +13,24 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestTheHistoryIsReadLiveOnlyIfSomethingMayHaveToGo(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestPruneHistoryAvoidsLiveList(t *testing.T) {
+	for name, tc := range map[string]struct {
 		limit       int32
-		isBehind    bool
+		staleCache  bool
 		lists, kept int
 	}{
 		"within the limit":                    {limit: 2, kept: 3},
 		"over the limit":                      {limit: 1, lists: 1, kept: 2},
-		"the cache lacks the newest revision": {limit: 1, isBehind: true, lists: 1, kept: 2},
+		"the cache lacks the newest revision": {limit: 1, staleCache: true, lists: 1, kept: 2},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newShop(t)
-			app := s.everywhere()
+			app := s.rollOut()
 			for _, image := range []string{"b", "c"} {
 				s.edit(setImage(image))
-				app = s.everywhere()
+				app = s.rollOut()
 			}
-			app.Spec.RevisionHistoryLimit = ptr.To(row.limit)
+			app.Spec.RevisionHistoryLimit = ptr.To(tc.limit)
 			hub, lists := s.hubClient.(client.WithWatch), 0
 			s.hubReader = interceptor.NewClient(hub, interceptor.Funcs{List: func(ctx context.Context, _ client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 				if _, isHistory := list.(*appsv1.ControllerRevisionList); isHistory {
@@ -40,15 +40,15 @@ func TestTheHistoryIsReadLiveOnlyIfSomethingMayHaveToGo(t *testing.T) {
 			}})
 			s.hubClient = interceptor.NewClient(hub, interceptor.Funcs{List: func(ctx context.Context, _ client.WithWatch, list client.ObjectList, options ...client.ListOption) error {
 				err := hub.List(ctx, list, options...)
-				if history, isHistory := list.(*appsv1.ControllerRevisionList); isHistory && row.isBehind {
-					history.Items = slices.DeleteFunc(history.Items, func(one appsv1.ControllerRevision) bool { return one.Labels[RevisionLabel] == "3" })
+				if history, isHistory := list.(*appsv1.ControllerRevisionList); isHistory && tc.staleCache {
+					history.Items = slices.DeleteFunc(history.Items, func(item appsv1.ControllerRevision) bool { return item.Labels[RevisionLabel] == "3" })
 				}
 				return err
 			}})
-			testkit.Must(t, s.dropFormer(t.Context(), app))
+			testkit.Must(t, s.pruneHistory(t.Context(), app))
 			kept, err := History(t.Context(), hub, app)
-			if err != nil || lists != row.lists || len(kept) != row.kept {
-				t.Errorf("%d revisions are kept after %d live lists, want %d after %d: %v", len(kept), lists, row.kept, row.lists, err)
+			if err != nil || lists != tc.lists || len(kept) != tc.kept {
+				t.Errorf("%d revisions are kept after %d live lists, want %d after %d: %v", len(kept), lists, tc.kept, tc.lists, err)
 			}
 		})
 	}

@@ -16,9 +16,9 @@ import (
 type lastReconcile struct {
 	generation int64
 	// hold is the HoldRemovalAnnotation, which changes without a new generation.
-	hold  string
-	plan  rollout.Plan
-	found *outcome
+	hold   string
+	plan   rollout.Plan
+	result *reconcileResult
 	// expires is when something other than the rollout is due, or zero.
 	expires time.Time
 	// requeue is when the last reconcile asked to be called again, or zero.
@@ -26,23 +26,23 @@ type lastReconcile struct {
 }
 
 // newLastReconcile returns nil while clusters are leaving, since their removal depends on all others.
-func newLastReconcile(app *corev1alpha1.Application, plan rollout.Plan, found *outcome) *lastReconcile {
-	if len(found.left.Leaving) > 0 {
+func newLastReconcile(app *corev1alpha1.Application, plan rollout.Plan, result *reconcileResult) *lastReconcile {
+	if len(result.left.Leaving) > 0 {
 		return nil
 	}
 	last := &lastReconcile{
 		generation: app.Generation, hold: app.Annotations[corev1alpha1.HoldRemovalAnnotation],
-		plan: rollout.Plan{Owner: plan.Owner, Revision: plan.Revision}, found: found, expires: found.retry,
+		plan: rollout.Plan{Owner: plan.Owner, Revision: plan.Revision}, result: result, expires: result.retry,
 	}
-	if !found.deadline.Equal(found.progress.Due) {
-		last.expires = found.deadline
+	if !result.deadline.Equal(result.progress.Due) {
+		last.expires = result.deadline
 	}
-	found.tally = newTally(found.progress)
+	result.tally = newTally(result.progress)
 	return last
 }
 
-// isOf reports whether the Application is still what was reconciled.
-func (l *lastReconcile) isOf(app *corev1alpha1.Application) bool {
+// matches reports whether the Application is unchanged since the last reconcile.
+func (l *lastReconcile) matches(app *corev1alpha1.Application) bool {
 	return l != nil && l.generation == app.Generation && app.Status.AcceptedGeneration == app.Generation &&
 		l.hold == app.Annotations[corev1alpha1.HoldRemovalAnnotation]
 }
@@ -53,35 +53,35 @@ func (l *lastReconcile) explains(changed []rollout.Change, now time.Time) bool {
 }
 
 // reconcileChanges reconciles only the clusters that have changed or are due. It returns nil if a full reconcile is needed.
-func (r *Reconciler) reconcileChanges(ctx context.Context, app *corev1alpha1.Application, changed []rollout.Change, all bool) *outcome {
-	known := r.memory.Of(app.UID)
-	last := known.last
-	if all || !last.isOf(app) || !last.explains(changed, r.now()) {
+func (r *Reconciler) reconcileChanges(ctx context.Context, app *corev1alpha1.Application, changed []rollout.Change, all bool) *reconcileResult {
+	cached := r.memory.Of(app.UID)
+	last := cached.last
+	if all || !last.matches(app) || !last.explains(changed, r.now()) {
 		return nil
 	}
 	// A new sibling causes no event here, but it may take over objects on the clusters that the rollout reaches next.
-	if siblings, err := r.siblings(ctx, app); err != nil || !slices.Equal(siblings, known.siblings) {
+	if siblings, err := r.siblings(ctx, app); err != nil || !slices.Equal(siblings, cached.siblings) {
 		return nil
 	}
 	if !r.now().Before(last.requeue) {
 		last.requeue = time.Time{}
 	}
-	found := last.found
-	wasStopped, failuresChanged := found.progress.Stopped, false
-	if enough, err := r.engine.UpdateProgress(ctx, last.plan, &found.progress, changed); !enough || err != nil {
+	result := last.result
+	wasStopped, failuresChanged := result.progress.Stopped, false
+	if enough, err := r.engine.UpdateProgress(ctx, last.plan, &result.progress, changed); !enough || err != nil {
 		return nil // the full reconcile retries, and reports the error if it persists
 	}
-	for _, i := range found.progress.Updated {
-		member := found.progress.Members[i]
-		fails, failed := member.Phase == rollout.Failed, found.tally.clusters[member.Cluster].phase == rollout.Failed
-		failuresChanged = failuresChanged || fails && !failed || failed && !fails && found.rollback.refused != ""
-		found.tally.set(member.Cluster, member.Phase, found.progress.StandingsOf(i))
+	for _, i := range result.progress.Updated {
+		member := result.progress.Members[i]
+		fails, failed := member.Phase == rollout.Failed, result.tally.clusters[member.Cluster].phase == rollout.Failed
+		failuresChanged = failuresChanged || fails && !failed || failed && !fails && result.rollback.refused != ""
+		result.tally.set(member.Cluster, member.Phase, result.progress.StandingsOf(i))
 	}
-	if failuresChanged || found.progress.Stopped != wasStopped {
+	if failuresChanged || result.progress.Stopped != wasStopped {
 		return nil // it may have to be rolled back, or a refused rollback is no longer needed
 	}
-	found.deadline = rollout.Earlier(last.expires, found.progress.Due)
-	return found
+	result.deadline = rollout.Earlier(last.expires, result.progress.Due)
+	return result
 }
 
 // requeue asks for a reconcile after a wait or at a deadline, and records the time so that it need not be a full one.

@@ -21,12 +21,12 @@ func (s *shop) feedback(cluster string) (*corev1alpha1.Application, string) {
 }
 
 // The queue merges the event of the annotation with those of works.
-func TestAHoldThatArrivesWithFeedbackIsNotMissed(t *testing.T) {
+func TestHoldCoalescedWithFeedback(t *testing.T) {
 	s := regionalShop(t)
-	s.by.Sick["a"] = true
+	s.dispatcher.Sick["a"] = true
 	s.label("region", "us", "a", "b")
 	app := s.expect("the first wave", "+a/store-front")
-	s.by.Sick["a"] = false
+	s.dispatcher.Sick["a"] = false
 	for _, step := range []struct{ hold, want string }{{"ChangeWindow freeze is closed", ""}, {"", "+b/store-front"}} {
 		app.Annotations = map[string]string{corev1alpha1.HoldRemovalAnnotation: step.hold}
 		if err := s.hubClient.Update(t.Context(), app); err != nil {
@@ -39,19 +39,19 @@ func TestAHoldThatArrivesWithFeedbackIsNotMissed(t *testing.T) {
 	}
 }
 
-func TestARefusedRollbackIsForgottenWhenTheClusterRecovers(t *testing.T) {
+func TestRecoveryClearsRefusedRollback(t *testing.T) {
 	s := newShop(t)
 	s.spec("onFailure: Rollback\nplacement: {rolloutStrategy: null}")
-	s.by.Sick["a"], s.by.Late = true, true
-	says(t, s.expect("the failure", onAll), condition.RolledOut, condition.ReasonProgressDeadlineExceeded, "not rolled back")
-	s.by.Sick["a"] = false
+	s.dispatcher.Sick["a"], s.dispatcher.Late = true, true
+	assertCondition(t, s.expect("the failure", onAll), condition.RolledOut, condition.ReasonProgressDeadlineExceeded, "not rolled back")
+	s.dispatcher.Sick["a"] = false
 	app, _ := s.feedback("a")
 	if got := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut); got.Reason != condition.ReasonReady || strings.Contains(got.Message, "rolled back") {
 		t.Errorf("after the recovery: %+v", got)
 	}
 }
 
-func TestANewSiblingIsAnnouncedWithTheNextFeedback(t *testing.T) {
+func TestFeedbackAnnouncesNewSibling(t *testing.T) {
 	s, space := newShop(t), map[string]string{changev1alpha1.SpaceUIDLabel: "space"}
 	s.edit(func(app *corev1alpha1.Application) { app.Labels = space })
 	app := s.expect("the first revision", onAll)
@@ -64,8 +64,8 @@ func TestANewSiblingIsAnnouncedWithTheNextFeedback(t *testing.T) {
 	if got := s.memory.Of(app.UID).siblings; len(got) != 1 || got[0].Key.Name != "other" {
 		t.Errorf("it has announced the siblings %v", got)
 	}
-	s.by.Reads = 0
-	if s.feedback("a"); s.by.Reads != 1 {
-		t.Errorf("%d readings for an event after that", s.by.Reads)
+	s.dispatcher.Reads = 0
+	if s.feedback("a"); s.dispatcher.Reads != 1 {
+		t.Errorf("%d reads for an event after that", s.dispatcher.Reads)
 	}
 }

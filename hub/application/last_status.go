@@ -21,10 +21,10 @@ func lastStatus(status *corev1alpha1.ApplicationStatus) rollout.LastStatus {
 	// The list is sorted by severity, so only waiting components are cut off after a waiting one.
 	isComplete := int(status.Counts.Desired-status.Counts.Healthy) <= len(listed) || len(listed) > 0 && class.Of(listed[len(listed)-1].Reason) == class.Waiting
 	last := rollout.LastStatus{Revision: strconv.FormatInt(revision, 10), OthersWereHealthy: isComplete || status.Rollout.Failed == 0}
-	for _, reading := range listed {
+	for _, entry := range listed {
 		last.Unhealthy = append(last.Unhealthy, rollout.Standing{
-			Object: reading.Component, Cluster: reading.Cluster, WasHealthy: reading.WasHealthy,
-			Reading: dispatch.Reading{Reason: reading.Reason, Revision: reading.Revision},
+			Object: entry.Component, Cluster: entry.Cluster, WasHealthy: entry.WasHealthy,
+			Reading: dispatch.Reading{Reason: entry.Reason, Revision: entry.Revision},
 		})
 	}
 	return last

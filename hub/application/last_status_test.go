@@ -8,8 +8,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestUnlistedComponentsWereHealthyUnlessAFailureMayBeCutOff(t *testing.T) {
-	for name, row := range map[string]struct {
+func TestLastStatusOthersWereHealthy(t *testing.T) {
+	for name, tc := range map[string]struct {
 		unhealthy, failed int32
 		last              string
 		want              bool
@@ -20,11 +20,11 @@ func TestUnlistedComponentsWereHealthyUnlessAFailureMayBeCutOff(t *testing.T) {
 		"failed ones may be cut off": {100, 60, condition.ReasonProgressing, false},
 	} {
 		last := lastStatus(&corev1alpha1.ApplicationStatus{
-			Counts:              corev1alpha1.ApplicationCounts{Desired: 200, Healthy: 200 - row.unhealthy},
-			Rollout:             &corev1alpha1.ApplicationRollout{Revision: 3, Failed: row.failed},
-			UnhealthyComponents: slices.Repeat([]corev1alpha1.ComponentReading{{Reason: row.last, WasHealthy: true}}, maxUnhealthy),
+			Counts:              corev1alpha1.ApplicationCounts{Desired: 200, Healthy: 200 - tc.unhealthy},
+			Rollout:             &corev1alpha1.ApplicationRollout{Revision: 3, Failed: tc.failed},
+			UnhealthyComponents: slices.Repeat([]corev1alpha1.ComponentReading{{Reason: tc.last, WasHealthy: true}}, maxUnhealthy),
 		})
-		if last.OthersWereHealthy != row.want || last.Revision != "3" || !last.Unhealthy[0].WasHealthy {
+		if last.OthersWereHealthy != tc.want || last.Revision != "3" || !last.Unhealthy[0].WasHealthy {
 			t.Errorf("%s: got %+v", name, last)
 		}
 	}

@@ -23,8 +23,8 @@ func (l locks) all() []corev1alpha1.DefinitionLock {
 	return slices.Concat(l.components, l.traits, l.steps, l.healthRules)
 }
 
-// of are the locks that are for one component.
-func (l locks) of(component string) locks {
+// forComponent returns the locks of one component.
+func (l locks) forComponent(component string) locks {
 	others := func(lock corev1alpha1.DefinitionLock) bool { return !slices.Contains(lock.Components, component) }
 	return locks{
 		components:  slices.DeleteFunc(slices.Clone(l.components), others),
@@ -34,7 +34,7 @@ func (l locks) of(component string) locks {
 	}
 }
 
-// without are the locks but for these components.
+// without returns the locks with the given components removed.
 func (l locks) without(components []string) locks {
 	keep := func(all []corev1alpha1.DefinitionLock) []corev1alpha1.DefinitionLock {
 		var kept []corev1alpha1.DefinitionLock
@@ -49,50 +49,50 @@ func (l locks) without(components []string) locks {
 
 // lockDefinitions keeps the content of each definition in a ControllerRevision that the Application owns, before anything
 // is dispatched with it, and returns the locks for the status.
-func (r *Reconciler) lockDefinitions(ctx context.Context, app *corev1alpha1.Application, found map[string]variants.Definitions) (locks, error) {
-	made, own, existing := locks{}, own(app), locksOf(app.Status).all()
+func (r *Reconciler) lockDefinitions(ctx context.Context, app *corev1alpha1.Application, definitions map[string]variants.Definitions) (locks, error) {
+	result, own, existing := locks{}, ownDefinitions(app), locksOf(app.Status).all()
 	for _, component := range app.Spec.Components {
-		of := found[component.Name]
-		for _, typ := range slices.Sorted(maps.Keys(of.Components)) {
-			made.components = withLock(made.components, newLock(typ, of.Components[typ], of.Components[typ].Hash()), component.Name)
+		defs := definitions[component.Name]
+		for _, typ := range slices.Sorted(maps.Keys(defs.Components)) {
+			result.components = withLock(result.components, newLock(typ, defs.Components[typ], defs.Components[typ].Hash()), component.Name)
 		}
-		for _, typ := range slices.Sorted(maps.Keys(of.Traits)) {
-			made.traits = withLock(made.traits, newLock(typ, of.Traits[typ].Definition, of.Traits[typ].Hash()), component.Name)
+		for _, typ := range slices.Sorted(maps.Keys(defs.Traits)) {
+			result.traits = withLock(result.traits, newLock(typ, defs.Traits[typ].Definition, defs.Traits[typ].Hash()), component.Name)
 		}
-		for _, typ := range slices.Sorted(maps.Keys(of.Steps)) {
-			made.steps = withLock(made.steps, newLock(typ, of.Steps[typ], of.Steps[typ].Hash()), component.Name)
+		for _, typ := range slices.Sorted(maps.Keys(defs.Steps)) {
+			result.steps = withLock(result.steps, newLock(typ, defs.Steps[typ], defs.Steps[typ].Hash()), component.Name)
 		}
-		if len(of.HealthRules) > 0 {
-			made.healthRules = withLock(made.healthRules, healthRulesLock(of.HealthRules), component.Name)
+		if len(defs.HealthRules) > 0 {
+			result.healthRules = withLock(result.healthRules, healthRulesLock(defs.HealthRules), component.Name)
 		}
 	}
-	for i := range made.components {
-		lock := &made.components[i]
+	for i := range result.components {
+		lock := &result.components[i]
 		_, lock.Own = own.Components[lock.Name]
-		if err := r.store().KeepSnapshot(ctx, app, existing, lock, found[lock.Components[0]].Components[lock.Type].Snapshot()); err != nil {
+		if err := r.store().KeepSnapshot(ctx, app, existing, lock, definitions[lock.Components[0]].Components[lock.Type].Snapshot()); err != nil {
 			return locks{}, err
 		}
 	}
-	for i := range made.traits {
-		lock := &made.traits[i]
+	for i := range result.traits {
+		lock := &result.traits[i]
 		_, lock.Own = own.Traits[lock.Name]
-		if err := r.store().KeepSnapshot(ctx, app, existing, lock, found[lock.Components[0]].Traits[lock.Type].Snapshot(lock.Type)); err != nil {
+		if err := r.store().KeepSnapshot(ctx, app, existing, lock, definitions[lock.Components[0]].Traits[lock.Type].Snapshot(lock.Type)); err != nil {
 			return locks{}, err
 		}
 	}
-	for i := range made.steps {
-		lock := &made.steps[i]
-		if err := r.store().KeepSnapshot(ctx, app, existing, lock, found[lock.Components[0]].Steps[lock.Type].Snapshot()); err != nil {
+	for i := range result.steps {
+		lock := &result.steps[i]
+		if err := r.store().KeepSnapshot(ctx, app, existing, lock, definitions[lock.Components[0]].Steps[lock.Type].Snapshot()); err != nil {
 			return locks{}, err
 		}
 	}
-	for i := range made.healthRules {
-		lock := &made.healthRules[i]
-		if err := r.store().KeepSnapshot(ctx, app, existing, lock, healthRulesSnapshot{found[lock.Components[0]].HealthRules}); err != nil {
+	for i := range result.healthRules {
+		lock := &result.healthRules[i]
+		if err := r.store().KeepSnapshot(ctx, app, existing, lock, healthRulesSnapshot{definitions[lock.Components[0]].HealthRules}); err != nil {
 			return locks{}, err
 		}
 	}
-	return made, nil
+	return result, nil
 }
 
 func newLock(typ string, d definition.Definition, hash string) corev1alpha1.DefinitionLock {

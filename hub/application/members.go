@@ -26,16 +26,16 @@ func clustersOf(fleet rollout.Fleet, names []string) []*clusterv1.ManagedCluster
 	return clusters
 }
 
-// assign gives each member of a plan the objects of its variant. Their inputs are stored first.
-func (r *Reconciler) assign(ctx context.Context, app *corev1alpha1.Application, wanted accepted, plan *rollout.Plan, works rollout.Works) error {
-	names, read := make([]string, len(plan.Members)), make(map[string]variants.Inputs, len(plan.Members))
+// assign sets the objects of each plan member's variant. It stores the variants' inputs first.
+func (r *Reconciler) assign(ctx context.Context, app *corev1alpha1.Application, desired accepted, plan *rollout.Plan, works rollout.Works) error {
+	names, inputs := make([]string, len(plan.Members)), make(map[string]variants.Inputs, len(plan.Members))
 	for i, member := range plan.Members {
 		names[i] = member.Cluster
 	}
 	for _, cluster := range clustersOf(plan.Fleet, names) {
-		read[cluster.Name] = wanted.variants.InputsOf(cluster)
+		inputs[cluster.Name] = desired.variants.InputsOf(cluster)
 	}
-	entries, err := r.record(ctx, app, wanted.revision, read)
+	entries, err := r.record(ctx, app, desired.revision, inputs)
 	if err != nil {
 		return err
 	}
@@ -43,15 +43,15 @@ func (r *Reconciler) assign(ctx context.Context, app *corev1alpha1.Application, 
 	for _, recorded := range entries {
 		distinct[recorded.Key] = recorded.Inputs
 	}
-	if err := wanted.variants.BuildAll(ctx, distinct); err != nil {
+	if err := desired.variants.BuildAll(ctx, distinct); err != nil {
 		return err
 	}
 	for i := range plan.Members {
 		member := &plan.Members[i]
-		of := entries[member.Cluster]
-		built := wanted.variants.Built[of.Key]
-		member.Objects, member.Variant, member.Blocked = built.Objects, of.Variant(), (*rollout.Problem)(built.Blocked)
-		if held := app.Annotations[corev1alpha1.HoldRemovalAnnotation]; held != "" && built.Blocked == nil && isRelabeling(of, member.Objects, works[member.Cluster]) {
+		entry := entries[member.Cluster]
+		built := desired.variants.Built[entry.Key]
+		member.Objects, member.Variant, member.Blocked = built.Objects, entry.Variant(), (*rollout.Problem)(built.Blocked)
+		if held := app.Annotations[corev1alpha1.HoldRemovalAnnotation]; held != "" && built.Blocked == nil && isRelabeling(entry, member.Objects, works[member.Cluster]) {
 			member.Blocked = &rollout.Problem{Reason: condition.ReasonPaused, Message: "the cluster's new values are held back: " + held}
 		}
 	}
@@ -59,18 +59,18 @@ func (r *Reconciler) assign(ctx context.Context, app *corev1alpha1.Application, 
 }
 
 // isRelabeling reports whether a cluster is about to be changed because its inputs changed, and has not begun.
-func isRelabeling(of revisions.Entry, wanted []rollout.Object, works []dispatch.Work) bool {
+func isRelabeling(entry revisions.Entry, desired []rollout.Object, works []dispatch.Work) bool {
 	hasBegun := slices.ContainsFunc(works, func(work dispatch.Work) bool {
 		_, variant := rollout.WrittenFor(work)
-		return variant == of.Variant()
+		return variant == entry.Variant()
 	})
-	differs := len(works) != len(wanted) || slices.ContainsFunc(works, func(work dispatch.Work) bool { return !isWanted(work, wanted) })
-	return of.Changed && len(works) > 0 && !hasBegun && differs
+	differs := len(works) != len(desired) || slices.ContainsFunc(works, func(work dispatch.Work) bool { return !isWanted(work, desired) })
+	return entry.Changed && len(works) > 0 && !hasBegun && differs
 }
 
 // isWanted reports whether a work has the content of one of the objects.
-func isWanted(work dispatch.Work, wanted []rollout.Object) bool {
-	return slices.ContainsFunc(wanted, func(object rollout.Object) bool {
+func isWanted(work dispatch.Work, desired []rollout.Object) bool {
+	return slices.ContainsFunc(desired, func(object rollout.Object) bool {
 		return object.Content != nil && object.Content.Is(work.Annotations[dispatch.ContentHashAnnotation])
 	})
 }

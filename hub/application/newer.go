@@ -12,7 +12,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// newerDefinitions are the hub's own that differ from those in use.
+// newerDefinitions returns the hub's definitions that differ from the locked versions.
 func (r *Reconciler) newerDefinitions(ctx context.Context, used locks) ([]corev1alpha1.NewerDefinition, error) {
 	var newer []corev1alpha1.NewerDefinition
 	add := func(kind string, lock corev1alpha1.DefinitionLock, object client.Object, read func() (version, hash string)) error {

@@ -64,7 +64,7 @@ func (r *Reconciler) addPrerequisites(ctx context.Context, app *corev1alpha1.App
 	return err
 }
 
-// removeInOrder carries out a removal, but empties no cluster before the dependents have left it.
+// removeInOrder performs a removal, but empties no cluster before the dependents have left it.
 func (r *Reconciler) removeInOrder(ctx context.Context, app *corev1alpha1.Application, removal rollout.Removal) (left rollout.Left, err error) {
 	removal.Dependents, err = r.heldByDependents(ctx, app, removal.Works, func(cluster string) bool {
 		_, isSelected := removal.Wanted[cluster]

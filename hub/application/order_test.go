@@ -30,24 +30,24 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// sharedCourier tells the works of several Applications apart, by the names of their Components.
-type sharedCourier struct{ *courier.Courier }
+// sharedDispatcher attributes works to Applications by the names of their Components.
+type sharedDispatcher struct{ *courier.Courier }
 
 func ownedBy(owner dispatch.Owner, works []dispatch.Work) []dispatch.Work {
 	return slices.DeleteFunc(works, func(work dispatch.Work) bool { return !strings.HasPrefix(work.Object, owner.Name+"-") })
 }
 
-func (c sharedCourier) Owned(ctx context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
+func (c sharedDispatcher) Owned(ctx context.Context, owner dispatch.Owner) ([]dispatch.Work, error) {
 	works, err := c.Courier.Owned(ctx, owner)
 	return ownedBy(owner, works), err
 }
 
-func (c sharedCourier) OwnedOn(ctx context.Context, owner dispatch.Owner, cluster string) ([]dispatch.Work, error) {
+func (c sharedDispatcher) OwnedOn(ctx context.Context, owner dispatch.Owner, cluster string) ([]dispatch.Work, error) {
 	works, err := c.Courier.OwnedOn(ctx, owner, cluster)
 	return ownedBy(owner, works), err
 }
 
-func (c sharedCourier) Unreachable(_ context.Context, cluster string) (*dispatch.Reading, error) {
+func (c sharedDispatcher) Unreachable(_ context.Context, cluster string) (*dispatch.Reading, error) {
 	if c.Down[cluster] {
 		return &dispatch.Reading{State: dispatch.Unknown, Reason: dispatch.ReasonClusterUnavailable}, nil
 	}
@@ -71,7 +71,7 @@ type stack struct {
 func newStack(t *testing.T, clusters ...string) *stack {
 	set := &clusterv1beta2.ManagedClusterSet{ObjectMeta: metav1.ObjectMeta{Name: "global"}}
 	set.Spec.ClusterSelector = clusterv1beta2.ManagedClusterSelector{SelectorType: clusterv1beta2.LabelSelector, LabelSelector: &metav1.LabelSelector{}}
-	s := &stack{shop: &shop{Reconciler: hubWith(t), t: t, by: courier.New(), now: time.Unix(1_000_000, 0)}}
+	s := &stack{shop: &shop{Reconciler: hubWith(t), t: t, dispatcher: courier.New(), now: time.Unix(1_000_000, 0)}}
 	testkit.Must(t, changev1alpha1.AddToScheme(s.hubClient.Scheme()))
 	builder := fake.NewClientBuilder().WithScheme(s.hubClient.Scheme()).WithStatusSubresource(&corev1alpha1.Application{}).
 		WithObjects(set, componentDefinition("web", webSource), &clusterv1beta2.ManagedClusterSetBinding{
@@ -83,8 +83,8 @@ func newStack(t *testing.T, clusters ...string) *stack {
 	s.hubClient = builder.Build()
 	s.hubReader, cache.Reader = s.hubClient, s.hubClient
 	s.start()
-	s.graph, s.engine = graph, rollout.New(sharedCourier{s.by}, rollout.Options{Now: s.Reconciler.now})
-	s.by.OnConfirm = func(types.UID) (healthy, others []string) { return nil, nil }
+	s.graph, s.engine = graph, rollout.New(sharedDispatcher{s.dispatcher}, rollout.Options{Now: s.Reconciler.now})
+	s.dispatcher.OnConfirm = func(types.UID) (healthy, others []string) { return nil, nil }
 	s.woken = workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]())
 	t.Cleanup(s.woken.ShutDown)
 	testkit.Must(t, s.engine.HandoverSource().Start(t.Context(), s.woken))
@@ -135,7 +135,7 @@ func (s *stack) expect(name, want string) {
 	s.t.Helper()
 	s.engine.NoticeAll([]ctrl.Request{{NamespacedName: keyInShop(name)}})
 	s.run(name)
-	if got := strings.Join(slices.Sorted(slices.Values(strings.Fields(s.by.Take()))), " "); got != want {
+	if got := strings.Join(slices.Sorted(slices.Values(strings.Fields(s.dispatcher.Take()))), " "); got != want {
 		s.t.Fatalf("%s wrote %q, want %q", name, got, want)
 	}
 }
@@ -174,30 +174,30 @@ func placedOn(clusters ...string) func(*corev1alpha1.Application) {
 
 var operator = corev1alpha1.ApplicationDependency{Name: "operator"}
 
-func TestADependencyHoldsOnEachClusterForInstallsAndUpgrades(t *testing.T) {
+func TestDependencyGatesEachCluster(t *testing.T) {
 	s := newStack(t, "a", "b")
 	s.create("store", dependsOn(operator))
 	s.expect("store", "")
 	s.expectCondition("store", condition.Ready, condition.ReasonProgressing, "waiting for Application shop/operator, which does not exist")
 	s.create("operator")
-	s.by.Sick["b"], s.by.Mute["a"] = true, true
+	s.dispatcher.Sick["b"], s.dispatcher.Mute["a"] = true, true
 	s.expect("operator", "+a/operator-front +b/operator-front")
 	s.expect("store", "")
-	s.by.Mute["a"] = false
+	s.dispatcher.Mute["a"] = false
 	s.expect("store", "+a/store-front")
-	s.by.Sick["b"] = false
+	s.dispatcher.Sick["b"] = false
 	s.expect("store", "+b/store-front")
 
 	t.Log("the health of the previous revision does not count, and what the new one drops stays meanwhile")
 	s.change("operator", setImage("new"))
 	s.change("store", func(app *corev1alpha1.Application) { app.Spec.Components[0].Name = "next" })
 	s.expect("store", "")
-	s.by.Sick["operator-front"] = true
+	s.dispatcher.Sick["operator-front"] = true
 	s.expect("operator", "+a/operator-front +b/operator-front")
 	s.expect("store", "")
-	s.by.Sick["operator-front"] = false
+	s.dispatcher.Sick["operator-front"] = false
 	s.expect("store", "+a/store-next +b/store-next -a/store-front -b/store-front")
-	s.by.Finish()
+	s.dispatcher.Finish()
 
 	t.Log("a cluster that joins gets both in order")
 	s.join("c")
@@ -206,7 +206,7 @@ func TestADependencyHoldsOnEachClusterForInstallsAndUpgrades(t *testing.T) {
 	s.expect("store", "+c/store-next")
 }
 
-func TestWaitingForADependencyIsNoFailure(t *testing.T) {
+func TestDependencyWaitIsNotFailure(t *testing.T) {
 	s := newStack(t, "a", "b")
 	s.create("operator")
 	s.create("store", dependsOn(operator), func(app *corev1alpha1.Application) {
@@ -217,24 +217,24 @@ func TestWaitingForADependencyIsNoFailure(t *testing.T) {
 	s.expect("operator", "+a/operator-front +b/operator-front")
 	s.expect("store", "+a/store-front +b/store-front")
 	s.expect("store", "")
-	s.by.Sick["operator-front"], s.by.Late, s.by.Down["b"] = true, true, true
+	s.dispatcher.Sick["operator-front"], s.dispatcher.Late, s.dispatcher.Down["b"] = true, true, true
 	s.change("store", setImage("new"))
 	s.expect("store", "")
 	s.now = s.now.Add(24 * time.Hour)
 	s.expect("store", "")
 	if status := s.get("store").Status; status.Rollback != nil || status.Rollout.Failed > 0 || status.Rollout.Offline != 1 {
-		t.Errorf("after a day, it stands at %+v and %+v", status.Rollout, status.Rollback)
+		t.Errorf("after a day, got %+v and %+v", status.Rollout, status.Rollback)
 	}
 
 	t.Log("a rollback does not wait for the dependency")
-	s.by.Sick["operator-front"], s.by.Down["b"] = false, false
+	s.dispatcher.Sick["operator-front"], s.dispatcher.Down["b"] = false, false
 	s.expect("store", "+a/store-front +b/store-front")
-	s.by.Sick["operator-front"], s.by.Sick["store-front"], s.now = true, true, s.now.Add(time.Hour)
+	s.dispatcher.Sick["operator-front"], s.dispatcher.Sick["store-front"], s.now = true, true, s.now.Add(time.Hour)
 	s.expect("store", "")
 	s.expect("store", "+a/store-front +b/store-front")
 }
 
-func TestAnOptionalDependencyCountsWhereItIsDelivered(t *testing.T) {
+func TestOptionalDependency(t *testing.T) {
 	s := newStack(t, "a", "b")
 	s.create("operator", placedOn("a"))
 	s.create("store", dependsOn(corev1alpha1.ApplicationDependency{Name: "operator", Optional: true}, corev1alpha1.ApplicationDependency{Name: "absent", Optional: true}))
@@ -247,20 +247,20 @@ func TestAnOptionalDependencyCountsWhereItIsDelivered(t *testing.T) {
 	s.expectCondition("strict", condition.Ready, condition.ReasonProgressing, "on b: waiting for Application shop/operator, which is not delivered to this cluster")
 }
 
-func TestASiblingOfTheSameReleaseIsNeverAbsent(t *testing.T) {
+func TestOptionalSiblingIsAwaited(t *testing.T) {
 	s := newStack(t, "a")
 	s.create("store", dependsOn(corev1alpha1.ApplicationDependency{Name: "operator", Optional: true}), func(app *corev1alpha1.Application) {
 		app.Annotations = map[string]string{handover.ReleaseAnnotation: `{"operator":1}`}
 	})
 	s.expect("store", "")
 	s.create("operator", func(app *corev1alpha1.Application) { app.Generation = 1 })
-	s.by.Sick["operator-front"] = true
+	s.dispatcher.Sick["operator-front"] = true
 	s.expect("operator", "+a/operator-front")
 	testkit.Must(t, s.hubClient.Delete(t.Context(), s.get("operator"))) // a Space deletes its Applications one by one
 	s.expect("store", "")
 }
 
-func TestTheHealthOfADependencyWakesOnlyItsClusterOfADependent(t *testing.T) {
+func TestDependencyFeedbackIsIncremental(t *testing.T) {
 	clusters := make([]string, 200)
 	for i := range clusters {
 		clusters[i] = fmt.Sprint("c", i)
@@ -269,12 +269,12 @@ func TestTheHealthOfADependencyWakesOnlyItsClusterOfADependent(t *testing.T) {
 	s.create("operator")
 	s.create("store", dependsOn(operator))
 	s.create("unrelated")
-	s.by.Sick["operator-front"] = true
+	s.dispatcher.Sick["operator-front"] = true
 	for _, name := range []string{"operator", "unrelated", "store", "store"} {
 		s.run(name)
 	}
-	s.by.Take()
-	s.by.Sick["operator-front"], s.by.Reads = false, 0
+	s.dispatcher.Take()
+	s.dispatcher.Sick["operator-front"], s.dispatcher.Reads = false, 0
 	if woken := s.report("unrelated", "c7"); len(woken) > 0 {
 		t.Errorf("an unrelated work wakes %v", woken)
 	}
@@ -282,12 +282,12 @@ func TestTheHealthOfADependencyWakesOnlyItsClusterOfADependent(t *testing.T) {
 		t.Fatalf("the dependency wakes %v", woken)
 	}
 	s.run("store")
-	if log := s.by.Take(); log != "+c7/store-front" || s.by.Reads > 3 {
-		t.Errorf("it wrote %q after %d reads", log, s.by.Reads)
+	if log := s.dispatcher.Take(); log != "+c7/store-front" || s.dispatcher.Reads > 3 {
+		t.Errorf("it wrote %q after %d reads", log, s.dispatcher.Reads)
 	}
 }
 
-func TestTheSpecThatClosesACycleIsRefused(t *testing.T) {
+func TestDependencyCycleIsRejected(t *testing.T) {
 	s := newStack(t, "a")
 	s.create("operator")
 	s.create("store", dependsOn(operator))
@@ -307,7 +307,7 @@ func TestTheSpecThatClosesACycleIsRefused(t *testing.T) {
 	s.expect("operator", "-a/operator-front")
 }
 
-func TestADependencyLeavesAClusterAfterItsDependents(t *testing.T) {
+func TestDependencyIsRemovedAfterDependents(t *testing.T) {
 	s := newStack(t, "a", "b")
 	s.create("operator")
 	s.create("store", dependsOn(operator))
@@ -321,12 +321,12 @@ func TestADependencyLeavesAClusterAfterItsDependents(t *testing.T) {
 	s.change("store", placedOn("a"))
 	s.expect("store", "-b/store-front")
 	s.expect("operator", "")
-	s.by.Finish()
+	s.dispatcher.Finish()
 	if woken := s.report("store", "b"); !slices.Contains(woken, "operator") {
 		t.Errorf("the end of the dependent wakes %v", woken)
 	}
 	s.expect("operator", "-b/operator-front")
-	s.by.Finish()
+	s.dispatcher.Finish()
 
 	testkit.Must(t, s.hubClient.Delete(t.Context(), s.get("operator")))
 	s.expect("operator", "")

@@ -8,22 +8,23 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// own are the definitions that an Application has itself, by their names. They come before those of the hub.
-func own(app *corev1alpha1.Application) variants.Definitions {
-	found := variants.Definitions{Components: map[string]definition.Definition{}, Traits: map[string]definition.Trait{}}
+// ownDefinitions returns the definitions in an Application's spec, by name. They take precedence over the hub's.
+func ownDefinitions(app *corev1alpha1.Application) variants.Definitions {
+	defs := variants.Definitions{Components: map[string]definition.Definition{}, Traits: map[string]definition.Trait{}}
 	if app.Spec.Definitions == nil {
-		return found
+		return defs
 	}
-	for _, one := range app.Spec.Definitions.Components {
-		found.Components[one.Name] = definition.FromOwn(one)
+	for _, def := range app.Spec.Definitions.Components {
+		defs.Components[def.Name] = definition.FromOwn(def)
 	}
-	for _, one := range app.Spec.Definitions.Traits {
-		found.Traits[one.Name] = definition.FromOwnTrait(one)
+	for _, def := range app.Spec.Definitions.Traits {
+		defs.Traits[def.Name] = definition.FromOwnTrait(def)
 	}
-	return found
+	return defs
 }
 
-// current are the locks but for those that the Application's own definitions have made obsolete: these are part of the spec, and change with it.
+// current returns the locks without any that the Application's own definitions have made obsolete. Those definitions
+// are part of the spec, and change with it.
 func (l locks) current(own variants.Definitions) locks {
 	obsolete := func(hashOf func(name string) (string, bool)) func(corev1alpha1.DefinitionLock) bool {
 		return func(lock corev1alpha1.DefinitionLock) bool {
@@ -33,12 +34,12 @@ func (l locks) current(own variants.Definitions) locks {
 	}
 	return locks{
 		components: slices.DeleteFunc(slices.Clone(l.components), obsolete(func(name string) (string, bool) {
-			found, isOwn := own.Components[name]
-			return found.Hash(), isOwn
+			def, isOwn := own.Components[name]
+			return def.Hash(), isOwn
 		})),
 		traits: slices.DeleteFunc(slices.Clone(l.traits), obsolete(func(name string) (string, bool) {
-			found, isOwn := own.Traits[name]
-			return found.Hash(), isOwn
+			def, isOwn := own.Traits[name]
+			return def.Hash(), isOwn
 		})),
 		steps: l.steps, healthRules: l.healthRules,
 	}

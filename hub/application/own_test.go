@@ -7,10 +7,10 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// An Application's own definitions come before the hub's, change with it alone, and give way to the hub's when they go.
-func TestAnApplicationHasDefinitionsOfItsOwn(t *testing.T) {
+// An Application's own definitions override the hub's, and change only with its spec. Removing them restores the hub's.
+func TestOwnDefinitions(t *testing.T) {
 	s := newShop(t)
-	ofHub := webOf(s.everywhere(), "front")
+	hubHash := webOf(s.rollOut(), "front")
 	redefine := func(source string) string {
 		own := corev1alpha1.OwnDefinition{Name: "web"}
 		own.Files = map[string]string{"template.cue": source}
@@ -21,7 +21,7 @@ func TestAnApplicationHasDefinitionsOfItsOwn(t *testing.T) {
 	}
 	for _, source := range []string{webSource + "\n// one", webSource + "\n// two"} {
 		want := redefine(source)
-		app := s.everywhere()
+		app := s.rollOut()
 		if got := webOf(app, "front"); got != want || len(app.Status.NewerDefinitions) > 0 || app.Status.Rollout.Healthy != 3 {
 			t.Errorf("it uses %s, want %s: %+v", got, want, app.Status)
 		}
@@ -31,8 +31,8 @@ func TestAnApplicationHasDefinitionsOfItsOwn(t *testing.T) {
 		}
 	}
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Definitions = nil })
-	app := s.everywhere()
-	if lock := findLock(app.Status.DefinitionLocks, "web"); lock == nil || lock.Own || lock.Hash == ofHub {
+	app := s.rollOut()
+	if lock := findLock(app.Status.DefinitionLocks, "web"); lock == nil || lock.Own || lock.Hash == hubHash {
 		t.Errorf("without its own, it uses %+v, and not the hub's newest", lock)
 	}
 }

@@ -14,11 +14,11 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// newPlan is what an accepted Application wants, and how it is to reach its clusters.
-func (r *Reconciler) newPlan(app *corev1alpha1.Application, wanted accepted) rollout.Plan {
-	ordered, _ := rollout.Order(variants.Objects(variants.WithComponents(app, wanted.components), wanted.contents))
+// newPlan returns the desired objects and rollout strategy of an accepted Application.
+func (r *Reconciler) newPlan(app *corev1alpha1.Application, desired accepted) rollout.Plan {
+	ordered, _ := rollout.Order(variants.Objects(variants.WithComponents(app, desired.components), desired.contents))
 	plan := rollout.Plan{
-		Owner: ownerOf(app), Revision: strconv.FormatInt(wanted.revision, 10), Objects: ordered, Paused: app.Spec.Paused,
+		Owner: ownerOf(app), Revision: strconv.FormatInt(desired.revision, 10), Objects: ordered, Paused: app.Spec.Paused,
 		LastStatus: lastStatus(&app.Status),
 		Former:     func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) },
 	}
@@ -28,27 +28,27 @@ func (r *Reconciler) newPlan(app *corev1alpha1.Application, wanted accepted) rol
 	return plan
 }
 
-// place completes a plan with the selected clusters and what each gets, and announces that.
-func (r *Reconciler) place(ctx context.Context, app *corev1alpha1.Application, named string, wanted accepted, plan *rollout.Plan, works rollout.Works) error {
-	if wanted.variants != nil {
-		if err := r.assign(ctx, app, wanted, plan, works); err != nil {
+// place assigns objects to each selected cluster, and announces them to the engine.
+func (r *Reconciler) place(ctx context.Context, app *corev1alpha1.Application, specAccount string, desired accepted, plan *rollout.Plan, works rollout.Works) error {
+	if desired.variants != nil {
+		if err := r.assign(ctx, app, desired, plan, works); err != nil {
 			return err
 		}
 	}
-	if account := app.Spec.ServiceAccountName; account != named {
-		plan.Objects = byDefault(plan.Objects, account)
+	if account := app.Spec.ServiceAccountName; account != specAccount {
+		plan.Objects = markDefaultAccount(plan.Objects, account)
 		for i := range plan.Members {
-			plan.Members[i].Objects = byDefault(plan.Members[i].Objects, account)
+			plan.Members[i].Objects = markDefaultAccount(plan.Members[i].Objects, account)
 		}
 	}
-	err := r.announceWanted(ctx, variants.WithComponents(app, wanted.components), plan.Objects, plan.Members)
-	if wanted.variants != nil {
+	err := r.announceWanted(ctx, variants.WithComponents(app, desired.components), plan.Objects, plan.Members)
+	if desired.variants != nil {
 		plan.Objects = nil // no cluster gets these
 	}
 	return err
 }
 
-// keepAll leaves all clusters with what they have, while the newest spec is refused. It is still signed anew.
+// keepAll leaves all clusters unchanged while the newest spec is rejected. Works are still re-signed.
 func (r *Reconciler) keepAll(ctx context.Context, app *corev1alpha1.Application) error {
 	works, err := r.engine.Works(ctx, ownerOf(app))
 	if err != nil {
@@ -57,7 +57,7 @@ func (r *Reconciler) keepAll(ctx context.Context, app *corev1alpha1.Application)
 	return r.engine.Keep(ctx, ownerOf(app), works, func(ctx context.Context) (rollout.Former, error) { return r.former(ctx, app) })
 }
 
-// remove takes away what an Application wants no longer.
+// remove withdraws the works that are no longer desired.
 func (r *Reconciler) remove(
 	ctx context.Context, app *corev1alpha1.Application, fleet rollout.Fleet, works rollout.Works, progress rollout.Progress,
 ) (rollout.Left, error) {
@@ -81,16 +81,16 @@ func (r *Reconciler) newRemoval(app *corev1alpha1.Application, fleet rollout.Fle
 	}
 }
 
-// dependencies are the works that each component's work depends on by the spec, by their names.
+// dependencies maps the name of each component's work to the works that it depends on.
 func dependencies(app *corev1alpha1.Application) map[string][]string {
 	work := func(component string) string {
 		return dispatch.WorkName("Component", app.Namespace, variants.ComponentName(app, component))
 	}
-	found := map[string][]string{}
+	byWork := map[string][]string{}
 	for _, component := range app.Spec.Components {
 		for _, dependency := range component.DependsOn {
-			found[work(component.Name)] = append(found[work(component.Name)], work(dependency.Name))
+			byWork[work(component.Name)] = append(byWork[work(component.Name)], work(dependency.Name))
 		}
 	}
-	return found
+	return byWork
 }

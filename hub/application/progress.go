@@ -12,61 +12,61 @@ import (
 )
 
 // countRollout counts clusters by their phases. A revision is stable once it is healthy on all clusters that are not offline or blocked.
-func countRollout(before *corev1alpha1.ApplicationRollout, found outcome) *corev1alpha1.ApplicationRollout {
-	next := &corev1alpha1.ApplicationRollout{Revision: found.revision, Recovering: int32(found.progress.Recovering)}
+func countRollout(before *corev1alpha1.ApplicationRollout, result reconcileResult) *corev1alpha1.ApplicationRollout {
+	next := &corev1alpha1.ApplicationRollout{Revision: result.revision, Recovering: int32(result.progress.Recovering)}
 	if before != nil {
 		next.StableRevision = before.StableRevision
 	}
-	t := found.tally
+	t := result.tally
 	next.Healthy, next.Failed, next.Offline = t.count(rollout.Succeeded), t.count(rollout.Failed), t.count(rollout.Offline)
 	next.Waiting, next.Updated = t.count(rollout.Waiting)+t.count(rollout.Blocked), next.Healthy+next.Failed+t.count(rollout.Progressing)
-	if next.Healthy > 0 && next.Healthy+next.Offline+t.count(rollout.Blocked) == int32(len(found.progress.Members)) {
+	if next.Healthy > 0 && next.Healthy+next.Offline+t.count(rollout.Blocked) == int32(len(result.progress.Members)) {
 		next.StableRevision = next.Revision
 	}
-	if at := found.progress.Next; !at.IsZero() {
+	if at := result.progress.Next; !at.IsZero() {
 		next.NextTime = &metav1.Time{Time: at.Truncate(time.Second)}
 	}
 	return next
 }
 
-// setRolledOut says in a sentence how far the rollout is, and what it waits for.
-func setRolledOut(set setCondition, app *corev1alpha1.Application, now corev1alpha1.ApplicationRollout, found outcome) {
-	all, t := len(found.progress.Members), found.tally
+// setRolledOut sets the RolledOut condition, which describes the progress and what the rollout is waiting for.
+func setRolledOut(set setCondition, app *corev1alpha1.Application, counts corev1alpha1.ApplicationRollout, result reconcileResult) {
+	total, t := len(result.progress.Members), result.tally
 	blocked := t.firstUnhealthy(rollout.Blocked)
-	how := fmt.Sprintf("revision %d is healthy on %d of %d clusters", now.Revision, now.Healthy, all)
+	summary := fmt.Sprintf("revision %d is healthy on %d of %d clusters", counts.Revision, counts.Healthy, total)
 	switch {
-	case int(now.Healthy) == all && all > 0:
-		set(condition.RolledOut, metav1.ConditionTrue, condition.ReasonReady, how)
-	case app.Spec.Paused && now.Waiting > 0:
-		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonPaused, how+"; the rollout is paused by spec.paused")
-	case found.progress.Stopped:
+	case int(counts.Healthy) == total && total > 0:
+		set(condition.RolledOut, metav1.ConditionTrue, condition.ReasonReady, summary)
+	case app.Spec.Paused && counts.Waiting > 0:
+		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonPaused, summary+"; the rollout is paused by spec.paused")
+	case result.progress.Stopped:
 		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonTooManyFailures, fmt.Sprintf(
 			"%s; it failed on %s, which exceeds maxFailures, and continues when these recover or the spec changes%s",
-			how, rollout.Quoted(t.byPhase[rollout.Failed]), because(t, rollout.Failed)))
-	case now.Updated > now.Healthy+now.Failed:
+			summary, rollout.Quoted(t.byPhase[rollout.Failed]), causeSuffix(t, rollout.Failed)))
+	case counts.Updated > counts.Healthy+counts.Failed:
 		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonProgressing, fmt.Sprintf(
-			"%s; waiting for %s%s", how, rollout.Quoted(t.byPhase[rollout.Progressing]), because(t, rollout.Progressing)))
-	case now.Failed > 0:
+			"%s; waiting for %s%s", summary, rollout.Quoted(t.byPhase[rollout.Progressing]), causeSuffix(t, rollout.Progressing)))
+	case counts.Failed > 0:
 		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded, fmt.Sprintf(
-			"%s; it failed on %s%s", how, rollout.Quoted(t.byPhase[rollout.Failed]), because(t, rollout.Failed)))
+			"%s; it failed on %s%s", summary, rollout.Quoted(t.byPhase[rollout.Failed]), causeSuffix(t, rollout.Failed)))
 	case blocked != nil && t.count(rollout.Waiting) == 0:
 		set(condition.RolledOut, metav1.ConditionFalse, blocked.Reading.Reason, fmt.Sprintf(
-			"%s; blocked on %s%s", how, rollout.Quoted(t.byPhase[rollout.Blocked]), because(t, rollout.Blocked)))
-	case now.Waiting > 0:
-		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonWaiting, how+"; the next clusters start when these have been healthy for minSuccessTime")
-	case now.Offline > 0:
+			"%s; blocked on %s%s", summary, rollout.Quoted(t.byPhase[rollout.Blocked]), causeSuffix(t, rollout.Blocked)))
+	case counts.Waiting > 0:
+		set(condition.RolledOut, metav1.ConditionFalse, condition.ReasonWaiting, summary+"; the next clusters start when these have been healthy for minSuccessTime")
+	case counts.Offline > 0:
 		set(condition.RolledOut, metav1.ConditionUnknown, condition.ReasonClustersOffline, fmt.Sprintf(
-			"%s; unavailable: %s", how, rollout.Quoted(t.byPhase[rollout.Offline])))
+			"%s; unavailable: %s", summary, rollout.Quoted(t.byPhase[rollout.Offline])))
 	default:
 		set(condition.RolledOut, metav1.ConditionUnknown, condition.ReasonNoClusters, "no cluster is selected")
 	}
 }
 
-// because says why the first cluster in a phase is not healthy.
-func because(t *tally, phase rollout.Phase) string {
-	standing := t.firstUnhealthy(phase)
-	if standing == nil {
+// causeSuffix returns a message suffix that explains why the first cluster in a phase is not healthy.
+func causeSuffix(t *tally, phase rollout.Phase) string {
+	status := t.firstUnhealthy(phase)
+	if status == nil {
 		return ""
 	}
-	return fmt.Sprintf(": %s on %s: %s", standing.Object, standing.Cluster, standing.Reading.Message)
+	return fmt.Sprintf(": %s on %s: %s", status.Object, status.Cluster, status.Reading.Message)
 }

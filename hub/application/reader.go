@@ -9,14 +9,14 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// reader reads the hub from a cache, and past it what the cache does not have.
+// reader reads from the cache, and falls back to a live read if an object is not found.
 type reader struct {
 	cached, live client.Reader
-	// healthRules are the hub's current ones, which only its controller knows.
+	// healthRules are the hub's current rules, which only the controller knows.
 	healthRules []corev1alpha1.HealthRule
 }
 
-// get reads an object that may have been created a moment ago, by the hub itself or by a person.
+// get reads an object that the hub or a user may have just created.
 func (r reader) get(ctx context.Context, key client.ObjectKey, object client.Object) error {
 	err := r.cached.Get(ctx, key, object)
 	if apierrors.IsNotFound(err) {

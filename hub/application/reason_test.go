@@ -22,7 +22,7 @@ func TestStatusOfEachReason(t *testing.T) {
 		status := corev1alpha1.ApplicationStatus{
 			Counts: corev1alpha1.ApplicationCounts{Desired: 1}, UnhealthyComponents: []corev1alpha1.ComponentReading{{Reason: reason}},
 		}
-		setReady(setter(&status, 1), outcome{}, status)
+		setReady(setter(&status, 1), reconcileResult{}, status)
 		ready := meta.FindStatusCondition(status.Conditions, condition.Ready)
 		if ready.Status == metav1.ConditionFalse && ready.Reason == condition.ReasonProgressing {
 			return "Pending"

@@ -30,12 +30,12 @@ import (
 	"wheelwright.dev/wheelwright/test/courier"
 )
 
-// shop is a hub with the Application store, which goes to the clusters a, b and c, one after the other.
+// shop is a test hub with the Application store, which rolls out to clusters a, b and c in sequence.
 type shop struct {
 	*Reconciler
-	t   testing.TB
-	by  *courier.Courier
-	now time.Time
+	t          testing.TB
+	dispatcher *courier.Courier
+	now        time.Time
 	// last is the state after the last reconcile, and entered has the states that the hub would have announced.
 	last    state.Summary
 	entered []state.State
@@ -60,22 +60,22 @@ func newShop(t *testing.T) *shop {
 		cluster.Status.Conditions = []metav1.Condition{{Type: clusterv1.ManagedClusterConditionAvailable, Status: metav1.ConditionTrue}}
 		objects = append(objects, cluster)
 	}
-	s := &shop{Reconciler: hubWith(t, objects...), t: t, by: courier.New(), now: time.Unix(1_000_000, 0)}
+	s := &shop{Reconciler: hubWith(t, objects...), t: t, dispatcher: courier.New(), now: time.Unix(1_000_000, 0)}
 	s.start()
 	return s
 }
 
-// start is what a new process of the hub begins with.
+// start simulates a restart of the hub.
 func (s *shop) start() {
 	clock := func() time.Time { return s.now }
 	s.Reconciler = &Reconciler{
 		hubClient: s.hubClient, hubReader: s.hubReader, checker: s.checker, recorder: record.NewFakeRecorder(1000), now: clock,
-		engine: rollout.New(s.by, rollout.Options{Settle: time.Minute, Now: clock}),
+		engine: rollout.New(s.dispatcher, rollout.Options{Settle: time.Minute, Now: clock}),
 		writer: owner.NewWriter[*corev1alpha1.Application](s.hubClient, ownerKind, corev1alpha1.ApplicationFinalizer, clock),
 	}
 }
 
-// reconcile gives the Application as it stands afterwards, and what was written to clusters and deleted there.
+// reconcile runs one reconcile, and returns the Application and a log of the works written and deleted.
 func (s *shop) reconcile() (*corev1alpha1.Application, string) {
 	s.t.Helper()
 	s.now = s.now.Add(2 * time.Second) // counts are written once a second
@@ -88,11 +88,11 @@ func (s *shop) reconcile() (*corev1alpha1.Application, string) {
 	}
 	summary := state.OfApplication(app)
 	s.last, s.entered = summary, append(s.entered, state.Changes(s.last, summary)...)
-	return app, s.by.Take()
+	return app, s.dispatcher.Take()
 }
 
-// everywhere reconciles until nothing is written any more.
-func (s *shop) everywhere() *corev1alpha1.Application {
+// rollOut reconciles until there are no more writes.
+func (s *shop) rollOut() *corev1alpha1.Application {
 	s.t.Helper()
 	for {
 		if app, log := s.reconcile(); log == "" {
@@ -120,46 +120,45 @@ func setImage(image string) func(*corev1alpha1.Application) {
 	}
 }
 
-// A change reaches one cluster, and stays there over a restart of the hub, a change of the placement and one of the definition, until that
-// cluster is healthy. Then it goes on.
-func TestAChangeStaysWhereItIsUntilItIsHealthy(t *testing.T) {
+// A rollout waits for its first cluster to become healthy, across a definition change and a hub restart.
+func TestRolloutWaitsForHealth(t *testing.T) {
 	s := newShop(t)
-	if app := s.everywhere(); app.Status.Rollout.Revision != 1 || app.Status.Rollout.StableRevision != 1 || app.Status.Rollout.Healthy != 3 {
-		t.Fatalf("it begins as %+v", app.Status.Rollout)
+	if app := s.rollOut(); app.Status.Rollout.Revision != 1 || app.Status.Rollout.StableRevision != 1 || app.Status.Rollout.Healthy != 3 {
+		t.Fatalf("initial rollout = %+v", app.Status.Rollout)
 	}
-	s.by.Sick["a"] = true
+	s.dispatcher.Sick["a"] = true
 	s.edit(setImage("b"))
 	app, log := s.reconcile()
 	if want := (corev1alpha1.ApplicationRollout{Revision: 2, StableRevision: 1, Updated: 1, Waiting: 2}); log != "+a/store-front" || *app.Status.Rollout != want {
-		t.Errorf("%s, and it stands at %+v", log, *app.Status.Rollout)
+		t.Errorf("%s, and the rollout is %+v", log, *app.Status.Rollout)
 	}
-	said := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
-	if said == nil || said.Reason != condition.ReasonProgressing || !strings.Contains(said.Message, `revision 2 is healthy on 0 of 3 clusters; waiting for "a"`) {
-		t.Errorf("it says %+v", said)
+	cond := meta.FindStatusCondition(app.Status.Conditions, condition.RolledOut)
+	if cond == nil || cond.Reason != condition.ReasonProgressing || !strings.Contains(cond.Message, `revision 2 is healthy on 0 of 3 clusters; waiting for "a"`) {
+		t.Errorf("RolledOut = %+v", cond)
 	}
 	s.redefine("web")
 	s.start()
 	if _, log := s.reconcile(); log != "" {
 		t.Errorf("after a restart, %s", log)
 	}
-	s.by.Sick["a"] = false
-	if app := s.everywhere(); app.Status.Rollout.StableRevision != 2 || app.Status.Rollout.Healthy != 3 {
-		t.Errorf("in the end it stands at %+v", *app.Status.Rollout)
+	s.dispatcher.Sick["a"] = false
+	if app := s.rollOut(); app.Status.Rollout.StableRevision != 2 || app.Status.Rollout.Healthy != 3 {
+		t.Errorf("in the end the rollout is %+v", *app.Status.Rollout)
 	}
 }
 
-// The rollback has the definitions that were there, and so changes nothing where the former revision still is.
-func TestTheRollbackHasTheFormerDefinitions(t *testing.T) {
+// A rollback uses the old definitions, so clusters that still run the old revision are not written.
+func TestRollbackUsesPinnedDefinitions(t *testing.T) {
 	s := newShop(t)
-	first := s.everywhere()
+	first := s.rollOut()
 	s.redefine("web")
-	s.by.Sick["a"] = true
+	s.dispatcher.Sick["a"] = true
 	s.edit(setImage("b"))
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Components, app.Spec.DefinitionRevision = first.Spec.Components, ptr.To[int64](1)
 	})
-	s.by.Sick["a"] = false
+	s.dispatcher.Sick["a"] = false
 	app, log := s.reconcile()
 	if log != "+a/store-front" {
 		t.Errorf("the rollback writes %q", log)
@@ -169,39 +168,39 @@ func TestTheRollbackHasTheFormerDefinitions(t *testing.T) {
 	}
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.DefinitionRevision = ptr.To[int64](99) })
 	app, _ = s.reconcile()
-	if said := meta.FindStatusCondition(app.Status.Conditions, condition.Accepted); !strings.Contains(said.Message, `spec.definitionRevision is 99`) {
-		t.Errorf("a revision that is not kept: %+v", said)
+	if cond := meta.FindStatusCondition(app.Status.Conditions, condition.Accepted); !strings.Contains(cond.Message, `spec.definitionRevision is 99`) {
+		t.Errorf("a revision that is not kept: %+v", cond)
 	}
 }
 
-// What happens on one cluster costs a look at that one, and none at all others.
-func TestAChangeOfOneClusterIsLookedAtAlone(t *testing.T) {
+// An event of one cluster reads only that cluster.
+func TestClusterEventIsIncremental(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	key := client.ObjectKey{Namespace: "shop", Name: "store"}
-	look := func(want int, healthy int32) {
+	expectReads := func(want int, healthy int32) {
 		t.Helper()
-		s.by.Reads = 0
-		if app, _ := s.reconcile(); s.by.Reads != want || app.Status.Counts.Healthy != healthy || app.Status.Rollout.Healthy != healthy {
-			t.Errorf("%d readings, want %d, and %+v", s.by.Reads, want, app.Status.Counts)
+		s.dispatcher.Reads = 0
+		if app, _ := s.reconcile(); s.dispatcher.Reads != want || app.Status.Counts.Healthy != healthy || app.Status.Rollout.Healthy != healthy {
+			t.Errorf("%d reads, want %d, and %+v", s.dispatcher.Reads, want, app.Status.Counts)
 		}
 	}
-	s.by.Sick["b"] = true
+	s.dispatcher.Sick["b"] = true
 	s.engine.Notice(key, rollout.Change{Cluster: "b"})
-	look(1, 2)
-	s.by.Sick["b"] = false
+	expectReads(1, 2)
+	s.dispatcher.Sick["b"] = false
 	if requests := s.engine.Concerned("b"); len(requests) != 1 || len(s.engine.Concerned("elsewhere")) != 0 {
 		t.Errorf("cluster b concerns %v", requests)
 	}
-	look(1, 3)
+	expectReads(1, 3)
 	s.engine.Notice(key, rollout.Change{Cluster: "b"})
 	s.engine.NoticeAll(s.engine.Concerned("b"))
-	look(3, 3)
-	look(3, 3) // nobody knows why: a time has come, or there was an error
-	s.by.Works["a"] = nil
+	expectReads(3, 3)
+	expectReads(3, 3) // no recorded cause, as after a timer or an error
+	s.dispatcher.Works["a"] = nil
 	s.engine.Notice(key, rollout.Change{Cluster: "a"})
 	if _, log := s.reconcile(); log != "+a/store-front" {
-		t.Errorf("what somebody deleted does not come back: %q", log)
+		t.Errorf("deleted work was not recreated: %q", log)
 	}
 }
 
@@ -211,7 +210,7 @@ func TestClusterChangeDuringFirstReconcileRequeues(t *testing.T) {
 		queue := workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[ctrl.Request]())
 		t.Cleanup(queue.ShutDown)
 		testkit.Must(t, s.engine.HandoverSource().Start(t.Context(), queue))
-		s.by.OnDeliver = func(dispatch.Delivery) error {
+		s.dispatcher.OnDeliver = func(dispatch.Delivery) error {
 			for _, request := range s.engine.Concerned(cluster) {
 				queue.Add(request)
 			}
@@ -224,27 +223,27 @@ func TestClusterChangeDuringFirstReconcileRequeues(t *testing.T) {
 }
 
 // The cache may show the work of a component only after the component has left the spec.
-func TestAComponentThatWasThereForAMomentLeavesItsCluster(t *testing.T) {
+func TestLateCachedWorkIsPruned(t *testing.T) {
 	s := newShop(t)
-	key := client.ObjectKeyFromObject(s.everywhere())
+	key := client.ObjectKeyFromObject(s.rollOut())
 	late := dispatch.Work{Cluster: "a", Name: "component-store-back", Object: "store-back"}
-	s.by.Works["a"][late.Name] = late
+	s.dispatcher.Works["a"][late.Name] = late
 	s.engine.Notice(key, rollout.Change{Cluster: "a", Work: late.Name})
 	if _, log := s.reconcile(); log != "-a/store-back" {
-		t.Errorf("it does %q, want it deleted", log)
+		t.Errorf("it wrote %q, want it deleted", log)
 	}
 }
 
 // After a restart, the cache may begin with an Application from before a component was added.
-func TestAnOldSpecTakesNothingAway(t *testing.T) {
+func TestStaleSpecDoesNotPrune(t *testing.T) {
 	s := newShop(t)
-	old := s.everywhere().DeepCopy()
+	old := s.rollOut().DeepCopy()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Components = append(app.Spec.Components, corev1alpha1.ApplicationComponent{
 			Name: "db", Type: "web", Properties: app.Spec.Components[0].Properties,
 		})
 	})
-	now := s.everywhere()
+	now := s.rollOut()
 	s.hubReader = hubWith(t, now.DeepCopy()).hubClient
 	old.ResourceVersion = now.ResourceVersion
 	if err := s.hubClient.Update(t.Context(), old); err != nil {
@@ -252,79 +251,79 @@ func TestAnOldSpecTakesNothingAway(t *testing.T) {
 	}
 	s.start()
 	if _, log := s.reconcile(); log != "" {
-		t.Errorf("the old spec does %q", log)
+		t.Errorf("the old spec wrote %q", log)
 	}
 	s.hubReader = s.hubClient
 	s.start()
 	if _, log := s.reconcile(); !strings.Contains(log, "-a/store-db") {
-		t.Errorf("a spec that is the newest does %q", log)
+		t.Errorf("a spec that is the newest wrote %q", log)
 	}
 }
 
-// What clusters have is signed with the current key also while the newest spec is refused.
-func TestARefusedSpecKeepsNoKeyInUse(t *testing.T) {
+// Works are re-signed with the current key even while the newest spec is rejected.
+func TestRejectedSpecStillResigns(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Components[0].Type = "wbe" })
 	if app, log := s.reconcile(); log != "" || !meta.IsStatusConditionFalse(app.Status.Conditions, condition.Accepted) {
 		t.Fatalf("%q is written for %+v", log, app.Status.Conditions)
 	}
-	s.by.SigningEpoch = "new"
+	s.dispatcher.SigningEpoch = "new"
 	if app, log := s.reconcile(); strings.Count(log, "+") != 3 || !meta.IsStatusConditionFalse(app.Status.Conditions, condition.Accepted) {
-		t.Errorf("%q is signed anew, want all of it", log)
+		t.Errorf("re-signed %q, want all works", log)
 	}
 	if _, log := s.reconcile(); log != "" {
 		t.Errorf("%q is signed once more", log)
 	}
 }
 
-// A revision that a cluster has is known for as long, so that it can be signed anew.
-func TestARevisionIsKeptWhileAClusterHasIt(t *testing.T) {
+// A revision is stored while any cluster runs it, so that its works can be re-signed.
+func TestRevisionInUseIsKept(t *testing.T) {
 	s := newShop(t)
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.RevisionHistoryLimit = ptr.To[int32](0) })
-	s.everywhere()
-	s.by.Sick["a"] = true
+	s.rollOut()
+	s.dispatcher.Sick["a"] = true
 	s.edit(setImage("b"))
-	s.everywhere()
+	s.rollOut()
 	for _, image := range []string{"c", "d"} {
 		s.edit(func(app *corev1alpha1.Application) { app.Spec.Paused = true; setImage(image)(app) })
-		s.everywhere()
+		s.rollOut()
 	}
-	s.by.SigningEpoch = "new"
+	s.dispatcher.SigningEpoch = "new"
 	if log := s.settle(); strings.Count(log, "+") != 3 {
-		t.Errorf("%q is signed anew, want all of it", log)
+		t.Errorf("re-signed %q, want all works", log)
 	}
 }
 
-func TestOnlySoManyRevisionsAreKept(t *testing.T) {
+func TestRevisionHistoryLimit(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.RevisionHistoryLimit = ptr.To[int32](2) })
 	for n := range 5 {
 		s.edit(setImage(fmt.Sprint(n)))
-		s.everywhere()
+		s.rollOut()
 	}
-	app := s.everywhere()
+	app := s.rollOut()
 	kept, err := History(t.Context(), s.hubClient, app)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var numbers []int64
-	for _, one := range kept {
-		numbers = append(numbers, one.Revision)
+	for _, revision := range kept {
+		numbers = append(numbers, revision.Revision)
 	}
 	if fmt.Sprint(numbers) != "[4 5 6]" {
-		t.Errorf("kept are %v", numbers)
+		t.Errorf("stored revisions = %v", numbers)
 	}
-	if remembered := len(s.memory.Of(app.UID).formers); remembered > 4 { // the newest rollout began before the oldest one was dropped
-		t.Errorf("%d revisions are remembered", remembered)
+	if cached := len(s.memory.Of(app.UID).previous); cached > 4 { // the newest rollout began before the oldest one was dropped
+		t.Errorf("%d revisions are remembered", cached)
 	}
 }
 
-// A cluster that is about to lose what it has is named, with the time and the reason.
-func TestStatusNamesWhoIsLeaving(t *testing.T) {
+// The status lists deselected clusters with the time and reason of their removal.
+func TestStatusListsLeavingClusters(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Placement.Clusters = []string{"a", "b"} })
 	app, log := s.reconcile()
 	if len(app.Status.Leaving) != 1 || app.Status.Leaving[0].Cluster != "c" || !app.Status.Leaving[0].RemovalTime.Equal(&metav1.Time{Time: s.now.Add(time.Minute)}) ||
@@ -335,29 +334,29 @@ func TestStatusNamesWhoIsLeaving(t *testing.T) {
 	if _, log := s.reconcile(); log != "-c/store-front" {
 		t.Errorf("a minute later: %q", log)
 	}
-	s.by.Finish()
+	s.dispatcher.Finish()
 	if app, _ := s.reconcile(); len(app.Status.Leaving) > 0 || app.Status.Counts.Leaving != 0 {
 		t.Errorf("it is still leaving: %+v", app.Status)
 	}
 }
 
-// An Application that is deleted right after its first delivery is kept until its clusters have lost it.
-func TestAnApplicationIsKeptUntilTheAPIHasNoWorks(t *testing.T) {
+// An Application deleted right after its first delivery keeps its finalizer until its works are gone.
+func TestFinalizerWaitsForLiveWorks(t *testing.T) {
 	s := newShop(t)
 	app, _ := s.reconcile()
 	if err := s.hubClient.Delete(t.Context(), app); err != nil {
 		t.Fatal(err)
 	}
-	s.by.Behind = true
+	s.dispatcher.Behind = true
 	request := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(app)}
 	if _, err := s.Reconcile(t.Context(), request); err == nil {
-		t.Error("it is not tried again")
+		t.Error("want an error while the cache is stale")
 	}
-	s.by.Behind = false
+	s.dispatcher.Behind = false
 	if _, log := s.reconcile(); log != "-a/store-front" {
 		t.Errorf("it is deleted from its cluster by %q", log)
 	}
-	s.by.Finish()
+	s.dispatcher.Finish()
 	if _, err := s.Reconcile(t.Context(), request); err != nil {
 		t.Fatal(err)
 	}

@@ -17,27 +17,27 @@ type Refreshed struct {
 	Now, Then *corev1alpha1.Component
 }
 
-// Refresh finds what spec.refreshTime would change of an Application, and changes nothing. The reader must have definitions and the
-// Application's ControllerRevisions.
+// Refresh previews the effect of setting spec.refreshTime. The reader must serve definitions and the Application's
+// ControllerRevisions.
 func Refresh(ctx context.Context, hubReader client.Reader, app *corev1alpha1.Application) ([]Refreshed, error) {
 	hub := reader{cached: hubReader, live: hubReader}
 	app, problems := variants.WithParameters(app)
 	app = variants.WithAllTraits(app)
-	now, wrong, err := hub.loadDefinitions(ctx, app, locksOf(app.Status))
+	locked, invalid, err := hub.loadDefinitions(ctx, app, locksOf(app.Status))
 	if err != nil {
 		return nil, err
 	}
-	problems = append(problems, wrong...)
-	then, wrong, err := hub.loadDefinitions(ctx, app, locks{})
+	problems = append(problems, invalid...)
+	latest, invalid, err := hub.loadDefinitions(ctx, app, locks{})
 	if err != nil {
 		return nil, err
 	}
-	if problems = append(problems, wrong...); len(problems) > 0 {
+	if problems = append(problems, invalid...); len(problems) > 0 {
 		return nil, errors.New(variants.Summarize(problems).Message)
 	}
 	var changed []Refreshed
 	for _, component := range app.Spec.Components {
-		before, after := now[component.Name].Snapshot(component), then[component.Name].Snapshot(component)
+		before, after := locked[component.Name].Snapshot(component), latest[component.Name].Snapshot(component)
 		if !reflect.DeepEqual(before, after) {
 			changed = append(changed, Refreshed{component.Name, variants.NewComponent(app, component, before), variants.NewComponent(app, component, after)})
 		}

@@ -64,9 +64,9 @@ func holdChanged() predicate.Predicate {
 // setRemoval reports the clusters that are about to lose the Application.
 func setRemoval(status *corev1alpha1.ApplicationStatus, app *corev1alpha1.Application, left rollout.Left) {
 	status.Leaving, status.PendingRemoval = nil, left.Pending
-	for _, one := range left.Leaving[:min(len(left.Leaving), maxUnhealthy)] {
+	for _, cluster := range left.Leaving[:min(len(left.Leaving), maxUnhealthy)] {
 		status.Leaving = append(status.Leaving, corev1alpha1.LeavingCluster{
-			Cluster: one.Cluster, RemovalTime: metav1.NewTime(one.At.Truncate(time.Second)), Message: whyLeaving(app), Reason: one.Reason,
+			Cluster: cluster.Cluster, RemovalTime: metav1.NewTime(cluster.At.Truncate(time.Second)), Message: whyLeaving(app), Reason: cluster.Reason,
 		})
 	}
 	if len(left.Leaving) == 0 {
@@ -81,11 +81,11 @@ func setRemoval(status *corev1alpha1.ApplicationStatus, app *corev1alpha1.Applic
 func describeRemoval(app *corev1alpha1.Application, leaving []rollout.Leaving) (reason, message string) {
 	var groups []rollout.Problem
 	clusters := map[string][]string{}
-	for _, one := range leaving {
-		if clusters[one.Reason] == nil {
-			groups = append(groups, one.Problem)
+	for _, cluster := range leaving {
+		if clusters[cluster.Reason] == nil {
+			groups = append(groups, cluster.Problem)
 		}
-		clusters[one.Reason] = append(clusters[one.Reason], one.Cluster)
+		clusters[cluster.Reason] = append(clusters[cluster.Reason], cluster.Cluster)
 	}
 	reason = groups[0].Reason
 	parts := make([]string, len(groups))

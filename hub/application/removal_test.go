@@ -56,41 +56,41 @@ func (s *shop) warnings() string {
 	return strings.Join(all, "\n")
 }
 
-func TestAWithheldRemovalIsVisibleUntilItIsConfirmed(t *testing.T) {
+func TestRemovalAwaitsConfirmation(t *testing.T) {
 	s := newShop(t)
 	s.upgradeAgents("a", "b", "c")
 	s.protection = Protection{Enabled: true, RemovalLimit: intstr.FromString("50%")}
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Placement.Clusters = []string{"a"} })
 	app := s.later("")
 	removing, ready := meta.FindStatusCondition(app.Status.Conditions, condition.Removing), meta.FindStatusCondition(app.Status.Conditions, condition.Ready)
 	if removing == nil || removing.Reason != condition.ReasonConfirmationRequired || app.Status.Leaving[1].Reason != removing.Reason {
 		t.Fatalf("got %+v", app.Status)
 	}
-	for _, told := range []string{removing.Message, ready.Message, s.warnings()} {
-		if strings.Count(told, `"b", "c": the removal exceeds the limit of 50%`) != 1 {
-			t.Errorf("it says %q", told)
+	for _, message := range []string{removing.Message, ready.Message, s.warnings()} {
+		if strings.Count(message, `"b", "c": the removal exceeds the limit of 50%`) != 1 {
+			t.Errorf("message = %q", message)
 		}
 	}
 	s.edit(func(next *corev1alpha1.Application) {
 		next.Spec.ConfirmedRemovals = []corev1alpha1.ClusterRemoval{*app.Status.PendingRemoval}
 	})
 	s.later("-b/store-front")
-	s.by.Finish()
+	s.dispatcher.Finish()
 	s.later("-c/store-front")
-	s.by.Finish()
+	s.dispatcher.Finish()
 	if app := s.later(""); app.Status.PendingRemoval != nil || meta.FindStatusCondition(app.Status.Conditions, condition.Removing) != nil {
 		t.Errorf("in the end: %+v", app.Status)
 	}
 }
 
-func TestAPauseHoldsRemovalButNotSigningOrDeletion(t *testing.T) {
+func TestPauseHoldsOnlyRemoval(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Paused, app.Spec.Placement.Clusters = true, []string{"a"}
 	})
-	s.by.SigningEpoch = "new"
+	s.dispatcher.SigningEpoch = "new"
 	app := s.later("+a/store-front +b/store-front +c/store-front")
 	if err := s.hubClient.Delete(t.Context(), app); err != nil {
 		t.Fatal(err)
@@ -99,14 +99,14 @@ func TestAPauseHoldsRemovalButNotSigningOrDeletion(t *testing.T) {
 }
 
 // The edit that turns protection on may be the one that removes something.
-func TestProtectionArrivesBeforeAnythingIsRemoved(t *testing.T) {
+func TestProtectionPrecedesRemoval(t *testing.T) {
 	s := newShop(t)
 	s.upgradeAgents("a", "b")
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Placement.RolloutStrategy = nil
 		app.Spec.Components = append(app.Spec.Components, corev1alpha1.ApplicationComponent{Name: "db", Type: "web", Properties: app.Spec.Components[0].Properties})
 	})
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.DeletionProtection, app.Spec.RemovalLimit = ptr.To(true), ptr.To(intstr.FromString("100%"))
 		app.Spec.Components, app.Spec.Placement.Clusters = app.Spec.Components[:1], []string{"a"}
@@ -115,17 +115,17 @@ func TestProtectionArrivesBeforeAnythingIsRemoved(t *testing.T) {
 		t.Errorf("got %q, want all works of a and b written", log)
 	}
 	s.later("-a/store-db -b/store-db -b/store-front")
-	s.by.SigningEpoch = "new" // the old agent of c keeps its works, and they are still signed
+	s.dispatcher.SigningEpoch = "new" // the old agent of c keeps its works, and they are still signed
 	s.later("+a/store-front +c/store-db +c/store-front")
 	s.upgradeAgents("c")
 	s.later("+c/store-db +c/store-front -c/store-db -c/store-front")
 }
 
-func TestTheDefaultOfProtectionRewritesOnlyWhenItChanges(t *testing.T) {
+func TestProtectionDefaultRewritesOnlyOnChange(t *testing.T) {
 	const all = "+a/store-front +b/store-front +c/store-front"
 	s := newShop(t)
 	s.upgradeAgents("a", "b", "c")
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Paused, app.Spec.DeletionProtection = true, ptr.To(false)
 	})
@@ -136,7 +136,7 @@ func TestTheDefaultOfProtectionRewritesOnlyWhenItChanges(t *testing.T) {
 	s.later(all)
 	s.start() // the default is off again, which a pause holds
 	s.later("")
-	s.by.SigningEpoch = "new"
+	s.dispatcher.SigningEpoch = "new"
 	s.later(all)
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Paused = false })
 	if app := s.later(all); app.Status.Rollout.Revision != 1 {
@@ -144,10 +144,10 @@ func TestTheDefaultOfProtectionRewritesOnlyWhenItChanges(t *testing.T) {
 	}
 }
 
-func TestAFailedRolloutIsAnEvent(t *testing.T) {
+func TestFailedRolloutEmitsEvent(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
-	s.by.Sick["a"] = true
+	s.rollOut()
+	s.dispatcher.Sick["a"] = true
 	s.edit(func(app *corev1alpha1.Application) {
 		setImage("b")(app)
 		app.Spec.Placement.RolloutStrategy.Progressive.ProgressDeadline = "15s"
@@ -159,27 +159,27 @@ func TestAFailedRolloutIsAnEvent(t *testing.T) {
 	}
 }
 
-func TestRetirementFollowsTheStrategy(t *testing.T) {
+func TestRetirementFollowsStrategy(t *testing.T) {
 	s := newShop(t)
-	s.everywhere()
+	s.rollOut()
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Retirement = &corev1alpha1.Retirement{After: []string{"missing"}}
 	})
 	s.later("")
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Retirement.After = nil })
 	s.later("-a/store-front")
-	s.by.Finish()
+	s.dispatcher.Finish()
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Retirement = nil })
 	s.later("+a/store-front")
 	s.edit(func(app *corev1alpha1.Application) {
 		app.Spec.Retirement, app.Spec.Placement.RolloutStrategy = &corev1alpha1.Retirement{}, nil
 	})
-	for _, row := range [][2]string{{"-a/store-front -b/store-front -c/store-front", condition.ReasonRetiring}, {"", condition.ReasonRetired}} {
-		ready := meta.FindStatusCondition(s.later(row[0]).Status.Conditions, condition.Ready)
-		if ready.Status != metav1.ConditionFalse || ready.Reason != row[1] {
-			t.Errorf("got %+v, want %s", ready, row[1])
+	for _, step := range [][2]string{{"-a/store-front -b/store-front -c/store-front", condition.ReasonRetiring}, {"", condition.ReasonRetired}} {
+		ready := meta.FindStatusCondition(s.later(step[0]).Status.Conditions, condition.Ready)
+		if ready.Status != metav1.ConditionFalse || ready.Reason != step[1] {
+			t.Errorf("got %+v, want %s", ready, step[1])
 		}
-		s.by.Finish()
+		s.dispatcher.Finish()
 	}
 }
 

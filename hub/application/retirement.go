@@ -24,7 +24,7 @@ import (
 const afterIndex = "spec.retirement.after"
 
 // retire takes an Application off its clusters. Its components are not read: until its turn, a cluster keeps what it has.
-func (r *Reconciler) retire(ctx context.Context, app *corev1alpha1.Application) (*outcome, error) {
+func (r *Reconciler) retire(ctx context.Context, app *corev1alpha1.Application) (*reconcileResult, error) {
 	fleet, err := rollout.ReadFleet(ctx, r.hubClient, app.Namespace)
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func (r *Reconciler) retire(ctx context.Context, app *corev1alpha1.Application) 
 	removal.Retirement = &rollout.Retirement{Turns: turns, Final: len(app.Spec.Retirement.After) == 0}
 	removal.Policy.Held = cmp.Or(removal.Policy.Held, held)
 	left, err := r.removeInOrder(ctx, app, removal)
-	return &outcome{retiring: true, left: left, deadline: nextDeadline(progress, left)}, errors.Join(failure, err)
+	return &reconcileResult{retiring: true, left: left, deadline: nextDeadline(progress, left)}, errors.Join(failure, err)
 }
 
 // turns reads how far the Applications that stay are on each cluster. While that is unknown for one of them, the retirement is held.
@@ -63,7 +63,7 @@ func (r *Reconciler) turns(ctx context.Context, app *corev1alpha1.Application) (
 			held = unknown
 			continue
 		}
-		_, chosen, err := rollout.Select(ctx, r.hubClient, other.Namespace, other.Spec.Placement)
+		_, selection, err := rollout.Select(ctx, r.hubClient, other.Namespace, other.Spec.Placement)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -71,10 +71,10 @@ func (r *Reconciler) turns(ctx context.Context, app *corev1alpha1.Application) (
 		if err != nil {
 			return nil, nil, err
 		}
-		if chosen.Problem != nil || other.Status.AcceptedGeneration != other.Generation || other.Spec.Retirement != nil || other.DeletionTimestamp != nil {
+		if selection.Problem != nil || other.Status.AcceptedGeneration != other.Generation || other.Spec.Retirement != nil || other.DeletionTimestamp != nil {
 			held = unknown
 		}
-		for _, cluster := range chosen.Clusters {
+		for _, cluster := range selection.Clusters {
 			switch {
 			case turns[cluster] == rollout.SuccessorPending || !hasArrived(other, works, cluster):
 				turns[cluster] = rollout.SuccessorPending
@@ -88,7 +88,7 @@ func (r *Reconciler) turns(ctx context.Context, app *corev1alpha1.Application) (
 	return turns, held, nil
 }
 
-// hasArrived tells whether the rollout of an Application has reached a cluster. It need not be healthy there: it may be waiting for objects of
+// hasArrived reports whether the rollout of an Application has reached a cluster. It need not be healthy there: it may be waiting for objects of
 // the Application that retires. Works that a revision does not change are not written for it.
 func hasArrived(app *corev1alpha1.Application, works rollout.Works, cluster string) bool {
 	rolled, dispatched := app.Status.Rollout, meta.FindStatusCondition(app.Status.Conditions, condition.Dispatched)
@@ -107,7 +107,7 @@ func retiringStatus(app *corev1alpha1.Application, left rollout.Left) corev1alph
 		next.AcceptedGeneration = app.Generation
 	}
 	next.Counts = corev1alpha1.ApplicationCounts{Retained: int32(left.Retained), Leaving: int32(len(left.Leaving))}
-	next.Conditions = slices.DeleteFunc(next.Conditions, func(one metav1.Condition) bool { return one.Type != condition.Ready && one.Type != condition.Removing })
+	next.Conditions = slices.DeleteFunc(next.Conditions, func(c metav1.Condition) bool { return c.Type != condition.Ready && c.Type != condition.Removing })
 	setRemoval(&next, app, left)
 	set := setter(&next, app.Generation)
 	switch removing := meta.FindStatusCondition(next.Conditions, condition.Removing); {

@@ -10,58 +10,58 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAFailedRevisionIsRolledBackUntilTheNextChange(t *testing.T) {
+func TestRollbackLastsUntilNextChange(t *testing.T) {
 	for name, first := range map[string]string{"the same everywhere": "paused: false", "with cluster values": byRegion} {
 		t.Run(name, func(t *testing.T) {
 			s := newShop(t)
 			s.label("region", "eu", "a", "b", "c")
 			s.spec(first + "\nonFailure: Rollback")
 			s.expect("the first revision", onAll)
-			s.by.Sick["b"] = true
+			s.dispatcher.Sick["b"] = true
 			s.edit(setImage("bad"))
 			s.expect("two waves", "+a/store-front +b/store-front")
-			s.by.Late = true
+			s.dispatcher.Late = true
 			if app, log := s.reconcile(); log != "" || app.Status.Rollback == nil {
 				t.Fatalf("the rollback must be stored before it begins: %s, %+v", log, app.Status.Rollback)
 			}
 			s.start()
-			s.by.Sick["a"] = true // b does not wait for it
+			s.dispatcher.Sick["a"] = true // b does not wait for it
 			s.expect("the rollback", "+a/store-front +b/store-front")
-			clear(s.by.Sick)
+			clear(s.dispatcher.Sick)
 			s.spec("revisionHistoryLimit: 0")
 			s.start()
 			app := s.expect("an edit that changes no content", "")
-			says(t, app, condition.Ready, condition.ReasonRolledBack, "revision 1 is healthy on 3 of 3", `failed on "b"`)
+			assertCondition(t, app, condition.Ready, condition.ReasonRolledBack, "revision 1 is healthy on 3 of 3", `failed on "b"`)
 			if again, _ := s.reconcile(); again.ResourceVersion != app.ResourceVersion {
 				t.Error("the status is written again without a change")
 			}
 			want := corev1alpha1.ApplicationRollout{Revision: 2, StableRevision: 1, Failed: 1, Waiting: 2}
 			if *app.Status.Rollout != want || !meta.IsStatusConditionTrue(app.Status.Conditions, condition.Stalled) ||
 				!strings.Contains(string(app.Spec.Components[0].Properties.Raw), "bad") {
-				t.Errorf("it stands at %+v, with spec %+v", app.Status.Rollout, app.Spec)
+				t.Errorf("rollout = %+v, with spec %+v", app.Status.Rollout, app.Spec)
 			}
-			s.runs("b", map[bool]string{true: "b.eu", false: "a"}[first == byRegion])
+			s.assertImage("b", map[bool]string{true: "b.eu", false: "a"}[first == byRegion])
 			s.edit(setImage("fixed"))
 			if app := s.expect("the next change", onAll); app.Status.Rollback != nil || app.Status.Rollout.StableRevision != 3 {
-				t.Errorf("it ends as %+v", app.Status)
+				t.Errorf("final status = %+v", app.Status)
 			}
 		})
 	}
 }
 
-func TestARollbackRemovesWhatTheFailedRevisionAdded(t *testing.T) {
+func TestRollbackPrunesAddedComponents(t *testing.T) {
 	s := newShop(t)
 	s.spec("onFailure: Rollback\nplacement: {rolloutStrategy: null}")
 	s.expect("the first revision", onAll)
-	s.by.Sick["store-new"], s.by.Late = true, true
+	s.dispatcher.Sick["store-new"], s.dispatcher.Late = true, true
 	s.spec(`components: [{name: front, type: web, properties: {image: a}}, {name: new, type: web, properties: {image: a}}]`)
 	s.expect("the rollback", "+a/store-new +b/store-new +c/store-new -a/store-new -b/store-new -c/store-new")
-	clear(s.by.Sick)
+	clear(s.dispatcher.Sick)
 	s.spec("onFailure: Stop")
-	says(t, s.expect("a retry", "+a/store-new +b/store-new +c/store-new"), condition.Ready, condition.ReasonReady)
+	assertCondition(t, s.expect("a retry", "+a/store-new +b/store-new +c/store-new"), condition.Ready, condition.ReasonReady)
 }
 
-func TestSomeFailuresAreNotRolledBack(t *testing.T) {
+func TestRollbackRefused(t *testing.T) {
 	for want, change := range map[string]func(*shop){
 		"itself a rollback to revision 1": func(s *shop) {
 			s.edit(setImage("a"))
@@ -75,20 +75,20 @@ func TestSomeFailuresAreNotRolledBack(t *testing.T) {
 			s.expect("the first revision", onAll)
 			s.edit(setImage("b"))
 			s.expect("the second revision", onAll)
-			s.by.Sick["a"], s.by.Late = true, true
+			s.dispatcher.Sick["a"], s.dispatcher.Late = true, true
 			change(s)
-			says(t, s.expect("the failure", "+a/store-front"), condition.RolledOut, condition.ReasonTooManyFailures, "not rolled back", want)
+			assertCondition(t, s.expect("the failure", "+a/store-front"), condition.RolledOut, condition.ReasonTooManyFailures, "not rolled back", want)
 		})
 	}
 }
 
-func TestAStableRevisionThatDegradesIsNotRolledBack(t *testing.T) {
+func TestDegradedStableRevisionIsNotRolledBack(t *testing.T) {
 	s := newShop(t)
 	s.spec("onFailure: Rollback")
 	s.expect("the first revision", onAll)
 	s.edit(setImage("b"))
 	s.expect("the second revision", onAll)
-	s.by.Sick["a"], s.by.Late = true, true
+	s.dispatcher.Sick["a"], s.dispatcher.Late = true, true
 	if app := s.expect("an outage", ""); app.Status.Rollback != nil {
 		t.Errorf("it rolls back: %+v", app.Status.Rollback)
 	}

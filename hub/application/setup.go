@@ -36,13 +36,13 @@ import (
 	"wheelwright.dev/wheelwright/shared/requests"
 )
 
-// Options of Setup.
+// Options configures Setup.
 type Options struct {
 	Engine  *rollout.Engine
 	Checker Checker
 	// Diagnostics may be nil. Statuses have no causes then.
 	Diagnostics Diagnostics
-	// DefaultServiceAccount is whose rights the Components of an Application have that names no account. Default: the agent's rights.
+	// DefaultServiceAccount is used by Applications that specify none. If empty, they have the agent's permissions.
 	DefaultServiceAccount string
 	// Protection is for Applications that do not set their own.
 	Protection Protection
@@ -52,7 +52,7 @@ type Options struct {
 	Secrets Secrets
 	// Workers is how many Applications are reconciled at a time.
 	Workers int
-	// KeyChanges has an event whenever what was dispatched must be signed anew.
+	// KeyChanges receives an event whenever works must be re-signed.
 	KeyChanges <-chan event.GenericEvent
 }
 
@@ -77,7 +77,7 @@ func Setup(mgr ctrl.Manager, options Options) error {
 	if r.graph, err = dependencygraph.New(context.Background(), mgr.GetFieldIndexer(), mgr.GetClient()); err != nil {
 		return err
 	}
-	every, concerned := handler.EnqueueRequestsFromMapFunc(r.everyApplication), handler.EnqueueRequestsFromMapFunc(r.concerned)
+	enqueueAll, enqueueForCluster := handler.EnqueueRequestsFromMapFunc(r.everyApplication), handler.EnqueueRequestsFromMapFunc(r.requestsForCluster)
 	relabelled := predicate.LabelChangedPredicate{} // or joined, or gone: any Application may select the cluster now
 	applications := ctrl.NewControllerManagedBy(mgr).
 		Named("application").
@@ -85,19 +85,19 @@ func Setup(mgr ctrl.Manager, options Options) error {
 		Watches(&corev1alpha1.Application{}, handler.EnqueueRequestsFromMapFunc(r.retiringAfter)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.ownerOfWork)).
 		Watches(&workv1.ManifestWork{}, handler.EnqueueRequestsFromMapFunc(r.freedByWork), builder.WithPredicates(owner.OnlyDeletes())).
-		Watches(&clusterv1.ManagedCluster{}, every, builder.WithPredicates(relabelled, startup.SkipInitialList())).
-		Watches(&clusterv1.ManagedCluster{}, concerned, builder.WithPredicates(owner.ClusterChanged(capability.ClaimOf), predicate.Not[client.Object](relabelled))).
+		Watches(&clusterv1.ManagedCluster{}, enqueueAll, builder.WithPredicates(relabelled, startup.SkipInitialList())).
+		Watches(&clusterv1.ManagedCluster{}, enqueueForCluster, builder.WithPredicates(owner.ClusterChanged(capability.ClaimOf), predicate.Not[client.Object](relabelled))).
 		Watches(&clusterv1.ManagedCluster{}, handler.EnqueueRequestsFromMapFunc(r.readersOfClaims), builder.WithPredicates(claimsChanged())).
-		Watches(&addonv1alpha1.ManagedClusterAddOn{}, concerned, builder.WithPredicates(owner.AddonChanged())).
-		Watches(&clusterv1beta2.ManagedClusterSet{}, every, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		Watches(&addonv1alpha1.ManagedClusterAddOn{}, enqueueForCluster, builder.WithPredicates(owner.AddonChanged())).
+		Watches(&clusterv1beta2.ManagedClusterSet{}, enqueueAll, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&clusterv1beta2.ManagedClusterSetBinding{}, handler.EnqueueRequestsFromMapFunc(r.applicationsIn), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&clusterv1beta1.PlacementDecision{}, handler.EnqueueRequestsFromMapFunc(r.applicationsIn)).
 		Watches(&corev1alpha1.TraitDefinition{}, handler.EnqueueRequestsFromMapFunc(r.usersOfDefinition), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&corev1alpha1.WorkflowStepDefinition{}, handler.EnqueueRequestsFromMapFunc(r.usersOfDefinition), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&corev1alpha1.ComponentDefinition{}, handler.EnqueueRequestsFromMapFunc(r.usersOfDefinition), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Watches(&corev1alpha1.WorkflowRequest{}, handler.EnqueueRequestsFromMapFunc(r.ofDriftPause)).
+		Watches(&corev1alpha1.WorkflowRequest{}, handler.EnqueueRequestsFromMapFunc(r.requestsForDriftPause)).
 		WatchesRawSource(r.engine.HandoverSource()).
-		WatchesRawSource(source.Channel(options.KeyChanges, every)).
+		WatchesRawSource(source.Channel(options.KeyChanges, enqueueAll)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: options.Workers})
 	r.watchDependencies(applications)
 	if options.Secrets != nil {
@@ -135,15 +135,15 @@ func (r *Reconciler) ownerOfWork(ctx context.Context, work client.Object) []reco
 	return requests
 }
 
-// concerned are the Applications that select a cluster or have something on it, where the cluster has changed, or its addon.
-func (r *Reconciler) concerned(_ context.Context, object client.Object) []reconcile.Request {
+// requestsForCluster maps a ManagedCluster or its addon to the Applications that select the cluster or have works on
+// it.
+func (r *Reconciler) requestsForCluster(_ context.Context, object client.Object) []reconcile.Request {
 	return r.engine.Concerned(cmp.Or(object.GetNamespace(), object.GetName()))
 }
 
-// freedByWork maps a work that is gone to those who missed it: the Applications that need its namespace, or that were
-// refused its name.
+// freedByWork maps a deleted work to the Applications that need its namespace, or that conflicted with its name.
 func (r *Reconciler) freedByWork(ctx context.Context, work client.Object) []reconcile.Request {
-	keep := refused
+	keep := hasClaimConflict
 	if work.GetLabels()[dispatch.KindLabel] == dispatch.KindNamespace {
 		keep = nil
 	}
@@ -158,8 +158,7 @@ func (r *Reconciler) applicationsIn(ctx context.Context, object client.Object) [
 	return r.list(ctx, nil, client.InNamespace(object.GetNamespace()))
 }
 
-// usersOfDefinition are the Applications that a change of a definition concerns: those that use it, and those whose newest spec may wait for
-// it.
+// usersOfDefinition maps a definition to the Applications that lock it, or whose newest spec may be waiting for it.
 func (r *Reconciler) usersOfDefinition(ctx context.Context, definition client.Object) []reconcile.Request {
 	return r.list(ctx, func(app *corev1alpha1.Application) bool {
 		return app.Status.AcceptedGeneration != app.Generation || slices.ContainsFunc(locksOf(app.Status).all(), func(lock corev1alpha1.DefinitionLock) bool {
@@ -174,9 +173,9 @@ func (r *Reconciler) list(ctx context.Context, keep func(*corev1alpha1.Applicati
 	return listed
 }
 
-// refused Applications have a pair that another owner holds.
-func refused(app *corev1alpha1.Application) bool {
-	return slices.ContainsFunc(app.Status.UnhealthyComponents, func(reading corev1alpha1.ComponentReading) bool {
-		return reading.Reason == condition.ReasonClaimed
+// hasClaimConflict reports whether another owner holds one of the Application's works.
+func hasClaimConflict(app *corev1alpha1.Application) bool {
+	return slices.ContainsFunc(app.Status.UnhealthyComponents, func(entry corev1alpha1.ComponentReading) bool {
+		return entry.Reason == condition.ReasonClaimed
 	})
 }

@@ -13,16 +13,16 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestKstatusFollowsAnApplication(t *testing.T) {
-	delivered := func(state dispatch.State, reason string) outcome {
-		return outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(state, reason))}}}
+func TestKstatus(t *testing.T) {
+	delivered := func(state dispatch.State, reason string) reconcileResult {
+		return reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(state, reason))}}}
 	}
 	app := &corev1alpha1.Application{}
 	for i, step := range []struct {
-		found outcome
-		want  kstatus.Status
+		result reconcileResult
+		want   kstatus.Status
 	}{
-		{outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, kstatus.FailedStatus},
+		{reconcileResult{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, kstatus.FailedStatus},
 		{delivered(dispatch.Unhealthy, condition.ReasonProgressing), kstatus.InProgressStatus},
 		{delivered(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded), kstatus.FailedStatus},
 		{delivered(dispatch.Unknown, dispatch.ReasonClusterUnavailable), kstatus.InProgressStatus},
@@ -30,7 +30,7 @@ func TestKstatusFollowsAnApplication(t *testing.T) {
 		{delivered(dispatch.Healthy, condition.ReasonHealthy), kstatus.CurrentStatus},
 	} {
 		app.Generation++
-		app.Status = nextStatus(app, step.found)
+		app.Status = nextStatus(app, step.result)
 		object, err := runtime.DefaultUnstructuredConverter.ToUnstructured(app)
 		if err != nil {
 			t.Fatal(err)

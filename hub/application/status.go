@@ -15,11 +15,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// maxUnhealthy is how many pairs, and how many clusters that leave, a status names; its counts hold the whole number.
+// maxUnhealthy limits the unhealthy components and leaving clusters that a status lists. The counts are not limited.
 const maxUnhealthy = 50
 
-// outcome is what one reconcile found, from which the status is made.
-type outcome struct {
+// reconcileResult holds the observations from which the status is computed.
+type reconcileResult struct {
 	// rejected is set when the spec was not accepted; existing deliveries are not changed.
 	rejected *problem
 	// retiring is set for an Application with spec.retirement. Only left and deadline are set then.
@@ -33,7 +33,7 @@ type outcome struct {
 	revision  int64
 	rollback  rollback
 	progress  rollout.Progress
-	// tally is that of the progress. If it is nil, it is computed.
+	// tally summarizes progress. It is computed if nil.
 	tally    *tally
 	left     rollout.Left
 	deadline time.Time
@@ -41,39 +41,38 @@ type outcome struct {
 	retry time.Time
 }
 
-// nextStatus is the status that follows from the outcome. It is a pure function of its arguments, but for the transition
-// times of conditions.
-func nextStatus(app *corev1alpha1.Application, found outcome) corev1alpha1.ApplicationStatus {
+// nextStatus computes the status from a reconcile's result. It is pure, except for condition transition times.
+func nextStatus(app *corev1alpha1.Application, result reconcileResult) corev1alpha1.ApplicationStatus {
 	next := *app.Status.DeepCopy()
 	next.ObservedGeneration = app.Generation
-	if found.rejected != nil {
-		reject(&next, app.Generation, *found.rejected)
+	if result.rejected != nil {
+		reject(&next, app.Generation, *result.rejected)
 		return next
 	}
-	if found.retiring {
-		return retiringStatus(app, found.left)
+	if result.retiring {
+		return retiringStatus(app, result.left)
 	}
 	next.AcceptedGeneration = app.Generation
-	next.DefinitionLocks, next.TraitLocks, next.StepLocks = found.locks.components, found.locks.traits, found.locks.steps
-	next.HealthRuleLocks = found.locks.healthRules
-	next.NewerDefinitions, next.RefreshTime = found.newer, app.Spec.RefreshTime
-	if found.tally == nil {
-		found.tally = newTally(found.progress)
+	next.DefinitionLocks, next.TraitLocks, next.StepLocks = result.locks.components, result.locks.traits, result.locks.steps
+	next.HealthRuleLocks = result.locks.healthRules
+	next.NewerDefinitions, next.RefreshTime = result.newer, app.Spec.RefreshTime
+	if result.tally == nil {
+		result.tally = newTally(result.progress)
 	}
-	next.Counts, next.UnhealthyComponents = count(found), found.tally.unhealthy()
-	setRemoval(&next, app, found.left)
+	next.Counts, next.UnhealthyComponents = count(result), result.tally.unhealthy()
+	setRemoval(&next, app, result.left)
 	set := setter(&next, app.Generation)
 	set(condition.Accepted, metav1.ConditionTrue, condition.ReasonAccepted, "the spec is valid")
-	setSpecWarnings(&next, set, found.warnings)
-	if found.misplaced != nil {
-		set(condition.Placed, metav1.ConditionFalse, found.misplaced.Reason, found.misplaced.Message)
+	setSpecWarnings(&next, set, result.warnings)
+	if result.misplaced != nil {
+		set(condition.Placed, metav1.ConditionFalse, result.misplaced.Reason, result.misplaced.Message)
 	} else {
-		set(condition.Placed, metav1.ConditionTrue, condition.ReasonPlaced, placed(found))
+		set(condition.Placed, metav1.ConditionTrue, condition.ReasonPlaced, placedMessage(result))
 	}
-	setDispatched(set, next.Counts, found.tally)
-	next.Rollout = countRollout(app.Status.Rollout, found)
-	setRolledOut(set, app, *next.Rollout, found)
-	setReady(set, found, next)
+	setDispatched(set, next.Counts, result.tally)
+	next.Rollout = countRollout(app.Status.Rollout, result)
+	setRolledOut(set, app, *next.Rollout, result)
+	setReady(set, result, next)
 	return next
 }
 
@@ -90,21 +89,21 @@ func setter(status *corev1alpha1.ApplicationStatus, generation int64) setConditi
 	}
 }
 
-// reject says why the spec is refused. Counts and unhealthy components go on telling of what was delivered before.
-func reject(status *corev1alpha1.ApplicationStatus, generation int64, wrong problem) {
+// reject records why the spec is rejected. Counts and unhealthy components still describe the previous delivery.
+func reject(status *corev1alpha1.ApplicationStatus, generation int64, invalid problem) {
 	set := setter(status, generation)
-	message := wrong.Message
+	message := invalid.Message
 	if status.AcceptedGeneration > 0 {
 		message += "; existing deliveries are not changed"
 	}
-	set(condition.Accepted, metav1.ConditionFalse, wrong.Reason, message)
-	set(condition.Ready, metav1.ConditionFalse, wrong.Reason, message)
+	set(condition.Accepted, metav1.ConditionFalse, invalid.Reason, message)
+	set(condition.Ready, metav1.ConditionFalse, invalid.Reason, message)
 }
 
-// placed says how many clusters are selected, and what happens to those that are not any more.
-func placed(found outcome) string {
-	message := condition.Count(found.clusters, "cluster") + " selected"
-	if left := found.left.Leaving; len(left) > 0 {
+// placedMessage describes how many clusters are selected, and what happens to deselected ones.
+func placedMessage(result reconcileResult) string {
+	message := condition.Count(result.clusters, "cluster") + " selected"
+	if left := result.left.Leaving; len(left) > 0 {
 		first := slices.MinFunc(left, func(a, b rollout.Leaving) int { return a.At.Compare(b.At) })
 		message += fmt.Sprintf("; %d no longer selected: what was delivered there is deleted, first on %s at %s at the earliest",
 			len(left), first.Cluster, first.At.UTC().Format(time.RFC3339))
@@ -112,15 +111,15 @@ func placed(found outcome) string {
 	return message
 }
 
-func count(found outcome) corev1alpha1.ApplicationCounts {
-	counts := found.tally.counts
-	counts.Clusters, counts.Retained, counts.Leaving = int32(found.clusters), int32(found.left.Retained), int32(len(found.left.Leaving))
+func count(result reconcileResult) corev1alpha1.ApplicationCounts {
+	counts := result.tally.counts
+	counts.Clusters, counts.Retained, counts.Leaving = int32(result.clusters), int32(result.left.Retained), int32(len(result.left.Leaving))
 	return counts
 }
 
-// dispatched: the pair's work carries the wanted content.
-func dispatched(reading dispatch.Reading) bool {
-	switch reading.Reason {
+// dispatched reports whether the work carries the desired content.
+func dispatched(feedback dispatch.Reading) bool {
+	switch feedback.Reason {
 	case dispatch.ReasonNotDispatched, dispatch.ReasonTerminating, dispatch.ReasonAddonNotEnabled, condition.ReasonClaimed,
 		condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, condition.ReasonDispatchFailed, dispatch.ReasonAgentOutdated:
 		return false
@@ -130,21 +129,21 @@ func dispatched(reading dispatch.Reading) bool {
 
 const maxSeverity = 5
 
-// severity ranks what is not healthy: failures come before what is only in progress.
-func severity(standing *rollout.Standing) int {
-	if standing.Blocked {
+// severity ranks unhealthy objects, with failures above progress.
+func severity(status *rollout.Standing) int {
+	if status.Blocked {
 		return 4
 	}
-	switch of := class.Of(standing.Reading.Reason); {
-	case of == class.Conflict:
+	switch reasonClass := class.Of(status.Reading.Reason); {
+	case reasonClass == class.Conflict:
 		return maxSeverity
-	case of.NeedsAttention():
+	case reasonClass.NeedsAttention():
 		return 4
-	case of.IsUnknown():
+	case reasonClass.IsUnknown():
 		return 3
-	case standing.Reading.Reason == condition.ReasonWaitingForRollout:
+	case status.Reading.Reason == condition.ReasonWaitingForRollout:
 		return 0
-	case of == class.Waiting:
+	case reasonClass == class.Waiting:
 		return 1
 	}
 	return 2
@@ -160,11 +159,11 @@ func setDispatched(set setCondition, counts corev1alpha1.ApplicationCounts, t *t
 		fmt.Sprintf("%d of %d ManifestWorks have this generation", counts.Dispatched, counts.Desired))
 }
 
-// setReady sums everything up, the worst first.
-func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStatus) {
+// setReady sets the Ready condition from the most severe problem.
+func setReady(set setCondition, result reconcileResult, next corev1alpha1.ApplicationStatus) {
 	counts := next.Counts
-	if found.misplaced != nil {
-		set(condition.Ready, metav1.ConditionFalse, found.misplaced.Reason, found.misplaced.Message)
+	if result.misplaced != nil {
+		set(condition.Ready, metav1.ConditionFalse, result.misplaced.Reason, result.misplaced.Message)
 		return
 	}
 	if counts.Healthy == counts.Desired {
@@ -177,7 +176,7 @@ func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStat
 	}
 	first := next.UnhealthyComponents[0]
 	message := fmt.Sprintf("%d of %d healthy; %s on %s: %s", counts.Healthy, counts.Desired, first.Component, first.Cluster, first.Message)
-	if found.tally != nil && found.tally.clusters[first.Cluster].phase == rollout.Blocked {
+	if result.tally != nil && result.tally.clusters[first.Cluster].phase == rollout.Blocked {
 		set(condition.Ready, metav1.ConditionFalse, first.Reason, message)
 		return
 	}
@@ -185,18 +184,17 @@ func setReady(set setCondition, found outcome, next corev1alpha1.ApplicationStat
 		message = fmt.Sprintf("%d of %d healthy, %d waiting for the rollout; %s on %s: %s",
 			counts.Healthy, counts.Desired, counts.Waiting, first.Component, first.Cluster, first.Message)
 	}
-	switch of := class.Of(first.Reason); {
-	case of.NeedsAttention():
+	switch reasonClass := class.Of(first.Reason); {
+	case reasonClass.NeedsAttention():
 		set(condition.Ready, metav1.ConditionFalse, first.Reason, message)
-	case of.IsUnknown():
+	case reasonClass.IsUnknown():
 		set(condition.Ready, metav1.ConditionUnknown, first.Reason, message)
 	default:
 		set(condition.Ready, metav1.ConditionFalse, condition.ReasonProgressing, message)
 	}
 }
 
-// nextDeadline is when something is due by itself: the first progressing pair becomes a failed one, the rollout goes on, or a cluster loses
-// what it has. Zero when nothing is.
+// nextDeadline returns when the next progress deadline, rollout step or removal is due, or zero.
 func nextDeadline(progress rollout.Progress, left rollout.Left) time.Time {
 	return rollout.Earlier(left.Next, progress.Due)
 }

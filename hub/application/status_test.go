@@ -14,42 +14,42 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func reading(state dispatch.State, reason string) dispatch.Reading {
+func newFeedback(state dispatch.State, reason string) dispatch.Reading {
 	return dispatch.Reading{State: state, Reason: reason, Message: "says " + reason}
 }
 
-func on(cluster, component string, reading dispatch.Reading) rollout.Standing {
-	return rollout.Standing{Cluster: cluster, Object: component, Reading: reading}
+func statusOn(cluster, component string, feedback dispatch.Reading) rollout.Standing {
+	return rollout.Standing{Cluster: cluster, Object: component, Reading: feedback}
 }
 
-func TestReadySumsUpTheWorstFirst(t *testing.T) {
-	healthy := reading(dispatch.Healthy, condition.ReasonHealthy)
+func TestReadyReportsWorstProblem(t *testing.T) {
+	healthy := newFeedback(dispatch.Healthy, condition.ReasonHealthy)
 	misplaced := &rollout.Problem{Reason: condition.ReasonNoClusters, Message: "nothing selected"}
 	cases := map[string]struct {
-		found  outcome
+		result reconcileResult
 		status metav1.ConditionStatus
 		reason string
 	}{
-		"AllHealthy": {outcome{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", healthy), on("b", "web", healthy)}}}, metav1.ConditionTrue, condition.ReasonReady},
-		"OneNotProcessed": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", healthy), on("a", "db", reading(dispatch.Unknown, dispatch.ReasonNotProcessed))}}},
+		"AllHealthy": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy), statusOn("b", "web", healthy)}}}, metav1.ConditionTrue, condition.ReasonReady},
+		"OneNotProcessed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy), statusOn("a", "db", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed))}}},
 			metav1.ConditionFalse, condition.ReasonProgressing},
-		"OneUnhealthy": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unhealthy, condition.ReasonProgressing))}}},
+		"OneUnhealthy": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unhealthy, condition.ReasonProgressing))}}},
 			metav1.ConditionFalse, condition.ReasonProgressing},
-		"OneTooLong": {outcome{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, dispatch.ReasonClusterUnavailable)),
-			on("b", "web", reading(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded},
-		"Claimed": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, condition.ReasonClaimed)),
-			on("a", "db", reading(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonClaimed},
-		"ClusterDown": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, dispatch.ReasonClusterUnavailable))}}}, metav1.ConditionUnknown, dispatch.ReasonClusterUnavailable},
-		"WriteFailed": {outcome{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", reading(dispatch.Unknown, condition.ReasonDispatchFailed))}}}, metav1.ConditionFalse, condition.ReasonDispatchFailed},
-		"NoClusters":  {outcome{misplaced: misplaced}, metav1.ConditionFalse, condition.ReasonNoClusters},
-		"Rejected":    {outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, metav1.ConditionFalse, condition.ReasonInvalidProperties},
-		"ClusterGoneOfTwo": {outcome{misplaced: &rollout.Problem{Reason: condition.ReasonUnknownCluster, Message: "gone"}, clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "web", healthy)}}},
+		"OneTooLong": {reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable)),
+			statusOn("b", "web", newFeedback(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonProgressDeadlineExceeded},
+		"Claimed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonClaimed)),
+			statusOn("a", "db", newFeedback(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded))}}}, metav1.ConditionFalse, condition.ReasonClaimed},
+		"ClusterDown": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonClusterUnavailable))}}}, metav1.ConditionUnknown, dispatch.ReasonClusterUnavailable},
+		"WriteFailed": {reconcileResult{clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", newFeedback(dispatch.Unknown, condition.ReasonDispatchFailed))}}}, metav1.ConditionFalse, condition.ReasonDispatchFailed},
+		"NoClusters":  {reconcileResult{misplaced: misplaced}, metav1.ConditionFalse, condition.ReasonNoClusters},
+		"Rejected":    {reconcileResult{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: "no"}}, metav1.ConditionFalse, condition.ReasonInvalidProperties},
+		"ClusterGoneOfTwo": {reconcileResult{misplaced: &rollout.Problem{Reason: condition.ReasonUnknownCluster, Message: "gone"}, clusters: 1, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "web", healthy)}}},
 			metav1.ConditionFalse, condition.ReasonUnknownCluster},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 3}}
-			next := nextStatus(app, c.found)
+			next := nextStatus(app, c.result)
 			ready := meta.FindStatusCondition(next.Conditions, condition.Ready)
 			if ready == nil || ready.Status != c.status || ready.Reason != c.reason || ready.ObservedGeneration != 3 {
 				t.Errorf("got %+v, want %s/%s", ready, c.status, c.reason)
@@ -61,23 +61,23 @@ func TestReadySumsUpTheWorstFirst(t *testing.T) {
 	}
 }
 
-func TestRejectionKeepsWhatWasAccepted(t *testing.T) {
+func TestRejectionKeepsAcceptedState(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 5}}
 	app.Status.AcceptedGeneration = 4
 	app.Status.DefinitionLocks = []corev1alpha1.DefinitionLock{{Type: "webservice"}}
-	next := nextStatus(app, outcome{rejected: &problem{Reason: condition.ReasonDependencyCycle, Message: "a → a"}})
+	next := nextStatus(app, reconcileResult{rejected: &problem{Reason: condition.ReasonDependencyCycle, Message: "a → a"}})
 	if next.AcceptedGeneration != 4 || len(next.DefinitionLocks) != 1 || next.ObservedGeneration != 5 {
 		t.Errorf("got %+v", next)
 	}
 }
 
 func TestStatusIsBounded(t *testing.T) {
-	var standings []rollout.Standing
+	var statuses []rollout.Standing
 	for i := range 1000 {
-		standings = append(standings, on(fmt.Sprintf("c%04d", i), "web", reading(dispatch.Unknown, dispatch.ReasonNotProcessed)))
+		statuses = append(statuses, statusOn(fmt.Sprintf("c%04d", i), "web", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed)))
 	}
-	standings[999].Reading = reading(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded)
-	next := nextStatus(&corev1alpha1.Application{}, outcome{clusters: 1000, progress: rollout.Progress{Standings: standings}})
+	statuses[999].Reading = newFeedback(dispatch.Unhealthy, condition.ReasonProgressDeadlineExceeded)
+	next := nextStatus(&corev1alpha1.Application{}, reconcileResult{clusters: 1000, progress: rollout.Progress{Standings: statuses}})
 	if len(next.UnhealthyComponents) != maxUnhealthy || next.Counts.Desired != 1000 || next.Counts.Unknown != 999 || next.Counts.Unhealthy != 1 {
 		t.Errorf("got %d unhealthy and %+v", len(next.UnhealthyComponents), next.Counts)
 	}
@@ -86,12 +86,12 @@ func TestStatusIsBounded(t *testing.T) {
 	}
 }
 
-func TestWhatWaitsForTheRolloutIsCountedApart(t *testing.T) {
-	standings := []rollout.Standing{
-		on("a", "web", reading(dispatch.Unknown, dispatch.ReasonNotProcessed)), on("b", "web", reading(dispatch.Unknown, condition.ReasonWaitingForRollout)),
-		on("a", "db", reading(dispatch.Healthy, "")), on("b", "db", reading(dispatch.Healthy, "")),
+func TestWaitingComponentsAreCountedSeparately(t *testing.T) {
+	statuses := []rollout.Standing{
+		statusOn("a", "web", newFeedback(dispatch.Unknown, dispatch.ReasonNotProcessed)), statusOn("b", "web", newFeedback(dispatch.Unknown, condition.ReasonWaitingForRollout)),
+		statusOn("a", "db", newFeedback(dispatch.Healthy, "")), statusOn("b", "db", newFeedback(dispatch.Healthy, "")),
 	}
-	next := nextStatus(&corev1alpha1.Application{}, outcome{clusters: 2, progress: rollout.Progress{Standings: standings}})
+	next := nextStatus(&corev1alpha1.Application{}, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: statuses}})
 	if want := (corev1alpha1.ApplicationCounts{Clusters: 2, Desired: 4, Dispatched: 3, Healthy: 2, Unknown: 1, Waiting: 1}); next.Counts != want {
 		t.Errorf("got %+v, want %+v", next.Counts, want)
 	}
@@ -101,27 +101,26 @@ func TestWhatWaitsForTheRolloutIsCountedApart(t *testing.T) {
 	}
 }
 
-func TestOnlyCountsArePutOff(t *testing.T) {
+func TestOnlyCountChangesAreDeferred(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 1}}
-	two := nextStatus(app, outcome{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "w", reading(dispatch.Unknown, "X")), on("b", "w", reading(dispatch.Unknown, "X"))}}})
-	one := nextStatus(app, outcome{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "w", reading(dispatch.Healthy, "")), on("b", "w", reading(dispatch.Unknown, "X"))}}})
-	all := nextStatus(app, outcome{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{on("a", "w", reading(dispatch.Healthy, "")), on("b", "w", reading(dispatch.Healthy, ""))}}})
-	if significant(two, one) {
-		t.Error("one more healthy cluster of several is written at once")
+	noneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Unknown, "X")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
+	oneHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Unknown, "X"))}}})
+	allHealthy := nextStatus(app, reconcileResult{clusters: 2, progress: rollout.Progress{Standings: []rollout.Standing{statusOn("a", "w", newFeedback(dispatch.Healthy, "")), statusOn("b", "w", newFeedback(dispatch.Healthy, ""))}}})
+	if significant(noneHealthy, oneHealthy) {
+		t.Error("one more healthy cluster of several is written immediately")
 	}
-	if !significant(one, all) {
-		t.Error("becoming ready is put off")
+	if !significant(oneHealthy, allHealthy) {
+		t.Error("becoming ready is deferred")
 	}
 }
 
-// What people write has any length, and so do the messages that repeat it; one that is too long would be refused with the
-// whole status.
-func TestLongMessagesAreCut(t *testing.T) {
+// Messages can quote user input of any length. The API server would reject the whole status if one were too long.
+func TestLongMessagesAreTruncated(t *testing.T) {
 	app := &corev1alpha1.Application{ObjectMeta: metav1.ObjectMeta{Generation: 3}}
-	next := nextStatus(app, outcome{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: strings.Repeat("ä", 40_000)}})
-	for _, one := range next.Conditions {
-		if len(one.Message) > condition.MaxMessage+len("…") {
-			t.Errorf("the message of %s has %d bytes", one.Type, len(one.Message))
+	next := nextStatus(app, reconcileResult{rejected: &problem{Reason: condition.ReasonInvalidProperties, Message: strings.Repeat("ä", 40_000)}})
+	for _, cond := range next.Conditions {
+		if len(cond.Message) > condition.MaxMessage+len("…") {
+			t.Errorf("the message of %s has %d bytes", cond.Type, len(cond.Message))
 		}
 	}
 }

@@ -21,22 +21,22 @@ const maxSteps = 64
 // the clusters. So is a step without a lock if the type has one: neither a new definition nor an upgrade of the hub may change a work.
 func (l *loader) loadSteps(ctx context.Context, componentType string) ([]problem, error) {
 	var problems []problem
-	of, locked := l.found.Components[componentType], findLock(l.locks.components, componentType) != nil
-	for _, typ := range steptype.Used(of) {
-		var wrong *problem
+	def, locked := l.found.Components[componentType], findLock(l.locks.components, componentType) != nil
+	for _, typ := range steptype.Used(def) {
+		var invalid *problem
 		var err error
 		if lock := findLock(l.locks.steps, typ); lock != nil {
 			snapshot := &corev1alpha1.DefinitionSnapshot{}
-			wrong, err = revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
+			invalid, err = revisions.ReadSnapshot(ctx, l.get, l.namespace, lock, snapshot)
 			l.found.Steps[typ] = definition.FromSnapshot(snapshot)
 		} else if !locked {
-			wrong, err = l.loadLiveStep(ctx, typ)
+			invalid, err = l.loadLiveStep(ctx, typ)
 		}
 		if err != nil {
 			return nil, err
 		}
-		if wrong != nil {
-			problems = append(problems, problem{Reason: wrong.Reason, Message: fmt.Sprintf("definition %s has a step of type %s: %s", of.Name, typ, wrong.Message)})
+		if invalid != nil {
+			problems = append(problems, problem{Reason: invalid.Reason, Message: fmt.Sprintf("definition %s has a step of type %s: %s", def.Name, typ, invalid.Message)})
 		}
 	}
 	if len(l.found.Steps) > maxSteps {

@@ -26,7 +26,7 @@ func newShopWithWorkflow(t *testing.T) *shop {
 		t.Fatal(err)
 	}
 	s.edit(func(app *corev1alpha1.Application) { app.Spec.Components[0].Type = "flow" })
-	s.everywhere()
+	s.rollOut()
 	return s
 }
 
@@ -45,7 +45,7 @@ func (s *shop) defineStep(name, source string) {
 // deliveredSteps rolls out, and returns the steps in the snapshot that the locks give.
 func (s *shop) deliveredSteps() string {
 	s.t.Helper()
-	app := s.everywhere()
+	app := s.rollOut()
 	found, problems, err := s.reader().loadDefinitions(s.t.Context(), app, locksOf(app.Status))
 	if err != nil || len(problems) > 0 {
 		s.t.Fatal(problems, err)
@@ -62,7 +62,7 @@ func (s *shop) deliveredSteps() string {
 	return strings.Join(steps, " ")
 }
 
-func TestStepsTravelWithTheNextChangeAndAreLocked(t *testing.T) {
+func TestStepDefinitionsAreLocked(t *testing.T) {
 	s := newShopWithWorkflow(t)
 	wantQuiet := func(want string) {
 		t.Helper()
@@ -83,7 +83,7 @@ func TestStepsTravelWithTheNextChangeAndAreLocked(t *testing.T) {
 	}
 	s.defineStep("backup", "v: 2")
 	wantQuiet("backup=v: 1")
-	app := s.everywhere()
+	app := s.rollOut()
 	if newer := app.Status.NewerDefinitions; len(newer) != 1 || newer[0].Kind != "WorkflowStepDefinition" || newer[0].Name != "backup" {
 		t.Errorf("newer definitions: %+v", newer)
 	}
@@ -100,7 +100,7 @@ func TestStepsTravelWithTheNextChangeAndAreLocked(t *testing.T) {
 	}
 }
 
-func TestTheStepsOfNestedComponentsTravel(t *testing.T) {
+func TestNestedComponentStepsAreDelivered(t *testing.T) {
 	s := newShopWithWorkflow(t)
 	s.defineStep("backup", "v: 1")
 	stack := componentDefinition("stack", `parameters: image: string
@@ -114,14 +114,14 @@ outputs: [{name: "db", type: "component", value: {type: "flow", properties: imag
 	}
 }
 
-func TestAnIgnoredDispatcherIsAWarning(t *testing.T) {
+func TestIgnoredDispatcherWarns(t *testing.T) {
 	s := newShop(t)
 	if err := s.hubClient.Create(t.Context(), traitDefinition("local", "pre", "parameters: {}\ndispatcher: name: \"local\"")); err != nil {
 		t.Fatal(err)
 	}
 	for _, traits := range [][]corev1alpha1.ComponentTrait{{trait("local", "")}, nil} {
 		s.edit(func(app *corev1alpha1.Application) { app.Spec.Components[0].Traits = traits })
-		conditions := s.everywhere().Status.Conditions
+		conditions := s.rollOut().Status.Conditions
 		warning := meta.FindStatusCondition(conditions, condition.SpecWarnings)
 		warns := warning != nil && strings.Contains(warning.Message, "trait local: dispatcher has no effect")
 		if warns != (traits != nil) || !meta.IsStatusConditionTrue(conditions, condition.Ready) {

@@ -25,8 +25,8 @@ type tally struct {
 // clusterTally is what one cluster adds to a tally.
 type clusterTally struct {
 	phase rollout.Phase
-	// standings are shared with the progress. The other fields keep what was counted when those change.
-	standings  []rollout.Standing
+	// statuses are shared with the progress. The other fields keep what was counted when those change.
+	statuses   []rollout.Standing
 	counts     corev1alpha1.ApplicationCounts
 	severities [maxSeverity + 1]bool
 	obstacle   int
@@ -36,39 +36,39 @@ type clusterTally struct {
 var obstacles = [...]string{condition.ReasonWaitingForDependency, condition.ReasonWaitingForRollout, dispatch.ReasonAgentOutdated, condition.ReasonClaimed}
 
 func newTally(progress rollout.Progress) *tally {
-	standings := make(map[string][]rollout.Standing, len(progress.Members))
+	statuses := make(map[string][]rollout.Standing, len(progress.Members))
 	for rest := progress.Standings; len(rest) > 0; {
 		name, end := rest[0].Cluster, 1
 		for end < len(rest) && rest[end].Cluster == name {
 			end++
 		}
-		if before := standings[name]; before != nil {
-			standings[name] = slices.Concat(before, rest[:end])
+		if before := statuses[name]; before != nil {
+			statuses[name] = slices.Concat(before, rest[:end])
 		} else {
-			standings[name] = rest[:end]
+			statuses[name] = rest[:end]
 		}
 		rest = rest[end:]
 	}
-	t := &tally{clusters: make(map[string]clusterTally, len(standings)), byPhase: map[rollout.Phase]sortedNames{}}
+	t := &tally{clusters: make(map[string]clusterTally, len(statuses)), byPhase: map[rollout.Phase]sortedNames{}}
 	for _, member := range progress.Members {
-		t.set(member.Cluster, member.Phase, standings[member.Cluster])
-		delete(standings, member.Cluster)
+		t.set(member.Cluster, member.Phase, statuses[member.Cluster])
+		delete(statuses, member.Cluster)
 	}
-	for name, there := range standings {
-		t.set(name, "", there)
+	for name, clusterStatuses := range statuses {
+		t.set(name, "", clusterStatuses)
 	}
 	return t
 }
 
 // set adds or replaces a cluster.
-func (t *tally) set(name string, phase rollout.Phase, standings []rollout.Standing) {
-	before, next := t.clusters[name], clusterTally{phase: phase, standings: standings}
-	for i := range standings {
-		standing := &standings[i]
-		countStanding(&next.counts, standing)
-		if standing.Reading.State != dispatch.Healthy {
-			next.severities[severity(standing)] = true
-			next.obstacle = max(next.obstacle, slices.Index(obstacles[:], standing.Reading.Reason))
+func (t *tally) set(name string, phase rollout.Phase, statuses []rollout.Standing) {
+	before, next := t.clusters[name], clusterTally{phase: phase, statuses: statuses}
+	for i := range statuses {
+		status := &statuses[i]
+		countStatus(&next.counts, status)
+		if status.Reading.State != dispatch.Healthy {
+			next.severities[severity(status)] = true
+			next.obstacle = max(next.obstacle, slices.Index(obstacles[:], status.Reading.Reason))
 		}
 	}
 	t.clusters[name] = next
@@ -89,17 +89,17 @@ func (t *tally) set(name string, phase rollout.Phase, standings []rollout.Standi
 	}
 }
 
-func countStanding(counts *corev1alpha1.ApplicationCounts, standing *rollout.Standing) {
+func countStatus(counts *corev1alpha1.ApplicationCounts, status *rollout.Standing) {
 	counts.Desired++
-	if !standing.Blocked && dispatched(standing.Reading) {
+	if !status.Blocked && dispatched(status.Reading) {
 		counts.Dispatched++
 	}
 	switch {
-	case standing.Blocked, standing.Reading.Reason == condition.ReasonWaitingForRollout:
+	case status.Blocked, status.Reading.Reason == condition.ReasonWaitingForRollout:
 		counts.Waiting++
-	case standing.Reading.State == dispatch.Healthy:
+	case status.Reading.State == dispatch.Healthy:
 		counts.Healthy++
-	case standing.Reading.State == dispatch.Unhealthy:
+	case status.Reading.State == dispatch.Unhealthy:
 		counts.Unhealthy++
 	default:
 		counts.Unknown++
@@ -114,9 +114,9 @@ func (t *tally) unhealthy() []corev1alpha1.ComponentReading {
 	var listed []corev1alpha1.ComponentReading
 	for level := maxSeverity; level >= 0; level-- {
 		for _, name := range t.bySeverity[level] {
-			standings, first := t.clusters[name].standings, len(listed)
-			for i := range standings {
-				if s := &standings[i]; s.Reading.State != dispatch.Healthy && severity(s) == level {
+			statuses, first := t.clusters[name].statuses, len(listed)
+			for i := range statuses {
+				if s := &statuses[i]; s.Reading.State != dispatch.Healthy && severity(s) == level {
 					listed = append(listed, corev1alpha1.ComponentReading{
 						Component: s.Object, Cluster: name, State: string(s.Reading.State),
 						Reason: s.Reading.Reason, Message: s.Reading.Message, Revision: s.Reading.Revision, WasHealthy: s.WasHealthy,
@@ -137,9 +137,9 @@ func (t *tally) firstUnhealthy(phase rollout.Phase) *rollout.Standing {
 	if len(t.byPhase[phase]) == 0 {
 		return nil
 	}
-	standings := t.clusters[t.byPhase[phase][0]].standings
-	if at := slices.IndexFunc(standings, func(s rollout.Standing) bool { return s.Reading.State != dispatch.Healthy }); at >= 0 {
-		return &standings[at]
+	statuses := t.clusters[t.byPhase[phase][0]].statuses
+	if at := slices.IndexFunc(statuses, func(s rollout.Standing) bool { return s.Reading.State != dispatch.Healthy }); at >= 0 {
+		return &statuses[at]
 	}
 	return nil
 }

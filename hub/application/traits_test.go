@@ -54,11 +54,11 @@ func applicationWith(typ string, traits ...corev1alpha1.ComponentTrait) *corev1a
 }
 
 func trait(typ, properties string) corev1alpha1.ComponentTrait {
-	made := corev1alpha1.ComponentTrait{Type: typ}
+	result := corev1alpha1.ComponentTrait{Type: typ}
 	if properties != "" {
-		made.Properties = &runtime.RawExtension{Raw: []byte(properties)}
+		result.Properties = &runtime.RawExtension{Raw: []byte(properties)}
 	}
-	return made
+	return result
 }
 
 func TestMain(m *testing.M) {
@@ -84,7 +84,7 @@ func hubWith(t testing.TB, objects ...client.Object) *Reconciler {
 	return &Reconciler{hubClient: hubClient, hubReader: hubClient, checker: evaluator}
 }
 
-// What a spoke would refuse of traits, the hub refuses before anything is dispatched.
+// The hub rejects invalid traits before anything is dispatched.
 func TestTraitsAreChecked(t *testing.T) {
 	hub := hubWith(t, componentDefinition("web", webSource), componentDefinition("other", webSource),
 		traitDefinition("label", "", labelSource), traitDefinition("broken", "", "outputs: ["),
@@ -93,13 +93,13 @@ func TestTraitsAreChecked(t *testing.T) {
 		app  *corev1alpha1.Application
 		want string
 	}{
-		"sound":                 {applicationWith("web", trait("label", `{"team":"a"}`), trait("label", `{"team":"a"}`)), ""},
-		"unknown":               {applicationWith("web", trait("lable", "")), `component "front": traits[0]: TraitDefinition lable does not exist on the hub; existing ones are "broken", "image", "label"`},
-		"broken":                {applicationWith("web", trait("broken", "")), `TraitDefinition broken is broken: broken/template.cue:1:`},
-		"wrong properties":      {applicationWith("web", trait("label", `{"taem":"a"}`)), `traits[0] label: missing required parameter "team" (string)`},
-		"another type":          {applicationWith("other", trait("label", `{"team":"a"}`)), `component "front": traits[0] label does not apply to components of type other: it supports web`},
-		"phase of no such form": {applicationWith("web", trait("v1", "")), `TraitDefinition v1 is broken: v1: the definition is in KubeVela's format`},
-		"pre":                   {applicationWith("web", trait("image", "")), ""},
+		"valid":                    {applicationWith("web", trait("label", `{"team":"a"}`), trait("label", `{"team":"a"}`)), ""},
+		"unknown":                  {applicationWith("web", trait("lable", "")), `component "front": traits[0]: TraitDefinition lable does not exist on the hub; existing ones are "broken", "image", "label"`},
+		"broken":                   {applicationWith("web", trait("broken", "")), `TraitDefinition broken is broken: broken/template.cue:1:`},
+		"wrong properties":         {applicationWith("web", trait("label", `{"taem":"a"}`)), `traits[0] label: missing required parameter "team" (string)`},
+		"another type":             {applicationWith("other", trait("label", `{"team":"a"}`)), `component "front": traits[0] label does not apply to components of type other: it supports web`},
+		"phase in KubeVela format": {applicationWith("web", trait("v1", "")), `TraitDefinition v1 is broken: v1: the definition is in KubeVela's format`},
+		"pre":                      {applicationWith("web", trait("image", "")), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			found, problems, err := hub.reader().loadDefinitions(t.Context(), tc.app, locks{})
@@ -122,7 +122,7 @@ func TestTraitsAreChecked(t *testing.T) {
 	}
 }
 
-// A definition that never ends is a problem of the Application that uses it, and keeps no other from being checked.
+// A non-terminating definition fails only its own Application, and does not block other checks.
 func TestRunawayDefinitionIsRefused(t *testing.T) {
 	const endless = `import "list"
 let many = list.Range(0, 2000, 1)
@@ -151,7 +151,7 @@ outputs: []`
 	}
 }
 
-// What a directive will bring is not known on the hub; everything else is checked all the same.
+// The hub cannot know a directive's value, but still validates everything else.
 func TestDirectivesAreNotChecked(t *testing.T) {
 	hub := hubWith(t, componentDefinition("web", webSource), traitDefinition("label", "", labelSource))
 	for name, tc := range map[string]struct{ properties, want string }{
@@ -182,7 +182,7 @@ func TestDirectivesAreNotChecked(t *testing.T) {
 	}
 }
 
-// Parameters of the Application stand where properties name them, before anything is checked or dispatched.
+// Parameters are substituted before validation and dispatch.
 func TestParametersAreResolved(t *testing.T) {
 	app := applicationWith("web", trait("label", `{"team":{"fromParameter":"team"}}`))
 	app.Spec.Parameters = &runtime.RawExtension{Raw: []byte(`{"team":"a","image":"b"}`)}
@@ -202,8 +202,8 @@ func TestParametersAreResolved(t *testing.T) {
 	}
 }
 
-// The definitions of components that a definition makes are found, checked, locked and sent along, however far within.
-func TestCompositionsTravelWhole(t *testing.T) {
+// Definitions of nested components are loaded, validated, locked and delivered at any depth.
+func TestNestedDefinitionsAreDelivered(t *testing.T) {
 	const stack = `parameters: {image?: string}
 outputs: [{name: "inner", type: "component", value: {type: "inner", traits: [{type: "label", properties: team: "a"}]}}]`
 	const inner = `outputs: [{name: "web", type: "component", value: {type: "web", properties: image: "b"}}]`
@@ -225,8 +225,8 @@ outputs: [{name: "inner", type: "component", value: {type: "inner", traits: [{ty
 	}
 	snapshot := found[app.Spec.Components[0].Name].Snapshot(app.Spec.Components[0])
 	var types []string
-	for _, one := range snapshot.Components {
-		types = append(types, one.Type)
+	for _, nested := range snapshot.Components {
+		types = append(types, nested.Type)
 	}
 	if !slices.Equal(types, []string{"inner", "web"}) || len(snapshot.Traits) != 1 || snapshot.Traits[0].Type != "label" {
 		t.Errorf("%v and %d traits are sent along", types, len(snapshot.Traits))
@@ -245,7 +245,7 @@ outputs: [{name: "inner", type: "component", value: {type: "inner", traits: [{ty
 	}
 }
 
-// The content of a Component is contract: without traits it is what it always was.
+// A Component's content must stay stable: without traits, it has no trait fields.
 func TestComponentWithoutTraitsIsUnchanged(t *testing.T) {
 	app := applicationWith("web")
 	hub := hubWith(t, componentDefinition("web", webSource))

@@ -70,7 +70,7 @@ func (s *shop) expect(what, want string) *corev1alpha1.Application {
 	var written []string
 	for quiet := 0; ; {
 		app, log := s.reconcile()
-		s.by.Finish()
+		s.dispatcher.Finish()
 		if written = append(written, strings.Fields(log)...); log != "" {
 			quiet = 0
 		} else if quiet++; quiet == 2 {
@@ -82,8 +82,8 @@ func (s *shop) expect(what, want string) *corev1alpha1.Application {
 	}
 }
 
-// runs checks that a cluster has the component front with an image.
-func (s *shop) runs(cluster, image string) {
+// assertImage checks that a cluster has the component front with an image.
+func (s *shop) assertImage(cluster, image string) {
 	s.t.Helper()
 	app := applicationWith("web")
 	setImage(image)(app)
@@ -92,7 +92,7 @@ func (s *shop) runs(cluster, image string) {
 	if err := errors.Join(err, failed); err != nil {
 		s.t.Fatal(err)
 	}
-	if !want.Is(s.by.Works[cluster][want.WorkName()].Annotations[dispatch.ContentHashAnnotation]) {
+	if !want.Is(s.dispatcher.Works[cluster][want.WorkName()].Annotations[dispatch.ContentHashAnnotation]) {
 		s.t.Errorf("cluster %s does not run image %s", cluster, image)
 	}
 }
@@ -106,11 +106,11 @@ func (s *shop) records() int {
 	return len(list.Items)
 }
 
-func says(t *testing.T, app *corev1alpha1.Application, typ, reason string, parts ...string) {
+func assertCondition(t *testing.T, app *corev1alpha1.Application, typ, reason string, parts ...string) {
 	t.Helper()
-	said := meta.FindStatusCondition(app.Status.Conditions, typ)
-	if said == nil || said.Reason != reason || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(said.Message, part) }) {
-		t.Errorf("%s is %+v, want %s with %q", typ, said, reason, parts)
+	cond := meta.FindStatusCondition(app.Status.Conditions, typ)
+	if cond == nil || cond.Reason != reason || slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(cond.Message, part) }) {
+		t.Errorf("%s is %+v, want %s with %q", typ, cond, reason, parts)
 	}
 }
 
@@ -128,26 +128,26 @@ func regionalShop(t *testing.T) *shop {
 	return s
 }
 
-func TestAClusterWithoutTheKeyWaitsAloneAndIsSignedAgain(t *testing.T) {
+func TestMissingLabelBlocksOneCluster(t *testing.T) {
 	s := regionalShop(t)
 	s.label("region", "", "a")
-	says(t, s.expect("a removed label", ""), condition.Ready, condition.ReasonClusterValueMissing, "on a", `label "region"`)
+	assertCondition(t, s.expect("a removed label", ""), condition.Ready, condition.ReasonClusterValueMissing, "on a", `label "region"`)
 	s.spec(strings.Replace(byRegion, "${name}", "v2", 1))
 	if app := s.expect("a new revision", "+b/store-front +c/store-front"); app.Status.Rollout.StableRevision != 2 {
-		t.Errorf("it stands at %+v", app.Status.Rollout)
+		t.Errorf("rollout = %+v", app.Status.Rollout)
 	}
 	s.now = s.now.Add(time.Hour)
 	s.start()
-	s.by.SigningEpoch = "next"
+	s.dispatcher.SigningEpoch = "next"
 	s.expect("a new key after a restart", onAll)
-	s.runs("a", "a.eu")
-	s.runs("b", "v2.eu")
+	s.assertImage("a", "a.eu")
+	s.assertImage("b", "v2.eu")
 	s.label("region", "us", "a")
-	says(t, s.expect("the label is back", "+a/store-front"), condition.Ready, condition.ReasonReady)
-	s.runs("a", "v2.us")
+	assertCondition(t, s.expect("the label is back", "+a/store-front"), condition.Ready, condition.ReasonReady)
+	s.assertImage("a", "v2.us")
 }
 
-func TestARelabelIsARollout(t *testing.T) {
+func TestRelabelFollowsStrategy(t *testing.T) {
 	s := regionalShop(t)
 	s.label("team", "x", "a", "b", "c")
 	if s.expect("a label that is not read", ""); s.records() != 1 {
@@ -157,16 +157,16 @@ func TestARelabelIsARollout(t *testing.T) {
 		s.spec("paused: true")
 		s.label("region", region, "a", "b", "c")
 		s.expect("a relabel during a pause", "")
-		s.by.Sick["a"] = true
+		s.dispatcher.Sick["a"] = true
 		s.spec("paused: false")
 		s.expect("the first wave", "+a/store-front")
 		s.start()
 		s.expect("a restart", "")
-		s.by.Sick["a"] = false
+		s.dispatcher.Sick["a"] = false
 		if app := s.expect("the other waves", "+b/store-front +c/store-front"); app.Status.Rollout.Revision != 1 {
 			t.Errorf("a relabel made revision %d", app.Status.Rollout.Revision)
 		}
-		s.runs("c", "c."+region)
+		s.assertImage("c", "c."+region)
 	}
 	s.now = s.now.Add(time.Hour)
 	if s.expect("later", ""); s.records() != 1 {
@@ -174,71 +174,71 @@ func TestARelabelIsARollout(t *testing.T) {
 	}
 }
 
-func TestAClosedWindowHoldsARelabel(t *testing.T) {
+func TestClosedWindowHoldsRelabel(t *testing.T) {
 	s := regionalShop(t)
 	hold := func(why string) {
 		s.edit(func(app *corev1alpha1.Application) {
 			app.Annotations = map[string]string{corev1alpha1.HoldRemovalAnnotation: why}
 		})
 	}
-	s.by.Sick["a"] = true
+	s.dispatcher.Sick["a"] = true
 	s.label("region", "us", "a", "b")
 	s.expect("the first wave", "+a/store-front")
 	hold("ChangeWindow freeze is closed")
-	s.by.Sick["a"] = false
+	s.dispatcher.Sick["a"] = false
 	s.label("region", "us", "c")
 	s.start()
-	says(t, s.expect("a closed window", ""), condition.Ready, condition.ReasonPaused, "ChangeWindow freeze")
+	assertCondition(t, s.expect("a closed window", ""), condition.Ready, condition.ReasonPaused, "ChangeWindow freeze")
 	hold("")
 	s.expect("an open window", "+b/store-front +c/store-front")
 }
 
-func TestAClusterThatJoinsGetsTheStableRevisionWithItsValues(t *testing.T) {
+func TestJoiningClusterGetsStableVariant(t *testing.T) {
 	s := newShop(t)
 	s.label("region", "eu", "a", "b", "c")
 	s.spec(byRegion + "\nplacement: {clusters: [a, b]}")
 	s.expect("the first revision", "+a/store-front +b/store-front")
-	s.by.Sick["a"] = true
+	s.dispatcher.Sick["a"] = true
 	s.spec(strings.Replace(byRegion, "${name}", "v2", 1))
 	s.expect("the second revision", "+a/store-front")
 	s.spec("placement: {clusters: [a, b, c]}")
 	s.expect("a cluster joins", "+c/store-front")
 	s.label("region", "us", "c")
 	s.start()
-	s.by.SigningEpoch = "next"
+	s.dispatcher.SigningEpoch = "next"
 	s.expect("a new key", onAll)
-	s.runs("c", "c.eu")
+	s.assertImage("c", "c.eu")
 }
 
-func TestOverridesFollowTheStrategyAndTheBaseReturns(t *testing.T) {
+func TestOverridesFollowStrategy(t *testing.T) {
 	s := newShop(t)
 	s.expect("the base", onAll)
 	s.label("size", "large", "b", "c")
-	s.by.Sick["b"] = true
+	s.dispatcher.Sick["b"] = true
 	s.spec(`overrides:
 - {clusterSelector: {matchLabels: {size: large}}, components: [{name: front, properties: {image: large}}]}
 - {clusters: [c], components: [{name: front, patch: [{op: replace, path: /image, value: {fromParameter: own}}]}]}
 parameters: {own: special}`)
 	s.expect("the first wave", "+b/store-front")
-	s.by.Sick["b"] = false
+	s.dispatcher.Sick["b"] = false
 	s.expect("the second wave", "+c/store-front")
-	s.runs("b", "large")
-	s.runs("c", "special")
+	s.assertImage("b", "large")
+	s.assertImage("c", "special")
 	s.spec("overrides: []")
 	s.expect("no overrides", "+b/store-front +c/store-front")
-	s.runs("c", "a")
+	s.assertImage("c", "a")
 }
 
-func TestADisabledComponentLeavesOnlyItsClusters(t *testing.T) {
+func TestOverrideDisablesComponent(t *testing.T) {
 	s := newShop(t)
 	s.spec(`components: [{name: db, type: web, properties: {image: a}}, {name: front, type: web, properties: {image: a}, dependsOn: [{name: db}]}]
 overrides: [{clusterSelector: {matchLabels: {db: external}}, components: [{name: db, disabled: true}]}]`)
 	s.expect("the base", "+a/store-db +a/store-front +b/store-db +b/store-front +c/store-db +c/store-front")
 	s.label("db", "external", "b")
-	says(t, s.expect("a relabel", "+b/store-front -b/store-db"), condition.Ready, condition.ReasonReady)
+	assertCondition(t, s.expect("a relabel", "+b/store-front -b/store-db"), condition.Ready, condition.ReasonReady)
 }
 
-func TestWrongOverridesRefuseTheWholeSpec(t *testing.T) {
+func TestInvalidOverridesRejectSpec(t *testing.T) {
 	s := newShop(t)
 	s.expect("the base", onAll)
 	for text, want := range map[string]string{
@@ -252,27 +252,27 @@ func TestWrongOverridesRefuseTheWholeSpec(t *testing.T) {
 		`overrides: [{clusters: [c], components: [{name: front, traits: [{type: x, disabled: true}]}]}]`: "no trait x",
 	} {
 		s.spec(text)
-		says(t, s.expect(text, ""), condition.Accepted, condition.ReasonInvalidProperties, want)
+		assertCondition(t, s.expect(text, ""), condition.Accepted, condition.ReasonInvalidProperties, want)
 	}
 }
 
-// counting is a Checker that counts the checks of each distinct properties.
-type counting struct {
+// countingChecker is a Checker that counts the checks of each distinct properties.
+type countingChecker struct {
 	Checker
 	mutex sync.Mutex
 	calls map[string]int
 }
 
-func (c *counting) Check(ctx context.Context, work evaluate.Work) error {
+func (c *countingChecker) Check(ctx context.Context, work evaluate.Work) error {
 	c.mutex.Lock()
 	c.calls[string(work.Properties)]++
 	c.mutex.Unlock()
 	return c.Checker.Check(ctx, work)
 }
 
-func TestEachResultIsValidatedOnceAndAWrongValueBlocksOnlyItsCluster(t *testing.T) {
+func TestVariantsAreValidatedIndependently(t *testing.T) {
 	s := newShop(t)
-	checker := &counting{Checker: s.checker, calls: map[string]int{}}
+	checker := &countingChecker{Checker: s.checker, calls: map[string]int{}}
 	s.checker = checker
 	if err := s.hubClient.Create(t.Context(), componentDefinition("sized", "parameters: size: int & <10\noutputs: []")); err != nil {
 		t.Fatal(err)
@@ -280,13 +280,13 @@ func TestEachResultIsValidatedOnceAndAWrongValueBlocksOnlyItsCluster(t *testing.
 	s.label("size", "3", "a", "b")
 	s.label("size", "30", "c")
 	s.spec(`components: [{name: front, type: sized, properties: {size: {fromCluster: {label: size, type: integer}}}}]`)
-	says(t, s.expect("a value out of range", "+a/store-front +b/store-front"), condition.Ready, condition.ReasonInvalidProperties, "on c")
+	assertCondition(t, s.expect("a value out of range", "+a/store-front +b/store-front"), condition.Ready, condition.ReasonInvalidProperties, "on c")
 	if checker.calls[`{"size":3}`] != 1 || checker.calls[`{"size":30}`] != 1 {
 		t.Errorf("checks: %v", checker.calls)
 	}
 }
 
-func TestAnOverrideCanAddATraitAndCompleteTheBase(t *testing.T) {
+func TestOverrideAddsTraitAndProperties(t *testing.T) {
 	s := newShop(t)
 	if err := s.hubClient.Create(t.Context(), traitDefinition("label", "", labelSource)); err != nil {
 		t.Fatal(err)
@@ -296,7 +296,7 @@ overrides:
 - {clusters: [a, b, c], components: [{name: front, properties: {image: a}}]}
 - {clusters: [b], components: [{name: front, traits: [{type: label, properties: {team: x}}]}]}`)
 	app := s.expect("the overrides", onAll)
-	s.runs("a", "a")
+	s.assertImage("a", "a")
 	if problems, err := Vet(t.Context(), app, s.hubClient, s.checker); err != nil || len(problems) > 0 {
 		t.Errorf("Vet: %v, %v", problems, err)
 	}
@@ -311,7 +311,7 @@ overrides:
 }
 
 // Earlier releases accepted any map with the key fromCluster.
-func TestAnAcceptedLookalikeOfTheDirectiveStaysData(t *testing.T) {
+func TestDirectiveLookalikeStaysData(t *testing.T) {
 	app := applicationWith("web")
 	app.Spec.Components[0].Properties.Raw = []byte(`{"migrate":{"fromCluster":"old"}}`)
 	got, err := ForCluster(app, &clusterv1.ManagedCluster{})
@@ -345,12 +345,12 @@ func TestClaimsAndAnnotationsAreReadAndWatched(t *testing.T) {
 	}
 }
 
-// overloaded is a Checker that times out for cluster b.
-type overloaded struct {
+// timeoutChecker is a Checker that times out for cluster b.
+type timeoutChecker struct {
 	timeouts int
 }
 
-func (o *overloaded) Check(_ context.Context, work evaluate.Work) error {
+func (o *timeoutChecker) Check(_ context.Context, work evaluate.Work) error {
 	if !strings.Contains(string(work.Properties), "b.eu") || o.timeouts == 0 {
 		return nil
 	}
@@ -358,13 +358,13 @@ func (o *overloaded) Check(_ context.Context, work evaluate.Work) error {
 	return &evaluate.LimitError{Name: "web", Err: errors.New("did not end within 10s")}
 }
 
-func TestAValidationThatTimedOutIsRetriedWithABackOff(t *testing.T) {
-	s, checker := newShop(t), &overloaded{timeouts: 2}
+func TestValidationTimeoutBacksOff(t *testing.T) {
+	s, checker := newShop(t), &timeoutChecker{timeouts: 2}
 	s.checker = checker
 	s.label("region", "eu", "a", "b", "c")
 	s.spec(byRegion)
 	app := s.expect("the first timeout", "+a/store-front +c/store-front")
-	if last := s.memory.Of(app.UID).last; checker.timeouts != 1 || last.expires.IsZero() || last.found.deadline.IsZero() {
+	if last := s.memory.Of(app.UID).last; checker.timeouts != 1 || last.expires.IsZero() || last.result.deadline.IsZero() {
 		t.Fatalf("%d timeouts are left, and the retry is at %v", checker.timeouts, last.expires)
 	}
 	s.now = s.now.Add(variants.FirstRetry)

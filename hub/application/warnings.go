@@ -14,11 +14,11 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// specWarnings describes what the definitions ask for and do not get, or is empty.
-func specWarnings(found map[string]variants.Definitions) string {
+// specWarnings describes the settings in definitions that have no effect, or returns "".
+func specWarnings(definitions map[string]variants.Definitions) string {
 	warnings := sets.New[string]()
-	for _, of := range found {
-		for typ, trait := range of.Traits {
+	for _, defs := range definitions {
+		for typ, trait := range defs.Traits {
 			for _, warning := range dispatchertrait.Warnings(trait.Definition) {
 				warnings.Insert(fmt.Sprintf("trait %s: %s %s", typ, warning.Path, warning.Message))
 			}

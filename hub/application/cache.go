@@ -11,46 +11,45 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// remembered is what is kept of an Application between its reconciles.
-type remembered struct {
+// appCache is the state of an Application that is cached between reconciles.
+type appCache struct {
 	build *build
 	// fallback is the revision that a rollback returns to.
 	fallback *build
 	ledger   *revisions.Ledger
-	// formers are the former revisions that are kept, by the names of the ControllerRevision and of all accounts that they are built for. They
-	// never change.
-	formers map[string]rebuilt
-	last    *lastReconcile
+	// previous holds immutable rebuilt revisions, keyed by ControllerRevision name and the accounts that they were
+	// built for.
+	previous map[string]rebuilt
+	last     *lastReconcile
 	// summarized is when the status was last written, or an incremental reconcile last read all works for it.
 	summarized time.Time
-	// siblings are those of the last announcement.
+	// siblings are the siblings in the last announcement.
 	siblings []rollout.Peer
-	// queriesDue is when each unhealthy component has been so for long enough to ask its cluster.
+	// queriesDue is when to query the cluster of each unhealthy component.
 	queriesDue map[ocm.CauseQuery]time.Time
 	// causes are the latest answers to the open queries.
 	causes map[ocm.CauseQuery]ocm.Diagnosis
 }
 
-// build is what an Application was last accepted as. An Application is looked at for every answer of every cluster, and what it wants changes
-// with its spec and its account alone: reading its definitions, and building and hashing a hundred components each time would cost more than
-// all the rest.
+// build caches the last accepted spec. Every feedback event triggers a reconcile, but the desired state changes only
+// with the spec and the account. Loading, building and hashing a hundred components each time would dominate the cost.
 type build struct {
 	generation int64
 	account    string
 	accepted
 }
 
-func (b *build) isOf(app *corev1alpha1.Application) bool {
+func (b *build) matches(app *corev1alpha1.Application) bool {
 	return b != nil && b.generation == app.Generation && b.account == app.Spec.ServiceAccountName
 }
 
 // ledger reads the records of cluster values once. Only this process writes them.
 func (r *Reconciler) ledger(ctx context.Context, app *corev1alpha1.Application) (stored *revisions.Ledger, err error) {
-	known := r.memory.Of(app.UID)
-	if known.ledger == nil {
-		known.ledger, err = r.store().ReadLedger(ctx, app, r.now())
+	cached := r.memory.Of(app.UID)
+	if cached.ledger == nil {
+		cached.ledger, err = r.store().ReadLedger(ctx, app, r.now())
 	}
-	return known.ledger, err
+	return cached.ledger, err
 }
 
 // record stores the inputs of clusters that are new for a revision, and returns the entries of all of them.
@@ -66,15 +65,15 @@ func (r *Reconciler) record(ctx context.Context, app *corev1alpha1.Application, 
 	return entries, err
 }
 
-// dropRecords deletes the unused records, and forgets what was built from them.
-func (r *Reconciler) dropRecords(ctx context.Context, app *corev1alpha1.Application, works rollout.Works) error {
-	known := r.memory.Of(app.UID)
-	if known.ledger == nil {
+// pruneRecords deletes the unused records, and forgets what was built from them.
+func (r *Reconciler) pruneRecords(ctx context.Context, app *corev1alpha1.Application, works rollout.Works) error {
+	cached := r.memory.Of(app.UID)
+	if cached.ledger == nil {
 		return nil
 	}
-	deleted, err := r.store().PruneRecords(ctx, app, known.ledger, works, r.now())
+	deleted, err := r.store().PruneRecords(ctx, app, cached.ledger, works, r.now())
 	if deleted {
-		known.ledger, known.formers = nil, nil
+		cached.ledger, cached.previous = nil, nil
 	}
 	return err
 }
