@@ -22,7 +22,7 @@ const (
 	keptFailures = 20
 )
 
-// Automation is what happens next to the automatic orders of a Space.
+// Automation is the next action on the automatic orders of a Space.
 type Automation struct {
 	// Create is the next order, or nil.
 	Create *changev1alpha1.ChangeOrder
@@ -32,28 +32,28 @@ type Automation struct {
 
 // Automate decides whether the newest revision of a base gets an order now. contents is the hash of that revision's files.
 //
-// One automatic order runs at a time, and a healthy one is interrupted only by a revert: what is published meanwhile waits as
-// Status.Pending. An order that cannot go on sees that, and ends.
+// One automatic order runs at a time, and a healthy one is interrupted only by a revert: a revision published meanwhile waits as
+// Status.Pending. A blocked order ends when it sees a pending revision.
 func Automate(facts Facts, base *changev1alpha1.Space, contents string) Automation {
-	made := Automation{Status: *cmp.Or(base.Status.AutomaticOrders, &changev1alpha1.AutomaticOrdersStatus{}).DeepCopy()}
-	status, newest := &made.Status, facts.Latest(base)
+	result := Automation{Status: *cmp.Or(base.Status.AutomaticOrders, &changev1alpha1.AutomaticOrdersStatus{}).DeepCopy()}
+	status, newest := &result.Status, facts.Latest(base)
 	status.Pending, status.Uncloned, status.Message = "", "", checkDeclared(base)
 	if newest == nil {
-		return made
+		return result
 	}
-	wanted := automaticOrder(facts, base, newest)
+	desired := automaticOrder(facts, base, newest)
 	var orders []*changev1alpha1.ChangeOrder
-	orders, made.Delete = sortOut(facts, wanted)
-	noteResult(status, orders)
+	orders, result.Delete = listOrders(facts, desired)
+	recordResult(status, orders)
 	for _, order := range orders {
 		if order.Spec.Reverts == "" && order.Status.PackageRevisionUID == newest.UID {
 			status.Order, status.PackageRevisionUID, status.Contents = order.Name, newest.UID, contents
 		}
 	}
-	last := noteResult(status, orders)
+	last := recordResult(status, orders)
 	isLacking, uncloned := readVariants(facts, base, newest)
 	status.Uncloned = uncloned
-	running, isMissed := slices.IndexFunc(orders, isRunning), hasMissedAVariant(facts, last)
+	running, isMissed := slices.IndexFunc(orders, isRunning), hasMissedVariant(facts, last)
 	switch {
 	case slices.Contains(status.FailedContents, contents):
 		status.Message = fmt.Sprintf("the contents of revision %d were aborted or rolled back, and are not tried again: publish a fix, or create an order by hand", newest.Status.Revision)
@@ -65,12 +65,12 @@ func Automate(facts Facts, base *changev1alpha1.Space, contents string) Automati
 	case running >= 0:
 		status.Pending, status.Message = newest.Name, fmt.Sprintf("revision %d waits for ChangeOrder %s", newest.Status.Revision, orders[running].Name)
 	default:
-		status.Pending, made.Create = newest.Name, wanted
+		status.Pending, result.Create = newest.Name, desired
 	}
-	return made
+	return result
 }
 
-// checkDeclared says what is wrong with the base's own workflow, so that this shows before the first order is refused.
+// checkDeclared validates the base's own workflow, so that problems show before the first order is refused.
 func checkDeclared(base *changev1alpha1.Space) string {
 	if base.Spec.Workflow == nil || base.Spec.AutomaticOrders.Workflow != nil {
 		return ""
@@ -89,23 +89,24 @@ func checkDeclared(base *changev1alpha1.Space) string {
 func automaticOrder(facts Facts, base *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) *changev1alpha1.ChangeOrder {
 	settings := base.Spec.AutomaticOrders
 	first := fmt.Sprintf("%s-%d", shorten(base.Name, 33), revision.Status.Revision)
-	made := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: base.Namespace, Name: first}, Spec: changev1alpha1.ChangeOrderSpec{
+	order := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: base.Namespace, Name: first}, Spec: changev1alpha1.ChangeOrderSpec{
 		Space: base.Name, PackageRevision: revision.Name, Workflow: *cmp.Or(settings.Workflow, &changev1alpha1.WorkflowReference{Space: base.Name}),
 		Automatic: true, Author: settings.Author, PromotedBy: settings.Author, PromoteTo: settings.PromoteTo,
 	}}
 	if commit := revision.Spec.Commit; commit != nil {
-		made.Spec.Description = fmt.Sprintf("%.7s %.500s", commit.ID, commit.Subject)
+		order.Spec.Description = fmt.Sprintf("%.7s %.500s", commit.ID, commit.Subject)
 	}
-	for attempt := 2; facts.order(made.Name) != nil; attempt++ {
-		made.Name = fmt.Sprintf("%s-%d", first, attempt)
+	for attempt := 2; facts.order(order.Name) != nil; attempt++ {
+		order.Name = fmt.Sprintf("%s-%d", first, attempt)
 	}
-	return made
+	return order
 }
 
-// sortOut returns the orders of the base, oldest first, and apart from them the automatic ones to delete: old ones, and refused ones that
-// the hub would not create like that any more. The last completed order stays: rolling back the last stage needs it, and so do new variants.
-func sortOut(facts Facts, wanted *changev1alpha1.ChangeOrder) (orders, obsolete []*changev1alpha1.ChangeOrder) {
-	all := slices.DeleteFunc(slices.Clone(facts.Orders), func(order *changev1alpha1.ChangeOrder) bool { return order.Spec.Space != wanted.Spec.Space })
+// listOrders returns the base's orders, oldest first, and the automatic ones to delete: old orders, and refused orders
+// with an outdated spec. The last completed order is kept, because new variants and a rollback of the last stage need
+// it.
+func listOrders(facts Facts, desired *changev1alpha1.ChangeOrder) (orders, obsolete []*changev1alpha1.ChangeOrder) {
+	all := slices.DeleteFunc(slices.Clone(facts.Orders), func(order *changev1alpha1.ChangeOrder) bool { return order.Spec.Space != desired.Spec.Space })
 	slices.SortFunc(all, func(a, b *changev1alpha1.ChangeOrder) int {
 		return cmp.Or(b.CreationTimestamp.Compare(a.CreationTimestamp.Time), cmp.Compare(b.Name, a.Name))
 	})
@@ -118,7 +119,7 @@ func sortOut(facts Facts, wanted *changev1alpha1.ChangeOrder) (orders, obsolete 
 		isRefused := order.Status.Phase == changev1alpha1.PhaseRefused && order.Status.ObservedGeneration == order.Generation
 		ended += boolToInt(order.Spec.Automatic && order.Status.Phase.HasEnded())
 		isOld := order.Status.Phase.HasEnded() && ended > keptOrders && i != completed
-		isStale := isRefused && order.Spec.Reverts == "" && !equality.Semantic.DeepEqual(order.Spec, wanted.Spec)
+		isStale := isRefused && order.Spec.Reverts == "" && !equality.Semantic.DeepEqual(order.Spec, desired.Spec)
 		if order.Spec.Automatic && order.DeletionTimestamp.IsZero() && (isOld || isStale) {
 			obsolete = append(obsolete, order)
 		}
@@ -128,7 +129,8 @@ func sortOut(facts Facts, wanted *changev1alpha1.ChangeOrder) (orders, obsolete 
 	return orders, obsolete
 }
 
-// isRunning reports whether the next automatic order waits for an order. People's own orders only hold the Spaces that they are in.
+// isRunning reports whether the next automatic order must wait for an order. Manual orders hold only the Spaces that
+// they have entered.
 func isRunning(order *changev1alpha1.ChangeOrder) bool {
 	if order.Spec.Reverts != "" {
 		return !order.Status.Phase.HasEnded() && order.Status.Phase != changev1alpha1.PhaseRefused
@@ -136,8 +138,9 @@ func isRunning(order *changev1alpha1.ChangeOrder) bool {
 	return !order.Status.Phase.HasEnded() && order.Spec.Automatic
 }
 
-// noteResult updates the failed contents by how the status's order has ended, and returns that order, or nil if it was deleted.
-func noteResult(status *changev1alpha1.AutomaticOrdersStatus, orders []*changev1alpha1.ChangeOrder) *changev1alpha1.ChangeOrder {
+// recordResult updates FailedContents from the result of the status's order. It returns that order, or nil if it was
+// deleted.
+func recordResult(status *changev1alpha1.AutomaticOrdersStatus, orders []*changev1alpha1.ChangeOrder) *changev1alpha1.ChangeOrder {
 	i := slices.IndexFunc(orders, func(order *changev1alpha1.ChangeOrder) bool {
 		return order.Name == status.Order && order.Status.PackageRevisionUID == status.PackageRevisionUID
 	})
@@ -166,8 +169,8 @@ func isDisplaced(facts Facts, order *changev1alpha1.ChangeOrder) bool {
 		return order != nil && isWithdrawn(order)
 	}
 	facts.Order = order
-	back := takenBack(facts)
-	return back != nil && back.Status.RevisionNumber < order.Status.RevisionNumber
+	rollback := revertedBy(facts)
+	return rollback != nil && rollback.Status.RevisionNumber < order.Status.RevisionNumber
 }
 
 // readVariants reports whether a variant lacks a revision of the base, and names one that the hub has yet to clone.
@@ -176,9 +179,9 @@ func readVariants(facts Facts, base *changev1alpha1.Space, revision *packagev1al
 	carrying.Spec.Space, carrying.Status.PackageRevision, carrying.Status.RevisionNumber = base.Name, revision.Name, revision.Status.Revision
 	for _, name := range sortedKeys(facts.Spaces) {
 		switch space := facts.Spaces[name]; {
-		case !p.comesFrom(space, base.Name):
+		case !p.descendsFrom(space, base.Name):
 		case facts.Latest(space) != nil:
-			isLacking = isLacking || !hasTaken(facts, carrying, space) || space != base && !IsCleared(space, facts.Latest(space))
+			isLacking = isLacking || !hasChange(facts, carrying, space) || space != base && !IsCleared(space, facts.Latest(space))
 		case space.Spec.CloneUpstream:
 			uncloned = cmp.Or(uncloned, name)
 		}

@@ -96,7 +96,7 @@ func (p *pipeline) names() string {
 	return strings.Join(names, " ")
 }
 
-// tick lets minutes pass, in each of which every controller looks once.
+// tick advances the clock, and runs every controller once per minute.
 func (p *pipeline) tick(minutes int) {
 	for range minutes {
 		p.Pass(time.Minute)
@@ -106,11 +106,11 @@ func (p *pipeline) tick(minutes int) {
 			}
 		}
 		base := p.Spaces["shop"]
-		made := gate.Automate(p.Facts(&changev1alpha1.ChangeOrder{}), base, p.files[p.Latest(base).Name].Hash())
-		base.Status.AutomaticOrders = &made.Status
+		automation := gate.Automate(p.Facts(&changev1alpha1.ChangeOrder{}), base, p.files[p.Latest(base).Name].Hash())
+		base.Status.AutomaticOrders = &automation.Status
 		p.compare()
-		p.add(made.Create)
-		for _, name := range namesOf(made.Delete) {
+		p.add(automation.Create)
+		for _, name := range namesOf(automation.Delete) {
 			p.remove(name)
 		}
 		for i := 0; i < len(p.Orders); i++ {
@@ -175,13 +175,13 @@ func (p *pipeline) metric(space string) gate.Sample {
 // reconcile does what the hub does for an order, checks what that publishes, and returns the rollback to create.
 func (p *pipeline) reconcile(order *changev1alpha1.ChangeOrder) *changev1alpha1.ChangeOrder {
 	facts := p.Facts(order)
-	made, samples := gate.Decide(facts), map[gate.Probe]gate.Sample{}
-	for _, probe := range made.Probes {
+	decision, samples := gate.Decide(facts), map[gate.Probe]gate.Sample{}
+	for _, probe := range decision.Probes {
 		samples[probe] = p.metric(probe.Space)
 	}
-	made.Measure(samples, p.Now)
-	p.log = append(p.log, fmt.Sprintf("%s %s %s: %s %v", p.Now.Format("15:04"), order.Name, made.Phase, made.Message, made.Promote))
-	for _, name := range made.Promote {
+	decision.Measure(samples, p.Now)
+	p.log = append(p.log, fmt.Sprintf("%s %s %s: %s %v", p.Now.Format("15:04"), order.Name, decision.Phase, decision.Message, decision.Promote))
+	for _, name := range decision.Promote {
 		draft, err := gate.Upgrade(facts, p.Spaces[name])
 		if err != nil || name == "shop" {
 			p.fail("%s changes %s: %v", order.Name, name, err)
@@ -195,20 +195,20 @@ func (p *pipeline) reconcile(order *changev1alpha1.ChangeOrder) *changev1alpha1.
 		if order.Spec.Reverts == "" { // cumulative, whatever was rolled back before
 			p.expectKeys(strings.Join(slices.Sorted(maps.Keys(keysIn(p.files[order.Status.PackageRevision]))), " "), name)
 		}
-		if made.Next == "prod" && order.Spec.Reverts == "" {
+		if decision.Next == "prod" && order.Spec.Reverts == "" {
 			p.proven = p.shared("shop-staging")
 			p.expectKeys(p.proven, name)
 		}
 	}
-	order.Status = made.Status(facts)
-	return made.Rollback
+	order.Status = decision.Status(facts)
+	return decision.Rollback
 }
 
 var variants = allSpaces[1:]
 
-// Whatever is committed, and however often Prometheus fails: nothing bad reaches prod, a rollback restores what was proven, the base is never
-// edited, and the last fix arrives without a person.
-func TestThePipelineHolds(t *testing.T) {
+// For any commits and Prometheus failures: no bad change reaches prod, a rollback restores the proven state, the base
+// is never edited, and the last fix arrives without user action.
+func TestPipelineInvariants(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range *seeds / 2 {
 		p, random := newPipeline(t), rand.New(rand.NewPCG(seed, 13))
@@ -249,12 +249,12 @@ func TestThePipelineHolds(t *testing.T) {
 	t.Log(seen)
 	for _, reason := range []string{condition.ReasonReady, condition.ReasonRolledBack, condition.ReasonSuperseded} {
 		if seen[reason] == 0 {
-			t.Errorf("no order ended as %s, so that the model shows little: %v", reason, seen)
+			t.Errorf("no order ended as %s, so coverage is too low: %v", reason, seen)
 		}
 	}
 }
 
-func TestFrequentCommitsAreCombinedAndReachProd(t *testing.T) {
+func TestFrequentCommitsAreBatched(t *testing.T) {
 	p, measured := newPipeline(t), 0
 	p.isNoisy = func() bool { // as with little traffic
 		measured++
@@ -269,7 +269,7 @@ func TestFrequentCommitsAreCombinedAndReachProd(t *testing.T) {
 	}
 }
 
-func TestAStageIsRolledBackOnceAndResumesWithTheFix(t *testing.T) {
+func TestStageRollsBackOnceAndResumes(t *testing.T) {
 	p := newPipeline(t)
 	p.tick(1)
 	p.commit("slow")
@@ -290,8 +290,8 @@ func TestAStageIsRolledBackOnceAndResumesWithTheFix(t *testing.T) {
 	p.expectKeys("first fix", variants...)
 }
 
-// A revision that was replaced before it was proven is nothing to return to.
-func TestARollbackSkipsWhatWasNeverProven(t *testing.T) {
+// A revision that was replaced before it was proven is not a rollback target.
+func TestRollbackSkipsUnprovenRevision(t *testing.T) {
 	p := newPipeline(t)
 	p.commit("mute")
 	p.tick(10)
@@ -305,7 +305,7 @@ func TestARollbackSkipsWhatWasNeverProven(t *testing.T) {
 	p.expectKeys("first", "shop-staging")
 }
 
-func TestAFixIsNotQueuedBehindAFailure(t *testing.T) {
+func TestFixSupersedesFailedOrder(t *testing.T) {
 	for name, stall := range map[string]func(*pipeline){
 		"unhealthy":    func(p *pipeline) { p.commit("crash") },
 		"failed check": func(p *pipeline) { p.commit("slow") },
@@ -342,7 +342,7 @@ func TestAFixIsNotQueuedBehindAFailure(t *testing.T) {
 	}
 }
 
-func TestApprovalsHoldLaterCommitsAndTheLastAutomaticStageDoesNot(t *testing.T) {
+func TestApprovalQueuesLaterCommits(t *testing.T) {
 	p := newPipeline(t)
 	p.workflow.Stages[3].Approvals = 1
 	p.commit("a")
@@ -365,7 +365,7 @@ func TestApprovalsHoldLaterCommitsAndTheLastAutomaticStageDoesNot(t *testing.T) 
 	p.expectKeys("a first", "shop-prod-eu")
 }
 
-func TestARollbackByHandKeepsTheBaseAndQueuesLaterCommitsAgain(t *testing.T) {
+func TestManualRollbackKeepsGitBase(t *testing.T) {
 	p := newPipeline(t)
 	p.commit("a")
 	p.tick(10)
@@ -395,7 +395,7 @@ func TestARollbackByHandKeepsTheBaseAndQueuesLaterCommitsAgain(t *testing.T) {
 	}
 }
 
-func TestTheLastStageIsCheckedAndRolledBack(t *testing.T) {
+func TestFinalChecksRollBackLastStage(t *testing.T) {
 	p := newPipeline(t)
 	prod := &p.workflow.Stages[3]
 	p.workflow.Final = changev1alpha1.WorkflowFinal{Soak: prod.Soak, Checks: prod.Checks}
@@ -422,16 +422,16 @@ func TestOldAutomaticOrdersAreDeleted(t *testing.T) {
 	refused := f.create("refused", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Automatic = true })
 	refused.Status = changev1alpha1.ChangeOrderStatus{Phase: changev1alpha1.PhaseRefused, ObservedGeneration: refused.Generation}
 	f.Publish(base, "", "").Spec.Commit = &packagev1alpha1.Commit{ID: "0123456789", Subject: "Fix it"}
-	if made := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); fmt.Sprint(namesOf(made.Delete)) != "[refused order-2 order-1]" || made.Create != nil {
-		t.Errorf("it deletes %v, and creates %v", namesOf(made.Delete), made.Create)
+	if automation := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); fmt.Sprint(namesOf(automation.Delete)) != "[refused order-2 order-1]" || automation.Create != nil {
+		t.Errorf("Delete = %v, Create = %v", namesOf(automation.Delete), automation.Create)
 	}
 	f.Orders = nil
-	if made := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); made.Create.Name != "shop-2" || made.Create.Spec.Description != "0123456 Fix it" {
-		t.Errorf("it creates %+v", made.Create)
+	if automation := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); automation.Create.Name != "shop-2" || automation.Create.Spec.Description != "0123456 Fix it" {
+		t.Errorf("Create = %+v", automation.Create)
 	}
 }
 
-func TestTheLastCompletedOrderIsKept(t *testing.T) {
+func TestLastCompletedOrderIsKept(t *testing.T) {
 	f := newFleet(t)
 	base := f.Spaces["shop"]
 	base.Spec.AutomaticOrders = &changev1alpha1.AutomaticOrders{PromoteTo: "staging", Author: "alice"}
@@ -440,12 +440,12 @@ func TestTheLastCompletedOrderIsKept(t *testing.T) {
 		f.create(fmt.Sprint("order-", i), func(spec *changev1alpha1.ChangeOrderSpec) { spec.Automatic = true }).Status.Phase = changev1alpha1.PhaseSuperseded
 	}
 	f.get("order-0").Status.Phase, f.get("order-1").Status.Phase = changev1alpha1.PhaseComplete, changev1alpha1.PhaseComplete
-	if made := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); fmt.Sprint(namesOf(made.Delete)) != "[order-2 order-0]" {
-		t.Errorf("it deletes %v", namesOf(made.Delete))
+	if automation := gate.Automate(f.Facts(&changev1alpha1.ChangeOrder{}), base, "new"); fmt.Sprint(namesOf(automation.Delete)) != "[order-2 order-0]" {
+		t.Errorf("Delete = %v", namesOf(automation.Delete))
 	}
 }
 
-func TestAnAutomaticOrderDoesNotPublishIntoThePackageOfAnotherStage(t *testing.T) {
+func TestAutomaticOrderRejectsSharedPackage(t *testing.T) {
 	for stage, isRefused := range map[string]bool{"Development": true, "None": true, "Production": false} {
 		f := newFleet(t)
 		f.Add("twin", "shop", 1, labels(stage)).Spec.Package = f.Spaces["shop-prod-eu"].Spec.Package
@@ -472,8 +472,8 @@ func checked(t *testing.T, check changev1alpha1.Check, sample *gate.Sample) *fle
 func (f *fleet) runFor(minutes int) (last gate.Decision) {
 	for range minutes {
 		f.Pass(time.Minute)
-		if made := f.run(); made.Phase != "" {
-			last = made
+		if decision := f.run(); decision.Phase != "" {
+			last = decision
 		}
 	}
 	return last
@@ -487,7 +487,7 @@ func values(all ...float64) gate.Sample {
 	return sample
 }
 
-func TestOnlyNumbersPassOrFailACheck(t *testing.T) {
+func TestCheckResults(t *testing.T) {
 	const held, arrived = "dev staging", "dev staging prod-eu prod-us"
 	for _, test := range []struct {
 		sample       gate.Sample
@@ -507,7 +507,7 @@ func TestOnlyNumbersPassOrFailACheck(t *testing.T) {
 	}
 }
 
-func TestTimeWithoutMeasurementsProvesNothing(t *testing.T) {
+func TestSoakRequiresMeasurements(t *testing.T) {
 	sample := values(1)
 	f := checked(t, changev1alpha1.Check{}, &sample)
 	f.Pass(time.Hour) // the hub is down
@@ -524,7 +524,7 @@ func TestTimeWithoutMeasurementsProvesNothing(t *testing.T) {
 	f.expect("at last", f.runFor(2), "dev staging prod-eu prod-us", "healthy with it")
 }
 
-func TestAFailedCheckStaysFailedUntilARetry(t *testing.T) {
+func TestFailedCheckPersistsUntilRetry(t *testing.T) {
 	sample := values(0)
 	f := checked(t, changev1alpha1.Check{FailureLimit: 1}, &sample)
 	f.expect("within the limit", f.runFor(1), "dev staging", "when staging has been healthy for 3m")
@@ -535,7 +535,7 @@ func TestAFailedCheckStaysFailedUntilARetry(t *testing.T) {
 	f.expect("after a retry", f.runFor(4), "dev staging prod-eu prod-us", "healthy with it")
 }
 
-func TestAPausedOrForcedOrderIsNotRolledBack(t *testing.T) {
+func TestPausedOrForcedOrderIsNotRolledBack(t *testing.T) {
 	sample := values(0)
 	f := checked(t, changev1alpha1.Check{}, &sample)
 	f.get("change").Status.Workflow.Stages[2].OnFailure, f.get("change").Spec.Paused = changev1alpha1.StageFailureRollback, true
@@ -546,7 +546,7 @@ func TestAPausedOrForcedOrderIsNotRolledBack(t *testing.T) {
 }
 
 // An order that is queued behind the failed one must not get between it and its rollback.
-func TestAStageRollbackTakesOverWithoutAGap(t *testing.T) {
+func TestStageRollbackPrecedesQueuedOrder(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[2].OnFailure = changev1alpha1.StageFailureRollback
 	f.change("first")
@@ -560,26 +560,26 @@ func TestAStageRollbackTakesOverWithoutAGap(t *testing.T) {
 	f.expect("after the failure", f.run(), "dev", "waits for ChangeOrder first-back-")
 }
 
-func TestAnOrderWithTheNameOfARollbackDoesNotSuppressIt(t *testing.T) {
+func TestRollbackNameCollision(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[2].OnFailure = changev1alpha1.StageFailureRollback
 	f.change("first")
 	f.run()
 	f.set("shop-staging", failed)
 	for range 2 {
-		users := *f.run().Rollback
-		users.Spec.Automatic, users.Spec.Reverts = false, ""
-		f.Orders = append(f.Orders, users)
+		userOrder := *f.run().Rollback
+		userOrder.Spec.Automatic, userOrder.Spec.Reverts = false, ""
+		f.Orders = append(f.Orders, userOrder)
 		f.get("first").Status.Phase = changev1alpha1.PhaseWaiting
-		if next := f.run().Rollback; next == nil || next.Name == users.Name {
-			t.Fatalf("with a user's order %s, the rollback is %+v", users.Name, next)
+		if next := f.run().Rollback; next == nil || next.Name == userOrder.Name {
+			t.Fatalf("with a user's order %s, the rollback is %+v", userOrder.Name, next)
 		}
 		f.get("first").Status.Phase = changev1alpha1.PhaseWaiting
 	}
 	rollback := *f.run().Rollback
 	f.Orders = append(f.Orders, rollback)
 	f.get("first").Status.Phase = changev1alpha1.PhaseWaiting
-	if made := f.run(); made.Rollback != nil || !strings.Contains(made.Message, rollback.Name) {
-		t.Errorf("rollback %s is not recognized: %s", rollback.Name, made.Message)
+	if decision := f.run(); decision.Rollback != nil || !strings.Contains(decision.Message, rollback.Name) {
+		t.Errorf("rollback %s is not recognized: %s", rollback.Name, decision.Message)
 	}
 }

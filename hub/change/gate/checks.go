@@ -44,74 +44,74 @@ type Sample struct {
 	Err    error
 }
 
-// readFailedChecks fails the Spaces whose check has failed. That lasts until the Space has another revision or somebody retries the order:
+// readFailedChecks fails the Spaces whose check has failed. That lasts until the Space has another revision or a user retries the order:
 // neither better values nor a new soak undo it.
-func (l *look) readFailedChecks(of *stage) {
-	for _, stored := range l.Order.Status.Measurements {
-		if stored.Result != changev1alpha1.CheckFailed || stored.Retries != int32(retries(l.Order)) {
+func (e *evaluation) readFailedChecks(s *stage) {
+	for _, stored := range e.Order.Status.Measurements {
+		if stored.Result != changev1alpha1.CheckFailed || stored.Retries != int32(retries(e.Order)) {
 			continue
 		}
-		for _, one := range of.members {
-			if one.Name == stored.Space && one.taken && one.has.Status.Revision == stored.Revision {
-				one.failed, one.health, one.reason = true, dispatch.Unhealthy, condition.ReasonCheckFailed
-				one.message = fmt.Sprintf("check %s failed: %s", stored.Check, stored.Message)
-				l.made.Measurements = append(l.made.Measurements, stored)
+		for _, m := range s.members {
+			if m.Name == stored.Space && m.hasChange && m.latest.Status.Revision == stored.Revision {
+				m.failed, m.health, m.reason = true, dispatch.Unhealthy, condition.ReasonCheckFailed
+				m.message = fmt.Sprintf("check %s failed: %s", stored.Check, stored.Message)
+				e.decision.Measurements = append(e.decision.Measurements, stored)
 			}
 		}
 	}
 }
 
-// measure schedules the checks of the Spaces that soak, and returns the verdict of what is stored so far. Only measurements that passed
+// measure schedules the checks of the Spaces that soak, and returns the verdict of the stored results. Only measurements that passed
 // count, so that time without any, also while the hub was down, proves nothing.
-func (l *look) measure(of *stage, soak *metav1.Duration, checks []changev1alpha1.Check) verdict {
+func (e *evaluation) measure(s *stage, soak *metav1.Duration, checks []changev1alpha1.Check) verdict {
 	if len(checks) == 0 || soak == nil {
 		return opened
 	}
-	if count := len(of.members) * len(checks); count > maxMeasurements {
+	if count := len(s.members) * len(checks); count > maxMeasurements {
 		return verdict{waitingFor: changev1alpha1.WaitingForChecks, reason: condition.ReasonCheckInconclusive, needsFix: true, message: fmt.Sprintf(
-			"the checks of stage %s take %d queries, and the limit is %d: split the stage, or use fewer checks", of.Name, count, maxMeasurements)}
+			"the checks of stage %s take %d queries, and the limit is %d: split the stage, or use fewer checks", s.Name, count, maxMeasurements)}
 	}
-	found := opened
-	for _, one := range of.members {
-		if !one.taken || one.failed {
+	result := opened
+	for _, m := range s.members {
+		if !m.hasChange || m.failed {
 			continue
 		}
 		for _, check := range checks {
-			current := l.schedule(one, soak.Duration, check)
+			current := e.schedule(m, soak.Duration, check)
 			switch {
 			case current == nil || current.Result == changev1alpha1.CheckPassed:
-			case current.Result == changev1alpha1.CheckInconclusive && found.reason == "":
-				found = verdict{
-					waitingFor: changev1alpha1.WaitingForChecks, reason: condition.ReasonCheckInconclusive, needsFix: isHopeless(current),
-					message: fmt.Sprintf("check %s of Space %s in stage %s is inconclusive, which holds the gate: %s", check.Name, one.Name, of.Name, current.Message),
+			case current.Result == changev1alpha1.CheckInconclusive && result.reason == "":
+				result = verdict{
+					waitingFor: changev1alpha1.WaitingForChecks, reason: condition.ReasonCheckInconclusive, needsFix: isPersistentlyInconclusive(current),
+					message: fmt.Sprintf("check %s of Space %s in stage %s is inconclusive, which holds the gate: %s", check.Name, m.Name, s.Name, current.Message),
 				}
-			case found.open:
-				found = verdict{waitingFor: changev1alpha1.WaitingForChecks, message: fmt.Sprintf(
-					"check %s of Space %s in stage %s has passed %d of %d measurements", check.Name, one.Name, of.Name, current.Passed, current.Required)}
+			case result.open:
+				result = verdict{waitingFor: changev1alpha1.WaitingForChecks, message: fmt.Sprintf(
+					"check %s of Space %s in stage %s has passed %d of %d measurements", check.Name, m.Name, s.Name, current.Passed, current.Required)}
 			}
 		}
 	}
-	return found
+	return result
 }
 
-// isHopeless reports whether an inconclusive check should give way to a newer revision. Occasional gaps must not, or frequent commits would
+// isPersistentlyInconclusive reports whether an inconclusive check should give way to a newer revision. Occasional gaps must not, or frequent commits would
 // starve the next stage.
-func isHopeless(current *changev1alpha1.Measurement) bool {
+func isPersistentlyInconclusive(current *changev1alpha1.Measurement) bool {
 	return current.Query == "" || slices.Equal(current.Values, slices.Repeat([]string{noValue}, maxValues))
 }
 
 // schedule adds the measurement of one check and one Space to the decision, and a probe if one is due. It returns nil while the Space is
 // not healthy.
-func (l *look) schedule(one *member, soak time.Duration, check changev1alpha1.Check) *changev1alpha1.Measurement {
+func (e *evaluation) schedule(m *member, soak time.Duration, check changev1alpha1.Check) *changev1alpha1.Measurement {
 	var stored changev1alpha1.Measurement
-	for _, other := range l.Order.Status.Measurements {
-		if other.Space == one.Name && other.Check == check.Name && other.Revision == one.has.Status.Revision && other.Result != changev1alpha1.CheckFailed {
+	for _, other := range e.Order.Status.Measurements {
+		if other.Space == m.Name && other.Check == check.Name && other.Revision == m.latest.Status.Revision && other.Result != changev1alpha1.CheckFailed {
 			stored = other
 		}
 	}
-	if one.health != dispatch.Healthy {
+	if m.health != dispatch.Healthy {
 		if stored.Check != "" {
-			l.made.Measurements = append(l.made.Measurements, stored)
+			e.decision.Measurements = append(e.decision.Measurements, stored)
 		}
 		return nil
 	}
@@ -119,12 +119,12 @@ func (l *look) schedule(one *member, soak time.Duration, check changev1alpha1.Ch
 	if check.Interval != nil {
 		interval = check.Interval.Duration
 	}
-	query, err := placeholder.Expand(check.Query, one.Space, interval)
+	query, err := placeholder.Expand(check.Query, m.Space, interval)
 	current := stored
-	start, _ := one.soak()
+	start, _ := m.soak()
 	if stored.Since.Unix() != start.Unix() || stored.Query != query {
 		current = changev1alpha1.Measurement{
-			Check: check.Name, Space: one.Name, Revision: one.has.Status.Revision, Since: metav1.NewTime(start), Query: query,
+			Check: check.Name, Space: m.Name, Revision: m.latest.Status.Revision, Since: metav1.NewTime(start), Query: query,
 			Result: changev1alpha1.CheckRunning, Required: int32((soak + interval - 1) / interval), Failed: stored.Failed,
 		}
 	}
@@ -132,15 +132,15 @@ func (l *look) schedule(one *member, soak time.Duration, check changev1alpha1.Ch
 	case err != nil:
 		current.Result, current.Message = changev1alpha1.CheckInconclusive, err.Error()
 	case current.Result == changev1alpha1.CheckPassed:
-	case l.Now.Before(due):
-		l.made.MeasureAt = rollout.Earlier(l.made.MeasureAt, due)
+	case e.Now.Before(due):
+		e.decision.MeasureAt = rollout.Earlier(e.decision.MeasureAt, due)
 	default:
-		l.made.Probes = append(l.made.Probes, Probe{
-			Space: one.Name, Check: check.Name, Server: check.Server, Query: query, Min: orInfinity(check.Min, -1), Max: orInfinity(check.Max, 1),
-			revision: current.Revision, since: start.Unix(), retries: int32(retries(l.Order)), number: current.Passed + current.Failed + current.Inconclusive, limit: check.FailureLimit,
+		e.decision.Probes = append(e.decision.Probes, Probe{
+			Space: m.Name, Check: check.Name, Server: check.Server, Query: query, Min: orInfinity(check.Min, -1), Max: orInfinity(check.Max, 1),
+			revision: current.Revision, since: start.Unix(), retries: int32(retries(e.Order)), number: current.Passed + current.Failed + current.Inconclusive, limit: check.FailureLimit,
 		})
 	}
-	l.made.Measurements = append(l.made.Measurements, current)
+	e.decision.Measurements = append(e.decision.Measurements, current)
 	return &current
 }
 
@@ -160,8 +160,10 @@ func (d *Decision) Measure(samples map[Probe]Sample, now time.Time) (isChanged b
 			continue
 		}
 		isChanged = true
-		current := &d.Measurements[slices.IndexFunc(d.Measurements, func(one changev1alpha1.Measurement) bool { return one.Space == probe.Space && one.Check == probe.Check })]
-		result, value, message := judge(probe, sample)
+		current := &d.Measurements[slices.IndexFunc(d.Measurements, func(measurement changev1alpha1.Measurement) bool {
+			return measurement.Space == probe.Space && measurement.Check == probe.Check
+		})]
+		result, value, message := evaluateSample(probe, sample)
 		current.Result, current.Message, current.Time, current.Retries = changev1alpha1.CheckRunning, fmt.Sprintf("%.300s", message), &metav1.Time{Time: now}, probe.retries
 		current.Values = slices.Concat(current.Values[max(len(current.Values)+1-maxValues, 0):], []string{cmp.Or(value, noValue)})
 		switch result {
@@ -181,9 +183,9 @@ func (d *Decision) Measure(samples map[Probe]Sample, now time.Time) (isChanged b
 	return isChanged
 }
 
-// judge compares a sample with the thresholds. Every series must be within them. A series that is outside fails the measurement, even if
-// another one has no number.
-func judge(probe Probe, sample Sample) (result changev1alpha1.CheckResult, value, message string) {
+// evaluateSample compares a sample with the thresholds. Any series outside them fails the measurement, even if another
+// series has no finite value.
+func evaluateSample(probe Probe, sample Sample) (result changev1alpha1.CheckResult, value, message string) {
 	if sample.Err != nil {
 		return changev1alpha1.CheckInconclusive, "", sample.Err.Error()
 	}
@@ -201,8 +203,8 @@ func judge(probe Probe, sample Sample) (result changev1alpha1.CheckResult, value
 			undefined = cmp.Or(undefined, "the query returns "+text+labels)
 			continue
 		}
-		if own := min(number-probe.Min, probe.Max-number); own < margin || value == "" {
-			margin, value, message = own, text, fmt.Sprintf("%s is above the maximum %g%s", text, probe.Max, labels)
+		if distance := min(number-probe.Min, probe.Max-number); distance < margin || value == "" {
+			margin, value, message = distance, text, fmt.Sprintf("%s is above the maximum %g%s", text, probe.Max, labels)
 			if number < probe.Min {
 				message = fmt.Sprintf("%s is below the minimum %g%s", text, probe.Min, labels)
 			}

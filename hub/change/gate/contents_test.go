@@ -22,34 +22,36 @@ import (
 
 var seeds = flag.Uint64("seeds", 8, "how many histories TestStoppingAndRollingBack plays")
 
-// story is a random history of one component. What it expects follows from the files alone, never from the gate's own bookkeeping.
-type story struct {
+// scenario is a random history of one component. Its expectations derive from the files alone, never from the gate's
+// bookkeeping.
+type scenario struct {
 	*packages
 	random *rand.Rand
 	log    []string
 	// count numbers keys, orders and drafts, so that a newer key sorts after an older one.
 	count  int
-	drafts map[string]*handDraft
-	orders map[string]*carried
-	// bringers are the orders that have put a key into a variant, by "SPACE KEY", with "" for a person.
-	bringers map[string]keySet
-	// proven keys were brought to all Spaces by an order that completed. gone keys were rolled back, and are in the base no more.
+	drafts map[string]*manualDraft
+	orders map[string]*orderInfo
+	// deliveredBy holds the orders that added a key to a variant, by "SPACE KEY", with "" for a user.
+	deliveredBy map[string]keySet
+	// proven keys reached all Spaces through a completed order. gone keys were rolled back, and are no longer in the
+	// base.
 	proven, gone keySet
 	// returned keys came to a Space for a second time, after a rollback that was stopped or overruled. No single order has brought them.
 	returned keySet
 	seen     map[string]int
 }
 
-// handDraft is a revision by which a person takes the newest change of the base.
-type handDraft struct {
+// manualDraft is a revision with which a user merges the newest change of the base.
+type manualDraft struct {
 	space string
 	files content.Files
 	// heldBy is an order that was bringing the change when the draft was last approved.
 	heldBy string
 }
 
-// carried is what an order is about. key is that of its revision, if that is an edit.
-type carried struct {
+// orderInfo describes an order's change. key is the key that its revision adds, if any.
+type orderInfo struct {
 	key    string
 	proven keySet
 	// original is the order that a rollback reverts.
@@ -60,16 +62,16 @@ type carried struct {
 // several revisions of the base in one order, aborts, deletions and rollbacks, checked on the files.
 func TestStoppingAndRollingBack(t *testing.T) {
 	seen := map[string]int{}
-	played := sets.New[uint64](646, 647, 673, 800, 805, 1252, 1989) // each has shown a fault
+	played := sets.New[uint64](646, 647, 673, 800, 805, 1252, 1989) // regression seeds
 	for seed := range *seeds {
 		played.Insert(seed)
 	}
 	for _, seed := range sets.List(played) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := newStory(t, seed)
+			s := newScenario(t, seed)
 			s.seen = seen
 			for range 70 {
-				s.happen()
+				s.randomEvent()
 				s.Pass(time.Minute)
 				s.runHub()
 			}
@@ -78,36 +80,38 @@ func TestStoppingAndRollingBack(t *testing.T) {
 	t.Log(seen)
 	for _, event := range []string{"held at an abort", "held at a deletion", "approved again", "rolled back", "several revisions rolled back"} {
 		if seen[event] == 0 {
-			t.Errorf("nothing was %s, so that the model shows little: %v", event, seen)
+			t.Errorf("nothing was %s, so coverage is too low: %v", event, seen)
 		}
 	}
 }
 
-func newStory(t *testing.T, seed uint64) *story {
+func newScenario(t *testing.T, seed uint64) *scenario {
 	f := newFleet(t)
 	if seed%4 == 3 { // a workflow can leave out the base
 		f.workflow.Stages = f.workflow.Stages[1:]
 	}
-	return &story{
-		packages: newPackages(f), random: rand.New(rand.NewPCG(seed, 11)), drafts: map[string]*handDraft{}, orders: map[string]*carried{},
-		bringers: map[string]keySet{}, proven: keySet{"first": true}, gone: keySet{}, returned: keySet{}, seen: map[string]int{},
+	return &scenario{
+		packages: newPackages(f), random: rand.New(rand.NewPCG(seed, 11)), drafts: map[string]*manualDraft{}, orders: map[string]*orderInfo{},
+		deliveredBy: map[string]keySet{}, proven: keySet{"first": true}, gone: keySet{}, returned: keySet{}, seen: map[string]int{},
 	}
 }
 
-func (s *story) say(format string, args ...any) { s.log = append(s.log, fmt.Sprintf(format, args...)) }
+func (s *scenario) record(format string, args ...any) {
+	s.log = append(s.log, fmt.Sprintf(format, args...))
+}
 
-func (s *story) fail(format string, args ...any) {
+func (s *scenario) fail(format string, args ...any) {
 	s.Helper()
 	s.Fatalf("%s\n%s", fmt.Sprintf(format, args...), strings.Join(s.log, "\n"))
 }
 
-func (s *story) name(prefix string) string {
+func (s *scenario) name(prefix string) string {
 	s.count++
 	return fmt.Sprintf("%s-%03d", prefix, s.count)
 }
 
 // pick returns a random order among those that have ended, or that have not, or nil.
-func (s *story) pick(ended bool) *changev1alpha1.ChangeOrder {
+func (s *scenario) pick(ended bool) *changev1alpha1.ChangeOrder {
 	var found []*changev1alpha1.ChangeOrder
 	for i := range s.Orders {
 		if s.Orders[i].Status.Phase.HasEnded() == ended {
@@ -120,7 +124,7 @@ func (s *story) pick(ended bool) *changev1alpha1.ChangeOrder {
 	return found[max(s.random.IntN(len(found)), s.random.IntN(len(found)))]
 }
 
-func (s *story) happen() {
+func (s *scenario) randomEvent() {
 	variant := []string{"shop-dev", "shop-staging", "shop-prod-eu", "shop-prod-us"}[s.random.IntN(4)]
 	open, ended := s.pick(false), s.pick(true)
 	switch event := s.random.IntN(20); {
@@ -129,20 +133,20 @@ func (s *story) happen() {
 		for range s.random.IntN(4) {
 			key = s.name("change")
 			s.edit("shop", key)
-			s.say("the base gets %s", key)
+			s.record("the base gets %s", key)
 		}
 		name := s.name("order")
 		s.create(name, func(spec *changev1alpha1.ChangeOrderSpec) {
 			spec.PromoteTo = []string{"dev", "staging", "prod", "prod"}[s.random.IntN(4)]
 		})
-		s.orders[name] = &carried{key: key, proven: maps.Clone(s.proven)}
-		s.say("%s is created", name)
+		s.orders[name] = &orderInfo{key: key, proven: maps.Clone(s.proven)}
+		s.record("%s is created", name)
 	case event == 3:
 		key := s.name("own")
 		s.edit(variant, key)
-		s.say("%s gets %s", variant, key)
+		s.record("%s gets %s", variant, key)
 	case event == 4, event == 5:
-		s.upgradeByHand(variant)
+		s.upgradeManually(variant)
 	case event == 6:
 		for _, name := range slices.Sorted(maps.Keys(s.drafts)) {
 			s.approve(name)
@@ -150,7 +154,7 @@ func (s *story) happen() {
 	case event == 7 && open != nil:
 		s.order = open.Name
 		s.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "r"})
-		s.say("%s is aborted", open.Name)
+		s.record("%s is aborted", open.Name)
 	case event == 8 && open != nil:
 		s.delete(open)
 	case event == 9 && ended != nil && s.random.IntN(2) == 0:
@@ -160,14 +164,14 @@ func (s *story) happen() {
 		s.create(name, func(spec *changev1alpha1.ChangeOrderSpec) {
 			spec.Reverts, spec.PromoteTo = original, s.workflow.Stages[0].Name
 		})
-		s.orders[name] = &carried{original: original}
-		s.say("%s rolls back %s", name, original)
+		s.orders[name] = &orderInfo{original: original}
+		s.record("%s rolls back %s", name, original)
 	case event == 12 && open != nil && open.Spec.Reverts == "":
 		open.Spec.PromoteTo = "prod"
 	}
 }
 
-func (s *story) upgradeByHand(name string) {
+func (s *scenario) upgradeManually(name string) {
 	space := s.Spaces[name]
 	local, newest := s.Latest(space), s.Latest(s.Spaces["shop"])
 	if local.Status.Upstream == newest.Name {
@@ -181,18 +185,18 @@ func (s *story) upgradeByHand(name string) {
 			LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: local.Name},
 		}}},
 	}
-	made := &handDraft{space: name}
-	made.files, draft.Status.Upstream = s.apply(&draft)
+	manual := &manualDraft{space: name}
+	manual.files, draft.Status.Upstream = s.apply(&draft)
 	draft.Status.Lifecycle = packagev1alpha1.Proposed
-	s.Revisions, s.drafts[draft.Name] = append(s.Revisions, draft), made
+	s.Revisions, s.drafts[draft.Name] = append(s.Revisions, draft), manual
 	s.approve(draft.Name)
 }
 
-func (s *story) revision(name string) *packagev1alpha1.PackageRevision {
-	return &s.Revisions[slices.IndexFunc(s.Revisions, func(one packagev1alpha1.PackageRevision) bool { return one.Name == name })]
+func (s *scenario) revision(name string) *packagev1alpha1.PackageRevision {
+	return &s.Revisions[slices.IndexFunc(s.Revisions, func(revision packagev1alpha1.PackageRevision) bool { return revision.Name == name })]
 }
 
-func (s *story) approve(name string) {
+func (s *scenario) approve(name string) {
 	revision, draft := s.revision(name), s.drafts[name]
 	if approval.IsPending(revision) {
 		return
@@ -200,19 +204,19 @@ func (s *story) approve(name string) {
 	revision.Spec.Lifecycle, draft.heldBy = packagev1alpha1.Published, ""
 	for _, order := range s.Orders {
 		key := s.orders[order.Name].key
-		if !order.Status.Phase.HasEnded() && keysIn(draft.files)[key] && len(s.bringersTo(draft.space, key)) == 0 {
+		if !order.Status.Phase.HasEnded() && keysIn(draft.files)[key] && len(s.deliverers(draft.space, key)) == 0 {
 			draft.heldBy = order.Name
 		}
 	}
-	s.say("%s for %s is approved, and held by %q", name, draft.space, draft.heldBy)
+	s.record("%s for %s is approved, and held by %q", name, draft.space, draft.heldBy)
 }
 
-func (s *story) bringersTo(space, key string) keySet { return s.bringers[space+" "+key] }
+func (s *scenario) deliverers(space, key string) keySet { return s.deliveredBy[space+" "+key] }
 
 // delete does what the order's finalizer does.
-func (s *story) delete(order *changev1alpha1.ChangeOrder) {
+func (s *scenario) delete(order *changev1alpha1.ChangeOrder) {
 	name := order.Name
-	s.say("%s is deleted", name)
+	s.record("%s is deleted", name)
 	if held := gate.Withholds(s.Facts(order)); len(held) > 0 {
 		s.withdraw(held)
 		s.seen["held at a deletion"]++
@@ -222,17 +226,18 @@ func (s *story) delete(order *changev1alpha1.ChangeOrder) {
 			s.Revisions[i].Labels[changev1alpha1.StoppedLabel] = "true"
 		}
 	}
-	s.Orders = slices.DeleteFunc(s.Orders, func(one changev1alpha1.ChangeOrder) bool { return one.Name == name })
+	s.Orders = slices.DeleteFunc(s.Orders, func(other changev1alpha1.ChangeOrder) bool { return other.Name == name })
 }
 
-func (s *story) withdraw(held []gate.Withheld) {
-	for _, one := range held {
-		*s.revision(one.Revision.Name) = *approval.Withdrawn(one.Revision, one.Reason)
+func (s *scenario) withdraw(held []gate.Withheld) {
+	for _, withheld := range held {
+		*s.revision(withheld.Revision.Name) = *approval.Withdrawn(withheld.Revision, withheld.Reason)
 	}
 }
 
-// runHub lets each controller look once. That of packages is the worst case: it never gets to withdraw an approval itself.
-func (s *story) runHub() {
+// runHub runs each controller once. The package controller is modeled as the worst case: it never withdraws an approval
+// itself.
+func (s *scenario) runHub() {
 	for i := range s.Orders {
 		if !s.Orders[i].Status.Phase.HasEnded() {
 			s.reconcile(&s.Orders[i])
@@ -251,24 +256,24 @@ func (s *story) runHub() {
 			s.seen["approved again"]++
 		}
 		delete(s.drafts, name)
-		s.Revisions = slices.DeleteFunc(s.Revisions, func(one packagev1alpha1.PackageRevision) bool { return one.Name == name })
+		s.Revisions = slices.DeleteFunc(s.Revisions, func(other packagev1alpha1.PackageRevision) bool { return other.Name == name })
 		s.ship(space, &revision, draft.files, revision.Status.Upstream, "")
 	}
 }
 
-func (s *story) reconcile(order *changev1alpha1.ChangeOrder) {
+func (s *scenario) reconcile(order *changev1alpha1.ChangeOrder) {
 	facts := s.Facts(order)
-	made := gate.Decide(facts)
-	s.withdraw(made.Withheld)
-	for _, one := range made.Withheld {
-		if made.Phase == changev1alpha1.PhaseAborted {
+	decision := gate.Decide(facts)
+	s.withdraw(decision.Withheld)
+	for _, withheld := range decision.Withheld {
+		if decision.Phase == changev1alpha1.PhaseAborted {
 			s.seen["held at an abort"]++
-			if !contains(made.Message, one.Revision.Name) {
-				s.fail("the abort of %s does not name %s: %s", order.Name, one.Revision.Name, made.Message)
+			if !contains(decision.Message, withheld.Revision.Name) {
+				s.fail("the abort of %s does not name %s: %s", order.Name, withheld.Revision.Name, decision.Message)
 			}
 		}
 	}
-	for _, name := range made.Promote {
+	for _, name := range decision.Promote {
 		draft, err := gate.Upgrade(facts, s.Spaces[name])
 		if err != nil {
 			s.fail("%s in %s: %v", order.Name, name, err)
@@ -276,38 +281,38 @@ func (s *story) reconcile(order *changev1alpha1.ChangeOrder) {
 		files, upstream := s.apply(draft)
 		s.ship(s.Spaces[name], draft, files, upstream, order.Name)
 	}
-	order.Status = made.Status(facts)
-	switch about := s.orders[order.Name]; {
-	case made.Phase != changev1alpha1.PhaseComplete:
-	case about.original != "":
-		s.checkRollback(order, about.original)
-	case about.key != "":
-		s.proven[about.key] = true
+	order.Status = decision.Status(facts)
+	switch info := s.orders[order.Name]; {
+	case decision.Phase != changev1alpha1.PhaseComplete:
+	case info.original != "":
+		s.checkRollback(order, info.original)
+	case info.key != "":
+		s.proven[info.key] = true
 	}
-	if made.Phase.HasEnded() {
-		s.say("%s is %s: %s %v", order.Name, made.Phase, made.Message, made.Warnings)
+	if decision.Phase.HasEnded() {
+		s.record("%s is %s: %s %v", order.Name, decision.Phase, decision.Message, decision.Warnings)
 	}
 }
 
-// ship publishes a revision for an order or a person, and checks what it adds and removes.
-func (s *story) ship(space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision, files content.Files, upstream, order string) {
-	before, after, about := s.keys(space.Name), keysIn(files), s.orders[order]
+// ship publishes a revision for an order or a user, and checks what it adds and removes.
+func (s *scenario) ship(space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision, files content.Files, upstream, order string) {
+	before, after, info := s.keys(space.Name), keysIn(files), s.orders[order]
 	s.publish(space, draft.Spec.Tasks, files, upstream, order)
 	upgrade := draft.Spec.Tasks[0].Upgrade
-	s.say("%q takes %s from %s to %s: %v", order, space.Name, upgrade.OldUpstream.Name, upgrade.NewUpstream.Name, slices.Sorted(maps.Keys(after)))
+	s.record("%q takes %s from %s to %s: %v", order, space.Name, upgrade.OldUpstream.Name, upgrade.NewUpstream.Name, slices.Sorted(maps.Keys(after)))
 	for key := range after {
 		if before[key] {
 			continue
 		}
-		if about != nil && s.gone[key] {
+		if info != nil && s.gone[key] {
 			s.fail("%s brings %s to %s, although that was rolled back", order, key, space.Name)
 		}
-		if s.bringersTo(space.Name, key) == nil {
-			s.bringers[space.Name+" "+key] = keySet{}
+		if s.deliverers(space.Name, key) == nil {
+			s.deliveredBy[space.Name+" "+key] = keySet{}
 		} else {
 			s.returned[key] = true
 		}
-		s.bringersTo(space.Name, key)[order] = true
+		s.deliverers(space.Name, key)[order] = true
 	}
 	for key := range before {
 		if after[key] {
@@ -316,23 +321,23 @@ func (s *story) ship(space *changev1alpha1.Space, draft *packagev1alpha1.Package
 		if strings.HasPrefix(key, "own") {
 			s.fail("%q removes %s, an edit of %s itself", order, key, space.Name)
 		}
-		if about != nil && about.original != "" {
-			if original := s.orders[about.original]; key > original.key || original.proven[key] && !s.returned[key] {
-				s.fail("%s removes %s from %s, which %s has not brought", order, key, space.Name, about.original)
+		if info != nil && info.original != "" {
+			if original := s.orders[info.original]; key > original.key || original.proven[key] && !s.returned[key] {
+				s.fail("%s removes %s from %s, which %s has not brought", order, key, space.Name, info.original)
 			}
 		}
 	}
 }
 
-// checkRollback looks at all Spaces when a rollback is complete.
-func (s *story) checkRollback(rollback *changev1alpha1.ChangeOrder, original string) {
+// checkRollback checks all Spaces when a rollback is complete.
+func (s *scenario) checkRollback(rollback *changev1alpha1.ChangeOrder, original string) {
 	brought, shared := keySet{s.orders[original].key: true}, keySet{}
-	for place, bringers := range s.bringers {
+	for place, deliveredBy := range s.deliveredBy {
 		_, key, _ := strings.Cut(place, " ")
-		if bringers[original] {
+		if deliveredBy[original] {
 			brought[key] = true
 		}
-		if len(bringers) > 1 || !bringers[original] {
+		if len(deliveredBy) > 1 || !deliveredBy[original] {
 			shared[key] = key != s.orders[original].key
 		}
 	}
@@ -340,7 +345,7 @@ func (s *story) checkRollback(rollback *changev1alpha1.ChangeOrder, original str
 	warned := slices.ContainsFunc(rollback.Status.Warnings, func(warning string) bool { return contains(warning, "keeps the changes") })
 	for name := range s.Spaces {
 		for key := range s.keys(name) {
-			if brought[key] && !shared[key] || brought[key] && s.bringersTo(name, key)[original] {
+			if brought[key] && !shared[key] || brought[key] && s.deliverers(name, key)[original] {
 				s.fail("%s is complete, and %s still has %s", rollback.Name, name, key)
 			}
 		}
@@ -349,7 +354,7 @@ func (s *story) checkRollback(rollback *changev1alpha1.ChangeOrder, original str
 	for key := range brought {
 		s.gone[key] = !base[key]
 		if base[key] && !warned && slices.ContainsFunc(rollback.Status.Stages, func(stage changev1alpha1.StageStatus) bool {
-			return slices.ContainsFunc(stage.Spaces, func(space string) bool { return s.bringersTo(space, key)[original] })
+			return slices.ContainsFunc(stage.Spaces, func(space string) bool { return s.deliverers(space, key)[original] })
 		}) {
 			s.fail("%s is complete, and does not say that the base keeps %s", rollback.Name, key)
 		}

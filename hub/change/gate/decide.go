@@ -11,32 +11,32 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// maxHeld is how many Spaces a status names that hold an order up.
+// maxHeld limits the number of blocking Spaces that a status lists.
 const maxHeld = 50
 
-// Decision is what happens to an order next.
+// Decision is the next step of an order.
 type Decision struct {
 	Phase changev1alpha1.ChangeOrderPhase
-	// Reason and Message say what the order waits for, or how it ended.
+	// Reason and Message describe what the order is waiting for, or how it ended.
 	Reason, Message string
-	// Stages as they are now.
+	// Stages is the current status of each stage.
 	Stages []changev1alpha1.StageStatus
 	// Next is the stage that the change enters, or "".
 	Next string
-	// Promote are the Spaces that take the change now, in the order of their names.
+	// Promote lists the Spaces that receive the change now, sorted by name.
 	Promote []string
-	// Evidence are the Spaces that this rests on. Those with a target must be confirmed to be healthy before anything new begins.
+	// Evidence lists the Spaces whose health opens the gate.
 	Evidence []changev1alpha1.RecordedSpace
-	// Confirm tells whether they must be.
+	// Confirm is true if the Evidence Spaces with a target must be confirmed healthy before the order proceeds.
 	Confirm bool
 	Held    []changev1alpha1.HeldSpace
-	// Warnings are those of the plan as it is now.
+	// Warnings are the warnings of the current plan.
 	Warnings []string
 	// Withheld are the revisions that must not be published when the order ends.
 	Withheld []Withheld
-	// At is when to look again, if nothing happens before; zero where no time matters.
+	// At is when to reevaluate if no event arrives first, or zero.
 	At time.Time
-	// WaitingFor is what a waiting order waits for, if that is one of its gates.
+	// WaitingFor identifies the gate condition that the order is waiting for, if any.
 	WaitingFor changev1alpha1.WaitingFor
 	// Measurements are the state of the checks, Probes the measurements that are due, and MeasureAt when the next ones are.
 	Measurements []changev1alpha1.Measurement
@@ -48,208 +48,212 @@ type Decision struct {
 	Rollback *changev1alpha1.ChangeOrder
 }
 
-// look is one look at an order.
-type look struct {
+// evaluation holds the state of one call of Decide.
+type evaluation struct {
 	Facts
 	workflow *changev1alpha1.PinnedWorkflow
 	stages   []*stage
 	// entering is the stage that the change enters, and proving the one that has to prove it. Either can be nil.
 	entering, proving *stage
-	// needsFix: no Space has failed, but waiting does not help either. hasArrived: the change is proven as far as it may go.
+	// needsFix is true if no Space has failed, but waiting will not help. hasArrived is true if the change is proven up
+	// to the last allowed stage.
 	needsFix, hasArrived bool
-	made                 Decision
+	decision             Decision
 }
 
-// Decide looks at an order whose workflow is pinned.
+// Decide evaluates an order whose workflow is pinned.
 func Decide(facts Facts) Decision {
-	l := &look{Facts: facts, workflow: facts.Order.Status.Workflow}
-	plan, err := NewPlan(facts, l.workflow.WorkflowSpec)
-	l.readStages(plan)
+	e := &evaluation{Facts: facts, workflow: facts.Order.Status.Workflow}
+	plan, err := NewPlan(facts, e.workflow.WorkflowSpec)
+	e.readStages(plan)
 	if plan != nil {
-		l.made.Warnings = plan.Warnings
+		e.decision.Warnings = plan.Warnings
 	}
-	switch aborted, rollback, back := abortOf(facts.Order), rolledBackBy(facts), takenBack(facts); {
+	switch aborted, rollback, reverting := abortOf(facts.Order), rolledBackBy(facts), revertedBy(facts); {
 	case rollback != nil:
-		l.endRolledBack(rollback)
+		e.endRolledBack(rollback)
 	case aborted != nil:
-		l.end(changev1alpha1.PhaseAborted, condition.ReasonAborted, fmt.Sprintf("%s has aborted it: %s", aborted.By, aborted.Reason))
-	case l.isGone():
-		l.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
+		e.end(changev1alpha1.PhaseAborted, condition.ReasonAborted, fmt.Sprintf("%s has aborted it: %s", aborted.By, aborted.Reason))
+	case e.isRevisionDeleted():
+		e.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
 			"revision %d of Space %s, which it carries, was deleted: create another order", facts.Order.Status.RevisionNumber, facts.Order.Spec.Space))
-	case back != nil:
-		l.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
+	case reverting != nil:
+		e.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
 			"ChangeOrder %s rolls back change %d, which is in this one too: create another order for the rest when that one has ended",
-			back.Name, min(back.Status.RevisionNumber, facts.Order.Status.RevisionNumber)))
+			reverting.Name, min(reverting.Status.RevisionNumber, facts.Order.Status.RevisionNumber)))
 	case plan == nil || err != nil:
-		l.refusePlan(err.Error())
+		e.refusePlan(err.Error())
 	default:
-		l.goOn()
+		e.advance()
 	}
-	l.endIfStuck()
-	l.endIfWithdrawn()
-	if l.made.Phase.HasEnded() {
-		l.made.Measurements, l.made.Probes, l.made.MeasureAt, l.made.WaitingFor = facts.Order.Status.Measurements, nil, time.Time{}, ""
+	e.endIfStuck()
+	e.endIfWithdrawn()
+	if e.decision.Phase.HasEnded() {
+		e.decision.Measurements, e.decision.Probes, e.decision.MeasureAt, e.decision.WaitingFor = facts.Order.Status.Measurements, nil, time.Time{}, ""
 	}
-	l.describeStages()
-	l.addWarnings()
-	l.addAuthors()
-	return l.made
+	e.describeStages()
+	e.addWarnings()
+	e.addAuthors()
+	return e.decision
 }
 
-// isGone: what the order carries was deleted. Another revision can have its names and its number by now, with files that nobody has approved.
-func (l *look) isGone() bool {
-	base := l.Spaces[l.Order.Spec.Space]
+// isRevisionDeleted reports whether the order's revision was deleted. A revision with unapproved files may have reused
+// its name and number.
+func (e *evaluation) isRevisionDeleted() bool {
+	base := e.Spaces[e.Order.Spec.Space]
 	if base == nil {
 		return false
 	}
-	carried := l.named(base, l.Order.Status.PackageRevision)
-	return carried == nil || carried.UID != l.Order.Status.PackageRevisionUID
+	carried := e.named(base, e.Order.Status.PackageRevision)
+	return carried == nil || carried.UID != e.Order.Status.PackageRevisionUID
 }
 
-func (l *look) readStages(plan *Plan) {
-	for i, of := range l.workflow.Stages {
-		read := &stage{WorkflowStage: of}
+func (e *evaluation) readStages(plan *Plan) {
+	for i, spec := range e.workflow.Stages {
+		s := &stage{WorkflowStage: spec}
 		if plan != nil && i < len(plan.Stages) {
-			read.outOfScope, read.isBeyondScope = plan.outOfScope[i], plan.isBeyondScope(i)
+			s.outOfScope, s.isBeyondScope = plan.outOfScope[i], plan.isBeyondScope(i)
 			for _, name := range plan.Stages[i] {
-				one := newMember(l.Facts, l.Spaces[name], of.Offline)
-				if one.ahead && !l.isPlanned(i, name) { // it came with a newer change, and is none of this order's
+				m := newMember(e.Facts, e.Spaces[name], spec.Offline)
+				if m.ahead && !e.isPlanned(i, name) { // it joined with a newer change, so this order ignores it
 					continue
 				}
-				read.members = append(read.members, one)
+				s.members = append(s.members, m)
 			}
 		}
-		l.readFailedChecks(read)
-		l.stages = append(l.stages, read)
+		e.readFailedChecks(s)
+		e.stages = append(e.stages, s)
 	}
 }
 
-func (l *look) isPlanned(i int, space string) bool {
-	return i < len(l.Order.Status.Stages) && slices.Contains(l.Order.Status.Stages[i].Spaces, space)
+func (e *evaluation) isPlanned(i int, space string) bool {
+	return i < len(e.Order.Status.Stages) && slices.Contains(e.Order.Status.Stages[i].Spaces, space)
 }
 
-func (l *look) end(phase changev1alpha1.ChangeOrderPhase, reason, message string) {
-	l.made.Phase, l.made.Reason, l.made.Message = phase, reason, message
+func (e *evaluation) end(phase changev1alpha1.ChangeOrderPhase, reason, message string) {
+	e.decision.Phase, e.decision.Reason, e.decision.Message = phase, reason, message
 }
 
-func (l *look) wait(reason, message string) { l.end(changev1alpha1.PhaseWaiting, reason, message) }
+func (e *evaluation) wait(reason, message string) {
+	e.end(changev1alpha1.PhaseWaiting, reason, message)
+}
 
-func (l *look) refusePlan(message string) {
-	l.needsFix = true
-	l.wait(condition.ReasonPlanRefused, message)
+func (e *evaluation) refusePlan(message string) {
+	e.needsFix = true
+	e.wait(condition.ReasonPlanRefused, message)
 }
 
 // waitAt waits at a closed gate, which the Spaces of a stage have to open.
-func (l *look) waitAt(closed verdict, of *stage, prefix string) {
-	l.made.At, l.made.WaitingFor, l.needsFix = closed.at, closed.waitingFor, closed.needsFix
-	l.hold(of, closed.by)
-	l.wait(cmp.Or(closed.reason, condition.ReasonGateClosed), prefix+closed.message)
+func (e *evaluation) waitAt(closed verdict, s *stage, prefix string) {
+	e.decision.At, e.decision.WaitingFor, e.needsFix = closed.at, closed.waitingFor, closed.needsFix
+	e.hold(s, closed.blockers)
+	e.wait(cmp.Or(closed.reason, condition.ReasonGateClosed), prefix+closed.message)
 }
 
-func (l *look) waitPaused() {
-	l.wait(condition.ReasonPaused, fmt.Sprintf("it is paused: wheel changeorder resume %s -n %s", l.Order.Name, l.Order.Namespace))
+func (e *evaluation) waitPaused() {
+	e.wait(condition.ReasonPaused, fmt.Sprintf("it is paused: wheel changeorder resume %s -n %s", e.Order.Name, e.Order.Namespace))
 }
 
-// supersede ends an order whose proof has moved on to a newer change.
-func (l *look) supersede(by *member) {
-	l.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
-		"Space %s has revision %d, which was made from a newer change, and proves nothing about this one", by.Name, by.has.Status.Revision))
+// supersede ends an order whose evidence has moved on to a newer change.
+func (e *evaluation) supersede(by *member) {
+	e.end(changev1alpha1.PhaseSuperseded, condition.ReasonSuperseded, fmt.Sprintf(
+		"Space %s has revision %d, which was made from a newer change, and proves nothing about this one", by.Name, by.latest.Status.Revision))
 }
 
-// goOn finds the first stage that does not have the change, and lets it in as far as that may be.
-func (l *look) goOn() {
-	i := slices.IndexFunc(l.stages, func(of *stage) bool {
-		return !of.reached() && !l.isLeftOut(of)
+// advance finds the first stage that lacks the change, and promotes as far as its gate allows.
+func (e *evaluation) advance() {
+	i := slices.IndexFunc(e.stages, func(s *stage) bool {
+		return !s.reached() && !e.isSkipped(s)
 	})
 	if i < 0 {
-		l.complete()
+		e.complete()
 		return
 	}
-	next := l.stages[i]
-	l.made.Next, l.entering, l.proving = next.Name, next, l.before(i)
-	found := l.entry(i)
-	l.hasArrived = !l.isAllowed(i) && len(found.by) == 0 && !found.isMeasuring
-	before := cmp.Or(l.proving, next)
+	next := e.stages[i]
+	e.decision.Next, e.entering, e.proving = next.Name, next, e.previousStage(i)
+	result := e.checkGate(i)
+	e.hasArrived = !e.isAllowed(i) && len(result.blockers) == 0 && !result.isMeasuring
+	before := cmp.Or(e.proving, next)
 	if before != next {
-		l.made.Evidence, l.made.Confirm = evidence(before), needsHealth(next.WorkflowStage) && !l.isForced(next.Name)
+		e.decision.Evidence, e.decision.Confirm = evidence(before), needsHealth(next.WorkflowStage) && !e.isForced(next.Name)
 	}
 	switch {
-	case found.overtaken != nil:
-		l.supersede(found.overtaken)
-	case l.Order.Spec.PromoteTo != "" && !hasStage(*l.workflow, l.Order.Spec.PromoteTo):
-		l.refusePlan(unknownStage(l.Order.Spec.PromoteTo, *l.workflow))
-	case !found.open:
-		l.waitAt(found, before, "")
-	case l.Order.Spec.Paused:
-		l.waitPaused()
-	case !l.isAllowed(i):
-		l.made.WaitingFor = changev1alpha1.WaitingForPromotion
-		l.wait(condition.ReasonWaiting, fmt.Sprintf("stage %s is waiting for promotion: wheel changeorder promote %s --to %s -n %s", next.Name, l.Order.Name, next.Name, l.Order.Namespace))
+	case result.overtaken != nil:
+		e.supersede(result.overtaken)
+	case e.Order.Spec.PromoteTo != "" && !hasStage(*e.workflow, e.Order.Spec.PromoteTo):
+		e.refusePlan(unknownStage(e.Order.Spec.PromoteTo, *e.workflow))
+	case !result.open:
+		e.waitAt(result, before, "")
+	case e.Order.Spec.Paused:
+		e.waitPaused()
+	case !e.isAllowed(i):
+		e.decision.WaitingFor = changev1alpha1.WaitingForPromotion
+		e.wait(condition.ReasonWaiting, fmt.Sprintf("stage %s is waiting for promotion: wheel changeorder promote %s --to %s -n %s", next.Name, e.Order.Name, next.Name, e.Order.Namespace))
 	case next.count(isUnhealthy) > next.tolerated():
-		failed := which(next.members, isUnhealthy)
-		l.hold(next, failed)
-		l.wait(condition.ReasonTooManyFailures, fmt.Sprintf("stage %s has stopped, since Space %s failed: %s", next.Name, failed[0].Name, failed[0].message))
+		failed := filter(next.members, isUnhealthy)
+		e.hold(next, failed)
+		e.wait(condition.ReasonTooManyFailures, fmt.Sprintf("stage %s has stopped, since Space %s failed: %s", next.Name, failed[0].Name, failed[0].message))
 	default:
-		l.promote(next)
+		e.promote(next)
 	}
 }
 
-func which(members []*member, holds func(*member) bool) []*member {
-	return slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !holds(m) })
+func filter(members []*member, match func(*member) bool) []*member {
+	return slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !match(m) })
 }
 
 func needsHealth(next changev1alpha1.WorkflowStage) bool {
 	return next.Soak != nil || slices.Contains(next.Prerequisites, changev1alpha1.PrerequisiteHealthy)
 }
 
-// isAllowed: a person lets the change go that far.
-func (l *look) isAllowed(i int) bool {
-	last := slices.IndexFunc(l.stages, func(of *stage) bool { return of.Name == l.Order.Spec.PromoteTo })
-	return last >= i || l.stages[i].Name == baseStage && last == i-1
+// isAllowed reports whether spec.promoteTo permits stage i.
+func (e *evaluation) isAllowed(i int) bool {
+	last := slices.IndexFunc(e.stages, func(s *stage) bool { return s.Name == e.Order.Spec.PromoteTo })
+	return last >= i || e.stages[i].Name == baseStage && last == i-1
 }
 
-// promote lets as many Spaces take the change as may be under way at a time.
-func (l *look) promote(next *stage) {
-	busy := which(next.members, func(m *member) bool { return m.taken && !m.settled() })
+// promote selects the Spaces that receive the change, up to the stage's maxConcurrency.
+func (e *evaluation) promote(next *stage) {
+	busy := filter(next.members, func(m *member) bool { return m.hasChange && !m.settled() })
 	free := rollout.Portion(next.MaxConcurrency, len(next.members), len(next.members)) - len(busy)
-	held := which(next.members, isStuck)
+	held := filter(next.members, isStuck)
 	var open []*member
-	for _, one := range next.members {
-		if !lacks(one) || one.failed {
+	for _, m := range next.members {
+		if !lacksChange(m) || m.failed {
 			continue
 		}
-		if one.has == nil { // there is no clone to merge into yet
-			held = append(held, one)
+		if m.latest == nil { // there is no clone to merge into yet
+			held = append(held, m)
 			continue
 		}
-		if reason, message := l.kept(one); message != "" {
-			one.reason, one.message = reason, message
-			held = append(held, one)
+		if reason, message := e.blocker(m); message != "" {
+			m.reason, m.message = reason, message
+			held = append(held, m)
 			continue
 		}
-		open = append(open, one)
+		open = append(open, m)
 	}
-	slices.SortStableFunc(open, func(a, b *member) int { // who has begun goes on
+	slices.SortStableFunc(open, func(a, b *member) int { // Spaces that already have a draft go first
 		return boolToInt(a.draft == nil) - boolToInt(b.draft == nil)
 	})
-	for _, one := range open[:min(len(open), max(free, 0))] {
-		l.made.Promote = append(l.made.Promote, one.Name)
+	for _, m := range open[:min(len(open), max(free, 0))] {
+		e.decision.Promote = append(e.decision.Promote, m.Name)
 	}
-	if len(l.made.Promote) == 0 && len(open) > 0 { // all turns are taken. First come those that do not get on by themselves
+	if len(e.decision.Promote) == 0 && len(open) > 0 { // all slots are in use; report stalled Spaces first
 		slices.SortStableFunc(busy, func(a, b *member) int {
 			return boolToInt(a.reason == condition.ReasonProgressing) - boolToInt(b.reason == condition.ReasonProgressing)
 		})
 		held, open = append(busy, held...), nil
 	}
-	l.hold(next, held)
-	switch taken := next.count(func(m *member) bool { return m.taken }); {
+	e.hold(next, held)
+	switch taken := next.count(func(m *member) bool { return m.hasChange }); {
 	case len(open) > 0:
-		l.end(changev1alpha1.PhasePromoting, condition.ReasonProgressing, fmt.Sprintf("stage %s is getting the change: %d of %d Spaces have it", next.Name, taken, len(next.members)))
+		e.end(changev1alpha1.PhasePromoting, condition.ReasonProgressing, fmt.Sprintf("stage %s is getting the change: %d of %d Spaces have it", next.Name, taken, len(next.members)))
 	case len(held) > 0:
-		l.made.WaitingFor = map[string]changev1alpha1.WaitingFor{
+		e.decision.WaitingFor = map[string]changev1alpha1.WaitingFor{
 			condition.ReasonWindowClosed: changev1alpha1.WaitingForWindow, condition.ReasonQueued: changev1alpha1.WaitingForQueue,
 		}[held[0].reason]
-		l.wait(held[0].reason, fmt.Sprintf("Space %s of stage %s: %s", held[0].Name, next.Name, held[0].message))
+		e.wait(held[0].reason, fmt.Sprintf("Space %s of stage %s: %s", held[0].Name, next.Name, held[0].message))
 	}
 }
 
@@ -260,67 +264,67 @@ func boolToInt(value bool) int {
 	return 0
 }
 
-// kept says what keeps a Space from changing that has nothing to do with this change.
-func (l *look) kept(one *member) (reason, message string) {
-	if other := otherGate(l.Order, one.Space, l.entering.Name); other != "" {
-		l.needsFix = true
+// blocker returns what keeps a Space from changing, for reasons unrelated to this change.
+func (e *evaluation) blocker(m *member) (reason, message string) {
+	if other := otherGate(e.Order, m.Space, e.entering.Name); other != "" {
+		e.needsFix = true
 		return condition.ReasonPlanRefused, other
 	}
 	// A rollback is published during a pause, so that the Space resumes with it.
-	if by := PausedBy(one.Space, l.Spaces); by != "" && l.Order.Spec.Reverts == "" {
-		return condition.ReasonPaused, DescribePause(one.Namespace, by)
+	if by := PausedBy(m.Space, e.Spaces); by != "" && e.Order.Spec.Reverts == "" {
+		return condition.ReasonPaused, DescribePause(m.Namespace, by)
 	}
-	closed, turns := CheckWindows(WindowsFor(one.Space, l.Windows), Attributes(one.Space, l.Spaces), l.Order.Namespace+"/"+l.Order.Name, l.Now)
-	l.made.At = rollout.Earlier(l.made.At, turns)
+	closed, nextTransition := CheckWindows(WindowsFor(m.Space, e.Windows), Attributes(m.Space, e.Spaces), e.Order.Namespace+"/"+e.Order.Name, e.Now)
+	e.decision.At = rollout.Earlier(e.decision.At, nextTransition)
 	if closed != nil {
 		return condition.ReasonWindowClosed, closed.String()
 	}
-	if one.draft == nil {
-		if _, _, err := change(l.Facts, one.Space, one.has); err != nil {
+	if m.draft == nil {
+		if _, _, err := changeRange(e.Facts, m.Space, m.latest); err != nil {
 			return condition.ReasonWaiting, err.Error()
 		}
 	}
-	if other := holder(l.Facts, one.Name); other != "" {
-		return condition.ReasonQueued, fmt.Sprintf("it waits for ChangeOrder %s, which is in progress: wheel changeorder status %s -n %s", other, other, l.Order.Namespace)
+	if other := holder(e.Facts, m.Name); other != "" {
+		return condition.ReasonQueued, fmt.Sprintf("it waits for ChangeOrder %s, which is in progress: wheel changeorder status %s -n %s", other, other, e.Order.Namespace)
 	}
 	return "", ""
 }
 
-// complete: every stage has the change. What is left is the final proof.
-func (l *look) complete() {
-	last, final := slices.DeleteFunc(slices.Clone(l.stages), l.isLeftOut), l.workflow.Final.Prerequisites
-	have, proof := "rolled back in all stages", "all are healthy"
-	if l.Order.Spec.Reverts == "" && len(last) > 0 { // otherwise the last stage is the base, which proves nothing
+// complete evaluates the final gate, once every stage has the change.
+func (e *evaluation) complete() {
+	last, final := slices.DeleteFunc(slices.Clone(e.stages), e.isSkipped), e.workflow.Final.Prerequisites
+	summary, proof := "rolled back in all stages", "all are healthy"
+	if e.Order.Spec.Reverts == "" && len(last) > 0 { // otherwise the last stage is the base, which proves nothing
 		last = last[len(last)-1:]
-		have, proof = "all stages have the change", last[0].Name+" is healthy with it"
-		if slices.ContainsFunc(l.stages, func(of *stage) bool { return of.isBeyondScope }) {
-			have = "all stages in scope have the change"
+		summary, proof = "all stages have the change", last[0].Name+" is healthy with it"
+		if slices.ContainsFunc(e.stages, func(s *stage) bool { return s.isBeyondScope }) {
+			summary = "all stages in scope have the change"
 		}
-		if l.bringsNothing() {
-			have = "it changed nothing: " + have + " already"
+		if e.isNoOp() {
+			summary = "it changed nothing: " + summary + " already"
 		}
 	}
-	l.made.Confirm = slices.Contains(final, changev1alpha1.PrerequisiteHealthy)
-	for _, of := range last {
-		l.made.Evidence = append(l.made.Evidence, evidence(of)...)
-		l.proving = of
-		found := l.soaked(of, nil, changev1alpha1.WorkflowStage{Prerequisites: final, Soak: l.workflow.Final.Soak, Checks: l.workflow.Final.Checks}, "it can complete")
-		if found.overtaken != nil {
-			l.supersede(found.overtaken)
+	e.decision.Confirm = slices.Contains(final, changev1alpha1.PrerequisiteHealthy)
+	for _, s := range last {
+		e.decision.Evidence = append(e.decision.Evidence, evidence(s)...)
+		e.proving = s
+		result := e.checkSoak(s, nil, changev1alpha1.WorkflowStage{Prerequisites: final, Soak: e.workflow.Final.Soak, Checks: e.workflow.Final.Checks}, "it can complete")
+		if result.overtaken != nil {
+			e.supersede(result.overtaken)
 			return
 		}
-		if !found.open {
-			l.waitAt(found, of, have+"; ")
+		if !result.open {
+			e.waitAt(result, s, summary+"; ")
 			return
 		}
 	}
-	if l.Order.Spec.Paused { // its end would lift the pause from the clusters that still wait for the change
-		l.waitPaused()
+	if e.Order.Spec.Paused { // ending would lift the pause from clusters that still wait for the change
+		e.waitPaused()
 		return
 	}
-	if l.made.Confirm {
-		l.end(changev1alpha1.PhaseComplete, condition.ReasonReady, have+", and "+proof)
+	if e.decision.Confirm {
+		e.end(changev1alpha1.PhaseComplete, condition.ReasonReady, summary+", and "+proof)
 		return
 	}
-	l.end(changev1alpha1.PhaseUnverified, condition.ReasonReady, have+"; the workflow asks for no proof that they are healthy with it")
+	e.end(changev1alpha1.PhaseUnverified, condition.ReasonReady, summary+"; the workflow asks for no proof that they are healthy with it")
 }

@@ -14,71 +14,72 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// hold names those who keep the order from going on.
-func (l *look) hold(of *stage, members []*member) {
-	for _, one := range members[:min(len(members), maxHeld)] {
-		held := changev1alpha1.HeldSpace{Space: one.Name, Stage: of.Name, Reason: one.reason, Message: condition.Message(one.message)}
-		if one.draft != nil {
-			held.PackageRevision = one.draft.Name
+// hold records the members that block the order.
+func (e *evaluation) hold(s *stage, members []*member) {
+	for _, m := range members[:min(len(members), maxHeld)] {
+		held := changev1alpha1.HeldSpace{Space: m.Name, Stage: s.Name, Reason: m.reason, Message: condition.Message(m.message)}
+		if m.draft != nil {
+			held.PackageRevision = m.draft.Name
 		}
-		l.made.Held = append(l.made.Held, held)
+		e.decision.Held = append(e.decision.Held, held)
 	}
 }
 
-// IsFailure reports whether a Space is held for another reason than that it is on its way, or waits for its turn.
+// IsFailure reports whether the reason of a held Space is a failure, rather than progress or waiting.
 func IsFailure(reason string) bool {
 	return !slices.Contains([]string{
 		condition.ReasonProgressing, condition.ReasonWaiting, condition.ReasonQueued, condition.ReasonWindowClosed, condition.ReasonClustersOffline, condition.ReasonUnknown,
 	}, reason)
 }
 
-// evidence is how the Spaces of a stage stand.
-func evidence(of *stage) []changev1alpha1.RecordedSpace {
-	var read []changev1alpha1.RecordedSpace
-	for _, one := range of.members {
-		recorded := changev1alpha1.RecordedSpace{Name: one.Name, Health: string(one.health), Message: one.message}
-		if one.has != nil {
-			recorded.Revision, recorded.Contents = one.has.Status.Revision, one.has.Status.Resources
+// evidence records the revision and health of each Space of a stage.
+func evidence(s *stage) []changev1alpha1.RecordedSpace {
+	var spaces []changev1alpha1.RecordedSpace
+	for _, m := range s.members {
+		recorded := changev1alpha1.RecordedSpace{Name: m.Name, Health: string(m.health), Message: m.message}
+		if m.latest != nil {
+			recorded.Revision, recorded.Contents = m.latest.Status.Revision, m.latest.Status.Resources
 		}
-		if one.health == dispatch.Healthy {
-			recorded.Since, recorded.Message = &metav1.Time{Time: one.since}, ""
+		if m.health == dispatch.Healthy {
+			recorded.Since, recorded.Message = &metav1.Time{Time: m.since}, ""
 		}
-		read = append(read, recorded)
+		spaces = append(spaces, recorded)
 	}
-	return read
+	return spaces
 }
 
-// describeStages counts the members of each stage, and compares them with those that there were when the order was planned.
-func (l *look) describeStages() {
-	for i, of := range l.stages {
-		described := changev1alpha1.StageStatus{Name: of.Name, Members: int32(len(of.members))}
-		if i < len(l.Order.Status.Stages) {
-			before := l.Order.Status.Stages[i]
-			described.Spaces, described.Begun = before.Spaces, before.Begun
+// describeStages counts the members of each stage, and compares them with the original plan.
+func (e *evaluation) describeStages() {
+	for i, s := range e.stages {
+		status := changev1alpha1.StageStatus{Name: s.Name, Members: int32(len(s.members))}
+		if i < len(e.Order.Status.Stages) {
+			before := e.Order.Status.Stages[i]
+			status.Spaces, status.Begun = before.Spaces, before.Begun
 		}
-		names := make([]string, 0, len(of.members))
-		for _, one := range of.members {
-			names = append(names, one.Name)
-			described.Taken += int32(boolToInt(!lacks(one)))
-			described.Released += int32(boolToInt(one.released))
-			described.Healthy += int32(boolToInt(one.taken && one.health == dispatch.Healthy))
-			described.Failed += int32(boolToInt(one.failed))
-			addClusters(&described.Clusters, one)
+		names := make([]string, 0, len(s.members))
+		for _, m := range s.members {
+			names = append(names, m.Name)
+			status.Taken += int32(boolToInt(!lacksChange(m)))
+			status.Released += int32(boolToInt(m.released))
+			status.Healthy += int32(boolToInt(m.hasChange && m.health == dispatch.Healthy))
+			status.Failed += int32(boolToInt(m.failed))
+			addClusters(&status.Clusters, m)
 		}
-		described.Joined, described.Left = without(names, described.Spaces), without(described.Spaces, names)
-		if of.Name == l.made.Next && l.made.Phase == changev1alpha1.PhaseWaiting {
-			described.Message = condition.Message(l.made.Message)
+		status.Joined, status.Left = without(names, status.Spaces), without(status.Spaces, names)
+		if s.Name == e.decision.Next && e.decision.Phase == changev1alpha1.PhaseWaiting {
+			status.Message = condition.Message(e.decision.Message)
 		}
-		l.made.Stages = append(l.made.Stages, described)
+		e.decision.Stages = append(e.decision.Stages, status)
 	}
 }
 
-// mergeWarnings are those of the revisions that the order has published. Nobody else sees the merges that an order makes.
-func (l *look) mergeWarnings() []string {
+// mergeWarnings returns the merge warnings of the revisions that the order published, because no user reviews these
+// merges.
+func (e *evaluation) mergeWarnings() []string {
 	var warnings []string
-	for name, space := range l.Spaces {
-		for _, revision := range l.published(space) {
-			if found := meta.FindStatusCondition(revision.Status.Conditions, condition.MergeWarnings); found != nil && HasMade(l.Order, revision) {
+	for name, space := range e.Spaces {
+		for _, revision := range e.published(space) {
+			if found := meta.FindStatusCondition(revision.Status.Conditions, condition.MergeWarnings); found != nil && HasMade(e.Order, revision) {
 				warnings = append(warnings, fmt.Sprintf("the merge into Space %s (PackageRevision %s) warns: %.500s", name, revision.Name, found.Message))
 			}
 		}
@@ -91,55 +92,55 @@ func (l *look) mergeWarnings() []string {
 }
 
 // addWarnings reports what the order holds, leaves behind or ignores. The message of an order that ends names what stays held.
-func (l *look) addWarnings() {
-	l.made.Warnings = append(l.made.Warnings, l.leftInBase()...)
-	if l.bringsNothing() {
-		l.made.Warnings = append(l.made.Warnings, fmt.Sprintf(
-			"it changes nothing, since all its Spaces have revision %d already: to wait for a revision that is not published yet, name it in spec.packageRevision", l.Order.Status.RevisionNumber))
+func (e *evaluation) addWarnings() {
+	e.decision.Warnings = append(e.decision.Warnings, e.leftInBase()...)
+	if e.isNoOp() {
+		e.decision.Warnings = append(e.decision.Warnings, fmt.Sprintf(
+			"it changes nothing, since all its Spaces have revision %d already: to wait for a revision that is not published yet, name it in spec.packageRevision", e.Order.Status.RevisionNumber))
 	}
-	for _, one := range l.Order.Spec.Decisions {
-		if one.Stage != "" && !hasStage(*l.workflow, one.Stage) {
-			l.made.Warnings = append(l.made.Warnings, fmt.Sprintf("decision %d has no effect: ChangeWorkflow %s has no stage %s", one.Number, l.workflow.Name, one.Stage))
+	for _, item := range e.Order.Spec.Decisions {
+		if item.Stage != "" && !hasStage(*e.workflow, item.Stage) {
+			e.decision.Warnings = append(e.decision.Warnings, fmt.Sprintf("decision %d has no effect: ChangeWorkflow %s has no stage %s", item.Number, e.workflow.Name, item.Stage))
 		}
 	}
-	l.made.Warnings = append(l.made.Warnings, l.mergeWarnings()...)
-	l.made.Withheld = Withholds(l.Facts)
-	for _, one := range l.made.Withheld[:min(len(l.made.Withheld), maxHeld)] {
-		l.made.Warnings = append(l.made.Warnings, one.String())
-		if l.made.Phase.HasEnded() {
-			l.made.Message += "; " + one.String()
+	e.decision.Warnings = append(e.decision.Warnings, e.mergeWarnings()...)
+	e.decision.Withheld = Withholds(e.Facts)
+	for _, item := range e.decision.Withheld[:min(len(e.decision.Withheld), maxHeld)] {
+		e.decision.Warnings = append(e.decision.Warnings, item.String())
+		if e.decision.Phase.HasEnded() {
+			e.decision.Message += "; " + item.String()
 		}
 	}
 }
 
-// bringsNothing reports whether the order has variants, and all of them got its change without it.
-func (l *look) bringsNothing() bool {
+// isNoOp reports whether the order has variants, and all of them received its change by other means.
+func (e *evaluation) isNoOp() bool {
 	variants := 0
-	for _, of := range l.stages {
-		for _, one := range of.members {
-			if lacks(one) || hasPublished(l.Facts, l.Order, one.Space) {
+	for _, s := range e.stages {
+		for _, m := range s.members {
+			if lacksChange(m) || hasPublished(e.Facts, e.Order, m.Space) {
 				return false
 			}
-			variants += boolToInt(one.Name != l.Order.Spec.Space)
+			variants += boolToInt(m.Name != e.Order.Spec.Space)
 		}
 	}
-	return variants > 0 && l.Order.Spec.Reverts == ""
+	return variants > 0 && e.Order.Spec.Reverts == ""
 }
 
-// some lists the first few names.
-func some(names []string) string {
-	const most = 5
-	if len(names) <= most {
+// abbreviate lists the first few names, and counts the rest.
+func abbreviate(names []string) string {
+	const limit = 5
+	if len(names) <= limit {
 		return strings.Join(names, ", ")
 	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
 }
 
-// addClusters counts those of a Space without the change as waiting.
-func addClusters(sum *changev1alpha1.ClusterCounts, one *member) {
-	counts := one.Status.Clusters
+// addClusters adds a Space's cluster counts to sum. They count as waiting until the change is released.
+func addClusters(sum *changev1alpha1.ClusterCounts, m *member) {
+	counts := m.Status.Clusters
 	sum.Desired += counts.Desired
-	if !one.released {
+	if !m.released {
 		sum.Waiting += counts.Desired
 		return
 	}
@@ -154,4 +155,4 @@ func without(names, others []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }
 
-func sortedKeys[V any](of map[string]V) []string { return slices.Sorted(maps.Keys(of)) }
+func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

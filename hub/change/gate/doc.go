@@ -1,6 +1,8 @@
-// Package gate decides how far a change may go. It is pure: facts in, decisions out, so that the hub, a dry run and a simulation say the same.
+// Package gate decides how far a ChangeOrder may advance. It is pure, so the hub, a dry run and a simulation reach the
+// same decision from the same Facts.
 //
-// facts.go has what a decision rests on, plan.go finds the Spaces of each stage, and member.go how each one stands with the change. verdict.go says
-// whether a stage can begin, window.go and queue.go what else keeps a Space, and decide.go what happens next. upgrade.go is how a Space takes the
-// change. checks.go measures a soak, failure.go ends an order that has failed, and automatic.go says when the hub creates the next one.
+// Start with Decide. plan.go resolves the Spaces of each stage, and member.go the state of each Space. verdict.go
+// evaluates the gate of a stage, and checks.go its metrics. window.go and queue.go hold individual Spaces. upgrade.go
+// builds the revision that promotes a change, and rollback.go reverts it. failure.go ends failed orders, and
+// automatic.go decides when the hub creates the next one.
 package gate

@@ -52,14 +52,14 @@ func Clearance(spaces ...*changev1alpha1.Space) *[]types.UID {
 // status lags, can become protected before it releases the revision.
 func (d *Decision) ClearanceOf(facts Facts, revision *packagev1alpha1.PackageRevision) *[]types.UID {
 	var uids []types.UID
-	of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
+	pkg := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
 	for _, stage := range d.Stages {
 		if stage.Name != d.Next {
 			continue
 		}
 		for _, name := range slices.Concat(stage.Spaces, stage.Joined) {
 			space := facts.Spaces[name]
-			isEntered := space != nil && space.Spec.Package == of && isIn(stage, name) && otherGate(facts.Order, space, stage.Name) == ""
+			isEntered := space != nil && space.Spec.Package == pkg && isIn(stage, name) && otherGate(facts.Order, space, stage.Name) == ""
 			if isEntered && (space.IsProtected() || facts.isGateOfBase(stage.Name)) {
 				uids = append(uids, space.UID)
 			}
@@ -89,7 +89,7 @@ func LacksClearance(space *changev1alpha1.Space, draft *packagev1alpha1.PackageR
 // Space: orders need it to merge into, and it is not released.
 func IsPlainClone(revision *packagev1alpha1.PackageRevision) bool {
 	tasks := revision.Spec.Tasks
-	return len(tasks) == 1 && tasks[0].Clone != nil && tasks[0].Clone.Upstream.UpstreamRef != nil && !hasOtherFiles(revision)
+	return len(tasks) == 1 && tasks[0].Clone != nil && tasks[0].Clone.Upstream.UpstreamRef != nil && !hasPushedFiles(revision)
 }
 
 // holdProtected returns why a protected Space keeps an approved revision from being published, or "".
@@ -154,7 +154,7 @@ func otherGate(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space, s
 	return fmt.Sprintf("it is behind the gate of %s now, which this order did not plan: abort it, and create another one", NameStages(protection.Stages))
 }
 
-// isEnforced reports whether the order is of a Space with an enforced workflow.
+// isEnforced reports whether the order's Space enforces its workflow.
 func (f *Facts) isEnforced() bool {
 	space := f.Spaces[f.Order.Spec.Space]
 	return space != nil && space.IsEnforced()
@@ -180,8 +180,8 @@ func (p *planner) keepPlanned(stage string, selected []string) []string {
 	if p.planned == nil {
 		return selected
 	}
-	isDecided := slices.ContainsFunc(p.Order.Spec.Decisions, func(one changev1alpha1.Decision) bool {
-		return one.Stage == stage && (one.Type == changev1alpha1.DecisionApprove || one.Type == changev1alpha1.DecisionForce)
+	isDecided := slices.ContainsFunc(p.Order.Spec.Decisions, func(decision changev1alpha1.Decision) bool {
+		return decision.Stage == stage && (decision.Type == changev1alpha1.DecisionApprove || decision.Type == changev1alpha1.DecisionForce)
 	})
 	var members []string
 	for _, name := range p.variants {
@@ -197,7 +197,7 @@ func (p *planner) keepPlanned(stage string, selected []string) []string {
 }
 
 // withRollbackApprovals requires an approval for each gated stage of a rollback. It enters the last stage first, so no earlier one has
-// proven it, and it can take back any change.
+// proven it, and it can revert any change.
 func withRollbackApprovals(facts Facts, spec changev1alpha1.WorkflowSpec) changev1alpha1.WorkflowSpec {
 	if !facts.isEnforced() {
 		return spec
@@ -216,35 +216,35 @@ func isImpostor(facts Facts, original *changev1alpha1.ChangeOrder) bool {
 	return facts.isEnforced() && facts.Order.Spec.Automatic && !strings.Contains(facts.Order.Name, rollbackMark(original))
 }
 
-// canGoBack is false for a protected Space that had nothing before the order but a clone, which never passed its gate.
-func (l *look) canGoBack(one *member) bool {
-	if !one.IsProtected() {
+// canRollBack is false for a protected Space that had nothing before the order but a clone, which never passed its gate.
+func (e *evaluation) canRollBack(m *member) bool {
+	if !m.IsProtected() {
 		return true
 	}
-	former := lastWithout(l.Facts, l.Order, one.Space)
-	return former != nil && IsCleared(one.Space, former)
+	previous := lastWithout(e.Facts, e.Order, m.Space)
+	return previous != nil && IsCleared(m.Space, previous)
 }
 
 // Authors returns the users whose approval of a stage does not count.
 func Authors(facts Facts, stage string) []string {
-	l := &look{Facts: facts, workflow: facts.Order.Status.Workflow}
-	if l.workflow != nil {
-		plan, _ := NewPlan(facts, l.workflow.WorkflowSpec) // a plan that is refused still has its stages
-		l.readStages(plan)
+	e := &evaluation{Facts: facts, workflow: facts.Order.Status.Workflow}
+	if e.workflow != nil {
+		plan, _ := NewPlan(facts, e.workflow.WorkflowSpec) // a plan that is refused still has its stages
+		e.readStages(plan)
 	}
-	for _, of := range l.stages {
-		if of.Name == stage {
-			return l.authors(of)
+	for _, s := range e.stages {
+		if s.Name == stage {
+			return e.authors(s)
 		}
 	}
 	return []string{facts.Order.Spec.Author}
 }
 
-func (l *look) addAuthors() {
-	l.made.Authors = map[string][]string{}
-	for _, of := range l.stages {
-		if slices.ContainsFunc(l.decisions(of.Name), func(one changev1alpha1.Decision) bool { return one.Number > l.Order.Status.Decisions }) {
-			l.made.Authors[of.Name] = l.authors(of)
+func (e *evaluation) addAuthors() {
+	e.decision.Authors = map[string][]string{}
+	for _, s := range e.stages {
+		if slices.ContainsFunc(e.decisions(s.Name), func(decision changev1alpha1.Decision) bool { return decision.Number > e.Order.Status.Decisions }) {
+			e.decision.Authors[s.Name] = e.authors(s)
 		}
 	}
 }

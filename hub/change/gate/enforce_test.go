@@ -29,7 +29,7 @@ func ownWorkflow(spec *changev1alpha1.ChangeOrderSpec) { spec.Workflow.Space = "
 func TestGatedStages(t *testing.T) {
 	type stage = changev1alpha1.WorkflowStage
 	healthy := []changev1alpha1.Prerequisite{changev1alpha1.PrerequisiteHealthy}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		stages []stage
 		want   []string
 	}{
@@ -39,15 +39,15 @@ func TestGatedStages(t *testing.T) {
 		"behind a gate":                  {[]stage{{Name: "a"}, {Name: "b", Soak: minutes(1)}, {Name: "c"}}, []string{"b", "c"}},
 		"after a stage that rolls back":  {[]stage{{Name: "a", OnFailure: changev1alpha1.StageFailureRollback}, {Name: "b"}}, []string{"b"}},
 	} {
-		if got := gate.GatedStages(changev1alpha1.WorkflowSpec{Stages: row.stages}); !slices.Equal(got, row.want) {
-			t.Errorf("%s: got %v, want %v", name, got, row.want)
+		if got := gate.GatedStages(changev1alpha1.WorkflowSpec{Stages: tc.stages}); !slices.Equal(got, tc.want) {
+			t.Errorf("%s: got %v, want %v", name, got, tc.want)
 		}
 	}
 }
 
 func TestProtect(t *testing.T) {
 	all := []string{"staging", "prod"}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		edit      func(*fleet)
 		space     string
 		protected bool
@@ -64,12 +64,12 @@ func TestProtect(t *testing.T) {
 	} {
 		f := newFleet(t)
 		f.enforce()
-		if row.edit != nil {
-			row.edit(f)
+		if tc.edit != nil {
+			tc.edit(f)
 		}
-		space := f.Spaces[row.space]
+		space := f.Spaces[tc.space]
 		space.Status.Protection = gate.Protect(space, f.Spaces, true)
-		if space.IsProtected() != row.protected || !slices.Equal(space.Status.Protection.Stages, row.stages) {
+		if space.IsProtected() != tc.protected || !slices.Equal(space.Status.Protection.Stages, tc.stages) {
 			t.Errorf("%s: got %+v", name, space.Status.Protection)
 		}
 	}
@@ -83,7 +83,7 @@ func (f *fleet) settle() (last gate.Decision) {
 	return last
 }
 
-func TestAnEnforcedOrderKeepsItsPlan(t *testing.T) {
+func TestEnforcedOrderKeepsPlan(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[3].Approvals = 1
 	f.enforce()
@@ -99,7 +99,7 @@ func TestAnEnforcedOrderKeepsItsPlan(t *testing.T) {
 	f.expect("approved", f.run(), "dev staging prod-eu prod-us", "")
 }
 
-func TestAnOrderDoesNotEnterASpaceThatMovedBehindAGate(t *testing.T) {
+func TestOrderSkipsNewlyGatedSpace(t *testing.T) {
 	f := newFleet(t)
 	f.enforce()
 	f.change("change", ownWorkflow)
@@ -109,7 +109,7 @@ func TestAnOrderDoesNotEnterASpaceThatMovedBehindAGate(t *testing.T) {
 }
 
 // The order can see a Space's old status, for example just after a relabel.
-func TestAGateClearsASpaceThatBecomesProtectedLater(t *testing.T) {
+func TestGateClearsLaterProtectedSpace(t *testing.T) {
 	f := newFleet(t)
 	f.enforce()
 	f.change("change", ownWorkflow)
@@ -132,7 +132,7 @@ func TestAGateClearsASpaceThatBecomesProtectedLater(t *testing.T) {
 	}
 }
 
-func TestAnEnforcedRollbackNeedsAnApproval(t *testing.T) {
+func TestEnforcedRollbackNeedsApproval(t *testing.T) {
 	f := newFleet(t)
 	f.enforce()
 	f.change("change", ownWorkflow)
@@ -141,7 +141,7 @@ func TestAnEnforcedRollbackNeedsAnApproval(t *testing.T) {
 	f.expect("unapproved", f.run(), "", "stage prod needs 1 more approval")
 }
 
-func TestNothingIsRolledBackToAClone(t *testing.T) {
+func TestNoRollbackToClone(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[2].OnFailure = changev1alpha1.StageFailureRollback
 	f.Spaces["shop-staging"].Status.Release = nil
@@ -149,8 +149,8 @@ func TestNothingIsRolledBackToAClone(t *testing.T) {
 	f.change("change", ownWorkflow)
 	f.run()
 	f.set("shop-staging", simulation.Failed, simulation.Failed)
-	made := f.run()
-	if f.expect("failed", made, "dev staging", "2 clusters failed"); made.Rollback != nil {
-		t.Errorf("it is rolled back by %+v", made.Rollback.Spec)
+	decision := f.run()
+	if f.expect("failed", decision, "dev staging", "2 clusters failed"); decision.Rollback != nil {
+		t.Errorf("it is rolled back by %+v", decision.Rollback.Spec)
 	}
 }

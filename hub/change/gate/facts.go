@@ -8,26 +8,26 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Facts are what a decision about a ChangeOrder rests on. None of them is changed.
+// Facts are the read-only inputs of a decision about a ChangeOrder.
 type Facts struct {
 	Order *changev1alpha1.ChangeOrder
 	// Spaces of the order's namespace, by name.
 	Spaces map[string]*changev1alpha1.Space
-	// Revisions that are published, by package, the oldest first.
+	// Revisions holds the published revisions by package, oldest first.
 	Revisions map[changev1alpha1.SpacePackage][]*packagev1alpha1.PackageRevision
-	// Drafts are the revisions that the order has made and that are not published yet, by Space.
+	// Drafts holds the order's unpublished revisions, by Space.
 	Drafts map[string]*packagev1alpha1.PackageRevision
-	// Orders of the namespace, this one among them.
+	// Orders holds all orders of the namespace, including Order.
 	Orders  []*changev1alpha1.ChangeOrder
 	Windows []*changev1alpha1.ChangeWindow
 	Now     time.Time
 
-	// proposals are the proposed revisions that people have made and that have no number yet, by Space.
+	// proposals holds the revisions that users have proposed and that have no number yet, by Space.
 	proposals map[string][]*packagev1alpha1.PackageRevision
 	lineage   *lineage
 }
 
-// NewFacts sorts the objects of a namespace.
+// NewFacts indexes the objects of a namespace.
 func NewFacts(
 	order *changev1alpha1.ChangeOrder, spaces []changev1alpha1.Space, revisions []packagev1alpha1.PackageRevision, orders []changev1alpha1.ChangeOrder,
 	windows []changev1alpha1.ChangeWindow,
@@ -44,11 +44,11 @@ func NewFacts(
 	}
 	for i := range revisions {
 		revision := &revisions[i]
-		of := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
-		switch users := packages[of]; {
+		pkg := changev1alpha1.SpacePackage{Repository: revision.Spec.Repository, Name: revision.Spec.PackageName}
+		switch users := packages[pkg]; {
 		case len(users) == 0:
 		case revision.Status.PublishTimestamp != nil:
-			facts.Revisions[of] = append(facts.Revisions[of], revision)
+			facts.Revisions[pkg] = append(facts.Revisions[pkg], revision)
 		case HasMade(order, revision) && revision.DeletionTimestamp.IsZero():
 			facts.Drafts[users[len(users)-1]] = revision
 		case revision.Labels[changev1alpha1.OrderLabel] == "" && revision.Status.Lifecycle == packagev1alpha1.Proposed && revision.Status.Revision == 0:
@@ -70,22 +70,22 @@ func NewFacts(
 	return facts
 }
 
-// HasMade tells whether a revision was made for an order, and not for another one that had the same name.
+// HasMade reports whether this order created a revision, rather than another order with the same name.
 func HasMade(order *changev1alpha1.ChangeOrder, revision *packagev1alpha1.PackageRevision) bool {
 	return revision.Labels[changev1alpha1.OrderLabel] == order.Name && revision.Labels[changev1alpha1.OrderUIDLabel] == string(order.UID)
 }
 
-// hasPublished tells whether an order has published a revision of a Space's package.
+// hasPublished reports whether an order has published a revision of a Space's package.
 func hasPublished(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) bool {
 	return slices.ContainsFunc(f.published(space), func(revision *packagev1alpha1.PackageRevision) bool { return HasMade(order, revision) })
 }
 
-// published are the published revisions of a Space's package, the oldest first.
+// published returns the published revisions of a Space's package, oldest first.
 func (f *Facts) published(space *changev1alpha1.Space) []*packagev1alpha1.PackageRevision {
 	return f.Revisions[space.Spec.Package]
 }
 
-// Latest is the newest published revision of a Space's package, or nil.
+// Latest returns the newest published revision of a Space's package, or nil.
 func (f *Facts) Latest(space *changev1alpha1.Space) *packagev1alpha1.PackageRevision {
 	all := f.published(space)
 	if len(all) == 0 {
@@ -94,7 +94,7 @@ func (f *Facts) Latest(space *changev1alpha1.Space) *packagev1alpha1.PackageRevi
 	return all[len(all)-1]
 }
 
-// named is a published revision of a Space's package, or nil.
+// named returns the published revision of a Space's package with the given name, or nil.
 func (f *Facts) named(space *changev1alpha1.Space, name string) *packagev1alpha1.PackageRevision {
 	for _, revision := range f.published(space) {
 		if revision.Name == name {
@@ -104,7 +104,7 @@ func (f *Facts) named(space *changev1alpha1.Space, name string) *packagev1alpha1
 	return nil
 }
 
-// order gives another order of the namespace, or nil.
+// order returns the named order of the namespace, or nil.
 func (f *Facts) order(name string) *changev1alpha1.ChangeOrder {
 	for _, order := range f.Orders {
 		if order.Name == name {

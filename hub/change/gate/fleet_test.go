@@ -13,7 +13,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// fleet is a component with variants for dev, staging and prod, and a change on its way.
+// fleet is a component with dev, staging and prod variants, and a current order.
 type fleet struct {
 	*testing.T
 	*simulation.World
@@ -21,7 +21,7 @@ type fleet struct {
 	order    string
 }
 
-func mainLine() changev1alpha1.WorkflowSpec {
+func defaultWorkflow() changev1alpha1.WorkflowSpec {
 	released := []changev1alpha1.Prerequisite{changev1alpha1.PrerequisiteReleased}
 	both := []changev1alpha1.Prerequisite{changev1alpha1.PrerequisiteReleased, changev1alpha1.PrerequisiteHealthy}
 	return changev1alpha1.WorkflowSpec{
@@ -34,7 +34,7 @@ func mainLine() changev1alpha1.WorkflowSpec {
 }
 
 func newFleet(t *testing.T) *fleet {
-	f := &fleet{T: t, World: simulation.New(rand.New(rand.NewPCG(1, 2))), workflow: mainLine(), order: "change"}
+	f := &fleet{T: t, World: simulation.New(rand.New(rand.NewPCG(1, 2))), workflow: defaultWorkflow(), order: "change"}
 	f.Add("shop", "", 0, labels("Base"))
 	f.Add("shop-dev", "shop", 2, labels("Development"))
 	f.Add("shop-staging", "shop", 2, labels("Staging"))
@@ -48,7 +48,7 @@ func labels(stage string) map[string]string {
 	return map[string]string{"Component": "shop", "Stage": stage}
 }
 
-// change publishes a new revision of the base, and makes an order that brings it to prod.
+// change publishes a new revision of the base, and creates an order that promotes it to prod.
 func (f *fleet) change(name string, edit ...func(*changev1alpha1.ChangeOrderSpec)) *changev1alpha1.ChangeOrder {
 	f.Helper()
 	f.Publish(f.Spaces["shop"], "", "")
@@ -59,14 +59,14 @@ func (f *fleet) create(name string, edit ...func(*changev1alpha1.ChangeOrderSpec
 	f.Helper()
 	f.order = name
 	spec := changev1alpha1.ChangeOrderSpec{Space: "shop", Author: "alice", PromoteTo: "prod", PromotedBy: "alice"}
-	for _, one := range edit {
-		one(&spec)
+	for _, apply := range edit {
+		apply(&spec)
 	}
-	made, err := f.Create(name, spec, f.workflow)
+	order, err := f.Create(name, spec, f.workflow)
 	if err != nil {
 		f.Fatal(err)
 	}
-	return made
+	return order
 }
 
 func (f *fleet) get(name string) *changev1alpha1.ChangeOrder {
@@ -79,19 +79,19 @@ func (f *fleet) get(name string) *changev1alpha1.ChangeOrder {
 	return nil
 }
 
-// run reconciles the order a few times without letting time pass, and returns what the last look has found.
+// run reconciles the order a few times without advancing the clock, and returns the last decision.
 func (f *fleet) run() gate.Decision {
 	f.Helper()
 	var last gate.Decision
 	for range 10 {
-		made, err := f.Reconcile(f.get(f.order))
+		decision, err := f.Reconcile(f.get(f.order))
 		if err != nil {
 			f.Fatal(err)
 		}
-		if made.Phase == "" { // it has ended
+		if decision.Phase == "" { // it has ended
 			break
 		}
-		last = made
+		last = decision
 	}
 	return last
 }
@@ -112,10 +112,10 @@ func (f *fleet) set(space string, states ...simulation.ClusterState) {
 	f.Report(f.Spaces[space])
 }
 
-func (f *fleet) decide(one changev1alpha1.Decision) {
+func (f *fleet) decide(decision changev1alpha1.Decision) {
 	order := f.get(f.order)
-	one.Number, one.Contents = int32(len(order.Spec.Decisions)+1), order.Status.Contents
-	order.Spec.Decisions = append(order.Spec.Decisions, one)
+	decision.Number, decision.Contents = int32(len(order.Spec.Decisions)+1), order.Status.Contents
+	order.Spec.Decisions = append(order.Spec.Decisions, decision)
 }
 
 func (f *fleet) expect(what string, got gate.Decision, has, message string) {
@@ -124,7 +124,7 @@ func (f *fleet) expect(what string, got gate.Decision, has, message string) {
 		f.Errorf("%s: the change is in %q, want %q", what, found, has)
 	}
 	if !strings.Contains(got.Message, message) {
-		f.Errorf("%s: it says %q, want %q", what, got.Message, message)
+		f.Errorf("%s: message = %q, want %q", what, got.Message, message)
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestAGapPausesASoakAndItsChecks(t *testing.T) {
+func TestHealthGapPausesSoak(t *testing.T) {
 	for isRecorded, left := range map[bool]int{true: 2, false: 5} {
 		f := newFleet(t)
 		f.workflow.Stages[2].OnFailure = changev1alpha1.StageFailureRollback
@@ -23,12 +23,12 @@ func TestAGapPausesASoakAndItsChecks(t *testing.T) {
 		measure := func(minutes int) gate.Decision {
 			for range minutes {
 				f.Pass(time.Minute)
-				made, samples := f.run(), map[gate.Probe]gate.Sample{}
-				for _, probe := range made.Probes {
+				decision, samples := f.run(), map[gate.Probe]gate.Sample{}
+				for _, probe := range decision.Probes {
 					samples[probe] = gate.Sample{Values: map[string]float64{"": 0}}
 				}
-				made.Measure(samples, f.Now)
-				f.get(order.Name).Status.Measurements = made.Measurements
+				decision.Measure(samples, f.Now)
+				f.get(order.Name).Status.Measurements = decision.Measurements
 			}
 			return f.run()
 		}

@@ -14,34 +14,34 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Hold returns why an approved revision of these Spaces' package cannot be published now, or "". If an order has made the revision, that is
-// the order of the facts.
+// Hold returns why an approved revision of these Spaces' package cannot be published now, or "". If an order created
+// the revision, facts.Order must be that order.
 func Hold(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
 	if held := holdProtected(facts, spaces, revision); held != "" {
 		return held
 	}
 	latest := facts.Latest(spaces[0])
 	if facts.Order.Name != "" {
-		if latest == nil || madeFrom(revision) != latest.Name { // it would take back what that one brings
+		if latest == nil || parentName(revision) != latest.Name { // publishing would revert the newer revision
 			return "another revision was published since it was merged, so it is merged again"
 		}
 		return holdClosed(facts, spaces, revision)
 	}
-	if latest != nil && madeFrom(revision) != latest.Name && revision.CreationTimestamp.Before(publishedAt(latest)) {
+	if latest != nil && parentName(revision) != latest.Name && revision.CreationTimestamp.Before(publishedAt(latest)) {
 		return fmt.Sprintf("revision %d was published after this draft was created, so the draft is stale: delete it, and create another one with wheel pkg edit %s -n %s",
 			latest.Status.Revision, latest.Name, latest.Namespace)
 	}
-	for _, one := range facts.Orders {
-		for _, into := range spaces {
-			if Overtakes(facts, one, into, revision.Status.Upstream) {
-				return heldBy(one, into)
+	for _, order := range facts.Orders {
+		for _, space := range spaces {
+			if Overtakes(facts, order, space, revision.Status.Upstream) {
+				return heldBy(order, space)
 			}
 		}
 	}
 	return ""
 }
 
-// publishedAt is when the hub has published a revision, or has read it from git, where it can be much older.
+// publishedAt returns when the hub published a revision, or imported it from git, where it can be much older.
 func publishedAt(revision *packagev1alpha1.PackageRevision) *metav1.Time {
 	if published := meta.FindStatusCondition(revision.Status.Conditions, condition.Published); published != nil {
 		return &published.LastTransitionTime
@@ -49,8 +49,8 @@ func publishedAt(revision *packagev1alpha1.PackageRevision) *metav1.Time {
 	return revision.Status.PublishTimestamp
 }
 
-// holdClosed holds a revision of an order that the order would not approve any more: its publication may have waited for a git server, while the gate
-// has closed.
+// holdClosed holds a revision that its order would no longer approve. The gate may have closed while publishing waited
+// for a git server.
 func holdClosed(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) string {
 	switch order := facts.Order; {
 	case order.Status.Workflow == nil || !HasMade(order, revision) || !order.DeletionTimestamp.IsZero():
@@ -58,27 +58,27 @@ func holdClosed(facts Facts, spaces []*changev1alpha1.Space, revision *packagev1
 	case order.Status.Phase.HasEnded():
 		return fmt.Sprintf("ChangeOrder %s, which created it, has ended", order.Name)
 	}
-	for _, into := range spaces {
-		if asMade, err := Upgrade(facts, into); err == nil { // whatever people have changed in it, they have approved
-			facts.Drafts[into.Name] = asMade
+	for _, space := range spaces {
+		if unedited, err := Upgrade(facts, space); err == nil { // manual edits are already approved, so evaluate the unedited draft
+			facts.Drafts[space.Name] = unedited
 		}
 	}
-	decided := Decide(facts)
-	if slices.ContainsFunc(spaces, func(into *changev1alpha1.Space) bool { return slices.Contains(decided.Promote, into.Name) }) {
+	decision := Decide(facts)
+	if slices.ContainsFunc(spaces, func(space *changev1alpha1.Space) bool { return slices.Contains(decision.Promote, space.Name) }) {
 		return ""
 	}
-	return fmt.Sprintf("ChangeOrder %s does not allow it now: %s", facts.Order.Name, decided.Message)
+	return fmt.Sprintf("ChangeOrder %s does not allow it now: %s", facts.Order.Name, decision.Message)
 }
 
-func heldBy(order *changev1alpha1.ChangeOrder, into *changev1alpha1.Space) string {
-	said := "it is not planned yet"
+func heldBy(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) string {
+	message := "it is not planned yet"
 	if ready := meta.FindStatusCondition(order.Status.Conditions, condition.Ready); ready != nil {
-		said = ready.Message
+		message = ready.Message
 	}
-	return fmt.Sprintf("ChangeOrder %s brings this change to Space %s: %s", order.Name, into.Name, said)
+	return fmt.Sprintf("ChangeOrder %s brings this change to Space %s: %s", order.Name, space.Name, message)
 }
 
-// Withheld is a revision that somebody has approved by hand, and that would bring an order's change to a Space ahead of the order. Its
+// Withheld is a manually approved revision that would deliver an order's change to a Space ahead of the order. Its
 // approval must be withdrawn before the order ends.
 type Withheld struct {
 	Space    string
@@ -87,7 +87,7 @@ type Withheld struct {
 	Reason string
 }
 
-// String is the sentence for the order's status and log.
+// String returns the message for the order's status and log.
 func (w Withheld) String() string {
 	return fmt.Sprintf("PackageRevision %s would bring the change to Space %s, and stays unpublished until it is approved again", w.Revision.Name, w.Space)
 }
@@ -107,9 +107,10 @@ func Withholds(f Facts) []Withheld {
 	return found
 }
 
-// Overtakes tells whether a revision that was made from an upstream one would bring the change of an order to a Space before the order does.
+// Overtakes reports whether a revision derived from upstreamRevision would deliver an order's change to a Space before
+// the order does.
 func Overtakes(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space, upstreamRevision string) bool {
-	if order.Status.Phase.HasEnded() || !isMember(order, space.Name) || hasTaken(f, order, space) && !isHeldBack(f, f.Latest(space)) {
+	if order.Status.Phase.HasEnded() || !isMember(order, space.Name) || hasChange(f, order, space) && !isHeldBack(f, f.Latest(space)) {
 		return false
 	}
 	upstream := f.Spaces[space.Spec.Upstream]

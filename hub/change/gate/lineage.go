@@ -43,7 +43,7 @@ type lineage struct {
 	known map[*packagev1alpha1.PackageRevision]*changeSet
 	// undone caches undoneBy.
 	undone map[*changev1alpha1.ChangeOrder]*changeSet
-	// mutex is held by changeBack, since the revisions of a stage are made in parallel.
+	// mutex is held by rollbackRange, because the revisions of a stage are created concurrently.
 	mutex sync.Mutex
 }
 
@@ -71,9 +71,9 @@ func (l *lineage) changesIn(space *changev1alpha1.Space, revision *packagev1alph
 func (l *lineage) derive(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) *changeSet {
 	all := l.facts.published(space)
 	i := slices.Index(all, revision)
-	source := l.facts.named(space, madeFrom(revision))
-	if of, newer, older := l.goesBack(space, revision); of != nil && source != nil {
-		with, without := l.changesIn(of, newer), l.changesIn(of, older)
+	source := l.facts.named(space, parentName(revision))
+	if owner, newer, older := l.revertedRange(space, revision); owner != nil && source != nil {
+		with, without := l.changesIn(owner, newer), l.changesIn(owner, older)
 		return l.changesIn(space, source).minus(with.minus(without)).union(without.minus(with))
 	}
 	upstream := l.facts.Spaces[space.Spec.Upstream]
@@ -90,9 +90,9 @@ func (l *lineage) derive(space *changev1alpha1.Space, revision *packagev1alpha1.
 	return l.changesIn(upstream, l.facts.named(upstream, revision.Status.Upstream))
 }
 
-// goesBack returns the two revisions between which a revision has taken changes back, and their Space: its own or an upstream one. The
-// Space is nil for any other revision.
-func (l *lineage) goesBack(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (of *changev1alpha1.Space, newer, older *packagev1alpha1.PackageRevision) {
+// revertedRange returns the two revisions between which a revision reverted changes, and their Space: its own or an
+// upstream. The Space is nil if the revision reverts nothing.
+func (l *lineage) revertedRange(space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) (owner *changev1alpha1.Space, newer, older *packagev1alpha1.PackageRevision) {
 	if revision == nil || len(revision.Spec.Tasks) == 0 || revision.Spec.Tasks[0].Upgrade == nil {
 		return nil, nil, nil
 	}
@@ -110,8 +110,8 @@ func (l *lineage) goesBack(space *changev1alpha1.Space, revision *packagev1alpha
 	return nil, nil, nil
 }
 
-// madeFrom names the revision of the same package that one was begun with, or "".
-func madeFrom(revision *packagev1alpha1.PackageRevision) string {
+// parentName returns the name of the revision of the same package that a revision was created from, or "".
+func parentName(revision *packagev1alpha1.PackageRevision) string {
 	if len(revision.Spec.Tasks) == 0 {
 		return ""
 	}

@@ -6,8 +6,8 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// hasLostItsStage reports whether a base owns a variant that none of its stages describes.
-func hasLostItsStage(space, base *changev1alpha1.Space) bool {
+// hasLostStage reports whether a base owns a variant that none of its stages describes.
+func hasLostStage(space, base *changev1alpha1.Space) bool {
 	return space.Owner() == base.Name && !slices.ContainsFunc(base.TargetedStages(), func(stage changev1alpha1.WorkflowStage) bool {
 		return base.VariantName(stage.Name) == space.Name
 	})
@@ -23,9 +23,9 @@ func uncreated(facts Facts, base *changev1alpha1.Space) string {
 	return ""
 }
 
-// hasMissedAVariant reports whether a variant came too late for a completed order, and releases nothing until another one passes its gate.
+// hasMissedVariant reports whether a variant came too late for a completed order, and releases nothing until another one passes its gate.
 // Variants that use neither stages with targets nor parts wait for the next revision, as they always have.
-func hasMissedAVariant(facts Facts, last *changev1alpha1.ChangeOrder) bool {
+func hasMissedVariant(facts Facts, last *changev1alpha1.ChangeOrder) bool {
 	if last == nil || !hasSucceeded(last) {
 		return false
 	}
@@ -36,7 +36,8 @@ func hasMissedAVariant(facts Facts, last *changev1alpha1.ChangeOrder) bool {
 		}
 		protection := space.Status.Protection
 		wasPlanned := slices.ContainsFunc(last.Status.Stages, func(stage changev1alpha1.StageStatus) bool { return isIn(stage, name) })
-		// Only what is new leads to another order, so that a variant which cannot take the change does not get one after another.
+		// Only a new variant triggers another order, so that one which cannot merge the change does not cause an
+		// endless series.
 		isNew := !wasPlanned && !space.CreationTimestamp.Before(&last.CreationTimestamp) || last.Status.EndTime.Before(&space.CreationTimestamp)
 		if protection.Base == last.Spec.Space && protection.Stage != "" && isNew {
 			return true

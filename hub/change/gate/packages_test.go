@@ -13,7 +13,8 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// packages gives the revisions of a fleet real files, which the hub's own tasks merge. Every edit adds one key to a ConfigMap.
+// packages backs the revisions of a fleet with real files, which the hub's own tasks merge. Every edit adds one key to
+// a ConfigMap.
 type packages struct {
 	*fleet
 	files map[string]content.Files
@@ -77,12 +78,12 @@ func (p *packages) Git(context.Context, string, packagev1alpha1.GitPackage) (*ta
 // apply runs the task of a draft, and returns its files and its upstream.
 func (p *packages) apply(draft *packagev1alpha1.PackageRevision) (content.Files, string) {
 	p.Helper()
-	made := &workspace{}
-	report, err := task.Handler{Source: p}.ApplyTask(p.Context(), made, draft.Spec.Tasks, task.Config{Repository: draft.Spec.Repository, Name: draft.Spec.PackageName})
+	result := &workspace{}
+	report, err := task.Handler{Source: p}.ApplyTask(p.Context(), result, draft.Spec.Tasks, task.Config{Repository: draft.Spec.Repository, Name: draft.Spec.PackageName})
 	if err != nil {
 		p.Fatalf("making a revision of %s: %v", draft.Spec.PackageName, err)
 	}
-	return made.files, report.Upstream
+	return result.files, report.Upstream
 }
 
 func (p *packages) publish(space *changev1alpha1.Space, tasks []packagev1alpha1.Task, files content.Files, upstream, order string) {
@@ -115,5 +116,5 @@ func keysIn(files content.Files) keySet {
 	return keys
 }
 
-// keys are those of the newest revision of a Space.
+// keys returns the keys in the newest revision of a Space.
 func (p *packages) keys(space string) keySet { return keysIn(p.files[p.Latest(p.Spaces[space]).Name]) }

@@ -18,14 +18,14 @@ func PausedBy(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Spa
 	return ""
 }
 
-// DescribePause says that a Space is paused, and how to resume it.
+// DescribePause returns the message for a paused Space, with the command that resumes it.
 func DescribePause(namespace, name string) string {
 	return fmt.Sprintf("Space %[1]s is paused: wheel rollout resume space/%[1]s -n %[2]s", name, namespace)
 }
 
-// withoutProof says why the health of a Space counts neither for nor against a change, or returns "". During an incident, its clusters
-// may run manual changes.
-func withoutProof(f Facts, space *changev1alpha1.Space) string {
+// healthIgnoredReason returns why a Space's health counts neither for nor against a change, or "". During an incident,
+// its clusters may run manual changes.
+func healthIgnoredReason(f Facts, space *changev1alpha1.Space) string {
 	if by := PausedBy(space, f.Spaces); by != "" {
 		return DescribePause(space.Namespace, by)
 	}

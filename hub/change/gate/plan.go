@@ -12,22 +12,22 @@ import (
 	"wheelwright.dev/wheelwright/shared/cue"
 )
 
-// Attributes are what expressions read of a Space.
+// Attributes returns the attributes of a Space that whereSpace expressions can read.
 func Attributes(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space) where.Space {
-	read := where.Space{
+	attributes := where.Space{
 		Slug: space.Name, SpaceID: string(space.UID), CreatedAt: space.CreationTimestamp.Time, Labels: space.Labels, Annotations: space.Annotations,
 	}
 	if upstream := spaces[space.Spec.Upstream]; upstream != nil {
-		read.UpstreamSpaceID = string(upstream.UID)
+		attributes.UpstreamSpaceID = string(upstream.UID)
 	}
-	return read
+	return attributes
 }
 
-// Plan says which Spaces get a change, and when.
+// Plan assigns the Spaces that receive a change to stages.
 type Plan struct {
-	// Stages have the names of their Spaces, sorted.
+	// Stages holds the sorted Space names of each stage.
 	Stages [][]string
-	// Warnings are about what may not be as it was meant.
+	// Warnings describe likely misconfigurations.
 	Warnings []string
 	// outOfScope are, for each stage, the Spaces that only spec.inScopeSpaces keeps out of it.
 	outOfScope [][]string
@@ -38,52 +38,52 @@ func (p *Plan) isBeyondScope(i int) bool {
 	return len(p.outOfScope[i]) > 0 && !slices.ContainsFunc(p.Stages[i:], func(members []string) bool { return len(members) > 0 })
 }
 
-// NewPlan resolves the stages of a workflow for an order. The error is about what cannot work at all.
+// NewPlan resolves the stages of a workflow for an order. It returns an error if the plan cannot work.
 func NewPlan(facts Facts, workflow changev1alpha1.WorkflowSpec) (*Plan, error) {
-	p := &planner{Facts: facts, workflow: workflow, in: map[string]string{}, planned: facts.plannedStages()}
+	p := &planner{Facts: facts, workflow: workflow, stageOf: map[string]string{}, planned: facts.plannedStages()}
 	base := facts.Spaces[facts.Order.Spec.Space]
 	if base == nil {
 		return nil, fmt.Errorf("there is no Space %s in namespace %s", facts.Order.Spec.Space, facts.Order.Namespace)
 	}
 	p.chooseVariants(base)
 	for _, name := range facts.Order.Spec.InScopeSpaces {
-		if facts.Spaces[name] == nil && facts.Order.Status.Stages == nil { // one that is deleted later has left
+		if facts.Spaces[name] == nil && facts.Order.Status.Stages == nil { // a Space deleted after planning has simply left
 			p.refuse("spec.inScopeSpaces names Space %s, which does not exist", name)
 		}
 	}
-	made := &Plan{}
+	plan := &Plan{}
 	for _, stage := range workflow.Stages {
-		made.Stages = append(made.Stages, p.membersOf(stage))
-		made.outOfScope = append(made.outOfScope, p.selected(stage, p.outOfScope))
+		plan.Stages = append(plan.Stages, p.membersOf(stage))
+		plan.outOfScope = append(plan.outOfScope, p.selected(stage, p.outOfScope))
 	}
-	p.checkEmpty(made)
+	p.checkEmpty(plan)
 	if from := facts.Order.Spec.Workflow.Space; facts.Spaces[from] != nil && facts.Spaces[from].Spec.Workflow == nil && !isStageRollback(facts.Order) &&
 		slices.ContainsFunc(p.variants, func(name string) bool { return facts.Spaces[name].Spec.Upstream == from }) {
 		p.warn("the ChangeWorkflow is in Space %s, from where each variant gets a copy: put it into a Space of its own", from)
 	}
-	p.checkWays(made.Stages)
+	p.checkUpstreams(plan.Stages)
 	p.checkShared()
-	p.checkWorkflow(made.Stages)
-	p.checkGates(made)
-	var without []string
+	p.checkWorkflow(plan.Stages)
+	p.checkGates(plan)
+	var unstaged []string
 	for _, name := range p.variants {
-		if p.in[name] == "" && name != base.Name {
-			without = append(without, name)
+		if p.stageOf[name] == "" && name != base.Name {
+			unstaged = append(unstaged, name)
 		}
 	}
-	if len(without) > 0 {
-		p.warn("in no stage, and so unchanged: %s", strings.Join(without, ", "))
+	if len(unstaged) > 0 {
+		p.warn("in no stage, and so unchanged: %s", strings.Join(unstaged, ", "))
 	}
 	if keepsBase(facts) {
 		p.warn("Space %s keeps the change, and its next revision brings it again: fix or revert it there", base.Name)
-	} else if facts.Order.Spec.Reverts != "" && p.in[base.Name] == "" {
+	} else if facts.Order.Spec.Reverts != "" && p.stageOf[base.Name] == "" {
 		p.warn("Space %s is in no stage, and keeps the change: publish it without that, or the next order brings it back", base.Name)
 	}
-	made.Warnings = p.warnings
+	plan.Warnings = p.warnings
 	if len(p.problems) > 0 {
-		return made, errors.New(strings.Join(p.problems, "; "))
+		return plan, errors.New(strings.Join(p.problems, "; "))
 	}
-	return made, nil
+	return plan, nil
 }
 
 type planner struct {
@@ -95,8 +95,8 @@ type planner struct {
 	outOfScope []string
 	// planned is the stage that a Space must stay in.
 	planned map[string]string
-	// in is the stage of each Space.
-	in                 map[string]string
+	// stageOf maps each Space to its stage.
+	stageOf            map[string]string
 	problems, warnings []string
 }
 
@@ -107,24 +107,24 @@ func (p *planner) warn(format string, args ...any) {
 	p.warnings = append(p.warnings, fmt.Sprintf(format, args...))
 }
 
-// chooseVariants finds the Spaces of the same component that take their changes from the base, directly or not. An order that takes a change back has
-// pinned which one: the order that brought it may be gone, or its name may be that of another one.
+// chooseVariants finds the Spaces of the same component that are downstream of the base. A rollback uses its own pinned
+// change, because the original order may have been deleted or its name reused.
 func (p *planner) chooseVariants(base *changev1alpha1.Space) {
 	component, scope := base.Labels[changev1alpha1.ComponentLabel], p.Order.Spec.InScopeSpaces
 	for name, space := range p.Spaces {
-		if !isOfComponent(space, base) && p.planned[name] == "" || p.Order.Spec.Reverts != "" && !mayHave(p.Facts, space) {
+		if !isOfComponent(space, base) && p.planned[name] == "" || p.Order.Spec.Reverts != "" && !mayHaveChange(p.Facts, space) {
 			continue
 		}
 		if name == base.Name && keepsBase(p.Facts) {
 			continue
 		}
 		if len(scope) > 0 && !slices.Contains(scope, name) && name != base.Name {
-			if p.comesFrom(space, base.Name) {
+			if p.descendsFrom(space, base.Name) {
 				p.outOfScope = append(p.outOfScope, name)
 			}
 			continue
 		}
-		if !p.comesFrom(space, base.Name) {
+		if !p.descendsFrom(space, base.Name) {
 			if component != "" {
 				p.warn("Space %s is of component %s, but takes no changes from %s: see its spec.upstream", name, component, base.Name)
 			}
@@ -137,7 +137,7 @@ func (p *planner) chooseVariants(base *changev1alpha1.Space) {
 	slices.Sort(p.warnings)
 }
 
-func (p *planner) comesFrom(space *changev1alpha1.Space, base string) bool {
+func (p *planner) descendsFrom(space *changev1alpha1.Space, base string) bool {
 	for steps := 0; space != nil && steps <= len(p.Spaces); steps++ {
 		if space.Name == base {
 			return true
@@ -147,29 +147,29 @@ func (p *planner) comesFrom(space *changev1alpha1.Space, base string) bool {
 	return false
 }
 
-// membersOf are the variants that a stage selects.
+// membersOf returns the variants that a stage selects.
 func (p *planner) membersOf(stage changev1alpha1.WorkflowStage) []string {
 	members := p.keepPlanned(stage.Name, p.selected(stage, p.variants))
 	for _, name := range members {
-		if other := p.in[name]; other != "" {
+		if other := p.stageOf[name]; other != "" {
 			p.refuse("Space %s is in stage %s and in stage %s: change one of their whereSpace", name, other, stage.Name)
 		}
-		p.in[name] = stage.Name
+		p.stageOf[name] = stage.Name
 	}
 	return members
 }
 
-// checkEmpty says why stages have no Spaces. In a rollback that is normal: the change never got there.
-func (p *planner) checkEmpty(made *Plan) {
+// checkEmpty warns of stages without Spaces. These are normal in a rollback, if the change never reached them.
+func (p *planner) checkEmpty(plan *Plan) {
 	for i, stage := range p.workflow.Stages {
-		switch outside := made.outOfScope[i]; {
+		switch outside := plan.outOfScope[i]; {
 		case p.Order.Spec.Reverts != "" && len(outside) > 0:
-			p.warn("not in spec.inScopeSpaces, and so keeping the change: %s", some(outside))
-		case p.Order.Spec.Reverts != "" || len(made.Stages[i]) > 0:
-		case made.isBeyondScope(i):
-			p.warn("stage %s is skipped: spec.inScopeSpaces leaves out %s", stage.Name, some(outside))
+			p.warn("not in spec.inScopeSpaces, and so keeping the change: %s", abbreviate(outside))
+		case p.Order.Spec.Reverts != "" || len(plan.Stages[i]) > 0:
+		case plan.isBeyondScope(i):
+			p.warn("stage %s is skipped: spec.inScopeSpaces leaves out %s", stage.Name, abbreviate(outside))
 		case len(outside) > 0:
-			p.warn("stage %s has no Spaces in scope, and blocks the later stages: spec.inScopeSpaces leaves out %s", stage.Name, some(outside))
+			p.warn("stage %s has no Spaces in scope, and blocks the later stages: spec.inScopeSpaces leaves out %s", stage.Name, abbreviate(outside))
 		default:
 			p.warn("stage %s has no Spaces%s", stage.Name, p.nearMiss(stage))
 		}
@@ -194,7 +194,7 @@ func (p *planner) selected(stage changev1alpha1.WorkflowStage, among []string) [
 	return members
 }
 
-// nearMiss tells what labels there are in place of those that a stage selects.
+// nearMiss suggests existing labels or values for a selector that matches nothing.
 func (p *planner) nearMiss(stage changev1alpha1.WorkflowStage) string {
 	selector, err := where.Parse(stage.WhereSpace)
 	if err != nil {
@@ -233,9 +233,9 @@ func (p *planner) nearMiss(stage changev1alpha1.WorkflowStage) string {
 	return ""
 }
 
-// checkWays refuses plans in which a change cannot reach a Space, because it does not reach the one that this takes its changes from before.
-func (p *planner) checkWays(stages [][]string) {
-	if p.Order.Spec.Reverts != "" { // each Space goes back to what it had itself
+// checkUpstreams refuses a plan in which a Space's upstream does not receive the change in an earlier stage.
+func (p *planner) checkUpstreams(stages [][]string) {
+	if p.Order.Spec.Reverts != "" { // each Space reverts to its own previous revision
 		return
 	}
 	reached := map[string]bool{p.Order.Spec.Space: true}
@@ -253,34 +253,34 @@ func (p *planner) checkWays(stages [][]string) {
 }
 
 // checkShared refuses an automatic order that would publish into the package of a Space outside the stage. That Space would release the
-// change past its own gates, and nobody sees the plan beforehand.
+// change past its own gates, and no user reviews the plan beforehand.
 func (p *planner) checkShared() {
 	if !p.Order.Spec.Automatic || p.Order.Spec.Reverts != "" {
 		return
 	}
 	members := map[changev1alpha1.SpacePackage]string{}
 	for _, name := range p.variants {
-		if p.in[name] != "" && name != p.Order.Spec.Space {
+		if p.stageOf[name] != "" && name != p.Order.Spec.Space {
 			members[p.Spaces[name].Spec.Package] = name
 		}
 	}
 	for _, name := range sortedKeys(p.Spaces) {
-		if member := members[p.Spaces[name].Spec.Package]; member != "" && p.in[name] != p.in[member] {
-			p.refuse("Space %s of stage %s has the same package as Space %s, which is not in that stage: give each a package of its own", member, p.in[member], name)
+		if member := members[p.Spaces[name].Spec.Package]; member != "" && p.stageOf[name] != p.stageOf[member] {
+			p.refuse("Space %s of stage %s has the same package as Space %s, which is not in that stage: give each a package of its own", member, p.stageOf[member], name)
 		}
 	}
 }
 
 // checkGates warns of gates that can never open.
-func (p *planner) checkGates(made *Plan) {
+func (p *planner) checkGates(plan *Plan) {
 	if p.Order.Spec.Reverts != "" { // a Space without a target has nothing to prove then
 		return
 	}
-	stages := made.Stages
-	for len(stages) > 0 && made.isBeyondScope(len(stages)-1) {
+	stages := plan.Stages
+	for len(stages) > 0 && plan.isBeyondScope(len(stages)-1) {
 		stages = stages[:len(stages)-1]
 	}
-	never := func(members []string, gate string, prerequisites []changev1alpha1.Prerequisite, soak bool) {
+	warnIfUnsatisfiable := func(members []string, gate string, prerequisites []changev1alpha1.Prerequisite, soak bool) {
 		if len(prerequisites) == 0 && !soak {
 			return
 		}
@@ -292,19 +292,19 @@ func (p *planner) checkGates(made *Plan) {
 	}
 	for i, stage := range p.workflow.Stages[:len(stages)] {
 		if i > 0 {
-			never(stages[i-1], "the gate of stage "+stage.Name, stage.Prerequisites, stage.Soak != nil && stage.Soak.Duration > 0)
+			warnIfUnsatisfiable(stages[i-1], "the gate of stage "+stage.Name, stage.Prerequisites, stage.Soak != nil && stage.Soak.Duration > 0)
 		}
 	}
 	if len(stages) > 0 {
-		never(stages[len(stages)-1], "final", p.workflow.Final.Prerequisites, false)
+		warnIfUnsatisfiable(stages[len(stages)-1], "final", p.workflow.Final.Prerequisites, false)
 	}
 }
 
-// Describe sums a plan up.
+// Describe summarizes the plan.
 func (p *Plan) Describe() string {
-	all := 0
+	total := 0
 	for _, members := range p.Stages {
-		all += len(members)
+		total += len(members)
 	}
-	return fmt.Sprintf("%s in %s", condition.Count(all, "Space"), condition.Count(len(p.Stages), "stage"))
+	return fmt.Sprintf("%s in %s", condition.Count(total, "Space"), condition.Count(len(p.Stages), "stage"))
 }

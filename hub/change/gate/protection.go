@@ -40,7 +40,7 @@ func BaseOf(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space
 // variant, all Spaces that take changes from it. byDefault is the hub's default of spec.enforceWorkflow.
 func Protect(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Space, byDefault bool) *changev1alpha1.SpaceProtection {
 	base := BaseOf(space, spaces)
-	if space.IsEnforced() && (base == nil || hasLostItsStage(space, base)) { // losing the base or the stage must not open the gates
+	if space.IsEnforced() && (base == nil || hasLostStage(space, base)) { // losing the base or the stage must not open the gates
 		return space.Status.Protection.DeepCopy()
 	}
 	if base == nil || base.Spec.Workflow == nil || !isOfComponent(space, base) {
@@ -55,8 +55,8 @@ func Protect(space *changev1alpha1.Space, spaces map[string]*changev1alpha1.Spac
 	running := runningFrom(space, base, spaces)
 	for _, stage := range declared.Stages {
 		selector, err := where.Parse(stage.WhereSpace)
-		selects := func(one *changev1alpha1.Space) bool { // a selector that cannot be read must not leave its Spaces unprotected
-			return err != nil || selector.Matches(Attributes(one, spaces))
+		selects := func(candidate *changev1alpha1.Space) bool { // a selector that cannot be read must not leave its Spaces unprotected
+			return err != nil || selector.Matches(Attributes(candidate, spaces))
 		}
 		if protection.Stage == "" && err == nil && selects(space) {
 			protection.Stage = stage.Name
@@ -84,7 +84,7 @@ func runningFrom(space, base *changev1alpha1.Space, spaces map[string]*changev1a
 	}
 	running, p := []*changev1alpha1.Space{space}, &planner{Facts: Facts{Spaces: spaces}}
 	for _, other := range spaces {
-		if space.Name != base.Name && other.Name != space.Name && p.comesFrom(other, space.Name) && isOfComponent(other, base) {
+		if space.Name != base.Name && other.Name != space.Name && p.descendsFrom(other, space.Name) && isOfComponent(other, base) {
 			running = append(running, other)
 		}
 	}
@@ -98,7 +98,7 @@ func WindowsFor(space *changev1alpha1.Space, windows []*changev1alpha1.ChangeWin
 	}
 	windows = slices.Clone(windows)
 	for i, window := range windows {
-		if slices.Contains(space.Status.ClosedWindows, asClosed(window)) && isReadable(window) {
+		if slices.Contains(space.Status.ClosedWindows, asClosed(window)) && hasValidSelector(window) {
 			windows[i] = window.DeepCopy()
 			windows[i].Spec.WhereSpace = ""
 		}
@@ -110,7 +110,7 @@ func WindowsFor(space *changev1alpha1.Space, windows []*changev1alpha1.ChangeWin
 func ClosedWindows(space *changev1alpha1.Space, attributes where.Space, windows []*changev1alpha1.ChangeWindow, now time.Time) []changev1alpha1.ClosedWindow {
 	var closed []changev1alpha1.ClosedWindow
 	for _, window := range windows {
-		isNew := space.IsEnforced() && window.Spec.WhereSpace != "" && concerns(window, attributes)
+		isNew := space.IsEnforced() && window.Spec.WhereSpace != "" && appliesTo(window, attributes)
 		if open, _ := isOpen(window.Spec, now); !open && (isNew || slices.Contains(space.Status.ClosedWindows, asClosed(window))) {
 			closed = append(closed, asClosed(window))
 		}
@@ -123,8 +123,8 @@ func asClosed(window *changev1alpha1.ChangeWindow) changev1alpha1.ClosedWindow {
 	return changev1alpha1.ClosedWindow{Name: window.Name, WhereSpace: window.Spec.WhereSpace}
 }
 
-// isReadable is false for a window that selects all Spaces anyway, and whose message must say why.
-func isReadable(window *changev1alpha1.ChangeWindow) bool {
+// hasValidSelector is false for a window that selects all Spaces anyway, and whose message must say why.
+func hasValidSelector(window *changev1alpha1.ChangeWindow) bool {
 	_, err := where.Parse(window.Spec.WhereSpace)
 	return err == nil
 }
@@ -134,5 +134,5 @@ func NameStages(stages []string) string {
 	if len(stages) == 1 {
 		return "stage " + stages[0]
 	}
-	return fmt.Sprintf("stages %s", some(stages))
+	return fmt.Sprintf("stages %s", abbreviate(stages))
 }

@@ -7,9 +7,9 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// holder is the order that has a Space now, so that this one waits, or "". An order has the Spaces of a stage from when the stage begins until the next
-// one has the change: until then they are its evidence. One that takes a change back goes the other way, and waits only for its like: otherwise two
-// could wait for each other.
+// holder returns the order that this one must wait for to change a Space, or "". An order holds the Spaces of a stage
+// as evidence, from when the stage begins until the next stage has the change. Rollbacks run in the opposite direction,
+// and wait only for other rollbacks, to avoid a deadlock.
 func holder(f Facts, space string) string {
 	reverts := f.Order.Spec.Reverts != ""
 	for _, other := range f.Orders {
@@ -46,14 +46,14 @@ func isMember(order *changev1alpha1.ChangeOrder, space string) bool {
 	return slices.ContainsFunc(order.Status.Stages, func(stage changev1alpha1.StageStatus) bool { return isIn(stage, space) })
 }
 
-// Meet tells whether two orders can concern each other: they have a Space in common, or their base.
+// Meet reports whether two orders can affect each other, because they share a Space or their base.
 func Meet(a, b *changev1alpha1.ChangeOrder) bool {
 	return a.Spec.Space == b.Spec.Space || slices.ContainsFunc(a.Status.Stages, func(stage changev1alpha1.StageStatus) bool {
 		return slices.ContainsFunc(slices.Concat(stage.Spaces, stage.Joined), func(space string) bool { return isMember(b, space) })
 	})
 }
 
-// Stopped says in a few words what keeps the revisions that an order has published from further clusters, or nothing.
+// Stopped returns a short reason why the order's published revisions must not reach further clusters, or "".
 func Stopped(order *changev1alpha1.ChangeOrder) string {
 	switch phase := order.Status.Phase; {
 	case phase == changev1alpha1.PhaseAborted, !phase.HasEnded() && abortOf(order) != nil: // it may be deleted before its status says so
@@ -66,28 +66,28 @@ func Stopped(order *changev1alpha1.ChangeOrder) string {
 
 // abortOf returns the decision to abort an order, or nil.
 func abortOf(order *changev1alpha1.ChangeOrder) *changev1alpha1.Decision {
-	for i, one := range order.Spec.Decisions {
-		if one.Type == changev1alpha1.DecisionAbort {
+	for i, decision := range order.Spec.Decisions {
+		if decision.Type == changev1alpha1.DecisionAbort {
 			return &order.Spec.Decisions[i]
 		}
 	}
 	return nil
 }
 
-// isHeldBack tells whether a published revision reaches no further cluster, since its order has ended while it was stopped.
+// isHeldBack reports whether a published revision will reach no further cluster, because its order ended while stopped.
 func isHeldBack(f Facts, revision *packagev1alpha1.PackageRevision) bool {
 	return revision.Labels[changev1alpha1.StoppedLabel] != "" || slices.ContainsFunc(f.Orders, func(order *changev1alpha1.ChangeOrder) bool {
 		return order.Status.Phase.HasEnded() && Stopped(order) != "" && HasMade(order, revision)
 	})
 }
 
-// takenBack is an order that takes back a change that this one contains, or nil. A revision of the base has all changes before it, and the base gives a
-// change back last: until then, nothing that is published there is without it.
-func takenBack(f Facts) *changev1alpha1.ChangeOrder {
+// revertedBy returns a rollback of a change that this order contains, or nil. Base revisions are cumulative, and the
+// base is rolled back last, so every revision published until then still has the change.
+func revertedBy(f Facts) *changev1alpha1.ChangeOrder {
 	for _, other := range f.Orders {
-		isNews := !other.Status.Phase.HasEnded() || f.Order.CreationTimestamp.Before(other.Status.EndTime)
+		overlaps := !other.Status.Phase.HasEnded() || f.Order.CreationTimestamp.Before(other.Status.EndTime)
 		hasBegun := slices.ContainsFunc(other.Status.Stages, func(stage changev1alpha1.StageStatus) bool { return stage.Begun != nil })
-		if other.Spec.Reverts == "" || f.Order.Spec.Reverts != "" || other.Spec.Space != f.Order.Spec.Space || !hasBegun || !isNews {
+		if other.Spec.Reverts == "" || f.Order.Spec.Reverts != "" || other.Spec.Space != f.Order.Spec.Space || !hasBegun || !overlaps {
 			continue
 		}
 		if other.Status.RevisionNumber <= f.Order.Status.RevisionNumber {
@@ -100,7 +100,7 @@ func takenBack(f Facts) *changev1alpha1.ChangeOrder {
 	return nil
 }
 
-// isOlder decides between two that have begun in the same moment.
+// isOlder breaks the tie between orders that began simultaneously.
 func isOlder(a, b *changev1alpha1.ChangeOrder) bool {
 	if !a.CreationTimestamp.Equal(&b.CreationTimestamp) {
 		return a.CreationTimestamp.Before(&b.CreationTimestamp)

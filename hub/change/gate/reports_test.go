@@ -18,9 +18,9 @@ const (
 	offline = simulation.Offline
 )
 
-// Each scenario is a fault that users have reported of systems that roll out in stages, by its reference.
+// Each scenario covers a bug reported against another staged rollout tool.
 func TestReportedFaults(t *testing.T) {
-	for name, scenario := range map[string]func(*fleet){
+	for name, run := range map[string]func(*fleet){
 		"argoproj/argo-cd#29410: health from before the change opens nothing": func(f *fleet) {
 			f.change("change")
 			f.expect("dev was healthy before", f.run(), "dev staging", "waiting for Space shop-staging of stage staging: 0 of 2 clusters are healthy")
@@ -34,14 +34,14 @@ func TestReportedFaults(t *testing.T) {
 			f.set("shop-staging", healthy, healthy)
 			f.expect("both are", f.run(), "dev staging prod-eu prod-us", "")
 		},
-		"argoproj/argo-cd#19771: what holds it is named": func(f *fleet) {
+		"argoproj/argo-cd#19771: the blocking Space is reported": func(f *fleet) {
 			f.change("change")
 			f.run()
 			f.set("shop-staging", healthy, failed)
-			made := f.run()
-			f.expect("a cluster of staging fails", made, "dev staging", "waiting for Space shop-staging of stage staging: 1 cluster failed")
-			if len(made.Held) != 1 || made.Held[0].Space != "shop-staging" {
-				f.Errorf("it is held by %+v", made.Held)
+			decision := f.run()
+			f.expect("a cluster of staging fails", decision, "dev staging", "waiting for Space shop-staging of stage staging: 1 cluster failed")
+			if len(decision.Held) != 1 || decision.Held[0].Space != "shop-staging" {
+				f.Errorf("it is held by %+v", decision.Held)
 			}
 		},
 		"kubefleet-dev/kubefleet#733, #845: a Space that joins an earlier stage gets the change first": func(f *fleet) {
@@ -73,7 +73,7 @@ func TestReportedFaults(t *testing.T) {
 				f.Errorf("got %q", got)
 			}
 		},
-		"kubefleet#610: a stage without Spaces is no success": func(f *fleet) {
+		"kubefleet#610: a stage without Spaces does not succeed": func(f *fleet) {
 			f.workflow.Stages[2].WhereSpace = "Labels.Stage = 'Stageing'"
 			f.change("change")
 			f.expect("staging is empty", f.run(), "dev", "stage staging has no Spaces")
@@ -81,7 +81,7 @@ func TestReportedFaults(t *testing.T) {
 				f.Errorf("got %s", got)
 			}
 		},
-		"kubefleet troubleshooting guide: two changes that meet queue": func(f *fleet) {
+		"kubefleet troubleshooting guide: overlapping changes are queued": func(f *fleet) {
 			f.Settle = time.Hour
 			f.change("first")
 			f.run()
@@ -90,7 +90,7 @@ func TestReportedFaults(t *testing.T) {
 			f.expect("staging is still the proof of the first", f.run(), "dev", "it waits for ChangeOrder first, which is in progress")
 			f.Pass(2 * time.Hour)
 			f.order = "first"
-			f.expect("the first goes on, although dev has the second", f.run(), "dev staging prod-eu prod-us", "waiting for Space shop-prod-eu")
+			f.expect("the first proceeds, although dev has the second", f.run(), "dev staging prod-eu prod-us", "waiting for Space shop-prod-eu")
 			f.order = "second"
 			f.expect("staging is free", f.run(), "dev staging", "waiting for Space shop-staging")
 		},
@@ -108,18 +108,18 @@ func TestReportedFaults(t *testing.T) {
 			f.set("shop-staging-ap", healthy)
 			f.expect("one failed", f.run(), "dev staging staging-ap staging-us prod-eu prod-us", "")
 		},
-		"Azure/AKS#5655, rancher/fleet#594: an offline cluster is no failure, and holds or is owed": func(f *fleet) {
+		"Azure/AKS#5655, rancher/fleet#594: an offline cluster is not a failure, and blocks or stays pending": func(f *fleet) {
 			f.change("change")
 			f.run()
 			f.set("shop-staging", healthy, offline)
-			made := f.run()
-			f.expect("Hold", made, "dev staging", "1 cluster offline")
+			decision := f.run()
+			f.expect("Hold", decision, "dev staging", "1 cluster offline")
 			if f.get("change").Status.Stages[2].Failed != 0 {
 				f.Error("an offline cluster counts as a failure")
 			}
 			f.get("change").Status.Workflow.Stages[2].Offline = changev1alpha1.OfflineOwe
 			f.set("shop-staging", offline, offline)
-			f.expect("nobody is healthy", f.run(), "dev staging", "2 clusters offline")
+			f.expect("all offline", f.run(), "dev staging", "2 clusters offline")
 			f.set("shop-staging", healthy, offline)
 			f.expect("Owe", f.run(), "dev staging prod-eu prod-us", "")
 		},
@@ -135,10 +135,10 @@ func TestReportedFaults(t *testing.T) {
 			f.run()
 			f.Pass(2 * time.Minute)
 			done := f.Now
-			made := f.run()
-			f.expect("it soaks", made, "dev staging", "when staging has been healthy for 30m0s")
-			if !made.At.Equal(done.Add(30 * time.Minute)) {
-				f.Errorf("it looks again at %s, want %s", made.At, done.Add(30*time.Minute))
+			decision := f.run()
+			f.expect("it soaks", decision, "dev staging", "when staging has been healthy for 30m0s")
+			if !decision.At.Equal(done.Add(30 * time.Minute)) {
+				f.Errorf("At = %s, want %s", decision.At, done.Add(30*time.Minute))
 			}
 			f.Pass(10 * time.Minute)
 			f.set("shop-staging", failed)
@@ -149,7 +149,7 @@ func TestReportedFaults(t *testing.T) {
 			f.Pass(5 * time.Minute)
 			f.expect("it has soaked", f.run(), "dev staging prod-eu prod-us", "")
 		},
-		"akuity/kargo#4237: what is forced is said": func(f *fleet) {
+		"akuity/kargo#4237: a stage can be forced": func(f *fleet) {
 			f.workflow.Stages[3].Soak, f.workflow.Stages[3].Approvals = minutes(30), 2
 			f.change("change")
 			f.run()
@@ -159,13 +159,13 @@ func TestReportedFaults(t *testing.T) {
 		"akuity/kargo#1776: an order is never promoting when nothing happens": func(f *fleet) {
 			f.change("change")
 			for range 20 {
-				if made := f.run(); made.Phase == changev1alpha1.PhasePromoting && len(made.Promote) == 0 {
-					f.Errorf("promoting, and nothing is: %s", made.Message)
+				if decision := f.run(); decision.Phase == changev1alpha1.PhasePromoting && len(decision.Promote) == 0 {
+					f.Errorf("promoting, and nothing is: %s", decision.Message)
 				}
 				f.Pass(time.Minute)
 			}
 		},
-		"akuity/kargo#1422: everything can be stopped, but for a fix": func(f *fleet) {
+		"akuity/kargo#1422: a freeze allows exceptions": func(f *fleet) {
 			f.Windows = []changev1alpha1.ChangeWindow{{ObjectMeta: metav1.ObjectMeta{Name: "freeze"}, Spec: changev1alpha1.ChangeWindowSpec{
 				Reason: "black friday", Until: &metav1.Time{Time: f.Now.Add(time.Hour)},
 			}}}
@@ -178,7 +178,7 @@ func TestReportedFaults(t *testing.T) {
 			f.change("change", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Paused = true })
 			f.expect("paused", f.run(), "", "it is paused")
 		},
-		"rancher/fleet#2891: how many at a time is not how many may fail": func(f *fleet) {
+		"rancher/fleet#2891: maxConcurrency is independent of maxFailures": func(f *fleet) {
 			f.Settle = time.Hour
 			f.workflow.Stages[3].MaxConcurrency = &intstr.IntOrString{Type: intstr.String, StrVal: "50%"}
 			f.change("change")
@@ -190,17 +190,17 @@ func TestReportedFaults(t *testing.T) {
 			f.set("shop-prod-eu", healthy, healthy, healthy)
 			f.expect("it recovers", f.run(), "dev staging prod-eu prod-us", "")
 		},
-		"a Space that takes a turn and does not settle is named": func(f *fleet) {
+		"a Space that occupies a slot without settling is reported": func(f *fleet) {
 			f.workflow.Stages[3].MaxConcurrency = &intstr.IntOrString{Type: intstr.Int, IntVal: 1}
 			f.change("change")
 			f.run()
 			f.Pass(time.Hour)
 			f.run()
 			f.set("shop-prod-eu", healthy, healthy, offline)
-			made := f.run()
-			f.expect("a cluster of the first Space is offline", made, "dev staging prod-eu", "Space shop-prod-eu of stage prod: 1 cluster offline")
-			if made.Phase != changev1alpha1.PhaseWaiting || len(made.Held) != 1 || made.Held[0].Space != "shop-prod-eu" {
-				f.Errorf("it is %s, and held by %+v", made.Phase, made.Held)
+			decision := f.run()
+			f.expect("a cluster of the first Space is offline", decision, "dev staging prod-eu", "Space shop-prod-eu of stage prod: 1 cluster offline")
+			if decision.Phase != changev1alpha1.PhaseWaiting || len(decision.Held) != 1 || decision.Held[0].Space != "shop-prod-eu" {
+				f.Errorf("it is %s, and held by %+v", decision.Phase, decision.Held)
 			}
 			f.set("shop-prod-eu", healthy, healthy, healthy)
 			f.expect("it is back", f.run(), "dev staging prod-eu prod-us", "")
@@ -219,16 +219,15 @@ func TestReportedFaults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			scenario(newFleet(t))
+			run(newFleet(t))
 		})
 	}
 }
 
-// What the concept says of its own example.
-func TestTheMainLine(t *testing.T) {
+func TestPromotionThroughAllStages(t *testing.T) {
 	f := newFleet(t)
 	f.change("change", func(spec *changev1alpha1.ChangeOrderSpec) { spec.PromoteTo = "" })
-	f.expect("nobody promotes it", f.run(), "", "stage dev is waiting for promotion")
+	f.expect("not promoted", f.run(), "", "stage dev is waiting for promotion")
 	f.get("change").Spec.PromoteTo = "staging"
 	f.expect("up to staging", f.run(), "dev staging", "waiting for Space shop-staging")
 	f.Pass(time.Hour)
@@ -236,15 +235,15 @@ func TestTheMainLine(t *testing.T) {
 	f.get("change").Spec.PromoteTo = "prod"
 	f.expect("up to prod", f.run(), "dev staging prod-eu prod-us", "all stages have the change; waiting for Space shop-prod-eu")
 	f.Pass(time.Hour)
-	if made := f.run(); made.Phase != changev1alpha1.PhaseComplete || f.get("change").Status.EndTime == nil {
-		t.Errorf("got %s: %s", made.Phase, made.Message)
+	if decision := f.run(); decision.Phase != changev1alpha1.PhaseComplete || f.get("change").Status.EndTime == nil {
+		t.Errorf("got %s: %s", decision.Phase, decision.Message)
 	}
 	f.workflow.Final = changev1alpha1.WorkflowFinal{}
 	f.change("more")
 	f.run()
 	f.Pass(time.Hour)
-	if made := f.run(); made.Phase != changev1alpha1.PhaseUnverified {
-		t.Errorf("without final prerequisites, it is %s: %s", made.Phase, made.Message)
+	if decision := f.run(); decision.Phase != changev1alpha1.PhaseUnverified {
+		t.Errorf("without final prerequisites, it is %s: %s", decision.Phase, decision.Message)
 	}
 }
 
@@ -254,7 +253,7 @@ func TestApprovals(t *testing.T) {
 	f.change("change")
 	f.run()
 	f.Pass(time.Hour)
-	f.expect("nobody has approved", f.run(), "dev staging", "stage prod needs 1 more approval from users other than alice")
+	f.expect("no approvals", f.run(), "dev staging", "stage prod needs 1 more approval from users other than alice")
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "alice"})
 	f.expect("the author has", f.run(), "dev staging", "needs 1 more approval")
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "bob"})
@@ -268,8 +267,8 @@ func TestApprovals(t *testing.T) {
 	f.expect("both have approved", f.run(), "dev staging prod-eu prod-us", "")
 }
 
-// An order brings all that its Spaces do not have yet, and nobody approves their own part of it.
-func TestWhoProposedAnyOfItDoesNotCount(t *testing.T) {
+// An order delivers all revisions that its Spaces lack, so none of their proposers can approve it.
+func TestProposersCannotApprove(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[3].Approvals = 1
 	f.Spaces["shop-prod-eu"].Spec.Upstream = "shop-staging"
@@ -290,14 +289,14 @@ func TestWhoProposedAnyOfItDoesNotCount(t *testing.T) {
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "carol"})
 	f.expect("carol has", f.run(), "dev staging prod-eu prod-us", "")
 
-	propose("shop", "", "bob") // which all Spaces have mallory's part of already
+	propose("shop", "", "bob") // all Spaces already have mallory's revision
 	f.create("more")
 	f.run()
 	f.Pass(time.Hour)
-	f.expect("who proposed what was there does count", f.run(), "dev staging", "from users other than alice and bob: ")
+	f.expect("earlier proposers can approve", f.run(), "dev staging", "from users other than alice and bob: ")
 }
 
-func TestAWorkflowThatIsClonedIsWarnedOf(t *testing.T) {
+func TestClonedWorkflowWarning(t *testing.T) {
 	f := newFleet(t)
 	f.change("change", func(spec *changev1alpha1.ChangeOrderSpec) { spec.Workflow.Space = "shop" })
 	want := "the ChangeWorkflow is in Space shop, from where each variant gets a copy: put it into a Space of its own"
@@ -306,7 +305,7 @@ func TestAWorkflowThatIsClonedIsWarnedOf(t *testing.T) {
 	}
 }
 
-func TestPlansThatCannotWorkAreRefused(t *testing.T) {
+func TestInvalidPlansAreRefused(t *testing.T) {
 	for want, edit := range map[string]func(*fleet){
 		"Space shop-dev is in stage dev and in stage staging":                       func(f *fleet) { f.workflow.Stages[2].WhereSpace = "Labels.Stage IN ('Staging', 'Development')" },
 		"takes its changes from shop-staging, which does not have this one by then": func(f *fleet) { f.Spaces["shop-dev"].Spec.Upstream = "shop-staging" },
@@ -319,7 +318,7 @@ func TestPlansThatCannotWorkAreRefused(t *testing.T) {
 	}
 	f := newFleet(t)
 	f.change("first")
-	f.back("first-back", "first")
+	f.rollBack("first-back", "first")
 	for want, spec := range map[string]changev1alpha1.ChangeOrderSpec{
 		"there is no Space store":         {Space: "store"},
 		"names Space shop-x":              {Space: "shop", InScopeSpaces: []string{"shop-x"}},
@@ -334,7 +333,7 @@ func TestPlansThatCannotWorkAreRefused(t *testing.T) {
 	}
 }
 
-func TestHoursOfAWindow(t *testing.T) {
+func TestWindowHours(t *testing.T) {
 	hours := &changev1alpha1.WeeklyHours{Days: []changev1alpha1.Weekday{"Mon", "Fri"}, From: "22:00", To: "02:00", TimeZone: "Europe/Zurich"}
 	windows := []*changev1alpha1.ChangeWindow{{ObjectMeta: metav1.ObjectMeta{Name: "night"}, Spec: changev1alpha1.ChangeWindowSpec{Reason: "r", Hours: hours}}}
 	for at, want := range map[string]struct {
@@ -349,15 +348,15 @@ func TestHoursOfAWindow(t *testing.T) {
 	} {
 		now, _ := time.Parse(time.RFC3339, at)
 		next, _ := time.Parse(time.RFC3339, want.next)
-		closed, turns := gate.CheckWindows(windows, gate.Attributes(&changev1alpha1.Space{}, nil), "", now)
-		if closed == nil != want.open || !turns.Equal(next) {
-			t.Errorf("at %s: %v until %s, want %+v", at, closed, turns, want)
+		closed, transition := gate.CheckWindows(windows, gate.Attributes(&changev1alpha1.Space{}, nil), "", now)
+		if closed == nil != want.open || !transition.Equal(next) {
+			t.Errorf("at %s: %v until %s, want %+v", at, closed, transition, want)
 		}
 	}
 }
 
-// Such a window holds up the whole fleet. Who is held up learns what to correct.
-func TestAWindowThatCannotBeReadSaysWhy(t *testing.T) {
+// An invalid window blocks the whole fleet, so its message must say what to correct.
+func TestInvalidWindowMessage(t *testing.T) {
 	for want, spec := range map[string]changev1alpha1.ChangeWindowSpec{
 		"closed until it is deleted: r; it applies to all Spaces until its whereSpace is corrected: ": {WhereSpace: "Label.Stage = 'Production'"},
 		"r; it never opens until its timeZone is corrected: unknown time zone Europe/Zurch":           {Hours: &changev1alpha1.WeeklyHours{From: "09:00", To: "16:00", TimeZone: "Europe/Zurch"}},

@@ -14,8 +14,8 @@ import (
 // baseStage is the stage that a rollback adds for a base that no stage selects. No workflow can use this name.
 const baseStage = "(base)"
 
-// errGivenBack says that a rollback has nothing left to do in a Space.
-var errGivenBack = errors.New("the change is not there any more")
+// errAlreadyReverted indicates that a rollback has nothing left to do in a Space.
+var errAlreadyReverted = errors.New("the change is not there any more")
 
 // keepsBase reports whether an order is a rollback that leaves the base as it is: the base follows git, or the hub rolls back one stage.
 // Later revisions of the base then still contain the change, so Spaces go back to before it as a whole, and the next order brings it all again.
@@ -42,8 +42,8 @@ func checkNewest(f Facts, original *changev1alpha1.ChangeOrder) error {
 	return nil
 }
 
-// withBaseStage lets the base give the change back last even if the workflow leaves it out: otherwise the next order would bring the change
-// again. A revision that others have published in git is theirs to revert, and the plan warns of it.
+// withBaseStage rolls back the base last even if the workflow omits it, or the next order would deliver the change
+// again. A revision published externally in git must be reverted there, and the plan warns about it.
 func withBaseStage(facts Facts, revision string, spec changev1alpha1.WorkflowSpec) changev1alpha1.WorkflowSpec {
 	base := facts.Spaces[facts.Order.Spec.Space]
 	p := &planner{Facts: facts}
@@ -57,32 +57,32 @@ func withBaseStage(facts Facts, revision string, spec changev1alpha1.WorkflowSpe
 
 // arrival returns the revision with which exactly the order's change came to a Space, and the one that the Space had before. Both are nil
 // if the Space never was without the change, or got it together with later ones.
-func arrival(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (taken, former *packagev1alpha1.PackageRevision) {
-	taken = carrier(f, order, space)
-	if taken == nil || compare(f, order, space, taken) != 0 {
+func arrival(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (arrived, previous *packagev1alpha1.PackageRevision) {
+	arrived = firstWith(f, order, space)
+	if arrived == nil || compare(f, order, space, arrived) != 0 {
 		return nil, nil
 	}
-	if former = lastWithout(f, order, space); former == nil {
+	if previous = lastWithout(f, order, space); previous == nil {
 		return nil, nil
 	}
-	return taken, former
+	return arrived, previous
 }
 
 // lastWithout returns the last revision that a Space had before the order's change came, or has if that never came. It can be nil.
-func lastWithout(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (former *packagev1alpha1.PackageRevision) {
+func lastWithout(f Facts, order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) (previous *packagev1alpha1.PackageRevision) {
 	for _, revision := range f.published(space) {
 		if compare(f, order, space, revision) >= 0 {
 			break
 		}
-		if !isGivenUp(f, revision) || isProven(f, space, revision) {
-			former = revision
+		if !isAbandoned(f, revision) || isProven(f, space, revision) {
+			previous = revision
 		}
 	}
-	return former
+	return previous
 }
 
-// isGivenUp tells whether a revision came with an order that was aborted. Nobody wants to go back to that.
-func isGivenUp(facts Facts, revision *packagev1alpha1.PackageRevision) bool {
+// isAbandoned reports whether a revision came from an aborted order, which disqualifies it as a rollback target.
+func isAbandoned(facts Facts, revision *packagev1alpha1.PackageRevision) bool {
 	return isHeldBack(facts, revision) || slices.ContainsFunc(facts.Orders, func(order *changev1alpha1.ChangeOrder) bool {
 		return order.Status.Phase == changev1alpha1.PhaseAborted && order.Status.PackageRevisionUID == revision.UID && order.Spec.Reverts == ""
 	})
@@ -100,11 +100,11 @@ func isProven(f Facts, space *changev1alpha1.Space, revision *packagev1alpha1.Pa
 	})
 }
 
-// broughtTo returns the changes that came to a Space together with the order's, or nil if that is unknown.
-func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
-	taken, former := arrival(l.facts, order, space)
-	if had := l.changesIn(space, former); !had.isEmpty() {
-		return l.changesIn(space, taken).minus(had)
+// deliveredTo returns the changes that came to a Space together with the order's, or nil if that is unknown.
+func (l *lineage) deliveredTo(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
+	arrived, previous := arrival(l.facts, order, space)
+	if had := l.changesIn(space, previous); !had.isEmpty() {
+		return l.changesIn(space, arrived).minus(had)
 	}
 	return nil
 }
@@ -112,12 +112,12 @@ func (l *lineage) broughtTo(order *changev1alpha1.ChangeOrder, space *changev1al
 // keptSince returns the changes that came to a variant with the order's, and that it has had ever since. For a variant that had lagged
 // behind, these are more than undoneBy. One that went and came again belongs to the order that brought it again.
 func (l *lineage) keptSince(order *changev1alpha1.ChangeOrder, space *changev1alpha1.Space) *changeSet {
-	kept := l.broughtTo(order, space)
+	kept := l.deliveredTo(order, space)
 	if kept == nil || space.Name == l.base.Name {
 		return &changeSet{}
 	}
 	all := l.facts.published(space)
-	for _, revision := range all[slices.Index(all, carrier(l.facts, order, space)):] {
+	for _, revision := range all[slices.Index(all, firstWith(l.facts, order, space)):] {
 		kept = kept.intersect(l.changesIn(space, revision))
 	}
 	return kept
@@ -132,14 +132,14 @@ func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
 	var found *changeSet
 	p, established, names := &planner{Facts: l.facts}, &changeSet{}, sortedKeys(l.facts.Spaces)
 	for _, stage := range rollback.Status.Workflow.Stages { // the last stage is first
-		for _, name := range p.selected(stage, names) { // also those that have given the change back already
+		for _, name := range p.selected(stage, names) { // including Spaces that are already rolled back
 			space := l.facts.Spaces[name]
-			if name == l.base.Name || !p.comesFrom(space, l.base.Name) {
+			if name == l.base.Name || !p.descendsFrom(space, l.base.Name) {
 				continue
 			}
 			established = established.union(l.changesIn(space, lastWithout(l.facts, rollback, space)))
 			if scope := rollback.Spec.InScopeSpaces; found == nil && (len(scope) == 0 || slices.Contains(scope, name)) {
-				found = l.broughtTo(rollback, space)
+				found = l.deliveredTo(rollback, space)
 			}
 		}
 		if found != nil {
@@ -147,98 +147,100 @@ func (l *lineage) undoneBy(rollback *changev1alpha1.ChangeOrder) *changeSet {
 		}
 	}
 	if found == nil {
-		found = l.broughtTo(rollback, l.base)
+		found = l.deliveredTo(rollback, l.base)
 	}
-	if found == nil { // the first revision, for which changeBack reports that there is nothing before it
+	if found == nil { // the first revision, for which rollbackRange reports that there is nothing before it
 		found = l.changesIn(l.base, l.facts.named(l.base, rollback.Status.PackageRevision))
 	}
 	l.undone[rollback] = found.minus(established)
 	return l.undone[rollback]
 }
 
-// changeBack names the two revisions between which a Space gives changes back next, or returns errGivenBack. A variant first returns to its
-// own revision from before the order, which also restores the values that it lost in conflicts. What is left of the rollback's changes then
-// goes by the base's revisions, in one step for each consecutive run.
-func changeBack(facts Facts, space *changev1alpha1.Space) (before, after string, err error) {
+// rollbackRange returns the two revisions between which a Space reverts changes next, or errAlreadyReverted. A variant
+// first returns to its own revision from before the order, which also restores values lost in conflicts. The remaining
+// changes are then reverted using the base's revisions, one step for each consecutive run.
+func rollbackRange(facts Facts, space *changev1alpha1.Space) (before, after string, err error) {
 	l, latest := lineageOf(facts), facts.Latest(space)
 	if l.base == nil || facts.Order.Status.Workflow == nil {
 		return "", "", fmt.Errorf("ChangeOrder %s has no plan, or its Space %s is gone", facts.Order.Name, facts.Order.Spec.Space)
 	}
 	if keepsBase(facts) && compare(facts, facts.Order, space, latest) > 0 {
-		if former := lastWithout(facts, facts.Order, space); former != nil {
-			return latest.Status.Upstream, former.Status.Upstream, nil
+		if previous := lastWithout(facts, facts.Order, space); previous != nil {
+			return latest.Status.Upstream, previous.Status.Upstream, nil
 		}
 		return "", "", fmt.Errorf("package %s has no revision from before the change to roll back to: revert the commit in git", space.Spec.Package.Name)
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	has, isFirst := l.changesIn(space, latest), !hasPublished(facts, facts.Order, space)
-	for one := space; isFirst && one != nil && one.Name != l.base.Name; one = facts.Spaces[one.Spec.Upstream] {
-		taken, former := arrival(facts, facts.Order, one)
-		if taken == nil && carrier(facts, facts.Order, one) != nil {
-			continue // its upstream says what the change is
+	current, isFirst := l.changesIn(space, latest), !hasPublished(facts, facts.Order, space)
+	for ancestor := space; isFirst && ancestor != nil && ancestor.Name != l.base.Name; ancestor = facts.Spaces[ancestor.Spec.Upstream] {
+		arrived, previous := arrival(facts, facts.Order, ancestor)
+		if arrived == nil && firstWith(facts, facts.Order, ancestor) != nil {
+			continue // its upstream defines the change
 		}
-		if taken != nil && !isEdited(taken) && onlyRemoves(l.changesIn(one, taken), l.changesIn(one, former), has) {
-			return taken.Name, former.Name, nil
+		if arrived != nil && !isEdited(arrived) && onlyRemoves(l.changesIn(ancestor, arrived), l.changesIn(ancestor, previous), current) {
+			return arrived.Name, previous.Name, nil
 		}
 		break
 	}
-	left := l.undoneBy(facts.Order).union(l.keptSince(facts.Order, space)).intersect(has)
-	if left.isEmpty() {
-		if of, newer, older := l.goesBack(space, latest); of != nil && isFirst && isHeldBack(facts, latest) {
-			return newer.Name, older.Name, nil // an aborted rollback has published it, and clusters may not have got that
+	remaining := l.undoneBy(facts.Order).union(l.keptSince(facts.Order, space)).intersect(current)
+	if remaining.isEmpty() {
+		if owner, newer, older := l.revertedRange(space, latest); owner != nil && isFirst && isHeldBack(facts, latest) {
+			return newer.Name, older.Name, nil // an aborted rollback published it, so clusters may not have it
 		}
-		return "", "", errGivenBack
+		return "", "", errAlreadyReverted
 	}
-	first := left.newest()
-	for first >= 0 && left.has(first) {
+	first := remaining.newest()
+	for first >= 0 && remaining.has(first) {
 		first--
 	}
 	if first < 0 {
 		return "", "", fmt.Errorf("package %s has no revision from before the change to roll back to: publish one without it", l.base.Spec.Package.Name)
 	}
 	all := facts.published(l.base)
-	return all[left.newest()].Name, all[first].Name, nil
+	return all[remaining.newest()].Name, all[first].Name, nil
 }
 
 // onlyRemoves reports whether going from one set of changes to another only removes changes that a Space has. Otherwise it would restore
-// what was rolled back, or remove what was published anew since.
-func onlyRemoves(from, to, has *changeSet) bool {
-	return to.minus(from).isEmpty() && from.minus(to).minus(has).isEmpty()
+// what was rolled back, or remove what was republished since.
+func onlyRemoves(from, to, current *changeSet) bool {
+	return to.minus(from).isEmpty() && from.minus(to).minus(current).isEmpty()
 }
 
-// isEdited reports whether somebody took the change by hand and made edits of their own in the same revision. A rollback keeps those.
+// isEdited reports whether a user merged the change manually and added edits in the same revision. A rollback keeps
+// those edits.
 func isEdited(revision *packagev1alpha1.PackageRevision) bool {
-	return revision.Labels[changev1alpha1.OrderLabel] == "" && hasOtherFiles(revision)
+	return revision.Labels[changev1alpha1.OrderLabel] == "" && hasPushedFiles(revision)
 }
 
-// hasGivenBack reports whether a rollback is done with a Space.
-func hasGivenBack(f Facts, space *changev1alpha1.Space) bool {
-	_, _, err := changeBack(f, space)
-	return errors.Is(err, errGivenBack)
+// isRolledBack reports whether a rollback is done with a Space.
+func isRolledBack(f Facts, space *changev1alpha1.Space) bool {
+	_, _, err := rollbackRange(f, space)
+	return errors.Is(err, errAlreadyReverted)
 }
 
-// mayHave reports whether a Space is one of a rollback's: it has had the change, and its clusters may still have all or part of it.
-func mayHave(f Facts, space *changev1alpha1.Space) bool {
-	if hasTaken(f, f.Order, space) || hasPublished(f, f.Order, space) {
+// mayHaveChange reports whether a rollback includes a Space: it has had the change, and its clusters may still have all
+// or part of it.
+func mayHaveChange(f Facts, space *changev1alpha1.Space) bool {
+	if hasChange(f, f.Order, space) || hasPublished(f, f.Order, space) {
 		return true
 	}
 	l, latest := lineageOf(f), f.Latest(space)
-	return f.Order.Status.Workflow != nil && carrier(f, f.Order, space) != nil && (isHeldBack(f, latest) || !l.changesIn(space, latest).intersect(l.undoneBy(f.Order)).isEmpty())
+	return f.Order.Status.Workflow != nil && firstWith(f, f.Order, space) != nil && (isHeldBack(f, latest) || !l.changesIn(space, latest).intersect(l.undoneBy(f.Order)).isEmpty())
 }
 
-// leftInBase warns of changes that Spaces give back and the base keeps, since the next order brings them again.
-func (l *look) leftInBase() []string {
-	line := lineageOf(l.Facts)
-	if l.Order.Spec.Reverts == "" || line.base == nil || keepsBase(l.Facts) {
+// leftInBase warns of changes that variants revert but the base keeps, because the next order delivers them again.
+func (e *evaluation) leftInBase() []string {
+	line := lineageOf(e.Facts)
+	if e.Order.Spec.Reverts == "" || line.base == nil || keepsBase(e.Facts) {
 		return nil
 	}
-	staying := line.changesIn(line.base, l.Latest(line.base)).minus(line.undoneBy(l.Order))
+	staying := line.changesIn(line.base, e.Latest(line.base)).minus(line.undoneBy(e.Order))
 	kept, spaces := &changeSet{}, []string(nil)
-	for _, name := range l.spacesSoFar() {
-		if space := l.Spaces[name]; space != nil && name != line.base.Name {
-			if brought := line.broughtTo(l.Order, space); brought != nil && !brought.intersect(staying).isEmpty() {
-				kept, spaces = kept.union(brought.intersect(staying)), append(spaces, name)
+	for _, name := range e.spacesSoFar() {
+		if space := e.Spaces[name]; space != nil && name != line.base.Name {
+			if delivered := line.deliveredTo(e.Order, space); delivered != nil && !delivered.intersect(staying).isEmpty() {
+				kept, spaces = kept.union(delivered.intersect(staying)), append(spaces, name)
 			}
 		}
 	}
@@ -246,24 +248,24 @@ func (l *look) leftInBase() []string {
 		return nil
 	}
 	var numbers []string
-	for i, revision := range l.published(line.base) {
+	for i, revision := range e.published(line.base) {
 		if kept.has(i) {
 			numbers = append(numbers, strconv.FormatInt(revision.Status.Revision, 10))
 		}
 	}
 	return []string{fmt.Sprintf("Space %s keeps the changes of its revisions %s, which other Spaces had before ChangeOrder %s: the next order brings them to %s again",
-		line.base.Name, strings.Join(numbers, ", "), l.Order.Spec.Reverts, strings.Join(spaces, ", "))}
+		line.base.Name, strings.Join(numbers, ", "), e.Order.Spec.Reverts, strings.Join(spaces, ", "))}
 }
 
 // spacesSoFar names the members of all stages, and the Spaces of the plan that have left them, as after another rollback of the same order.
-func (l *look) spacesSoFar() []string {
+func (e *evaluation) spacesSoFar() []string {
 	var names []string
-	for _, of := range l.stages {
-		for _, one := range of.members {
-			names = append(names, one.Name)
+	for _, s := range e.stages {
+		for _, m := range s.members {
+			names = append(names, m.Name)
 		}
 	}
-	for _, stage := range l.Order.Status.Stages {
+	for _, stage := range e.Order.Status.Stages {
 		for _, name := range stage.Spaces {
 			if !slices.Contains(names, name) {
 				names = append(names, name)

@@ -13,14 +13,14 @@ import (
 )
 
 // run creates an order and lets the hub work for a number of rounds. Each stage takes about two.
-func (s *story) run(name string, rounds int, edit func(*changev1alpha1.ChangeOrderSpec)) *changev1alpha1.ChangeOrder {
+func (s *scenario) run(name string, rounds int, edit func(*changev1alpha1.ChangeOrderSpec)) *changev1alpha1.ChangeOrder {
 	s.Helper()
 	s.create(name, edit)
-	s.orders[name] = &carried{}
+	s.orders[name] = &orderInfo{}
 	return s.resume(name, rounds)
 }
 
-func (s *story) resume(name string, rounds int) *changev1alpha1.ChangeOrder {
+func (s *scenario) resume(name string, rounds int) *changev1alpha1.ChangeOrder {
 	for range rounds {
 		s.Pass(time.Minute)
 		s.runHub()
@@ -34,7 +34,7 @@ func reverting(order string) func(*changev1alpha1.ChangeOrderSpec) {
 	return func(spec *changev1alpha1.ChangeOrderSpec) { spec.Reverts, spec.PromoteTo = order, "base" }
 }
 
-func (s *story) expectKeys(want string, spaces ...string) {
+func (s *scenario) expectKeys(want string, spaces ...string) {
 	s.Helper()
 	for _, space := range spaces {
 		if got := strings.Join(slices.Sorted(maps.Keys(s.keys(space))), " "); got != want {
@@ -45,9 +45,9 @@ func (s *story) expectKeys(want string, spaces ...string) {
 
 var allSpaces = []string{"shop", "shop-dev", "shop-staging", "shop-prod-eu", "shop-prod-us"}
 
-// A Space that catches up with many revisions does not take the others back with it.
-func TestARollbackSaysWhatStays(t *testing.T) {
-	s := newStory(t, 0)
+// A Space that caught up by many revisions does not cause the others to be rolled back as far.
+func TestRollbackWarnsOfKeptChanges(t *testing.T) {
+	s := newScenario(t, 0)
 	s.edit("shop", "a")
 	s.run("most", 8, func(spec *changev1alpha1.ChangeOrderSpec) {
 		spec.InScopeSpaces = []string{"shop-dev", "shop-staging", "shop-prod-eu"}
@@ -59,13 +59,13 @@ func TestARollbackSaysWhatStays(t *testing.T) {
 	s.expectKeys("first", "shop-prod-us")
 	want := "Space shop keeps the changes of its revisions 2, which other Spaces had before ChangeOrder all: the next order brings them to shop-prod-us again"
 	if back.Status.Phase != changev1alpha1.PhaseComplete || !slices.Equal(back.Status.Warnings, []string{want}) {
-		t.Errorf("it is %s, and warns %q", back.Status.Phase, back.Status.Warnings)
+		t.Errorf("phase = %s, warnings = %q", back.Status.Phase, back.Status.Warnings)
 	}
 }
 
 // The base's own rollback can lie among the revisions that an order brings.
-func TestARollbackRestoresNothing(t *testing.T) {
-	s := newStory(t, 0)
+func TestRollbackDoesNotRestoreRevertedChanges(t *testing.T) {
+	s := newScenario(t, 0)
 	s.edit("shop", "a")
 	s.run("first", 8, everywhere)
 	s.edit("shop", "b")
@@ -80,9 +80,9 @@ func TestARollbackRestoresNothing(t *testing.T) {
 	s.expectKeys("first", allSpaces...)
 }
 
-func TestARollbackThatWasStoppedIsRepeated(t *testing.T) {
+func TestAbortedRollbackCanBeRepeated(t *testing.T) {
 	for rounds := 1; rounds < 4; rounds++ {
-		s := newStory(t, 0)
+		s := newScenario(t, 0)
 		s.edit("shop", "a")
 		s.run("waiting", 0, func(spec *changev1alpha1.ChangeOrderSpec) { spec.PromoteTo = "" })
 		s.edit("shop", "b")
@@ -93,7 +93,7 @@ func TestARollbackThatWasStoppedIsRepeated(t *testing.T) {
 		s.run("back", rounds, reverting("both"))
 		s.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionAbort, By: "alice", Reason: "r"})
 		if again := s.run("again", 10, reverting("both")); again.Status.Phase != changev1alpha1.PhaseComplete || !contains(s.has("again"), "prod-eu") {
-			t.Errorf("after %d rounds: it is %s, and has published in %q", rounds, again.Status.Phase, s.has("again"))
+			t.Errorf("after %d rounds: phase = %s, and has published in %q", rounds, again.Status.Phase, s.has("again"))
 		}
 		s.expectKeys("first", allSpaces...)
 		if phase := s.get("waiting").Status.Phase; phase != changev1alpha1.PhaseSuperseded {
@@ -103,8 +103,8 @@ func TestARollbackThatWasStoppedIsRepeated(t *testing.T) {
 }
 
 // Earlier releases moved approvals by one stage, and took only the last revision from the base. Such a rollback can be under way.
-func TestARollbackOfAnEarlierReleaseFinishes(t *testing.T) {
-	s := newStory(t, 0)
+func TestLegacyRollbackCompletes(t *testing.T) {
+	s := newScenario(t, 0)
 	s.edit("shop", "a")
 	s.edit("shop", "b")
 	s.run("both", 8, everywhere)
@@ -119,20 +119,20 @@ func TestARollbackOfAnEarlierReleaseFinishes(t *testing.T) {
 	s.ship(s.Spaces["shop"], draft, files, upstream, "back")
 	s.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "base", By: "carol"})
 	if phase := s.resume("back", 4).Status.Phase; phase != changev1alpha1.PhaseComplete {
-		t.Errorf("it is %s", phase)
+		t.Errorf("phase = %s", phase)
 	}
 	s.expectKeys("first", allSpaces...)
 }
 
-func TestApprovalsOfARollbackStayWithTheirStage(t *testing.T) {
+func TestRollbackKeepsStageApprovals(t *testing.T) {
 	f := newFleet(t)
 	f.change("change")
 	f.finish("change")
 	f.workflow.Stages[3].Approvals = 1
-	f.back("back", "change")
-	f.expect("nobody has approved", f.run(), "", "stage prod needs 1 more approval")
+	f.rollBack("back", "change")
+	f.expect("no approvals", f.run(), "", "stage prod needs 1 more approval")
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "carol"})
 	if phase := f.finish("back"); phase != changev1alpha1.PhaseComplete || len(f.get("back").Status.Warnings) > 0 {
-		t.Errorf("it is %s, and warns %q", phase, f.get("back").Status.Warnings)
+		t.Errorf("phase = %s, warnings = %q", phase, f.get("back").Status.Warnings)
 	}
 }

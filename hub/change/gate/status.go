@@ -13,7 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Accept pins what an order carries and the workflow that it follows, and resolves the Spaces of its stages. All that cannot work is in the error.
+// Accept pins an order's revision and workflow, and resolves the Spaces of its stages. The error explains why the order
+// cannot run.
 func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.ChangeOrderStatus, error) {
 	spec, status := facts.Order.Spec, facts.Order.Status.DeepCopy()
 	base := facts.Spaces[spec.Space]
@@ -57,7 +58,7 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 	status.Workflow = &pinned
 	accepted := facts.Order.DeepCopy()
 	accepted.Status = *status
-	accepted.Status.Conditions = nil // of a refusal
+	accepted.Status.Conditions = nil // left over from a refusal
 	facts.Order = accepted
 	plan, err := NewPlan(facts, pinned.WorkflowSpec)
 	if err != nil {
@@ -66,17 +67,17 @@ func Accept(facts Facts, pinned changev1alpha1.PinnedWorkflow) (*changev1alpha1.
 	for i, stage := range pinned.Stages {
 		accepted.Status.Stages = append(accepted.Status.Stages, changev1alpha1.StageStatus{Name: stage.Name, Spaces: plan.Stages[i]})
 	}
-	made := Decide(facts)
-	made.Promote = nil // nothing begins, or ends, before the plan can be seen
-	if made.Phase.HasEnded() {
-		made.Phase = changev1alpha1.PhaseWaiting
+	decision := Decide(facts)
+	decision.Promote = nil // nothing begins or ends until the plan is visible in the status
+	if decision.Phase.HasEnded() {
+		decision.Phase = changev1alpha1.PhaseWaiting
 	}
-	next := made.Status(facts)
+	next := decision.Status(facts)
 	return &next, nil
 }
 
-func hasStage(of changev1alpha1.PinnedWorkflow, name string) bool {
-	for _, stage := range of.Stages {
+func hasStage(pinned changev1alpha1.PinnedWorkflow, name string) bool {
+	for _, stage := range pinned.Stages {
 		if stage.Name == name {
 			return true
 		}
@@ -84,15 +85,15 @@ func hasStage(of changev1alpha1.PinnedWorkflow, name string) bool {
 	return false
 }
 
-func unknownStage(name string, of changev1alpha1.PinnedWorkflow) string {
+func unknownStage(name string, pinned changev1alpha1.PinnedWorkflow) string {
 	var names []string
-	for _, stage := range of.Stages {
+	for _, stage := range pinned.Stages {
 		names = append(names, stage.Name)
 	}
-	return fmt.Sprintf("spec.promoteTo names stage %s, which ChangeWorkflow %s does not have: choose one of %s", name, of.Name, strings.Join(names, ", "))
+	return fmt.Sprintf("spec.promoteTo names stage %s, which ChangeWorkflow %s does not have: choose one of %s", name, pinned.Name, strings.Join(names, ", "))
 }
 
-// Status is what an order says of itself after a decision.
+// Status returns the order's status after a decision.
 func (d *Decision) Status(facts Facts) changev1alpha1.ChangeOrderStatus {
 	order := facts.Order
 	next := *order.Status.DeepCopy()
@@ -113,7 +114,7 @@ func (d *Decision) Status(facts Facts) changev1alpha1.ChangeOrderStatus {
 	return next
 }
 
-// SetReady says how an order stands. It is Ready when its change is complete.
+// SetReady sets an order's Ready condition, which is true once the change is complete.
 func SetReady(status *changev1alpha1.ChangeOrderStatus, generation int64, reason, message string) {
 	value := metav1.ConditionFalse
 	if status.Phase == changev1alpha1.PhaseComplete || status.Phase == changev1alpha1.PhaseUnverified {

@@ -8,38 +8,38 @@ import (
 )
 
 // withoutUnchanged returns a stage without the members whose soak would prove nothing new to the next stage, which is nil after the last.
-func (l *look) withoutUnchanged(of, next *stage) *stage {
-	soaking := *of
-	soaking.members = which(of.members, func(one *member) bool { return !l.isUnchanged(one, next) })
+func (e *evaluation) withoutUnchanged(s, next *stage) *stage {
+	soaking := *s
+	soaking.members = filter(s.members, func(m *member) bool { return !e.isUnchanged(m, next) })
 	return &soaking
 }
 
 // isUnchanged reports whether a member still runs what it ran with the change that the next stage has. It is not enough that this order
 // changes nothing there: an earlier one may have, and been aborted during the soak.
-func (l *look) isUnchanged(one *member, next *stage) bool {
-	if l.Order.Spec.Reverts != "" || !one.taken || !one.released || one.Status.Release.UnchangedSince == 0 {
+func (e *evaluation) isUnchanged(m *member, next *stage) bool {
+	if e.Order.Spec.Reverts != "" || !m.hasChange || !m.released || m.Status.Release.UnchangedSince == 0 {
 		return false
 	}
 	if next != nil {
-		return !slices.ContainsFunc(next.members, func(later *member) bool { return !l.hasRunSince(one, later.Space) })
+		return !slices.ContainsFunc(next.members, func(later *member) bool { return !e.hasRunSince(m, later.Space) })
 	}
-	former := lastWithout(l.Facts, l.Order, one.Space)
-	if former == nil {
+	previous := lastWithout(e.Facts, e.Order, m.Space)
+	if previous == nil {
 		return false
 	}
-	order := l.order(former.Labels[changev1alpha1.OrderLabel])
-	return (order == nil || hasSucceeded(order)) && l.hasRunSince(one, one.Space)
+	order := e.order(previous.Labels[changev1alpha1.OrderLabel])
+	return (order == nil || hasSucceeded(order)) && e.hasRunSince(m, m.Space)
 }
 
 // hasRunSince reports whether a member has been unchanged since it had the change that a Space had before the order.
-func (l *look) hasRunSince(one *member, space *changev1alpha1.Space) bool {
-	former := lastWithout(l.Facts, l.Order, space)
-	if former == nil || !IsCleared(space, former) {
+func (e *evaluation) hasRunSince(m *member, space *changev1alpha1.Space) bool {
+	previous := lastWithout(e.Facts, e.Order, space)
+	if previous == nil || !IsCleared(space, previous) {
 		return false
 	}
-	return slices.ContainsFunc(l.published(one.Space), func(revision *packagev1alpha1.PackageRevision) bool {
-		isSame := space.Spec.Upstream == one.Spec.Upstream && former.Status.Upstream == revision.Status.Upstream || former.Status.Upstream == revision.Name
-		return isSame && former.Status.Upstream != "" && revision.Status.Revision >= one.Status.Release.UnchangedSince
+	return slices.ContainsFunc(e.published(m.Space), func(revision *packagev1alpha1.PackageRevision) bool {
+		isSame := space.Spec.Upstream == m.Spec.Upstream && previous.Status.Upstream == revision.Status.Upstream || previous.Status.Upstream == revision.Name
+		return isSame && previous.Status.Upstream != "" && revision.Status.Revision >= m.Status.Release.UnchangedSince
 	})
 }
 

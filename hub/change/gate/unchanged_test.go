@@ -9,9 +9,9 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestOnlyAStageThatIsUnchangedSinceWhatProdHasSkipsItsSoak(t *testing.T) {
-	for name, row := range map[string]struct {
-		isAfterAnAbort bool
+func TestUnchangedStageSkipsSoak(t *testing.T) {
+	for name, tc := range map[string]struct {
+		afterAbort     bool
 		unchangedSince int64
 		waitsFor       changev1alpha1.WaitingFor
 	}{
@@ -24,7 +24,7 @@ func TestOnlyAStageThatIsUnchangedSinceWhatProdHasSkipsItsSoak(t *testing.T) {
 			f := newFleet(t)
 			prod := &f.workflow.Stages[3]
 			prod.Soak, prod.Approvals, prod.Checks = minutes(600), 1, []changev1alpha1.Check{{Name: "errors", Query: "errors", Max: ptr.To(1.0)}}
-			if row.isAfterAnAbort {
+			if tc.afterAbort {
 				f.order = "earlier"
 				f.change("earlier")
 				f.settle()
@@ -34,8 +34,8 @@ func TestOnlyAStageThatIsUnchangedSinceWhatProdHasSkipsItsSoak(t *testing.T) {
 			f.order = "change"
 			f.change("change")
 			f.settle()
-			f.Spaces["shop-staging"].Status.Release.UnchangedSince = row.unchangedSince
-			if got := f.run(); got.WaitingFor != row.waitsFor {
+			f.Spaces["shop-staging"].Status.Release.UnchangedSince = tc.unchangedSince
+			if got := f.run(); got.WaitingFor != tc.waitsFor {
 				t.Errorf("it waits for %s: %s", got.WaitingFor, got.Message)
 			}
 			f.set("shop-staging", failed)
@@ -46,7 +46,7 @@ func TestOnlyAStageThatIsUnchangedSinceWhatProdHasSkipsItsSoak(t *testing.T) {
 	}
 }
 
-func TestAnUnchangedLastStageSkipsTheFinalSoak(t *testing.T) {
+func TestUnchangedLastStageSkipsFinalSoak(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Final.Soak = minutes(600)
 	f.change("change")
@@ -59,7 +59,7 @@ func TestAnUnchangedLastStageSkipsTheFinalSoak(t *testing.T) {
 	}
 }
 
-func TestAnOwnedVariantKeepsItsGate(t *testing.T) {
+func TestOwnedVariantKeepsGate(t *testing.T) {
 	f := newFleet(t)
 	base, variant := f.Spaces["shop"], f.Spaces["shop-staging"]
 	variant.Annotations, variant.Labels = map[string]string{changev1alpha1.OwnedByAnnotation: "shop"}, nil

@@ -15,14 +15,14 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Upgrade is the revision by which a Space takes the change of an order, or goes back to what it had before: what it is merged from are exactly the
-// pinned revisions, and changes of the Space itself stay.
+// Upgrade returns the draft revision that merges an order's change into a Space, or reverts it. It merges exactly the
+// pinned revisions, and preserves the Space's local changes.
 func Upgrade(facts Facts, space *changev1alpha1.Space) (*packagev1alpha1.PackageRevision, error) {
 	local := facts.Latest(space)
 	if local == nil {
 		return nil, fmt.Errorf("package %s of Space %s has no published revision", space.Spec.Package.Name, space.Name)
 	}
-	before, after, err := change(facts, space, local)
+	before, after, err := changeRange(facts, space, local)
 	if err != nil {
 		return nil, err
 	}
@@ -33,23 +33,23 @@ func Upgrade(facts Facts, space *changev1alpha1.Space) (*packagev1alpha1.Package
 			LocalPackageRevisionRef: packagev1alpha1.PackageRevisionRef{Name: local.Name},
 		}}},
 	}
-	made := &packagev1alpha1.PackageRevision{Spec: spec}
-	made.Namespace = space.Namespace
-	made.Name = spec.Repository + "." + strings.ReplaceAll(spec.PackageName, "/", ".") + "." + spec.WorkspaceName
-	made.Labels = map[string]string{changev1alpha1.OrderLabel: facts.Order.Name, changev1alpha1.OrderUIDLabel: string(facts.Order.UID)}
+	draft := &packagev1alpha1.PackageRevision{Spec: spec}
+	draft.Namespace = space.Namespace
+	draft.Name = spec.Repository + "." + strings.ReplaceAll(spec.PackageName, "/", ".") + "." + spec.WorkspaceName
+	draft.Labels = map[string]string{changev1alpha1.OrderLabel: facts.Order.Name, changev1alpha1.OrderUIDLabel: string(facts.Order.UID)}
 	if facts.Order.Spec.Reverts != "" {
-		made.Labels[changev1alpha1.RollbackLabel] = "true"
+		draft.Labels[changev1alpha1.RollbackLabel] = "true"
 	}
-	return made, nil
+	return draft, nil
 }
 
-// errNotThere is an error that passes when the change comes to the upstream.
-var errNotThere = errors.New("the change is not there yet")
+// errUpstreamPending is a transient error that clears when the change reaches the upstream.
+var errUpstreamPending = errors.New("the change is not there yet")
 
-// change names the two revisions between which the change lies.
-func change(facts Facts, space *changev1alpha1.Space, local *packagev1alpha1.PackageRevision) (before, after string, err error) {
+// changeRange returns the two revisions whose difference is the change.
+func changeRange(facts Facts, space *changev1alpha1.Space, local *packagev1alpha1.PackageRevision) (before, after string, err error) {
 	if facts.Order.Spec.Reverts != "" {
-		return changeBack(facts, space)
+		return rollbackRange(facts, space)
 	}
 	upstream := facts.Spaces[space.Spec.Upstream]
 	if upstream == nil {
@@ -57,7 +57,7 @@ func change(facts Facts, space *changev1alpha1.Space, local *packagev1alpha1.Pac
 	}
 	from := source(facts, facts.Order, upstream)
 	if from == nil {
-		return "", "", fmt.Errorf("in Space %s, from which Space %s takes its changes: %w", upstream.Name, space.Name, errNotThere)
+		return "", "", fmt.Errorf("in Space %s, from which Space %s takes its changes: %w", upstream.Name, space.Name, errUpstreamPending)
 	}
 	if local.Status.Upstream == "" {
 		return "", "", fmt.Errorf("package %s of Space %s was not cloned from package %s: clone it, or name its upstream in an upgrade", space.Spec.Package.Name, space.Name, upstream.Spec.Package.Name)
@@ -65,65 +65,67 @@ func change(facts Facts, space *changev1alpha1.Space, local *packagev1alpha1.Pac
 	return local.Status.Upstream, from.Name, nil
 }
 
-// workspace names a revision after its order, after what it was made from, and after how often that was tried. So a hub that is killed finds it again.
+// workspace derives a revision's name from its order, its source and the retry count, so that a restarted hub finds it
+// again.
 func workspace(order *changev1alpha1.ChangeOrder, local *packagev1alpha1.PackageRevision, after string, tries int) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%d", order.UID, after, tries))
 	return fmt.Sprintf("%s-%x-%d", strings.TrimRight(strings.ReplaceAll(order.Name[:min(len(order.Name), 24)], ".", "-"), "-"), sum[:3], local.Status.Revision)
 }
 
-// retries is how often people have asked for another try.
+// retries returns the number of retries that users have requested.
 func retries(order *changev1alpha1.ChangeOrder) int {
 	tries := 0
-	for _, one := range order.Spec.Decisions {
-		if one.Type == changev1alpha1.DecisionRetry {
+	for _, decision := range order.Spec.Decisions {
+		if decision.Type == changev1alpha1.DecisionRetry {
 			tries++
 		}
 	}
 	return tries
 }
 
-// IsCurrent tells whether a revision that was made for a Space would still be made now. Otherwise somebody has published another one since, or it has
-// failed and somebody wants another try. What people have changed in it is not made anew.
+// IsCurrent reports whether a Space's draft is still valid. It is not if another revision was published since, or if it
+// failed and a user requested a retry. A retry never replaces a draft that a user has edited.
 func IsCurrent(facts Facts, space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision) bool {
-	made, err := Upgrade(facts, space)
-	if err != nil || made.Name == draft.Name {
+	expected, err := Upgrade(facts, space)
+	if err != nil || expected.Name == draft.Name {
 		return err == nil
 	}
-	if hasFailed(draft) && isAsMade(facts, space, draft) && !isDecided(draft.Spec.Tasks[0].Upgrade) {
+	if hasFailed(draft) && isUnedited(facts, space, draft) && !hasResolution(draft.Spec.Tasks[0].Upgrade) {
 		return false
 	}
 	for tries := range retries(facts.Order) {
-		if draft.Spec.WorkspaceName == workspace(facts.Order, facts.Latest(space), made.Spec.Tasks[0].Upgrade.NewUpstream.Name, tries) {
+		if draft.Spec.WorkspaceName == workspace(facts.Order, facts.Latest(space), expected.Spec.Tasks[0].Upgrade.NewUpstream.Name, tries) {
 			return true
 		}
 	}
 	return false
 }
 
-// hasFailed: nothing more is to come of a draft by itself.
+// hasFailed reports whether a draft cannot progress without intervention.
 func hasFailed(draft *packagev1alpha1.PackageRevision) bool {
 	ready := meta.FindStatusCondition(draft.Status.Conditions, condition.Ready)
 	return ready != nil && ready.Status != metav1.ConditionTrue && ready.Reason != condition.ReasonProgressing && ready.Reason != condition.ReasonWaiting
 }
 
-// isDecided: people have said which side a conflict takes.
-func isDecided(task *packagev1alpha1.PackageUpgradeTaskSpec) bool {
+// hasResolution reports whether a user has chosen how to resolve conflicts.
+func hasResolution(task *packagev1alpha1.PackageUpgradeTaskSpec) bool {
 	return task.Conflict != "" && task.Conflict != packagev1alpha1.ConflictFail || len(task.Resolve) > 0
 }
 
-// isAsMade tells whether nobody has changed a revision of the order, but for saying which side a conflict takes. Only that can be published in the name
-// of who promotes the change.
-func isAsMade(facts Facts, space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision) bool {
-	made, err := Upgrade(facts, space)
-	if err != nil || hasOtherFiles(draft) || len(draft.Spec.Tasks) != 1 || draft.Spec.Tasks[0].Upgrade == nil {
+// isUnedited reports whether an order's draft is unchanged, apart from conflict resolutions. Only such a draft can be
+// published on behalf of the promoting user.
+func isUnedited(facts Facts, space *changev1alpha1.Space, draft *packagev1alpha1.PackageRevision) bool {
+	expected, err := Upgrade(facts, space)
+	if err != nil || hasPushedFiles(draft) || len(draft.Spec.Tasks) != 1 || draft.Spec.Tasks[0].Upgrade == nil {
 		return false
 	}
 	task := draft.Spec.Tasks[0].DeepCopy()
 	task.Upgrade.Conflict, task.Upgrade.Resolve = "", nil
-	return equality.Semantic.DeepEqual(*task, made.Spec.Tasks[0])
+	return equality.Semantic.DeepEqual(*task, expected.Spec.Tasks[0])
 }
 
-// hasOtherFiles tells whether somebody has pushed files to a revision. They stay when its spec does not name them any more.
-func hasOtherFiles(revision *packagev1alpha1.PackageRevision) bool {
+// hasPushedFiles reports whether a user has pushed files to a revision. They remain even if its spec no longer refers
+// to them.
+func hasPushedFiles(revision *packagev1alpha1.PackageRevision) bool {
 	return revision.Spec.Resources != "" || revision.Status.Pushed != ""
 }

@@ -12,153 +12,156 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// stage with its members as they are now.
+// stage is a workflow stage with its current members.
 type stage struct {
 	changev1alpha1.WorkflowStage
 	members []*member
-	// outOfScope are the Spaces that only spec.inScopeSpaces keeps out of it. isBeyondScope: for that reason it is empty, and so are all later stages.
+	// outOfScope lists the Spaces that only spec.inScopeSpaces excludes. isBeyondScope is true if that leaves this and
+	// all later stages empty.
 	outOfScope    []string
 	isBeyondScope bool
 }
 
-func (s *stage) count(holds func(*member) bool) int {
+func (s *stage) count(match func(*member) bool) int {
 	count := 0
-	for _, one := range s.members {
-		if holds(one) {
+	for _, m := range s.members {
+		if match(m) {
 			count++
 		}
 	}
 	return count
 }
 
-// tolerated is how many Spaces may fail.
+// tolerated returns how many Spaces may fail.
 func (s *stage) tolerated() int { return rollout.Portion(s.MaxFailures, len(s.members), 0) }
 
-// isUnhealthy: it has the change, and fails with it. A Space that cannot take the change says nothing about it.
-func isUnhealthy(m *member) bool { return m.taken && m.failed }
+// isUnhealthy reports whether a Space has the change and has failed. A failed merge says nothing about the change.
+func isUnhealthy(m *member) bool { return m.hasChange && m.failed }
 
-// lacks: it needs the change. One that has a newer change has this one too.
-func lacks(m *member) bool { return !m.taken && !m.ahead }
+// lacksChange reports whether a Space needs the change. A newer change includes this one.
+func lacksChange(m *member) bool { return !m.hasChange && !m.ahead }
 
-// isStuck: it cannot take the change by itself.
-func isStuck(m *member) bool { return lacks(m) && m.failed }
+// isStuck reports whether a Space cannot merge the change without intervention.
+func isStuck(m *member) bool { return lacksChange(m) && m.failed }
 
-// reached: all Spaces have the change, but for those that may fail.
+// reached reports whether all Spaces have the change, apart from tolerated failures.
 func (s *stage) reached() bool {
-	missing := s.count(lacks)
+	missing := s.count(lacksChange)
 	return len(s.members) > 0 && (missing == 0 || missing == s.count(isStuck) && missing+s.count(isUnhealthy) <= s.tolerated())
 }
 
-// verdict says whether a gate is open, and if not, why in a sentence.
+// verdict is the state of a gate, with a message if it is closed.
 type verdict struct {
 	open    bool
 	message string
 	// at is when it opens, if it waits for a time.
 	at time.Time
-	// by are the Spaces that keep it closed.
-	by []*member
+	// blockers are the Spaces that keep the gate closed.
+	blockers []*member
 	// overtaken is a Space that has moved on, so that it proves nothing about this change any more.
 	overtaken  *member
 	waitingFor changev1alpha1.WaitingFor
 	// reason replaces GateClosed.
 	reason string
-	// needsFix: no Space has failed, but the gate will not open by itself. isMeasuring: not all checks have passed.
+	// needsFix is true if no Space has failed, but the gate will not open by itself. isMeasuring is true until all
+	// checks have passed.
 	needsFix, isMeasuring bool
 }
 
 var opened = verdict{open: true}
 
-// isLeftOut: a stage without Spaces holds nothing up where a change is taken back, since it never had that, where the order's scope
-// ends before it, or where somebody forces it.
-func (l *look) isLeftOut(of *stage) bool {
-	return len(of.members) == 0 && (l.Order.Spec.Reverts != "" || of.isBeyondScope || l.isForced(of.Name))
+// isSkipped reports whether a stage is empty and does not block: in a rollback, beyond the order's scope, or if it is
+// forced.
+func (e *evaluation) isSkipped(s *stage) bool {
+	return len(s.members) == 0 && (e.Order.Spec.Reverts != "" || s.isBeyondScope || e.isForced(s.Name))
 }
 
-// before is the stage that proves a change for the next one, or nil for the first.
-func (l *look) before(i int) *stage {
-	for _, of := range slices.Backward(l.stages[:i]) {
-		if !l.isLeftOut(of) {
-			return of
+// previousStage returns the stage that proves the change for stage i, or nil for the first.
+func (e *evaluation) previousStage(i int) *stage {
+	for _, s := range slices.Backward(e.stages[:i]) {
+		if !e.isSkipped(s) {
+			return s
 		}
 	}
 	return nil
 }
 
-// entry is the verdict on the way into a stage. It is made anew each time: a stage that has degraded closes the gate ahead of it.
-func (l *look) entry(i int) verdict {
-	next := l.stages[i]
+// checkGate evaluates the gate of stage i. It runs on every reconcile, so a stage that degrades closes the next gate
+// again.
+func (e *evaluation) checkGate(i int) verdict {
+	next := e.stages[i]
 	if len(next.members) == 0 {
 		cause := ": see status.warnings. Add one"
 		if len(next.outOfScope) > 0 {
-			cause = fmt.Sprintf(" in scope, so it cannot prove the change: spec.inScopeSpaces leaves out %s. Abort the order and create one with a wider scope", some(next.outOfScope))
+			cause = fmt.Sprintf(" in scope, so it cannot prove the change: spec.inScopeSpaces leaves out %s. Abort the order and create one with a wider scope", abbreviate(next.outOfScope))
 		}
-		return verdict{needsFix: l.isAllowed(i), message: fmt.Sprintf("stage %s has no Spaces%s, or skip the stage: wheel changeorder approve %s --stage %s --force --reason WHY -n %s",
-			next.Name, cause, l.Order.Name, next.Name, l.Order.Namespace)}
+		return verdict{needsFix: e.isAllowed(i), message: fmt.Sprintf("stage %s has no Spaces%s, or skip the stage: wheel changeorder approve %s --stage %s --force --reason WHY -n %s",
+			next.Name, cause, e.Order.Name, next.Name, e.Order.Namespace)}
 	}
-	if l.isForced(next.Name) {
+	if e.isForced(next.Name) {
 		return opened
 	}
-	before := l.before(i)
-	if before == nil { // which leaves nothing to prove, but something to approve
-		return l.approved(next)
+	before := e.previousStage(i)
+	if before == nil { // the first stage needs no evidence, but may need approvals
+		return e.checkApprovals(next)
 	}
-	if found := l.soaked(before, next, next.WorkflowStage, "stage "+next.Name+" can begin"); !found.open {
-		return found
+	if result := e.checkSoak(before, next, next.WorkflowStage, "stage "+next.Name+" can begin"); !result.open {
+		return result
 	}
-	return l.approved(next)
+	return e.checkApprovals(next)
 }
 
-// soaked checks the prerequisites, the soak and the checks that a gate asks of a stage. then says what follows the soak, and next is nil
-// after the last stage.
-func (l *look) soaked(of, next *stage, gate changev1alpha1.WorkflowStage, then string) verdict {
-	soaking := l.withoutUnchanged(of, next)
-	checked := l.measure(soaking, gate.Soak, gate.Checks) // each Space is measured as soon as it is healthy
+// checkSoak checks a gate's prerequisites, soak and metrics against a stage. then describes what follows the soak, and
+// next is nil after the last stage.
+func (e *evaluation) checkSoak(s, next *stage, gate changev1alpha1.WorkflowStage, then string) verdict {
+	soaking := e.withoutUnchanged(s, next)
+	checked := e.measure(soaking, gate.Soak, gate.Checks) // each Space is measured as soon as it is healthy
 	checked.isMeasuring = !checked.open
-	if found := l.proven(of, gate.Prerequisites, gate.Soak != nil); !found.open {
-		return found
+	if result := e.checkPrerequisites(s, gate.Prerequisites, gate.Soak != nil); !result.open {
+		return result
 	}
 	var end time.Time
-	for _, one := range soaking.members {
-		if start, paused := one.soak(); gate.Soak != nil && !one.failed && start.Add(paused+gate.Soak.Duration).After(end) {
+	for _, m := range soaking.members {
+		if start, paused := m.soak(); gate.Soak != nil && !m.failed && start.Add(paused+gate.Soak.Duration).After(end) {
 			end = start.Add(paused + gate.Soak.Duration)
 		}
 	}
-	if !l.Now.Before(end) || checked.reason != "" {
+	if !e.Now.Before(end) || checked.reason != "" {
 		return checked
 	}
 	return verdict{at: end, waitingFor: changev1alpha1.WaitingForSoak, isMeasuring: checked.isMeasuring, message: fmt.Sprintf(
-		"%s at %s, when %s has been healthy for %s", then, end.UTC().Format(time.RFC3339), of.Name, gate.Soak.Duration)}
+		"%s at %s, when %s has been healthy for %s", then, end.UTC().Format(time.RFC3339), s.Name, gate.Soak.Duration)}
 }
 
-// proven checks what must hold of the members of a stage: always that they have the change.
-func (l *look) proven(of *stage, prerequisites []changev1alpha1.Prerequisite, healthy bool) verdict {
-	if len(of.members) == 0 {
-		return verdict{message: fmt.Sprintf("stage %s has no Spaces, so that nothing is proven: see status.warnings", of.Name)}
+// checkPrerequisites checks that the members of a stage have the change and meet the prerequisites.
+func (e *evaluation) checkPrerequisites(s *stage, prerequisites []changev1alpha1.Prerequisite, healthy bool) verdict {
+	if len(s.members) == 0 {
+		return verdict{message: fmt.Sprintf("stage %s has no Spaces, so that nothing is proven: see status.warnings", s.Name)}
 	}
 	healthy = healthy || slices.Contains(prerequisites, changev1alpha1.PrerequisiteHealthy)
 	released := healthy || slices.Contains(prerequisites, changev1alpha1.PrerequisiteReleased)
-	tolerated := of.tolerated()
-	var by []*member
-	for _, one := range of.members {
-		if one.ahead {
+	tolerated := s.tolerated()
+	var blockers []*member
+	for _, m := range s.members {
+		if m.ahead {
 			if released {
-				return verdict{overtaken: one}
+				return verdict{overtaken: m}
 			}
 			continue
 		}
-		isFailed := one.failed && (healthy || !one.taken)
+		isFailed := m.failed && (healthy || !m.hasChange)
 		if isFailed && tolerated > 0 {
 			tolerated--
 			continue
 		}
-		if isFailed || !one.taken || released && !one.released || healthy && one.health != dispatch.Healthy {
-			by = append(by, one)
+		if isFailed || !m.hasChange || released && !m.released || healthy && m.health != dispatch.Healthy {
+			blockers = append(blockers, m)
 		}
 	}
-	if len(by) == 0 {
+	if len(blockers) == 0 {
 		return opened
 	}
-	slices.SortStableFunc(by, func(a, b *member) int { // what has failed before what is on its way
+	slices.SortStableFunc(blockers, func(a, b *member) int { // failed Spaces first
 		if a.failed == b.failed {
 			return 0
 		}
@@ -167,79 +170,80 @@ func (l *look) proven(of *stage, prerequisites []changev1alpha1.Prerequisite, he
 		}
 		return 1
 	})
-	message := fmt.Sprintf("waiting for Space %s of stage %s: %s", by[0].Name, of.Name, strings.TrimSuffix(by[0].message, "."))
-	if len(by) > 1 {
-		message += fmt.Sprintf("; and for %s more", condition.Count(len(by)-1, "Space"))
+	message := fmt.Sprintf("waiting for Space %s of stage %s: %s", blockers[0].Name, s.Name, strings.TrimSuffix(blockers[0].message, "."))
+	if len(blockers) > 1 {
+		message += fmt.Sprintf("; and for %s more", condition.Count(len(blockers)-1, "Space"))
 	}
-	found := verdict{message: message, by: by, waitingFor: changev1alpha1.WaitingForPrerequisites, needsFix: by[0].reason == condition.ReasonNoTarget}
-	if by[0].reason == condition.ReasonCheckFailed {
-		found.reason, found.waitingFor = condition.ReasonCheckFailed, changev1alpha1.WaitingForChecks
+	result := verdict{message: message, blockers: blockers, waitingFor: changev1alpha1.WaitingForPrerequisites, needsFix: blockers[0].reason == condition.ReasonNoTarget}
+	if blockers[0].reason == condition.ReasonCheckFailed {
+		result.reason, result.waitingFor = condition.ReasonCheckFailed, changev1alpha1.WaitingForChecks
 	}
-	return found
+	return result
 }
 
-// approved counts the people who approve a stage. Of each, the last word counts. Authors do not count.
-func (l *look) approved(next *stage) verdict {
+// checkApprovals counts the approvals of a stage. Each user's latest decision applies, and authors cannot approve.
+func (e *evaluation) checkApprovals(next *stage) verdict {
 	var authors []string
 	if next.Approvals > 0 {
-		authors = l.authors(next)
+		authors = e.authors(next)
 	}
 	last := map[string]changev1alpha1.Decision{}
-	for _, one := range l.decisions(next.Name) {
-		last[one.By] = one
+	for _, decision := range e.decisions(next.Name) {
+		last[decision.By] = decision
 	}
 	count := int32(0)
-	for _, by := range sortedKeys(last) {
-		switch one := last[by]; {
-		case one.Type == changev1alpha1.DecisionReject:
-			return verdict{needsFix: true, message: fmt.Sprintf("%s has rejected stage %s: %s", by, next.Name, one.Reason)}
-		case !slices.Contains(authors, by):
+	for _, user := range sortedKeys(last) {
+		switch decision := last[user]; {
+		case decision.Type == changev1alpha1.DecisionReject:
+			return verdict{needsFix: true, message: fmt.Sprintf("%s has rejected stage %s: %s", user, next.Name, decision.Reason)}
+		case !slices.Contains(authors, user):
 			count++
 		}
 	}
 	if missing := next.Approvals - count; missing > 0 {
 		return verdict{waitingFor: changev1alpha1.WaitingForApproval, message: fmt.Sprintf("stage %s needs %s from users other than %s: wheel changeorder approve %s --stage %s -n %s",
-			next.Name, condition.Count(int(missing), "more approval"), strings.Join(authors, " and "), l.Order.Name, next.Name, l.Order.Namespace)}
+			next.Name, condition.Count(int(missing), "more approval"), strings.Join(authors, " and "), e.Order.Name, next.Name, e.Order.Namespace)}
 	}
 	return opened
 }
 
-// authors are the people whose approvals do not count: who made the order, and who proposed any of what it brings to a stage.
-func (l *look) authors(next *stage) []string {
-	var found []string
-	if base := l.Spaces[l.Order.Spec.Space]; base != nil {
-		if carried := l.named(base, l.Order.Status.PackageRevision); carried != nil {
-			found = append(found, carried.Spec.ProposedBy)
+// authors returns the users whose approvals do not count: the order's author, and the proposers of all revisions that
+// it delivers to the stage.
+func (e *evaluation) authors(next *stage) []string {
+	var result []string
+	if base := e.Spaces[e.Order.Spec.Space]; base != nil {
+		if carried := e.named(base, e.Order.Status.PackageRevision); carried != nil {
+			result = append(result, carried.Spec.ProposedBy)
 		}
 	}
-	for _, one := range next.members {
-		if !lacks(one) {
+	for _, m := range next.members {
+		if !lacksChange(m) {
 			continue
 		}
-		for _, revision := range brought(l.Facts, one.Space, one.has) {
-			found = append(found, revision.Spec.ProposedBy)
+		for _, revision := range incomingRevisions(e.Facts, m.Space, m.latest) {
+			result = append(result, revision.Spec.ProposedBy)
 		}
 	}
-	slices.Sort(found)
-	found = slices.DeleteFunc(slices.Compact(found), func(by string) bool { return by == "" || by == l.Order.Spec.Author })
-	return append([]string{l.Order.Spec.Author}, found...)
+	slices.Sort(result)
+	result = slices.DeleteFunc(slices.Compact(result), func(user string) bool { return user == "" || user == e.Order.Spec.Author })
+	return append([]string{e.Order.Spec.Author}, result...)
 }
 
-// decisions to approve or reject a stage, with what the order carries.
-func (l *look) decisions(stage string) []changev1alpha1.Decision {
-	var found []changev1alpha1.Decision
-	for _, one := range l.Order.Spec.Decisions {
-		isApproval := one.Type == changev1alpha1.DecisionApprove && one.Contents == l.Order.Status.Contents
-		if one.Stage == stage && (isApproval || one.Type == changev1alpha1.DecisionReject) {
-			found = append(found, one)
+// decisions returns a stage's rejections, and its approvals of the order's contents, in order.
+func (e *evaluation) decisions(stage string) []changev1alpha1.Decision {
+	var result []changev1alpha1.Decision
+	for _, decision := range e.Order.Spec.Decisions {
+		isApproval := decision.Type == changev1alpha1.DecisionApprove && decision.Contents == e.Order.Status.Contents
+		if decision.Stage == stage && (isApproval || decision.Type == changev1alpha1.DecisionReject) {
+			result = append(result, decision)
 		}
 	}
-	slices.SortFunc(found, func(a, b changev1alpha1.Decision) int { return int(a.Number - b.Number) }) // the list can be in any order
-	return found
+	slices.SortFunc(result, func(a, b changev1alpha1.Decision) int { return int(a.Number - b.Number) }) // the list can be in any order
+	return result
 }
 
-func (l *look) isForced(stage string) bool {
-	return slices.ContainsFunc(l.Order.Spec.Decisions, func(one changev1alpha1.Decision) bool {
-		return one.Type == changev1alpha1.DecisionForce && one.Stage == stage && one.Contents == l.Order.Status.Contents
+func (e *evaluation) isForced(stage string) bool {
+	return slices.ContainsFunc(e.Order.Spec.Decisions, func(decision changev1alpha1.Decision) bool {
+		return decision.Type == changev1alpha1.DecisionForce && decision.Stage == stage && decision.Contents == e.Order.Status.Contents
 	})
 }

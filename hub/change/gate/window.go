@@ -11,11 +11,11 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// Closed is why a Space cannot change now.
+// Closed describes the window that keeps a Space from changing.
 type Closed struct {
 	Window string
 	Reason string
-	// Opens is when that ends; zero where nobody has said so.
+	// Opens is when the window opens, or zero if it is closed indefinitely.
 	Opens time.Time
 }
 
@@ -27,24 +27,24 @@ func (c *Closed) String() string {
 	return fmt.Sprintf("ChangeWindow %s is closed %s: %s", c.Window, until, c.Reason)
 }
 
-// CheckWindows returns what keeps a Space from changing now, or nil, and when the next window closes or opens; zero where none does. The order is
-// the one that changes it, as namespace/name, or empty.
+// CheckWindows returns the window that blocks a Space now, or nil, and when any window next opens or closes, or zero.
+// order is the namespace/name of the order that makes the change, if any.
 func CheckWindows(windows []*changev1alpha1.ChangeWindow, space where.Space, order string, now time.Time) (closed *Closed, next time.Time) {
 	for _, window := range windows {
-		if slices.Contains(window.Spec.Exceptions, order) || !concerns(window, space) {
+		if slices.Contains(window.Spec.Exceptions, order) || !appliesTo(window, space) {
 			continue
 		}
-		open, turns := isOpen(window.Spec, now)
-		next = rollout.Earlier(next, turns)
-		if !open && (closed == nil || closed.Opens.Before(turns) || turns.IsZero()) {
-			closed = &Closed{window.Name, because(window.Spec), turns}
+		open, transition := isOpen(window.Spec, now)
+		next = rollout.Earlier(next, transition)
+		if !open && (closed == nil || closed.Opens.Before(transition) || transition.IsZero()) {
+			closed = &Closed{window.Name, closedReason(window.Spec), transition}
 		}
 	}
 	return closed, next
 }
 
-// concerns tells whether a window is about a Space. One that cannot be read is about all of them: it must not let anything pass by mistake.
-func concerns(window *changev1alpha1.ChangeWindow, space where.Space) bool {
+// appliesTo reports whether a window selects a Space. An invalid selector fails closed, and selects all Spaces.
+func appliesTo(window *changev1alpha1.ChangeWindow, space where.Space) bool {
 	if window.Spec.WhereSpace == "" {
 		return true
 	}
@@ -52,8 +52,9 @@ func concerns(window *changev1alpha1.ChangeWindow, space where.Space) bool {
 	return err != nil || selector.Matches(space)
 }
 
-// because is the reason that a window gives, and what of it cannot be read, which closes it for more Spaces or longer than was meant.
-func because(spec changev1alpha1.ChangeWindowSpec) string {
+// closedReason returns a window's reason, plus any invalid settings that close it for more Spaces or longer than
+// intended.
+func closedReason(spec changev1alpha1.ChangeWindowSpec) string {
 	reason := spec.Reason
 	if _, err := where.Parse(spec.WhereSpace); err != nil && spec.WhereSpace != "" {
 		reason += fmt.Sprintf("; it applies to all Spaces until its whereSpace is corrected: %v", err)
@@ -66,8 +67,8 @@ func because(spec changev1alpha1.ChangeWindowSpec) string {
 	return reason
 }
 
-// isOpen also tells when that changes; zero where it does not.
-func isOpen(spec changev1alpha1.ChangeWindowSpec, now time.Time) (open bool, turns time.Time) {
+// isOpen reports whether a window is open, and when that changes, or zero if never.
+func isOpen(spec changev1alpha1.ChangeWindowSpec, now time.Time) (open bool, transition time.Time) {
 	if spec.Hours != nil {
 		return inHours(*spec.Hours, now)
 	}
@@ -83,8 +84,8 @@ func isOpen(spec changev1alpha1.ChangeWindowSpec, now time.Time) (open bool, tur
 	return true, time.Time{}
 }
 
-// inHours looks at the hours that began yesterday and at those of the next week. Where the time zone is not known, they are closed.
-func inHours(hours changev1alpha1.WeeklyHours, now time.Time) (open bool, turns time.Time) {
+// inHours is isOpen for weekly hours. It scans from yesterday through the next week. An unknown time zone fails closed.
+func inHours(hours changev1alpha1.WeeklyHours, now time.Time) (open bool, transition time.Time) {
 	zone, err := time.LoadLocation(hours.TimeZone)
 	from, fromErr := time.Parse("15:04", hours.From)
 	to, toErr := time.Parse("15:04", hours.To)

@@ -17,14 +17,14 @@ const (
 	// comparedRevisions is how many revisions before an order's, and how many after it, are searched for a revert.
 	comparedRevisions = 10
 	// maxWithdrawals is after how many withdrawn orders in a row only the revert of a whole revision withdraws another one. Otherwise commits
-	// that each take back a detail of the previous one would starve the last stage.
+	// that each undo a detail of the previous one would starve the last stage.
 	maxWithdrawals = 3
 )
 
 // ReadFiles returns the files of a published revision, or nil if they are lost.
 type ReadFiles func(*packagev1alpha1.PackageRevision) (content.Files, error)
 
-// CompareNewest finds out whether the newest revision of a base undoes the change of its running automatic order. The result belongs in the
+// CompareNewest determines whether the newest revision of a base undoes the change of its running automatic order. The result belongs in the
 // base's status, where Decide reads it. It is nil if the base has no revision.
 func CompareNewest(facts Facts, base *changev1alpha1.Space, read ReadFiles) (*changev1alpha1.RevisionComparison, error) {
 	newest := facts.Latest(base)
@@ -128,25 +128,25 @@ func readHistory(f Facts, base *changev1alpha1.Space, read ReadFiles) (history u
 func replacedBy(f Facts) []*packagev1alpha1.PackageRevision {
 	var pending, last []*packagev1alpha1.PackageRevision
 	for _, stage := range f.Order.Status.Stages {
-		var former []*packagev1alpha1.PackageRevision
+		var previous []*packagev1alpha1.PackageRevision
 		for _, name := range slices.Concat(stage.Spaces, stage.Joined) {
 			space := f.Spaces[name]
 			if space == nil || name == f.Order.Spec.Space || !isIn(stage, name) {
 				continue
 			}
 			origin := originInBase(f, space, lastWithout(f, f.Order, space))
-			if former = append(former, origin); !hasTaken(f, f.Order, space) {
+			if previous = append(previous, origin); !hasChange(f, f.Order, space) {
 				pending = append(pending, origin)
 			}
 		}
-		if former != nil {
-			last = former
+		if previous != nil {
+			last = previous
 		}
 	}
 	return append(pending, last...)
 }
 
-// originInBase returns the revision of the order's base that a revision of a variant was made from, or nil.
+// originInBase returns the revision of the order's base that a revision of a variant derives from, or nil.
 func originInBase(f Facts, space *changev1alpha1.Space, revision *packagev1alpha1.PackageRevision) *packagev1alpha1.PackageRevision {
 	for range len(f.Spaces) { // upstreams can form a cycle
 		if space = f.Spaces[space.Spec.Upstream]; space == nil || revision == nil {
@@ -180,16 +180,16 @@ func isWithdrawn(order *changev1alpha1.ChangeOrder) bool {
 
 // endIfWithdrawn aborts an order whose change is undone, which also keeps it from the clusters that do not have it yet. A paused order ends
 // when it is resumed.
-func (l *look) endIfWithdrawn() {
-	switch comparison := comparisonOf(l.Facts); {
-	case comparison == nil || comparison.Undone == "" || l.made.Phase.HasEnded():
+func (e *evaluation) endIfWithdrawn() {
+	switch comparison := comparisonOf(e.Facts); {
+	case comparison == nil || comparison.Undone == "" || e.decision.Phase.HasEnded():
 	case !comparison.Withdrawn:
-		l.made.Warnings = append(l.made.Warnings, fmt.Sprintf(
+		e.decision.Warnings = append(e.decision.Warnings, fmt.Sprintf(
 			"%s, but it continues, since the %d orders before it were withdrawn: abort it to stop it", comparison.Undone, maxWithdrawals))
-	case l.Order.Spec.Paused:
-		l.made.Warnings = append(l.made.Warnings, comparison.Undone+", so it ends when it is resumed")
+	case e.Order.Spec.Paused:
+		e.decision.Warnings = append(e.decision.Warnings, comparison.Undone+", so it ends when it is resumed")
 	default:
-		l.made.Promote = nil
-		l.end(changev1alpha1.PhaseAborted, condition.ReasonWithdrawn, comparison.Undone+", and takes its place")
+		e.decision.Promote = nil
+		e.end(changev1alpha1.PhaseAborted, condition.ReasonWithdrawn, comparison.Undone+", and takes its place")
 	}
 }

@@ -23,7 +23,7 @@ func soaking(t *testing.T, commits ...[]string) *pipeline {
 	return p
 }
 
-func TestARevertedChangeEntersNoFurtherStage(t *testing.T) {
+func TestRevertWithdrawsOrder(t *testing.T) {
 	for name, test := range map[string]struct{ change, revert [][]string }{
 		"revert":                      {[][]string{{"bad"}}, [][]string{{"-bad"}}},
 		"with an unrelated commit":    {[][]string{{"bad"}}, [][]string{{"-bad", "other"}}},
@@ -47,7 +47,7 @@ func TestARevertedChangeEntersNoFurtherStage(t *testing.T) {
 	}
 }
 
-func TestARevertEndsTheFinalSoak(t *testing.T) {
+func TestRevertEndsFinalSoak(t *testing.T) {
 	p := newPipeline(t)
 	p.workflow.Final.Soak = minutes(60)
 	p.commit("bad")
@@ -58,7 +58,7 @@ func TestARevertEndsTheFinalSoak(t *testing.T) {
 	p.expectKeys("first", variants...)
 }
 
-func TestAWithdrawnChangeCanBeCommittedAgain(t *testing.T) {
+func TestWithdrawnChangeCanBeRecommitted(t *testing.T) {
 	for _, pause := range []int{1, 3} { // before and after the revert has its order
 		p := soaking(t, []string{"a"})
 		p.commit("-a")
@@ -70,7 +70,7 @@ func TestAWithdrawnChangeCanBeCommittedAgain(t *testing.T) {
 	}
 }
 
-func TestAPausedOrderIsWithdrawnWhenItIsResumed(t *testing.T) {
+func TestPausedOrderIsWithdrawnOnResume(t *testing.T) {
 	p := soaking(t, []string{"bad"})
 	p.get("shop-2").Spec.Paused = true
 	p.commit("-bad")
@@ -82,7 +82,7 @@ func TestAPausedOrderIsWithdrawnWhenItIsResumed(t *testing.T) {
 	p.expectKeys("first", "shop-prod-eu")
 }
 
-func TestAnOrderPublishesNothingBeforeANewRevisionIsCompared(t *testing.T) {
+func TestAwaitsComparison(t *testing.T) {
 	p := soaking(t, []string{"a"})
 	awaits := func() bool { return gate.AwaitsComparison(p.Facts(p.get("shop-2"))) }
 	for _, key := range []string{"b", "c"} {
@@ -95,7 +95,7 @@ func TestAnOrderPublishesNothingBeforeANewRevisionIsCompared(t *testing.T) {
 	}
 }
 
-func TestCommitsThatKeepUndoingEachOtherDoNotStarveProd(t *testing.T) {
+func TestRepeatedRevertsDoNotStarveProd(t *testing.T) {
 	for name, keysOf := range map[string]func(i int) []string{
 		"a key is renamed": func(i int) []string { return []string{fmt.Sprint("-key-", i-1), fmt.Sprint("key-", i)} },
 		"a key is toggled": func(i int) []string { return []string{[]string{"flag", "-flag"}[i%2]} },
@@ -114,7 +114,7 @@ func TestCommitsThatKeepUndoingEachOtherDoNotStarveProd(t *testing.T) {
 	}
 }
 
-func TestOnlyAStageThatCannotApplyTheChangeYieldsBeforeItsDeadline(t *testing.T) {
+func TestCannotApplyYieldsBeforeDeadline(t *testing.T) {
 	for _, cannotApply := range []bool{false, true} {
 		p := soaking(t, []string{"a"})
 		p.set("shop-staging", simulation.Progressing)

@@ -14,8 +14,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// What a gate looks at is what goes on.
-func TestTheProofIsOfWhatGoesOn(t *testing.T) {
+// The revision that a gate checks is the one that is promoted.
+func TestProvenRevisionIsPromoted(t *testing.T) {
 	f := newFleet(t)
 	f.Spaces["shop-prod-eu"].Spec.Upstream = "shop-staging"
 	f.Publish(f.Spaces["shop-prod-eu"], f.Latest(f.Spaces["shop-staging"]).Name, "")
@@ -45,23 +45,23 @@ func TestTheProofIsOfWhatGoesOn(t *testing.T) {
 	f.expect("the base fails with it", f.run(), "", "waiting for Space shop-here of stage base")
 	f.Publish(f.Spaces["shop-here"], "", "")
 	f.Pass(time.Hour)
-	if made := f.run(); made.Phase != changev1alpha1.PhaseSuperseded || f.has("change") != "" {
-		t.Errorf("the base is healthy with another revision: it is %s, and in %q", made.Phase, f.has("change"))
+	if decision := f.run(); decision.Phase != changev1alpha1.PhaseSuperseded || f.has("change") != "" {
+		t.Errorf("the base is healthy with another revision: phase = %s, and in %q", decision.Phase, f.has("change"))
 	}
 }
 
-// Another try is for what has failed. What is on its way, and what people have changed or decided, stays.
-func TestARetryIsForWhatHasFailed(t *testing.T) {
+// A retry replaces only failed drafts, and keeps any that are progressing or that users have edited or resolved.
+func TestRetryReplacesOnlyFailedDrafts(t *testing.T) {
 	f := newFleet(t)
 	order := f.change("change")
-	made, err := gate.Upgrade(f.Facts(order), f.Spaces["shop-dev"])
+	original, err := gate.Upgrade(f.Facts(order), f.Spaces["shop-dev"])
 	if err != nil {
 		t.Fatal(err)
 	}
-	made.Spec.Tasks[0].Upgrade.Conflict = packagev1alpha1.ConflictFail // which is the default
-	made.Status.Conditions = []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: condition.ReasonConflicts}}
+	original.Spec.Tasks[0].Upgrade.Conflict = packagev1alpha1.ConflictFail // which is the default
+	original.Status.Conditions = []metav1.Condition{{Type: condition.Ready, Status: metav1.ConditionFalse, Reason: condition.ReasonConflicts}}
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionRetry, By: "dave"})
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		change func(draft *packagev1alpha1.PackageRevision, task *packagev1alpha1.PackageUpgradeTaskSpec)
 		stays  bool
 	}{
@@ -88,16 +88,16 @@ func TestARetryIsForWhatHasFailed(t *testing.T) {
 			draft.Name, draft.Spec.WorkspaceName, draft.Status.Conditions = "x", "x", nil
 		}, false},
 	} {
-		draft := made.DeepCopy()
-		row.change(draft, draft.Spec.Tasks[0].Upgrade)
-		if got := gate.IsCurrent(f.Facts(order), f.Spaces["shop-dev"], draft); got != row.stays {
-			t.Errorf("%s, and it stays: %t", name, got)
+		draft := original.DeepCopy()
+		tc.change(draft, draft.Spec.Tasks[0].Upgrade)
+		if got := gate.IsCurrent(f.Facts(order), f.Spaces["shop-dev"], draft); got != tc.stays {
+			t.Errorf("%s: IsCurrent() = %t", name, got)
 		}
 	}
 }
 
-// Who has approved files has not approved others that came in their place, under the same names.
-func TestAnotherRevisionInPlaceOfTheOneThatIsCarried(t *testing.T) {
+// An approval does not cover a different revision that reuses the name.
+func TestReplacedRevisionSupersedesOrder(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[1].Approvals = 1
 	f.change("change")
@@ -106,13 +106,13 @@ func TestAnotherRevisionInPlaceOfTheOneThatIsCarried(t *testing.T) {
 	if other := f.Publish(f.Spaces["shop"], "", ""); other.Name != f.get("change").Status.PackageRevision {
 		t.Fatalf("it is named %s", other.Name)
 	}
-	if made := f.run(); made.Phase != changev1alpha1.PhaseSuperseded || f.has("change") != "" {
-		t.Errorf("it is %s: %s, and in %q", made.Phase, made.Message, f.has("change"))
+	if decision := f.run(); decision.Phase != changev1alpha1.PhaseSuperseded || f.has("change") != "" {
+		t.Errorf("phase = %s: %s, and in %q", decision.Phase, decision.Message, f.has("change"))
 	}
 }
 
-// A Space whose revision is held back for good since its order was aborted takes the change from the next order, and nobody publishes it there before.
-func TestWhatWasAbortedIsNotTaken(t *testing.T) {
+// A Space held back by an aborted order gets the change from the next order, and users cannot publish it there first.
+func TestAbortedChangeIsPromotedAgain(t *testing.T) {
 	f := newFleet(t)
 	f.change("broken", func(spec *changev1alpha1.ChangeOrderSpec) { spec.PromoteTo = "dev" })
 	f.run()
@@ -121,15 +121,15 @@ func TestWhatWasAbortedIsNotTaken(t *testing.T) {
 	f.create("again", func(spec *changev1alpha1.ChangeOrderSpec) { spec.PromoteTo = "" })
 	order := f.get("again")
 	if !gate.Overtakes(f.Facts(order), order, f.Spaces["shop-dev"], order.Status.PackageRevision) {
-		t.Error("somebody can publish the change in dev by hand")
+		t.Error("a user can publish the change in dev by hand")
 	}
-	f.expect("nobody promotes it", f.run(), "", "stage dev is waiting for promotion: wheel changeorder promote again --to dev -n simulation")
+	f.expect("not promoted", f.run(), "", "stage dev is waiting for promotion: wheel changeorder promote again --to dev -n simulation")
 	order.Spec.PromoteTo = "prod"
-	f.expect("it goes on", f.run(), "dev staging", "waiting for Space shop-staging")
+	f.expect("promoted", f.run(), "dev staging", "waiting for Space shop-staging")
 }
 
-// A Space that cannot take the change is named, and counts as one that failed.
-func TestASpaceThatWasNotCloned(t *testing.T) {
+// A Space that cannot merge the change is reported, and counts as failed.
+func TestUnclonedSpaceFails(t *testing.T) {
 	f := newFleet(t)
 	f.Publish(f.Spaces["shop-staging"], "", "")
 	f.Add("shop-staging-us", "shop", 1, labels("Staging"))
@@ -141,8 +141,8 @@ func TestASpaceThatWasNotCloned(t *testing.T) {
 	f.expect("one may fail", f.run(), "dev staging-us prod-eu prod-us", "")
 }
 
-// A stage that is empty can be forced, and the one before it is the proof.
-func TestAnEmptyStageIsForced(t *testing.T) {
+// An empty stage can be forced. The stage before it then serves as evidence.
+func TestForceEmptyStage(t *testing.T) {
 	f := newFleet(t)
 	f.change("change")
 	delete(f.Spaces, "shop-staging")
@@ -157,13 +157,13 @@ func TestAnEmptyStageIsForced(t *testing.T) {
 	f.expect("forced", f.run(), "dev prod-eu prod-us", "")
 }
 
-// What people say of the first stage counts as well: there is only no stage before it that could prove anything.
-func TestTheFirstStageIsApproved(t *testing.T) {
+// Approvals and rejections also apply to the first stage, although it needs no evidence.
+func TestFirstStageApprovals(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages = f.workflow.Stages[3:]
 	f.workflow.Stages[0].Approvals = 1
 	f.change("change")
-	f.expect("nobody has approved", f.run(), "", "stage prod needs 1 more approval from users other than alice")
+	f.expect("no approvals", f.run(), "", "stage prod needs 1 more approval from users other than alice")
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionReject, Stage: "prod", By: "carol", Reason: "too late"})
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "prod", By: "bob"})
 	f.expect("carol has rejected it", f.run(), "", "carol has rejected stage prod: too late")
@@ -177,8 +177,7 @@ func TestTheFirstStageIsApproved(t *testing.T) {
 	f.expect("the stage before was forced", f.run(), "", "stage dev needs 1 more approval")
 }
 
-// Decisions count in the order of their numbers, whatever that of the list is.
-func TestTheLastWordHasTheHighestNumber(t *testing.T) {
+func TestDecisionsAreOrderedByNumber(t *testing.T) {
 	f := newFleet(t)
 	f.change("change")
 	f.decide(changev1alpha1.Decision{Type: changev1alpha1.DecisionApprove, Stage: "dev", By: "carol"})
@@ -188,7 +187,7 @@ func TestTheLastWordHasTheHighestNumber(t *testing.T) {
 	f.expect("rejected", f.run(), "", "carol has rejected stage dev")
 }
 
-// Nobody publishes by hand what an order brings, also while its stage is under way.
+// Users cannot manually publish an order's change, even while its stage is in progress.
 func TestOvertaking(t *testing.T) {
 	f := newFleet(t)
 	f.workflow.Stages[3].MaxConcurrency = &intstr.IntOrString{Type: intstr.Int, IntVal: 1}
@@ -200,12 +199,12 @@ func TestOvertaking(t *testing.T) {
 	f.run()
 	order := f.get("change")
 	facts := f.Facts(order)
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		space, from string
 		want        bool
 	}{{"shop-prod-us", carried, true}, {"shop-prod-us", old, false}, {"shop-prod-eu", carried, false}, {"shop-staging", carried, false}} {
-		if got := gate.Overtakes(facts, order, f.Spaces[row.space], row.from); got != row.want {
-			t.Errorf("%s from %s: %t", row.space, row.from, got)
+		if got := gate.Overtakes(facts, order, f.Spaces[tc.space], tc.from); got != tc.want {
+			t.Errorf("%s from %s: %t", tc.space, tc.from, got)
 		}
 	}
 }
