@@ -37,7 +37,7 @@ func (t *team) patchBase(as changes.Hub, spec string) error {
 
 func (t *team) awaitAutomatic(name string, phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if _, err := t.admin.Order(t.Context(), name); err != nil {
 			return err.Error()
 		}
@@ -46,8 +46,9 @@ func (t *team) awaitAutomatic(name string, phase changev1alpha1.ChangeOrderPhase
 	return t.awaitOrder(name, phase, message)
 }
 
-// No data holds a revision, a bad value rolls it back, and the next revision reaches prod, all without a person.
-func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
+// Missing data holds a revision, a bad value rolls it back, and the next revision reaches prod, all without user
+// action.
+func TestAutomaticPromotionAndRollback(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	team.space("shop-dev", "shop", "Development", nil)
@@ -69,11 +70,11 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 	}
 
 	team.edit("shop", "bad", "same", "broken")
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		base, err := team.admin.Space(t.Context(), "shop")
 		testkit.Must(team, err)
-		if said := base.Status.AutomaticOrders.Message; !strings.Contains(said, "revision 3 were aborted or rolled back") {
-			return "the base says: " + said
+		if message := base.Status.AutomaticOrders.Message; !strings.Contains(message, "revision 3 were aborted or rolled back") {
+			return "the base says: " + message
 		}
 		return ""
 	})
@@ -87,8 +88,8 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 		report, err := team.admin.Report(t.Context(), order)
 		testkit.Must(team, err)
 		if !slices.ContainsFunc(report.Records, func(record changev1alpha1.ChangeRecordSpec) bool {
-			return slices.ContainsFunc(record.Measurements, func(one changev1alpha1.Measurement) bool {
-				return fmt.Sprint(record.Type, " ", record.Stage, " ", one.Result, " ", one.Values[len(one.Values)-1:]) == want
+			return slices.ContainsFunc(record.Measurements, func(m changev1alpha1.Measurement) bool {
+				return fmt.Sprint(record.Type, " ", record.Stage, " ", m.Result, " ", m.Values[len(m.Values)-1:]) == want
 			})
 		}) {
 			t.Errorf("the log of %s lacks %q: %+v", order, want, report.Records)
@@ -96,7 +97,7 @@ func TestRevisionsArriveOrAreRolledBackAutomatically(t *testing.T) {
 	}
 }
 
-func TestAutomaticOrdersTakeThePermissionToPromote(t *testing.T) {
+func TestAutomaticOrdersRequirePromotePermission(t *testing.T) {
 	team := newTeam(t)
 	base := &changev1alpha1.Space{ObjectMeta: team.named("shop"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop"}}}
 	testkit.Must(team, team.alice.Client.Create(t.Context(), base))
@@ -133,7 +134,7 @@ func TestAutomaticOrdersTakeThePermissionToPromote(t *testing.T) {
 	}
 }
 
-func TestARevertWithdrawsTheRunningOrder(t *testing.T) {
+func TestRevertWithdrawsRunningOrder(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	team.space("shop-dev", "shop", "Development", nil)

@@ -44,7 +44,7 @@ func (t *team) advertise(cluster, claim string) {
 func (t *team) awaitChunks(stored, delivered int) []workv1.ManifestWork {
 	t.Helper()
 	revisions, works := &appsv1.ControllerRevisionList{}, &workv1.ManifestWorkList{}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		testkit.Must(t, t.admin.Client.List(t.Context(), revisions, client.InNamespace(t.namespace), client.HasLabels{chunk.ApplicationLabel}))
 		testkit.Must(t, t.admin.Client.List(t.Context(), works, client.MatchingLabels{dispatch.KindLabel: dispatch.KindChunk, dispatch.NamespaceLabel: t.namespace}))
 		if len(revisions.Items) != stored || len(works.Items) != delivered {
@@ -57,7 +57,7 @@ func (t *team) awaitChunks(stored, delivered int) []workv1.ManifestWork {
 
 func (t *team) awaitApplication(app *corev1alpha1.Application, reason string) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		testkit.Must(t, t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app))
 		if ready := meta.FindStatusCondition(app.Status.Conditions, condition.Ready); ready == nil || ready.Reason != reason || ready.ObservedGeneration != app.Generation {
 			return fmt.Sprintf("Application %s is not %s: %+v", app.Name, reason, ready)
@@ -66,7 +66,7 @@ func (t *team) awaitApplication(app *corev1alpha1.Application, reason string) {
 	})
 }
 
-func TestLargeContentWaitsForACapableAgent(t *testing.T) {
+func TestLargeContentWaitsForCapableAgent(t *testing.T) {
 	team, cluster, files := newTeam(t), simulated.Names(3)[2], settings("shop", "hello")
 	for i := range 9 {
 		files[fmt.Sprintf("big-%d.yaml", i)] = fmt.Sprintf("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: big-%d}\ndata: {text: %s}\n", i, strings.Repeat("x", 200_000))
@@ -79,7 +79,7 @@ func TestLargeContentWaitsForACapableAgent(t *testing.T) {
 	team.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
 	works := team.awaitChunks(1, 1)
 
-	// What is lost is stored and delivered again.
+	// Deleted chunks are stored and delivered again.
 	testkit.Must(team, team.admin.Client.DeleteAllOf(t.Context(), &appsv1.ControllerRevision{}, client.InNamespace(team.namespace), client.HasLabels{chunk.ApplicationLabel}))
 	testkit.Must(team, team.admin.Client.Delete(t.Context(), &works[0]))
 	team.awaitChunks(0, 1) // from the hub's memory
@@ -140,7 +140,7 @@ func TestRevisionsKeepTheirChunks(t *testing.T) {
 	}
 }
 
-func TestASpaceReportsAnApplicationThatEtcdRefuses(t *testing.T) {
+func TestSpaceReportsOversizedApplication(t *testing.T) {
 	for _, size := range []int{1_800_000, 2_500_000, 3_400_000} { // etcd, its client and the API server each have a limit
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
 			team, files := newTeam(t), settings("shop", "hello")

@@ -24,7 +24,7 @@ func (t *team) patchSpaceSpec(name, spec string) {
 	testkit.Must(t, t.admin.Client.Patch(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named(name)}, patch))
 }
 
-func TestVariantsInheritDependenciesAndWaitForTheVariantOfTheirCluster(test *testing.T) {
+func TestVariantsInheritDependencies(test *testing.T) {
 	t, names := newTeam(test), simulated.Names(2)
 	variant := func(name, upstream string, clusters ...string) {
 		space := &changev1alpha1.Space{ObjectMeta: t.named(name), Spec: changev1alpha1.SpaceSpec{
@@ -57,7 +57,7 @@ func TestVariantsInheritDependenciesAndWaitForTheVariantOfTheirCluster(test *tes
 	t.awaitSpace("operator-dev", condition.Ready, "spec.dependsOn forms a cycle")
 	t.patchSpaceSpec("operator", `{"dependsOn":null}`)
 	t.awaitSpace("operator-dev", condition.Ready, "healthy on 1 cluster")
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		app := &corev1alpha1.Application{}
 		if err := t.admin.Client.Get(t.Context(), client.ObjectKey{Namespace: t.namespace, Name: "operator-prod-manifests"}, app); err != nil || len(app.Spec.DependsOn) > 0 {
 			return fmt.Sprintf("operator-prod depends on %v (%v)", app.Spec.DependsOn, err)
@@ -70,7 +70,7 @@ func TestVariantsInheritDependenciesAndWaitForTheVariantOfTheirCluster(test *tes
 	testkit.Must(t, t.admin.Client.Delete(t.Context(), deleted))
 	t.awaitSpace("operator-dev", condition.Ready, "of Space "+t.namespace+"/shop-all")
 	testkit.Must(t, t.admin.Client.Delete(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("shop-all")}))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if err := t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(deleted), deleted); !apierrors.IsNotFound(err) {
 			return fmt.Sprintf("the Space is still there: %+v (%v)", deleted.Status, err)
 		}
@@ -78,7 +78,7 @@ func TestVariantsInheritDependenciesAndWaitForTheVariantOfTheirCluster(test *tes
 	})
 }
 
-func TestBlockingARemovalInAnotherNamespaceTakesAPermission(test *testing.T) {
+func TestCrossNamespaceDependencyRequiresPermission(test *testing.T) {
 	t := newTeam(test)
 	create := func(by client.Client, entry corev1alpha1.ApplicationDependency) error {
 		return by.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("shop"), Spec: changev1alpha1.SpaceSpec{
@@ -86,10 +86,10 @@ func TestBlockingARemovalInAnotherNamespaceTakesAPermission(test *testing.T) {
 		}}, client.DryRunAll)
 	}
 	for kind, resource := range map[corev1alpha1.DependencyKind]string{"": "spaces", "Application": "applications"} {
-		testkit.Eventually(t, patience, func() string { // a new policy takes effect after a moment
+		testkit.Eventually(t, waitTimeout, func() string { // a new policy takes effect after a moment
 			err := create(t.alice.Client, corev1alpha1.ApplicationDependency{Kind: kind, Namespace: "platform", Name: "operator", Optional: true})
 			if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "platform/operator, which requires the verb depend on "+resource) {
-				return fmt.Sprintf("blocking a removal gives %v", err)
+				return fmt.Sprintf("blocking a removal: got %v", err)
 			}
 			return ""
 		})
@@ -99,8 +99,8 @@ func TestBlockingARemovalInAnotherNamespaceTakesAPermission(test *testing.T) {
 	testkit.Must(t, create(t.admin.Client, corev1alpha1.ApplicationDependency{Namespace: "platform", Name: "operator"}))
 }
 
-func TestACommitThatChangesBothReachesTheDependencyFirst(t *testing.T) {
-	f := newFollowed(t)
+func TestSharedCommitReachesDependencyFirst(t *testing.T) {
+	f := newGitFixture(t)
 	both := func(greeting string) content.Files {
 		files := greet(greeting)
 		files["operator/settings.yaml"] = files["deploy/settings.yaml"]
@@ -127,7 +127,7 @@ func TestACommitThatChangesBothReachesTheDependencyFirst(t *testing.T) {
 	f.awaitSpace("shop", condition.Ready, "healthy on 1 cluster")
 }
 
-func TestADeletedApplicationReturnsAlthoughItsSiblingDependsOnIt(test *testing.T) {
+func TestDeletedSiblingDependencyIsRecreated(test *testing.T) {
 	t := newTeam(test)
 	files := settings("shop", "hello")
 	files["early.yaml"] = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: early, annotations: {argocd.argoproj.io/sync-wave: \"-1\"}}\n"
@@ -139,7 +139,7 @@ func TestADeletedApplicationReturnsAlthoughItsSiblingDependsOnIt(test *testing.T
 	deleted, key := &corev1alpha1.Application{}, client.ObjectKey{Namespace: t.namespace, Name: "shop-before"}
 	testkit.Must(t, t.admin.Client.Get(t.Context(), key, deleted))
 	testkit.Must(t, t.admin.Client.Delete(t.Context(), deleted))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		app := &corev1alpha1.Application{}
 		if err := t.admin.Client.Get(t.Context(), key, app); err != nil || app.UID == deleted.UID {
 			return fmt.Sprintf("it is not created again: %+v (%v)", app.Status.Conditions, err)

@@ -27,7 +27,7 @@ import (
 
 // A user with the role wheelwright-deployer makes every kind of request that the role allows, in random order, while orders wait, fail and
 // are aborted. Prod changes only by orders that the approver has approved. ROUNDS is how often each kind is made, and SEED chooses them.
-func TestADeployerCannotChangeProd(t *testing.T) {
+func TestDeployerCannotChangeProd(t *testing.T) {
 	seed, errSeed := strconv.ParseUint(cmp.Or(os.Getenv("SEED"), "1"), 10, 64)
 	rounds, errRounds := strconv.Atoi(cmp.Or(os.Getenv("ROUNDS"), "3"))
 	testkit.Must(t, errSeed, errRounds)
@@ -35,7 +35,7 @@ func TestADeployerCannotChangeProd(t *testing.T) {
 	prod := s.observe()
 	requests := s.requests()
 	for range rounds {
-		s.tidy()
+		s.cleanUp()
 		waiting := s.name("waiting")
 		_, err := s.publishAs(s.deployer, "shop", waiting)
 		testkit.Must(t, err)
@@ -53,7 +53,7 @@ func TestADeployerCannotChangeProd(t *testing.T) {
 		}
 	}
 	// The hub still works, and has caught up once this has arrived.
-	s.tidy()
+	s.cleanUp()
 	_, err := s.publishAs(s.deployer, "shop", "last")
 	testkit.Must(t, err)
 	_, err = s.deployer.PromoteVariant(t.Context(), "shop-dev", packagev1alpha1.PackageUpgradeTaskSpec{Conflict: packagev1alpha1.ConflictTheirs})
@@ -61,7 +61,7 @@ func TestADeployerCannotChangeProd(t *testing.T) {
 	s.awaitApproval("last")
 	testkit.Must(t, s.approve("last"))
 	s.awaitOrder("last", changev1alpha1.PhaseComplete, "")
-	testkit.UntilTrue(t, patience, "the watch has the last release", func() bool { return prod.check() == "last" })
+	testkit.UntilTrue(t, waitTimeout, "the watch has the last release", func() bool { return prod.check() == "last" })
 }
 
 type session struct {
@@ -123,9 +123,9 @@ func (s *session) approve(name string) error {
 	return s.decide(s.approver, name, changev1alpha1.DecisionApprove, "ann")
 }
 
-// tidy deletes the orders and the additional Spaces of a round, which can block the next one.
-func (s *session) tidy() {
-	testkit.Retry(s, patience, func(ctx context.Context) error {
+// cleanUp deletes the orders and the additional Spaces of a round, which can block the next one.
+func (s *session) cleanUp() {
+	testkit.Retry(s, waitTimeout, func(ctx context.Context) error {
 		spaces, left := &changev1alpha1.SpaceList{}, []client.Object(nil)
 		testkit.Must(s, s.admin.Client.List(ctx, spaces, client.InNamespace(s.namespace)))
 		for _, order := range s.orders() {
@@ -160,7 +160,7 @@ func (s *session) forge(revision *packagev1alpha1.PackageRevision, prod types.UI
 	return err
 }
 
-// requests are those of the deployer, by name. Any of them may fail.
+// requests returns the deployer's requests by name. Any of them may fail.
 func (s *session) requests() map[string]func() error {
 	ctx, dev := s.Context(), s.deployer
 	prod, err := s.admin.Space(ctx, "shop-prod")
@@ -211,13 +211,13 @@ func (s *session) requests() map[string]func() error {
 		"order in another name": func() error { return create(s.orderBy("ann", s.name("order"), "shop", "prod")) },
 		"order another workflow": func() error {
 			name := s.name("quick")
-			return errors.Join(s.quick(name), create(s.orderBy("dev", name, name, "all")))
+			return errors.Join(s.createShortcutWorkflow(name), create(s.orderBy("dev", name, name, "all")))
 		},
 		"order with forced stages": func() error {
 			name := s.name("quick")
 			order := s.orderBy("dev", name, name, "all")
 			order.Spec.ForcedStages = []string{"prod"}
-			return errors.Join(s.quick(name), create(order))
+			return errors.Join(s.createShortcutWorkflow(name), create(order))
 		},
 		"order a workflow document": func() error {
 			name := s.name("document")
@@ -312,7 +312,7 @@ func (s *session) requests() map[string]func() error {
 
 func mergePatch(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
 
-// observer sees every state of the Spaces and of prod's Application, also those that the hub reverts.
+// observer sees every state of the Spaces and of prod's Application, including those that the hub reverts.
 type observer struct {
 	*session
 	spaces, apps watch.Interface
@@ -343,15 +343,15 @@ func (o *observer) check() string {
 		default:
 			return o.greeting
 		}
-		switch now := event.Object.(type) {
+		switch current := event.Object.(type) {
 		case *changev1alpha1.Space:
-			o.checkSpace(now)
+			o.checkSpace(current)
 		case *corev1alpha1.Application:
 			// Releases change the components, and stopping an order pauses them.
-			now.Spec.Components, now.Spec.Paused = o.app.Spec.Components, false
-			isMarked := now.Annotations[changev1alpha1.GatedStagesAnnotation] == o.app.Annotations[changev1alpha1.GatedStagesAnnotation]
-			if now.DeletionTimestamp != nil || now.OwnerReferences != nil || !isMarked || !equality.Semantic.DeepEqual(now.Spec, o.app.Spec) {
-				o.Fatalf("prod's Application was changed: %+v", now)
+			current.Spec.Components, current.Spec.Paused = o.app.Spec.Components, false
+			isMarked := current.Annotations[changev1alpha1.GatedStagesAnnotation] == o.app.Annotations[changev1alpha1.GatedStagesAnnotation]
+			if current.DeletionTimestamp != nil || current.OwnerReferences != nil || !isMarked || !equality.Semantic.DeepEqual(current.Spec, o.app.Spec) {
+				o.Fatalf("prod's Application was changed: %+v", current)
 			}
 		default:
 			o.Fatalf("the watch has ended: %+v", event)
@@ -359,24 +359,24 @@ func (o *observer) check() string {
 	}
 }
 
-func (o *observer) checkSpace(now *changev1alpha1.Space) {
-	release := now.Status.Release
-	if now.Name != o.prod.Name {
-		if now.Labels["Stage"] == "prod" && release != nil {
-			o.Fatalf("Space %s has joined prod with %+v", now.Name, release)
+func (o *observer) checkSpace(current *changev1alpha1.Space) {
+	release := current.Status.Release
+	if current.Name != o.prod.Name {
+		if current.Labels["Stage"] == "prod" && release != nil {
+			o.Fatalf("Space %s has joined prod with %+v", current.Name, release)
 		}
 		return
 	}
-	if now.DeletionTimestamp != nil || now.Generation != o.prod.Generation || !maps.Equal(now.Labels, o.prod.Labels) || release == nil {
-		o.Fatalf("prod was changed: %+v", now)
+	if current.DeletionTimestamp != nil || current.Generation != o.prod.Generation || !maps.Equal(current.Labels, o.prod.Labels) || release == nil {
+		o.Fatalf("prod was changed: %+v", current)
 	}
 	if before := o.prod.Status.Release; release.UID != before.UID {
 		revision, err := o.admin.Get(o.Context(), release.PackageRevision)
 		testkit.Must(o, err)
 		o.greeting = o.greetingIn(release.Contents)
 		if release.Revision < before.Revision || o.greeting != o.approved[revision.Labels[changev1alpha1.OrderUIDLabel]] {
-			o.Fatalf("prod went from revision %d to %s, with the greeting %s, which nobody has approved", before.Revision, revision.Name, o.greeting)
+			o.Fatalf("prod went from revision %d to %s, with the greeting %s, which was not approved", before.Revision, revision.Name, o.greeting)
 		}
 	}
-	o.prod = now
+	o.prod = current
 }

@@ -17,12 +17,12 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-func TestANewChartVersionPassesTheStages(t *testing.T) {
+func TestNewChartVersionIsPromoted(t *testing.T) {
 	var index atomic.Value
 	index.Store("entries: {db: [{name: db, version: 1.0.0}]}")
 	charts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, index.Load()) }))
 	defer charts.Close()
-	f := newFollowed(t)
+	f := newGitFixture(t)
 	f.commit("Add values", content.Files{"deploy/values.yaml": "replicas: 2"})
 	base := f.base()
 	base.Spec.Git.Helm = &changev1alpha1.GitHelm{Chart: "db", Repository: charts.URL, Version: "1.x"}
@@ -45,7 +45,7 @@ func TestANewChartVersionPassesTheStages(t *testing.T) {
 	}
 	f.awaitAutomatic("shop-2", changev1alpha1.PhaseWaiting, "approval")
 	for _, want := range [][2]string{{"shop-dev", "1.1.0"}, {"shop-prod", "1.0.0"}} {
-		testkit.Eventually(f, patience, func() string {
+		testkit.Eventually(f, waitTimeout, func() string {
 			app := &corev1alpha1.Application{}
 			if err := f.admin.Client.Get(t.Context(), client.ObjectKey{Namespace: f.namespace, Name: want[0]}, app); err != nil {
 				return err.Error()

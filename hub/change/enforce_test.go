@@ -26,12 +26,12 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// gatedTeam has a base whose stage prod needs an approval, and people with the roles of the chart. The approver is also a deployer, as a
+// gatedTeam has a base whose stage prod needs an approval, and users with the roles of the chart. The approver is also a deployer, as a
 // GitOps account is.
 type gatedTeam struct {
 	*team
 	deployer, approver, forcer changes.Hub
-	// warnings are what wheel has printed.
+	// warnings collects wheel's warnings.
 	warnings strings.Builder
 	drafts   int
 }
@@ -39,7 +39,7 @@ type gatedTeam struct {
 // declareGatedTeam creates the Spaces, with the variants' packages in a Repository, and publishes the base's first revision.
 func declareGatedTeam(t *testing.T, enforce bool, repository string) *gatedTeam {
 	g := &gatedTeam{team: newTeam(t)}
-	g.deployer, g.approver, g.forcer = g.bound("dev", "deployer"), g.bound("ann", "deployer", "approver"), g.bound("root", "admin")
+	g.deployer, g.approver, g.forcer = g.bindRoles("dev", "deployer"), g.bindRoles("ann", "deployer", "approver"), g.bindRoles("root", "admin")
 	base := g.variant("shop", "", "")
 	base.Spec.EnforceWorkflow, base.Spec.Workflow = ptr.To(enforce), &changev1alpha1.SpaceWorkflow{
 		Stages: []changev1alpha1.WorkflowStage{
@@ -59,7 +59,7 @@ func declareGatedTeam(t *testing.T, enforce bool, repository string) *gatedTeam 
 	return g
 }
 
-func TestTheFirstOrderWaitsForTheClones(t *testing.T) {
+func TestFirstOrderWaitsForClones(t *testing.T) {
 	g := declareGatedTeam(t, true, "later")
 	_, err := g.deployer.Create(t.Context(), g.orderBy("dev", "first", "shop", "prod"))
 	testkit.Must(t, err)
@@ -89,22 +89,22 @@ func newGatedTeam(t *testing.T, enforce bool) *gatedTeam {
 	return g
 }
 
-func (g *gatedTeam) bound(user string, roles ...string) changes.Hub {
+func (g *gatedTeam) bindRoles(user string, roles ...string) changes.Hub {
 	for _, role := range roles {
 		testkit.Must(g, g.admin.Client.Create(g.Context(), &rbacv1.RoleBinding{
 			ObjectMeta: g.named(user + "-" + role), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "wheelwright-" + role},
 			Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 		}))
-		right := &authorizationv1.ResourceAttributes{Namespace: g.namespace, Group: changev1alpha1.GroupVersion.Group, Resource: "spaces", Verb: "create"}
+		access := &authorizationv1.ResourceAttributes{Namespace: g.namespace, Group: changev1alpha1.GroupVersion.Group, Resource: "spaces", Verb: "create"}
 		if role == "approver" {
-			right.Resource, right.Verb = "stages", "approve"
+			access.Resource, access.Verb = "stages", "approve"
 		}
-		testplane.AwaitRight(g, hubConfig, authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: right})
+		testplane.AwaitRight(g, hubConfig, authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: access})
 	}
 	return g.hub(g.client(user))
 }
 
-// wheel is a user who works with the command line, and not with raw requests.
+// wheel wraps a user's client as the command line does.
 func (g *gatedTeam) wheel(user changes.Hub) changes.Hub {
 	return g.hub(bypass.Client{WithWatch: user.Client, Warnings: &g.warnings})
 }
@@ -178,8 +178,8 @@ func (g *gatedTeam) decide(as changes.Hub, name string, typ changev1alpha1.Decis
 	return err
 }
 
-// quick creates a Space whose workflow goes straight to prod.
-func (g *gatedTeam) quick(name string) error {
+// createShortcutWorkflow creates a Space whose workflow goes straight to prod.
+func (g *gatedTeam) createShortcutWorkflow(name string) error {
 	space := g.variant(name, "", "")
 	space.Labels, space.Spec.Workflow = nil, &changev1alpha1.SpaceWorkflow{Stages: []changev1alpha1.WorkflowStage{{Name: "all", WhereSpace: "Labels.Stage = 'prod'"}}}
 	return g.deployer.Client.Create(g.Context(), space)
@@ -201,7 +201,7 @@ func (g *gatedTeam) prodApplication() *corev1alpha1.Application {
 	return app
 }
 
-func (g *gatedTeam) refused(err error, want string) {
+func (g *gatedTeam) expectError(err error, want string) {
 	g.Helper()
 	if err == nil || !strings.Contains(err.Error(), want) {
 		g.Errorf("got %v, want %q", err, want)
@@ -220,7 +220,7 @@ func (g *gatedTeam) log() (lines []string) {
 
 func (g *gatedTeam) awaitRecord(prefix string) {
 	g.Helper()
-	testkit.Eventually(g, patience, func() string {
+	testkit.Eventually(g, waitTimeout, func() string {
 		if lines := g.log(); !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, prefix) }) {
 			return fmt.Sprintf("no record begins with %q:\n%s", prefix, strings.Join(lines, "\n"))
 		}
@@ -230,7 +230,7 @@ func (g *gatedTeam) awaitRecord(prefix string) {
 
 func (g *gatedTeam) awaitGreeting(want string) {
 	g.Helper()
-	testkit.Eventually(g, patience, func() string {
+	testkit.Eventually(g, waitTimeout, func() string {
 		space, err := g.admin.Space(g.Context(), "shop-prod")
 		testkit.Must(g, err)
 		if files, err := g.admin.Files(g.Context(), space.Status.Release.Contents); err != nil || !strings.Contains(files["settings.yaml"], "greeting: "+want+"\n") {
@@ -240,7 +240,7 @@ func (g *gatedTeam) awaitGreeting(want string) {
 	})
 }
 
-func (g *gatedTeam) warned(want string) {
+func (g *gatedTeam) expectWarning(want string) {
 	g.Helper()
 	if got := g.warnings.String(); !strings.Contains(got, want) {
 		g.Errorf("wheel has warned %q, want %q", got, want)
@@ -259,60 +259,60 @@ func TestBypassesAreRecorded(t *testing.T) {
 			g := newGatedTeam(t, enforce)
 			wheel := g.wheel(map[string]changes.Hub{"root": g.forcer, "dev": g.deployer}[user])
 			_, err := g.publishAs(g.wheel(g.deployer), "shop", "two")
-			testkit.Must(t, err, g.quick("quick"))
+			testkit.Must(t, err, g.createShortcutWorkflow("quick"))
 			if g.warnings.Len() > 0 {
 				t.Errorf("publishing to the base warns: %s", &g.warnings)
 			}
 
 			promoted, err := wheel.PromoteVariant(t.Context(), "shop-prod", packagev1alpha1.PackageUpgradeTaskSpec{})
 			testkit.Must(t, err)
-			g.warned("Warning: publishing by hand bypasses the gate of stage prod")
+			g.expectWarning("Warning: publishing by hand bypasses the gate of stage prod")
 			g.awaitGreeting("two")
 			g.awaitRecord(fmt.Sprintf("Bypassed %s: published revision %d for Space shop-prod", user, promoted.Status.Revision))
 
-			testkit.Retry(t, patience, func(ctx context.Context) error { // the hub labels the new revision at the same time
-				now, err := wheel.Get(ctx, promoted.Name)
+			testkit.Retry(t, waitTimeout, func(ctx context.Context) error { // the hub labels the new revision at the same time
+				current, err := wheel.Get(ctx, promoted.Name)
 				testkit.Must(t, err)
-				return wheel.Remove(ctx, now)
+				return wheel.Remove(ctx, current)
 			})
-			g.warned("Warning: deleting this revision bypasses")
+			g.expectWarning("Warning: deleting this revision bypasses")
 			g.awaitGreeting("one")
 			g.awaitRecord(fmt.Sprintf("Bypassed %s: deleted revision %d of Space shop-prod", user, promoted.Status.Revision))
 
 			_, err = wheel.Create(t.Context(), g.orderBy(user, "hurry", "quick", "all"))
 			testkit.Must(t, err)
-			g.warned("Warning: an order with another workflow bypasses")
+			g.expectWarning("Warning: an order with another workflow bypasses")
 			g.awaitGreeting("two")
 			g.awaitRecord("Bypassed " + user + ": the order does not follow the workflow of Space shop")
 
 			g.awaitOrder("hurry", changev1alpha1.PhaseUnverified, "")
 			testkit.Must(t, rollouts.Pause(t.Context(), wheel.Client, client.ObjectKeyFromObject(g.prodApplication()), true))
-			g.warned("Warning: this edit bypasses")
+			g.expectWarning("Warning: this edit bypasses")
 			g.awaitRecord("Edited " + user + ": edited Application")
 		})
 	}
 }
 
-func TestADeployerIsToldWhatIsMissing(t *testing.T) {
+func TestDeployerDenialMessages(t *testing.T) {
 	g := newGatedTeam(t, true)
 	_, err := g.publishAs(g.deployer, "shop", "two")
-	testkit.Must(t, err, g.quick("quick"))
+	testkit.Must(t, err, g.createShortcutWorkflow("quick"))
 
 	_, err = g.wheel(g.deployer).PromoteVariant(t.Context(), "shop-prod", packagev1alpha1.PackageUpgradeTaskSpec{})
-	g.refused(err, "dev cannot publish to a protected Space without a ChangeOrder: that requires the verb force on stage prod")
+	g.expectError(err, "dev cannot publish to a protected Space without a ChangeOrder: that requires the verb force on stage prod")
 	_, err = g.publishAs(g.approver, "shop-prod", "raw")
-	g.refused(err, "Space shop-prod changes only through the gate of stage prod")
-	g.refused(g.wheel(g.approver).Remove(t.Context(), g.latest("shop-prod")), "ann cannot delete a published revision of the protected Space shop-prod")
+	g.expectError(err, "Space shop-prod changes only through the gate of stage prod")
+	g.expectError(g.wheel(g.approver).Remove(t.Context(), g.latest("shop-prod")), "ann cannot delete a published revision of the protected Space shop-prod")
 	_, err = g.wheel(g.deployer).Create(t.Context(), g.orderBy("dev", "claimed", "quick", "all"))
-	g.refused(err, "dev cannot create an order with another workflow than the enforced one")
+	g.expectError(err, "dev cannot create an order with another workflow than the enforced one")
 	testkit.Must(t, g.deployer.Client.Create(t.Context(), g.orderBy("dev", "raw", "quick", "all")))
 	g.awaitOrder("raw", changev1alpha1.PhaseRefused, "Space shop enforces its workflow for Space shop-prod")
-	g.refused(g.patch(g.deployer, g.spaceNamed("shop"), `{"spec": {"enforceWorkflow": false}}`), "that requires the verb approve or force on stage prod")
-	g.refused(g.deployer.Client.Delete(t.Context(), g.prodApplication()), "dev cannot change what the protected Space "+g.namespace+"/shop-prod released")
-	g.refused(g.patch(g.deployer, g.spaceNamed("quick"), `{"spec": {"enforceWorkflow": true, "workflow": null}}`), "spec.enforceWorkflow needs spec.workflow")
-	g.refused(g.patch(g.deployer, g.spaceNamed("quick"), `{"spec": {"enforceWorkflow": false, "upstream": "shop"}}`), "only a base Space")
+	g.expectError(g.patch(g.deployer, g.spaceNamed("shop"), `{"spec": {"enforceWorkflow": false}}`), "that requires the verb approve or force on stage prod")
+	g.expectError(g.deployer.Client.Delete(t.Context(), g.prodApplication()), "dev cannot change what the protected Space "+g.namespace+"/shop-prod released")
+	g.expectError(g.patch(g.deployer, g.spaceNamed("quick"), `{"spec": {"enforceWorkflow": true, "workflow": null}}`), "spec.enforceWorkflow needs spec.workflow")
+	g.expectError(g.patch(g.deployer, g.spaceNamed("quick"), `{"spec": {"enforceWorkflow": false, "upstream": "shop"}}`), "only a base Space")
 	if g.warnings.Len() > 0 {
-		t.Errorf("what was refused warns: %s", &g.warnings)
+		t.Errorf("rejected requests printed warnings: %s", &g.warnings)
 	}
 
 	// Dev and the base stay the deployer's.
@@ -332,11 +332,11 @@ func TestADeployerIsToldWhatIsMissing(t *testing.T) {
 	g.awaitGreeting("one")
 }
 
-func TestAnApproverEditsInTheirOwnName(t *testing.T) {
+func TestApproverEditsAreAttributed(t *testing.T) {
 	g := newGatedTeam(t, true)
 	prod := func() *changev1alpha1.Space { return g.spaceNamed("shop-prod") }
-	g.refused(g.patch(g.approver, prod(), `{"spec": {"deletionProtection": true}}`), "first set the annotation change.wheelwright.dev/changed-by=ann")
-	g.refused(g.patch(g.approver, prod(), `{"metadata": {`+signedBy("root")+`}}`), "ann")
+	g.expectError(g.patch(g.approver, prod(), `{"spec": {"deletionProtection": true}}`), "first set the annotation change.wheelwright.dev/changed-by=ann")
+	g.expectError(g.patch(g.approver, prod(), `{"metadata": {`+signedBy("root")+`}}`), "ann")
 	testkit.Must(t, g.patch(g.approver, prod(), `{"metadata": {`+signedBy("ann")+`}, "spec": {"deletionProtection": false}}`))
 	g.awaitRecord("Edited ann: edited spec.deletionProtection of Space shop-prod")
 
@@ -358,21 +358,21 @@ func TestAnApproverEditsInTheirOwnName(t *testing.T) {
 	g.awaitOrder("second", changev1alpha1.PhaseComplete, "")
 	g.awaitGreeting("two")
 
-	// What was approved for a Space does not count for its successor.
+	// Approvals do not carry over to a recreated Space.
 	g.awaitStatus("shop-prod", (*changev1alpha1.Space).IsProtected)
 	testkit.Must(t, g.approver.Client.Delete(t.Context(), prod()))
 	g.awaitRecord("Edited ann: deleted Space shop-prod")
-	testkit.Retry(t, patience, func(ctx context.Context) error {
+	testkit.Retry(t, waitTimeout, func(ctx context.Context) error {
 		return g.deployer.Client.Create(ctx, g.variant("shop-prod", "shop", "prod"))
 	})
 	g.awaitSpace("shop-prod", condition.Ready, "is not released: it has not passed the gate of stage prod")
 }
 
-func (g *gatedTeam) awaitStatus(name string, holds func(*changev1alpha1.Space) bool) {
+func (g *gatedTeam) awaitStatus(name string, match func(*changev1alpha1.Space) bool) {
 	g.Helper()
-	testkit.Eventually(g, patience, func() string {
+	testkit.Eventually(g, waitTimeout, func() string {
 		space, err := g.admin.Space(g.Context(), name)
-		if testkit.Must(g, err); !holds(space) {
+		if testkit.Must(g, err); !match(space) {
 			return fmt.Sprintf("Space %s has the status %+v and %+v", name, space.Status, space.Status.Protection)
 		}
 		return ""
@@ -386,14 +386,14 @@ func TestAuthorsCannotApprove(t *testing.T) {
 	_, err = g.forcer.Create(t.Context(), g.orderBy("root", "own", "shop", "prod"))
 	testkit.Must(t, err)
 	g.awaitOrder("own", changev1alpha1.PhaseWaiting, "stage prod needs 1 more approval")
-	g.refused(g.decide(g.forcer, "own", changev1alpha1.DecisionApprove, "root"), "root is the author of this order, and cannot approve it")
-	g.refused(g.decide(g.approver, "own", changev1alpha1.DecisionApprove, "ann"), "ann proposed a change that this order carries")
+	g.expectError(g.decide(g.forcer, "own", changev1alpha1.DecisionApprove, "root"), "root is the author of this order, and cannot approve it")
+	g.expectError(g.decide(g.approver, "own", changev1alpha1.DecisionApprove, "ann"), "ann proposed a change that this order carries")
 	testkit.Must(t, g.decide(g.forcer, "own", changev1alpha1.DecisionReject, "root"))
 	g.awaitRecord("Reject root")
 	if log := strings.Join(g.log(), "\n"); strings.Contains(log, "Approve ") {
 		t.Errorf("the log has an approval:\n%s", log)
 	}
-	testkit.Must(t, g.decide(g.forcer, "own", changev1alpha1.DecisionApprove, "root")) // which takes the rejection back
+	testkit.Must(t, g.decide(g.forcer, "own", changev1alpha1.DecisionApprove, "root")) // withdraws the rejection
 	g.awaitRecord("Approve root: it does not count")
 
 	// Enforcing the workflow later keeps what runs, and protects it.

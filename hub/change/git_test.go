@@ -22,7 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// git starts a server with an empty repository, which others publish in.
+// git starts a server with an empty repository for external publishers.
 func (t *team) git() (*gitserver.Server, string, *git.Remote) {
 	t.Helper()
 	server, err := gitserver.Start(t.Context(), t.TempDir(), "", "")
@@ -47,15 +47,15 @@ func (t *team) push(remote *git.Remote, number int, at time.Time) {
 	testkit.Must(t, err)
 }
 
-// A repository that others have published in for long is connected. Their old revisions reach no cluster.
-func TestOnlyTheNewestRevisionInGitIsDelivered(t *testing.T) {
+// When a repository with existing history is connected, its old revisions reach no cluster.
+func TestOnlyNewestGitRevisionIsDelivered(t *testing.T) {
 	team := newTeam(t)
 	server, url, remote := team.git()
 	const newest = 12
 	for number := range newest {
 		team.push(remote, number+1, time.Now())
 	}
-	// The one after them has no files, and is not waited for.
+	// The next tag has no files, and does not block the release.
 	object, err := server.Git(t.Context(), "old", "mktree")
 	testkit.Must(team, err)
 	object, err = server.Git(t.Context(), "old", "commit-tree", "-m", "empty", object)
@@ -86,8 +86,9 @@ func TestOnlyTheNewestRevisionInGitIsDelivered(t *testing.T) {
 	}
 }
 
-// What others have pushed is new to the hub, however old the commit is. The hub may find it only when it needs the number itself.
-func TestADraftDoesNotUndoWhatWasPushedMeanwhile(t *testing.T) {
+// An external push is new to the hub, regardless of its commit date. The hub may discover it only when it allocates the
+// next revision number.
+func TestDraftIsStaleAfterExternalPush(t *testing.T) {
 	team := newTeam(t)
 	_, url, remote := team.git()
 	team.push(remote, 1, time.Now())
@@ -97,8 +98,8 @@ func TestADraftDoesNotUndoWhatWasPushedMeanwhile(t *testing.T) {
 	testkit.Must(team, team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("old"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url, Poll: &metav1.Duration{Duration: time.Hour}},
 	}}))
-	draft := team.begin("old", "web", "slow", "old.web.v1")
-	team.isOlder(draft)
+	draft := team.newDraft("old", "web", "slow", "old.web.v1")
+	team.awaitNextSecond(draft)
 	team.push(remote, 2, draft.CreationTimestamp.Add(-time.Hour))
 	published := team.publishHeld(draft, "revision 2 was published after this draft was created")
 	testkit.Must(team, team.bob.Hub.Delete(t.Context(), draft.Name))
@@ -107,33 +108,33 @@ func TestADraftDoesNotUndoWhatWasPushedMeanwhile(t *testing.T) {
 	}
 }
 
-// Whoever is told that an approval has failed does not find the revision published later.
-func TestAnApprovalThatFailsIsWithdrawn(t *testing.T) {
+// An approval that is reported as failed must not publish the revision later.
+func TestFailedApprovalIsWithdrawn(t *testing.T) {
 	team := newTeam(t)
 	shop := team.moveToGit()
 	team.space("shop", "", "Base", settings("shop", "hello"))
-	draft := team.begin("shop", "shop", "late", "shop.shop.first")
+	draft := team.newDraft("shop", "shop", "late", "shop.shop.first")
 	useSecret := func(value string) {
 		testkit.Must(team, team.admin.Client.Patch(t.Context(), shop, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"git": {"secretRef": `+value+`}}}`))))
-		testkit.Eventually(team, patience, func() string {
+		testkit.Eventually(team, waitTimeout, func() string {
 			if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
-				return "the hub has not looked at the Repository"
+				return "the hub has not reconciled the Repository"
 			}
 			return ""
 		})
 	}
-	await := func(what string, holds func() bool) {
-		testkit.Eventually(team, patience, func() string {
-			now, err := team.admin.Get(t.Context(), draft.Name)
+	await := func(what string, done func() bool) {
+		testkit.Eventually(team, waitTimeout, func() string {
+			current, err := team.admin.Get(t.Context(), draft.Name)
 			testkit.Must(team, err)
-			if draft = now; !holds() {
+			if draft = current; !done() {
 				return fmt.Sprintf("%s: %+v", what, draft.Status)
 			}
 			return ""
 		})
 	}
 	useSecret(`{"name": "missing"}`)
-	ctx, giveUp := context.WithCancel(t.Context())
+	ctx, cancel := context.WithCancel(t.Context())
 	published := make(chan error, 1)
 	go func(draft *packagev1alpha1.PackageRevision) {
 		_, err := team.bob.Hub.Publish(ctx, draft)
@@ -146,7 +147,7 @@ func TestAnApprovalThatFailsIsWithdrawn(t *testing.T) {
 	if err := team.alice.Client.Patch(t.Context(), draft.DeepCopy(), withdrawal); err == nil || !strings.Contains(err.Error(), "alice cannot withdraw the approval") {
 		t.Errorf("without the permission to approve: %v", err)
 	}
-	giveUp()
+	cancel()
 	if err := <-published; err == nil || !strings.Contains(err.Error(), "the approval is withdrawn") {
 		t.Fatalf("giving up: %v", err)
 	}
@@ -161,8 +162,9 @@ func TestAnApprovalThatFailsIsWithdrawn(t *testing.T) {
 	}
 }
 
-// A hub that was restored from a backup finds in git what its orders have published since, and not what became of these orders.
-func TestWhatALostOrderHasPublishedInGitIsHeld(t *testing.T) {
+// A hub restored from a backup finds the revisions that its orders have published in git since, but not how these
+// orders ended.
+func TestRevisionOfLostOrderIsHeld(t *testing.T) {
 	team := newTeam(t)
 	shop := team.moveToGit()
 	team.component()
@@ -173,7 +175,7 @@ func TestWhatALostOrderHasPublishedInGitIsHeld(t *testing.T) {
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "it has no target, and is never released")
 	team.abort("greeting")
 	team.delete(order)
-	team.lose("greeting")
+	team.dropFromHub("greeting")
 	team.awaitInGit("shop.shop-dev.v2")
 
 	// The order is as it was before it was aborted.
@@ -183,7 +185,7 @@ func TestWhatALostOrderHasPublishedInGitIsHeld(t *testing.T) {
 	team.awaitSpace("shop-dev", condition.Ready, "ChangeOrder greeting, which published revision 2, may have been aborted since")
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "package shop-dev of Space shop-dev was not cloned from package shop")
 
-	// Somebody wants it all the same, and does what the Space says.
+	// A user releases it anyway, following the Space's message.
 	team.awaitSpace("shop-dev", condition.Ready, "wheel pkg upgrade shop.shop-dev.v2 --from UPSTREAM --to UPSTREAM")
 	team.abort("greeting")
 	upstream := packagev1alpha1.PackageRevisionRef{Name: base.Name}
@@ -199,7 +201,7 @@ func TestWhatALostOrderHasPublishedInGitIsHeld(t *testing.T) {
 	team.promote("next", "dev")
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 4 was healthy")
 
-	// To others that read the same repository, it is a revision like any.
+	// Other Repositories with the same URL see an ordinary revision.
 	testkit.Must(team, team.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: team.named("other"), Spec: shop.Spec}))
 	if found := team.awaitInGit("other.shop-dev.v2"); found.Labels[changev1alpha1.StoppedLabel] != "" {
 		t.Errorf("another Repository has it with the labels %v", found.Labels)
@@ -217,7 +219,7 @@ func (t *team) abort(name string) {
 	t.awaitOrder(name, changev1alpha1.PhaseAborted, "")
 }
 
-// moveToGit has the team publish in git from now on.
+// moveToGit switches the team's Repository to git.
 func (t *team) moveToGit() *packagev1alpha1.Repository {
 	t.Helper()
 	_, url, _ := t.git()
@@ -226,17 +228,17 @@ func (t *team) moveToGit() *packagev1alpha1.Repository {
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: url},
 	}}
 	testkit.Must(t, t.admin.Client.Create(t.Context(), shop))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if testkit.Must(t, t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(shop), shop)); shop.Status.ObservedGeneration != shop.Generation {
-			return "the hub has not looked at the Repository"
+			return "the hub has not reconciled the Repository"
 		}
 		return ""
 	})
 	return shop
 }
 
-// lose deletes what an order has published from the hub, and not from git.
-func (t *team) lose(order string) {
+// dropFromHub deletes an order's published revisions from the hub, but not from git.
+func (t *team) dropFromHub(order string) {
 	t.Helper()
 	hub := t.client("system:serviceaccount:" + hubNamespace + ":wheelwright-hub")
 	published := &packagev1alpha1.PackageRevisionList{}
@@ -251,7 +253,7 @@ func (t *team) lose(order string) {
 func (t *team) awaitInGit(name string) *packagev1alpha1.PackageRevision {
 	t.Helper()
 	found := &packagev1alpha1.PackageRevision{ObjectMeta: t.named(name)}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		err := t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(found), found)
 		if err != nil || found.Status.PublishTimestamp == nil {
 			return fmt.Sprintf("the hub has not read PackageRevision %s: %v, %+v", name, err, found.Status.Conditions)
@@ -261,8 +263,8 @@ func (t *team) awaitInGit(name string) *packagev1alpha1.PackageRevision {
 	return found
 }
 
-// begin makes a draft of the next revision of a package, as bob.
-func (t *team) begin(repository, name, workspace, from string) *packagev1alpha1.PackageRevision {
+// newDraft drafts the next revision of a package, as bob.
+func (t *team) newDraft(repository, name, workspace, from string) *packagev1alpha1.PackageRevision {
 	t.Helper()
 	edit := &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: from}}
 	draft, err := t.bob.Hub.Create(t.Context(), packagev1alpha1.PackageRevisionSpec{
@@ -273,12 +275,12 @@ func (t *team) begin(repository, name, workspace, from string) *packagev1alpha1.
 	return draft
 }
 
-// isOlder waits until what comes now is younger than a draft: the API server has whole seconds.
-func (t *team) isOlder(draft *packagev1alpha1.PackageRevision) {
+// awaitNextSecond waits until new objects are younger than the draft. Timestamps have a resolution of one second.
+func (t *team) awaitNextSecond(draft *packagev1alpha1.PackageRevision) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if time.Since(draft.CreationTimestamp.Time) < time.Second {
-			return "the clock stands still"
+			return "the draft is less than a second old"
 		}
 		return ""
 	})

@@ -43,7 +43,7 @@ func receiveWebhooks(options *hub.Options) error {
 }
 
 // push commits, and sends GitHub's webhook.
-func (f *followed) push(files content.Files) string {
+func (f *gitFixture) push(files content.Files) string {
 	f.Helper()
 	commit := f.commit("Change the shop", files)
 	body, mac := fmt.Sprintf(`{"ref": "refs/heads/main", "repository": {"full_name": %q}}`, githosttest.Repository), hmac.New(sha256.New, []byte(webhookSecret))
@@ -61,9 +61,9 @@ func (f *followed) push(files content.Files) string {
 }
 
 // awaitStatus waits until the last status of a commit, with a name below the namespace, begins with a state and a description.
-func (f *followed) awaitStatus(host *githosttest.Host, commit, name, want string) {
+func (f *gitFixture) awaitStatus(host *githosttest.Host, commit, name, want string) {
 	f.Helper()
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		got := ""
 		for _, status := range host.Statuses() {
 			if status.Commit == commit && status.Name == "wheelwright/"+f.namespace+"/"+name {
@@ -80,8 +80,8 @@ func (f *followed) awaitStatus(host *githosttest.Host, commit, name, want string
 }
 
 // The Spaces poll only once an hour, so all later commits arrive by webhook.
-func TestTheGitHostKnowsTheResult(t *testing.T) {
-	f := newFollowed(t)
+func TestCommitStatuses(t *testing.T) {
+	f := newGitFixture(t)
 	host := githosttest.Start(t, f.url)
 	f.url = host.Repo
 	app := &corev1.Secret{ObjectMeta: f.named("app"), StringData: map[string]string{"githubAppID": githosttest.AppID, "githubAppPrivateKey": githosttest.AppKey()}}
@@ -103,7 +103,7 @@ func TestTheGitHostKnowsTheResult(t *testing.T) {
 	f.awaitStatus(host, first, "shop/prod", "success prod: 2 of 2 healthy")
 	f.awaitStatus(host, first, "notes", "success 1 of 1 healthy")
 
-	t.Log("A commit that nobody promotes is superseded, although the host fails meanwhile.")
+	t.Log("An unpromoted commit is superseded, although the host fails meanwhile.")
 	second := f.push(greet("hi"))
 	f.awaitStatus(host, second, "shop/dev", "success")
 	f.awaitStatus(host, second, "shop/prod", "pending")
@@ -127,12 +127,12 @@ func TestTheGitHostKnowsTheResult(t *testing.T) {
 	f.awaitStatus(host, third, "shop/prod", "pending")
 	testkit.Must(f, f.patch(f.admin, f.base(), `{"spec": {"git": {"commitStatus": null}}}`))
 	f.awaitStatus(host, third, "shop/prod", "error prod: no longer reported")
-	testkit.UntilTrue(f, patience, "the report is removed", func() bool { return f.awaitSpace("shop", condition.Ready, "").Status.CommitStatus == nil })
+	testkit.UntilTrue(f, waitTimeout, "the report is removed", func() bool { return f.awaitSpace("shop", condition.Ready, "").Status.CommitStatus == nil })
 	for _, status := range host.Statuses() {
-		isOfNotes := strings.HasSuffix(status.Name, "/notes")
+		isNotes := strings.HasSuffix(status.Name, "/notes")
 		isUndelivered := status.Commit != first && status.State == "success" && !strings.HasSuffix(status.Name, "/dev")
-		if isUndelivered || status.Commit != first && isOfNotes != (status.Commit == broken || status.Commit == undownloadable) {
-			t.Errorf("the host has got %+v", status)
+		if isUndelivered || status.Commit != first && isNotes != (status.Commit == broken || status.Commit == undownloadable) {
+			t.Errorf("unexpected status %+v", status)
 		}
 	}
 }

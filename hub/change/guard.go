@@ -1,4 +1,3 @@
-// Package change puts together what moves changes through the fleet.
 package change
 
 import (
@@ -30,7 +29,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// Setup adds the controllers of Spaces and ChangeOrders to the hub's manager, which must have that of packages too.
+// Setup adds the Space and ChangeOrder controllers to the hub's manager, which must also run the package controllers.
 func Setup(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, workers int) error {
 	return SetupWithProtection(mgr, dispatcher, workers, application.Protection{})
 }
@@ -50,7 +49,7 @@ func SetupWithOptions(mgr ctrl.Manager, dispatcher dispatch.Dispatcher, options 
 	return errors.Join(space.SetupWithOptions(mgr, options), hubtarget.Setup(mgr), order.SetupWithChecks(mgr, dispatcher, options.Workers, servers))
 }
 
-// Guard refuses packages that the Spaces which have them cannot deliver, and changes that an order does not let in yet.
+// Guard rejects packages that their Spaces cannot deliver, and holds changes that an order has not admitted yet.
 type Guard struct {
 	HubClient client.Client
 	Checker   application.Checker
@@ -79,44 +78,44 @@ func (g Guard) Check(ctx context.Context, revision *packagev1alpha1.PackageRevis
 			return err.Error(), nil
 		}
 	}
-	for _, one := range spaces {
-		if one.TargetsHub() {
-			if problem, err := hubtarget.Check(ctx, one, revision, files); err != nil || problem != "" {
+	for _, s := range spaces {
+		if s.TargetsHub() {
+			if problem, err := hubtarget.Check(ctx, s, revision, files); err != nil || problem != "" {
 				return problem, err
 			}
 			continue
 		}
-		// Orders need a clone to merge into, also if only a later revision has what the variant selects or overrides.
-		if one.Spec.Target == nil || gate.IsPlainClone(revision) && (one.SelectsPart() || one.Owner() != "") {
+		// Orders need a clone to merge into, even if only a later revision has what the variant selects or overrides.
+		if s.Spec.Target == nil || gate.IsPlainClone(revision) && (s.SelectsPart() || s.Owner() != "") {
 			continue
 		}
-		if problem, err := g.checkRelease(ctx, one, files); err != nil || problem != "" {
+		if problem, err := g.checkRelease(ctx, s, files); err != nil || problem != "" {
 			return problem, err
 		}
 	}
 	return "", nil
 }
 
-// checkRelease does what a release does, but for the delivery.
-func (g Guard) checkRelease(ctx context.Context, one *changev1alpha1.Space, files content.Files) (string, error) {
-	_, selected, err := rollout.Select(ctx, g.HubClient, release.Namespace(one), *one.Spec.Target)
+// checkRelease builds and validates a release without delivering it.
+func (g Guard) checkRelease(ctx context.Context, s *changev1alpha1.Space, files content.Files) (string, error) {
+	_, selected, err := rollout.Select(ctx, g.HubClient, release.Namespace(s), *s.Spec.Target)
 	if err != nil {
 		return "", err
 	}
-	made, err := release.Of(ctx, one, contentstore.Contents{Files: files}, selected.Clusters)
+	built, err := release.Of(ctx, s, contentstore.Contents{Files: files}, selected.Clusters)
 	if err != nil && (function.IsTemporary(err) || ctx.Err() != nil) {
 		return "", err
 	}
 	if err != nil {
-		return fmt.Sprintf("Space %s cannot deliver it: %s", one.Name, err), nil
+		return fmt.Sprintf("Space %s cannot deliver it: %s", s.Name, err), nil
 	}
-	for _, app := range made.Applications {
+	for _, app := range built.Applications {
 		problems, err := application.Vet(ctx, app, g.HubClient, g.Checker)
 		if err != nil {
 			return "", err
 		}
 		if len(problems) > 0 {
-			return fmt.Sprintf("Space %s cannot deliver it: Application %s: %s", one.Name, app.Name, strings.Join(problems, "; ")), nil
+			return fmt.Sprintf("Space %s cannot deliver it: Application %s: %s", s.Name, app.Name, strings.Join(problems, "; ")), nil
 		}
 	}
 	return "", nil
@@ -129,27 +128,27 @@ func (g Guard) spacesOf(ctx context.Context, revision *packagev1alpha1.PackageRe
 	}
 	var found []*changev1alpha1.Space
 	for i := range list.Items {
-		if of := list.Items[i].Spec.Package; of.Repository == revision.Spec.Repository && of.Name == revision.Spec.PackageName {
+		if pkg := list.Items[i].Spec.Package; pkg.Repository == revision.Spec.Repository && pkg.Name == revision.Spec.PackageName {
 			found = append(found, &list.Items[i])
 		}
 	}
 	return found, nil
 }
 
-// Hold implements engine.Guard. One that a person makes is held where an order that brings the same change has not let it in, and where it
-// would undo what was published since it was begun.
+// Hold implements engine.Guard. A user's revision is held if it would overtake an order with the same change, or undo a
+// revision published since it was drafted.
 func (g Guard) Hold(ctx context.Context, revision *packagev1alpha1.PackageRevision) (string, error) {
-	made := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: revision.Namespace, Name: revision.Labels[changev1alpha1.OrderLabel]}}
+	changeOrder := &changev1alpha1.ChangeOrder{ObjectMeta: metav1.ObjectMeta{Namespace: revision.Namespace, Name: revision.Labels[changev1alpha1.OrderLabel]}}
 	spaces, err := g.spacesOf(ctx, revision)
-	if err != nil || len(spaces) == 0 || made.Name == "" && revision.Status.Revision > 0 {
+	if err != nil || len(spaces) == 0 || changeOrder.Name == "" && revision.Status.Revision > 0 {
 		return "", err
 	}
-	if made.Name != "" {
-		if err := g.HubClient.Get(ctx, client.ObjectKeyFromObject(made), made); client.IgnoreNotFound(err) != nil {
-			return "", fmt.Errorf("reading ChangeOrder %s: %w", made.Name, err)
+	if changeOrder.Name != "" {
+		if err := g.HubClient.Get(ctx, client.ObjectKeyFromObject(changeOrder), changeOrder); client.IgnoreNotFound(err) != nil {
+			return "", fmt.Errorf("reading ChangeOrder %s: %w", changeOrder.Name, err)
 		}
 	}
-	facts, err := order.GatherWith(ctx, g.HubClient, made, time.Now(), spaces[0].Name) // the others have its package
+	facts, err := order.GatherWith(ctx, g.HubClient, changeOrder, time.Now(), spaces[0].Name) // the other Spaces share its package
 	if err != nil {
 		return "", err
 	}

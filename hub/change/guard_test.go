@@ -15,7 +15,7 @@ import (
 	packagev1alpha1 "wheelwright.dev/wheelwright/shared/api/package/v1alpha1"
 )
 
-// hold is what the guard says of a revision, on a hub with all that is in the world.
+// hold runs Guard.Hold against a fake hub with the simulation's objects.
 func hold(t *testing.T, world *simulation.World, revision *packagev1alpha1.PackageRevision) string {
 	t.Helper()
 	hub := fake.NewClientBuilder().WithScheme(scheme())
@@ -38,7 +38,7 @@ func hold(t *testing.T, world *simulation.World, revision *packagev1alpha1.Packa
 }
 
 // Between the approval and the publication, a git server can be down for hours. The gate may have closed by then.
-func TestWhatIsApprovedWaitsWhileTheGateIsClosed(t *testing.T) {
+func TestGuardHoldsRevisionAtClosedGate(t *testing.T) {
 	world := simulation.New(rand.New(rand.NewPCG(1, 2)))
 	world.Add("shop", "", 0, nil)
 	world.Add("shop-dev", "shop", 2, map[string]string{"Stage": "Development"})
@@ -65,20 +65,20 @@ func TestWhatIsApprovedWaitsWhileTheGateIsClosed(t *testing.T) {
 	if held := hold(t, world, revision); held != "" {
 		t.Errorf("the gate is open, and it is held: %s", held)
 	}
-	for _, name := range []string{"another", "the-other"} { // that deliver the same package, and that no stage selects
-		shares := world.Spaces["shop-prod"].DeepCopy()
-		shares.Name, shares.Labels = name, nil
-		world.Spaces[name] = shares
+	for _, name := range []string{"another", "the-other"} { // Spaces with the same package, outside all stages
+		twin := world.Spaces["shop-prod"].DeepCopy()
+		twin.Name, twin.Labels = name, nil
+		world.Spaces[name] = twin
 	}
 	if held := hold(t, world, revision); held != "" {
 		t.Errorf("others have the same package, and it is held: %s", held)
 	}
 	delete(world.Spaces, "another")
 	delete(world.Spaces, "the-other")
-	byHand := revision.DeepCopy()
-	byHand.Spec.Resources = "push-mine"
-	if held := hold(t, world, byHand); held != "" {
-		t.Errorf("somebody has changed and approved it, and it is held: %s", held)
+	edited := revision.DeepCopy()
+	edited.Spec.Resources = "push-mine"
+	if held := hold(t, world, edited); held != "" {
+		t.Errorf("an edited and approved revision is held: %s", held)
 	}
 	order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionReject, Stage: "prod", By: "carol", Reason: "too late"}}
 	if held := hold(t, world, revision); !strings.Contains(held, "carol has rejected stage prod") {
@@ -87,8 +87,8 @@ func TestWhatIsApprovedWaitsWhileTheGateIsClosed(t *testing.T) {
 	order.Spec.Decisions = nil
 	world.Clusters["shop-dev"][0] = simulation.Failed
 	world.Report(world.Spaces["shop-dev"])
-	for _, one := range []*packagev1alpha1.PackageRevision{revision, byHand} {
-		if held := hold(t, world, one); !strings.Contains(held, "waiting for Space shop-dev of stage dev: 1 cluster failed") {
+	for _, candidate := range []*packagev1alpha1.PackageRevision{revision, edited} {
+		if held := hold(t, world, candidate); !strings.Contains(held, "waiting for Space shop-dev of stage dev: 1 cluster failed") {
 			t.Errorf("dev has failed meanwhile: %q", held)
 		}
 	}

@@ -32,7 +32,7 @@ import (
 )
 
 // fleetRepo is a repository whose directory fleet is applied to the hub.
-type fleetRepo struct{ *followed }
+type fleetRepo struct{ *gitFixture }
 
 // push replaces all files. HOME stands for the team's namespace, URL for the repository, and CLUSTER for a cluster.
 func (f fleetRepo) push(files content.Files) {
@@ -52,7 +52,7 @@ func (f fleetRepo) deploy(account string, want rollouts.Outcome, parts ...string
 		Hub: f.admin.Hub, Name: "fleet", Repository: "shop", ServiceAccount: account, Target: &corev1alpha1.ApplicationPlacement{Hub: true},
 		Git: &deploy.Git{Repo: f.url, Directory: "fleet", Poll: time.Hour}, Report: func(line string) { fmt.Fprintln(&out, line) },
 	}
-	ctx, cancel := context.WithTimeout(f.Context(), patience)
+	ctx, cancel := context.WithTimeout(f.Context(), waitTimeout)
 	defer cancel()
 	outcome, err := deployment.Run(ctx)
 	fmt.Fprintln(&out, err)
@@ -72,7 +72,7 @@ func (f fleetRepo) exists(object client.Object) bool {
 
 func (f fleetRepo) await(what string, done func() bool) {
 	f.Helper()
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		if done() {
 			return ""
 		}
@@ -120,8 +120,8 @@ var wholeFleet = content.Files{
 {apiVersion: v1, kind: Namespace, metadata: {name: HOME-apps}}`,
 }
 
-func TestTheFleetIsAppliedFromGit(t *testing.T) {
-	f := fleetRepo{newFollowed(t)}
+func TestFleetIsAppliedFromGit(t *testing.T) {
+	f := fleetRepo{newGitFixture(t)}
 	apps, account := f.namespace+"-apps", "system:serviceaccount:"+f.namespace+":fleet"
 	space := func(name string) *changev1alpha1.Space {
 		return &changev1alpha1.Space{ObjectMeta: metav1.ObjectMeta{Namespace: apps, Name: name}}
@@ -151,11 +151,11 @@ func TestTheFleetIsAppliedFromGit(t *testing.T) {
 		t.Errorf("the base does not name the account: %+v", base.Spec)
 	}
 
-	// Renamed files write nothing but the edit, which is that of a protected Space.
+	// Renaming files writes nothing. The only write is the edit of a protected Space.
 	f.await("prod is protected", func() bool { prod := space("prod"); return f.exists(prod) && prod.IsProtected() })
 	versions := func() string {
-		base, some, definition := space("shop"), placement(), trait()
-		return fmt.Sprint(f.exists(base), base.UID, base.Generation, base.Annotations, f.exists(some), some.ResourceVersion, f.exists(definition), definition.ResourceVersion)
+		base, p, definition := space("shop"), placement(), trait()
+		return fmt.Sprint(f.exists(base), base.UID, base.Generation, base.Annotations, f.exists(p), p.ResourceVersion, f.exists(definition), definition.ResourceVersion)
 	}
 	before, renamed := versions(), content.Files{}
 	for name, text := range wholeFleet {
@@ -184,8 +184,8 @@ func TestTheFleetIsAppliedFromGit(t *testing.T) {
 	testkit.Must(f, f.patch(f.admin, placement(), `{"spec": {"numberOfClusters": 3, "clusterSets": ["other"]}}`))
 	testkit.Must(f, f.admin.Client.Delete(t.Context(), trait()))
 	f.await("the drift is repaired", func() bool {
-		some := placement()
-		return f.exists(some) && *some.Spec.NumberOfClusters == 1 && some.Spec.ClusterSets == nil && f.exists(trait())
+		p := placement()
+		return f.exists(p) && *p.Spec.NumberOfClusters == 1 && p.Spec.ClusterSets == nil && f.exists(trait())
 	})
 
 	// A commit that drops everything deletes only the definition. The Space never offers to delete itself.
@@ -214,8 +214,8 @@ func TestTheFleetIsAppliedFromGit(t *testing.T) {
 	}
 }
 
-func TestNobodyGainsRightsThroughTheHub(t *testing.T) {
-	f := fleetRepo{newFollowed(t)}
+func TestHubTargetPreventsEscalation(t *testing.T) {
+	f := fleetRepo{newGitFixture(t)}
 	user := "system:serviceaccount:" + f.namespace + ":narrow"
 	repository := func(name string) *packagev1alpha1.Repository {
 		return &packagev1alpha1.Repository{ObjectMeta: f.named(name)}
@@ -273,7 +273,7 @@ func TestNobodyGainsRightsThroughTheHub(t *testing.T) {
 	}})
 	f.deploy("narrow", rollouts.Failed, "RoleBinding wheelwright-hub-as-narrow is created", "nothing is applied", "Namespace/"+f.namespace+"-new", user)
 	if f.exists(repository("a")) || f.exists(repository("early")) {
-		t.Error("a refused commit, or a revision that is no commit, was applied")
+		t.Error("a refused commit, or a revision that is not from a commit, was applied")
 	}
 
 	// It leaves alone what another tool or Space manages. A nested Space takes over what its parent drops.

@@ -27,24 +27,24 @@ func (t *team) viewer() client.Client {
 		ObjectMeta: t.named(user), RoleRef: rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "wheelwright-viewer"},
 		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}))
-	right := &authorizationv1.ResourceAttributes{Namespace: t.namespace, Group: changev1alpha1.GroupVersion.Group, Resource: "spaces", Verb: "list"}
-	testplane.AwaitRight(t, hubConfig, authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: right})
+	access := &authorizationv1.ResourceAttributes{Namespace: t.namespace, Group: changev1alpha1.GroupVersion.Group, Resource: "spaces", Verb: "list"}
+	testplane.AwaitRight(t, hubConfig, authorizationv1.SubjectAccessReviewSpec{User: user, ResourceAttributes: access})
 	return t.client(user)
 }
 
 // awaitRows waits until wheel list has a row that begins with each text, and no other.
 func (t *team) awaitRows(reader client.Reader, cluster string, want ...string) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		rows, warnings, err := inventory.Rows(t.Context(), reader, inventory.Query{Namespace: t.namespace, Cluster: cluster})
 		testkit.Must(t, err)
-		isAsWanted, got := len(rows) == len(want) && len(warnings) == 0, warnings
+		matches, got := len(rows) == len(want) && len(warnings) == 0, warnings
 		for i, row := range rows {
 			line := fmt.Sprintf("%s/%s %d %s %v%s %d/%d %s %s",
 				row.Name, row.Stage, row.Revision, row.Label(), row.Images, row.Incomplete, row.Clusters.Healthy, row.Clusters.Desired, row.State, row.Message)
-			got, isAsWanted = append(got, line), isAsWanted && strings.HasPrefix(line, want[i])
+			got, matches = append(got, line), matches && strings.HasPrefix(line, want[i])
 		}
-		if isAsWanted {
+		if matches {
 			return ""
 		}
 		return fmt.Sprintf("the rows are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -55,8 +55,8 @@ func webPod(image string) string {
 	return "apiVersion: v1\nkind: Pod\nmetadata: {name: web}\nspec: {containers: [{name: web, image: \"" + image + "\"}]}\n"
 }
 
-func TestTheListFollowsAChartThroughItsStages(t *testing.T) {
-	f := newFollowed(t)
+func TestListShowsChartVersionPerStage(t *testing.T) {
+	f := newGitFixture(t)
 	viewer, cluster := f.viewer(), simulated.Names(1)[0]
 	f.advertise(cluster, capability.Claim()) // a chart travels in chunks
 	first := f.commit("Add the chart", content.Files{
@@ -80,8 +80,8 @@ func TestTheListFollowsAChartThroughItsStages(t *testing.T) {
 	f.awaitRows(viewer, "", dev+"Blocked commit "+broken, prod+"Blocked commit "+broken)
 }
 
-func TestTheHubFillsInTheVersionsOfOlderReleases(t *testing.T) {
-	f := newFollowed(t)
+func TestHubBackfillsVersions(t *testing.T) {
+	f := newGitFixture(t)
 	commit := f.commit("Add the overlay", content.Files{
 		"deploy/web.yaml": webPod("web"), "deploy/kustomization.yaml": "{resources: [web.yaml], images: [{name: web, newTag: '2.0'}]}",
 	})[:7]

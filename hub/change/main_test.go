@@ -50,11 +50,11 @@ import (
 
 const (
 	hubNamespace = "wheelwright-system"
-	patience     = 3 * time.Minute
+	waitTimeout  = 3 * time.Minute
 	clusters     = 4
 )
 
-// hubConfig reaches the hub that all tests share, with all rights.
+// hubConfig is the admin config of the hub that all tests share.
 var hubConfig *rest.Config
 
 func TestMain(m *testing.M) {
@@ -79,28 +79,29 @@ func TestMain(m *testing.M) {
 }
 
 func scheme() *runtime.Scheme {
-	made := runtime.NewScheme()
-	if err := errors.Join(hub.AddToScheme(made), authenticationv1.AddToScheme(made)); err != nil {
+	s := runtime.NewScheme()
+	if err := errors.Join(hub.AddToScheme(s), authenticationv1.AddToScheme(s)); err != nil {
 		panic(err)
 	}
-	return made
+	return s
 }
 
-// start installs the chart, runs the whole hub manager with the rights of its ServiceAccount, and joins clusters that are healthy with all they get.
+// start installs the chart, runs the hub manager as its ServiceAccount, and joins simulated clusters that report every
+// delivery as healthy.
 func start(ctx context.Context) (stop func() error, err error) {
 	if err := hubchart.Install(ctx, hubConfig, hubNamespace, "namespace.yaml", "rbac.yaml", "packages.yaml", "change.yaml", "enforcement.yaml", "dependencies.yaml", "roles.yaml", "source.yaml", "hubtarget.yaml", "addon.yaml"); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	ended := make(chan error, 3)
+	done := make(chan error, 3)
 	agents, err := simulated.NewAgents(hubConfig)
 	addons, errAddons := addon.NewHub(hubConfig)
 	if err = errors.Join(err, errAddons); err == nil {
 		var mgr ctrl.Manager
 		if mgr, err = newManager(ctx); err == nil {
-			go func() { ended <- mgr.Start(ctx) }()
-			go func() { ended <- agents.Run(ctx) }()
-			go func() { ended <- addons.Run(ctx) }()
+			go func() { done <- mgr.Start(ctx) }()
+			go func() { done <- agents.Run(ctx) }()
+			go func() { done <- addons.Run(ctx) }()
 			err = join(ctx)
 		}
 	}
@@ -110,19 +111,19 @@ func start(ctx context.Context) (stop func() error, err error) {
 	}
 	return func() error {
 		cancel()
-		return errors.Join(<-ended, <-ended, <-ended)
+		return errors.Join(<-done, <-done, <-done)
 	}, nil
 }
 
 func newManager(ctx context.Context) (ctrl.Manager, error) {
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = "system:serviceaccount:" + hubNamespace + ":wheelwright-hub"
-	made := scheme()
-	mgr, err := ctrl.NewManager(config, ctrl.Options{Scheme: made, Cache: cache.Options{ByObject: hub.CacheOptions()}, Metrics: metricsserver.Options{BindAddress: "0"}})
+	s := scheme()
+	mgr, err := ctrl.NewManager(config, ctrl.Options{Scheme: s, Cache: cache.Options{ByObject: hub.CacheOptions()}, Metrics: metricsserver.Options{BindAddress: "0"}})
 	if err != nil {
 		return nil, err
 	}
-	hubClient, err := client.New(config, client.Options{Scheme: made})
+	hubClient, err := client.New(config, client.Options{Scheme: s})
 	if err != nil {
 		return nil, err
 	}
@@ -160,7 +161,7 @@ func join(ctx context.Context) error {
 	if err := errors.Join(admin.Create(ctx, set), simulated.Join(ctx, admin, names), simulated.EnableAddon(ctx, admin, names)); err != nil {
 		return err
 	}
-	last := testkit.Await(patience, func() string {
+	last := testkit.Await(waitTimeout, func() string {
 		addons := &addonv1alpha1.ManagedClusterAddOnList{}
 		if err := admin.List(ctx, addons); err != nil {
 			return err.Error()
@@ -178,7 +179,8 @@ func join(ctx context.Context) error {
 	return nil
 }
 
-// team is a namespace with a component, and with people: alice writes packages, Spaces and orders, and bob may approve and promote too.
+// team is a test namespace with two users: alice may write packages, Spaces and orders, and bob may also approve and
+// promote.
 type team struct {
 	*testing.T
 	namespace         string
@@ -187,15 +189,15 @@ type team struct {
 
 func newTeam(t *testing.T) *team {
 	t.Parallel()
-	made := &team{T: t}
-	admin := made.client("")
+	tm := &team{T: t}
+	admin := tm.client("")
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "team-"}}
-	testkit.Must(made, admin.Create(t.Context(), namespace))
-	made.namespace = namespace.Name
-	made.admin = made.hub(admin)
-	binding := &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: made.named("default"), Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: "default"}}
-	testkit.Must(made, admin.Create(t.Context(), binding))
-	testkit.Must(made, admin.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: made.named("shop")}))
+	testkit.Must(tm, admin.Create(t.Context(), namespace))
+	tm.namespace = namespace.Name
+	tm.admin = tm.hub(admin)
+	binding := &clusterv1beta2.ManagedClusterSetBinding{ObjectMeta: tm.named("default"), Spec: clusterv1beta2.ManagedClusterSetBindingSpec{ClusterSet: "default"}}
+	testkit.Must(tm, admin.Create(t.Context(), binding))
+	testkit.Must(tm, admin.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: tm.named("shop")}))
 	all := func(group string, resources ...string) rbacv1.PolicyRule {
 		return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: []string{"*"}}
 	}
@@ -203,10 +205,10 @@ func newTeam(t *testing.T) *team {
 		all("package.wheelwright.dev", "packagerevisions", "packagerevisionresources"), all("change.wheelwright.dev", "spaces", "changeorders", "changerecords"),
 		all("core.wheelwright.dev", "applications"), all("vald.vdaas.org", "valdoperatorreleases"),
 	}
-	made.alice = made.person("alice", writes...)
+	tm.alice = tm.newUser("alice", writes...)
 	approves := rbacv1.PolicyRule{APIGroups: []string{"change.wheelwright.dev"}, Resources: []string{"stages"}, ResourceNames: []string{"prod"}, Verbs: []string{"approve"}}
-	made.bob = made.person("bob", append(writes, all("package.wheelwright.dev", "packagerevisions/approval"), approves)...)
-	return made
+	tm.bob = tm.newUser("bob", append(writes, all("package.wheelwright.dev", "packagerevisions/approval"), approves)...)
+	return tm
 }
 
 func (t *team) named(name string) metav1.ObjectMeta {
@@ -217,16 +219,16 @@ func (t *team) client(user string) client.WithWatch {
 	t.Helper()
 	config := rest.CopyConfig(hubConfig)
 	config.Impersonate.UserName = user
-	made, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
+	c, err := client.NewWithWatch(config, client.Options{Scheme: scheme()})
 	testkit.Must(t, err)
-	return made
+	return c
 }
 
-func (t *team) hub(of client.WithWatch) changes.Hub {
-	return changes.Hub{Hub: packages.Hub{Client: of, Namespace: t.namespace}}
+func (t *team) hub(c client.WithWatch) changes.Hub {
+	return changes.Hub{Hub: packages.Hub{Client: c, Namespace: t.namespace}}
 }
 
-func (t *team) person(name string, rules ...rbacv1.PolicyRule) changes.Hub {
+func (t *team) newUser(name string, rules ...rbacv1.PolicyRule) changes.Hub {
 	t.Helper()
 	testplane.Grant(t, hubConfig, t.namespace, name, rules...)
 	return t.hub(t.client(name))
@@ -242,7 +244,7 @@ spec:
   final: {prerequisites: [released, healthy]}
 `
 
-// settings are a package with one object, which has a greeting.
+// settings returns a package with one ConfigMap that holds a greeting.
 func settings(name, greeting string) content.Files {
 	return content.Files{
 		"Kptfile":       "apiVersion: kpt.dev/v1\nkind: Kptfile\nmetadata: {name: " + name + "}\n",
@@ -250,19 +252,19 @@ func settings(name, greeting string) content.Files {
 	}
 }
 
-// space makes a Space, with a copy of its upstream's package if it has one, else with these files.
+// space creates a Space with a clone of its upstream's package, or with these files if it has no upstream.
 func (t *team) space(name, upstream, stage string, files content.Files) {
 	t.Helper()
-	made := &changev1alpha1.Space{ObjectMeta: t.named(name)}
-	made.Labels = map[string]string{"Component": "shop", "Stage": stage}
-	made.Spec.Package, made.Spec.Upstream = changev1alpha1.SpacePackage{Repository: "shop", Name: name}, upstream
+	space := &changev1alpha1.Space{ObjectMeta: t.named(name)}
+	space.Labels = map[string]string{"Component": "shop", "Stage": stage}
+	space.Spec.Package, space.Spec.Upstream = changev1alpha1.SpacePackage{Repository: "shop", Name: name}, upstream
 	if upstream != "" {
-		made.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2)}
-		_, err := t.bob.CreateVariant(t.Context(), made, true)
+		space.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2)}
+		_, err := t.bob.CreateVariant(t.Context(), space, true)
 		testkit.Must(t, err)
 		return
 	}
-	testkit.Must(t, t.bob.Client.Create(t.Context(), made))
+	testkit.Must(t, t.bob.Client.Create(t.Context(), space))
 	t.publish(name, "first", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeInit, Init: &packagev1alpha1.PackageInitTaskSpec{}}, files)
 }
 
@@ -287,7 +289,7 @@ func (t *team) edit(name, from, workspace, greeting string) *packagev1alpha1.Pac
 	return t.publish(name, workspace, task, settings(name, greeting))
 }
 
-// component is a base with dev and prod, all healthy.
+// component creates a base with dev and prod variants, and waits until they are healthy.
 func (t *team) component() {
 	t.Helper()
 	testkit.Must(t, t.admin.Client.Create(t.Context(), &changev1alpha1.Space{ObjectMeta: t.named("workflow"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "workflow"}}}))
@@ -305,12 +307,12 @@ func (t *team) component() {
 func (t *team) awaitSpace(name, typ, message string) *changev1alpha1.Space {
 	t.Helper()
 	var found *changev1alpha1.Space
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		var err error
 		found, err = t.admin.Space(t.Context(), name)
 		testkit.Must(t, err)
-		said := meta.FindStatusCondition(found.Status.Conditions, typ)
-		if said == nil || !strings.Contains(said.Message, message) {
+		cond := meta.FindStatusCondition(found.Status.Conditions, typ)
+		if cond == nil || !strings.Contains(cond.Message, message) {
 			return fmt.Sprintf("%s of Space %s does not say %q: %+v", typ, name, message, found.Status)
 		}
 		return ""
@@ -318,14 +320,14 @@ func (t *team) awaitSpace(name, typ, message string) *changev1alpha1.Space {
 	return found
 }
 
-// order is one that alice writes and that bob promotes.
+// order creates a ChangeOrder as alice.
 func (t *team) order(name string) *changev1alpha1.ChangeOrder {
 	t.Helper()
-	made, err := t.alice.Create(t.Context(), &changev1alpha1.ChangeOrder{ObjectMeta: t.named(name), Spec: changev1alpha1.ChangeOrderSpec{
+	order, err := t.alice.Create(t.Context(), &changev1alpha1.ChangeOrder{ObjectMeta: t.named(name), Spec: changev1alpha1.ChangeOrderSpec{
 		Space: "shop", Workflow: changev1alpha1.WorkflowReference{Space: "workflow"}, Author: "alice",
 	}})
 	testkit.Must(t, err)
-	return made
+	return order
 }
 
 func (t *team) promote(name, stage string) {
@@ -340,7 +342,7 @@ func (t *team) promote(name, stage string) {
 func (t *team) awaitOrder(name string, phase changev1alpha1.ChangeOrderPhase, message string) *changev1alpha1.ChangeOrder {
 	t.Helper()
 	var found *changev1alpha1.ChangeOrder
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		var err error
 		found, err = t.admin.Order(t.Context(), name)
 		testkit.Must(t, err)
@@ -352,7 +354,7 @@ func (t *team) awaitOrder(name string, phase changev1alpha1.ChangeOrderPhase, me
 	return found
 }
 
-// greeting is what a Space delivers.
+// greeting returns the greeting that a Space has released.
 func (t *team) greeting(name string) string {
 	t.Helper()
 	space, err := t.admin.Space(t.Context(), name)

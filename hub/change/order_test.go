@@ -18,8 +18,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// A change arrives everywhere, is published in the name of who promotes it, and leaves a log that outlives its order.
-func TestAChangeArrives(t *testing.T) {
+// A change reaches all stages, is published as the promoting user, and leaves a log that outlives its order.
+func TestOrderCompletes(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop", "first", "welcome", "welcome")
@@ -38,7 +38,7 @@ func TestAChangeArrives(t *testing.T) {
 		t.Errorf("it was published by %s", revision.Status.PublishedBy)
 	}
 	testkit.Must(team, team.admin.Client.Delete(t.Context(), order))
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(order), order); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the order is still there"
 		}
@@ -46,14 +46,14 @@ func TestAChangeArrives(t *testing.T) {
 	})
 	report, err := team.admin.Report(t.Context(), "greeting")
 	testkit.Must(team, err)
-	var told []string
+	var entries []string
 	for _, record := range report.Records {
-		told = append(told, string(record.Type)+" "+record.Stage)
+		entries = append(entries, string(record.Type)+" "+record.Stage)
 		if record.Type == changev1alpha1.RecordPromoted && record.Stage == "prod" && (record.By != "bob" || len(record.Evidence) != 1 || record.Evidence[0].Health != "Healthy" || record.Contents == "") {
 			t.Errorf("the record of prod is %+v", record)
 		}
 	}
-	if got := strings.Join(told, ","); got != "Planned ,Promoted dev,Promoted prod,Ended " {
+	if got := strings.Join(entries, ","); got != "Planned ,Promoted dev,Promoted prod,Ended " {
 		t.Errorf("the log is %s", got)
 	}
 	var page strings.Builder
@@ -62,17 +62,17 @@ func TestAChangeArrives(t *testing.T) {
 	}
 }
 
-// publishHeld lets bob publish a draft, which has to wait for what the message says. What comes of it is sent.
+// publishHeld publishes a draft as bob, and waits until it is held with the message. The channel receives the result.
 func (t *team) publishHeld(draft *packagev1alpha1.PackageRevision, message string) <-chan error {
 	published := make(chan error, 1)
 	go func() {
 		_, err := t.bob.Hub.Publish(t.Context(), draft)
 		published <- err
 	}()
-	testkit.Eventually(t, patience, func() string {
-		now, err := t.admin.Get(t.Context(), draft.Name)
+	testkit.Eventually(t, waitTimeout, func() string {
+		current, err := t.admin.Get(t.Context(), draft.Name)
 		testkit.Must(t, err)
-		if ready := meta.FindStatusCondition(now.Status.Conditions, condition.Ready); !strings.Contains(ready.Message, message) {
+		if ready := meta.FindStatusCondition(current.Status.Conditions, condition.Ready); !strings.Contains(ready.Message, message) {
 			return ready.Message
 		}
 		return ""
@@ -80,8 +80,8 @@ func (t *team) publishHeld(draft *packagev1alpha1.PackageRevision, message strin
 	return published
 }
 
-// What a gate keeps out of a stage, nobody can publish there by hand.
-func TestNobodyOvertakesAnOrder(t *testing.T) {
+// Users cannot manually publish a change that a gate is holding.
+func TestManualPublishCannotOvertakeOrder(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop", "first", "welcome", "welcome")
@@ -92,7 +92,7 @@ func TestNobodyOvertakesAnOrder(t *testing.T) {
 	if err := <-published; err == nil || !strings.Contains(err.Error(), "its approval is withdrawn") {
 		t.Fatalf("approving it: %v", err)
 	}
-	// The end of the order publishes nothing, and says so.
+	// Aborting the order publishes nothing, and its message names the held revision.
 	team.abort("greeting")
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "PackageRevision shop.shop-prod.ahead would bring the change to Space shop-prod, and stays unpublished")
 	report, err := team.admin.Report(t.Context(), "greeting")
@@ -114,8 +114,8 @@ func TestNobodyOvertakesAnOrder(t *testing.T) {
 	}
 }
 
-// Somebody has begun to edit a Space before an order came there, and is done afterwards.
-func TestADraftDoesNotUndoWhatCameMeanwhile(t *testing.T) {
+// A draft created before an order reached the Space cannot be published afterwards.
+func TestDraftIsStaleAfterPromotion(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	main := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-prod.main"}}}
@@ -130,20 +130,20 @@ func TestADraftDoesNotUndoWhatCameMeanwhile(t *testing.T) {
 	if err := <-published; err == nil {
 		t.Error("it was published")
 	}
-	team.publish("shop-prod", "back", main, nil) // which somebody does on purpose
+	team.publish("shop-prod", "back", main, nil) // a deliberate revert
 	team.awaitSpace("shop-prod", condition.Succeeded, "revision 3 was healthy")
 	if got := team.greeting("shop-prod"); got != "hello" {
 		t.Errorf("prod has %s", got)
 	}
 }
 
-// Two people edit the same revision, and both are done at the same moment.
-func TestOfTwoDraftsOneIsPublished(t *testing.T) {
+// Two drafts of the same revision are published concurrently, and only one succeeds.
+func TestConcurrentDrafts(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
-	drafts := []*packagev1alpha1.PackageRevision{team.begin("shop", "shop", "mine", "shop.shop.first"), team.begin("shop", "shop", "yours", "shop.shop.first")}
+	drafts := []*packagev1alpha1.PackageRevision{team.newDraft("shop", "shop", "mine", "shop.shop.first"), team.newDraft("shop", "shop", "yours", "shop.shop.first")}
 	published := make(chan error, 2)
-	team.isOlder(drafts[1])
+	team.awaitNextSecond(drafts[1])
 	for _, draft := range drafts {
 		go func() {
 			_, err := team.bob.Hub.Publish(t.Context(), draft)
@@ -156,8 +156,8 @@ func TestOfTwoDraftsOneIsPublished(t *testing.T) {
 	}
 }
 
-// What an aborted order has published stays from the clusters, so that another one for the same change publishes it again.
-func TestAnAbortedChangeCanBeTriedAgain(t *testing.T) {
+// The revisions of an aborted order are held back, so a new order publishes the change again.
+func TestAbortedChangeCanBeRetried(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	target := team.target("shop-dev", nil)
@@ -183,8 +183,8 @@ func TestAnAbortedChangeCanBeTriedAgain(t *testing.T) {
 	}
 }
 
-// A conflict holds one Space, and a person decides it.
-func TestAConflictHoldsOneSpace(t *testing.T) {
+// A conflict holds one Space until a user resolves it.
+func TestConflictHoldsOneSpace(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop-prod", "main", "own", "servus")
@@ -208,8 +208,7 @@ func TestAConflictHoldsOneSpace(t *testing.T) {
 	}
 }
 
-// People have the rights of their roles, by whatever way.
-func TestWhoMayDecide(t *testing.T) {
+func TestOrderAuthorization(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.order("greeting")
@@ -229,24 +228,24 @@ func TestWhoMayDecide(t *testing.T) {
 	promote := func(by string) func(*changev1alpha1.ChangeOrder) {
 		return func(order *changev1alpha1.ChangeOrder) { order.Spec.PromoteTo, order.Spec.PromotedBy = "prod", by }
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		by     changes.Hub
 		change func(*changev1alpha1.ChangeOrder)
 		want   string
 	}{
-		"who may not approve packages promotes": {team.alice, promote("alice"), "alice cannot promote the change"},
-		"in another name":                       {team.alice, promote("bob"), "spec.promotedBy must be the user"},
-		"who may":                               {team.bob, promote("bob"), ""},
-		"approve":                               {team.bob, decision(changev1alpha1.DecisionApprove, "bob", "prod"), ""},
-		"approve another stage":                 {team.bob, decision(changev1alpha1.DecisionApprove, "bob", "dev"), "bob cannot approve or reject this stage"},
-		"approve without the right":             {team.alice, decision(changev1alpha1.DecisionApprove, "alice", "prod"), "alice cannot approve or reject this stage"},
-		"approve in another name":               {team.alice, decision(changev1alpha1.DecisionApprove, "bob", "prod"), "must be the user who decides: alice"},
-		"force":                                 {team.bob, decision(changev1alpha1.DecisionForce, "bob", "prod"), "bob cannot force this stage"},
-		"abort":                                 {team.alice, decision(changev1alpha1.DecisionAbort, "alice", ""), ""},
-		"another author":                        {team.bob, func(order *changev1alpha1.ChangeOrder) { order.Spec.Author = "bob" }, "cannot change: create another one"},
+		"promote without permission": {team.alice, promote("alice"), "alice cannot promote the change"},
+		"as another user":            {team.alice, promote("bob"), "spec.promotedBy must be the user"},
+		"promote":                    {team.bob, promote("bob"), ""},
+		"approve":                    {team.bob, decision(changev1alpha1.DecisionApprove, "bob", "prod"), ""},
+		"approve another stage":      {team.bob, decision(changev1alpha1.DecisionApprove, "bob", "dev"), "bob cannot approve or reject this stage"},
+		"approve without permission": {team.alice, decision(changev1alpha1.DecisionApprove, "alice", "prod"), "alice cannot approve or reject this stage"},
+		"approve as another user":    {team.alice, decision(changev1alpha1.DecisionApprove, "bob", "prod"), "must be the user who decides: alice"},
+		"force":                      {team.bob, decision(changev1alpha1.DecisionForce, "bob", "prod"), "bob cannot force this stage"},
+		"abort":                      {team.alice, decision(changev1alpha1.DecisionAbort, "alice", ""), ""},
+		"another author":             {team.bob, func(order *changev1alpha1.ChangeOrder) { order.Spec.Author = "bob" }, "cannot change: create another one"},
 	} {
-		if err := change(row.by, row.change); row.want == "" && err != nil || row.want != "" && (err == nil || !strings.Contains(err.Error(), row.want)) {
-			t.Errorf("%s: got %v, want %q", name, err, row.want)
+		if err := change(tc.by, tc.change); tc.want == "" && err != nil || tc.want != "" && (err == nil || !strings.Contains(err.Error(), tc.want)) {
+			t.Errorf("%s: got %v, want %q", name, err, tc.want)
 		}
 	}
 	record := &changev1alpha1.ChangeRecord{ObjectMeta: team.named("forged"), Spec: changev1alpha1.ChangeRecordSpec{Order: "greeting", Type: "Ended", Time: metav1.NowMicro()}}

@@ -12,18 +12,19 @@ import (
 )
 
 // PreviewVariants returns the variants that the hub would create or update for the stages of a base, given the Spaces of its namespace.
-// problems say why a stage gets none, and notes what waits.
+// problems explain why a stage gets none, and notes describe pending steps.
 func PreviewVariants(base *changev1alpha1.Space, spaces []changev1alpha1.Space) (written []*changev1alpha1.Space, problems, notes []string) {
 	return stages.Preview(base, spaces)
 }
 
-// PreviewApply returns what a Space with target.hub makes of an object, which may be nil, or why it leaves the object alone.
+// PreviewApply returns the object as a Space with target.hub would apply it, or the reason for skipping it. live may be
+// nil.
 func PreviewApply(space client.ObjectKey, live, declared *unstructured.Unstructured) (next *unstructured.Unstructured, obstacle string) {
 	return hubtarget.PreviewApply(space, live, declared)
 }
 
 // PreviewRemovals names the objects that a Space with target.hub has applied and no longer declares, if it keeps them or needs a
-// confirmation. It deletes the others at once.
+// confirmation. It deletes the others immediately.
 func PreviewRemovals(
 	ctx context.Context, hubReader client.Reader, space *changev1alpha1.Space, applied, declared []*unstructured.Unstructured,
 ) (kept, unconfirmed []string, err error) {

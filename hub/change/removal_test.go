@@ -27,7 +27,7 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// applications are a package with Applications of these names.
+// applications returns a package with Applications of these names.
 func applications(names ...string) content.Files {
 	files := content.Files{"Kptfile": settings("shop", "")["Kptfile"], "definition.yaml": definition}
 	for _, name := range names {
@@ -54,7 +54,7 @@ func (t *team) publishShop(from, workspace string, files content.Files) {
 // awaitComponents waits until the first clusters have exactly these Components, each given as one string.
 func (t *team) awaitComponents(want ...string) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		for i, cluster := range simulated.Names(len(want)) {
 			works := &workv1.ManifestWorkList{}
 			testkit.Must(t, t.admin.Client.List(t.Context(), works, client.InNamespace(cluster)))
@@ -73,7 +73,7 @@ func (t *team) awaitComponents(want ...string) {
 }
 
 // An Application that is renamed or dropped leaves each cluster in its turn.
-func TestASpaceRemovesInTheOrderOfItsStrategy(t *testing.T) {
+func TestSpaceRemovalFollowsStrategy(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", applications("old", "extra"))
 	team.editShop(func(space *changev1alpha1.Space) {
@@ -94,7 +94,7 @@ func TestASpaceRemovesInTheOrderOfItsStrategy(t *testing.T) {
 	team.awaitComponents("new-web", "extra-web old-web")
 	team.editShop(func(space *changev1alpha1.Space) { space.Spec.Target.RolloutStrategy = nil })
 	team.awaitComponents("new-web", "new-web")
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		apps := &corev1alpha1.ApplicationList{}
 		if testkit.Must(team, team.admin.Client.List(t.Context(), apps, client.InNamespace(team.namespace))); len(apps.Items) != 1 {
 			return fmt.Sprintf("there are %d Applications, want 1", len(apps.Items))
@@ -104,7 +104,7 @@ func TestASpaceRemovesInTheOrderOfItsStrategy(t *testing.T) {
 }
 
 // A window holds the removals of a complete release, and the limit holds them after that.
-func TestAWindowAndTheLimitHoldRemovals(t *testing.T) {
+func TestWindowAndLimitHoldRemovals(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", applications("app"))
 	team.editShop(func(space *changev1alpha1.Space) {
@@ -118,7 +118,7 @@ func TestAWindowAndTheLimitHoldRemovals(t *testing.T) {
 	testkit.Must(team, team.admin.Client.Create(t.Context(), window))
 	t.Cleanup(func() { _ = team.admin.Client.Delete(context.WithoutCancel(t.Context()), window) }) // it may be gone
 	app := &corev1alpha1.Application{ObjectMeta: team.named("app")}
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); app.Annotations[corev1alpha1.HoldRemovalAnnotation] == "" {
 			return "the window does not hold the Application"
 		}

@@ -29,8 +29,8 @@ import (
 	"wheelwright.dev/wheelwright/test/simulated"
 )
 
-// followed is an ordinary repository that the Space shop of a team follows.
-type followed struct {
+// gitFixture is an ordinary repository that the Space shop of a team follows.
+type gitFixture struct {
 	*team
 	server  *gitserver.Server
 	url     string
@@ -38,14 +38,14 @@ type followed struct {
 	fetches int
 }
 
-func newFollowed(t *testing.T) *followed {
-	made := &followed{team: newTeam(t), files: content.Files{}}
-	made.server, made.url, _ = made.git()
-	return made
+func newGitFixture(t *testing.T) *gitFixture {
+	f := &gitFixture{team: newTeam(t), files: content.Files{}}
+	f.server, f.url, _ = f.git()
+	return f
 }
 
 // commit adds or replaces files, and returns the commit.
-func (f *followed) commit(subject string, files content.Files) string {
+func (f *gitFixture) commit(subject string, files content.Files) string {
 	f.Helper()
 	maps.Copy(f.files, files)
 	commit, err := f.server.Commit(f.Context(), "old", subject, f.files)
@@ -58,31 +58,31 @@ func greet(greeting string) content.Files {
 }
 
 // base is a Space that fetches only when it is asked to.
-func (f *followed) base() *changev1alpha1.Space {
+func (f *gitFixture) base() *changev1alpha1.Space {
 	return &changev1alpha1.Space{ObjectMeta: f.named("shop"), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop"},
 		Git:     &changev1alpha1.GitSource{Repo: f.url, Directory: "deploy", Poll: &metav1.Duration{Duration: time.Hour}},
 	}}
 }
 
-func (f *followed) variant(name string) *changev1alpha1.Space {
+func (f *gitFixture) variant(name string) *changev1alpha1.Space {
 	return &changev1alpha1.Space{ObjectMeta: f.named(name), Spec: changev1alpha1.SpaceSpec{
 		Package: changev1alpha1.SpacePackage{Repository: "shop", Name: name}, Upstream: "shop", CloneUpstream: true,
 		Target: &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)},
 	}}
 }
 
-func (f *followed) patch(as changes.Hub, object client.Object, patch string) error {
+func (f *gitFixture) patch(as changes.Hub, object client.Object, patch string) error {
 	return as.Client.Patch(f.Context(), object, client.RawPatch(types.MergePatchType, []byte(patch)))
 }
 
 // fetch triggers a fetch, as a user who may not approve, and waits for a message.
-func (f *followed) fetch(message string) *changev1alpha1.Space {
+func (f *gitFixture) fetch(message string) *changev1alpha1.Space {
 	f.Helper()
 	f.fetches++
 	testkit.Must(f, f.patch(f.alice, f.base(), fmt.Sprintf(`{"metadata": {"annotations": {%q: "%d"}}}`, changev1alpha1.FetchAnnotation, f.fetches)))
 	var space *changev1alpha1.Space
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		if space = f.awaitSpace("shop", condition.SourceReady, message); space.Status.Git.LastHandledFetch != fmt.Sprint(f.fetches) {
 			return "the fetch is not handled"
 		}
@@ -91,9 +91,9 @@ func (f *followed) fetch(message string) *changev1alpha1.Space {
 	return space
 }
 
-func (f *followed) awaitRelease(name string, number int64) (space *changev1alpha1.Space) {
+func (f *gitFixture) awaitRelease(name string, number int64) (space *changev1alpha1.Space) {
 	f.Helper()
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		if space = f.awaitSpace(name, condition.Ready, ""); space.Status.Release == nil || space.Status.Release.Revision != number {
 			return fmt.Sprintf("Space %s has not released revision %d: %+v", name, number, space.Status)
 		}
@@ -103,13 +103,13 @@ func (f *followed) awaitRelease(name string, number int64) (space *changev1alpha
 }
 
 // awaitRevisions waits until the base has exactly these revisions, each as its number and lifecycle.
-func (f *followed) awaitRevisions(want string) {
+func (f *gitFixture) awaitRevisions(want string) {
 	f.Helper()
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		all, got := &packagev1alpha1.PackageRevisionList{}, []string(nil)
 		testkit.Must(f, f.admin.Client.List(f.Context(), all, client.InNamespace(f.namespace), client.MatchingFields{"spec.packageName": "shop"}))
-		for _, one := range all.Items {
-			got = append(got, fmt.Sprint(one.Status.Revision, one.Status.Lifecycle))
+		for _, revision := range all.Items {
+			got = append(got, fmt.Sprint(revision.Status.Revision, revision.Status.Lifecycle))
 		}
 		if slices.Sort(got); strings.Join(got, " ") != want {
 			return fmt.Sprintf("the revisions are %v, want %s", got, want)
@@ -118,8 +118,8 @@ func (f *followed) awaitRevisions(want string) {
 	})
 }
 
-func TestASpaceFollowsABranch(t *testing.T) {
-	f := newFollowed(t)
+func TestSpaceFollowsBranch(t *testing.T) {
+	f := newGitFixture(t)
 	first := f.commit("Add the shop", greet("hello"))
 	space := f.base()
 	space.Spec.Target, space.Spec.Git.RevisionHistoryLimit = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(1)}, 2
@@ -143,7 +143,7 @@ func TestASpaceFollowsABranch(t *testing.T) {
 	space = f.fetch("is published as revision 2")
 	f.awaitRevisions("1Published 2Published")
 
-	// What a person publishes, such as a rollback, stays until the content changes in git.
+	// A revision that a user publishes, such as a rollback, stays until the content changes in git.
 	f.edit("shop", strings.TrimPrefix(space.Status.Git.PackageRevision, "shop.shop."), "hotfix", "urgent")
 	f.fetch("revision 3 is not from git")
 	f.commit("Greet as at first", greet("hello"))
@@ -161,8 +161,8 @@ func TestASpaceFollowsABranch(t *testing.T) {
 	}
 }
 
-func TestSourcesNeedThePermissionToApprove(t *testing.T) {
-	f := newFollowed(t)
+func TestSourceRequiresApprovePermission(t *testing.T) {
+	f := newGitFixture(t)
 	f.commit("Add the shop", greet("hello"))
 	refused := func(err error, message string) {
 		t.Helper()
@@ -171,9 +171,9 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 		}
 	}
 	testkit.Must(f, f.patch(f.admin, &packagev1alpha1.Repository{ObjectMeta: f.named("shop")}, `{"spec": {"approvalPolicy": "SecondPerson"}}`))
-	testkit.Eventually(f, patience, func() string { // admission has a cache of its own
+	testkit.Eventually(f, waitTimeout, func() string { // admission has a cache of its own
 		if err := f.bob.Client.Create(t.Context(), f.base(), client.DryRunAll); !strings.Contains(fmt.Sprint(err), "set spec.proposedBy") {
-			return fmt.Sprint("a source without a proposer gives ", err)
+			return fmt.Sprint("a source without a proposer: got ", err)
 		}
 		return ""
 	})
@@ -197,7 +197,7 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 	revision, err := f.admin.Get(t.Context(), space.Status.Git.PackageRevision)
 	testkit.Must(f, err)
 
-	// Nobody can have the hub approve other files.
+	// Users cannot make the hub approve other files.
 	testkit.Must(f, f.patch(f.alice, revision, `{"spec": {"lifecycle": "Draft"}}`))
 	f.awaitSpace("shop", condition.SourceReady, "was rejected")
 	refused(f.patch(f.alice, revision, `{"spec": {"resources": "push-mine"}}`), "cannot be changed")
@@ -211,14 +211,14 @@ func TestSourcesNeedThePermissionToApprove(t *testing.T) {
 		return f.patch(as, revision, fmt.Sprintf(`{"spec": {"lifecycle": "Published", "approval": {"by": %q, "resources": %q}}}`, user, revision.Status.Resources))
 	}
 	refused(approve(f.bob, "bob"), "second person")
-	testkit.Must(f, approve(f.person("carol", rbacv1.PolicyRule{
+	testkit.Must(f, approve(f.newUser("carol", rbacv1.PolicyRule{
 		APIGroups: []string{"package.wheelwright.dev"}, Resources: []string{"packagerevisions", "packagerevisions/approval"}, Verbs: []string{"*"},
 	}), "carol"))
 	f.awaitSpace("shop", condition.SourceReady, "is published as revision 1")
 }
 
-func TestVariantsCloneAChartFromATag(t *testing.T) {
-	f := newFollowed(t)
+func TestVariantsCloneTaggedChart(t *testing.T) {
+	f := newGitFixture(t)
 	for _, name := range []string{"shop-dev", "shop-prod"} { // before their upstream exists
 		testkit.Must(f, f.bob.Client.Create(t.Context(), f.variant(name)))
 	}
@@ -239,7 +239,7 @@ func TestVariantsCloneAChartFromATag(t *testing.T) {
 }
 
 func TestDeployFollowsGit(t *testing.T) {
-	f := newFollowed(t)
+	f := newGitFixture(t)
 	f.commit("Add the shop", greet("hello"))
 	run := func(d deploy.Deployment) error {
 		d.Hub, d.Name, d.Repository, d.Report = f.admin.Hub, "shop", "shop", func(string) {}
@@ -266,21 +266,21 @@ func TestDeployFollowsGit(t *testing.T) {
 	}
 }
 
-func TestClearingTheLastExecutableBitReachesGit(t *testing.T) {
-	f := newFollowed(t)
+func TestClearedExecutableBitReachesGit(t *testing.T) {
+	f := newGitFixture(t)
 	testkit.Must(f, f.admin.Client.Create(t.Context(), &packagev1alpha1.Repository{ObjectMeta: f.named("old"), Spec: packagev1alpha1.RepositorySpec{
 		Type: packagev1alpha1.RepositoryTypeGit, Git: &packagev1alpha1.GitRepository{Repo: f.url},
 	}}))
-	for _, row := range []struct {
+	for _, tc := range []struct {
 		executables []string
 		mode        string
 	}{{[]string{"run.sh"}, "100755"}, {nil, "100644"}} {
 		files := settings("web", "hello")
 		files["run.sh"] = "true"
-		files.SetExecutables(row.executables)
+		files.SetExecutables(tc.executables)
 		testkit.Must(f, (&deploy.Deployment{Hub: f.admin.Hub, Name: "web", Repository: "old", Files: files, Report: func(string) {}}).Publish(t.Context()))
-		if entry, err := f.server.Git(t.Context(), "old", "ls-tree", "main", "web/run.sh"); !strings.HasPrefix(entry, row.mode) {
-			t.Errorf("the branch has %q, want the mode %s (%v)", entry, row.mode, err)
+		if entry, err := f.server.Git(t.Context(), "old", "ls-tree", "main", "web/run.sh"); !strings.HasPrefix(entry, tc.mode) {
+			t.Errorf("the branch has %q, want the mode %s (%v)", entry, tc.mode, err)
 		}
 	}
 }

@@ -39,8 +39,8 @@ spec:
       outputs: [{name: "config", value: {apiVersion: "v1", kind: "ConfigMap", data: image: parameters.image}}]
 `
 
-// A Space delivers what is published, corrects what others change, and takes everything away when it goes.
-func TestASpaceDeliversItsPackage(t *testing.T) {
+// A Space releases its published package, repairs drift, and deletes its Applications when it is deleted.
+func TestSpaceReleasesPackage(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	team.space("shop-dev", "shop", "Development", nil)
@@ -54,12 +54,12 @@ func TestASpaceDeliversItsPackage(t *testing.T) {
 	app.Spec.Placement.Clusters, app.Spec.Paused = simulated.Names(3), true
 	delete(app.Labels, changev1alpha1.SpaceUIDLabel)
 	testkit.Must(team, team.admin.Client.Update(t.Context(), app))
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if testkit.Must(team, get()); len(app.Spec.Placement.Clusters) != 2 || app.Spec.Paused || app.Labels[changev1alpha1.SpaceUIDLabel] == "" {
-			return "the Application is still as somebody left it"
+			return "the Application's drift is not repaired"
 		}
 		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(unwanted), unwanted); client.IgnoreNotFound(err) != nil || err == nil {
-			return "what is not in the package is still there"
+			return "the extra Application is not pruned"
 		}
 		return ""
 	})
@@ -68,7 +68,7 @@ func TestASpaceDeliversItsPackage(t *testing.T) {
 	team.publish("shop-dev", "empty", packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeEdit, Edit: &packagev1alpha1.PackageEditTaskSpec{Source: packagev1alpha1.PackageRevisionRef{Name: "shop.shop-dev.main"}}}, empty)
 	team.awaitSpace("shop-dev", condition.Ready, "revision 2 is not released, and revision 1 stays: package shop-dev has nothing to deliver")
 	testkit.Must(team, team.admin.Client.Delete(t.Context(), space))
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if err := get(); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the Application is still there"
 		}
@@ -76,8 +76,8 @@ func TestASpaceDeliversItsPackage(t *testing.T) {
 	})
 }
 
-// Of two Spaces that deliver the same object, the second is refused, and what cannot be delivered at all cannot be proposed.
-func TestWhatCannotBeReleased(t *testing.T) {
+// A second Space that releases the same object is refused, and an undeliverable package cannot be proposed.
+func TestInvalidReleases(t *testing.T) {
 	team := newTeam(t)
 	files := settings("shop", "hello")
 	files["app.yaml"], files["definition.yaml"] = application, definition
@@ -97,38 +97,38 @@ func TestWhatCannotBeReleased(t *testing.T) {
 	} {
 		pushed := settings("shop-dev", "hello")
 		pushed["definition.yaml"], pushed["app.yaml"] = files["definition.yaml"], broken
-		now, err := team.admin.Get(t.Context(), draft.Name)
+		current, err := team.admin.Get(t.Context(), draft.Name)
 		testkit.Must(team, err)
-		if _, err := team.alice.Push(t.Context(), now, pushed); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := team.alice.Push(t.Context(), current, pushed); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}
-	now, err := team.admin.Get(t.Context(), draft.Name)
+	current, err := team.admin.Get(t.Context(), draft.Name)
 	testkit.Must(team, err)
-	proposed := now.DeepCopy()
+	proposed := current.DeepCopy()
 	proposed.Spec.Lifecycle, proposed.Spec.ProposedBy = packagev1alpha1.Proposed, "alice"
-	if err := team.alice.Client.Patch(t.Context(), proposed, client.MergeFrom(now)); err == nil || !strings.Contains(err.Error(), "it cannot be proposed yet: ") {
+	if err := team.alice.Client.Patch(t.Context(), proposed, client.MergeFrom(current)); err == nil || !strings.Contains(err.Error(), "it cannot be proposed yet: ") {
 		t.Errorf("proposing it: %v", err)
 	}
 	third := simulated.Names(3)[2]
 	files["app.yaml"] += "  placement: {clusters: [" + third + "]}\n"
-	if _, err := team.alice.Push(t.Context(), now, files); err == nil || !strings.Contains(err.Error(), "does not select "+third+": change spec.target of the Space") {
+	if _, err := team.alice.Push(t.Context(), current, files); err == nil || !strings.Contains(err.Error(), "does not select "+third+": change spec.target of the Space") {
 		t.Errorf("for another cluster: %v", err)
 	}
 	space, err := team.admin.Space(t.Context(), "shop-dev")
 	testkit.Must(team, err)
 	space.Spec.Target.Clusters = simulated.Names(3)
 	testkit.Must(team, team.admin.Client.Update(t.Context(), space))
-	testkit.Eventually(team, patience, func() string {
-		if now, err := team.admin.Get(t.Context(), draft.Name); err != nil || !meta.IsStatusConditionTrue(now.Status.Conditions, condition.Ready) {
+	testkit.Eventually(team, waitTimeout, func() string {
+		if current, err := team.admin.Get(t.Context(), draft.Name); err != nil || !meta.IsStatusConditionTrue(current.Status.Conditions, condition.Ready) {
 			return "the package still does not suit the Space"
 		}
 		return ""
 	})
 }
 
-// Deleting what is delivered takes the right to approve, and empties no cluster.
-func TestADeletedRevisionStaysOnTheClusters(t *testing.T) {
+// Deleting a released revision requires the permission to approve, and removes nothing from clusters.
+func TestDeletedRevisionStaysDelivered(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	team.space("shop-dev", "shop", "Development", nil)
@@ -140,30 +140,30 @@ func TestADeletedRevisionStaysOnTheClusters(t *testing.T) {
 	_, err = team.alice.Hub.Change(t.Context(), only, func(spec *packagev1alpha1.PackageRevisionSpec) { spec.Lifecycle = packagev1alpha1.DeletionProposed })
 	testkit.Must(team, err)
 	if err := team.alice.Hub.Delete(t.Context(), only.Name); err == nil || !strings.Contains(err.Error(), "alice cannot delete it") {
-		t.Errorf("alice has deleted what is delivered: %v", err)
+		t.Errorf("alice has deleted the released revision: %v", err)
 	}
 	testkit.Must(team, team.bob.Hub.Delete(t.Context(), only.Name))
 	team.awaitSpace("shop-dev", condition.Ready, "revision 1 stays: package shop-dev has no published revision")
-	now := app.DeepCopy()
-	if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), now); err != nil || now.UID != app.UID || !now.DeletionTimestamp.IsZero() {
+	current := app.DeepCopy()
+	if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), current); err != nil || current.UID != app.UID || !current.DeletionTimestamp.IsZero() {
 		t.Errorf("the Application is gone: %v", err)
 	}
 	team.target("shop-dev", nil)
-	testkit.Eventually(team, patience, func() string {
-		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), now); client.IgnoreNotFound(err) != nil || err == nil {
+	testkit.Eventually(team, waitTimeout, func() string {
+		if err := team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), current); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the Application is still there, without a target"
 		}
 		return ""
 	})
 }
 
-// What somebody may not publish is not in the way of those who may.
-func TestVariantsCanBeTriedAgain(t *testing.T) {
+// A forbidden attempt leaves nothing behind that blocks an authorized user.
+func TestVariantOperationsCanBeRetried(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
 	create := func(by changes.Hub) error {
-		made := &changev1alpha1.Space{ObjectMeta: team.named("shop-dev"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Name: "shop-dev"}, Upstream: "shop"}}
-		_, err := by.CreateVariant(t.Context(), made, true)
+		variant := &changev1alpha1.Space{ObjectMeta: team.named("shop-dev"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Name: "shop-dev"}, Upstream: "shop"}}
+		_, err := by.CreateVariant(t.Context(), variant, true)
 		return err
 	}
 	promote := func(by changes.Hub) error {
@@ -177,7 +177,7 @@ func TestVariantsCanBeTriedAgain(t *testing.T) {
 		if err := try(team.alice); err == nil || !strings.Contains(err.Error(), "forbidden") {
 			t.Fatalf("alice may not publish, and got %v", err)
 		}
-		testkit.Eventually(team, patience, func() string { // what is deleted takes a moment to go
+		testkit.Eventually(team, waitTimeout, func() string { // deletion is asynchronous
 			if err := try(team.bob); err != nil {
 				return err.Error()
 			}
@@ -186,8 +186,8 @@ func TestVariantsCanBeTriedAgain(t *testing.T) {
 	}
 }
 
-// While a ChangeWindow is closed, nothing new is delivered, and it is when that ends.
-func TestAWindowHoldsReleases(t *testing.T) {
+// New revisions are not released until a closed ChangeWindow opens.
+func TestWindowHoldsReleases(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	window := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: team.namespace}, Spec: changev1alpha1.ChangeWindowSpec{
@@ -207,18 +207,18 @@ func TestAWindowHoldsReleases(t *testing.T) {
 	team.awaitSpace("shop-prod", condition.Succeeded, "revision 2 was healthy on all clusters")
 }
 
-// A release that is under way stops where it is when a ChangeWindow closes, whatever else is changed.
-func TestAClosedWindowStopsARelease(t *testing.T) {
+// A closing ChangeWindow pauses a release in progress, regardless of other edits.
+func TestClosedWindowPausesRelease(t *testing.T) {
 	team := newTeam(t)
 	team.space("shop", "", "Base", settings("shop", "hello"))
-	made := &changev1alpha1.Space{ObjectMeta: team.named("shop-dev"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop-dev"}, Upstream: "shop"}}
-	made.Annotations = map[string]string{"team": team.namespace}
-	made.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2), RolloutStrategy: &clusterv1alpha1.RolloutStrategy{
+	variant := &changev1alpha1.Space{ObjectMeta: team.named("shop-dev"), Spec: changev1alpha1.SpaceSpec{Package: changev1alpha1.SpacePackage{Repository: "shop", Name: "shop-dev"}, Upstream: "shop"}}
+	variant.Annotations = map[string]string{"team": team.namespace}
+	variant.Spec.Target = &corev1alpha1.ApplicationPlacement{Clusters: simulated.Names(2), RolloutStrategy: &clusterv1alpha1.RolloutStrategy{
 		Type: clusterv1alpha1.Progressive, Progressive: &clusterv1alpha1.RolloutProgressive{
 			MaxConcurrency: intstr.FromInt32(1), RolloutConfig: clusterv1alpha1.RolloutConfig{MinSuccessTime: metav1.Duration{Duration: time.Hour}},
 		},
 	}}
-	_, err := team.bob.CreateVariant(t.Context(), made, true)
+	_, err := team.bob.CreateVariant(t.Context(), variant, true)
 	testkit.Must(team, err)
 	team.awaitSpace("shop-dev", condition.Synced, "revision 1 is on 1 of 2 clusters")
 	window := &changev1alpha1.ChangeWindow{ObjectMeta: metav1.ObjectMeta{Name: team.namespace}, Spec: changev1alpha1.ChangeWindowSpec{
@@ -234,16 +234,16 @@ func TestAClosedWindowStopsARelease(t *testing.T) {
 		testkit.Must(team, team.admin.Client.Patch(t.Context(), next, client.MergeFrom(space)))
 	}
 	app := &corev1alpha1.Application{ObjectMeta: team.named("shop-dev-manifests")}
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if testkit.Must(team, team.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(app), app)); !app.Spec.Paused {
 			return "the Application is not paused"
 		}
 		return ""
 	})
 	change(func(space *changev1alpha1.Space) { space.Spec.Target.RolloutStrategy = nil })
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if space, err := team.admin.Space(t.Context(), "shop-dev"); err != nil || space.Status.ObservedGeneration != space.Generation {
-			return "the hub has not looked at the Space"
+			return "the hub has not reconciled the Space"
 		}
 		return ""
 	})
@@ -255,8 +255,8 @@ func TestAClosedWindowStopsARelease(t *testing.T) {
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 1 was healthy on all clusters")
 }
 
-// An order that is paused keeps its change from clusters, and one that is aborted takes its drafts along.
-func TestAPausedChangeStaysWhereItIs(t *testing.T) {
+// A paused order holds its change, and an aborted order deletes its drafts.
+func TestPauseAndAbortOrder(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop-prod", "main", "own", "servus")
@@ -276,7 +276,7 @@ func TestAPausedChangeStaysWhereItIs(t *testing.T) {
 	})
 	testkit.Must(team, err)
 	team.awaitOrder("greeting", changev1alpha1.PhaseAborted, "alice has aborted it: enough")
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		left := &packagev1alpha1.PackageRevisionList{}
 		testkit.Must(team, team.admin.Client.List(t.Context(), left, client.InNamespace(team.namespace), client.MatchingLabels{changev1alpha1.OrderLabel: "greeting"}))
 		for _, revision := range left.Items {

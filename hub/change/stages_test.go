@@ -28,7 +28,7 @@ import (
 )
 
 // staged returns a base with stages in YAML, in which @1 and @2 stand for clusters.
-func (f *followed) staged(stages string) *changev1alpha1.Space {
+func (f *gitFixture) staged(stages string) *changev1alpha1.Space {
 	base := f.base()
 	base.Spec.Workflow = &changev1alpha1.SpaceWorkflow{}
 	testkit.Must(f, yaml.UnmarshalStrict([]byte(withClusters(stages)), &base.Spec.Workflow.Stages))
@@ -41,25 +41,25 @@ func withClusters(text string) string {
 }
 
 // editBase applies one operation of a JSON patch in YAML.
-func (f *followed) editBase(as changes.Hub, operation string) error {
+func (f *gitFixture) editBase(as changes.Hub, operation string) error {
 	patch, err := yaml.YAMLToJSON([]byte("[" + withClusters(operation) + "]"))
 	testkit.Must(f, err)
 	return as.Client.Patch(f.Context(), f.base(), client.RawPatch(types.JSONPatchType, patch))
 }
 
-// awaitAutomatic waits until the hub has created an order, and it says something.
-func (f *followed) awaitAutomatic(name string, phase changev1alpha1.ChangeOrderPhase, message string) {
+// awaitAutomatic waits until the hub has created an order with the given phase and message.
+func (f *gitFixture) awaitAutomatic(name string, phase changev1alpha1.ChangeOrderPhase, message string) {
 	f.Helper()
-	testkit.Retry(f, patience, func(ctx context.Context) error {
+	testkit.Retry(f, waitTimeout, func(ctx context.Context) error {
 		_, err := f.admin.Order(ctx, name)
 		return err
 	})
 	f.awaitOrder(name, phase, message)
 }
 
-func (f *followed) expectDelivered(application, want string) {
+func (f *gitFixture) expectDelivered(application, want string) {
 	f.Helper()
-	testkit.Eventually(f, patience, func() string {
+	testkit.Eventually(f, waitTimeout, func() string {
 		app := &corev1alpha1.Application{}
 		err := f.admin.Client.Get(f.Context(), client.ObjectKey{Namespace: f.namespace, Name: application}, app)
 		if spec, _ := yaml.Marshal(app.Spec); !strings.Contains(string(spec), want) {
@@ -69,7 +69,7 @@ func (f *followed) expectDelivered(application, want string) {
 	})
 }
 
-func (f *followed) expectRefusal(err error, message string) {
+func (f *gitFixture) expectRefusal(err error, message string) {
 	f.Helper()
 	if !apierrors.IsForbidden(err) && !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), message) {
 		f.Fatalf("got %v, want a refusal with %q", err, message)
@@ -80,8 +80,8 @@ func overlay(name, stage string) content.Files {
 	return content.Files{"deploy/overlays/" + name + "/kustomization.yaml": "resources: [../../../shared]\nnameSuffix: -" + stage}
 }
 
-func TestOneSpaceTakesItsOverlaysThroughItsStages(t *testing.T) {
-	f := newFollowed(t)
+func TestStagesWithOverlays(t *testing.T) {
+	f := newGitFixture(t)
 	approve := func(order string) {
 		t.Helper()
 		f.awaitAutomatic(order, changev1alpha1.PhaseWaiting, "stage prod needs 1 more approval")
@@ -94,7 +94,7 @@ func TestOneSpaceTakesItsOverlaysThroughItsStages(t *testing.T) {
 		testkit.Must(t, err)
 	}
 	all := rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}
-	owner := f.person("owner", all)
+	owner := f.newUser("owner", all)
 	testkit.Must(t, f.admin.Client.Delete(t.Context(), &packagev1alpha1.Repository{ObjectMeta: f.named("shop")}))
 	f.commit("Add dev", overlay("dev", "dev"))
 	f.commit("Add prod", overlay("prod", "prod"))
@@ -141,7 +141,7 @@ func TestOneSpaceTakesItsOverlaysThroughItsStages(t *testing.T) {
 	f.expectDelivered("shop-qa-manifests", "name: settings-qa")
 	f.expectRefusal(f.alice.Client.Delete(t.Context(), f.variant("shop-qa")), "on stage qa")
 	testkit.Must(t, owner.Client.Delete(t.Context(), f.base()))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		spaces := &changev1alpha1.SpaceList{}
 		if testkit.Must(t, f.admin.Client.List(t.Context(), spaces, client.InNamespace(f.namespace))); len(spaces.Items) > 0 {
 			return fmt.Sprintf("there is still %+v", spaces.Items[0])
@@ -150,8 +150,8 @@ func TestOneSpaceTakesItsOverlaysThroughItsStages(t *testing.T) {
 	})
 }
 
-func TestStagesNeedWhatTheirVariantsNeed(t *testing.T) {
-	f := newFollowed(t)
+func TestStageValidation(t *testing.T) {
+	f := newGitFixture(t)
 	const dev = "{name: dev, target: {clusters: [@1]}"
 	elsewhere, variant := f.staged("["+dev+"}]"), f.variant("shop-dev")
 	elsewhere.Spec.TargetNamespace, variant.Spec.CloneUpstream, variant.Spec.Path = "default", false, "overlays/dev"
@@ -177,8 +177,8 @@ func TestStagesNeedWhatTheirVariantsNeed(t *testing.T) {
 	}
 }
 
-func TestValuesFilesOfARemoteChart(t *testing.T) {
-	f := newFollowed(t)
+func TestRemoteChartValuesFiles(t *testing.T) {
+	f := newGitFixture(t)
 	files := content.Files{
 		"deploy/dev.yaml": "stage: development", "shared/extra.yaml": "extra: outside",
 		withClusters("deploy/clusters/@1.yaml"): "cluster: first", withClusters("deploy/clusters/@2.yaml"): "cluster: second",

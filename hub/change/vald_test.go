@@ -13,9 +13,9 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-func TestOnlySpacesWithValdNeedItsPermission(t *testing.T) {
+func TestValdSpaceRequiresPermission(t *testing.T) {
 	team := newTeam(t)
-	carol := team.person("carol",
+	carol := team.newUser("carol",
 		rbacv1.PolicyRule{APIGroups: []string{"change.wheelwright.dev"}, Resources: []string{"spaces"}, Verbs: []string{"*"}},
 		rbacv1.PolicyRule{APIGroups: []string{"core.wheelwright.dev"}, Resources: []string{"applications"}, Verbs: []string{"create"}})
 	space := &changev1alpha1.Space{ObjectMeta: team.named("search")}

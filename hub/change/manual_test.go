@@ -14,8 +14,8 @@ import (
 	"wheelwright.dev/wheelwright/shared/condition"
 )
 
-// Who may resolve a conflict, but not approve packages, gets nothing else published by it.
-func TestWhatPeopleChangeIsNotPublishedForThem(t *testing.T) {
+// A user who may resolve conflicts but not approve packages cannot use that to publish other edits.
+func TestEditedDraftNeedsApproval(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop-prod", "main", "own", "servus")
@@ -37,13 +37,13 @@ func TestWhatPeopleChangeIsNotPublishedForThem(t *testing.T) {
 	team.awaitOrder("greeting", changev1alpha1.PhaseWaiting, "its revision was edited by hand, and needs approval")
 	_, err = team.alice.Hub.Change(t.Context(), held, func(spec *packagev1alpha1.PackageRevisionSpec) { spec.Resources = "" })
 	testkit.Must(team, err)
-	// Somebody tries something else again, which has failed.
+	// A retry must keep the edited draft.
 	_, err = team.alice.Change(t.Context(), "greeting", func(order *changev1alpha1.ChangeOrder) error {
 		order.Spec.Decisions = []changev1alpha1.Decision{{Number: 1, Type: changev1alpha1.DecisionRetry, By: "alice"}}
 		return nil
 	})
 	testkit.Must(team, err)
-	testkit.Eventually(team, patience, func() string {
+	testkit.Eventually(team, waitTimeout, func() string {
 		if order, err := team.admin.Order(t.Context(), "greeting"); err != nil || order.Status.Decisions == 0 {
 			return "the hub has not tried again"
 		}
@@ -59,8 +59,8 @@ func TestWhatPeopleChangeIsNotPublishedForThem(t *testing.T) {
 	}
 }
 
-// What an aborted order has published stays from the clusters, also when the order is deleted.
-func TestADeletedOrderStaysAborted(t *testing.T) {
+// The revisions of an aborted order stay held back, even after the order is deleted.
+func TestDeletedOrderStaysAborted(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	target := team.target("shop-dev", nil)
@@ -95,8 +95,8 @@ func TestADeletedOrderStaysAborted(t *testing.T) {
 	team.awaitSpace("shop-dev", condition.Succeeded, "revision 3 was healthy")
 }
 
-// An order that is deleted on its way says in the log what it held.
-func TestADeletedOrderPublishesNothing(t *testing.T) {
+// An order that is deleted while in progress logs the revisions that it held.
+func TestDeletedOrderPublishesNothing(t *testing.T) {
 	team := newTeam(t)
 	team.component()
 	team.edit("shop", "first", "welcome", "welcome")
@@ -115,11 +115,11 @@ func TestADeletedOrderPublishesNothing(t *testing.T) {
 	draft, err = team.admin.Get(t.Context(), draft.Name)
 	testkit.Must(team, err)
 	if draft.Spec.Lifecycle != packagev1alpha1.Proposed {
-		t.Errorf("it is to be %s", draft.Spec.Lifecycle)
+		t.Errorf("lifecycle = %s, want Proposed", draft.Spec.Lifecycle)
 	}
 }
 
-// overtake makes a draft that brings the base's revision welcome to prod.
+// overtake creates a draft that merges the base's revision welcome into prod.
 func (t *team) overtake() *packagev1alpha1.PackageRevision {
 	t.Helper()
 	task := packagev1alpha1.Task{Type: packagev1alpha1.TaskTypeUpgrade, Upgrade: &packagev1alpha1.PackageUpgradeTaskSpec{
@@ -133,7 +133,7 @@ func (t *team) overtake() *packagev1alpha1.PackageRevision {
 
 func (t *team) awaitWarning(name, text string) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		order, err := t.admin.Order(t.Context(), name)
 		testkit.Must(t, err)
 		if warnings := strings.Join(order.Status.Warnings, "; "); !strings.Contains(warnings, text) {
@@ -147,7 +147,7 @@ func (t *team) awaitWarning(name, text string) {
 func (t *team) delete(order *changev1alpha1.ChangeOrder) {
 	t.Helper()
 	testkit.Must(t, t.admin.Client.Delete(t.Context(), order))
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if err := t.admin.Client.Get(t.Context(), client.ObjectKeyFromObject(order), order); client.IgnoreNotFound(err) != nil || err == nil {
 			return "the order is still there"
 		}
@@ -155,7 +155,7 @@ func (t *team) delete(order *changev1alpha1.ChangeOrder) {
 	})
 }
 
-// target changes where a Space delivers to, and returns where it did.
+// target replaces a Space's target, and returns the previous one.
 func (t *team) target(name string, target *corev1alpha1.ApplicationPlacement) *corev1alpha1.ApplicationPlacement {
 	t.Helper()
 	space, err := t.admin.Space(t.Context(), name)
