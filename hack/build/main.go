@@ -1,11 +1,11 @@
 // Command build builds the programs of a fleet before they are needed, and prints where they
-// are. What is built already is not built again.
+// are. Up-to-date programs are not rebuilt. run lists the targets.
 //
 //	go run ./hack/build               both of the following
 //	go run ./hack/build controlplane  etcd, Kubernetes and kwok, into the user's cache
 //	go run ./hack/build wheelwright   hub, agent and wheel, into bin/
 //
-// What the Dockerfile copies is only built when asked for, for both architectures, with the version that VERSION names:
+// The binaries for the Dockerfile are built only on request, for both architectures, and stamped with VERSION:
 //
 //	VERSION=v0.1.0 go run ./hack/build image
 package main
@@ -25,11 +25,11 @@ import (
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	what := os.Args[1:]
-	if len(what) == 0 {
-		what = []string{"wheelwright", "controlplane"}
+	targets := os.Args[1:]
+	if len(targets) == 0 {
+		targets = []string{"wheelwright", "controlplane"}
 	}
-	for _, name := range what {
+	for _, name := range targets {
 		path, err := run(ctx, name)
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
@@ -39,7 +39,7 @@ func main() {
 	}
 }
 
-// run builds one thing and returns the path of the result.
+// run builds one target and returns the path of the result.
 func run(ctx context.Context, name string) (string, error) {
 	switch name {
 	case "controlplane":
