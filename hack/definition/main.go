@@ -13,7 +13,7 @@ import (
 	"wheelwright.dev/wheelwright/shared/definition"
 )
 
-// header is written by hand, as are the blocks under it: a YAML encoder quotes text that has tabs, as CUE has.
+// header and the blocks below it are formatted manually, because a YAML encoder would quote tab-indented CUE.
 const header = `# Generated from %s by 'make generate'.
 apiVersion: %s
 kind: ComponentDefinition
@@ -36,14 +36,14 @@ func main() {
 }
 
 func run(folder string) error {
-	read, err := definition.FromDirectory(os.DirFS(filepath.Dir(folder)), filepath.Base(folder))
+	def, err := definition.FromDirectory(os.DirFS(filepath.Dir(folder)), filepath.Base(folder))
 	if err != nil {
 		return err
 	}
-	fmt.Printf(header, filepath.ToSlash(folder), corev1alpha1.GroupVersion, read.Name, read.APIVersion)
-	for _, file := range read.FileNames() {
+	fmt.Printf(header, filepath.ToSlash(folder), corev1alpha1.GroupVersion, def.Name, def.APIVersion)
+	for _, file := range def.FileNames() {
 		fmt.Printf("    %s: |\n", file)
-		for line := range strings.Lines(read.Files[file]) {
+		for line := range strings.Lines(def.Files[file]) {
 			fmt.Print(strings.TrimRight("      "+line, " \n"), "\n")
 		}
 	}
