@@ -14,12 +14,12 @@ import (
 
 // target is one fuzz function.
 type target struct {
-	// directory of the package, from the root of the module.
+	// directory is the package's path relative to the module root.
 	directory string
 	name      string
 }
 
-// findTargets asks the test binaries of all packages that have fuzz functions in their files.
+// findTargets lists the fuzz functions whose names contain only.
 func findTargets(ctx context.Context, only string) ([]target, error) {
 	directories, err := directoriesWithTargets()
 	if err != nil {
@@ -70,11 +70,11 @@ func directoriesWithTargets() ([]string, error) {
 	return directories, nil
 }
 
-// fuzz runs the target. The error says what was found, where the input lies and how to run it again.
-func (t target) fuzz(ctx context.Context, length time.Duration, parallel int) error {
+// fuzz runs the target. The error describes the failure, the failing input and how to reproduce it.
+func (t target) fuzz(ctx context.Context, duration time.Duration, parallel int) error {
 	fmt.Printf("%-40s ", t.directory+" "+t.name)
-	// Shrinking every interesting input for a minute, as is the default, would leave no time to find any.
-	command := exec.CommandContext(ctx, "go", "test", "-run=^$", "-fuzz=^"+t.name+"$", "-fuzztime="+length.String(),
+	// By default, each interesting input is minimized for a minute, which would leave no time for fuzzing.
+	command := exec.CommandContext(ctx, "go", "test", "-run=^$", "-fuzz=^"+t.name+"$", "-fuzztime="+duration.String(),
 		fmt.Sprintf("-parallel=%d", parallel), "-fuzzminimizetime=100x", "./"+t.directory)
 	command.Env = append(os.Environ(), fmt.Sprintf("GOMAXPROCS=%d", parallel))
 	command.Cancel = func() error { return command.Process.Signal(os.Interrupt) }
@@ -88,16 +88,16 @@ func (t target) fuzz(ctx context.Context, length time.Duration, parallel int) er
 	case err == nil:
 		return nil
 	}
-	return fmt.Errorf("%s found something: %w\n\n%s\n%s", t.name, err, findings(out), t.again(out))
+	return fmt.Errorf("%s found something: %w\n\n%s\n%s", t.name, err, findings(out), t.reproduction(out))
 }
 
-// again says where the input lies that was found, and how to run it once more.
-func (t target) again(out []byte) string {
-	if match := writtenTo.FindSubmatch(out); match != nil {
+// reproduction returns the location of the failing input and a command that reruns it.
+func (t target) reproduction(out []byte) string {
+	if match := failingInput.FindSubmatch(out); match != nil {
 		file := string(match[1])
 		return fmt.Sprintf("input:     %s\nrun again: go test -run='%s/%s' ./%s\n", filepath.Join(t.directory, file), t.name, filepath.Base(file), t.directory)
 	}
-	if match := ofSeed.FindSubmatch(out); match != nil {
+	if match := failingSeed.FindSubmatch(out); match != nil {
 		return fmt.Sprintf("input:     a seed, in the function or in %s\nrun again: go test -run='%s' ./%s\n",
 			filepath.Join(t.directory, "testdata/fuzz", t.name), match[1], t.directory)
 	}
@@ -105,11 +105,11 @@ func (t target) again(out []byte) string {
 }
 
 var (
-	writtenTo = regexp.MustCompile(`Failing input written to (\S+)`)
-	ofSeed    = regexp.MustCompile(`failure while testing seed corpus entry: (\S+)`)
+	failingInput = regexp.MustCompile(`Failing input written to (\S+)`)
+	failingSeed  = regexp.MustCompile(`failure while testing seed corpus entry: (\S+)`)
 )
 
-// progress is what the last line of progress counted.
+// progress returns the execution count from the last progress line.
 func progress(out []byte) string {
 	last := ""
 	for line := range strings.Lines(string(out)) {
@@ -119,12 +119,12 @@ func progress(out []byte) string {
 	}
 	executions, _, _ := strings.Cut(last, " ")
 	if executions == "" {
-		return "only what was there before"
+		return "existing corpus only"
 	}
 	return executions + " executions"
 }
 
-// findings is the output without its lines of progress.
+// findings returns the output without progress lines.
 func findings(out []byte) string {
 	var kept strings.Builder
 	for line := range strings.Lines(string(out)) {
@@ -135,10 +135,10 @@ func findings(out []byte) string {
 	return kept.String()
 }
 
-// output is what a failed command said.
-func output(standard []byte, err error) string {
+// output returns the stdout and stderr of a failed command.
+func output(stdout []byte, err error) string {
 	if failed := (*exec.ExitError)(nil); errors.As(err, &failed) {
-		return string(standard) + string(failed.Stderr)
+		return string(stdout) + string(failed.Stderr)
 	}
-	return string(standard)
+	return string(stdout)
 }
