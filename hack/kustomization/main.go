@@ -22,7 +22,7 @@ const (
 	header    = "# Generated from charts/%s by 'make generate'.\n"
 )
 
-// values differ from the charts' own where kubectl does less than Helm: it makes no namespace.
+// values overrides the chart defaults, because kubectl, unlike Helm, does not create the namespace.
 var values = map[string]any{"createNamespace": true}
 
 func main() {
@@ -34,7 +34,7 @@ func main() {
 	}
 }
 
-// write makes the folder hold what the chart has, and nothing else.
+// write replaces the folder's contents with the rendered chart.
 func write(folder, name string) error {
 	chart, err := charts.Load(name)
 	if err != nil {
