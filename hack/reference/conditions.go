@@ -21,15 +21,15 @@ func conditions() (*page, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, one := range found {
-			isReason := strings.HasPrefix(one.name, "Reason")
+		for _, c := range found {
+			isReason := strings.HasPrefix(c.name, "Reason")
 			if !isReason && folder != "shared/condition" {
 				continue
 			}
-			if one.meaning == "" {
-				return nil, fmt.Errorf("constant %s in %s has no comment: describe it for the reference", one.name, folder)
+			if c.meaning == "" {
+				return nil, fmt.Errorf("constant %s in %s has no comment: describe it for the reference", c.name, folder)
 			}
-			if row := []string{quoted(one.value), cell(one.meaning)}; isReason {
+			if row := []string{quoted(c.value), cell(c.meaning)}; isReason {
 				reasons = append(reasons, row)
 			} else {
 				types = append(types, row)

@@ -118,8 +118,8 @@ func constraints(schema apiextensionsv1.JSONSchemaProps, required bool) (found [
 	if schema.MaxLength != nil {
 		found = append(found, fmt.Sprintf("at most %d characters", *schema.MaxLength))
 	}
-	if most := cmp.Or(schema.MaxItems, schema.MaxProperties); most != nil {
-		found = append(found, fmt.Sprintf("at most %d entries", *most))
+	if limit := cmp.Or(schema.MaxItems, schema.MaxProperties); limit != nil {
+		found = append(found, fmt.Sprintf("at most %d entries", *limit))
 	}
 	return found
 }

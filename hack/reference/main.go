@@ -1,5 +1,3 @@
-// Command reference writes docs/reference from the CRDs, the charts, the Go sources and the programs in bin. With -check, it only reports
-// pages that are out of date. Run it in the root of the repository.
 package main
 
 import (
@@ -39,25 +37,25 @@ func generate() (map[string]*page, error) {
 	}
 	index := newPage("Reference")
 	index.text("The [limits](../limits.md) have their own page. `kubectl explain` shows the same fields as the pages of the kinds.")
-	var ofKinds, others [][]string
+	var kindRows, pageRows [][]string
 	for _, file := range slices.Sorted(maps.Keys(pages)) {
-		ofKinds = append(ofKinds, pages[file].row(file))
+		kindRows = append(kindRows, pages[file].row(file))
 	}
-	for _, one := range []struct {
+	for _, generator := range []struct {
 		file     string
 		generate func() (*page, error)
 	}{
 		{"commands.md", commands}, {"types.md", builtinTypes}, {"charts.md", charts}, {"conditions.md", conditions},
 		{"metrics.md", metricsPage},
 	} {
-		made, err := one.generate()
+		p, err := generator.generate()
 		if err != nil {
-			return nil, fmt.Errorf("generating %s: %w", one.file, err)
+			return nil, fmt.Errorf("generating %s: %w", generator.file, err)
 		}
-		others, pages[one.file] = append(others, made.row(one.file)), made
+		pageRows, pages[generator.file] = append(pageRows, p.row(generator.file)), p
 	}
-	index.table([]string{"page", "content"}, others)
-	index.table([]string{"kind", "purpose"}, ofKinds)
+	index.table([]string{"page", "content"}, pageRows)
+	index.table([]string{"kind", "purpose"}, kindRows)
 	pages["README.md"] = index
 	return pages, nil
 }

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestKindsListNestedFieldsWithTheirConstraints(t *testing.T) {
+func TestKindsListsNestedFields(t *testing.T) {
 	pages, err := kinds("../../manifests/crds")
 	if err != nil {
 		t.Fatal(err)
@@ -29,7 +29,7 @@ func TestKindsListNestedFieldsWithTheirConstraints(t *testing.T) {
 	}
 }
 
-func TestCheckFindsChangedMissingAndLeftoverPages(t *testing.T) {
+func TestCompareFindsStalePages(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "reference")
 	pages := map[string]*page{"changed.md": newPage("A"), "missing.md": newPage("B"), "same.md": newPage("C")}
 	if err := write(folder, pages); err != nil {
