@@ -1,7 +1,3 @@
-// Command release implements 'make install' and 'make dist'.
-//
-//	release install PREFIX
-//	VERSION=v0.1.0 [PLATFORMS="linux/amd64 darwin/arm64"] [IMAGE=REGISTRY/wheelwright] release dist
 package main
 
 import (

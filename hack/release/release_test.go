@@ -29,7 +29,7 @@ func TestInvalidSettingsAreNamed(t *testing.T) {
 	}
 }
 
-func TestManifestsReferToTheReleasedImage(t *testing.T) {
+func TestManifestsUseReleaseImage(t *testing.T) {
 	const image = "example.com:5000/wheelwright:v1.2.3-rc.1"
 	r, err := newRelease("v1.2.3-rc.1", "", "example.com:5000/wheelwright")
 	testkit.Must(t, err)
