@@ -22,8 +22,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// installAddon installs an addon by a Placement and awaits that it lives on the spoke, which takes all that OCM runs for it:
-// registration, placement, and both halves of addon.
+// installAddon installs an addon through a Placement and waits until it is available. This exercises registration,
+// placement, and the addon controllers of hub and spoke.
 func installAddon(t *testing.T, hubConfig *rest.Config, spokeClient kubernetes.Interface) {
 	t.Helper()
 	clusters, err := clusterclient.NewForConfig(hubConfig)

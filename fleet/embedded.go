@@ -13,8 +13,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet/embedded"
 )
 
-// Embedded is a fleet of real Kubernetes control planes as processes on loopback. OCM is stood in for by fleet/ocm, nodes
-// by kwok, and our own pods run as host processes, from the Deployments and with the ServiceAccounts that are delivered.
+// Embedded is a fleet of real Kubernetes control planes that run as processes on loopback. fleet/ocm emulates OCM, and
+// kwok emulates nodes. Wheelwright's pods run as host processes, from the shipped Deployments and ServiceAccounts.
 type Embedded struct {
 	Wheelwright
 	options Options
@@ -22,19 +22,19 @@ type Embedded struct {
 	spokes  map[string]*embedded.ControlPlane
 	links   map[string]*link // by spoke
 
-	// life ends with the fleet; its cause is what ended it. group owns every goroutine of the fleet.
-	life  context.Context
-	end   context.CancelCauseFunc
-	group sync.WaitGroup
+	// runCtx is canceled, with the cause, when the fleet stops. group tracks all of the fleet's goroutines.
+	runCtx context.Context
+	cancel context.CancelCauseFunc
+	group  sync.WaitGroup
 
-	agents     sync.Mutex // guards workAgents
-	workAgents map[string]*workAgent
+	agentsMutex sync.Mutex // guards workAgents
+	workAgents  map[string]*workAgent
 }
 
 var errStopped = errors.New("the fleet was stopped")
 
-// Up starts an embedded fleet and returns when every part of it is ready. A start that fails, or whose ctx ends, leaves no
-// process behind. Binaries must have been built: see package build.
+// Up starts an embedded fleet and waits until it is ready. If it fails or ctx is canceled, no process is left behind.
+// The binaries must already be built; see package build.
 func Up(ctx context.Context, assets build.Assets, binaries string, options Options) (f *Embedded, err error) {
 	options, err = options.complete()
 	if err != nil {
@@ -47,16 +47,16 @@ func Up(ctx context.Context, assets build.Assets, binaries string, options Optio
 	for _, spoke := range options.Spokes {
 		f.links[spoke.Name] = newLink()
 	}
-	f.life, f.end = context.WithCancelCause(context.WithoutCancel(ctx))
+	f.runCtx, f.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, f.Stop(context.WithoutCancel(ctx)))
 		}
 	}()
-	// A part that ends by itself ends the start too.
+	// Abort the startup if any part exits.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	defer context.AfterFunc(f.life, func() { cancel(context.Cause(f.life)) })()
+	defer context.AfterFunc(f.runCtx, func() { cancel(context.Cause(f.runCtx)) })()
 
 	if err := f.startControlPlanes(ctx, assets); err != nil {
 		return f, err
@@ -110,23 +110,23 @@ func (f *Embedded) startControlPlanes(ctx context.Context, assets build.Assets) 
 	return f.writeKubeconfig()
 }
 
-// watch ends the fleet when a control plane ends by itself.
+// watch stops the fleet if a control plane exits unexpectedly.
 func (f *Embedded) watch(plane *embedded.ControlPlane) {
 	f.group.Go(func() {
 		select {
 		case <-plane.Done():
 			if err := plane.Err(); err != nil {
-				f.end(fmt.Errorf("control plane %s: %w", plane.Name(), err))
+				f.cancel(fmt.Errorf("control plane %s: %w", plane.Name(), err))
 			}
-		case <-f.life.Done():
+		case <-f.runCtx.Done():
 		}
 	})
 }
 
-// Hub is the fleet's hub.
+// Hub returns the hub cluster.
 func (f *Embedded) Hub() Cluster { return clusterOf(f.hub) }
 
-// Spokes are the fleet's other clusters.
+// Spokes returns the spoke clusters.
 func (f *Embedded) Spokes() []Cluster {
 	var clusters []Cluster
 	for _, spoke := range f.options.Spokes {
@@ -135,7 +135,7 @@ func (f *Embedded) Spokes() []Cluster {
 	return clusters
 }
 
-// ControlPlane is the control plane of the hub or of a spoke, for faults; nil where there is none of that name.
+// ControlPlane returns the named control plane for fault injection, or nil if it does not exist.
 func (f *Embedded) ControlPlane(name string) *embedded.ControlPlane {
 	if name == hubName {
 		return f.hub
@@ -143,15 +143,15 @@ func (f *Embedded) ControlPlane(name string) *embedded.ControlPlane {
 	return f.spokes[name]
 }
 
-// CutOff ends all that a spoke and the hub say to each other, until Reconnect.
+// CutOff disconnects a spoke from the hub until Reconnect is called.
 func (f *Embedded) CutOff(_ context.Context, spoke string) error {
 	f.links[spoke].cut()
 	return nil
 }
 
-// Reconnect ends CutOff.
+// Reconnect reverses CutOff.
 func (f *Embedded) Reconnect(_ context.Context, spoke string) error {
-	f.links[spoke].mend()
+	f.links[spoke].restore()
 	return nil
 }
 
@@ -159,20 +159,20 @@ func clusterOf(plane *embedded.ControlPlane) Cluster {
 	return Cluster{Name: plane.Name(), Kubeconfig: plane.Kubeconfig(), Config: plane.RESTConfig()}
 }
 
-// Done is closed when the fleet has ended.
-func (f *Embedded) Done() <-chan struct{} { return f.life.Done() }
+// Done returns a channel that is closed when the fleet stops.
+func (f *Embedded) Done() <-chan struct{} { return f.runCtx.Done() }
 
-// Err is what ended the fleet by itself; nil while it runs and after Stop.
+// Err returns the failure that stopped the fleet. It is nil while the fleet runs, and after Stop.
 func (f *Embedded) Err() error {
-	if cause := context.Cause(f.life); cause != nil && !errors.Is(cause, errStopped) {
+	if cause := context.Cause(f.runCtx); cause != nil && !errors.Is(cause, errStopped) {
 		return cause
 	}
 	return nil
 }
 
-// Stop ends everything, clients before the servers that they use, and returns when no process is left.
+// Stop shuts down the fleet, clients before servers, and waits for all processes to exit.
 func (f *Embedded) Stop(ctx context.Context) error {
-	f.end(errStopped)
+	f.cancel(errStopped)
 	failures := []error{f.StopPods(ctx)}
 	f.group.Wait()
 	for _, plane := range append(f.spokePlanes(), f.hub) {

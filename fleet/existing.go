@@ -20,44 +20,44 @@ import (
 	"wheelwright.dev/wheelwright/manifests"
 )
 
-// ExistingOptions say where the clusters are. OCM must run on all of them, and the spokes must have joined under these names.
+// ExistingOptions locates the clusters. OCM must run on all of them, and the spokes must have joined under these names.
 type ExistingOptions struct {
-	// Dir is where logs go.
+	// Dir is the log directory.
 	Dir string
-	// HubKubeconfig and SpokeKubeconfigs are files with the rights of an administrator; those of spokes are written as name=file.
+	// HubKubeconfig and SpokeKubeconfigs are admin kubeconfig files. Spokes use the form name=file.
 	HubKubeconfig    string
 	SpokeKubeconfigs []string
-	// Agents stops and starts OCM's agents. Only faults need it.
+	// Agents stops and starts OCM's agents. Only fault injection needs it.
 	Agents AgentControl
-	// Progress is told of each step; nil tells nobody.
+	// Progress is called for each step. It may be nil.
 	Progress Progress
 }
 
-// AgentControl is told to stop or to start the work or the registration agent of a spoke.
-type AgentControl func(ctx context.Context, act, agent, spoke string) error
+// AgentControl stops or starts the work or registration agent of a spoke.
+type AgentControl func(ctx context.Context, action, agent, spoke string) error
 
-// ControlledBy has a program do it, which is called with these three words.
+// ControlledBy returns an AgentControl that runs a program with the action, agent and spoke as arguments.
 func ControlledBy(program string) AgentControl {
-	return func(ctx context.Context, act, agent, spoke string) error {
-		command := exec.CommandContext(ctx, program, act, agent, spoke)
+	return func(ctx context.Context, action, agent, spoke string) error {
+		command := exec.CommandContext(ctx, program, action, agent, spoke)
 		command.Stdout, command.Stderr = os.Stderr, os.Stderr
 		return command.Run()
 	}
 }
 
-// departureTime is how long clusters may take to be rid of the addon.
-const departureTime = 5 * time.Minute
+// uninstallTimeout bounds the removal of the addon from all clusters.
+const uninstallTimeout = 5 * time.Minute
 
-// Existing is a fleet of clusters that somebody else runs, with OCM's own programs on them. Wheelwright is installed on it as users do,
-// but for its pods, which are processes of this host: so clusters without nodes will do, and no image is needed.
+// Existing is a fleet of externally managed clusters that run upstream OCM. Wheelwright is installed as usual, except
+// that its pods run as host processes, so it needs neither nodes nor an image.
 type Existing struct {
 	Wheelwright
-	options ExistingOptions
-	done    chan struct{}
-	ending  sync.Once
+	options  ExistingOptions
+	done     chan struct{}
+	stopOnce sync.Once
 }
 
-// UseExisting installs Wheelwright on a fleet that is there, and returns when it is ready. Stop takes it off again.
+// UseExisting installs Wheelwright on an existing fleet and waits until it is ready. Stop uninstalls it.
 func UseExisting(ctx context.Context, binaries string, options ExistingOptions) (f *Existing, err error) {
 	f = &Existing{options: options, done: make(chan struct{})}
 	f.binaries, f.dir = binaries, options.Dir
@@ -75,17 +75,17 @@ func UseExisting(ctx context.Context, binaries string, options ExistingOptions) 
 		}
 		f.spokes = append(f.spokes, cluster)
 	}
-	all, err := Options{Dir: options.Dir, Progress: options.Progress}.complete()
+	completed, err := Options{Dir: options.Dir, Progress: options.Progress}.complete()
 	if err != nil {
 		return nil, err
 	}
-	if err := f.install(ctx, all); err != nil {
+	if err := f.install(ctx, completed); err != nil {
 		return nil, errors.Join(err, f.Stop(ctx))
 	}
 	return f, nil
 }
 
-// ClusterOf is the cluster that a kubeconfig leads to.
+// ClusterOf loads a cluster from a kubeconfig file.
 func ClusterOf(name, file string) (Cluster, error) {
 	config, err := clientcmd.BuildConfigFromFlags("", file)
 	if err != nil {
@@ -95,25 +95,25 @@ func ClusterOf(name, file string) (Cluster, error) {
 	return Cluster{Name: name, Kubeconfig: file, Config: config}, nil
 }
 
-// Hub is the fleet's hub.
+// Hub returns the hub cluster.
 func (f *Existing) Hub() Cluster { return f.hub }
 
-// Spokes are the fleet's other clusters.
+// Spokes returns the spoke clusters.
 func (f *Existing) Spokes() []Cluster { return slices.Clone(f.spokes) }
 
-// Done is closed by Stop: the clusters are not ours to watch.
+// Done returns a channel that only Stop closes, because the clusters are not monitored.
 func (f *Existing) Done() <-chan struct{} { return f.done }
 
-// Err is nil: see Done.
+// Err always returns nil; see Done.
 func (f *Existing) Err() error { return nil }
 
 // Stop disables the addon, waits until it is gone from every cluster, and removes what was installed on the hub.
 func (f *Existing) Stop(ctx context.Context) error {
 	var failures []error
-	f.ending.Do(func() {
+	f.stopOnce.Do(func() {
 		defer close(f.done)
-		// Disabling waits for whatever is still delivered, which may be for ever.
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), departureTime)
+		// Disabling waits for the remaining deliveries to be removed, which could block forever.
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), uninstallTimeout)
 		defer cancel()
 		for _, spoke := range f.spokes {
 			failures = append(failures, addon.Disable(ctx, f.hub.Config, dispatch.AddonName, []string{spoke.Name}))
@@ -121,38 +121,38 @@ func (f *Existing) Stop(ctx context.Context) error {
 		for _, spoke := range f.spokes {
 			failures = append(failures, addon.AwaitGone(ctx, f.hub.Config, dispatch.AddonName, spoke.Name))
 		}
-		objects, err := delivered(manifests.FS, "hub")
+		objects, err := loadKustomization(manifests.FS, "hub")
 		failures = append(failures, f.StopPods(ctx), err, apply.Delete(ctx, f.hub.Config, objects))
 	})
 	return errors.Join(failures...)
 }
 
-// StopWorkAgent ends OCM's work agent of a spoke.
+// StopWorkAgent stops the work agent of a spoke.
 func (f *Existing) StopWorkAgent(ctx context.Context, spoke string) error {
 	return f.control(ctx, "stop", "work", spoke)
 }
 
-// StartWorkAgent starts it again.
+// StartWorkAgent restarts the work agent of a spoke.
 func (f *Existing) StartWorkAgent(ctx context.Context, spoke string) error {
 	return f.control(ctx, "start", "work", spoke)
 }
 
-// CutOff ends all that a spoke and the hub say to each other, until Reconnect: it is OCM's agents that do.
+// CutOff disconnects a spoke from the hub until Reconnect is called, by stopping its OCM agents.
 func (f *Existing) CutOff(ctx context.Context, spoke string) error {
 	return errors.Join(f.control(ctx, "stop", "work", spoke), f.control(ctx, "stop", "registration", spoke))
 }
 
-// Reconnect ends CutOff.
+// Reconnect reverses CutOff.
 func (f *Existing) Reconnect(ctx context.Context, spoke string) error {
 	return errors.Join(f.control(ctx, "start", "registration", spoke), f.control(ctx, "start", "work", spoke))
 }
 
-func (f *Existing) control(ctx context.Context, act, agent, spoke string) error {
+func (f *Existing) control(ctx context.Context, action, agent, spoke string) error {
 	if f.options.Agents == nil {
-		return fmt.Errorf("cannot %s the %s agent of %s: nothing is given that does it", act, agent, spoke)
+		return fmt.Errorf("cannot %s the %s agent of %s: nothing is given that does it", action, agent, spoke)
 	}
-	if err := f.options.Agents(ctx, act, agent, spoke); err != nil {
-		return fmt.Errorf("cannot %s the %s agent of %s: %w", act, agent, spoke, err)
+	if err := f.options.Agents(ctx, action, agent, spoke); err != nil {
+		return fmt.Errorf("cannot %s the %s agent of %s: %w", action, agent, spoke, err)
 	}
 	return nil
 }

@@ -6,10 +6,10 @@ import (
 	"testing"
 )
 
-func TestAProgramControlsTheAgents(t *testing.T) {
+func TestControlledBy(t *testing.T) {
 	dir := t.TempDir()
-	program, said := filepath.Join(dir, "control"), filepath.Join(dir, "said")
-	script := "#!/bin/sh\necho \"$@\" > " + said + "\n[ $1 = stop ]\n"
+	program, argsFile := filepath.Join(dir, "control"), filepath.Join(dir, "args")
+	script := "#!/bin/sh\necho \"$@\" > " + argsFile + "\n[ $1 = stop ]\n"
 	if err := os.WriteFile(program, []byte(script), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -17,10 +17,10 @@ func TestAProgramControlsTheAgents(t *testing.T) {
 	if err := control(t.Context(), "stop", "work", "dev-eu"); err != nil {
 		t.Error(err)
 	}
-	if got, err := os.ReadFile(said); err != nil || string(got) != "stop work dev-eu\n" {
-		t.Errorf("it is called with %q, %v", got, err)
+	if got, err := os.ReadFile(argsFile); err != nil || string(got) != "stop work dev-eu\n" {
+		t.Errorf("arguments = %q, %v", got, err)
 	}
 	if err := control(t.Context(), "start", "work", "dev-eu"); err == nil {
-		t.Error("its failure is passed over")
+		t.Error("want an error from the failing program")
 	}
 }

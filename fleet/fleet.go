@@ -1,5 +1,3 @@
-// Package fleet brings up a hub and its spokes for demonstrations, tests and benchmarks, with Wheelwright running on all of
-// them as it is delivered. Nothing of Wheelwright knows what it runs on.
 package fleet
 
 import (
@@ -18,7 +16,7 @@ import (
 // hubName is the hub's name in kubeconfigs.
 const hubName = "hub"
 
-// Cluster is one cluster of a fleet, as its administrator sees it.
+// Cluster holds admin access to one cluster of a fleet.
 type Cluster struct {
 	Name string
 	// Kubeconfig is the path of a kubeconfig file.
@@ -29,14 +27,14 @@ type Cluster struct {
 // Fleet is a running fleet.
 type Fleet interface {
 	Hub() Cluster
-	// Spokes in the order of their options.
+	// Spokes returns the spokes in the order of the options.
 	Spokes() []Cluster
-	// Done is closed when the fleet has ended, by itself or by Stop.
+	// Done is closed when the fleet has failed or was stopped.
 	Done() <-chan struct{}
-	// Err is what ended the fleet by itself.
+	// Err returns the failure that stopped the fleet, if any.
 	Err() error
-	// Stop ends the fleet and returns when nothing of it is left. Where ctx has ended before, it does nothing else, such as collecting
-	// logs.
+	// Stop shuts down the fleet and waits until it is gone. If ctx is already canceled, it skips optional work, such as
+	// collecting logs.
 	Stop(ctx context.Context) error
 }
 
@@ -46,38 +44,38 @@ type Spoke struct {
 	Labels map[string]string
 }
 
-// Options of a fleet.
+// Options configures a fleet.
 type Options struct {
-	// Dir is where its files are: kubeconfigs, logs and data.
+	// Dir holds the kubeconfigs, logs and data.
 	Dir string
 	// HubPort is the port of the hub's API server; 0 picks a free one.
 	HubPort int
 	// Spokes to join; names are unique.
 	Spokes []Spoke
-	// Feedback says whether the work agents watch, as those of newer OCM releases, or poll.
+	// Feedback selects whether the work agents watch, as in newer OCM releases, or poll.
 	Feedback work.FeedbackMode
-	// PollInterval is the least time between two polls of one object; 0 is OCM's default of 10 s.
+	// PollInterval is the minimum time between two polls of one object; 0 is OCM's default of 10 s.
 	PollInterval time.Duration
-	// HubFlags are more flags of our own hub manager.
+	// HubFlags are extra flags for the hub manager.
 	HubFlags []string
-	// Manifests replaces the folder manifests of this version, to run the programs of another one.
+	// Manifests replaces the embedded manifests, to run another version's programs.
 	Manifests fs.FS
-	// WithoutWheelwright leaves out our own hub manager and agents, for tests that run them otherwise.
+	// WithoutWheelwright skips the hub manager and the agents, for tests that run their own.
 	WithoutWheelwright bool
-	// Progress is told of each step; nil tells nobody.
+	// Progress is called for each step. It may be nil.
 	Progress Progress
 }
 
-// Progress is told that a step begins, and by the function that it returns how the step ended. Steps may overlap.
+// Progress is called when a step begins, and the returned function when it ends. Steps may overlap.
 type Progress func(step string) (done func(error))
 
-// Step is one part of a start that is made of several.
+// Step is one named phase of a fleet's startup.
 type Step struct {
 	Name string
 	Run  func(context.Context) error
 }
 
-// Run runs the steps one after the other until one fails, and tells of each.
+// Run runs the steps in sequence until one fails, and reports each.
 func (p Progress) Run(ctx context.Context, steps ...Step) error {
 	for _, step := range steps {
 		done := p(step.Name)
@@ -90,7 +88,7 @@ func (p Progress) Run(ctx context.Context, steps ...Step) error {
 	return nil
 }
 
-// DefaultSpokes are the two clusters of the demonstration.
+// DefaultSpokes returns the two clusters of the demo.
 func DefaultSpokes() []Spoke {
 	return []Spoke{
 		{Name: "dev-eu", Labels: map[string]string{"env": "dev", "region": "eu"}},
@@ -98,7 +96,7 @@ func DefaultSpokes() []Spoke {
 	}
 }
 
-// complete fills in defaults and refuses what cannot work.
+// complete applies defaults and validates the options.
 func (o Options) complete() (Options, error) {
 	if o.Progress == nil {
 		o.Progress = func(string) func(error) { return func(error) {} }
@@ -116,7 +114,7 @@ func (o Options) complete() (Options, error) {
 	return o, nil
 }
 
-// step runs one step and tells progress of it.
+// step runs one step and reports its progress.
 func (o Options) step(name string, run func() error) error {
 	done := o.Progress(name)
 	err := run()

@@ -22,7 +22,7 @@ import (
 	"wheelwright.dev/wheelwright/test/resident"
 )
 
-func TestOptionsRefuseWhatCannotWork(t *testing.T) {
+func TestInvalidOptions(t *testing.T) {
 	for name, options := range map[string]Options{
 		"NoDir":    {Spokes: DefaultSpokes()},
 		"SameName": {Dir: t.TempDir(), Spokes: []Spoke{{Name: "a"}, {Name: "a"}}},
@@ -35,10 +35,9 @@ func TestOptionsRefuseWhatCannotWork(t *testing.T) {
 	}
 }
 
-// The kustomizations that the fleet installs from are whole: every file of their folders is listed.
-func TestEveryManifestIsDelivered(t *testing.T) {
+func TestKustomizationsListAllManifests(t *testing.T) {
 	for _, side := range []string{"hub", "agent"} {
-		objects, err := delivered(manifests.FS, side)
+		objects, err := loadKustomization(manifests.FS, side)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,12 +75,12 @@ func assets(t *testing.T) build.Assets {
 	return found
 }
 
-func TestAFleetDeliversWorksAndAddons(t *testing.T) {
-	found, err := Up(t.Context(), assets(t), "", Options{Dir: t.TempDir(), Spokes: DefaultSpokes()[:1], WithoutWheelwright: true})
+func TestFleetDeliversWorksAndAddons(t *testing.T) {
+	f, err := Up(t.Context(), assets(t), "", Options{Dir: t.TempDir(), Spokes: DefaultSpokes()[:1], WithoutWheelwright: true})
 	if err != nil {
 		t.Fatal(err)
 	}
-	works, err := workclient.NewForConfig(found.Hub().Config)
+	works, err := workclient.NewForConfig(f.Hub().Config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,7 +90,7 @@ func TestAFleetDeliversWorksAndAddons(t *testing.T) {
 	if _, err := works.WorkV1().ManifestWorks("dev-eu").Create(t.Context(), work, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	spoke, err := kubernetes.NewForConfig(found.Spokes()[0].Config)
+	spoke, err := kubernetes.NewForConfig(f.Spokes()[0].Config)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,16 +98,16 @@ func TestAFleetDeliversWorksAndAddons(t *testing.T) {
 		_, err := spoke.CoreV1().ConfigMaps("default").Get(ctx, "delivered", metav1.GetOptions{})
 		return err
 	})
-	installAddon(t, found.Hub().Config, spoke)
-	if err := found.Stop(t.Context()); err != nil || found.Err() != nil {
-		t.Errorf("stopping: %v, %v", err, found.Err())
+	installAddon(t, f.Hub().Config, spoke)
+	if err := f.Stop(t.Context()); err != nil || f.Err() != nil {
+		t.Errorf("stopping: %v, %v", err, f.Err())
 	}
-	if pids := found.ControlPlane("hub").Pids(); len(pids) > 0 {
-		t.Errorf("after the end there are still %v", pids)
+	if pids := f.ControlPlane("hub").Pids(); len(pids) > 0 {
+		t.Errorf("still running after Stop: %v", pids)
 	}
 }
 
-// Interrupted at any step, a start ends with nothing running.
+// A startup that is interrupted at any step leaves no process running.
 func TestAnInterruptedStartLeavesNothing(t *testing.T) {
 	for _, step := range []string{"control plane", "OCM"} {
 		t.Run(step, func(t *testing.T) {
@@ -132,7 +131,7 @@ func TestAnInterruptedStartLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestATakenPortIsNamed(t *testing.T) {
+func TestPortInUseError(t *testing.T) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"k8s.io/client-go/util/connrotation"
 )
 
-// link is the way from a spoke to the hub, which can be cut.
+// link is a spoke's connection to the hub, which tests can cut.
 type link struct {
 	isCut  atomic.Bool
 	dialer *connrotation.Dialer
@@ -22,7 +22,7 @@ func newLink() *link {
 	return &link{dialer: connrotation.NewDialer((&net.Dialer{}).DialContext)}
 }
 
-// through gives a config whose connections go through the link.
+// through returns a copy of config that dials through the link.
 func (l *link) through(config *rest.Config) *rest.Config {
 	config = rest.CopyConfig(config)
 	config.Dial = l.dial
@@ -34,7 +34,7 @@ func (l *link) dial(ctx context.Context, network, address string) (net.Conn, err
 		return nil, errCut
 	}
 	conn, err := l.dialer.DialContext(ctx, network, address)
-	// It may have been cut meanwhile, and all connections closed that were known then.
+	// A concurrent cut would have missed this connection.
 	if err == nil && l.isCut.Load() {
 		return nil, errors.Join(errCut, conn.Close())
 	}
@@ -46,4 +46,4 @@ func (l *link) cut() {
 	l.dialer.CloseAll()
 }
 
-func (l *link) mend() { l.isCut.Store(false) }
+func (l *link) restore() { l.isCut.Store(false) }

@@ -25,8 +25,8 @@ import (
 	"wheelwright.dev/wheelwright/fleet/ocm/work"
 )
 
-// workAgentQPS lets a work agent deliver some 150 new works a second. OCM's default of 50 requests spares a hub that many
-// clusters share; here it would only be waited for.
+// workAgentQPS lets a work agent deliver about 150 new works per second. OCM's default of 50 protects a shared hub, and
+// would only add latency here.
 const workAgentQPS = 500
 
 // workAgent is a running stand-in of OCM's work agent.
@@ -35,7 +35,7 @@ type workAgent struct {
 	done chan struct{}
 }
 
-// installOCM makes the hub a hub and joins the spokes.
+// installOCM sets up OCM on the hub and joins the spokes.
 func (f *Embedded) installOCM(ctx context.Context, assets build.Assets) error {
 	return f.options.step("OCM: work, addons, clusters and placements", func() error {
 		if err := applyFolder(ctx, f.hub, assets.HubCRDs()); err != nil {
@@ -55,7 +55,7 @@ func (f *Embedded) installOCM(ctx context.Context, assets build.Assets) error {
 	})
 }
 
-// runHubControllers runs what OCM runs on a hub.
+// runHubControllers starts OCM's hub controllers.
 func (f *Embedded) runHubControllers() error {
 	clusters, errClusters := registration.NewHub(f.hub.RESTConfig())
 	placements, errPlacements := placement.New(f.hub.RESTConfig())
@@ -63,9 +63,9 @@ func (f *Embedded) runHubControllers() error {
 	if err := errors.Join(errClusters, errPlacements, errAddons); err != nil {
 		return err
 	}
-	f.goUntilEnd("registration on the hub", clusters.Run)
-	f.goUntilEnd("placements on the hub", placements.Run)
-	f.goUntilEnd("addons on the hub", addons.Run)
+	f.supervise("registration on the hub", clusters.Run)
+	f.supervise("placements on the hub", placements.Run)
+	f.supervise("addons on the hub", addons.Run)
 	return nil
 }
 
@@ -92,7 +92,7 @@ func (f *Embedded) join(ctx context.Context, assets build.Assets, spoke Spoke) e
 	return f.StartWorkAgent(ctx, spoke.Name)
 }
 
-// runClusterAgents runs what OCM runs for a cluster beside its work agent.
+// runClusterAgents starts a cluster's registration and addon agents.
 func (f *Embedded) runClusterAgents(plane *embedded.ControlPlane) error {
 	hubConfig := f.links[plane.Name()].through(f.hub.RESTConfig())
 	cluster, errCluster := registration.NewAgent(registration.AgentOptions{
@@ -104,19 +104,19 @@ func (f *Embedded) runClusterAgents(plane *embedded.ControlPlane) error {
 	if err := errors.Join(errCluster, errAddons); err != nil {
 		return err
 	}
-	f.goUntilEnd("registration of "+plane.Name(), cluster.Run)
-	f.goUntilEnd("addons of "+plane.Name(), addons.Run)
+	f.supervise("registration of "+plane.Name(), cluster.Run)
+	f.supervise("addons of "+plane.Name(), addons.Run)
 	return nil
 }
 
-// StartWorkAgent starts the work agent of a spoke, with no more rights than OCM's own has.
+// StartWorkAgent starts the work agent of a spoke, with no more permissions than the upstream agent.
 func (f *Embedded) StartWorkAgent(ctx context.Context, name string) error {
 	plane := f.spokes[name]
-	hubConfig, err := f.identity(ctx, f.hub, name, rbac.HubServiceAccount, "work-agent-"+name)
+	hubConfig, err := f.serviceAccountConfig(ctx, f.hub, name, rbac.HubServiceAccount, "work-agent-"+name)
 	if err != nil {
 		return err
 	}
-	spokeConfig, err := f.identity(ctx, plane, rbac.AgentNamespace, rbac.SpokeServiceAccount, "work-agent")
+	spokeConfig, err := f.serviceAccountConfig(ctx, plane, rbac.AgentNamespace, rbac.SpokeServiceAccount, "work-agent")
 	if err != nil {
 		return err
 	}
@@ -127,32 +127,32 @@ func (f *Embedded) StartWorkAgent(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	life, stop := context.WithCancel(f.life)
+	agentCtx, stop := context.WithCancel(f.runCtx)
 	running := &workAgent{stop: stop, done: make(chan struct{})}
-	f.agents.Lock()
+	f.agentsMutex.Lock()
 	f.workAgents[name] = running
-	f.agents.Unlock()
+	f.agentsMutex.Unlock()
 	f.group.Go(func() {
 		defer close(running.done)
-		if err := agent.Run(life); err != nil && life.Err() == nil {
-			f.end(fmt.Errorf("work agent of %s: %w", name, err))
+		if err := agent.Run(agentCtx); err != nil && agentCtx.Err() == nil {
+			f.cancel(fmt.Errorf("work agent of %s: %w", name, err))
 		}
 	})
 	return nil
 }
 
-// StopWorkAgent ends the work agent of a spoke as a crash does, and returns when it is gone.
+// StopWorkAgent stops the work agent of a spoke abruptly, and waits for it to exit.
 func (f *Embedded) StopWorkAgent(_ context.Context, name string) error {
-	f.agents.Lock()
+	f.agentsMutex.Lock()
 	agent := f.workAgents[name]
-	f.agents.Unlock()
+	f.agentsMutex.Unlock()
 	agent.stop()
 	<-agent.done
 	return nil
 }
 
-// identity is a client config with a ServiceAccount's token.
-func (f *Embedded) identity(ctx context.Context, plane *embedded.ControlPlane, namespace, account, file string) (*rest.Config, error) {
+// serviceAccountConfig returns a client config with a ServiceAccount's token.
+func (f *Embedded) serviceAccountConfig(ctx context.Context, plane *embedded.ControlPlane, namespace, account, file string) (*rest.Config, error) {
 	path := filepath.Join(plane.Dir(), file+".kubeconfig")
 	if err := plane.TokenKubeconfig(ctx, namespace, account, path); err != nil {
 		return nil, fmt.Errorf("taking on ServiceAccount %s/%s of %s: %w", namespace, account, plane.Name(), err)
@@ -160,7 +160,7 @@ func (f *Embedded) identity(ctx context.Context, plane *embedded.ControlPlane, n
 	return clientcmd.BuildConfigFromFlags("", path)
 }
 
-// serveAdmission serves what OCM's webhooks check, with a certificate of its own.
+// serveAdmission serves OCM's admission webhooks with a self-signed certificate.
 func (f *Embedded) serveAdmission(ctx context.Context) error {
 	certificate, key, err := cert.GenerateSelfSignedCertKey("127.0.0.1", []net.IP{net.IPv4(127, 0, 0, 1)}, nil)
 	if err != nil {
@@ -174,15 +174,15 @@ func (f *Embedded) serveAdmission(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.goUntilEnd("admission webhooks", server.Serve)
+	f.supervise("admission webhooks", server.Serve)
 	return admission.Install(ctx, f.hub.RESTConfig(), server.URL(), certificate)
 }
 
-// goUntilEnd runs a part of the fleet; one that fails ends the fleet.
-func (f *Embedded) goUntilEnd(name string, run func(context.Context) error) {
+// supervise runs a part of the fleet in the background, and stops the fleet if it fails.
+func (f *Embedded) supervise(name string, run func(context.Context) error) {
 	f.group.Go(func() {
-		if err := run(f.life); err != nil && f.life.Err() == nil {
-			f.end(fmt.Errorf("%s: %w", name, err))
+		if err := run(f.runCtx); err != nil && f.runCtx.Err() == nil {
+			f.cancel(fmt.Errorf("%s: %w", name, err))
 		}
 	})
 }

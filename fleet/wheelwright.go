@@ -21,7 +21,7 @@ import (
 	"wheelwright.dev/wheelwright/manifests"
 )
 
-// Where Wheelwright's own Deployments are.
+// Namespaces and names of Wheelwright's Deployments.
 const (
 	HubNamespace    = "wheelwright-system"
 	HubDeployment   = "wheelwright-hub"
@@ -29,19 +29,19 @@ const (
 	AgentDeployment = "wheelwright-agent"
 )
 
-// Wheelwright is what users install on a hub with OCM: the hub's manifests, and the addon on each cluster. Its pods run as processes of
-// this host, from the Deployments and with the ServiceAccounts that are delivered, so that control planes without nodes will do.
+// Wheelwright is an installation on an OCM hub: the hub's manifests, and the addon on each cluster. Its pods run as
+// host processes, from the shipped Deployments and ServiceAccounts, so the clusters need no nodes.
 type Wheelwright struct {
 	hub    Cluster
 	spokes []Cluster
-	// binaries is the folder of the programs, and dir that of their logs.
+	// binaries is the directory of the programs, and dir the log directory.
 	binaries, dir string
 
 	mu   sync.Mutex
 	pods map[string]*pods.Deployment
 }
 
-// install returns when the addon is available on every cluster.
+// install installs the hub and waits until the addon is available on every cluster.
 func (w *Wheelwright) install(ctx context.Context, options Options) error {
 	if err := options.step("hub manager", func() error { return w.installHub(ctx, options) }); err != nil {
 		return err
@@ -56,11 +56,11 @@ func (w *Wheelwright) install(ctx context.Context, options Options) error {
 }
 
 func (w *Wheelwright) installHub(ctx context.Context, options Options) error {
-	objects, err := delivered(cmp.Or[fs.FS](options.Manifests, manifests.FS), "hub")
+	objects, err := loadKustomization(cmp.Or[fs.FS](options.Manifests, manifests.FS), "hub")
 	if err != nil {
 		return err
 	}
-	// A second pod would wait for the lease of the first, and take as much memory.
+	// A second replica would only wait for the lease, and double the memory use.
 	for _, object := range objects {
 		if object.GetKind() == "Deployment" {
 			if err := unstructured.SetNestedField(object.Object, int64(1), "spec", "replicas"); err != nil {
@@ -99,7 +99,7 @@ func addFlags(deployment *unstructured.Unstructured, flags []string) error {
 	return unstructured.SetNestedSlice(deployment.Object, containers, path...)
 }
 
-// enableAddon is clusteradm addon enable, and the wait until it has worked.
+// enableAddon does the equivalent of clusteradm addon enable, and waits until the addon is available.
 func (w *Wheelwright) enableAddon(ctx context.Context, spoke Cluster) error {
 	if _, err := w.follow(spoke, AgentNamespace, AgentDeployment); err != nil {
 		return err
@@ -128,14 +128,14 @@ func (w *Wheelwright) follow(cluster Cluster, namespace, deployment string) (*po
 	return running, nil
 }
 
-// Pods of Wheelwright's Deployment on the hub or a spoke, for faults and measurements.
+// Pods returns Wheelwright's Deployment on a cluster, for fault injection and measurements.
 func (w *Wheelwright) Pods(cluster string) *pods.Deployment {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.pods[cluster]
 }
 
-// KillPods ends the processes of the pods on a cluster as a crash does. They are started again.
+// KillPods kills the pods' processes on a cluster to simulate a crash. They are restarted.
 func (w *Wheelwright) KillPods(_ context.Context, cluster string) error {
 	return w.Pods(cluster).Kill()
 }
@@ -145,7 +145,7 @@ func (w *Wheelwright) AwaitPods(ctx context.Context, cluster string) error {
 	return w.Pods(cluster).AwaitReady(ctx)
 }
 
-// StopPods ends the processes of all pods, and starts none again.
+// StopPods stops the processes of all pods without restarting them.
 func (w *Wheelwright) StopPods(ctx context.Context) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -156,8 +156,8 @@ func (w *Wheelwright) StopPods(ctx context.Context) error {
 	return errors.Join(failures...)
 }
 
-// delivered are the objects of one side's kustomization, in its order.
-func delivered(files fs.FS, side string) ([]*unstructured.Unstructured, error) {
+// loadKustomization returns the objects of the hub's or the agent's kustomization, in order.
+func loadKustomization(files fs.FS, side string) ([]*unstructured.Unstructured, error) {
 	var kustomization struct {
 		Resources []string `json:"resources"`
 	}
@@ -174,11 +174,11 @@ func delivered(files fs.FS, side string) ([]*unstructured.Unstructured, error) {
 		if err != nil {
 			return nil, err
 		}
-		some, err := apply.Decode(file)
+		decoded, err := apply.Decode(file)
 		if err != nil {
 			return nil, fmt.Errorf("reading manifests %s: %w", resource, err)
 		}
-		objects = append(objects, some...)
+		objects = append(objects, decoded...)
 	}
 	return objects, nil
 }
