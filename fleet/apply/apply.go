@@ -1,4 +1,4 @@
-// Package apply applies YAML to a cluster as `kubectl apply --server-side` does.
+// Package apply applies YAML to a cluster like `kubectl apply --server-side`. Start with Objects.
 package apply
 
 import (
@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// interval between two looks at a CRD that was just created.
+// interval is the polling interval for a new CRD.
 const interval = 20 * time.Millisecond
 
 // FieldManager owns the fields that are applied here.
@@ -48,8 +48,7 @@ func Decode(stream io.Reader) ([]*unstructured.Unstructured, error) {
 	}
 }
 
-// Folder reads every YAML file of a folder that holds Kubernetes objects, CRDs and namespaces first, so that what is
-// applied in this order finds what it needs. Kustomizations are for kustomize alone and are left out.
+// Folder reads the objects in a folder's YAML files, sorted in apply order. It skips kustomization.yaml.
 func Folder(folder fs.FS) ([]*unstructured.Unstructured, error) {
 	files, err := fs.Glob(folder, "*.yaml")
 	if err != nil {
@@ -64,17 +63,17 @@ func Folder(folder fs.FS) ([]*unstructured.Unstructured, error) {
 		if err != nil {
 			return nil, err
 		}
-		some, err := Decode(bytes.NewReader(content))
+		decoded, err := Decode(bytes.NewReader(content))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		objects = append(objects, some...)
+		objects = append(objects, decoded...)
 	}
 	Sort(objects)
 	return objects, nil
 }
 
-// Sort puts what others need before them: CRDs and namespaces first, then whom rights are given to.
+// Sort puts objects in apply order: CRDs and namespaces, then accounts and roles, then bindings, then the rest.
 func Sort(objects []*unstructured.Unstructured) {
 	slices.SortStableFunc(objects, func(a, b *unstructured.Unstructured) int { return rank(a) - rank(b) })
 }
@@ -120,14 +119,14 @@ func Stream(ctx context.Context, config *rest.Config, stream io.Reader) error {
 	return Objects(ctx, config, objects)
 }
 
-// Objects applies the objects in their order. What comes after a CRD may be of its kind: the API server serves it by then, and
-// when this returns.
+// Objects applies the objects in order. It waits for CRDs to be served before it applies later objects, and before it
+// returns.
 func Objects(ctx context.Context, config *rest.Config, objects []*unstructured.Unstructured) error {
 	cluster, err := client.New(config, client.Options{})
 	if err != nil {
 		return fmt.Errorf("cannot reach the cluster: %w", err)
 	}
-	var crds []string // those that may not be served yet
+	var crds []string // CRDs that may not be served yet
 	for _, object := range objects {
 		isCRD := object.GetKind() == "CustomResourceDefinition"
 		if !isCRD {
@@ -148,7 +147,7 @@ func Objects(ctx context.Context, config *rest.Config, objects []*unstructured.U
 	return awaitServed(ctx, cluster, crds)
 }
 
-// Delete deletes the objects in the opposite order. Those that are not there, and those whose kind is not, are passed over.
+// Delete deletes the objects in reverse order. It ignores missing objects and unknown kinds.
 func Delete(ctx context.Context, config *rest.Config, objects []*unstructured.Unstructured) error {
 	cluster, err := client.New(config, client.Options{})
 	if err != nil {
@@ -163,7 +162,7 @@ func Delete(ctx context.Context, config *rest.Config, objects []*unstructured.Un
 	return nil
 }
 
-// awaitServed waits until the kinds of these CRDs are served. The API server says so in a condition within milliseconds.
+// awaitServed waits until the CRDs are Established, which takes milliseconds.
 func awaitServed(ctx context.Context, cluster client.Client, names []string) error {
 	crd := &unstructured.Unstructured{}
 	crd.SetGroupVersionKind(apiextensionsv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
