@@ -15,7 +15,7 @@ const keepUnused = 30 * 24 * time.Hour
 // unfinished marks the folders that a build is still filling.
 const unfinished = ".unfinished-"
 
-// cacheFolder returns the folder of all control-plane assets, made when missing.
+// cacheFolder returns the folder of all control-plane assets, and creates it if needed.
 func cacheFolder() (string, error) {
 	base := os.Getenv("XDG_CACHE_HOME")
 	if base == "" {
@@ -32,21 +32,20 @@ func cacheFolder() (string, error) {
 	return dir, nil
 }
 
-// inCache reports whether the cache has the entry, and notes that it is in use.
+// inCache reports whether the cache has the entry, and marks it as recently used.
 func inCache(entry string) bool {
 	now := time.Now()
 	return os.Chtimes(entry, now, now) == nil
 }
 
-// publish lets fill make the contents of a new cache entry and puts them in place in one step,
-// so that an entry is either whole or absent. The caller holds the entry's lock.
+// publish creates a cache entry atomically, with the contents that fill writes. The caller holds the entry's lock.
 func publish(entry string, fill func(dir string) error) error {
 	discardUnfinished(entry)
 	dir, err := os.MkdirTemp(filepath.Dir(entry), filepath.Base(entry)+unfinished)
 	if err != nil {
 		return fmt.Errorf("make a build folder: %w", err)
 	}
-	defer os.RemoveAll(dir) // nothing is left of it after the rename
+	defer os.RemoveAll(dir) // a no-op after the rename
 	if err := os.Chmod(dir, 0o755); err != nil {
 		return fmt.Errorf("make a build folder: %w", err)
 	}
@@ -60,8 +59,8 @@ func publish(entry string, fill func(dir string) error) error {
 	return nil
 }
 
-// discardUnfinished removes what builds of this entry left that were killed half-way. The lock
-// is ours, so none of them is running. What cannot be removed only takes up space.
+// discardUnfinished removes the leftovers of killed builds of this entry. The caller holds the lock, so none is
+// running. Errors only waste space, and are ignored.
 func discardUnfinished(entry string) {
 	leftovers, _ := filepath.Glob(entry + unfinished + "*")
 	for _, dir := range leftovers {
@@ -69,8 +68,7 @@ func discardUnfinished(entry string) {
 	}
 }
 
-// discardUnused removes the assets that nobody has asked for in a long time. What cannot be
-// removed only takes up space.
+// discardUnused removes assets that have been unused for keepUnused. Errors only waste space, and are ignored.
 func discardUnused(cache, keep string) {
 	entries, _ := os.ReadDir(cache)
 	for _, entry := range entries {

@@ -25,7 +25,7 @@ func entriesOf(t *testing.T, dir string) []string {
 	return names
 }
 
-func TestFailedBuildLeavesNothingInTheCache(t *testing.T) {
+func TestFailedBuildLeavesCacheEmpty(t *testing.T) {
 	cache := t.TempDir()
 	broken := errors.New("interrupted")
 	err := publish(filepath.Join(cache, "entry"), func(dir string) error {
@@ -42,7 +42,7 @@ func TestFailedBuildLeavesNothingInTheCache(t *testing.T) {
 	}
 }
 
-func TestPublishRemovesWhatKilledBuildsLeftAndWhatNobodyUses(t *testing.T) {
+func TestPublishPrunesCache(t *testing.T) {
 	cache := t.TempDir()
 	long := time.Now().Add(-2 * keepUnused)
 	for _, name := range []string{"entry" + unfinished + "1", "other" + unfinished + "2", "unused", "used"} {
@@ -62,11 +62,11 @@ func TestPublishRemovesWhatKilledBuildsLeftAndWhatNobodyUses(t *testing.T) {
 		t.Errorf("the cache holds %q, want %q", got, want)
 	}
 	if !inCache(entry) || inCache(filepath.Join(cache, "unused")) {
-		t.Error("inCache does not say what is there")
+		t.Error("inCache does not match the cache's contents")
 	}
 }
 
-func TestLockLetsOneBuilderInAtATime(t *testing.T) {
+func TestLockIsExclusive(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lock")
 	var inside, entered atomic.Int32
 	var group sync.WaitGroup
@@ -91,7 +91,7 @@ func TestLockLetsOneBuilderInAtATime(t *testing.T) {
 	}
 }
 
-func TestWaitForLockIsToldAndCanBeCancelled(t *testing.T) {
+func TestLockWaitIsCancelable(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "lock")
 	unlock, err := lock(t.Context(), path, &strings.Builder{})
 	if err != nil {
@@ -105,6 +105,6 @@ func TestWaitForLockIsToldAndCanBeCancelled(t *testing.T) {
 		t.Errorf("got %v, want the deadline", err)
 	}
 	if !strings.Contains(out.String(), "Waiting for another process") {
-		t.Errorf("the wait was told as %q", out.String())
+		t.Errorf("output = %q", out.String())
 	}
 }

@@ -15,19 +15,18 @@ import (
 // quietPackages is how many packages are compiled without an announcement: these take seconds.
 const quietPackages = 25
 
-// target is one `go build` that a person may have to wait for.
+// target describes one `go build` invocation.
 type target struct {
-	name     string   // what is built: "the control plane"
+	name     string   // for messages: "the control plane"
 	dir      string   // folder of the module
 	packages []string // "./cmd/hub"
-	flags    []string // of go build, in addition to goflags.Args
-	env      []string // of go build
+	flags    []string // in addition to goflags.Args
+	env      []string // additional environment
 	output   string   // file or folder
 	retry    string   // the command that builds it again
 }
 
-// compile builds the target. It says one short line when next to nothing has to be compiled,
-// and else how long such a build takes and how far this one is.
+// compile builds the target. It prints a single line for a small build, and otherwise an estimate and the progress.
 func compile(ctx context.Context, out io.Writer, t target) error {
 	show := startProgress(out, isTerminal(out), "looking up the sources of "+t.name)
 	err := t.run(ctx, show)
@@ -50,7 +49,7 @@ func (t target) run(ctx context.Context, show *progress) error {
 	cores, started := runtime.GOMAXPROCS(0), time.Now()
 	expected := estimate(total, len(t.packages), cores)
 	if total > quietPackages {
-		show.say("Building %s: %d packages, %s on this machine. Later builds use the cache.", t.name, total, about(expected))
+		show.printLine("Building %s: %d packages, %s on this machine. Later builds use the cache.", t.name, total, about(expected))
 	}
 	tool := goTool{dir: t.dir, env: t.env, onCompile: func(done int) {
 		if done < total {

@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// writeModule makes a Go module of the given files and returns its folder.
+// writeModule creates a Go module of the given files and returns its folder.
 func writeModule(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -37,7 +37,7 @@ func testTarget(dir string) target {
 	}
 }
 
-func TestSmallBuildSaysOneLine(t *testing.T) {
+func TestSmallBuildPrintsOneLine(t *testing.T) {
 	dir := writeModule(t, map[string]string{"main.go": "package main\n\nfunc main() { println(\"built\") }\n"})
 	for _, run := range []string{"first", "cached"} {
 		var out strings.Builder
@@ -45,12 +45,12 @@ func TestSmallBuildSaysOneLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got := out.String(); strings.Count(got, "\n") != 1 || !strings.HasPrefix(got, "Built the test program in ") {
-			t.Errorf("%s build said:\n%s", run, got)
+			t.Errorf("%s build printed:\n%s", run, got)
 		}
 	}
-	said, err := exec.Command(filepath.Join(dir, "out")).CombinedOutput()
-	if err != nil || string(said) != "built\n" {
-		t.Errorf("the program said %q: %v", said, err)
+	output, err := exec.Command(filepath.Join(dir, "out")).CombinedOutput()
+	if err != nil || string(output) != "built\n" {
+		t.Errorf("the program printed %q: %v", output, err)
 	}
 }
 
@@ -58,7 +58,7 @@ func TestLargeBuildIsAnnounced(t *testing.T) {
 	files := map[string]string{}
 	main := "package main\n\nimport (\n"
 	for i := range quietPackages {
-		// What is compiled must differ from run to run, or it would be cached.
+		// The source must differ between runs, or it would be cached.
 		files[fmt.Sprintf("p%d/p.go", i)] = fmt.Sprintf("package p%d\n\nconst Now = %d\n", i, time.Now().UnixNano())
 		main += fmt.Sprintf("\t_ \"example.com/test/p%d\"\n", i)
 	}
@@ -68,11 +68,11 @@ func TestLargeBuildIsAnnounced(t *testing.T) {
 		t.Fatal(err)
 	}
 	if want := "Building the test program: 26 packages, less than a minute on this machine. Later builds use the cache.\n"; !strings.HasPrefix(out.String(), want) {
-		t.Errorf("the build said:\n%s\nwant first: %s", out.String(), want)
+		t.Errorf("the build printed:\n%s\nwant first: %s", out.String(), want)
 	}
 }
 
-func TestFailedBuildShowsTheCompilersErrorsAndHowToRetry(t *testing.T) {
+func TestFailedBuildError(t *testing.T) {
 	dir := writeModule(t, map[string]string{"main.go": "package main\n\nfunc main() { undefinedThing() }\n"})
 	err := compile(t.Context(), &strings.Builder{}, testTarget(dir))
 	for _, want := range []string{"build the test program", "./main.go:3:15: undefined: undefinedThing", "to try again: make it"} {
@@ -82,7 +82,7 @@ func TestFailedBuildShowsTheCompilersErrorsAndHowToRetry(t *testing.T) {
 	}
 }
 
-func TestInterruptedGoCommandEndsWithItsChildren(t *testing.T) {
+func TestCancelStopsChildProcesses(t *testing.T) {
 	pidFile := filepath.Join(t.TempDir(), "pid")
 	dir := writeModule(t, map[string]string{"main.go": `package main
 
@@ -126,7 +126,7 @@ func main() {
 	}
 }
 
-func TestOutputOfTheGoCommandIsSorted(t *testing.T) {
+func TestFollowParsesGoOutput(t *testing.T) {
 	var downloaded, compiled int
 	tool := goTool{onDownload: func(n int) { downloaded = n }, onCompile: func(n int) { compiled = n }}
 	problems := tool.follow(strings.NewReader(`go: downloading example.com/a v1.0.0
@@ -145,7 +145,7 @@ example.com/d/v2
 	}
 }
 
-func TestBuildsUseTheProjectsFlags(t *testing.T) {
+func TestBuildUsesProjectFlags(t *testing.T) {
 	t.Setenv("GOFLAGS", "-tags=other")
 	t.Setenv("CGO_ENABLED", "1")
 	program := testTarget(writeModule(t, map[string]string{"main.go": "package main\n\nfunc main() {}\n"}))

@@ -42,7 +42,7 @@ func condaSources(version, platform string) []source {
 	var found []source
 	for _, name := range []string{"micromamba", "mamba", "conda"} {
 		if client, err := exec.LookPath(name); err == nil {
-			found = append(found, pinned.source(client, stallTime))
+			found = append(found, pinned.source(client, stallTimeout))
 		}
 	}
 	return found
@@ -84,11 +84,11 @@ func (p condaPackage) install(ctx context.Context, client, prefix, downloads str
 	return nil
 }
 
-// hasDownloads reports whether a folder has a file that is larger than a client's locks and notes.
+// hasDownloads reports whether a folder has a file that is larger than a client's lock and state files.
 func hasDownloads(dir string) (found bool) {
-	const noteBytes = 1 << 10
+	const stateFileBytes = 1 << 10
 	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error { // the client moves files meanwhile
-		if found = err == nil && info.Mode().IsRegular() && info.Size() > noteBytes; found {
+		if found = err == nil && info.Mode().IsRegular() && info.Size() > stateFileBytes; found {
 			return filepath.SkipAll
 		}
 		return nil

@@ -1,8 +1,3 @@
-// Package build brings the programs that a fleet runs, and shows a person who waits for them how far it is. Those of Kubernetes are
-// copied or downloaded if possible; all others are built from the sources of this checkout.
-//
-// It imports next to nothing but the standard library, so that `go run ./hack/build` starts at
-// once even where nothing is compiled yet.
 package build
 
 import (
@@ -22,7 +17,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/posix"
 )
 
-// Where the sources of the control planes are in the checkout: the programs, and the module that pins the release of the CRDs.
+// Paths in the checkout: the control plane's programs, and the module that pins the release of the CRDs.
 const (
 	controlPlaneFolder = "fleet/controlplane"
 	crdsFolder         = controlPlaneFolder + "/crds"
@@ -31,8 +26,7 @@ const (
 // programsFolder is where the programs are in the cache.
 const programsFolder = "bin"
 
-// Assets is what it takes to start Kubernetes control planes that can serve Open Cluster
-// Management's API.
+// Assets locates the programs and CRDs for Kubernetes control planes that serve OCM's API.
 type Assets struct {
 	// Programs is the folder of etcd, kube-apiserver, kube-controller-manager, kube-scheduler and kwok.
 	Programs string
@@ -89,7 +83,7 @@ func ControlPlane(ctx context.Context, progress io.Writer) (Assets, error) {
 	return assets, publish(entry, func(dir string) error { return buildAssets(ctx, progress, root, dir) })
 }
 
-// buildAssets fills dir with what Assets describes.
+// buildAssets writes the programs and CRDs to dir.
 func buildAssets(ctx context.Context, progress io.Writer, root, dir string) error {
 	programs := filepath.Join(dir, programsFolder)
 	if err := os.Mkdir(programs, 0o755); err != nil {
@@ -112,7 +106,7 @@ func buildAssets(ctx context.Context, progress io.Writer, root, dir string) erro
 	return copyCRDs(ctx, filepath.Join(root, crdsFolder), filepath.Join(dir, "crds"))
 }
 
-// controlPlaneModules are those whose versions decide how a control plane behaves.
+// controlPlaneModules are the modules whose versions determine a control plane's behavior.
 var controlPlaneModules = []string{kubernetesModule, "go.etcd.io/etcd/server/v3", "sigs.k8s.io/kwok"}
 
 // fingerprint identifies the assets by their platform, sources and releases. It leaves out the toolchain and the other modules, because
@@ -162,7 +156,7 @@ func moduleLines(root, module string) ([]string, error) {
 	return lines, nil
 }
 
-// goModule is what `go mod download -json` tells of a module.
+// goModule is the output of `go mod download -json`.
 type goModule struct {
 	Version string
 	Dir     string // its folder in the module cache

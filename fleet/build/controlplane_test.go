@@ -17,7 +17,7 @@ func TestControlPlaneIsQuietWhenCached(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out.Len() > 0 {
-		t.Errorf("it said:\n%s", out.String())
+		t.Errorf("unexpected output:\n%s", out.String())
 	}
 	for dir, want := range map[string]int{assets.HubCRDs(): len(hubCRDs), assets.SpokeCRDs(): len(spokeCRDs)} {
 		if got := entriesOf(t, dir); len(got) != want {
@@ -26,7 +26,7 @@ func TestControlPlaneIsQuietWhenCached(t *testing.T) {
 	}
 }
 
-func TestFingerprintFollowsTheSources(t *testing.T) {
+func TestFingerprint(t *testing.T) {
 	dir := writeModule(t, map[string]string{
 		"fleet/controlplane/etcd/main.go": "package main\n", "fleet/controlplane/crds/go.mod": "module crds\n",
 		"README.md": "about",
@@ -70,7 +70,7 @@ func TestFingerprintFollowsTheSources(t *testing.T) {
 	}
 }
 
-func TestRootIsFoundFromBelowAndMissedOutside(t *testing.T) {
+func TestRoot(t *testing.T) {
 	root, err := Root()
 	if err != nil {
 		t.Fatal(err)

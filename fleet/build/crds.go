@@ -12,8 +12,8 @@ const (
 	spokeFolder = "spoke"
 )
 
-// Where Open Cluster Management's CRDs are in its API module. The files of addon/v1beta1 hold
-// both versions of the addon API; those of the same names in addon/v1alpha1 only the older.
+// Paths of OCM's CRDs in its API module. The files in addon/v1beta1 have both versions of the addon API, whereas
+// addon/v1alpha1 has only the older.
 var (
 	hubCRDs = []string{
 		"cluster/v1/*_managedclusters.crd.yaml",
@@ -52,7 +52,7 @@ func copyCRDs(ctx context.Context, module, dir string) error {
 	return nil
 }
 
-// copyFile copies the one file that matches the pattern into a folder, made when missing.
+// copyFile copies the single file that matches the pattern into dir, which it creates if needed.
 func copyFile(pattern, dir string) error {
 	matches, err := filepath.Glob(pattern)
 	if err != nil {

@@ -11,7 +11,7 @@ const (
 	linkTime    = 8 * time.Second        // per program
 )
 
-// maxParallel is about how many packages the import graph allows to compile at once.
+// maxParallel is roughly the parallelism that the import graph allows.
 const maxParallel = 8
 
 // estimate returns the duration of a build before it has started.
@@ -28,7 +28,7 @@ func remaining(expected, elapsed time.Duration, done, total int) time.Duration {
 	return time.Duration(whole * (1 - share))
 }
 
-// about rounds a duration to what an estimate can promise.
+// about formats a duration as a rough estimate.
 func about(duration time.Duration) string {
 	switch {
 	case duration < time.Minute:

@@ -16,7 +16,7 @@ func TestEstimateScalesWithPackagesAndCores(t *testing.T) {
 	}
 }
 
-func TestRemainingTimeFollowsTheObservedRate(t *testing.T) {
+func TestRemainingUsesObservedRate(t *testing.T) {
 	for _, c := range []struct {
 		elapsed time.Duration
 		done    int

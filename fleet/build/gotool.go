@@ -23,13 +23,12 @@ const errorLines = 40
 // compiledPackage matches what `go build -v` prints for each package that it compiles.
 var compiledPackage = regexp.MustCompile(`^[^\s:#]+$`)
 
-// goTool runs the go command in one folder and tells what it does line by line.
+// goTool runs the go command in one folder and reports its progress.
 type goTool struct {
 	dir string
 	env []string // KEY=value pairs besides the environment of this program
 
-	// onDownload is called with the number of modules downloaded so far, onCompile with that
-	// of packages compiled so far. Both may be nil.
+	// onDownload and onCompile receive the running counts of modules and packages. Both may be nil.
 	onDownload func(modules int)
 	onCompile  func(packages int)
 }
@@ -39,9 +38,9 @@ type goTool struct {
 func (g goTool) run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = g.dir
-	// A go.work file of the user's must not change what is built here.
+	// The user's go.work file must not affect the build.
 	cmd.Env = slices.Concat(os.Environ(), goflags.Env(), []string{"GOWORK=off"}, g.env)
-	// The compilers are children of the go command: they end with it only as its group.
+	// Signal the whole process group, so that the compilers exit too.
 	cmd.SysProcAttr = posix.NewGroup()
 	cmd.Cancel = func() error { return posix.Kill(-cmd.Process.Pid, syscall.SIGINT) }
 	cmd.WaitDelay = 5 * time.Second
@@ -88,7 +87,7 @@ func (g goTool) follow(stderr io.Reader) (problems []string) {
 			problems = append(problems, "  "+line)
 		}
 	}
-	// An overlong line ends the scan early; the rest has to be read for the command to end.
+	// An overlong line stops the scanner. Drain the rest, or the command would block.
 	_, _ = io.Copy(io.Discard, stderr)
 	return problems
 }

@@ -11,10 +11,10 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/goflags"
 )
 
-// ImageFolder of the checkout holds what the Dockerfile copies, by architecture.
+// ImageFolder is the checkout's folder with the binaries that the Dockerfile copies, by architecture.
 const ImageFolder = "bin/image"
 
-// Image builds the programs of our image for an architecture, into the folder of the checkout that the Dockerfile copies them from.
+// Image builds the image's programs for an architecture into ImageFolder.
 func Image(ctx context.Context, progress io.Writer, architecture, version string) error {
 	root, err := Root()
 	if err != nil {
@@ -49,7 +49,7 @@ func Static(ctx context.Context, progress io.Writer, platform, version, folder s
 	})
 }
 
-// stampImage returns the linker flags that tell the programs their version.
+// stampImage returns the linker flags that set the programs' version.
 func stampImage(version string) string {
 	return "-X " + modulePath + "/internal/platform/version.Version=" + version
 }

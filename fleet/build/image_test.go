@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// No image can be built where the tests run, so what may be known without is checked: that the Dockerfile copies what is built, and that
-// it gets into the build.
-func TestTheDockerfileCopiesWhatIsBuilt(t *testing.T) {
+// Tests cannot build an image, so this checks that the Dockerfile copies the binaries and that they are in the build
+// context.
+func TestDockerfileCopiesBinaries(t *testing.T) {
 	root, err := Root()
 	if err != nil {
 		t.Fatal(err)
@@ -26,8 +26,8 @@ func TestTheDockerfileCopiesWhatIsBuilt(t *testing.T) {
 	}
 }
 
-// The linker passes over a variable that does not exist.
-func TestTheImageKnowsItsVersion(t *testing.T) {
+// The linker silently ignores -X for a variable that does not exist.
+func TestStampImage(t *testing.T) {
 	root, err := Root()
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestTheImageKnowsItsVersion(t *testing.T) {
 	}
 	program := exec.CommandContext(t.Context(), "go", "run", "-overlay", overlay, "-ldflags", stampImage("v1.2.3"), "./cmd/version")
 	program.Dir = root
-	if said, err := program.CombinedOutput(); err != nil || string(said) != "v1.2.3" {
-		t.Errorf("it says %q, %v", said, err)
+	if output, err := program.CombinedOutput(); err != nil || string(output) != "v1.2.3" {
+		t.Errorf("version = %q, %v", output, err)
 	}
 }

@@ -15,14 +15,14 @@ import (
 
 const kubernetesModule = "k8s.io/kubernetes"
 
-// kubernetesPrograms are those of a control plane. go.mod names their packages as tools.
+// kubernetesPrograms are the programs of a control plane. go.mod names their packages as tools.
 var kubernetesPrograms = []string{"kube-apiserver", "kube-controller-manager", "kube-scheduler"}
 
-// sourceTime bounds one source. Each also gives up by itself within seconds if its server does not answer.
-const sourceTime = 5 * time.Minute
+// sourceTimeout bounds one source. Each also gives up by itself within seconds if its server does not answer.
+const sourceTimeout = 5 * time.Minute
 
-// versionTime bounds one call of a program with --version.
-const versionTime = 30 * time.Second
+// versionTimeout bounds one call of a program with --version.
+const versionTimeout = 30 * time.Second
 
 // source is a place that may have prebuilt programs of Kubernetes.
 type source struct {
@@ -44,11 +44,11 @@ func kubernetes(ctx context.Context, out io.Writer, root, dir string) error {
 	return compileKubernetes(ctx, out, root, dir)
 }
 
-// sources returns those that this machine has, in the order of preference.
+// sources returns the sources available on this machine, in order of preference.
 func sources(version, platform string) []source {
 	all := append(installedSources(), condaSources(version, platform)...)
 	if strings.HasPrefix(platform, "linux/") { // Kubernetes releases its servers for Linux only
-		all = append(all, release{url: releaseURL + version + "/bin/" + platform, stall: stallTime}.source())
+		all = append(all, release{url: releaseURL + version + "/bin/" + platform, stall: stallTimeout}.source())
 	}
 	return all
 }
@@ -73,7 +73,7 @@ func fetchKubernetes(ctx context.Context, out io.Writer, sources []source, versi
 
 // install adds the programs to dir only if all of them are usable.
 func (s source) install(ctx context.Context, show *progress, version, dir string) error {
-	ctx, cancel := context.WithTimeout(ctx, sourceTime)
+	ctx, cancel := context.WithTimeout(ctx, sourceTimeout)
 	defer cancel()
 	staging, err := os.MkdirTemp(dir, "kubernetes-")
 	if err != nil {
@@ -99,7 +99,7 @@ func (s source) install(ctx context.Context, show *progress, version, dir string
 // checkVersion runs a program, which may need a C library that this machine lacks. Any patch release of the version fits, because flags
 // and APIs change only between minor releases.
 func checkVersion(ctx context.Context, program, version string) error {
-	ctx, cancel := context.WithTimeout(ctx, versionTime)
+	ctx, cancel := context.WithTimeout(ctx, versionTimeout)
 	defer cancel()
 	command := exec.CommandContext(ctx, program, "--version")
 	command.WaitDelay = time.Second
@@ -152,8 +152,8 @@ func kubernetesPackages() (packages []string) {
 	return packages
 }
 
-// stampVersion returns the linker flags that tell the programs their version. Without it they
-// say v0.0.0-master, which ends up in ManagedCluster status and fails the version checks of
+// stampVersion returns the linker flags that set the programs' version. Without it they
+// report v0.0.0-master, which ends up in ManagedCluster status and fails the version checks of
 // Helm charts.
 func stampVersion(version string) string {
 	const variables = "k8s.io/component-base/version."

@@ -71,7 +71,7 @@ func TestSourcesAreInOrder(t *testing.T) {
 	}
 }
 
-func TestInstalledProgramsMustBeCompleteAndFit(t *testing.T) {
+func TestInstalledSources(t *testing.T) {
 	for name, c := range map[string]struct {
 		content  string
 		programs []string
@@ -95,7 +95,7 @@ func TestInstalledProgramsMustBeCompleteAndFit(t *testing.T) {
 	}
 }
 
-func TestCondaInstallsThePinnedPackage(t *testing.T) {
+func TestCondaInstallsPinnedPackage(t *testing.T) {
 	pinned := condaPackage{version: "1.33.4", build: "h1_0", sha256: "aa"}
 	client := func(sum string) string {
 		return fmt.Sprintf(`#!/bin/sh
@@ -119,7 +119,7 @@ echo '{"sha256": "%s"}' >"$2/conda-meta/kubernetes-server-1.33.4-h1_0.json"
 	}
 }
 
-func TestCondaIsStoppedIfNothingArrives(t *testing.T) {
+func TestCondaStallTimeout(t *testing.T) {
 	client := filepath.Join(folderWith(t, "#!/bin/sh\nsleep 3600", "conda"), "conda")
 	expectFetch(t, []source{condaPackage{}.source(client, 50*time.Millisecond)}, false, "no data for 50ms")
 	if hasDownloads(folderWith(t, "{}", "state")) || !hasDownloads(folderWith(t, strings.Repeat("x", 2<<10), "index", "z")) {
@@ -127,7 +127,7 @@ func TestCondaIsStoppedIfNothingArrives(t *testing.T) {
 	}
 }
 
-func TestReleaseIsDownloadedWholeOrNotAtAll(t *testing.T) {
+func TestReleaseDownloadIsAtomic(t *testing.T) {
 	script := versionScript(testVersion)
 	hang := func(w http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 	send := func(text string) http.HandlerFunc {
@@ -182,8 +182,8 @@ func TestInterruptionTriesNoFurtherSource(t *testing.T) {
 	}
 }
 
-// What is downloaded is what would be compiled.
-func TestCondaPackagesHaveTheReleaseOfTheModule(t *testing.T) {
+// The downloaded release must be the one that would be compiled.
+func TestCondaPackagesMatchGoMod(t *testing.T) {
 	root, err := Root()
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func TestCondaPackagesHaveTheReleaseOfTheModule(t *testing.T) {
 	}
 }
 
-func TestVersionIsStampedForTheServerAndHelm(t *testing.T) {
+func TestStampVersion(t *testing.T) {
 	got := stampVersion("v1.36.1")
 	for _, want := range []string{"gitVersion=v1.36.1", "gitMajor=1", "gitMinor=36"} {
 		if !strings.Contains(got, "-X k8s.io/component-base/version."+want) {

@@ -16,8 +16,8 @@ import (
 // lock that a context could interrupt.
 const lockPoll = 250 * time.Millisecond
 
-// lock takes the file lock at path, waiting while another process of this machine holds it,
-// and returns the function that gives it back. The kernel gives it back for a killed process.
+// lock acquires the file lock at path, waiting for other processes, and returns a function that releases it. The kernel
+// releases it if the process is killed.
 func lock(ctx context.Context, path string, out io.Writer) (unlock func(), err error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -28,7 +28,7 @@ func lock(ctx context.Context, path string, out io.Writer) (unlock func(), err e
 			file.Close()
 		}
 	}()
-	told := false
+	announced := false
 	for {
 		err := posix.TryLock(file)
 		if err == nil {
@@ -37,9 +37,9 @@ func lock(ctx context.Context, path string, out io.Writer) (unlock func(), err e
 		if !errors.Is(err, syscall.EWOULDBLOCK) && !errors.Is(err, syscall.EINTR) {
 			return nil, fmt.Errorf("lock %s: %w", path, err)
 		}
-		if !told {
+		if !announced {
 			fmt.Fprintln(out, "Waiting for another process that builds the same thing.")
-			told = true
+			announced = true
 		}
 		select {
 		case <-ctx.Done():

@@ -11,20 +11,18 @@ import (
 const (
 	// terminalRefresh is how often the one line on a terminal is redrawn.
 	terminalRefresh = 200 * time.Millisecond
-	// logRefresh is how often a line is added where lines cannot be redrawn: often enough to
-	// see that it is alive, rarely enough not to drown a CI log.
+	// logRefresh is how often a line is appended outside a terminal: enough to show liveness without flooding a CI log.
 	logRefresh = 10 * time.Second
 )
 
-// progress shows one job to a person: how far it is, and how it ended. On a terminal that is
-// one line that changes; elsewhere it is a line now and then.
+// progress displays the status of one job. It redraws one line on a terminal, and otherwise appends lines periodically.
 type progress struct {
 	out      io.Writer
 	terminal bool
 	started  time.Time
 
 	mu     sync.Mutex
-	status string // what is being done right now, without the elapsed time
+	status string // current activity, without the elapsed time
 
 	stop chan struct{}
 	done chan struct{}
@@ -51,8 +49,8 @@ func (p *progress) set(format string, args ...any) {
 	p.status = fmt.Sprintf(format, args...)
 }
 
-// say prints one line that stays.
-func (p *progress) say(format string, args ...any) {
+// printLine prints a permanent line.
+func (p *progress) printLine(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	fmt.Fprintf(p.out, p.lineStart()+format+"\n", args...)
@@ -93,7 +91,7 @@ func (p *progress) draw() {
 	fmt.Fprintf(p.out, "%s  %s, %s%s", p.lineStart(), p.status, p.elapsed(), lineEnd)
 }
 
-// lineStart returns to the start of the line and clears it, where the line is redrawn.
+// lineStart returns the escape sequence that clears the line on a terminal, and otherwise "".
 func (p *progress) lineStart() string {
 	if p.terminal {
 		return "\r\x1b[K"

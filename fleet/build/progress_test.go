@@ -5,12 +5,12 @@ import (
 	"testing"
 )
 
-func TestProgressOutsideATerminalIsWholeLines(t *testing.T) {
+func TestProgressWithoutTerminal(t *testing.T) {
 	var out strings.Builder
 	p := startProgress(&out, false, "starting")
 	p.set("compiled %d of %d packages", 3, 9)
 	p.draw()
-	p.say("Building %s.", "it")
+	p.printLine("Building %s.", "it")
 	p.finish()
 	got := out.String()
 	for _, want := range []string{"  compiled 3 of 9 packages, ", "Building it.\n"} {
@@ -23,7 +23,7 @@ func TestProgressOutsideATerminalIsWholeLines(t *testing.T) {
 	}
 }
 
-func TestProgressOnATerminalIsOneLine(t *testing.T) {
+func TestProgressOnTerminal(t *testing.T) {
 	var out strings.Builder
 	p := startProgress(&out, true, "starting")
 	p.draw()

@@ -17,8 +17,8 @@ import (
 // releaseURL is where the Kubernetes project publishes its programs, each with its checksum in a file beside it.
 const releaseURL = "https://dl.k8s.io/release/"
 
-// stallTime is how long a download may receive nothing, from the name lookup to the last byte.
-const stallTime = 8 * time.Second
+// stallTimeout is how long a download may receive nothing, from the name lookup to the last byte.
+const stallTimeout = 8 * time.Second
 
 // maxProgramBytes is several times the size of the largest program.
 const maxProgramBytes = 512 << 20

@@ -32,8 +32,7 @@ func Root() (string, error) {
 	}
 }
 
-// declares reports whether the go.mod file exists and declares the module; the modules nested
-// in the checkout have go.mod files of other names.
+// declares reports whether the go.mod file exists and declares the module. The checkout also contains nested modules.
 func declares(gomod, module string) (bool, error) {
 	file, err := os.Open(gomod)
 	if os.IsNotExist(err) {
