@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	// certificateLife is how long certificates are valid: longer than any fleet lives.
-	certificateLife = 365 * 24 * time.Hour
-	// clockSkew is how far a certificate's validity reaches back.
+	// certificateLifetime is how long certificates are valid: longer than any fleet lives.
+	certificateLifetime = 365 * 24 * time.Hour
+	// clockSkew is how far certificates are backdated.
 	clockSkew = time.Hour
 )
 
@@ -60,13 +60,13 @@ func newAuthority(name string) (*authority, error) {
 	return &authority{keyPair: pair, certificate: certificate, signer: key}, nil
 }
 
-// client issues a certificate by which a user of that name, in the given groups, logs in.
+// client issues a client certificate for a user in the given groups.
 func (a *authority) client(user string, groups ...string) (keyPair, error) {
 	return a.issue(pkix.Name{CommonName: user, Organization: groups}, nil, x509.ExtKeyUsageClientAuth)
 }
 
-// server issues a certificate for a server on loopback, reached also under the other DNS names
-// and IP addresses. It serves as a client certificate too, which etcd needs to talk to itself.
+// server issues a serving certificate for loopback and additional DNS names or IP addresses. It is also valid as a
+// client certificate, which etcd needs to connect to itself.
 func (a *authority) server(name string, others ...string) (keyPair, error) {
 	names := append([]string{"localhost", "127.0.0.1"}, others...)
 	return a.issue(pkix.Name{CommonName: name}, names, x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth)
@@ -107,7 +107,7 @@ func certificateTemplate(subject pkix.Name) (*x509.Certificate, error) {
 		SerialNumber: serial,
 		Subject:      subject,
 		NotBefore:    now.Add(-clockSkew),
-		NotAfter:     now.Add(certificateLife),
+		NotAfter:     now.Add(certificateLifetime),
 	}, nil
 }
 

@@ -28,12 +28,12 @@ func (c *ControlPlane) Etcd() (EtcdEndpoint, error) {
 	}, err
 }
 
-// Backup copies all data to a folder, which must not exist yet. Nothing serves meanwhile.
+// Backup copies etcd's data to a folder, which must not exist yet. The control plane is down meanwhile.
 func (c *ControlPlane) Backup(ctx context.Context, folder string) error {
 	return c.whileDown(ctx, func() error { return copyData(c.dataDir(), folder) })
 }
 
-// Restore puts the data of a Backup in the place of what there is. To its clients that is an API server that has gone back in time.
+// Restore replaces etcd's data with a Backup. Clients see the API server go back in time.
 func (c *ControlPlane) Restore(ctx context.Context, folder string) error {
 	return c.whileDown(ctx, func() error {
 		if err := os.RemoveAll(c.dataDir()); err != nil {
@@ -47,7 +47,7 @@ func copyData(from, to string) error {
 	if err := os.CopyFS(to, os.DirFS(from)); err != nil {
 		return fmt.Errorf("copying the data of etcd: %w", err)
 	}
-	return os.Chmod(to, 0o700) // etcd wants it for itself
+	return os.Chmod(to, 0o700) // etcd requires a private data directory
 }
 
 func (c *ControlPlane) whileDown(ctx context.Context, change func() error) error {

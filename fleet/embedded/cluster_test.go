@@ -17,18 +17,18 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-// One control plane serves all of this, in this order: its end is last.
+// The subtests share one control plane and run in order. The last one kills it.
 func TestControlPlane(t *testing.T) {
 	c := startTest(t, Options{})
 	client := testClient(t, c)
 	t.Run("Deployment becomes available", func(t *testing.T) { deployAndAwait(t, client, "web") })
 	t.Run("Job completes", func(t *testing.T) { runJob(t, client) })
 	t.Run("LoadBalancer gets an address", func(t *testing.T) { assignAddresses(t, client) })
-	t.Run("namespace is deleted with what is in it", func(t *testing.T) { deleteNamespace(t, client) })
+	t.Run("namespace is deleted with its contents", func(t *testing.T) { deleteNamespace(t, client) })
 	t.Run("owned object is collected", func(t *testing.T) { collectOwned(t, client) })
-	t.Run("token has the rights of its account only", func(t *testing.T) { useToken(t, c, client) })
+	t.Run("token has the permissions of its account only", func(t *testing.T) { useToken(t, c, client) })
 	t.Run("API server comes back with its data and its clients", func(t *testing.T) { restartAPIServer(t, c, client) })
-	t.Run("death of a program ends the control plane", func(t *testing.T) { killProgram(t, c) })
+	t.Run("a crashed program stops the control plane", func(t *testing.T) { killProgram(t, c) })
 }
 
 func podTemplate(name string) corev1.PodTemplateSpec {
@@ -52,7 +52,7 @@ func deployAndAwait(t *testing.T, client kubernetes.Interface, name string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		got, err := deployments.Get(t.Context(), name, metav1.GetOptions{})
 		if err != nil {
 			return err.Error()
@@ -74,7 +74,7 @@ func runJob(t *testing.T, client kubernetes.Interface) {
 	if _, err := jobs.Create(t.Context(), job, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		got, err := jobs.Get(t.Context(), "once", metav1.GetOptions{})
 		if err != nil {
 			return err.Error()
@@ -100,7 +100,7 @@ func deleteNamespace(t *testing.T, client kubernetes.Interface) {
 	if err := namespaces.Delete(t.Context(), "gone", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		got, err := namespaces.Get(t.Context(), "gone", metav1.GetOptions{})
 		if apierrors.IsNotFound(err) {
 			return ""
@@ -124,7 +124,7 @@ func collectOwned(t *testing.T, client kubernetes.Interface) {
 	if err := configMaps.Delete(t.Context(), "owner", metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if _, err := configMaps.Get(t.Context(), "owned", metav1.GetOptions{}); !apierrors.IsNotFound(err) {
 			return fmt.Sprintf("the owned object is still there: %v", err)
 		}
@@ -165,7 +165,7 @@ func useToken(t *testing.T, c *ControlPlane, admin kubernetes.Interface) {
 		t.Fatal(err)
 	}
 	// RBAC reads its rules through a cache, so that a new binding takes a moment.
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if _, err := reader.CoreV1().ConfigMaps("default").List(ctx, metav1.ListOptions{}); err != nil {
 			return err.Error()
 		}

@@ -1,9 +1,3 @@
-// Package embedded runs whole Kubernetes control planes as processes on loopback: etcd,
-// kube-apiserver, kube-controller-manager and kube-scheduler as Kubernetes ships them, with
-// TLS, RBAC and ServiceAccount tokens, and kwok in the place of the nodes. Deployments become
-// available, Jobs complete and LoadBalancers get an address there, though no container is ever run.
-//
-// The data of a control plane is thrown away with it.
 package embedded
 
 import (
@@ -21,24 +15,24 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// adminUser is what the administrator's kubeconfig file is called.
+// adminUser is the base name of the admin kubeconfig.
 const adminUser = "admin"
 
-// startLimit is how long a start may take: many times what it needs on a slow machine.
-const startLimit = 3 * time.Minute
+// startTimeout is many times what a startup needs on a slow machine.
+const startTimeout = 3 * time.Minute
 
-// startTries is how often a start is tried when somebody else takes a port that was picked.
-const startTries = 5
+// startAttempts bounds the retries after another process takes a chosen port.
+const startAttempts = 5
 
-// errEnded marks the end of a control plane that was not asked for.
-var errEnded = errors.New("control plane has ended")
+// errExited marks an unexpected exit of a control plane.
+var errExited = errors.New("control plane has ended")
 
 // Options describe a control plane.
 type Options struct {
-	// Name is what the control plane is called in its kubeconfigs and in errors; a DNS label.
+	// Name identifies the control plane in kubeconfigs and errors. It must be a DNS label.
 	Name string
-	// Dir is where its files are: certificates, kubeconfigs, logs and data. It is made when
-	// missing, must not hold another control plane, and stays after Stop for the logs.
+	// Dir holds certificates, kubeconfigs, logs and data. It is created if missing, must not hold another control
+	// plane, and is kept after Stop for the logs.
 	Dir string
 	// Assets are the programs to run, from build.ControlPlane.
 	Assets build.Assets
@@ -62,21 +56,20 @@ type ControlPlane struct {
 	admin   keyPair
 	client  kubernetes.Interface
 
-	// life ends with the control plane; its cause is what ended it. All processes are tied to
-	// it.
-	life context.Context
-	end  context.CancelCauseFunc
+	// runCtx is canceled, with the cause, when the control plane stops. All processes are bound to it.
+	runCtx context.Context
+	cancel context.CancelCauseFunc
 
 	mu        sync.Mutex
 	processes map[string]*process.Process
 }
 
 // Start starts a control plane and returns when it is ready for use: the API server serves, the
-// controllers have made what clients rely on, and the node takes pods. ctx bounds the start
+// controllers have created the default objects, and the node accepts pods. ctx bounds the start
 // only. A failed or cancelled start leaves no process behind.
 func Start(ctx context.Context, options Options) (*ControlPlane, error) {
 	var err error
-	for range startTries {
+	for range startAttempts {
 		var c *ControlPlane
 		if c, err = startOnce(ctx, options); err == nil {
 			return c, nil
@@ -96,34 +89,34 @@ func startOnce(ctx context.Context, options Options) (*ControlPlane, error) {
 	return c.start(ctx)
 }
 
-// start launches a prepared control plane, and takes everything back when that fails.
+// start launches a prepared control plane, and cleans up if that fails.
 func (c *ControlPlane) start(ctx context.Context) (_ *ControlPlane, err error) {
 	defer func() {
 		if err != nil {
-			if ended := c.Err(); ended != nil {
-				err = ended // what it has led to is of no interest
+			if cause := c.Err(); cause != nil {
+				err = cause // report the root cause
 			}
 			err = errors.Join(err, c.Stop(context.WithoutCancel(ctx)), os.RemoveAll(c.dataDir()))
 		}
 	}()
 	ctx, cancel := c.whileAlive(ctx)
 	defer cancel()
-	ctx, cancelLimit := context.WithTimeoutCause(ctx, startLimit, fmt.Errorf("it took longer than %s", startLimit))
+	ctx, cancelLimit := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("it took longer than %s", startTimeout))
 	defer cancelLimit()
 	return c, c.launch(ctx)
 }
 
-// whileAlive returns a context that also ends with the control plane, and has the same cause.
+// whileAlive returns a context that is also canceled when the control plane stops, with the same cause.
 func (c *ControlPlane) whileAlive(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	forget := context.AfterFunc(c.life, func() { cancel(context.Cause(c.life)) })
+	stop := context.AfterFunc(c.runCtx, func() { cancel(context.Cause(c.runCtx)) })
 	return ctx, func() {
-		forget()
+		stop()
 		cancel(nil)
 	}
 }
 
-// prepare makes everything that is needed before the first process can run.
+// prepare creates the directories, certificates and kubeconfigs, and picks the ports.
 func prepare(options Options) (*ControlPlane, error) {
 	if options.Assets.Programs == "" {
 		return nil, errors.New("no programs to run: fill Options.Assets from build.ControlPlane")
@@ -137,11 +130,11 @@ func prepare(options Options) (*ControlPlane, error) {
 		return nil, err
 	}
 	c := &ControlPlane{name: options.Name, options: options, processes: map[string]*process.Process{}}
-	// A start that is tried again finds its own certificates and logs here, but never data.
+	// A retry finds its own certificates and logs here, but never data.
 	if _, err := os.Stat(c.dataDir()); !os.IsNotExist(err) {
 		return nil, fmt.Errorf("%s holds the data of another control plane: remove it or choose another folder", dir)
 	}
-	c.life, c.end = context.WithCancelCause(context.Background())
+	c.runCtx, c.cancel = context.WithCancelCause(context.Background())
 	if c.ports, err = pickPorts(options.APIServerPort); err != nil {
 		return nil, err
 	}
@@ -160,8 +153,7 @@ func prepare(options Options) (*ControlPlane, error) {
 	return c, nil
 }
 
-// launch starts the processes in the order in which they need each other and waits until the
-// control plane is ready.
+// launch starts the processes in dependency order and waits until the control plane is ready.
 func (c *ControlPlane) launch(ctx context.Context) error {
 	// An API server that finds no etcd goes to sleep for a second before it tries again.
 	if err := c.run(etcd); err != nil {
@@ -213,11 +205,11 @@ func (c *ControlPlane) clients() []string {
 	return programs
 }
 
-// run starts a program, whose end ends the control plane unless it was asked for.
+// run starts a program. If it exits unexpectedly, the control plane stops.
 func (c *ControlPlane) run(program string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p, err := process.Start(c.life, c.spec(program))
+	p, err := process.Start(c.runCtx, c.spec(program))
 	if err != nil {
 		return err
 	}
@@ -225,7 +217,7 @@ func (c *ControlPlane) run(program string) error {
 	go func() {
 		<-p.Done()
 		if err := p.Err(); err != nil {
-			c.end(fmt.Errorf("%w: %w", errEnded, err))
+			c.cancel(fmt.Errorf("%w: %w", errExited, err))
 		}
 	}()
 	return nil

@@ -18,8 +18,8 @@ import (
 // wait to be killed, instead of running tests.
 const roleVariable = "EMBEDDED_TEST_DIR"
 
-// patience bounds each wait.
-const patience = 90 * time.Second
+// waitTimeout bounds each wait.
+const waitTimeout = 90 * time.Second
 
 func TestMain(m *testing.M) {
 	dir := os.Getenv(roleVariable)
@@ -46,7 +46,7 @@ func testAssets(t *testing.T) build.Assets {
 	return assets
 }
 
-// startTest starts a control plane that ends with the test.
+// startTest starts a control plane that stops with the test.
 func startTest(t *testing.T, options Options) *ControlPlane {
 	t.Helper()
 	options.Assets = testAssets(t)
@@ -82,7 +82,7 @@ func testClient(t *testing.T, c *ControlPlane) kubernetes.Interface {
 // awaitNoProcess waits until no process works in the folder.
 func awaitNoProcess(t *testing.T, dir string) {
 	t.Helper()
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if left := resident.Processes(dir); len(left) > 0 {
 			return fmt.Sprint(left)
 		}

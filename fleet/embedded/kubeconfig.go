@@ -12,21 +12,20 @@ import (
 	clientcmdapi "k8s.io/client-go/tools/clientcmd/api"
 )
 
-// tokenLife is how long the token in a TokenKubeconfig is valid.
-const tokenLife = 24 * time.Hour
+// tokenLifetime is how long the token in a TokenKubeconfig is valid.
+const tokenLifetime = 24 * time.Hour
 
-// Requests per second of RESTConfig. client-go's defaults of 5 and 10 are meant to spare a
-// server that many share; here a test waits for its own throttle.
+// Rate limits of RESTConfig. client-go's defaults of 5 and 10 protect a shared server, and would only slow tests down.
 const (
 	ClientQPS   = 500
 	ClientBurst = 1000
 )
 
-// Kubeconfig is the path of the administrator's kubeconfig. The file holds all it needs, its
-// context is called as the control plane is, and only this user may read it.
+// Kubeconfig returns the path of the admin kubeconfig. It is self-contained and private to this user, and its context
+// has the control plane's name.
 func (c *ControlPlane) Kubeconfig() string { return c.kubeconfigFile(adminUser) }
 
-// RESTConfig returns a new client configuration of the administrator, who may do everything.
+// RESTConfig returns a new admin client configuration.
 func (c *ControlPlane) RESTConfig() *rest.Config {
 	return &rest.Config{
 		Host: c.url(),
@@ -40,16 +39,16 @@ func (c *ControlPlane) RESTConfig() *rest.Config {
 	}
 }
 
-// TokenKubeconfig writes a kubeconfig to path by which one acts as a ServiceAccount, with its
-// namespace as the default one. The token in it is valid for a day.
+// TokenKubeconfig writes a kubeconfig for a ServiceAccount to path, with its namespace as the default. The token is
+// valid for a day.
 func (c *ControlPlane) TokenKubeconfig(ctx context.Context, namespace, serviceAccount, path string) error {
-	seconds := int64(tokenLife.Seconds())
+	seconds := int64(tokenLifetime.Seconds())
 	request := &authenticationv1.TokenRequest{Spec: authenticationv1.TokenRequestSpec{ExpirationSeconds: &seconds}}
-	answer, err := c.client.CoreV1().ServiceAccounts(namespace).CreateToken(ctx, serviceAccount, request, metav1.CreateOptions{})
+	response, err := c.client.CoreV1().ServiceAccounts(namespace).CreateToken(ctx, serviceAccount, request, metav1.CreateOptions{})
 	if err != nil {
 		return fmt.Errorf("get a token of ServiceAccount %s/%s in %q: %w", namespace, serviceAccount, c.name, err)
 	}
-	return c.writeKubeconfig(path, namespace, &clientcmdapi.AuthInfo{Token: answer.Status.Token})
+	return c.writeKubeconfig(path, namespace, &clientcmdapi.AuthInfo{Token: response.Status.Token})
 }
 
 // writeUsers writes the kubeconfigs of the administrator and of the control plane's own

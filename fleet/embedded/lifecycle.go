@@ -9,10 +9,10 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// errStopped is the cause of an end that was asked for.
+// errStopped is the cancellation cause set by Stop.
 var errStopped = errors.New("control plane was stopped")
 
-// stopOrder ends clients before the servers that they use.
+// stopOrder stops clients before the servers that they use.
 var stopOrder = []string{kwok, scheduler, controllerManager, apiServer, etcd}
 
 // Name is the name from the Options.
@@ -42,21 +42,19 @@ func (c *ControlPlane) Pids() map[string]int {
 	return pids
 }
 
-// Done is closed when the control plane has been stopped, or when one of its processes has
-// ended by itself, which stops the others.
-func (c *ControlPlane) Done() <-chan struct{} { return c.life.Done() }
+// Done returns a channel that is closed after Stop, or when a process exits unexpectedly, which stops the others.
+func (c *ControlPlane) Done() <-chan struct{} { return c.runCtx.Done() }
 
-// Err returns nil while the control plane runs and after Stop, and else what ended it.
+// Err returns the failure that stopped the control plane. It is nil while it runs, and after Stop.
 func (c *ControlPlane) Err() error {
-	if cause := context.Cause(c.life); cause != nil && !errors.Is(cause, errStopped) {
+	if cause := context.Cause(c.runCtx); cause != nil && !errors.Is(cause, errStopped) {
 		return cause
 	}
 	return nil
 }
 
-// Stop ends all processes at once and returns when they are gone. They get no time to finish
-// anything: their data is not needed any more, and a kube-apiserver that is asked to end waits
-// a minute for its watchers. Stopping twice does no harm.
+// Stop kills all processes and waits for them to exit. There is no graceful shutdown: the data is disposable, and
+// kube-apiserver would wait a minute for its watchers. Stop is idempotent.
 func (c *ControlPlane) Stop(context.Context) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -66,21 +64,20 @@ func (c *ControlPlane) Stop(context.Context) error {
 			errs = append(errs, p.Kill())
 		}
 	}
-	c.end(errStopped)
+	c.cancel(errStopped)
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("stop control plane %q: %w", c.name, err)
 	}
 	return nil
 }
 
-// StopAPIServer ends the API server, as in a fault; everything else goes on running.
+// StopAPIServer kills the API server to simulate an outage. The other programs keep running.
 func (c *ControlPlane) StopAPIServer(context.Context) error {
 	return c.process(apiServer).Kill()
 }
 
-// StartAPIServer starts the API server again after StopAPIServer, on the same port and with
-// the same data, and returns when it is ready. The control plane's other programs are started
-// anew as well: left alone, they may take a minute to look for the API server again.
+// StartAPIServer restarts the API server after StopAPIServer, with the same port and data, and waits until it is ready.
+// It also restarts the programs that use it, which could otherwise take a minute to reconnect.
 func (c *ControlPlane) StartAPIServer(ctx context.Context) error {
 	select {
 	case <-c.process(apiServer).Done():

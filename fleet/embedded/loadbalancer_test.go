@@ -29,7 +29,7 @@ func assignAddresses(t *testing.T, client kubernetes.Interface) {
 		}
 		return service.Status.LoadBalancer.Ingress
 	}
-	testkit.Eventually(t, patience, func() string {
+	testkit.Eventually(t, waitTimeout, func() string {
 		if got := addresses("edge"); len(got) != 1 || got[0].IP == "" {
 			return "the Service has no address"
 		}

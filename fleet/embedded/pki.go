@@ -9,9 +9,8 @@ import (
 	"path/filepath"
 )
 
-// pki is everything that the programs of one control plane prove who they are with. Three
-// authorities, as in a real cluster: who may be a client of the API server is no client of
-// etcd, and cannot claim to be an aggregating proxy.
+// pki holds the certificates and keys of one control plane. As in a real cluster, there are three CAs, so that an API
+// client can neither access etcd nor pose as the aggregation proxy.
 type pki struct {
 	cluster    *authority // of the API server and its clients; also signs CSRs
 	etcd       *authority
@@ -24,7 +23,7 @@ type pki struct {
 	serviceAccounts []byte // private key that signs ServiceAccount tokens
 }
 
-// serviceNetwork is where cluster IPs come from, serviceIP is that of the API server in it.
+// serviceNetwork is the range of cluster IPs, and serviceIP is the API server's address in it.
 const (
 	serviceNetwork = "10.96.0.0/16"
 	serviceIP      = "10.96.0.1"

@@ -9,7 +9,7 @@ import (
 	"wheelwright.dev/wheelwright/fleet/process"
 )
 
-// ports are what the programs of one control plane listen on, all on loopback.
+// ports holds the loopback ports of one control plane.
 type ports struct {
 	apiServer, etcdClient, etcdPeer int
 }
@@ -34,8 +34,7 @@ func pickPorts(apiServer int) (ports, error) {
 	return p, nil
 }
 
-// lostPort reports whether a program ended because somebody else took one of its ports between
-// our picking it and its listening on it.
+// lostPort reports whether a program exited because another process took its port after we picked it.
 func lostPort(err error) bool {
 	var exit *process.ExitError
 	return errors.As(err, &exit) && strings.Contains(strings.Join(exit.LogTail, "\n"), loopback.Taken())

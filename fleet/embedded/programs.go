@@ -20,9 +20,8 @@ const (
 // frontProxyUser is the name in the certificate of the aggregation layer.
 const frontProxyUser = "front-proxy-client"
 
-// controllers is what kube-controller-manager runs: all of its default ones except those that
-// serve clouds, real nodes and volumes, or metrics that nobody provides here, and the two
-// non-default ones that look after bootstrap tokens.
+// controllers selects the default controllers of kube-controller-manager, except those for clouds, real nodes, volumes
+// and metrics, plus the two for bootstrap tokens.
 var controllers = []string{
 	"*", "bootstrap-signer-controller", "token-cleaner-controller",
 	"-horizontal-pod-autoscaler-controller",
@@ -83,7 +82,7 @@ func (c *ControlPlane) etcdArgs() []string {
 		"--peer-trusted-ca-file=" + c.pkiFile("etcd-ca.crt"),
 		// The data is thrown away with the control plane.
 		"--unsafe-no-fsync",
-		// A single member waits this long for nobody before it elects itself.
+		// A single member waits for the election timeout before it elects itself.
 		"--heartbeat-interval=10",
 		"--election-timeout=50",
 		"--log-level=warn",

@@ -10,37 +10,36 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// readyPoll is how often a condition of a starting control plane is looked at again. None of
-// them can be watched before the API server is up, and none takes long after that.
+// readyPoll is the polling interval during startup. Nothing can be watched before the API server is up, and nothing
+// takes long after that.
 const readyPoll = 20 * time.Millisecond
 
-// await returns as soon as the condition holds, which is when it returns nil. It fails when ctx
-// ends, and then tells the cause and what the condition had last complained of.
+// await polls until condition returns nil. If ctx is canceled, it returns the cause and the condition's last error.
 func await(ctx context.Context, what string, condition func(context.Context) error) error {
 	ticker := time.NewTicker(readyPoll)
 	defer ticker.Stop()
-	var complaint error
+	var lastErr error
 	for {
 		err := condition(ctx)
 		if err == nil {
 			return nil
 		}
 		if ctx.Err() == nil {
-			complaint = err
+			lastErr = err
 		}
 		select {
 		case <-ctx.Done():
 			cause := context.Cause(ctx)
-			if complaint == nil || errors.Is(cause, errEnded) {
+			if lastErr == nil || errors.Is(cause, errExited) {
 				return cause
 			}
-			return fmt.Errorf("wait for %s: %w (last seen: %w)", what, cause, complaint)
+			return fmt.Errorf("wait for %s: %w (last seen: %w)", what, cause, lastErr)
 		case <-ticker.C:
 		}
 	}
 }
 
-// etcdReady reports whether etcd takes connections, which it does once it can serve them.
+// etcdReady reports whether etcd accepts connections, which it does once it can serve them.
 func (c *ControlPlane) etcdReady(ctx context.Context) error {
 	endpoint, err := c.Etcd()
 	if err != nil {
@@ -60,8 +59,8 @@ func (c *ControlPlane) apiServerReady(ctx context.Context) error {
 	return c.client.Discovery().RESTClient().Get().AbsPath("/readyz").Do(ctx).Error()
 }
 
-// controllersReady reports whether the controllers do what everybody takes for granted: pods
-// need the default ServiceAccount, and most roles are aggregated into admin.
+// controllersReady checks that the default ServiceAccount exists, which pods need, and that roles are aggregated into
+// admin.
 func (c *ControlPlane) controllersReady(ctx context.Context) error {
 	_, err := c.client.CoreV1().ServiceAccounts(metav1.NamespaceDefault).Get(ctx, "default", metav1.GetOptions{})
 	if err != nil {

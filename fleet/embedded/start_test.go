@@ -26,7 +26,7 @@ import (
 // forkingGoroutine lives as long as the program: see package process.
 const forkingGoroutine = "wheelwright.dev/wheelwright/fleet/process.init.func1.1"
 
-func TestStopLeavesNoProcessNoPortAndNoGoroutine(t *testing.T) {
+func TestStopLeaksNothing(t *testing.T) {
 	leaks := goleak.IgnoreCurrent()
 	c := startTest(t, Options{})
 	if got := len(c.Pids()); got != len(stopOrder) {
@@ -71,7 +71,7 @@ func TestKilledParentLeavesNoProcess(t *testing.T) {
 		t.Fatal(err)
 	}
 	if line, err := bufio.NewReader(stdout).ReadString('\n'); line != "up\n" {
-		t.Fatalf("the parent said %q: %v", line, err)
+		t.Fatalf("the parent printed %q: %v", line, err)
 	}
 	if got := len(resident.Processes(dir)); got != len(stopOrder) {
 		t.Errorf("%d programs run, want %d", got, len(stopOrder))
@@ -111,7 +111,7 @@ func TestCancelledStartLeavesNoProcess(t *testing.T) {
 	}
 }
 
-func TestTakenPortIsNamed(t *testing.T) {
+func TestPortInUseError(t *testing.T) {
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -129,8 +129,7 @@ func TestTakenPortIsNamed(t *testing.T) {
 	}
 }
 
-// A port can be lost between the moment in which it is picked and that in which the program
-// listens on it. The start then begins again with other ports.
+// Another process can take a port between picking and binding it. Start then retries with other ports.
 func TestLostPortIsRecognised(t *testing.T) {
 	for _, program := range []string{etcd, apiServer} {
 		t.Run(program, func(t *testing.T) {
@@ -151,7 +150,7 @@ func TestLostPortIsRecognised(t *testing.T) {
 	}
 }
 
-func TestOptionsAreFollowed(t *testing.T) {
+func TestStartOptions(t *testing.T) {
 	free, err := loopback.FreePorts(1)
 	if err != nil {
 		t.Fatal(err)
@@ -169,7 +168,7 @@ func TestOptionsAreFollowed(t *testing.T) {
 	t.Run("the kubeconfig is private and named as the control plane", func(t *testing.T) { checkKubeconfig(t, c) })
 }
 
-func TestBrokenProgramFailsStartAtOnceWithItsLog(t *testing.T) {
+func TestStartReportsCrashLog(t *testing.T) {
 	assets := testAssets(t)
 	assets.Programs = t.TempDir()
 	script := "#!/bin/sh\necho etcd is broken >&2\nexit 7\n"
@@ -218,7 +217,7 @@ func checkKubeconfig(t *testing.T, c *ControlPlane) {
 		t.Fatal(err)
 	}
 	if version.GitVersion != "v1.33.4" || version.Major != "1" || version.Minor != "33" {
-		t.Errorf("the API server says that it is %+v, want v1.33.4", version)
+		t.Errorf("server version = %+v, want v1.33.4", version)
 	}
 	if _, err := testClient(t, c).CoreV1().Nodes().List(t.Context(), metav1.ListOptions{}); err != nil {
 		t.Error(err)
