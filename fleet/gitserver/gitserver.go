@@ -1,4 +1,3 @@
-// Package gitserver serves git repositories on loopback with git's own program, for tests and demonstrations.
 package gitserver
 
 import (
@@ -20,10 +19,10 @@ type Server struct {
 	URL    string
 	dir    string
 	server *http.Server
-	ended  chan error
+	done   chan error
 }
 
-// Start serves the repositories in dir. A user and a password are asked for where they are given.
+// Start serves the repositories in dir. If user and password are set, it requires basic authentication.
 func Start(ctx context.Context, dir, user, password string) (*Server, error) {
 	programs, err := exec.CommandContext(ctx, "git", "--exec-path").Output()
 	if err != nil {
@@ -37,8 +36,8 @@ func Start(ctx context.Context, dir, user, password string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	made := &Server{URL: "http://" + listener.Addr().String(), dir: dir, ended: make(chan error, 1)}
-	made.server = &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+	s := &Server{URL: "http://" + listener.Addr().String(), dir: dir, done: make(chan error, 1)}
+	s.server = &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		if name, secret, _ := request.BasicAuth(); name != user || secret != password {
 			w.Header().Set("WWW-Authenticate", `Basic realm="git"`)
 			http.Error(w, "who are you?", http.StatusUnauthorized)
@@ -46,11 +45,11 @@ func Start(ctx context.Context, dir, user, password string) (*Server, error) {
 		}
 		backend.ServeHTTP(w, request)
 	})}
-	go func() { made.ended <- made.server.Serve(listener) }()
-	return made, nil
+	go func() { s.done <- s.server.Serve(listener) }()
+	return s, nil
 }
 
-// Create makes an empty repository, and returns its address.
+// Create creates an empty repository, and returns its address.
 func (s *Server) Create(ctx context.Context, name string) (string, error) {
 	if _, err := s.Git(ctx, name, "init", "--quiet", "--bare", "--initial-branch=main", "."); err != nil {
 		return "", err
@@ -77,10 +76,10 @@ func (s *Server) Git(ctx context.Context, name string, args ...string) (string, 
 	return strings.TrimSpace(string(output)), nil
 }
 
-// Stop ends the server.
+// Stop shuts down the server.
 func (s *Server) Stop() error {
 	err := s.server.Close()
-	if served := <-s.ended; !errors.Is(served, http.ErrServerClosed) {
+	if served := <-s.done; !errors.Is(served, http.ErrServerClosed) {
 		err = errors.Join(err, served)
 	}
 	return err

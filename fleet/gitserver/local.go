@@ -29,7 +29,7 @@ func Serve(ctx context.Context, dir string, port int) (*Server, error) {
 		return nil, err
 	}
 	command := exec.CommandContext(ctx, "git", "-C", dir, "rev-parse", "--absolute-git-dir")
-	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(dir)) // not a repository that it is only a part of
+	command.Env = append(command.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(dir)) // do not discover an enclosing repository
 	data, err := command.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s is not the root of a git repository: run git init and git commit there (%w)", dir, err)
@@ -46,7 +46,7 @@ func Serve(ctx context.Context, dir string, port int) (*Server, error) {
 		Path: filepath.Join(strings.TrimSpace(string(programs)), "git-http-backend"), Root: pathOf(dir),
 		Env: []string{"GIT_PROJECT_ROOT=" + strings.TrimSpace(string(data)), "GIT_HTTP_EXPORT_ALL=1"},
 	}
-	served := &Server{URL: "http://" + listener.Addr().String() + backend.Root, ended: make(chan error, 1)}
+	served := &Server{URL: "http://" + listener.Addr().String() + backend.Root, done: make(chan error, 1)}
 	served.server = &http.Server{ReadHeaderTimeout: time.Minute, Handler: http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		isListing := request.URL.Path == backend.Root+"/info/refs" && request.URL.Query().Get("service") == "git-upload-pack"
 		if !isListing && request.URL.Path != backend.Root+"/git-upload-pack" {
@@ -55,6 +55,6 @@ func Serve(ctx context.Context, dir string, port int) (*Server, error) {
 		}
 		backend.ServeHTTP(w, request)
 	})}
-	go func() { served.ended <- served.server.Serve(listener) }()
+	go func() { served.done <- served.server.Serve(listener) }()
 	return served, nil
 }
