@@ -1,4 +1,4 @@
-// Command etcd is etcd as its module has it: go build would call that program server.
+// Command etcd wraps etcdmain.Main. Building the upstream module directly would name the binary "server".
 package main
 
 import (
