@@ -1,6 +1,3 @@
-// Command kwok plays the nodes of a control plane, as kwok's own program does, but brings its stages along. Stages are the rules by which kwok
-// moves nodes and pods from one state to the next, and kwok refuses to start without any; those of the "fast" set make a node Ready, a pod
-// Running and a Job's pod Succeeded at once. It also assigns addresses to Services of type LoadBalancer.
 package main
 
 import (
@@ -68,7 +65,7 @@ func feedStages() error {
 		podfast.DefaultPodDelete,
 	}, "\n---\n")
 	go func() {
-		// A failed write shows as kwok's own "no stages" error: nobody else reads the pipe.
+		// A failed write surfaces as kwok's own "no stages" error.
 		_, _ = writer.WriteString(stages)
 		_ = writer.Close()
 	}()
