@@ -164,7 +164,7 @@ func (p *pass) responsive(ctx context.Context, clusters []*clusterState, afterSo
 		succeeded := c.record.success
 		succeeded.queriedAt = cmp.Or(succeeded.queriedAt, now)
 		gate := dispatch.Gate{Asking: succeeded.queriedAt}
-		if afterSoak { // its own minSuccessTime is over, and so is that of the rest of its group
+		if afterSoak { // minSuccessTime has elapsed for its whole group
 			gate.WaitEnded = succeeded.queriedAt
 		}
 		silent, err := p.silent(ctx, keyOf(p.plan.Owner), gate, c.name)

@@ -199,7 +199,7 @@ func (p Policy) pace(previous departures, next *departures, populated int, now t
 }
 
 // batchSize returns how many clusters the strategy changes at a time, or 0 for all. Departing clusters no longer belong
-// to a decision group, so the size is that of the largest remaining group.
+// to a decision group, so the largest remaining group determines the size.
 func (p Policy) batchSize(populated int) int {
 	switch p.Strategy.Type {
 	case clusterv1alpha1.Progressive:

@@ -212,7 +212,7 @@ func assessDelivery(plan *Plan, o observation, written time.Time, late bool, now
 	return Progressing, deadline
 }
 
-// extendDeadlines lets objects that have exceeded the hub's own deadline progress until that of the strategy.
+// extendDeadlines lets objects that have exceeded the hub's own deadline progress until the strategy's deadline.
 func extendDeadlines(statuses []Standing, deadline time.Time) {
 	for i := range statuses {
 		if feedback := &statuses[i].Reading; feedback.Reason == condition.ReasonProgressDeadlineExceeded {

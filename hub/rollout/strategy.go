@@ -43,7 +43,7 @@ type Member struct {
 	// Interrupted is set if the cluster is Progressing and an object has lost its health. Recovering is also set if
 	// nothing else is wrong, in which case the gap pauses soaks instead of restarting them.
 	Interrupted, Recovering bool
-	// Objects replace those of the plan unless they are nil. An empty list removes everything from the cluster.
+	// Objects, if not nil, overrides Plan.Objects. An empty list removes everything from the cluster.
 	Objects []Object
 	// Variant identifies the inputs of Objects other than the revision, such as values from the cluster's labels. A cluster gets another
 	// variant like another revision: when the strategy allows it, and not during a pause. A cluster must not get the same variant of a revision twice.
