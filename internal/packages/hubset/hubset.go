@@ -20,7 +20,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-// MaxObjects keeps the list of objects, and that of pending removals, within the size of a Space's status.
+// MaxObjects keeps the lists of objects and pending removals within the size of a Space's status.
 const MaxObjects = 3000
 
 // Object is one object to apply. It has only a name, a namespace, labels, annotations and a spec.
