@@ -30,7 +30,7 @@ func buildOf(files content.Files) (*changev1alpha1.GitBuild, error) {
 }
 
 // Built returns all objects of a directory with these settings, which may be nil, and the files that they come from. Unlike Select, it
-// refuses no object that can be parsed.
+// accepts any object that can be parsed.
 func Built(ctx context.Context, repository content.Files, dir string, settings *changev1alpha1.GitBuild) ([]*content.Resource, map[string]bool, error) {
 	files := withEntry(maps.Clone(repository), dir)
 	if settings != nil && settings.Kustomize != nil {
@@ -68,7 +68,7 @@ func applyBuild(objects []*content.Resource, settings *changev1alpha1.GitBuild) 
 	return objects, nil
 }
 
-// narrowBuilt is narrow for a package with spec.git.build.kustomize. It refuses a chart with any settings.
+// narrowBuilt is narrow for a package with spec.git.build.kustomize. It rejects a chart with any settings.
 func narrowBuilt(all content.Files, layout *content.Layout, entry string, settings *changev1alpha1.GitBuild) (content.Files, error) {
 	if layout.Charts[entry] != "" {
 		return nil, fmt.Errorf("spec.git.build does not apply to the chart in %s: use spec.git.helm.values and patches", entry)

@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Chart returns the archive of a chart in a package, which is a directory or a .tgz file. Equal charts give equal bytes.
+// Chart returns the archive of a chart in a package, which is a directory or a .tgz file. The output is deterministic.
 func Chart(files content.Files, dir string) ([]byte, error) {
 	dir = path.Clean(dir)
 	if archive, ok := files[dir]; ok && path.Ext(dir) == ".tgz" {
@@ -46,7 +46,7 @@ func (s *Set) charts() []string {
 				Components []struct{ Properties struct{ Chart string } }
 			}
 		}
-		_ = object.YNode().Decode(&app) // it skips what does not fit, such as the properties of other component types
+		_ = object.YNode().Decode(&app) // mismatched fields, such as the properties of other component types, are skipped
 		for _, component := range app.Spec.Components {
 			if chart := component.Properties.Chart; strings.HasPrefix(chart, ".") {
 				charts = append(charts, path.Clean(chart))
@@ -59,7 +59,7 @@ func (s *Set) charts() []string {
 	return charts
 }
 
-// checkMetadata refuses a chart whose Chart.yaml is invalid, or that has no subchart for a dependency.
+// checkMetadata rejects a chart whose Chart.yaml is invalid, or that has no subchart for a dependency.
 func checkMetadata(files content.Files, dir string) error {
 	metadata := &chart.Metadata{APIVersion: chart.APIVersionV1}
 	if err := yaml.Unmarshal([]byte(files[path.Join(dir, content.ChartFile)]), metadata); err != nil {
@@ -69,7 +69,7 @@ func checkMetadata(files content.Files, dir string) error {
 		return fmt.Errorf("%s: %w", content.ChartFile, err)
 	}
 	for _, dependency := range metadata.Dependencies {
-		isIt := func(name string) bool {
+		providesDependency := func(name string) bool {
 			relative, isInside := relativeTo(path.Join(dir, "charts"), name)
 			if isInside && path.Base(relative) == content.ChartFile {
 				var sub chart.Metadata
@@ -77,7 +77,7 @@ func checkMetadata(files content.Files, dir string) error {
 			}
 			return isInside && path.Ext(relative) == ".tgz" && strings.HasPrefix(relative, dependency.Name)
 		}
-		if !slices.ContainsFunc(files.Paths(), isIt) {
+		if !slices.ContainsFunc(files.Paths(), providesDependency) {
 			return fmt.Errorf("the dependency %s is missing in charts/: run helm dependency build", dependency.Name)
 		}
 	}

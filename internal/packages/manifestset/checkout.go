@@ -13,14 +13,14 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// These bound what is read of a checkout, before the files that are not delivered are left out.
+// Limits for reading a checkout. They apply before undelivered files are dropped.
 const (
 	maxCheckoutEntries = 50 * content.MaxFiles
 	maxCheckoutSize    = 8 * content.MaxSize
 	maxCheckoutDepth   = 64
 )
 
-// ReadCheckout is Read for a directory on disk, which replaces r.Directory. The package's root is that of the git work tree, as on the hub,
+// ReadCheckout is Read for a directory on disk, which replaces r.Directory. The package's root is the root of the git work tree, as on the hub,
 // or else the innermost directory that has all files.
 func (r Repository) ReadCheckout(location string) (*Folder, error) {
 	folder, err := r.readCheckout(location)
@@ -99,7 +99,7 @@ type checkout struct {
 	size    int64
 }
 
-// add takes a file or a directory, if it exists.
+// add reads a file or a directory, if it exists.
 func (c *checkout) add(name string, depth int) error {
 	if c.seen[name] || path.Base(name) == ".git" || path.Base(name) == LinkFile {
 		return nil

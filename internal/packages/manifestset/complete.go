@@ -18,14 +18,14 @@ import (
 
 // Origin is where a directory of a package was read from.
 type Origin struct {
-	// Dir in the package is OnDisk there.
+	// Dir is the directory in the package, and OnDisk is its path on disk.
 	Dir, OnDisk string
 	// Within is the directory that references must not leave. It may be empty.
 	Within string
 }
 
-// of returns the place of another directory of the package on disk, or "".
-func (o Origin) of(dir string) string {
+// diskPath maps a package directory to its path on disk, or returns "".
+func (o Origin) diskPath(dir string) string {
 	relative, err := filepath.Rel(o.Dir, dir)
 	if o.OnDisk == "" || err != nil || !filepath.IsLocal(relative) {
 		return ""
@@ -33,9 +33,9 @@ func (o Origin) of(dir string) string {
 	return filepath.Join(o.OnDisk, relative)
 }
 
-// Complete adds what the entry points of the package's parts refer to and it lacks: remote bases and files, the charts of kustomizations,
-// the dependencies of charts, and the versions that ranges resolve to. An entry point that is invalid for another reason is left for Of
-// to report. The failure of a download is a *dependency.Error.
+// Complete adds the missing dependencies of each part's entry point: remote bases and files, the charts of
+// kustomizations, chart dependencies, and resolved version ranges. Other problems with an entry point are left for Of
+// to report. A failed download is a *dependency.Error.
 func (f *Folder) Complete(ctx context.Context, fetcher *dependency.Fetcher) error {
 	layout, entries := f.Files.Layout(), EntryPoints(f.Files, f.Parts)
 	if layout.HasParts && len(f.Parts) == 0 { // a pulled revision
@@ -69,14 +69,15 @@ func (f *Folder) Complete(ctx context.Context, fetcher *dependency.Fetcher) erro
 	return f.Files.Sizes().Check()
 }
 
-// mustStop reports whether an error leaves open what an entry point refers to, although a later build may succeed.
+// mustStop reports whether err is a cancellation or worker failure. The entry point's dependencies are then unknown,
+// although a later build may succeed.
 func mustStop(ctx context.Context, err error) bool {
 	return err != nil && (ctx.Err() != nil || errors.Is(err, worker.ErrBusy) || errors.Is(err, worker.ErrNoWorker) || errors.As(err, new(*worker.Exceeded)))
 }
 
-// at returns the package that is built for an entry point, and the directory of f.Files that is its root.
-func (f *Folder) at(layout *content.Layout, entry string) (files content.Files, root string) {
-	if settings, _ := buildOf(f.Files); settings != nil && settings.Kustomize != nil { // Select reports all mistakes
+// packageAt returns the package that is built for an entry point, and the directory of f.Files that is its root.
+func (f *Folder) packageAt(layout *content.Layout, entry string) (files content.Files, root string) {
+	if settings, _ := buildOf(f.Files); settings != nil && settings.Kustomize != nil { // Select reports errors
 		if files, err := narrowBuilt(f.Files, layout, entry, settings); err == nil {
 			delete(files, buildFile)
 			return files, "."
@@ -96,7 +97,7 @@ func (f *Folder) chartsOf(ctx context.Context, layout *content.Layout, entry str
 	if layout.Charts[entry] != "" && (layout.HasParts || entry != layout.Entry) {
 		return []string{entry}, nil, nil
 	}
-	files, root := f.at(layout, entry)
+	files, root := f.packageAt(layout, entry)
 	set, err := Of(ctx, files)
 	if mustStop(ctx, err) {
 		return nil, nil, err
@@ -117,7 +118,7 @@ func (f *Folder) completeKustomizations(ctx context.Context, fetcher *dependency
 		entries = slices.DeleteFunc(slices.Clone(entries), func(entry string) bool { return layout.Kustomizations[entry] == "" })
 	}
 	for _, entry := range entries {
-		files, _ := f.at(layout, entry)
+		files, _ := f.packageAt(layout, entry)
 		_, err := kustomize.Build(ctx, files, entry)
 		if mustStop(ctx, err) {
 			return fmt.Errorf("building %s: %w", cmp.Or(layout.Kustomizations[entry], entry), err)
@@ -131,7 +132,7 @@ func (f *Folder) completeKustomizations(ctx context.Context, fetcher *dependency
 	}
 	maps.DeleteFunc(f.Files, func(name, _ string) bool { return content.IsDependency(name) })
 	for _, entry := range entries {
-		files, _ := f.at(layout, entry)
+		files, _ := f.packageAt(layout, entry)
 		added, err := kustomize.Complete(ctx, fetcher, files, entry)
 		if err != nil {
 			return fmt.Errorf("building %s: %w", cmp.Or(layout.Kustomizations[entry], entry), err)
@@ -146,7 +147,7 @@ func (f *Folder) completeChart(ctx context.Context, fetcher *dependency.Fetcher,
 	if _, exists := f.Files[chart]; !isDirectory && (!exists || path.Ext(chart) != ".tgz") {
 		return nil // the release reports it, unless the property means something else
 	}
-	added, err := fetcher.CompleteChart(ctx, dependency.PackagedChart{Package: f.Files, Path: chart, Origin: f.Origin.of(chart), Within: f.Origin.Within})
+	added, err := fetcher.CompleteChart(ctx, dependency.PackagedChart{Package: f.Files, Path: chart, Origin: f.Origin.diskPath(chart), Within: f.Origin.Within})
 	if err != nil && !f.IsChart {
 		return fmt.Errorf("%s: %w", chart, err)
 	}

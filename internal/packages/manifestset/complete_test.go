@@ -11,7 +11,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/platform/testkit"
 )
 
-func TestTheHooksOfAKustomizationsChartRunAsInArgoCD(t *testing.T) {
+func TestKustomizeChartHooks(t *testing.T) {
 	job := func(name, hook string, weight int) string {
 		return fmt.Sprintf("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: %s, annotations: {helm.sh/hook: '%s', helm.sh/hook-weight: '%d'}}}\n", name, hook, weight)
 	}

@@ -19,7 +19,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/kustomize"
 )
 
-// LinkFile says which revision a folder was pulled from. It is no part of the package.
+// LinkFile records the revision that a folder was pulled from. It is not part of the package.
 const LinkFile = ".wheel-revision.yaml"
 
 const kptfileFormat = `apiVersion: kpt.dev/v1
@@ -30,7 +30,7 @@ metadata:
     config.kubernetes.io/local-config: "true"
     ` + content.PathAnnotation + ": %q\n"
 
-// Folder is what a user has on disk, as a package.
+// Folder is a user's directory, read as a package.
 type Folder struct {
 	// Files include a Kptfile.
 	Files content.Files
@@ -120,7 +120,7 @@ func (f *Folder) read(ctx context.Context, location string) error {
 }
 
 func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string) error {
-	// The layout of the top-level marker files tells what kind of folder this is.
+	// The top-level marker files determine the kind of folder.
 	top, found := NewFolder("top"), map[string]string{}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -145,12 +145,12 @@ func (f *Folder) readDirectory(ctx context.Context, dir string, markers []string
 		if err := f.checkChartFolder(); err != nil {
 			return err
 		}
-		return f.noteLeftOut(dir, reasonHelmIgnored)
+		return f.reportSkipped(dir, reasonHelmIgnored)
 	case len(layout.Kustomizations) > 0:
 		if err := f.readKustomization(ctx, dir); err != nil {
 			return err
 		}
-		return f.noteLeftOut(dir, reasonUnreferenced)
+		return f.reportSkipped(dir, reasonUnreferenced)
 	}
 	return f.readManifests(dir, false)
 }
@@ -230,8 +230,8 @@ func (f *Folder) load(paths map[string]string) error {
 	return nil
 }
 
-// noteLeftOut adds a notice for each file or whole directory in the entry point on disk that was not read.
-func (f *Folder) noteLeftOut(dir, reason string) error {
+// reportSkipped adds a notice for each file or whole directory in the entry point on disk that was not read.
+func (f *Folder) reportSkipped(dir, reason string) error {
 	taken := map[string]bool{}
 	for name := range f.Files {
 		for name = filepath.FromSlash(name); !taken[name]; name = filepath.Dir(name) {

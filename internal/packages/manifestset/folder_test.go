@@ -47,14 +47,14 @@ func TestReadFolder(t *testing.T) {
 		set, err := Of(t.Context(), folder.Files)
 		testkit.Must(t, err)
 		got := want
-		got.entry, got.files, got.notices, got.objects = folder.Entry, strings.Join(folder.Files.Paths(), " "), noticed(folder.Notices), names(set)
+		got.entry, got.files, got.notices, got.objects = folder.Entry, strings.Join(folder.Files.Paths(), " "), noticeFiles(folder.Notices), names(set)
 		if got != want {
 			t.Errorf("%s: got %+v, want %+v", location, got, want)
 		}
 	}
 }
 
-func TestReadFolderRefuses(t *testing.T) {
+func TestReadFolderErrors(t *testing.T) {
 	dir := write(t, content.Files{
 		"large/a.yaml": "", "private.yaml": object("a"), "link/kustomization.yaml": "resources: [a.yaml]",
 		"web/Chart.yaml": chartYAML + "dependencies: [{name: db, version: 1.0.0}]",
@@ -75,7 +75,7 @@ func TestReadFolderRefuses(t *testing.T) {
 	}
 }
 
-func TestTrimRemovesWhatIsReportedAndDeliversTheSame(t *testing.T) {
+func TestTrimPreservesDeliveredObjects(t *testing.T) {
 	const app = "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: app}\nspec: {components: [{properties: {chart: ./used}}]}"
 	files := content.Files{
 		"a.yaml": object("a"), "app.yaml": app, "id_rsa": "key", "values.yaml": "a: b", "broken.json": "{", ".ci/job.yml": "a: b",
@@ -96,7 +96,7 @@ func TestTrimRemovesWhatIsReportedAndDeliversTheSame(t *testing.T) {
 	testkit.Must(t, folder.Trim(t.Context()))
 	const kept = ".krmignore Kptfile a.yaml app.yaml sub/Kptfile sub/README.md used/.helmignore used/Chart.yaml used/files/a.txt"
 	const removed = ".ci/job.yml broken.json id_rsa old.yaml other/ used/a.key values.yaml"
-	if got := strings.Join(folder.Files.Paths(), " "); got != kept || noticed(folder.Notices) != removed || delivered() != before {
-		t.Errorf("it keeps %s, reports %s, and delivers the same: %v", got, noticed(folder.Notices), delivered() == before)
+	if got := strings.Join(folder.Files.Paths(), " "); got != kept || noticeFiles(folder.Notices) != removed || delivered() != before {
+		t.Errorf("kept %s, reported %s, delivery unchanged: %v", got, noticeFiles(folder.Notices), delivered() == before)
 	}
 }

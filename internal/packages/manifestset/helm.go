@@ -35,7 +35,7 @@ type HelmProperties struct {
 	HelmOptions
 }
 
-// HelmOptions are the properties that say where a chart is installed, and what is done around that.
+// HelmOptions holds the properties for a chart's patches, target namespace and tests.
 type HelmOptions struct {
 	Patches         []corev1alpha1.HelmPatch `json:"patches,omitempty"`
 	TargetNamespace string                   `json:"targetNamespace,omitempty"`

@@ -12,7 +12,7 @@ import (
 	changev1alpha1 "wheelwright.dev/wheelwright/shared/api/change/v1alpha1"
 )
 
-func TestTheOptionsOfASpaceBecomeProperties(t *testing.T) {
+func TestSpaceOptionsBecomeProperties(t *testing.T) {
 	options := []string{"createNamespace: true", "patches:\n      - optional: true\n        patch: a", "targetNamespace: shop", "test: true", "testTimeout: 1m0s"}
 	helm := &changev1alpha1.GitHelm{}
 	testkit.Must(t, yaml.UnmarshalStrict([]byte(strings.Join(options, "\n")), helm))

@@ -7,7 +7,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// markChartHooks finds the Helm hooks in the output of a kustomization that come from its charts. It may have added to their names.
+// markChartHooks finds the Helm hooks in the output of a kustomization that come from its charts. Names may have a prefix or suffix.
 func markChartHooks(objects []*content.Resource, files content.Files, used map[string]bool) error {
 	hookOf := func(object *content.Resource) string { return object.GetAnnotations()[content.HelmHookAnnotation] }
 	hooks := slices.DeleteFunc(slices.Clone(objects), func(object *content.Resource) bool { return hookOf(object) == "" })

@@ -7,8 +7,8 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/schema"
 )
 
-// Legacy returns what a revision delivers that an older hub published: the documents of its YAML files, as they are.
-// Reading more into it would change workloads although nobody published anything.
+// Legacy returns the objects of a revision that an older hub published: its YAML documents, verbatim. Interpreting more
+// files would change workloads without a new revision.
 func Legacy(files content.Files) (*Set, error) {
 	objects, err := files.YAMLDocuments()
 	if err != nil {

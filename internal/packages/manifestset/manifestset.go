@@ -1,4 +1,3 @@
-// Package manifestset works out what the files of a package deliver to clusters, and reads a user's folder as such a package.
 package manifestset
 
 import (
@@ -17,7 +16,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// Set is what a package delivers.
+// Set holds the objects and chart that a package delivers.
 type Set struct {
 	// Objects include Applications and definitions, but no local configuration.
 	Objects []*content.Resource
@@ -31,10 +30,10 @@ type Set struct {
 	used map[string]bool
 }
 
-// Check returns an error for the first object that an API server would refuse.
+// Check returns an error for the first object that an API server would reject.
 func (s *Set) Check() error { return s.schemas.Check(s.Objects) }
 
-// Of returns what a package delivers. An error is the package's fault unless function.IsTemporary reports it or ctx has ended.
+// Of returns what a package delivers. An error is the package's fault unless function.IsTemporary reports it or ctx is done.
 // The program must call function.ServeIfWorker first thing in main.
 func Of(ctx context.Context, files content.Files) (*Set, error) {
 	layout := files.Layout()
@@ -69,7 +68,7 @@ func Of(ctx context.Context, files content.Files) (*Set, error) {
 	for _, object := range set.Objects {
 		set.schemas.Normalize(object, layout.Explicit && object.Group() != corev1alpha1.GroupVersion.Group)
 	}
-	set.noteUnused(files, layout, used)
+	set.reportUnused(files, layout, used)
 	return set, nil
 }
 
@@ -101,7 +100,7 @@ func objectsOf(ctx context.Context, files content.Files, layout *content.Layout)
 	return objects, used, nil
 }
 
-// manifestKey tells a broken JSON manifest, whose objects would be pruned if it were skipped, from other files named .json.
+// manifestKey distinguishes a broken JSON manifest, whose objects would be pruned if it were skipped, from other files named .json.
 var manifestKey = regexp.MustCompile(`apiVersion|"kind"`)
 
 func build(ctx context.Context, files content.Files, kustomization string) ([]*content.Resource, map[string]bool, error) {
@@ -130,7 +129,7 @@ func clearLines(node *yaml.Node) {
 	}
 }
 
-// add takes the objects that are for clusters. With an explicit entry point, the last definition of an object wins, as with kubectl.
+// add collects the deliverable objects. With an explicit entry point, the last definition of an object wins, as with kubectl.
 func (s *Set) add(objects []*content.Resource, files content.Files, layout *content.Layout) error {
 	positions := map[string]int{}
 	for _, object := range objects {

@@ -49,7 +49,7 @@ func names(set *Set) string {
 	return strings.Join(all, " ")
 }
 
-func noticed(notices []Notice) string {
+func noticeFiles(notices []Notice) string {
 	var all []string
 	for _, notice := range notices {
 		all = append(all, notice.File)
@@ -57,7 +57,7 @@ func noticed(notices []Notice) string {
 	return strings.Join(all, " ")
 }
 
-func TestEveryFileIsDeliveredOrNoticed(t *testing.T) {
+func TestEveryFileIsDeliveredOrReported(t *testing.T) {
 	for name, test := range map[string]struct {
 		files                   content.Files
 		objects, notices, chart string
@@ -101,14 +101,14 @@ func TestEveryFileIsDeliveredOrNoticed(t *testing.T) {
 			set, err := Of(t.Context(), test.files)
 			testkit.Must(t, err)
 			testkit.Must(t, set.Check())
-			if names(set) != test.objects || noticed(set.Notices) != test.notices || set.Chart != test.chart {
+			if names(set) != test.objects || noticeFiles(set.Notices) != test.notices || set.Chart != test.chart {
 				t.Errorf("got objects %q, chart %q and notices %v", names(set), set.Chart, set.Notices)
 			}
 		})
 	}
 }
 
-func TestUndeliverablePackagesOpenAndAreRefused(t *testing.T) {
+func TestOfRejectsUndeliverablePackages(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { t.Errorf("kustomize requested %s", r.URL) }))
 	defer server.Close()
 	onDisk := write(t, content.Files{"a.yaml": object("a")})
@@ -135,7 +135,7 @@ func TestUndeliverablePackagesOpenAndAreRefused(t *testing.T) {
 	}
 }
 
-func TestValuesAreReadAsKubectlReadsThem(t *testing.T) {
+func TestValueTypesMatchKubectl(t *testing.T) {
 	for file, test := range map[string][2]string{
 		"a.yaml": {`{9000: a, b: 2024-01-01, c: yes, d: "no", e: 0644}`, `{"9000":"a","b":"2024-01-01","c":true,"d":"no","e":420}`},
 		"a.json": {`["\ud83d\ude00\/", 9007199254740993, 1e3, "on", null]`, `["😀/",9007199254740993,1000,"on",null]`},
@@ -161,7 +161,7 @@ func TestLegacyRevisionsKeepTheirMeaning(t *testing.T) {
 	}
 }
 
-func TestChartArchiveDependsOnlyOnTheChart(t *testing.T) {
+func TestChartArchiveIsDeterministic(t *testing.T) {
 	files := content.Files{"Chart.yaml": chartYAML, "templates/a.yaml": "{{ 1 }}", "logo.png": "\xff", ".helmignore": "ci/\n*.bak"}
 	nested := content.Files{"c2/other": "", "c/ci/a.yaml": "", "c/templates/a.bak": "", "c/templates/.swap": ""}
 	for name, data := range files {

@@ -10,7 +10,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/content"
 )
 
-// Notice says why something is not delivered.
+// Notice explains why a file or object is not delivered.
 type Notice struct {
 	// File is a file, a directory with a trailing slash, or the file and line of one object.
 	File   string
@@ -58,8 +58,8 @@ func Enumerate(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// noteUnused adds a notice for each file that contributes nothing.
-func (s *Set) noteUnused(files content.Files, layout *content.Layout, used map[string]bool) {
+// reportUnused adds a notice for each file that contributes nothing.
+func (s *Set) reportUnused(files content.Files, layout *content.Layout, used map[string]bool) {
 	charts := s.charts()
 	for _, name := range files.Paths() {
 		inChart := func(chart string) bool { return chart == "." || strings.HasPrefix(name+"/", chart+"/") }

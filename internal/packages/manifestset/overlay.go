@@ -82,7 +82,7 @@ func addKustomize(files content.Files, dir string, settings *changev1alpha1.GitK
 	return err
 }
 
-// resourcesOf expands the patterns among some resources. Without any, it lists all that a directory has.
+// resourcesOf expands the patterns in entries. If entries is nil, it lists all resources in the directory.
 func resourcesOf(files content.Files, layout *content.Layout, dir string, entries []string) ([]string, error) {
 	var manifests, all []string
 	for _, name := range files.Paths() {

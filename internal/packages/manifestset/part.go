@@ -28,7 +28,7 @@ const (
 	valuesAnnotation = "package.wheelwright.dev/values-files"
 )
 
-// Part is what one Space delivers of a package. Its paths are relative to the package's entry point.
+// Part is the subset of a package that one Space delivers. Its paths are relative to the package's entry point.
 type Part struct {
 	// Space is for messages. It may be empty.
 	Space       string
@@ -82,7 +82,7 @@ func HashParts(parts []Part) string {
 }
 
 // EntryPoints returns the directories of a package that are delivered to these parts, sorted. Without parts, that is its own entry point.
-// Layout tells which of them are charts and kustomizations.
+// Layout reports which of them are charts and kustomizations.
 func EntryPoints(files content.Files, parts []Part) []string {
 	layout := files.Layout()
 	switch {
@@ -108,7 +108,7 @@ type Selection struct {
 	values []values
 }
 
-// Select returns what a part of a package delivers. Its errors are those of Of.
+// Select returns what a part of a package delivers. It returns the same errors as Of.
 func Select(ctx context.Context, files content.Files, part Part) (*Selection, error) {
 	layout := files.Layout()
 	if !layout.HasParts && part.isWhole() {
@@ -182,13 +182,13 @@ func narrow(all content.Files, layout *content.Layout, dir string, own []values)
 	return manifests, nil
 }
 
-// withEntry gives files a Kptfile. It is the same for all Spaces, so that they share cached builds.
+// withEntry adds a Kptfile for the entry point. It is the same for all Spaces, so that they share cached builds.
 func withEntry(files content.Files, entry string) content.Files {
 	files[content.KptfileName] = fmt.Sprintf(kptfileFormat, "part", entry)
 	return files
 }
 
-// subtree returns the files of one directory in another, without the settings and without the files that are ignored.
+// subtree re-roots the files of one directory under another, omitting settings and ignored files.
 func subtree(files content.Files, layout *content.Layout, from, to string) content.Files {
 	moved := content.Files{}
 	for name, data := range files {
@@ -212,7 +212,7 @@ func relativeTo(dir, name string) (relative string, isInside bool) {
 // hasRemoteChart reports whether the settings of a package name a chart of their own.
 func hasRemoteChart(files content.Files) bool {
 	name := path.Join(settingsDir, applicationFile)
-	objects, _ := content.Parse(name, files[name]) // Of reports mistakes
+	objects, _ := content.Parse(name, files[name]) // Of reports errors
 	return len(objects) > 0 && !slices.Contains((&Set{Objects: objects}).charts(), chartDir)
 }
 
@@ -220,8 +220,8 @@ func hasRemoteChart(files content.Files) bool {
 func withoutValues(all content.Files, layout *content.Layout, own []values) content.Files {
 	files := maps.Clone(all)
 	names := slices.Concat(strings.Split(all.Annotations()[valuesAnnotation], "\n"), conventionalValues(all, layout))
-	for _, read := range own {
-		names = append(names, read.file)
+	for _, file := range own {
+		names = append(names, file.file)
 	}
 	for _, name := range names {
 		if !isDefaultValues(layout, name) {

@@ -39,13 +39,13 @@ func TestEachPartDeliversOnlyItsOwnFiles(t *testing.T) {
 	prod := Part{Path: "web", ValuesFiles: []string{"../common/prod.yaml", "web/clusters/${name}.yaml"}}
 	folder := readParts(t, monorepo(), Part{Path: "overlays/dev"}, dev, prod)
 	testkit.Must(t, folder.CheckParts(t.Context()))
-	if _, has := folder.Files["other/a.yaml"]; has || noticed(folder.Notices) != "app/README.md" {
+	if _, has := folder.Files["other/a.yaml"]; has || noticeFiles(folder.Notices) != "app/README.md" {
 		t.Errorf("the package has %v, without %v", folder.Files.Paths(), folder.Notices)
 	}
 	if got := fmt.Sprint(EntryPoints(folder.Files, folder.Parts)); got != "[app/overlays/dev app/web]" {
 		t.Errorf("the entry points are %s", got)
 	}
-	// Also those that no Space selected when the package was read.
+	// This includes parts that no Space selected when the package was read.
 	for dir, want := range map[string]string{"overlays/dev": "dev-a", "./overlays/prod/": "prod-a", "overlays/qa": "qa", "plain/dev": "a", "plain/prod": "a b"} {
 		selected, err := Select(t.Context(), folder.Files, Part{Path: dir})
 		testkit.Must(t, err)
@@ -65,7 +65,7 @@ func TestEachPartDeliversOnlyItsOwnFiles(t *testing.T) {
 	}
 }
 
-func TestAChartKeepsTheValuesFilesThatItsTemplatesRead(t *testing.T) {
+func TestChartKeepsValuesReadByTemplates(t *testing.T) {
 	files := monorepo()
 	files["app/web/templates/a.yaml"] = `{{ .Files.Get "values-unused.yaml" }}`
 	selected, err := Select(t.Context(), readParts(t, files, Part{Path: "web", ValuesFiles: []string{"web/values-dev.yaml"}}).Files, Part{Path: "web"})
@@ -75,7 +75,7 @@ func TestAChartKeepsTheValuesFilesThatItsTemplatesRead(t *testing.T) {
 	}
 }
 
-func TestPartsThatCannotBeBuilt(t *testing.T) {
+func TestCheckPartsErrors(t *testing.T) {
 	files := monorepo()
 	maps.Copy(files, content.Files{
 		"app/list.yaml": "[a]", "app/sops.yaml": "sops: {mac: 'ENC[AES256_GCM,data:a]'}", "app/empty/values.yaml": "a: 1",
@@ -109,16 +109,16 @@ func TestPartsThatCannotBeBuilt(t *testing.T) {
 	}
 }
 
-func TestANameMatchesEachWayToSplitIt(t *testing.T) {
+func TestValuesEntryMatchesAllSplits(t *testing.T) {
 	entry, err := parseValuesEntry("app", "../env/${labels.example.com/env}-${labels.region}.yaml")
 	testkit.Must(t, err)
 	const want = "[map[labels.example.com/env:prod labels.region:eu-west] map[labels.example.com/env:prod-eu labels.region:west]]"
-	if got := fmt.Sprint(entry.match("env/prod-eu-west.yaml")); got != want || entry.match("env/a/prod-eu.yaml") != nil || entry.searched() != "env" {
-		t.Errorf("got %s in %s", got, entry.searched())
+	if got := fmt.Sprint(entry.match("env/prod-eu-west.yaml")); got != want || entry.match("env/a/prod-eu.yaml") != nil || entry.searchPath() != "env" {
+		t.Errorf("got %s in %s", got, entry.searchPath())
 	}
 }
 
-func TestARemoteChartNeedsOnlyValuesFiles(t *testing.T) {
+func TestRemoteChartNeedsOnlyValuesFiles(t *testing.T) {
 	helm := &changev1alpha1.GitHelm{Chart: "web", Repository: "https://charts.example.com", Version: "1.0.0", ValuesFiles: []string{"common.yaml"}}
 	parts := []Part{{ValuesFiles: []string{"dev.yaml"}}}
 	folder, err := Repository{Directory: ".", Package: "shop", Space: "shop", Parts: parts, Helm: helm}.Read(content.Files{"common.yaml": "a: 1", "dev.yaml": "kind: DaemonSet"})
@@ -130,7 +130,7 @@ func TestARemoteChartNeedsOnlyValuesFiles(t *testing.T) {
 	}
 }
 
-func TestACheckoutIsReadLikeItsCommit(t *testing.T) {
+func TestCheckoutMatchesCommit(t *testing.T) {
 	files, parts := monorepo(), []Part{{Path: "web", ValuesFiles: []string{"../common/prod.yaml"}}}
 	files[".git/HEAD"] = ""
 	folder, err := Repository{Package: "shop", Space: "shop", Parts: parts}.ReadCheckout(filepath.Join(write(t, files), "app"))
@@ -140,7 +140,7 @@ func TestACheckoutIsReadLikeItsCommit(t *testing.T) {
 	}
 }
 
-func TestOnlyDeliveredFilesCountTowardTheLimits(t *testing.T) {
+func TestLimitsCountOnlyDeliveredFiles(t *testing.T) {
 	with := func(files content.Files, format, text string) content.Files {
 		for n := range content.MaxFiles + 1 {
 			files[fmt.Sprintf(format, n)] = text

@@ -49,7 +49,7 @@ func PeerOf(group, kind string) string {
 // PeerWarnings collects the objects of other tools, by tool, to point to wheel import.
 type PeerWarnings map[string][]string
 
-// Add notes an object if it is a peer's.
+// Add records an object if it belongs to another tool.
 func (w PeerWarnings) Add(group, kind, name string) {
 	if tool := PeerOf(group, kind); tool != "" && !slices.Contains(w[tool], kind+" "+name) {
 		w[tool] = append(w[tool], kind+" "+name)
@@ -58,7 +58,7 @@ func (w PeerWarnings) Add(group, kind, name string) {
 
 var templateHeader = regexp.MustCompile(`(?m)^apiVersion: *["']?([\w.]+)/\w+["']? *\r?\nkind: *["']?(\w+)`)
 
-// AddTemplate notes the objects of a peer that a chart's template declares.
+// AddTemplate records the objects of other tools that a chart template declares.
 func (w PeerWarnings) AddTemplate(file, text string) {
 	for _, header := range templateHeader.FindAllStringSubmatch(text, -1) {
 		w.Add(header[1], header[2], "in "+file)

@@ -25,7 +25,7 @@ const reasonNoPart = "not used by any path or values file"
 
 // Repository describes a package with parts in the files of a repository. The package keeps their paths.
 type Repository struct {
-	// Directory is that of the base, and Package and Space are its names.
+	// Directory, Package and Space are the base Space's directory, package name and name.
 	Directory, Package, Space string
 	Parts                     []Part
 	// Helm and Build may be nil.
@@ -47,12 +47,12 @@ func References(name, data string) []string { return dependency.References(name,
 func (r Repository) Paths() []string {
 	paths := r.inputs()
 	for _, entry := range r.valuesEntries() {
-		paths = append(paths, entry.searched())
+		paths = append(paths, entry.searchPath())
 	}
 	return paths
 }
 
-// inputs are the entries, and what the settings of the build add to them.
+// inputs returns the entry points, plus the paths that the build settings add.
 func (r Repository) inputs() (paths []string) {
 	if !r.NeedsDirectory() {
 		return nil
@@ -70,7 +70,7 @@ func (r Repository) entries() (dirs []string) {
 	return dirs
 }
 
-// valuesEntries leaves out those that are invalid, which Select reports.
+// valuesEntries parses the parts' valuesFiles. It skips invalid entries, which Select reports.
 func (r Repository) valuesEntries() (entries []valuesEntry) {
 	for _, part := range r.Parts {
 		for _, written := range part.ValuesFiles {
@@ -199,7 +199,7 @@ func PropertiesOf(settings *changev1alpha1.GitHelm, space string, read func(name
 	return properties, nil
 }
 
-// withReferences returns the files in some directories, and those that they refer to, directly or not.
+// withReferences returns the files in dirs and their transitive references.
 func withReferences(files content.Files, dirs []string) map[string]bool {
 	paths, found, seen := files.Paths(), map[string]bool{}, map[string]bool{}
 	for pending := slices.Clone(dirs); len(pending) > 0; pending = pending[1:] {
@@ -218,10 +218,11 @@ func withReferences(files content.Files, dirs []string) map[string]bool {
 	return found
 }
 
-// deliverable returns those of some files that a part can use: what Helm reads, manifests and values, and the inputs of generators.
+// deliverable filters names down to the files that a part can use: chart files, manifests, values, and generator
+// inputs.
 func deliverable(files content.Files, layout *content.Layout, names map[string]bool) (content.Files, error) {
 	rules := map[string]*ignore.Rules{}
-	// mentions has the text of all that can name a file to kustomize, by the directory of its kustomization.
+	// mentions holds, per kustomization directory, all text that can reference a file.
 	mentions := map[string]string{}
 	isReferenced := map[string]bool{}
 	for name := range names {
@@ -270,7 +271,7 @@ func kustomizationsAbove(layout *content.Layout, name string) (dirs []string) {
 	return dirs
 }
 
-// CheckParts builds all parts, and returns the first error. Its errors are those of Of.
+// CheckParts builds all parts, and returns the first error. It returns the same errors as Of.
 func (f *Folder) CheckParts(ctx context.Context) error {
 	for _, part := range f.Parts {
 		if err := f.checkPart(ctx, part); err != nil && part.Space != "" {
@@ -295,7 +296,7 @@ func (f *Folder) checkPart(ctx context.Context, part Part) error {
 	return nil
 }
 
-// checkChart does what reading a chart's directory does, without unpacking its archives.
+// checkChart runs the same checks as reading a chart directory, without unpacking its archives.
 func (f *Folder) checkChart(selected *Selection) error {
 	rules, err := helmchart.Rules(selected.Files, selected.Chart)
 	if err != nil {

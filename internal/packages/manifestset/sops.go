@@ -30,14 +30,14 @@ var (
 	decryptedOnCluster = regexp.MustCompile(`(?m)^kind: *"?Sops|` + regexp.QuoteMeta(CiphertextAnnotation) + `"?: *"?deliver`)
 )
 
-// EncryptedError is the refusal of a file that is encrypted with SOPS. Nothing decrypts it, so clusters would use the ciphertext as the value.
+// EncryptedError reports a file that is encrypted with SOPS. Nothing decrypts it, so clusters would use the ciphertext as the value.
 type EncryptedError struct{ Place string }
 
 func (e EncryptedError) Error() string {
 	return e.Place + " is encrypted with SOPS, which Wheelwright does not decrypt: create the Secret on the hub, and deliver it with wheel deploy --secret NAME, or with spec.secrets of the Space"
 }
 
-// CheckValues refuses a chart's values if SOPS has encrypted their file as a whole.
+// CheckValues rejects a chart's values if SOPS has encrypted their file as a whole.
 func CheckValues(place string, values chartutil.Values) error {
 	if mac, _ := values.PathValue("sops.mac"); strings.HasPrefix(fmt.Sprint(mac), ciphertext) {
 		return EncryptedError{place}

@@ -56,9 +56,9 @@ func isBelow(name, dir string) bool { return strings.HasPrefix(name, dir+"/") }
 // isExcludedFromCharts reports whether a file is in a chart, and the rules of each chart that it is in exclude it.
 func isExcludedFromCharts(rules map[string]*ignore.Rules, name string) bool {
 	isExcluded := false
-	for dir, of := range rules {
+	for dir, chartRules := range rules {
 		if relative, isInside := strings.CutPrefix(name, dir+"/"); isInside {
-			if isExcluded = helmchart.IsIgnored(of, relative); !isExcluded {
+			if isExcluded = helmchart.IsIgnored(chartRules, relative); !isExcluded {
 				return false
 			}
 		}

@@ -25,7 +25,7 @@ const (
 	optionalPrefix = "optional:"
 	// maxReferences bounds the ways in which a file name can match an entry.
 	maxReferences = 3
-	// maxValuesBytes is the most that the properties of a component can have.
+	// maxValuesBytes is the size limit of a component's properties.
 	maxValuesBytes = 1 << 20
 )
 
@@ -70,8 +70,8 @@ func parseValuesEntry(dir, written string) (valuesEntry, error) {
 	return entry, fmt.Errorf("valuesFiles has %q: %s", written, problem)
 }
 
-// searched is the file, or the directory that has all files that can match.
-func (e valuesEntry) searched() string {
+// searchPath returns the file, or the directory that contains all possible matches.
+func (e valuesEntry) searchPath() string {
 	if len(e.keys) == 0 {
 		return e.texts[0]
 	}
@@ -92,9 +92,9 @@ func (e valuesEntry) match(name string) (found []map[string]string) {
 		for end := 1; end <= min(len(rest), validation.LabelValueMaxLength); end++ {
 			value := rest[:end]
 			if strings.HasPrefix(rest[end:], e.texts[i+1]) && cmp.Or(known[e.keys[i]], value) == value && len(validation.IsValidLabelValue(value)) == 0 {
-				with := maps.Clone(known)
-				with[e.keys[i]] = value
-				try(i+1, rest[end:], with)
+				next := maps.Clone(known)
+				next[e.keys[i]] = value
+				try(i+1, rest[end:], next)
 			}
 		}
 	}
@@ -120,15 +120,15 @@ func readValues(files content.Files, dir string, entries []string) ([]values, er
 		before := len(all)
 		for _, name := range files.Paths() {
 			for _, cluster := range entry.match(name) {
-				read := values{file: name, override: entry.overrideFor(cluster)}
+				file := values{file: name, override: entry.overrideFor(cluster)}
 				parsed, err := ParseValues(name, files[name])
 				if err == nil {
-					read.properties, err = json.Marshal(map[string]chartutil.Values{"values": parsed})
+					file.properties, err = json.Marshal(map[string]chartutil.Values{"values": parsed})
 				}
 				if err != nil {
 					return nil, err
 				}
-				all = append(all, read)
+				all = append(all, file)
 			}
 		}
 		if len(all) == before && !entry.isOptional {
@@ -153,7 +153,7 @@ func (e valuesEntry) overrideFor(cluster map[string]string) (override corev1alph
 	return override
 }
 
-// ParseValues reads a values file. It refuses one that exceeds the limits, or that SOPS has encrypted.
+// ParseValues reads a values file. It rejects one that exceeds the limits, or that SOPS has encrypted.
 func ParseValues(name, text string) (chartutil.Values, error) {
 	if len(text) > maxValuesBytes {
 		return nil, fmt.Errorf("the values file %s has %d bytes, and the limit is %d", name, len(text), maxValuesBytes)
@@ -168,7 +168,7 @@ func ParseValues(name, text string) (chartutil.Values, error) {
 	return parsed, CheckValues(name, parsed)
 }
 
-// AddValues gives the values files to the only component of type helm. They become overrides of its Application, which the hub
+// AddValues applies the values files to the only component of type helm. They become overrides of its Application, which the hub
 // resolves for each cluster.
 func (s *Selection) AddValues(apps []*corev1alpha1.Application) error {
 	if len(s.values) == 0 {
@@ -189,9 +189,9 @@ func (s *Selection) AddValues(apps []*corev1alpha1.Application) error {
 	case len(names) > 1:
 		return fmt.Errorf("valuesFiles applies to one component of type helm, and there are %s: use overrides, or one Space for each chart", Enumerate(names))
 	}
-	for _, read := range s.values {
-		override := *read.override.DeepCopy()
-		override.Components = []corev1alpha1.ComponentOverride{{Name: names[0], Properties: &runtime.RawExtension{Raw: read.properties}}}
+	for _, file := range s.values {
+		override := *file.override.DeepCopy()
+		override.Components = []corev1alpha1.ComponentOverride{{Name: names[0], Properties: &runtime.RawExtension{Raw: file.properties}}}
 		app.Spec.Overrides = append(app.Spec.Overrides, override)
 	}
 	return nil

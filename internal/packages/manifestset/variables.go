@@ -57,7 +57,7 @@ func substitute(objects []*content.Resource, variables map[string]string) ([]*co
 				name, MaxVariableBytes)
 		}
 	}
-	s, result := &substitution{variables: variables, room: content.MaxSize}, make([]*content.Resource, len(objects))
+	s, result := &substitution{variables: variables, budget: content.MaxSize}, make([]*content.Resource, len(objects))
 	for i, object := range objects {
 		var err error
 		if result[i], err = s.inObject(object); err != nil {
@@ -69,8 +69,8 @@ func substitute(objects []*content.Resource, variables map[string]string) ([]*co
 
 type substitution struct {
 	variables map[string]string
-	// room is how many bytes the values may still add to the package.
-	room   int
+	// budget is how many bytes the values may still add to the package.
+	budget int
 	limits content.Limits
 }
 
@@ -107,7 +107,7 @@ func (s *substitution) inText(text string) (result string, err error) {
 		if err == nil {
 			value, err = s.valueOf(reference)
 		}
-		if s.room -= len(value); s.room < 0 && err == nil {
+		if s.budget -= len(value); s.budget < 0 && err == nil {
 			err = fmt.Errorf("the values add more than %d MiB", content.MaxSize>>20)
 		}
 		return value

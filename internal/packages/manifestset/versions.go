@@ -30,7 +30,7 @@ func (c chartVersion) key() string {
 	return strings.Join([]string{c.repository, c.name, c.version}, " ")
 }
 
-// with returns the chart after the properties of a component or of an override.
+// with returns c with the properties of a component or override applied.
 func (c chartVersion) with(properties *yaml.RNode) chartVersion {
 	chart := textAt(properties, "chart")
 	if i := strings.LastIndex(chart, "/"); strings.HasPrefix(chart, chartrepo.OCIPrefix) {
@@ -42,15 +42,15 @@ func (c chartVersion) with(properties *yaml.RNode) chartVersion {
 	return c
 }
 
-func at(node *yaml.RNode, fields ...string) *yaml.RNode {
-	found, _ := node.Pipe(yaml.Lookup(fields...)) // the Application's validation reports what has another shape
+func nodeAt(node *yaml.RNode, fields ...string) *yaml.RNode {
+	found, _ := node.Pipe(yaml.Lookup(fields...)) // Application validation reports malformed fields
 	return found
 }
 
-func textAt(node *yaml.RNode, fields ...string) string { return yaml.GetValue(at(node, fields...)) }
+func textAt(node *yaml.RNode, fields ...string) string { return yaml.GetValue(nodeAt(node, fields...)) }
 
 func itemsAt(node *yaml.RNode, fields ...string) []*yaml.RNode {
-	list := at(node, fields...)
+	list := nodeAt(node, fields...)
 	if list == nil {
 		return nil
 	}
@@ -73,9 +73,9 @@ func (s *Set) versionRanges() map[*yaml.Node]chartVersion {
 		}
 		charts := map[string]chartVersion{}
 		add := func(base chartVersion, component *yaml.RNode) chartVersion {
-			chart := base.with(at(component, "properties"))
+			chart := base.with(nodeAt(component, "properties"))
 			if chart.repository != "" && dependency.IsRange(chart.version) {
-				ranges[at(component, "properties", "version").YNode()] = chart
+				ranges[nodeAt(component, "properties", "version").YNode()] = chart
 			}
 			return chart
 		}

@@ -20,7 +20,7 @@ func TestSOPSIsRefused(t *testing.T) {
 	application := func(values string) string {
 		return "apiVersion: core.wheelwright.dev/v1alpha1\nkind: Application\nmetadata: {name: web}\nspec: {components: [{properties: {values: " + values + "}}]}"
 	}
-	for name, row := range map[string]struct {
+	for name, tc := range map[string]struct {
 		files content.Files
 		want  string
 	}{
@@ -38,16 +38,16 @@ func TestSOPSIsRefused(t *testing.T) {
 		"not delivered":        {content.Files{"a.yaml": object("a"), "secrets.yaml": "password: " + value + "\n" + metadata}, ""},
 		"unused in a chart":    {content.Files{"Chart.yaml": chartYAML, "secrets.yaml": "password: " + value + "\n" + metadata}, ""},
 	} {
-		folder, err := ReadFolder(t.Context(), write(t, row.files), "web")
+		folder, err := ReadFolder(t.Context(), write(t, tc.files), "web")
 		testkit.Must(t, err)
 		err = CheckEncryption(t.Context(), folder.Files)
-		if isRefused := errors.As(err, new(EncryptedError)); row.want == "" && err != nil || row.want != "" && (!isRefused || !strings.Contains(err.Error(), row.want)) {
-			t.Errorf("%s: got %v, want %q", name, err, row.want)
+		if isRefused := errors.As(err, new(EncryptedError)); tc.want == "" && err != nil || tc.want != "" && (!isRefused || !strings.Contains(err.Error(), tc.want)) {
+			t.Errorf("%s: got %v, want %q", name, err, tc.want)
 		}
 	}
 }
 
-func TestAChartBesideAKustomizationIsRefused(t *testing.T) {
+func TestChartWithKustomizationIsRejected(t *testing.T) {
 	files := content.Files{"Chart.yaml": chartYAML, "kustomization.yaml": "resources: [a.yaml]", "a.yaml": object("a")}
 	if _, err := ReadFolder(t.Context(), write(t, files), "web"); err == nil || !strings.Contains(err.Error(), "both Chart.yaml and kustomization.yaml") {
 		t.Errorf("got %v", err)
@@ -72,7 +72,7 @@ func TestFleetSettingsAreReported(t *testing.T) {
 	}
 }
 
-func TestKustomizationsHaveTheYAMLLimits(t *testing.T) {
+func TestKustomizationYAMLLimits(t *testing.T) {
 	const head = "apiVersion: example.com/v1\nkind: Thing\nmetadata: {name: t}\n"
 	aliases, deep := head+"a0: &a0 [x]\n", head+"spec: "+strings.Repeat("{a: ", 3000)+strings.Repeat("}", 3000)
 	for i := range 10 {
