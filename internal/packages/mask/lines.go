@@ -14,7 +14,7 @@ var (
 	literalInAction = regexp.MustCompile(`\{\{-?\s*"[^"]|\b(b64enc|default)\s+"[^"]`)
 )
 
-// maskLines masks the data of Secrets in a document that is not valid YAML, such as a template. It goes by indentation.
+// maskLines masks the data of Secrets in a document that is not valid YAML, such as a template. It relies on indentation.
 func (m *masker) maskLines(file, text string) string {
 	if !secretKind.MatchString(text) {
 		return text

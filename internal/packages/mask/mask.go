@@ -1,5 +1,3 @@
-// Package mask hides the data of Secrets, and values that may become such data, in everything that pages and diffs show. As in kubectl diff,
-// a masked value that differs between two sides says so.
 package mask
 
 import (
@@ -17,7 +15,7 @@ import (
 	"wheelwright.dev/wheelwright/internal/packages/yamltext"
 )
 
-// Masked stands for a value.
+// Masked replaces a hidden value.
 const Masked = "***"
 
 // Files masks the files of a package.
@@ -57,7 +55,8 @@ func pair(placeholders []string, before, after func(*masker) content.Files) (con
 	return first, second
 }
 
-// Values are those that are masked in some objects. They serve to mask a part of an object, which alone does not tell what it is.
+// Values is the set of masked values of some objects. It masks fragments that lack the context to be recognized as
+// secret.
 type Values map[string]bool
 
 // ValuesOf returns the masked values of objects.
@@ -71,7 +70,7 @@ func ValuesOf(objects ...*yaml.Node) Values {
 	return values
 }
 
-// Mask changes a part, which must be a copy without aliases.
+// Mask masks a fragment in place. It must be a copy without aliases.
 func (v Values) Mask(part *yaml.Node) {
 	if part.Kind == yaml.ScalarNode && v[part.Value] {
 		set(part, Masked)
@@ -92,7 +91,7 @@ func SecretFiles(files content.Files) []string {
 
 // masker masks one side.
 type masker struct {
-	// side is how a value is marked that the other side has differently. values and other have the original values by their addresses.
+	// side labels values that differ from the other side. values and other hold each side's original values by address.
 	side          string
 	values, other map[string]string
 	placeholders  []string
@@ -103,13 +102,13 @@ type masker struct {
 }
 
 // replace records a value, and returns what is shown instead.
-func (m *masker) replace(address, value string, of level) string {
+func (m *masker) replace(address, value string, sensitivity level) string {
 	if slices.Contains(m.placeholders, value) {
 		return value
 	}
 	m.repeats[address]++
 	address += "\x00" + strconv.Itoa(m.repeats[address])
-	m.values[address], m.hasSecret = value, m.hasSecret || of == secretData && value != ""
+	m.values[address], m.hasSecret = value, m.hasSecret || sensitivity == secretData && value != ""
 	if other, exists := m.other[address]; exists && other != value {
 		return Masked + " (" + m.side + ")"
 	}
@@ -151,7 +150,7 @@ func eachDocument(text string, mask func(string) string) string {
 	return strings.Join(documents, "")
 }
 
-// maskDocument writes a document anew if it has something to mask. Patching its text could leave a part of a value behind.
+// maskDocument re-encodes a document if it has something to mask. Patching its text could leave a part of a value behind.
 func (m *masker) maskDocument(file, text string, base level) string {
 	if base == shown && !slices.ContainsFunc(ruleKeywords, func(word string) bool { return strings.Contains(text, word) }) {
 		return text
@@ -206,7 +205,7 @@ func encode(document *yaml.Node, original string) (string, error) {
 	return text, err
 }
 
-// secretSources returns the files that kustomizations make Secrets of, or patch Secrets with.
+// secretSources returns the files that kustomizations generate Secrets from, or patch Secrets with.
 func secretSources(files content.Files, layout *content.Layout) map[string]bool {
 	sources := map[string]bool{}
 	for dir, name := range layout.Kustomizations {

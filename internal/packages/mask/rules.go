@@ -15,7 +15,7 @@ import (
 	corev1alpha1 "wheelwright.dev/wheelwright/shared/api/core/v1alpha1"
 )
 
-// level says how much of a value is masked. It never falls toward the leaves of a document.
+// level determines how much of a value is masked. It never decreases toward the leaves of a document.
 type level int
 
 const (
@@ -30,7 +30,7 @@ const (
 	secretData
 )
 
-// role is what a value is, if that decides the level of its fields.
+// role classifies a value whose fields have specific levels.
 type role int
 
 const (
@@ -145,7 +145,7 @@ func (s scope) levelOf(key string, value *yaml.Node) level {
 
 // finding is a scalar to mask.
 type finding struct {
-	// address identifies it in its file, also in another revision.
+	// address identifies the scalar in its file, and is stable across revisions.
 	address string
 	value   *yaml.Node
 	level   level
@@ -170,29 +170,29 @@ func find(document *yaml.Node, base level) []finding {
 	return w.findings
 }
 
-func (w *walker) walk(node *yaml.Node, path []string, key string, in scope) {
+func (w *walker) walk(node *yaml.Node, path []string, key string, current scope) {
 	if node = yamltext.Resolve(node); node.Anchor != "" {
-		if w.visited[visit{node, in}] {
+		if w.visited[visit{node, current}] {
 			return
 		}
-		w.visited[visit{node, in}] = true
+		w.visited[visit{node, current}] = true
 	}
 	switch node.Kind {
 	case yaml.ScalarNode:
-		if level := in.levelOf(key, node); level != shown {
+		if level := current.levelOf(key, node); level != shown {
 			w.findings = append(w.findings, finding{strings.Join(path, "\x00"), node, level})
 		}
 	case yaml.MappingNode:
-		if in.role == noRole || in.role == inlinePatch {
-			in.role = roleOf(node)
+		if current.role == noRole || current.role == inlinePatch {
+			current.role = roleOf(node)
 		}
 		for i := 0; i+1 < len(node.Content); i += 2 {
 			name := node.Content[i].Value
-			w.walk(node.Content[i+1], append(path, name), name, in.below(name, node))
+			w.walk(node.Content[i+1], append(path, name), name, current.below(name, node))
 		}
 	default:
 		for i, item := range node.Content {
-			w.walk(item, append(path, cmp.Or(textOf(item, "name"), strconv.Itoa(i))), key, in)
+			w.walk(item, append(path, cmp.Or(textOf(item, "name"), strconv.Itoa(i))), key, current)
 		}
 	}
 }
